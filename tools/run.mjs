@@ -32,6 +32,7 @@ function installDependencies() {
     modifiedMs(STAMP) >= Math.max(modifiedMs("package.json"), modifiedMs("package-lock.json"))
   )
     return;
+
   if (isInstallDisabled()) {
     if (!isInstalled)
       fail(
@@ -40,6 +41,7 @@ function installDependencies() {
       );
     return;
   }
+
   console.error(" • Installing packages (npm install)");
   // Without --no-save, npm could rewrite the lock file for this host's platform.
   const { status, error } = spawnSync("npm", ["install", "--no-save", "--loglevel=error"], {
@@ -51,6 +53,7 @@ function installDependencies() {
       error?.message ?? "npm install failed",
       "Is the package registry reachable? Try `npm install` manually.",
     );
+
   // npm doesn't touch the file if nothing had to be installed.
   if (modifiedMs(STAMP) > 0) utimesSync(join(root, STAMP), new Date(), new Date());
 }

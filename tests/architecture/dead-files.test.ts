@@ -66,6 +66,7 @@ test("every non-source file is referenced by another file", () => {
   const texts = paths
     .filter((path) => !BINARY_ASSET.test(path))
     .map((path) => ({ path, text: readFileSync(join(ROOT, path), "utf8") }));
+
   const isUsed = (path: string): boolean => {
     const dir = dirname(path);
     const name = basename(path, ".ts"); // build scripts omit the extension
@@ -73,6 +74,7 @@ test("every non-source file is referenced by another file", () => {
       WORKSPACES.find(({ directory }) => path.startsWith(`${directory}/`))?.directory ??
       path.split("/", 2).join("/");
     const segment = new RegExp(`["'\`/]${basename(dir)}["'\`/]`);
+
     return texts.some((other) => {
       if (other.path === path) return false;
       if (other.text.includes(name)) return true;
@@ -85,6 +87,7 @@ test("every non-source file is referenced by another file", () => {
       );
     });
   };
+
   const unused = paths.filter(
     (path) => !SOURCE.test(path) && !FOR_TOOLS.test(path) && !isUsed(path),
   );

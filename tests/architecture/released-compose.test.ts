@@ -22,10 +22,12 @@ test("the docker-compose.yml of a release needs nothing but its image and a work
     volumes: object;
   };
   assert.deepEqual(Object.keys(volumes), ["state", "monitoring", "grafana"]);
+
   const cluster = Object.values(services).filter(({ profiles }) => !profiles);
   assert.equal(cluster.length, 5);
   for (const service of [...cluster, services["monitoring-setup"]!])
     assert.match(service.image, /:-flotilla\/node:0\.2\.0\}$/);
+
   for (const service of Object.values(services)) {
     const mounts = service.profiles ? /^(state|monitoring|grafana):/ : /^state:/;
     assert.ok(!("build" in service) && !("pull_policy" in service), "it isn't built");
@@ -37,6 +39,7 @@ test("the docker-compose.yml of a release needs nothing but its image and a work
       );
     }
   }
+
   assert.deepEqual(
     services["grafana"]!.volumes,
     ["grafana:/monitoring/grafana:ro"],

@@ -38,6 +38,7 @@ export class Cluster {
   constructor(simulator: Simulator, { observer, onViolation, bug, fastFailover }: ClusterOptions) {
     const network = new SimNetwork(simulator);
     this.network = network;
+
     const names = numbered("m", simulator.pick([1, 3, 3]));
     const initialCluster = names.map((name) => `${name}=http://${name}:2380`).join(",");
     this.members = names.map(
@@ -54,6 +55,7 @@ export class Cluster {
         }),
     );
     const etcdServers = this.members.map(({ url }) => url);
+
     const nodes = numbered("n", simulator.pick([2, 3]));
     const tamper = (call: Call) => bug?.request?.(call, simulator);
     this.apiServers = numbered("api", simulator.pick([1, 2, 2])).map((name, at) => {
@@ -67,10 +69,12 @@ export class Cluster {
       return new Supervisor(simulator, network, name, program);
     });
     const servers = this.apiServers.map(({ url }) => url);
+
     const twoReplicas = (name: string, program: typeof scheduler) =>
       numbered(name, 2).map(
         (one, at) => new Supervisor(simulator, network, one, program(rotated(servers, at), one)),
       );
+
     const workers = nodes.map((node, at) => {
       const runtime = new SimulatedRuntime(simulator, {
         node,
@@ -87,6 +91,7 @@ export class Cluster {
       });
       return new Supervisor(simulator, network, node, program);
     });
+
     this.supervisors = [
       ...this.apiServers,
       ...twoReplicas("cm", controllerManager),

@@ -96,11 +96,13 @@ class ClusterSimulation {
     cluster.start();
     nemesis.supervise();
     await this.advance(START_MS);
+
     for (const actor of [...users, watcher]) void actor.run();
     nemesis.begin();
     await this.advance(FAULTS_MS);
     nemesis.end();
     for (const user of users) user.stop();
+
     const convergedMs = await this.converge();
     this.assertNoViolation(
       checkAcknowledged(
@@ -111,6 +113,7 @@ class ClusterSimulation {
     );
     this.assertNoViolation(checkJobs(written));
     this.assertNoViolation(watcher.check(written));
+
     return {
       acknowledged: users.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0),
       containers: this.running.count,

@@ -75,6 +75,7 @@ export class Controllers {
       port = server.ports[0]!,
       nodeFlags = [],
     } = options;
+
     const { dir, identity } = server;
     const file = (name: string) => join(dir, name);
     const config = file(`${implementation}.conf`);
@@ -91,6 +92,7 @@ export class Controllers {
         grpcServers,
       }),
     );
+
     const common = [
       `--kubeconfig=${config}`,
       `--authentication-kubeconfig=${config}`,
@@ -103,6 +105,7 @@ export class Controllers {
       `--root-ca-file=${file("ca.crt")}`,
       ...(options.managerFlags ?? []),
     ];
+
     const children = components.map((component) => {
       const isManager = component === "kube-controller-manager";
       const upstreamBinary = isManager ? UPSTREAM.manager : UPSTREAM.scheduler;
@@ -120,6 +123,7 @@ export class Controllers {
         env,
       );
     });
+
     return new Controllers(components, children);
   }
 

@@ -31,15 +31,18 @@ export function run(command: string, args: string[], options: RunOptions = {}): 
       env: { ...process.env, ...options.env },
       stdio: [options.stdin === undefined ? "ignore" : "pipe", "pipe", "pipe"],
     });
+
     let stdout = "";
     let stderr = "";
     let timedOut = false;
     child.stdout!.setEncoding("utf8").on("data", (text) => (stdout += text));
     child.stderr!.setEncoding("utf8").on("data", (text) => (stderr += text));
+
     const timer = setTimeout(() => {
       timedOut = true;
       child.kill("SIGKILL");
     }, options.timeoutMs ?? TIMEOUT_MS);
+
     child.on("error", (error) => {
       clearTimeout(timer);
       reject(error);

@@ -31,6 +31,7 @@ export function readTranscript(path: string): Step[] {
   const steps: Step[] = [];
   const lines = readFileSync(path, "utf8").split("\n");
   let comment: string[] = [];
+
   for (let at = 0; at < lines.length; ) {
     if (!lines[at]!.startsWith("$ ")) {
       comment.push(lines[at++]!);
@@ -41,12 +42,14 @@ export function readTranscript(path: string): Step[] {
     if (end)
       do command.push(lines[at]!);
       while (lines[at++] !== end);
+
     const outputs = new Map<string, string>();
     let versions = [""];
     let text: string[] = [];
     const close = () => {
       for (const version of versions) outputs.set(version, text.join("\n").trimEnd());
     };
+
     // A heading only begins after an empty line, since the output of a program may also contain
     // lines with "#".
     const ends = (line: number) =>
@@ -63,6 +66,7 @@ export function readTranscript(path: string): Step[] {
     steps.push({ comment: comment.join("\n"), command: command.join("\n"), outputs });
     comment = [];
   }
+
   return steps;
 }
 

@@ -102,6 +102,7 @@ const builtins: Plugin = {
         ? { path: path.replace("node:", ""), namespace: "lazy" }
         : undefined,
     );
+
     build.onLoad({ filter: /.*/, namespace: "lazy" }, ({ path }) => {
       const module = process.getBuiltinModule(path);
       const names = JSON.stringify(
@@ -117,10 +118,12 @@ const builtins: Plugin = {
         loader: "js",
       };
     });
+
     // Some libraries write "crypto" instead of "node:crypto".
     build.onResolve({ filter: /^[a-z]/ }, ({ path, kind }) =>
       kind === "import-statement" && isBuiltin(path) ? { path, namespace: "builtin" } : undefined,
     );
+
     // The annotation lets esbuild drop the exports that nothing imports, so they are never read.
     build.onLoad({ filter: /.*/, namespace: "builtin" }, ({ path }) => {
       const names = Object.getOwnPropertyNames(process.getBuiltinModule(path)).filter((name) =>
@@ -222,6 +225,7 @@ async function buildPrograms(bundler: Bundler, entryPoints: Record<string, strin
     lineLimit: 160, // Node prints the line in which a process crashed, so lines must be short
     external: ["*.node"],
   };
+
   const programs = await bundler.bundle({
     ...common,
     entryPoints,
@@ -232,6 +236,7 @@ async function buildPrograms(bundler: Bundler, entryPoints: Record<string, strin
     banner: { js: `(async ${PARAMETERS} => {"use strict";` },
     footer: { js: "})" },
   });
+
   const library: BuildOptions = {
     ...common,
     format: "cjs",
@@ -252,6 +257,7 @@ async function buildPrograms(bundler: Bundler, entryPoints: Record<string, strin
     // The exporter's ES module loads grpc-js through createRequire, which esbuild can't follow.
     conditions: ["require"],
   });
+
   for (const { path, contents, text } of [...programs, ...grpcJs, ...openTelemetry])
     writeIfChanged(path, path.endsWith(".js") ? Buffer.from(toAscii(text)) : contents);
   const launcher = await transform(readText("tools/build/launcher.ts"), { loader: "ts" });

@@ -103,6 +103,7 @@ export async function bundlePage(
     entryNames: "[name]-[hash]",
     chunkNames: "[name]-[hash]",
   });
+
   const files: Files = new Map([...collectAssets(outputs), ...scripts]);
   const names: Record<string, string> = {
     ...values,
@@ -111,6 +112,7 @@ export async function bundlePage(
     ICON: assetName(files, "icon", ".svg"),
   };
   files.set("index.html", Buffer.from(fillTemplate(readText(page.html), names)));
+
   for (const [path, contents] of [...files]) {
     files.set(
       `${path}.br`,

@@ -89,6 +89,7 @@ const nodeShims: Plugin = {
       contents: "module.exports = process;",
       loader: "js",
     }));
+
     build.onResolve({ filter: /^[a-z]/ }, ({ path }) =>
       isBuiltin(path)
         ? { path: path.replace("node:", ""), namespace: "node", sideEffects: false }
@@ -99,12 +100,14 @@ const nodeShims: Plugin = {
       loader: "js",
       resolveDir: ROOT,
     }));
+
     build.onResolve({ filter: /^ws$/ }, () => ({ path: join(ROOT, SHIMS.ws) }));
     build.onResolve({ filter: /^\.\/csr\.ts$/ }, ({ importer }) =>
       importer.includes("/packages/pki/")
         ? { path: join(ROOT, "learn/playground/src/shims/csr.ts") }
         : undefined,
     );
+
     // These files of prom-client are for process metrics.
     build.onResolve({ filter: /^\.\/lib\/(defaultMetrics|pushgateway|cluster)$/ }, ({ path }) => ({
       path,
@@ -230,6 +233,7 @@ async function playgroundFiles(
   const chunks = [...scripts.keys()].filter((path) => path.startsWith("assets/cluster-chunk-"));
   const preloads = chunks.map((path) => `<link rel="modulepreload" href="${path}">`);
   const names = { CLUSTER: assetName(scripts, "cluster-main", ".js"), CHUNKS: preloads.join("\n") };
+
   const files = await bundlePage(
     bundler,
     PLAYGROUND,
@@ -237,6 +241,7 @@ async function playgroundFiles(
     { ...names, "SOURCE-URL": source },
     quality,
   );
+
   const labs = labsJson();
   // A saved file has the cluster as one script, without the drills.
   const cluster = await bundleWithShims(bundler, CLUSTER, { external: ["*/drill-host.ts"] });
@@ -247,10 +252,12 @@ async function playgroundFiles(
     LABS: compressed(labs),
   };
   files.set("saved.html", await bundleStandalonePage(bundler, SAVED, embedded));
+
   files.set("labs.json", labs);
   files.set("drills.json", drillsJson());
   files.set("jq.js", await bundleScript(bundler, JQ));
   files.set("jq.wasm", readFileSync(fileURLToPath(import.meta.resolve("jq-wasm/jq.wasm"))));
+
   const css = await bundler.bundleFile({
     entryPoints: ["learn/dashboard/src/embed/example.css"],
     minify: true,
@@ -270,10 +277,12 @@ async function playgroundFiles(
       }),
     ),
   );
+
   files.set(
     "flotilla-cluster.js",
     await bundleScript(bundler, "learn/dashboard/src/embed/flotilla-cluster.ts"),
   );
+
   files.set("offline.js", await bundleServiceWorker(bundler, files));
   files.set(NOTICES_FILE, formatNotices(bundler.notices()));
   return files;

@@ -27,12 +27,14 @@ export function referencePages(): Map<string, string> {
     "In a clone of the repository, run `flotilla` as `./flotilla`. Every command accepts `--help`.",
     commandSections(),
   );
+
   const cluster = page(
     "Cluster file",
     "packages/cluster-spec/src/schema.ts",
     `\`flotilla up --config FILE\` reads this format. [Configuring a cluster](../guides/configuration.md) explains how to use it. ${FORMATS}`,
     schemaSections("Cluster", CLUSTER_SCHEMA),
   );
+
   const experiment = page(
     "Experiment file",
     "the schemas in chaos/runner/src",
@@ -43,6 +45,7 @@ export function referencePages(): Map<string, string> {
       { name: "Selector", field: "selector" },
     ]),
   );
+
   return new Map([
     ["docs/reference/cli.md", cli],
     ["docs/reference/cluster-file.md", cluster],

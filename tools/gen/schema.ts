@@ -99,6 +99,7 @@ function compileField(line: string, current: string): unknown[] {
   if (!groups) throw new Error(`${current}: invalid field: ${line}`);
   const { json = "", optional, type: text = "", number = "0", marks = "" } = groups;
   const { type, container = "", alias, pointer, message } = typeOf(text, current);
+
   const mark = (name: string) => new RegExp(` ${name}=([^( ]*)(?:\\((\\S+)\\))?`).exec(marks) ?? [];
   const [, patch, patchKey] = mark("patch");
   const [, list, listKeys] = mark("list");
@@ -117,6 +118,7 @@ function compileField(line: string, current: string): unknown[] {
     st: mark("map")[1],
     d: / default=(.*)/.exec(marks)?.[1],
   };
+
   return [
     json,
     container + type,

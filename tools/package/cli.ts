@@ -55,10 +55,12 @@ export function stageCli(staging: string): string {
       Object.entries(optionalDependencies).filter(([name]) => name.startsWith("node-linux-")),
     ),
   };
+
   const target = join(staging, "flotilla");
   for (const path of CONTENTS)
     cpSync(join(ROOT, path), join(target, path), { recursive: true, filter: isPublished });
   downloadOtherAddons(join(target, "dist"));
+
   // npm shows this on the package's page.
   writeFileSync(
     join(target, "README.md"),

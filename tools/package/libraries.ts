@@ -50,6 +50,7 @@ function compile(libraries: Workspace[], staging: string): void {
       .filter((path) => !ONLY_TESTS.test(path))
       .map((path) => join(ROOT, directory, "src", path)),
   );
+
   const compilerOptions = {
     noEmit: false,
     declaration: true,
@@ -62,6 +63,7 @@ function compile(libraries: Workspace[], staging: string): void {
     lib: ["es2023", "esnext.disposable"],
     typeRoots: [join(ROOT, "node_modules/@types")],
   };
+
   const config = join(staging, "tsconfig.json");
   writeFileSync(
     config,
@@ -83,15 +85,18 @@ export const withoutRelativeLinks = (text: string): string =>
 
 function publishedManifest(original: Manifest, usesNodeTypes: boolean): object {
   const exports = Object.entries(original.exports ?? {}).filter(([path]) => !FOR_TESTS.test(path));
+
   const rangeOf = (name: string) =>
     name.startsWith("@flotilla/")
       ? root.version
       : (root.dependencies?.[name] ?? original.dependencies?.[name]);
   const { access, bin } = original.publishConfig ?? {};
+
   const published = ([path, source]: [string, string]) => {
     const file = source.replace("./src/", "./dist/").replace(/\.ts$/, "");
     return [path.replace(/\.ts$/, ".js"), { types: `${file}.d.ts`, default: `${file}.js` }];
   };
+
   return {
     name: original.name,
     version: root.version,
@@ -121,14 +126,17 @@ function publishedManifest(original: Manifest, usesNodeTypes: boolean): object {
 export function stageLibraries(staging: string): string[] {
   const libraries = workspaces().filter(({ manifest }) => manifest.publishConfig);
   compile(libraries, staging);
+
   return libraries.map(({ directory, manifest: original }) => {
     const target = join(staging, original.name);
     const compiled = join(staging, "compiled", directory, "src");
     let usesNodeTypes = false;
+
     const write = (path: string, text: string | Buffer) => {
       mkdirSync(dirname(join(target, path)), { recursive: true });
       writeFileSync(join(target, path), text);
     };
+
     for (const path of sourcesIn(compiled)) {
       let text = toJs(readFileSync(join(compiled, path), "utf8"));
       if (path.endsWith(".d.ts")) {
@@ -141,6 +149,7 @@ export function stageLibraries(staging: string): string[] {
       }
       write(`dist/${path}`, text);
     }
+
     if (original.name === "@flotilla/api") {
       write("dist/kubernetes.d.ts", kubernetesTypes());
       write(NOTICES_FILE, formatNotices([packageNotice(KUBERNETES_CLIENT)]));
@@ -152,12 +161,14 @@ export function stageLibraries(staging: string): string[] {
       );
       chmodSync(join(target, `bin/${name}.js`), 0o755);
     }
+
     write("README.md", withoutRelativeLinks(readText(`${directory}/README.md`)));
     write(
       "package.json",
       `${JSON.stringify(publishedManifest(original, usesNodeTypes), undefined, 2)}\n`,
     );
     copyFileSync(join(ROOT, "LICENSE"), join(target, "LICENSE"));
+
     if (!existsSync(join(target, "dist/index.js")))
       throw new Error(`${original.name} has no index.js`);
     return target;

@@ -41,8 +41,10 @@ export function main(args: string[]): void {
     options: { to: { type: "string" } },
     allowPositionals: true,
   });
+
   const target = resolve(values.to ?? "releases");
   const staging = mkdtempSync(join(tmpdir(), "flotilla-package-"));
+
   try {
     const directories = stage(names, staging);
     mkdirSync(target, { recursive: true });
@@ -53,6 +55,7 @@ export function main(args: string[]): void {
     );
     if (packed.status !== 0)
       throw new Error(`npm pack failed: ${packed.stderr}`, { cause: packed.error });
+
     for (const name of packed.stdout.trim().split("\n")) {
       const file = join(target, name);
       console.error(`${Math.ceil(statSync(file).size / 1000)} kB  ${name}`);

@@ -91,6 +91,7 @@ export const publishCommands = (name: string, images: string[]): string[][] => [
  */
 export function saveImages(name: string, architectures: string[], directory: string): string[] {
   const publishable: string[] = [];
+
   for (const architecture of architectures) {
     const image = tagFor(name, architecture);
     try {
@@ -104,11 +105,13 @@ export function saveImages(name: string, architectures: string[], directory: str
         );
         continue;
       }
+
       console.log(
         "The Dockerfile failed to build, so the image is assembled from this host's binaries. Test it, but don't publish it.",
       );
       run("sh", ["deploy/build-image.sh", image]);
     }
+
     run("sh", [
       "-c",
       'docker save "$1" | gzip >"$2"',
@@ -117,5 +120,6 @@ export function saveImages(name: string, architectures: string[], directory: str
       join(directory, `${image.replace(/[/:]/g, "-")}.tar.gz`),
     ]);
   }
+
   return publishable;
 }

@@ -95,6 +95,7 @@ function filesOfSuite(suite: string): string[] {
 function planRun(args: string[]): Plan {
   const { values, positionals: paths } = parseCommandLine(args);
   const isPartial = paths.length > 0 || values.changed === true;
+
   if (values.suite !== undefined) {
     const suites =
       values.suite === "all"
@@ -107,6 +108,7 @@ function planRun(args: string[]): Plan {
       tests: new Map(suites.map((suite) => [suite, filesOfSuite(suite)])),
     };
   }
+
   const only = values.only === undefined ? undefined : parseList("stage", values.only, STAGES);
   const all = {
     e2e: glob(TESTS.e2e),
@@ -114,6 +116,7 @@ function planRun(args: string[]): Plan {
     architecture: glob(TESTS.architecture),
   };
   const selected = isPartial ? selectTests(all, paths, values.changed === true) : all;
+
   // Clusters run the bundles, which must be as new as the sources.
   const isNeeded = (check: string) => !isPartial || (check === "build" && selected.e2e.length > 0);
   return {
@@ -197,13 +200,16 @@ async function runTests(tests: Plan["tests"], isBuilt: boolean): Promise<Result[
     // Tests start the bundled components, which is several times as fast as loading their sources.
     ...(isBuilt && { FLOTILLA_TEST_BUILT: "1" }),
   };
+
   const startMs = Date.now();
   const cpuAtStartSeconds = hostCpuTimeSeconds();
+
   const jobs = [...tests].flatMap(([stage, files]) => planJobs(stage, files));
   const finished: { stage: string; results: Result[]; elapsedMs: number }[] = [];
   await runJobs(jobs, env, ({ stage }, results) =>
     finished.push({ stage, results, elapsedMs: Date.now() - startMs }),
   );
+
   for (const stage of tests.keys()) {
     const ofStage = finished.filter((job) => job.stage === stage);
     const passed = ofStage.every(({ results }) =>
@@ -212,6 +218,7 @@ async function runTests(tests: Plan["tests"], isBuilt: boolean): Promise<Result[
     reportStage(stage, passed, ofStage.at(-1)?.elapsedMs ?? 0);
   }
   const results = finished.flatMap((job) => job.results);
+
   const availableSeconds = ((Date.now() - startMs) / 1000) * availableParallelism();
   const usedSeconds = hostCpuTimeSeconds() - cpuAtStartSeconds;
   console.log(

@@ -124,6 +124,7 @@ async function installRegistry(log: Log): Promise<void> {
 export async function prepareHost(files: string[], log: Log): Promise<Stop | undefined> {
   const required = listRequirements(files);
   if (required.size === 0) return undefined;
+
   const commands = Object.fromEntries(
     [...required.values()].flatMap(({ packages }) => Object.entries(packages)),
   );
@@ -135,6 +136,7 @@ export async function prepareHost(files: string[], log: Log): Promise<Stop | und
   )) {
     installPackages(log, { [name]: () => onPath(command) });
   }
+
   if (required.has("kubectl")) {
     log("installing kubectl and Helm, unless they are cached");
     run(process.execPath, ["packages/testing/src/clients.ts"]);
@@ -145,6 +147,7 @@ export async function prepareHost(files: string[], log: Log): Promise<Stop | und
     )
   )
     await installRegistry(log);
+
   if (required.has("network")) allowTunAccess(log);
   return required.has("docker") ? ensureDocker(log) : undefined;
 }

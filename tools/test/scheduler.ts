@@ -68,6 +68,7 @@ function start(
   const directory = mkdtempSync(join(tmpdir(), "flotilla-results-"));
   const resultsFile = join(directory, "results.jsonl");
   const logs = join(directory, "clusters.log"); // see tests/support/logs.ts
+
   const flags = ["--results", resultsFile, "--timeout", String(timeoutSeconds)];
   const args = [
     `--max-semi-space-size=${SEMI_SPACE_MB}`,
@@ -76,6 +77,7 @@ function start(
     "--",
     ...files,
   ];
+
   const isSimulation = kind === "simulation";
   const child = spawn(
     isSimulation ? "sh" : process.execPath,
@@ -90,22 +92,27 @@ function start(
   // Only root may lower the niceness, which would happen if this process already runs under `nice`.
   if (kind === "default" && child.pid && getPriority() < DEFAULT_NICENESS)
     setPriority(child.pid, DEFAULT_NICENESS);
+
   const output: Buffer[] = [];
   const onData = (data: Buffer) => (streamOutput ? process.stdout.write(data) : output.push(data));
   for (const stream of [child.stdout, child.stderr]) stream.on("data", onData);
+
   const finish = async () => {
     const closed = once(child, "close");
     await once(child, "exit");
     await Promise.race([closed, sleep(OUTPUT_TIMEOUT_MS)]);
+
     process.stdout.write(Buffer.concat(output));
     if (child.signalCode)
       console.log(`✖ ${child.signalCode} terminated the process that ran ${files.join(", ")}`);
+
     const results = readResults(resultsFile, files, child.exitCode === 0);
     if (existsSync(logs) && results.some(({ outcome }) => outcome === "failed"))
       return [...results, { logs }];
     rmSync(directory, { recursive: true });
     return results;
   };
+
   return { child, results: finish() };
 }
 

@@ -147,9 +147,11 @@ async function runInParallel(from: number, seeds: number, jobs: number): Promise
   const startMs = performance.now();
   let done = 0;
   const failed: number[] = [];
+
   const progress = () =>
     `${done} of ${seeds} seeds in ${((performance.now() - startMs) / 1000).toFixed(0)} s, ${failed.length} failed`;
   const timer = setInterval(() => console.log(progress()), 30_000);
+
   const children = Array.from({ length: Math.min(jobs, seeds) }, (_, i) => {
     const share = Math.floor(seeds / jobs) + (i < seeds % jobs ? 1 : 0);
     const args = ["--from", from + i, "--seeds", share, "--stride", jobs, ...modeFlags].map(String);
@@ -166,6 +168,7 @@ async function runInParallel(from: number, seeds: number, jobs: number): Promise
     });
     return child;
   });
+
   await Promise.all(children.map((child) => once(child, "exit")));
   clearInterval(timer);
   console.log(

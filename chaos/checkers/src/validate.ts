@@ -52,6 +52,7 @@ export function validateHistory(
     violations: plain ? [plain] : [],
     watches,
   };
+
   // An incomplete event history can't resolve indeterminate writes.
   const result = checkLinearizable(
     kvModel,
@@ -59,6 +60,7 @@ export function validateHistory(
   );
   if (result.verdict === "undecided") return { ...verdict, undecided: result.message };
   if (result.verdict === "linearizable") return verdict;
+
   const short = shorten(result.partition);
   const shown = short.operations.map((operation) => ({
     client: String(operation.client),

@@ -40,6 +40,7 @@ export const connectEtcd: Connect<EtcdConfig> = async (
     tls && (first.replica ? memberTlsOptions(tls, endpoints) : tlsOptions(tls)),
   );
   closeOn(signal, () => member.close());
+
   const metadata: Record<string, string> = username
     ? { token: await authenticate(member, username, password) }
     : {};
@@ -48,10 +49,12 @@ export const connectEtcd: Connect<EtcdConfig> = async (
       callOnce(member.connection, path, request, metadata),
   };
   await kv.call("/etcdserverpb.Maintenance/Status", StatusRequest.encode({}).finish());
+
   return {
     async execute(invocation) {
       const { f, key, final } = invocation;
       const { written, expected } = getOperands(invocation);
+
       if (f === "read") {
         // "0" follows "/" in ASCII.
         const range =
@@ -71,6 +74,7 @@ export const connectEtcd: Connect<EtcdConfig> = async (
           value: model === "set" ? values.map(toInteger) : toIntegerOrNull(values[0]),
         };
       }
+
       const put = {
         kind: "put",
         key: f === "add" ? `${key}/${written}` : key,

@@ -42,12 +42,14 @@ export const connectHttp: Connect<HttpConfig> = async (config, { model, first, s
   // Node.js also expects this name in a replica's certificate.
   const { host } = new URL(config.url);
   closeOn(signal, () => transport.close());
+
   return {
     async execute(invocation) {
       const { f, key } = invocation;
       const hasResult = f === "read" || f === "dequeue";
       const template = hasResult ? config.read : f === "cas" ? config.cas : config.write;
       if (!template) throw new RejectedError(`there is no request for ${f}`);
+
       const { written, expected } = getOperands(invocation);
       const fill = (text: string) => expand(text, { KEY: key, VALUE: written, EXPECTED: expected });
       const headers = Object.fromEntries(
@@ -61,6 +63,7 @@ export const connectHttp: Connect<HttpConfig> = async (config, { model, first, s
         ...body,
         timeoutMs: 0,
       };
+
       const response = await transport.request(request).catch((error) => {
         throw hasErrorCode(error, "ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN")
           ? new RejectedError(error.message, { cause: error })
@@ -68,6 +71,7 @@ export const connectHttp: Connect<HttpConfig> = async (config, { model, first, s
       });
       const { status } = response;
       const text = await textOf(response.body);
+
       if (hasResult && status === template.emptyStatus)
         return { value: model === "set" ? [] : null };
       if (f === "cas" && MISMATCH.has(status)) return { isMismatch: true };

@@ -44,6 +44,7 @@ export const connectNats: Connect<NatsConfig> = async (
     ...(password && { pass: password }),
     ...(token && { token }),
   };
+
   const target = first.replica
     ? {
         servers: routeRequest(servers[0] ?? "", first).host,
@@ -52,6 +53,7 @@ export const connectNats: Connect<NatsConfig> = async (
     : { servers, ...(tls && { tls: tlsOptions(tls) }) };
   const connection = await connect({ ...target, reconnect: false, ...credentials });
   closeOn(signal, () => void connection.close());
+
   const manager = await jetstreamManager(connection, { checkAPI: false });
   const stream = first.key;
   await manager.streams.info(stream).catch((error) => {
@@ -64,6 +66,7 @@ export const connectNats: Connect<NatsConfig> = async (
       storage: "file",
     });
   });
+
   const node = connection.info?.server_name;
   return {
     async execute(invocation) {

@@ -50,6 +50,7 @@ export const connectPostgres: Connect<PostgresConfig> = async (
   { model, singlePrimary, first, signal },
 ) => {
   const replica = first.replica && { host: first.replica, port: first.port ?? address.port };
+
   const client = new Client({
     ...address,
     ...replica,
@@ -59,8 +60,10 @@ export const connectPostgres: Connect<PostgresConfig> = async (
   });
   client.on("error", () => {}); // the next query fails, too
   closeOn(signal, () => client.connection.stream.destroy());
+
   await client.connect();
   if (!replica) await client.query(CREATE_TABLES);
+
   return {
     async execute(invocation) {
       const [text, ...values] = statementOf(
@@ -95,6 +98,7 @@ function statementOf(
   const { written, expected } = getOperands(invocation);
   const upsert = (value: string) =>
     `INSERT INTO flotilla_values VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = ${value} ${returning}`;
+
   switch (invocation.f) {
     case "add":
     case "enqueue":

@@ -132,6 +132,7 @@ async function requireAgreement(
     ...(password && { password }),
     ...(tls && { tls: tlsOptions(tls) }),
   };
+
   const query = async (address: { host: string; port: number }, what: string) => {
     const timeouts = { connectTimeout: SENTINEL_TIMEOUT_MS, commandTimeout: SENTINEL_TIMEOUT_MS };
     return (await open({ ...address, ...common, ...timeouts, protocol: 2 }, signal)).call(
@@ -140,6 +141,7 @@ async function requireAgreement(
       masterName,
     );
   };
+
   const seed = { host, port: sentinel.port };
   const peers = await query(seed, "SENTINELS");
   const field = (peer: string[], name: string) => peer[peer.indexOf(name) + 1] ?? "";
@@ -147,6 +149,7 @@ async function requireAgreement(
     host: field(peer, "ip"),
     port: Number(field(peer, "port")),
   }));
+
   // Sentinels never forget a peer, so some may be gone for good.
   const replies = await Promise.allSettled(
     [seed, ...others].map((address) => query(address, "GET-MASTER-ADDR-BY-NAME")),

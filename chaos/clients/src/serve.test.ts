@@ -46,6 +46,7 @@ test("a write only fails if it wasn't sent or was rejected, and every error clos
     };
   };
   const adds = [1, 2, 3, 4, 5].map((value) => ({ f: "add", value }));
+
   assert.deepEqual(await completions(adds, connect, clock), [
     { type: "fail", error: "refused" },
     { type: "fail", error: "read-only" },
@@ -77,8 +78,10 @@ test("the HTTP client fills in its requests, and only takes a response of the ri
     const [status = 500, body] = responses.shift() ?? [];
     response.writeHead(status).end(body);
   });
+
   t.after(() => server.close());
   await once(server.listen(0, "127.0.0.1"), "listening");
+
   const config: HttpConfig = {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/api`,
     headers: { Authorization: "secret" },
@@ -97,6 +100,7 @@ test("the HTTP client fills in its requests, and only takes a response of the ri
     { f: "read" },
   ];
   const context = { model: "register", client: 0, singlePrimary: false } as const;
+
   assert.deepEqual(
     await completions(invocations, (first, signal) =>
       connectHttp(config, { ...context, first, signal }),
@@ -124,6 +128,7 @@ test("a Redis write only fails with an error that Redis sends before it changes 
     "-ERR upstream failure",
     ":1",
   ];
+
   const server = createTcpServer((socket) => {
     socket.on("data", (data) => {
       for (const [, command] of data.toString().matchAll(/^\*\d+\r\n\$\d+\r\n(\w+)/gm)) {
@@ -133,9 +138,11 @@ test("a Redis write only fails with an error that Redis sends before it changes 
   });
   t.after(() => server.close());
   await once(server.listen(0, "127.0.0.1"), "listening");
+
   const config = { host: "127.0.0.1", port: (server.address() as AddressInfo).port };
   const context = { model: "set", client: 0, singlePrimary: false } as const;
   const adds = [1, 2, 3].map((value) => ({ f: "add", value }));
+
   assert.deepEqual(
     await completions(adds, (first, signal) => connectRedis(config, { ...context, first, signal })),
     [

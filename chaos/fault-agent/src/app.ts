@@ -19,6 +19,7 @@ export function createAgent(deps: AgentDeps & { print: (report: AgentReport) => 
   const faults = new Map<string, { running: RunningFault; reported: string }>();
   /** Serializes the tasks of each fault. */
   const tasks = new KeyedMutex();
+
   const report = (id: string) => {
     const fault = faults.get(id);
     if (!fault) return;
@@ -27,6 +28,7 @@ export function createAgent(deps: AgentDeps & { print: (report: AgentReport) => 
     fault.reported = effect.text;
     print({ id, ...effect, problem: "", ended: false });
   };
+
   const inject = async (task: AgentTask) => {
     faults.set(task.id, {
       running: await startFault({ ...deps, id: task.id }, task),
@@ -34,6 +36,7 @@ export function createAgent(deps: AgentDeps & { print: (report: AgentReport) => 
     });
     report(task.id);
   };
+
   const heal = async (id: string) => {
     const { running } = faults.get(id) ?? {};
     await running
@@ -42,9 +45,11 @@ export function createAgent(deps: AgentDeps & { print: (report: AgentReport) => 
     faults.delete(id);
     print({ id, ...(running?.effect() ?? { hits: 0, text: "" }), problem: "", ended: true });
   };
+
   const timer = deps.clock.setInterval(() => {
     for (const id of faults.keys()) report(id);
   }, REPORT_MS);
+
   return {
     handle(task) {
       const { id, kind } = task;

@@ -25,9 +25,11 @@ export function createOwnedTable(
     child.stdin.end();
     return exited;
   };
+
   return new Promise((resolve, reject) => {
     let stdout = "";
     let stderr = "";
+
     child.stdout.setEncoding("utf8").on("data", (text) => {
       stdout += text;
       // Commands run in order, so the table exists once it is listed.
@@ -39,11 +41,13 @@ export function createOwnedTable(
       // in minimal images, it prints a warning but works.
       if (/\berror\b/i.test(stderr)) child.stdin.end();
     });
+
     child.stdin.on("error", () => {}); // nft has exited, which is reported below
     child.once("error", (error) =>
       reject(new Error(`nft is needed (package nftables): ${error.message}`)),
     );
     child.once("close", () => reject(new Error(`nft rejected the rules: ${stderr.trim()}`)));
+
     child.stdin.write(`table ${name} ${table}\nlist table ${name}\n`);
   });
 }

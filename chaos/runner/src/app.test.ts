@@ -21,6 +21,7 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
   const connected = new Promise((resolve) => silent.once("connection", resolve));
   silent.listen(join(dir, "control.sock"));
   writeFileSync(join(dir, "kubeconfig"), KUBECONFIG);
+
   const clock = new FakeClock();
   const codes: number[] = [];
   let printed = "";
@@ -34,6 +35,7 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
     print,
     exit: (code: number) => void codes.push(code),
   };
+
   const files = [join(import.meta.dirname, "../../../examples/chaos/etcd-leader.yaml")];
   const access = { controlSocket: join(dir, "control.sock"), kubeconfig: join(dir, "kubeconfig") };
   const more = {
@@ -49,13 +51,16 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
   };
   const component = await createChaos(deps, { files, ...access, ...more });
   await connected;
+
   const stopped = component.stop();
   assert.match(printed, /\nInterrupted: healing the injected faults before exiting\.\n$/);
   assert.equal(readFileSync(join(dir, "last.log"), "utf8"), printed);
+
   await clock.advanceAsync(9000);
   await stopped;
   assert.match(printed, /No report was written because the cluster did not respond/);
   assert.deepEqual(codes, [3]);
+
   for (const socket of sockets) socket.destroy();
   silent.close();
   rmSync(dir, { recursive: true });

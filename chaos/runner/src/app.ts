@@ -90,11 +90,13 @@ export function connectCluster(
   const control = connectControl(controlSocket, clock, restores);
   const logs = createNodeHttp(config.server, config.tls);
   const { serviceUrls, openTunnel } = control;
+
   const textOf = async (body: AsyncIterable<Uint8Array>) => {
     const chunks: Uint8Array[] = [];
     for await (const chunk of body) chunks.push(chunk);
     return Buffer.concat(chunks).toString("utf8");
   };
+
   const openLog = async (
     namespace: string,
     pod: string,
@@ -106,8 +108,10 @@ export function connectCluster(
     if (status !== 200) throw new Error(`HTTP ${status}: ${await textOf(body)}`);
     return body;
   };
+
   const readLog: RequestDeps["readLog"] = async (namespace, pod, container) =>
     textOf(await openLog(namespace, pod, { container }, { timeoutMs: LOG_TIMEOUT_MS }));
+
   const streamLog: RequestDeps["streamLog"] = (
     { namespace, pod, container, previous, follow, sinceTime },
     signal,
@@ -118,6 +122,7 @@ export function connectCluster(
       { container, previous: `${previous}`, follow: `${follow}`, sinceTime, timestamps: "true" },
       { timeoutMs: 0, signal },
     );
+
   return {
     api,
     control,

@@ -85,6 +85,7 @@ async function createExperiment(
     ? createInterface({ input: process.stdin, output: process.stdout })
     : undefined;
   const prompt: Prompt = terminal && ((question) => terminal.question(question));
+
   const apps = (namespace: string) => {
     if (!existsSync(kubeconfig)) {
       const up = `${environment["FLOTILLA_COMMAND"] ?? "flotilla"} up`;
@@ -92,6 +93,7 @@ async function createExperiment(
         `a cluster is required to look up your application; create one with: ${up}`,
       );
     }
+
     const api = connectApi(clock, kubeconfig);
     const fail = (error: Error) =>
       Promise.reject(
@@ -101,9 +103,11 @@ async function createExperiment(
       .catch(fail)
       .finally(() => api.close());
   };
+
   const { name, text, note } = await create(provided, prompt, apps).finally(() =>
     terminal?.close(),
   );
+
   const path = file || `${name}.yaml`;
   if (existsSync(path)) throw new AnswerError(`${path} already exists`);
   writeFileSync(path, text, { flag: "wx" });
@@ -253,6 +257,7 @@ await runMain(
         showReports(flags["report-dir"], flags.experiment, flags.open, flags.json),
       );
     if (flags.schema) return runAndExit(printSchema);
+
     if (flags.new) {
       const {
         experiment: name,
@@ -291,8 +296,10 @@ await runMain(
         createExperiment(flags.output, provided, flags.kubeconfig, flags.command, deps),
       );
     }
+
     const cluster = { controlSocket: flags["control-socket"], kubeconfig: flags.kubeconfig };
     if (flags.controller) return createChaosController(deps, cluster);
+
     const prompt = process.stdin.isTTY && process.stdout.isTTY ? promptOnce : undefined;
     const chaosDeps = { ...deps, print, prompt, exit: (code: number) => process.exit(code) };
     const config = {
@@ -311,6 +318,7 @@ await runMain(
       },
     };
     if (!flags.explore) return createChaos(chaosDeps, { ...config, files: flags.file });
+
     const search = {
       file: flags.explore,
       output: flags.output,

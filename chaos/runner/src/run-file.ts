@@ -36,6 +36,7 @@ export async function runFile(
   const { clock, control, install } = deps;
   const live = new LiveReport(clock, experiment, deps.showInDashboard);
   const sources = new Map([[basename(path), text]]);
+
   const workloadHost: WorkloadHost = {
     install,
     readFile(file) {
@@ -46,6 +47,7 @@ export async function runFile(
     spawnOnNode: async (node, command, output) =>
       spawnOnNode(clock, await control.agentSocket(node), command, output),
   };
+
   try {
     const outcome = await runAll(experiment, {
       ...deps,

@@ -114,6 +114,7 @@ export function checkExpiration({ clock, terminal }: HostDeps): void {
   const nowMs = clock.now();
   const entry = CERTIFICATES.filter(({ path }) => existsSync(path));
   if (entry.length === 0) throw new Error("this host isn't a node: it has no certificates");
+
   const rows = entry.map((each) => {
     const expiryMs = expiryOf(certificateOf(each));
     return [each.name, expiry(expiryMs), residual(expiryMs, nowMs), each.ca, "no"];
@@ -124,6 +125,7 @@ export function checkExpiration({ clock, terminal }: HostDeps): void {
       ...rows,
     ]),
   );
+
   const cas = Object.entries(CA_FILES).flatMap(([name, base]) => {
     const path = join(PKI, `${base}.crt`);
     if (!existsSync(path)) return [];
@@ -140,6 +142,7 @@ export function checkExpiration({ clock, terminal }: HostDeps): void {
   terminal.print(
     table([["CERTIFICATE AUTHORITY", "EXPIRES", "RESIDUAL TIME", "EXTERNALLY MANAGED"], ...cas]),
   );
+
   const advice = expiryAdvice(nowMs);
   if (advice) terminal.print(advice);
 }

@@ -74,6 +74,7 @@ export async function claimHost(
     foreignNetwork: await networkObjects(),
     wasForwarding,
   });
+
   const directories = [
     host.kubernetes,
     host.cniConf,

@@ -49,6 +49,7 @@ export function hostCommands(deps: HostDeps, onVerbosity: (level: string) => voi
   tokenCommands(program, deps);
   configCommands(program, deps);
   certsCommands(program, deps);
+
   program
     .command("reset")
     .description(
@@ -59,6 +60,7 @@ export function hostCommands(deps: HostDeps, onVerbosity: (level: string) => voi
     .action(({ force = false, ignorePreflightErrors = [] }) =>
       reset(deps, { force, ignored: ignorePreflightErrors }),
     );
+
   for (const command of allCommands(program)) {
     command.exitOverride().allowExcessArguments(false);
     command
@@ -162,6 +164,7 @@ function initCommand(program: Command, deps: HostDeps): void {
       if (options.certificateKey && !options.uploadCerts)
         throw new Error("cannot use --certificate-key without --upload-certs");
       checkCidrs(options.podNetworkCidr, options.serviceCidr);
+
       await init(deps, {
         nodeName: options.nodeName ?? defaultNodeName(),
         address: options.apiserverAdvertiseAddress ?? (await defaultAddress()),
@@ -264,6 +267,7 @@ function joinCommand(program: Command, deps: HostDeps): void {
         throw new Error(
           "the bootstrap token is invalid: pass --token, which 'flotilla token create' prints",
         );
+
       if (!options.controlPlane && (options.certificateKey || options.apiserverCertExtraSans))
         throw new Error(
           "cannot use --certificate-key or --apiserver-cert-extra-sans without --control-plane",
@@ -272,9 +276,11 @@ function joinCommand(program: Command, deps: HostDeps): void {
         throw new Error(
           "cannot use --behind-nat with --control-plane: all hosts have to reach a control plane",
         );
+
       const hashes = options.discoveryTokenCaCertHash ?? [];
       if (hashes.length === 0 && !options.discoveryTokenUnsafeSkipCaVerification)
         throw new Error(UNSAFE);
+
       await join(deps, {
         nodeName: options.nodeName ?? defaultNodeName(),
         endpoint,
@@ -351,6 +357,7 @@ function tokenCommands(program: Command, deps: HostDeps): void {
   const token = program
     .command("token")
     .description("Manage bootstrap tokens, with which hosts join the cluster.");
+
   const command = (usage: string, description: string) =>
     token
       .command(usage)
@@ -360,6 +367,7 @@ function tokenCommands(program: Command, deps: HostDeps): void {
         "the kubeconfig file to use when talking to the cluster",
         ADMIN,
       );
+
   command(
     "create [token]",
     "This command will create a bootstrap token for you. If no [token] is given, a random one is generated.",
@@ -413,6 +421,7 @@ function tokenCommands(program: Command, deps: HostDeps): void {
         token,
       });
     });
+
   command("list", "This command will list all bootstrap tokens for you.").action(({ kubeconfig }) =>
     printTokens(deps, kubeconfig),
   );
@@ -420,6 +429,7 @@ function tokenCommands(program: Command, deps: HostDeps): void {
     "delete <tokens...>",
     "This command will delete a list of bootstrap tokens for you, by their IDs or in full.",
   ).action((tokens: string[], { kubeconfig }) => deleteTokens(deps, kubeconfig, tokens));
+
   token
     .command("generate")
     .description("Generate and print a bootstrap token, but do not create it on the server.")

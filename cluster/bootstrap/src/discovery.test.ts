@@ -83,6 +83,7 @@ test("rejects invalid input with kubeadm's messages", async () => {
       /^the second kubeconfig from the cluster-info ConfigMap \(using validated TLS\) was different/,
     ],
   ];
+
   for (const [args, message] of cases)
     await assert.rejects(
       run(...args),

@@ -38,12 +38,14 @@ export async function saveImages(
       mkdirSync(join(root, dir), { recursive: true });
     for (const binary of BINARIES) await copyBinary(root, lookPath(path, binary));
     await copyBinary(root, process.execPath);
+
     for (const component of ADDON_COMPONENTS) {
       for (const extension of ["js", "mjs"]) {
         const file = `${getBundlePath(component)}.${extension}`;
         copyFileSync(join(dist, file), join(root, DIST, file));
       }
     }
+
     const install = { node: "/bin/node", dist: DIST, path: PATH };
     const entries = ADDON_COMPONENTS.map((component, i) => ({
       name: images()[i]!,

@@ -77,12 +77,15 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
   const certificateKey = options.uploadCerts
     ? (options.certificateKey ?? createCertificateKey(deps.random))
     : undefined;
+
   terminal.print(`[init] Using Kubernetes version: ${GIT_VERSION}`);
   await phase("preflight", () => preflight(deps, layout, options.ignored));
   await phase("preflight", () => claimHost(terminal, layout, node.name, true));
   await phase("certs", () => writeCredentials(deps, spec, options.certificateNames));
+
   terminal.print(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
   await phase("control-plane", () => writeManifests(deps, layout, spec));
+
   const configuration = kubeletConfiguration(spec);
   const flags = failoverArgs(spec, "control-plane-kubelet");
   await phase("kubelet-start", () =>
@@ -92,6 +95,7 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
       deps,
     ),
   );
+
   const client = createClient(deps, "super-admin.conf");
   try {
     await phase("wait-control-plane", () => {
@@ -101,6 +105,7 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
       );
       return waitForControlPlane(deps, layout, spec);
     });
+
     await phase("upload-config", async () => {
       await putAll(client, clock, [adminBinding]);
       terminal.print(
@@ -112,6 +117,7 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
       );
       await putAll(client, clock, kubeletConfigObjects(configuration));
     });
+
     await phase("upload-certs", async () => {
       if (certificateKey)
         await uploadCertificates(deps, client, certificateKey, options.uploadCerts !== "permanent");
@@ -126,6 +132,7 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
   } finally {
     client.close();
   }
+
   // This output goes to a log, where the join command would only leak secrets.
   if (options.uploadCerts !== "permanent")
     terminal.print(doneText(deps, options, token, certificateKey));
@@ -164,6 +171,7 @@ async function createToken(
   await putAll(client, clock, [
     tokenSecret({ token, ttlMs: tokenTtlMs, description }, clock.now()),
   ]);
+
   note("Configured RBAC rules to allow Node Bootstrap tokens to get nodes");
   note(
     "Configured RBAC rules to allow Node Bootstrap tokens to post CSRs in order for nodes to get long term certificate credentials",
@@ -175,6 +183,7 @@ async function createToken(
     "Configured RBAC rules to allow certificate rotation for all node client certificates in the cluster",
   );
   await putAll(client, clock, BOOTSTRAP_PERMISSIONS);
+
   note('Creating the "cluster-info" ConfigMap in the "kube-public" namespace');
   const metadata = { name: "cluster-info", namespace: "kube-public" };
   await putAll(client, clock, [

@@ -87,6 +87,7 @@ export async function startControlPlane(
   const { clock, terminal } = deps;
   const node = spec.nodes[0]!;
   const client = createClient(deps, "admin.conf");
+
   try {
     const { items } = await client.list(Nodes, {
       labelSelector: "node-role.kubernetes.io/control-plane",
@@ -100,10 +101,12 @@ export async function startControlPlane(
           ) ?? [],
       )
       .map(({ address }) => address);
+
     const members = await addLearner(clock, others, node);
     terminal.print("[etcd] Announced new etcd member joining to the existing etcd cluster");
     const etcd = { "initial-cluster": members, "initial-cluster-state": "existing" };
     writeManifests(deps, layout, { ...spec, flags: { etcd } }, ["etcd"]);
+
     terminal.print(
       "[etcd] Waiting for the new etcd member to join the cluster. This can take up to 2m0s",
     );

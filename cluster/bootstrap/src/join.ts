@@ -153,6 +153,7 @@ async function preflight(
   const { terminal, path } = deps;
   terminal.print("[preflight] Running pre-flight checks");
   await runChecks([isRoot], options.ignored, terminal);
+
   const files = [joinPath(KUBERNETES, "kubelet.conf"), layout.bootstrapKubeconfig];
   const more = options.controlPlane
     ? [
@@ -165,11 +166,13 @@ async function preflight(
     options.ignored,
     terminal,
   );
+
   const { endpoint, discoveryToken: token, hashes, discoveryTimeoutMs: timeoutMs } = options;
   const cluster = await discover(deps, { endpoint, token, hashes, timeoutMs }).catch((error) => {
     throw wrapError("couldn't validate the identity of the API Server", error);
   });
   const access = bootstrapClientConfig(cluster, options.bootstrapToken);
+
   terminal.print(
     '[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...',
   );
@@ -180,6 +183,7 @@ async function preflight(
     if (options.behindNat && config[POD_NETWORK.key] !== POD_NETWORK.encrypted)
       throw new Error(NOT_ENCRYPTED);
     if (options.controlPlane) checkReady(clusterConfiguration, options.controlPlane.certificateKey);
+
     const failover = config[FAILOVER_KEY] === "fast" ? "fast" : "default";
     return {
       access,

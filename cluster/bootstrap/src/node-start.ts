@@ -44,6 +44,7 @@ export async function startNode(
   for (const dir of [layout.state, run]) chmodSync(dir, 0o700);
   await installNode(layout, dist);
   writeNode(layout, node);
+
   const kubeletFlags = [
     `--container-runtime-endpoint=unix://${layout.host.criSocket}`,
     ...(node.name === hostname().toLowerCase() ? [] : [`--hostname-override=${node.name}`]),
@@ -58,6 +59,7 @@ export async function startNode(
     `[kubelet-start] Writing kubelet configuration to file ${JSON.stringify(layout.kubeletConfig)}`,
   );
   replaceFile(layout.kubeletConfig, configuration);
+
   terminal.print("[kubelet-start] Starting the kubelet");
   if (supervise) return supervise(layout, node.name);
   const hint = await startSupervisor(layout);

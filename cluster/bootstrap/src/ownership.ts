@@ -42,6 +42,7 @@ export function nodePaths(layout: HostLayout, isControlPlane: boolean): string[]
     "bootstrap-kubelet.conf",
     ...(isControlPlane ? CONTROL_PLANE_KUBECONFIGS : []),
   ];
+
   return [
     host.manifests,
     host.pki,

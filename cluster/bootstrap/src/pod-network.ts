@@ -19,6 +19,7 @@ import { wrapError } from "./output.ts";
 export async function printPodNetwork(deps: HostDeps, kubeconfig: string): Promise<void> {
   const access = loadKubeconfig(kubeconfig, (path) => readFileSync(path, "utf8"));
   const client = deps.connect(access);
+
   try {
     const { data } = await client
       .get(ConfigMaps, "kubeadm-config", { namespace: "kube-system" })
@@ -28,6 +29,7 @@ export async function printPodNetwork(deps: HostDeps, kubeconfig: string): Promi
     const settings = parseClusterSettings(data?.["ClusterConfiguration"] ?? "");
     if (!settings.podSubnet)
       throw new Error("this cluster has no pod CIDR: 'kubeadm init' needs --pod-network-cidr");
+
     const address = new URL(access.server).hostname;
     const spec = {
       ...buildSpec({ name: "", address }, { ...settings, failover: "default" }),
@@ -39,6 +41,7 @@ export async function printPodNetwork(deps: HostDeps, kubeconfig: string): Promi
       installDirs,
       image: (component) => componentImage(component, spec),
     });
+
     deps.terminal.print(
       objects
         .map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false }))

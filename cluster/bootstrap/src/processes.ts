@@ -13,16 +13,19 @@ import type { HostLayout } from "./layout.ts";
 export function hostConfig(layout: HostLayout, name: string): NodeConfig {
   const install = hostInstall(layout);
   const { root, kubelet, cri, criSocket, podLogs } = layout.host;
+
   const command = (component: string, args: string[]) => ({
     argv: [...nodeCommand(install, component), ...args],
     env: componentEnv(install),
   });
+
   const service = (component: string, args: string[]) => ({
     name: component,
     command: command(component, args),
     logFile: join(layout.logs, `${component}.log`),
     recordFile: join(layout.run, `${component}.json`),
   });
+
   return NodeConfig.create({
     name,
     paths: { root, kubelet, runtime: cri, criSocket, podLogs },

@@ -57,9 +57,11 @@ export async function reset(deps: HostDeps, { force, ignored }: ResetOptions): P
       if (!/^y(es)?$/i.test(answer))
         throw new Error("won't proceed; the user didn't answer (Y|y) in order to continue");
     }
+
     terminal.print("[preflight] Running pre-flight checks");
     await runChecks([isRoot], ignored, terminal);
   });
+
   const ownership = await phase("cleanup-node", () => readOwnership() ?? ownershipOfOlderNode());
   if (!ownership) {
     terminal.print(
@@ -67,6 +69,7 @@ export async function reset(deps: HostDeps, { force, ignored }: ResetOptions): P
     );
     return;
   }
+
   await phase("cleanup-node", () => cleanUp(deps, ownership));
   terminal.print(HINT);
 }

@@ -102,6 +102,7 @@ export async function downloadCertificates(
   terminal.print(
     `[download-certs] Downloading the certificates in Secret ${JSON.stringify(NAME)} in the ${JSON.stringify(NAMESPACE)} Namespace`,
   );
+
   const { data = {} } = await client.get(Secrets, NAME, { namespace: NAMESPACE }).catch((error) => {
     if (!isNotFound(error)) throw error;
     throw new Error(
@@ -109,6 +110,7 @@ export async function downloadCertificates(
       { cause: error },
     );
   });
+
   const key = Buffer.from(certificateKey, "hex");
   const files = SHARED_FILES.map((file) => {
     const text = data[keyOf(file)];
@@ -125,6 +127,7 @@ export async function downloadCertificates(
       );
     }
   });
+
   terminal.print(`[download-certs] Saving the certificates to the folder: ${JSON.stringify(PKI)}`);
   for (const { path, content } of files) {
     mkdirSync(dirname(path), { recursive: true });

@@ -59,14 +59,17 @@ export async function createSupervisor(
 ): Promise<Component> {
   mkdirSync(layout.run, { recursive: true, mode: 0o700 });
   mkdirSync(layout.logs, { recursive: true });
+
   const agent = new Agent(deps);
   agent.configure(hostConfig(layout, node));
   await agent.node?.power.perform(PowerRequest_Action.ON);
   await agent.serve(AGENT_SOCKET);
+
   const port = agentPortServer(deps).listen(AGENT_PORT);
   port.on("error", (error) =>
     deps.log.error("other hosts can't reach this one's agent", { error }),
   );
+
   const failover = readNode(layout.nodeFile)?.failover ?? "default";
   const openDashboard = (actor: HostActor) =>
     openHostDashboard(
@@ -82,6 +85,7 @@ export async function createSupervisor(
         (error) => void deps.log.error("could not start the control server", { error }),
       )
     : undefined;
+
   return {
     async stop() {
       await (await controlServer)?.stop();

@@ -129,6 +129,7 @@ async function startDaemon(
 ): Promise<void> {
   // If the disk is full, a cluster from an earlier version must keep working without the marker.
   unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(settings.stateDir, CLUSTER_DIRECTORY));
+
   mkdirSync(dirname(settings.daemonLog), { recursive: true });
   const log = openSync(settings.daemonLog, "a");
   const child = spawn(process.execPath, daemonArguments(settings, hostEnv), {
@@ -139,6 +140,7 @@ async function startDaemon(
   });
   closeSync(log);
   child.unref();
+
   const deadlineMs = clock.monotonic() + START_TIMEOUT_MS;
   while (!(await acceptsConnections(settings.controlSocket))) {
     // flotillad exits with 0 if another one was started concurrently. We then wait for that one.

@@ -65,11 +65,13 @@ async function findContainer(run: RunProcess): Promise<Container | undefined> {
     "--format",
     format,
   ]);
+
   const lines = code === 0 ? output.split("\n").filter((line) => line.trim() !== "") : [];
   const all = lines.map((line): Container => {
     const [name = "", state = "", project = ""] = line.split(" ");
     return { name, state, isCompose: project !== "" };
   });
+
   const running = all.filter(({ state }) => state === "running");
   const found = running.length > 0 ? running : all;
   if (found.length > 1) {

@@ -55,6 +55,7 @@ export function groupCommands(program: Command): void {
     }
   }
   program.commandsGroup("Other:").helpCommand("help [command]", "Show the help of a command");
+
   const headings = Object.keys(GROUPS);
   const order = [...examples.keys()];
   const defaults = program.createHelp();

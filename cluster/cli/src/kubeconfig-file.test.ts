@@ -73,6 +73,7 @@ test("pruning removes our entries, and the current context only if it is ours", 
 test("writes, merges and prunes files, releases the lock, and doesn't overwrite a file that isn't a kubeconfig", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-kubeconfig-"));
   t.after(() => rmSync(dir, { recursive: true }));
+
   const file = join(dir, "sub/config");
   assert.equal(
     await writeContext(
@@ -88,9 +89,11 @@ test("writes, merges and prunes files, releases the lock, and doesn't overwrite 
     ),
   );
   assert.equal(parse(readFileSync(file, "utf8")).contexts.length, 4);
+
   await removeContext([file, join(dir, "absent")], "flotilla-b", systemClock);
   assert.equal(parse(readFileSync(file, "utf8")).contexts.length, 3);
   assert.equal(existsSync(`${file}.lock`), false);
+
   const bad = join(dir, "bad");
   writeFileSync(bad, "- a\n- b\n");
   await assert.rejects(

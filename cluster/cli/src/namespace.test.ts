@@ -19,6 +19,7 @@ async function requestedNamespace(
   mkdirSync(join(state, "run"), { recursive: true });
   writeFileSync(join(state, "cluster.json"), "{}");
   writeFileSync(join(state, ".flotilla-cluster"), "");
+
   const context = {
     cluster: "b",
     user: "b",
@@ -29,6 +30,7 @@ async function requestedNamespace(
     join(home, ".kube/config"),
     JSON.stringify({ contexts: [{ name: "flotilla-b", context }] }),
   );
+
   let requested = "";
   const handlers = {
     kubeconfig: () => ({ yaml: "", context: "flotilla-b", server: "" }),
@@ -49,6 +51,7 @@ async function requestedNamespace(
     await server.stop();
     rmSync(home, { recursive: true });
   });
+
   const proxies = { HTTPS_PROXY: "", HTTP_PROXY: "", NO_PROXY: "" };
   const hostEnv = {
     home,

@@ -73,12 +73,14 @@ export function readSettings(options: CommonOptions, hostEnv: HostEnvironment): 
   if (options.output !== undefined && options.output !== "text" && options.output !== "json") {
     throw new UsageError(`-o "${options.output}": use text or json`);
   }
+
   const stateDir = realPath(join(dir, name));
   if (basename(stateDir) !== name) {
     throw new UsageError(
       `${join(dir, name)} is a symbolic link to ${stateDir}, but a cluster's directory must have the cluster's name`,
     );
   }
+
   return {
     name,
     stateDir,

@@ -14,6 +14,7 @@ export function spawnRunner(
   ownFlags: Record<string, string | boolean>,
 ): Promise<number> {
   const settings = readSettings(options as Parameters<typeof readSettings>[0], hostEnv);
+
   // The dashboard's terminals use the last file.
   const kubeconfigs = [
     settings.kubeconfigFiles.join(":"),
@@ -31,6 +32,7 @@ export function spawnRunner(
     json: settings.output === "json",
   };
   const flagArgs = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
+
   return new Promise((done, reject) => {
     const child = spawn(process.execPath, [join(hostEnv.dist, `${runner}.mjs`), ...flagArgs], {
       stdio: "inherit",

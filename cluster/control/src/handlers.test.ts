@@ -58,6 +58,7 @@ async function serve(t: TestContext, optional: Partial<ControlBackend> = {}) {
     leader: async (component) => (component === "etcd" ? "cp1_7" : undefined),
     ...optional,
   };
+
   const directory = mkdtempSync(join(tmpdir(), "control-"));
   const address = `unix://${directory}/control.sock`;
   const server = await startServer({
@@ -65,6 +66,7 @@ async function serve(t: TestContext, optional: Partial<ControlBackend> = {}) {
     services: [bind(ControlService, controlHandlers(backend))],
   });
   const channel = new Channel(address, { clock: systemClock });
+
   t.after(async () => {
     channel.close();
     await server.stop();

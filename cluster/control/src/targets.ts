@@ -61,11 +61,14 @@ export function resolveTarget<C extends Component>(
   leaders: Leaders,
 ): Target<C> {
   if (nodes.includes(text)) return { kind: "node", name: text };
+
   const elected = parseLeaderAlias(text);
   if (elected) return leaderTarget(elected, components, leaders);
+
   const at = text.indexOf("@");
   const exact = components.filter((c) => c.name === text);
   if (exact.length > 0) return { kind: "components", components: exact };
+
   const split: [string, string] | undefined =
     at > 0 ? [text.slice(0, at), text.slice(at + 1)] : splitAtNode(text, nodes);
   if (split) {
@@ -73,14 +76,17 @@ export function resolveTarget<C extends Component>(
     const component = COMPONENT_ALIASES[alias] ?? alias;
     if (!nodes.includes(node))
       return { kind: "unknown", why: `there is no node "${node}"; there are ${nodes.join(", ")}` };
+
     const found = components.filter((c) => c.node === node && c.component === component);
     if (found.length > 0) return { kind: "components", components: found };
+
     const onNode = components.filter((c) => c.node === node).map((c) => c.component);
     return {
       kind: "unknown",
       why: `there is no "${component}" on ${node}; there are ${[...new Set(onNode)].join(", ")}`,
     };
   }
+
   const name = COMPONENT_ALIASES[text] ?? text;
   const replicas = components.filter((c) => c.component === name);
   if (replicas.length === 1) return { kind: "components", components: replicas };
@@ -90,6 +96,7 @@ export function resolveTarget<C extends Component>(
       why: `"${text}" runs on several nodes; specify one: ${replicas.map((c) => `${name}@${c.node}`).join(", ")}`,
     };
   }
+
   return {
     kind: "unknown",
     why: `there is no node or component "${text}"; \`flotilla status\` lists them`,

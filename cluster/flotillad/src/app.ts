@@ -104,11 +104,13 @@ export async function createFlotillad(
   config: FlotilladConfig,
 ): Promise<Component> {
   const { install, cniBinDir, isRoot, command, bindAddress } = config;
+
   const layout = clusterLayout(config.stateDir);
   mkdirSync(layout.run, { recursive: true, mode: 0o700 });
   // This directory also holds pods' files, which may include setuid root binaries that other users
   // must not run.
   chmodSync(layout.state, 0o700);
+
   if (
     !(await acquireSingletonLock(singletonLockName(layout.state), layout.controlSocket, deps.clock))
   ) {
@@ -116,6 +118,7 @@ export async function createFlotillad(
     deps.exit();
     return { stop: async () => {} };
   }
+
   if (config.hasContainerNodes && config.composeApiPort) moveApiPort(layout, config.composeApiPort);
   const { driver, uplink } = createDriver(layout, deps, config);
   const watchdog = createWatchdog(layout, install, command, deps);
@@ -128,6 +131,7 @@ export async function createFlotillad(
     registries,
     bindAddress,
   };
+
   const flotillad = await serveCluster(
     layout,
     { ...deps, ...tools, driver, uplink, watchdog },
@@ -138,6 +142,7 @@ export async function createFlotillad(
       token: config.dashboardToken,
     },
   );
+
   const containers = config.hasContainerNodes
     ? followContainers(flotillad.daemon, deps)
     : undefined;

@@ -112,6 +112,7 @@ await runMain(
       dist: flags["dist-dir"],
       path: searchPath(process.env.PATH ?? ""),
     };
+
     if (flags.doctor) {
       process.env.PATH = install.path;
       const config = {
@@ -127,18 +128,22 @@ await runMain(
           process.exit(2);
         },
       );
+
       writeSync(1, formatReport(findings, flags.doctor === "json" ? "json" : "text"));
       process.exit(findings.some(({ status }) => status === "error") ? 1 : 0);
     }
+
     const stateDir = realpathSync(flags["state-dir"]);
     if (flags.remove) {
       process.env.PATH = install.path;
       await deleteCluster(deps, { stateDir, dockerEndpoint: flags["docker-endpoint"], isRoot });
       process.exit(0);
     }
+
     // On a full disk, a cluster from an earlier version must keep working without the marker.
     unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(stateDir, CLUSTER_DIRECTORY));
     setSessionPriority(NICE);
+
     return createFlotillad(
       {
         ...deps,

@@ -81,6 +81,7 @@ export class Agent {
   private handlers(): Handlers<typeof NodeAgentService> {
     const { clock, log } = this.deps;
     const done = async (operation: Promise<void>) => operation.then(() => ({}));
+
     return {
       configure: unaryHandler((config) => this.configure(config)),
       status: unaryHandler(async () => {

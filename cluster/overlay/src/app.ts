@@ -76,13 +76,16 @@ export class Overlay {
     const local = self && getPeer(self);
     // The controller manager assigns the pod CIDR shortly after the node registers.
     if (!local) return;
+
     if (!this.link || local.pods !== this.local?.pods || local.host !== this.local.host) {
       this.deps.writeCniConfig(local.pods, hasFlotillaKubelet(self));
       await this.open(local);
     }
+
     const after = buildPeers(nodes.lister.list(), this.config.nodeName);
     const { removed, added } = diffPeers(this.peers, after);
     if (removed.length + added.length === 0) return;
+
     const { device } = this.config;
     await this.link!.change(removed, added);
     const withdrawn = removed.filter(({ pods }) => !after.some((peer) => peer.pods === pods));
@@ -98,6 +101,7 @@ export class Overlay {
         `route replace ${pods} via ${gateway} dev ${device} onlink`,
       ]),
     );
+
     this.peers = after;
     const names = (peers: readonly Peer[]) => peers.map(({ host, gateway }) => host ?? gateway);
     this.deps.log.info("peers changed", { added: names(added), removed: names(removed) });
@@ -120,6 +124,7 @@ export class Overlay {
     this.local = undefined;
     this.peers = [];
     await this.remove(`link delete ${device}`);
+
     const link = await this.deps.createLink(local);
     // If a step below fails, the retry closes this link, and with it the UDP port that the next one
     // needs.
@@ -130,6 +135,7 @@ export class Overlay {
       `link set ${device} up`,
       `address replace ${local.gateway}/32 dev ${device}`,
     );
+
     this.local = local;
     this.deps.log.info("serving", {
       device,

@@ -57,6 +57,7 @@ export class FrameCipher {
   /** Decrypts a datagram. Returns undefined if authentication fails or it is a replay. */
   open(datagram: Buffer): Buffer | undefined {
     if (datagram.length <= CIPHER_BYTES) return undefined;
+
     const name = datagram.toString("latin1", 0, SESSION_BYTES);
     const known = this.sessions.get(name);
     const key = known?.key ?? this.keyOf(datagram.subarray(0, SESSION_BYTES));
@@ -66,6 +67,7 @@ export class FrameCipher {
       (counter <= known.newest - WINDOW || known.replayWindow[counter % WINDOW] === counter)
     )
       return undefined;
+
     const end = datagram.length - TAG_BYTES;
     const cipher = createDecipheriv("aes-256-gcm", key, nonceOf(datagram)).setAuthTag(
       datagram.subarray(end),
@@ -76,6 +78,7 @@ export class FrameCipher {
     } catch {
       return undefined; // the tag is wrong, for which Node has no error code
     }
+
     // The window is only allocated for an authenticated sender.
     const session = known ?? { key, newest: 0, replayWindow: new Float64Array(WINDOW) };
     session.replayWindow[counter % WINDOW] = counter;

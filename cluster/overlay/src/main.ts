@@ -64,10 +64,12 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
     { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "overlay" },
   );
   const informers = createInformerFactory({ ...deps, client });
+
   const keyFile = flags["encryption-key-file"];
   const cipher = keyFile ? new FrameCipher(readFileSync(keyFile), deps.random) : undefined;
   if (cipher && flags.backend === "kernel")
     throw new FlagError("--encryption-key-file: the kernel's VXLAN can't encrypt packets");
+
   const createLink = (config: LinkConfig) => {
     if (cipher) return createEncryptedLink(config, cipher, deps.clock);
     if (!hasAddress(config.local))
@@ -81,8 +83,10 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
       return createUserspaceLink(config);
     });
   };
+
   await runNft(buildRules(flags.interface, flags["cluster-cidr"]));
   await run(["sh", "-c", acceptScript(flags["cluster-cidr"])]);
+
   const overlay = new Overlay(
     {
       ...deps,
@@ -101,6 +105,7 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
   );
   const stopped = new AbortController();
   informers.start(stopped.signal);
+
   return {
     async stop() {
       stopped.abort();

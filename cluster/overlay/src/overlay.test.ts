@@ -126,6 +126,7 @@ test("a link whose configuration has failed is closed before the retry opens its
     random: seededRandom(1),
     log: silentLogger,
   });
+
   let isPortOpen = false;
   const createLink = async () => {
     if (isPortOpen) throw new Error("EADDRINUSE");
@@ -141,6 +142,7 @@ test("a link whose configuration has failed is closed before the retry opens its
   const ip = async (...lines: string[]) => {
     if (lines.includes("link set vx0 up") && ++attempts === 1) throw new Error("no");
   };
+
   const deps = {
     clock,
     log: silentLogger,
@@ -151,10 +153,12 @@ test("a link whose configuration has failed is closed before the retry opens its
     writeCniConfig() {},
   };
   const overlay = new Overlay(deps, { device: "vx0", nodeName: "a" });
+
   const stop = new AbortController();
   informers.start(stop.signal);
   await clock.advanceAsync(20_000);
   stop.abort();
+
   assert.equal(attempts, 2);
   overlay.close();
   assert.equal(isPortOpen, false);

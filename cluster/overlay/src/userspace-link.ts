@@ -49,6 +49,7 @@ export async function createUserspaceLink({ name, port }: LinkConfig): Promise<L
   const hosts = new Map<string, string>();
   const socket = await openSocket(port);
   const known = new Set<string>();
+
   const device = openTapFor(socket, name, (write) => {
     socket.on("message", (datagram, { address }) => {
       const frame = known.has(address) ? decapsulate(datagram) : undefined;
@@ -59,6 +60,7 @@ export async function createUserspaceLink({ name, port }: LinkConfig): Promise<L
       if (host) socket.send(encapsulate(frame), port, host, () => {});
     };
   });
+
   return {
     kind: "userspace VXLAN",
     overheadBytes: OVERHEAD_BYTES,

@@ -71,6 +71,7 @@ export class SystemContainers {
       { filter },
       { timeoutMs: TIMEOUT_MS },
     );
+
     const all = await Promise.all(
       containers.map(async ({ id }) => ({
         id,
@@ -78,6 +79,7 @@ export class SystemContainers {
       })),
     );
     this.started = new Map(all.flatMap(({ id, found }) => (found?.main ? [[id, found]] : [])));
+
     const newest = new Map<string, ContainerInfo>();
     for (const { found } of all) {
       if (!found) continue;
@@ -90,6 +92,7 @@ export class SystemContainers {
       )
         newest.set(key, found);
     }
+
     return [...newest.values()];
   }
 

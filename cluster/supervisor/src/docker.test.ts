@@ -20,6 +20,7 @@ test("hundreds of containers are removed with bounded concurrency, and failed re
       remaining.delete(id);
     },
   };
+
   let done = false;
   const removal = removeContainers({ clock, docker: docker as Docker, log: silentLogger }, [
     "flotilla.cluster=a",
@@ -29,5 +30,6 @@ test("hundreds of containers are removed with bounded concurrency, and failed re
     await new Promise(setImmediate);
   }
   await removal;
+
   assert.deepEqual([remaining.size, maxInFlight], [0, 8]);
 });

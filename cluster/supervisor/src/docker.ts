@@ -47,6 +47,7 @@ const REMOVAL_MS = 180_000;
 /** @param endpoint a unix socket, written as in DOCKER_HOST: unix:///var/run/docker.sock */
 export function createDocker(endpoint: string): Docker {
   const socketPath = endpoint.replace(/^unix:\/\//, "");
+
   const send = (
     method: string,
     path: string,
@@ -64,11 +65,13 @@ export function createDocker(endpoint: string): Docker {
       req.on("error", reject);
       req.end();
     });
+
   const get = async <T>(path: string): Promise<T> => {
     const { code, body } = await send("GET", path);
     if (code !== 200) throw new Error(`docker: GET ${path}: ${code} ${body}`);
     return JSON.parse(body);
   };
+
   let apiVersion: string | undefined;
   const call = async (method: string, path: string, timeout?: number) => {
     apiVersion ??= negotiateApiVersion(await get("/version"));
@@ -78,6 +81,7 @@ export function createDocker(endpoint: string): Docker {
     if (response.code === 400) apiVersion = undefined; // the daemon may have been upgraded
     return response;
   };
+
   return {
     async describe() {
       const version = await get<DockerVersion>("/version");

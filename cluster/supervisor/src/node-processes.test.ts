@@ -21,6 +21,7 @@ test("a pod's processes are found through its pause process, without the contain
     stdio: "ignore",
   });
   const hostProcess = spawn(pause, ["600"], { stdio: "ignore" });
+
   try {
     await eventually(
       "the pod has its own network",

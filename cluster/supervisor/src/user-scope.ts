@@ -109,6 +109,7 @@ export class UserScope {
       ["CollectMode", "s", "inactive-or-failed"],
       ["PIDs", "au", 1, pid],
     ];
+
     await callSystemd(
       "StartTransientUnit",
       "ssa(sv)a(sa(sv))",
@@ -118,6 +119,7 @@ export class UserScope {
       ...properties.flat(),
       0,
     );
+
     // The call only queues a job.
     const deadlineMs = this.clock.monotonic() + TIMEOUT_MS;
     while (!isIn(pid, this.cgroup)) {

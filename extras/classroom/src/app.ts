@@ -32,6 +32,7 @@ export async function createClassroomService(
 ): Promise<ClassroomService> {
   const { clock, client, log } = deps;
   const { namespace, template, key } = config;
+
   const manager = new Manager(deps);
   const { informers } = manager;
   const recorder = manager.eventRecorder({ component: "flotilla-classroom" });
@@ -43,6 +44,7 @@ export async function createClassroomService(
     template,
     key,
   });
+
   const locator = new ClusterLocator(informers, namespace, key);
   const fetchResults = fetchLabResults.bind(undefined, clock);
   const collector = new ResultsCollector(
@@ -55,12 +57,14 @@ export async function createClassroomService(
     const collecting = collector.run(signal);
     return [controller, { stopped: () => collecting }];
   });
+
   const running = manager.start();
   const proxy = await new DashboardProxy(
     locator,
     new UsageRecorder({ client, clock, log }, namespace),
     log,
   ).listen(config.address, config.port);
+
   return {
     checks: manager.checks(),
     async stop() {

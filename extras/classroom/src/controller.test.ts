@@ -27,6 +27,7 @@ test("a cluster starts when its student uses it, and is paused when idle", async
       ["ben", "Paused"],
     ],
   );
+
   const used = { metadata: { annotations: { [LAST_USED]: rfc3339(c.clock.now()) } } };
   await c.api.patch(
     StatefulSets,
@@ -37,12 +38,14 @@ test("a cluster starts when its student uses it, and is paused when idle", async
   await c.run(1000);
   assert.equal(c.sets().get("math-ana")!.spec!.replicas, 1);
   assert.equal(c.found().status!.clusters[0]!.phase, "Starting");
+
   await c.api.updateStatus(StatefulSets, {
     ...c.sets().get("math-ana")!,
     status: { replicas: 1, readyReplicas: 1 },
   } as StatefulSet);
   await c.run(1000);
   assert.equal(c.found().status!.running, 1);
+
   await c.run(31 * MINUTE_MS);
   assert.equal(c.sets().get("math-ana")!.spec!.replicas, 0);
   const messages = c.api.all(Events).map(({ message }) => message);
@@ -105,6 +108,7 @@ test("objects with another owner are neither overwritten nor deleted", async () 
   // The template has no Service, so this one doesn't keep the cluster from being created.
   c.api.seed(Services, { metadata: { name: "math-ben", ...at }, spec: {} });
   const secret = await c.api.get(Secrets, "math-ana", at);
+
   await c.run(2000);
   assert.deepEqual([...c.sets().keys()], ["math-ben"]);
   assert.ok(
@@ -112,6 +116,7 @@ test("objects with another owner are neither overwritten nor deleted", async () 
       .all(Events)
       .some(({ message }) => message?.includes("the Secret math-ana already exists")),
   );
+
   await c.api.patch(
     Classrooms,
     "math",

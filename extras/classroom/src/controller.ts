@@ -58,6 +58,7 @@ export function startClassroomController(context: ClassroomContext): Reconciler 
       const { name } = splitKey(key);
       const classroom = classrooms.lister.get(name, namespace);
       if (!classroom || classroom.metadata.deletionTimestamp) return undefined;
+
       const plan = planClassroom({
         classroom,
         sets: sets.lister.list({ namespace }),
@@ -70,6 +71,7 @@ export function startClassroomController(context: ClassroomContext): Reconciler 
         idleTimeoutMs: parseDuration(classroom.spec.idleTimeout)!,
         nowMs: clock.now(),
       });
+
       if (!semanticEqual(plan.status, classroom.status)) {
         const body = {
           metadata: { resourceVersion: classroom.metadata.resourceVersion },
@@ -82,6 +84,7 @@ export function startClassroomController(context: ClassroomContext): Reconciler 
           { namespace, subresource: "status" },
         );
       }
+
       await applyPlan(context, classroom, plan);
       return plan.requeueAfterMs === undefined
         ? undefined
@@ -104,6 +107,7 @@ async function applyPlan(
   plan: ClassroomPlan,
 ): Promise<void> {
   const { client, recorder, namespace } = context;
+
   const errors: unknown[] = [];
   for (const cluster of plan.write) {
     try {
@@ -120,6 +124,7 @@ async function applyPlan(
       errors.push(error);
     }
   }
+
   for (const name of plan.remove) {
     for (const type of KINDS) {
       const object = await client.get(type, name, { namespace }).catch(ignoreNotFound);
@@ -130,6 +135,7 @@ async function applyPlan(
     }
     recorder.event(classroom, "Normal", "Removed", `Removed the cluster ${name}`);
   }
+
   if (errors.length > 0) throw errors[0];
 }
 

@@ -16,6 +16,7 @@ function simulate(random: Random) {
   const c = startWithClassroom(classroom(["ana", "ben"]));
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const rejections: (() => void)[] = [];
+
   const some = () => NAMES.filter(() => pick(true, false)).concat("zoe");
   const change = (spec: object) =>
     c.api.patch(Classrooms, "math", { type: "merge", body: { spec } }, { namespace: NAMESPACE });
@@ -28,6 +29,7 @@ function simulate(random: Random) {
       { namespace: NAMESPACE },
     );
   };
+
   const steps: Record<string, () => unknown> = {
     students: () => change({ students: some() }),
     size: () => change({ workers: pick(1, 2, 3) }),
@@ -49,6 +51,7 @@ function simulate(random: Random) {
     drop: () => c.api.disconnectWatches(),
     wait: () => c.run(pick(1, 10, 40) * MINUTE_MS),
   };
+
   const step = async () => {
     // Students who have left can't use their clusters, and the injected API errors also hit the
     // simulated users.
@@ -57,9 +60,11 @@ function simulate(random: Random) {
     });
     await c.run(1000);
   };
+
   const stopFaults = () => {
     for (const stop of rejections) stop();
   };
+
   return { ...c, change, use, step, stopFaults };
 }
 
@@ -70,10 +75,12 @@ for (let seed = 1; seed <= 12; seed++) {
     for (let i = 0; i < 40; i++) await w.step();
     w.stopFaults();
     await w.run(31 * MINUTE_MS);
+
     await w.change({ students: ["ana", "ben", "mia"], workers: 4, paused: false });
     await w.run(MINUTE_MS);
     await w.use("ben");
     await w.run(10 * MINUTE_MS);
+
     const replicas = Object.fromEntries(
       [...w.sets()].map(([name, set]) => [name, set.spec!.replicas]),
     );

@@ -64,10 +64,12 @@ await runMain(
             tokenFile: `${SERVICE_ACCOUNT}/token`,
           },
         );
+
     const client = createClient(
       { ...deps, readFile },
       { ...access, userAgent: "flotilla-classroom" },
     );
+
     const address = flags["bind-address"] || undefined;
     const service = await createClassroomService(
       { ...deps, client },
@@ -79,10 +81,12 @@ await runMain(
         port: flags.port,
       },
     );
+
     const checks = [eventLoopCheck(deps.clock), ...service.checks];
     const healthServer = await servePages(address, flags["healthz-port"], async (path) =>
       path === "/healthz" ? healthPage(path, checks, new URLSearchParams()) : undefined,
     );
+
     return {
       async stop() {
         healthServer.close();

@@ -31,6 +31,7 @@ export function requestEvent(line: string, node: string): ClusterEvent | undefin
     responseStatus,
     ...times
   } = JSON.parse(line) as AuditEvent;
+
   const client = userAgent.split(/[/ ]/)[0]!;
   if (
     stage !== "ResponseComplete" ||
@@ -39,6 +40,7 @@ export function requestEvent(line: string, node: string): ClusterEvent | undefin
     client === COMPONENT_USER_AGENT
   )
     return undefined;
+
   const { resource, subresource, namespace, name } = objectRef;
   const at = Date.parse(times.stageTimestamp);
   return {

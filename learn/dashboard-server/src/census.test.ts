@@ -64,6 +64,7 @@ test("pods on real nodes and the first pods of each workload are always listed",
 test("the census counts listed and unlisted pods, and has one example of each problem", () => {
   const { sources, view } = largeCluster();
   for (const n of [5, 1100, 1101]) view.set(pod("web", n, "hollow-2", "False"), 1, false);
+
   const [serviceView, sliceView] = services(sources);
   for (const name of ["web", "typo"]) {
     serviceView.set(
@@ -81,6 +82,7 @@ test("the census counts listed and unlisted pods, and has one example of each pr
     { addresses: [], targetRef: { kind: "Pod", namespace: "default", name: "web-1199" } },
   ];
   sliceView.set({ metadata, addressType: "IPv4", endpoints } as EndpointSlice, 1, false);
+
   assert.deepEqual(takeCensus(sources), {
     groups: [
       { pool: "hollow", zone: "a", nodes: 1, ready: 1, pods: 1197 },

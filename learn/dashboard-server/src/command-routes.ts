@@ -62,6 +62,7 @@ export function commandRoutes(
       durationMs,
       owner: OWNER,
     });
+
     const amount = {
       loss: `--percent ${lossPercent}`,
       delay: `--latency ${delayMs}ms`,

@@ -41,12 +41,14 @@ test("during a drill, frames have no events and no faults, and afterward the fau
   const live = new LiveTable(() => {});
   const stream = new FrameStream(new FakeClock(), live);
   const seen: string[] = [];
+
   const note = ({ full, entries, events }: Frame) =>
     seen.push(
       [full && "full", ...Object.keys(entries), ...events.map(({ type }) => type)]
         .filter(Boolean)
         .join(" "),
     );
+
   const step = (cluster: ClusterEntry, hits: number) => {
     live.set("cluster/a", cluster);
     live.set("fault/f1", { ...FAULT, hits });
@@ -55,12 +57,14 @@ test("during a drill, frames have no events and no faults, and afterward the fau
     assert.ok(frame);
     stream.send(frame);
   };
+
   stream.subscribe(note);
   step(CLUSTER, 1);
   step({ ...CLUSTER, isLocked: true }, 2);
   step({ ...CLUSTER, isLocked: true }, 3);
   stream.subscribe((frame) => note(frame))();
   step(CLUSTER, 3);
+
   assert.deepEqual(seen, [
     "full",
     "cluster/a fault/f1 acted",

@@ -99,6 +99,7 @@ export function experimentRoutes({
     "POST experiment": async (_query, body): Promise<ActionReply> => {
       const other = running()[0] ?? starting;
       if (other) throw new UsageError(`the experiment ${other.experiment} is already running`);
+
       const file = fileOf(body as ExperimentRequest);
       const { command, env } = flotilla();
       // The experiment survives flotillad. The next flotillad finds it by its record in
@@ -111,8 +112,10 @@ export function experimentRoutes({
       await new Promise<void>((resolve, reject) =>
         child.once("spawn", resolve).once("error", reject),
       );
+
       starting = { experiment: basename(file, ".yaml"), since: rfc3339(clock.now()) };
       child.once("exit", () => (starting = undefined)).unref();
+
       return {
         command: formatCommand(
           "chaos",

@@ -87,6 +87,7 @@ export class Poller {
       const isActive = idleMs === undefined ? this.watchers > 0 : this.isWatched;
       const periodMs = isActive ? watchedMs : idleMs;
       const running = cluster();
+
       if (periodMs !== undefined && running) {
         isSuspended = false;
         try {
@@ -101,6 +102,7 @@ export class Poller {
         isSuspended = true;
         collector.suspend?.();
       }
+
       await sleep(
         this.clock,
         periodMs === undefined ? SUSPEND_MS : periodMs * this.intervalFactor,

@@ -18,8 +18,10 @@ export function segmentFiles(dir: string): SegmentFiles {
   } catch {
     // The disk is full. flotillad works without a recording, and logs when writes fail.
   }
+
   const plain = (start: number) => join(dir, `${start}.jsonl`);
   const gzipPath = (start: number) => `${plain(start)}.gz`;
+
   return {
     list() {
       const sizes = new Map<number, number>();
@@ -33,6 +35,7 @@ export function segmentFiles(dir: string): SegmentFiles {
     async pack(start) {
       const text = await readFile(plain(start)).catch(undefinedIfMissing);
       if (!text) return statSync(gzipPath(start)).size;
+
       const compressed = await promisify(gzip)(text);
       // The compressed file is renamed into place atomically. If flotillad crashes before the
       // removal, both exist with the same contents.

@@ -48,21 +48,25 @@ export function openTerminal(deps: TerminalDeps, socket: WebSocket, query: URLSe
     socket.send(Buffer.from(`${(error as Error).message}\r\n`));
     return socket.close();
   }
+
   const resize = (columns: number, rows: number) => {
     const isSize = [columns, rows].every(
       (value) => Number.isInteger(value) && value > 0 && value <= MAX_SIZE,
     );
     if (isSize && child.pid) void resizeTerminal(deps.clock, child.pid, columns, rows);
   };
+
   const show = (data: Buffer) => {
     socket.send(data, () => socket.bufferedAmount <= MAX_UNREAD_BYTES && child.stdout?.resume());
     if (socket.bufferedAmount > MAX_UNREAD_BYTES) child.stdout?.pause();
   };
+
   child.stdout?.on("data", show);
   child.stderr?.on("data", show);
   child.stdin?.on("error", () => {}); // the shell has exited
   child.on("error", (error) => show(Buffer.from(`${error.message}\r\n`)));
   child.on("close", () => socket.close());
+
   socket.on("close", () => child.kill("SIGHUP"));
   socket.on("message", (data: Buffer, isBinary) => {
     if (isBinary) return void child.stdin?.write(data);

@@ -23,6 +23,7 @@ export function whyRoutes({
         (field) => query.get(field) ?? "",
       ) as [string, string, string];
       const object = type && name ? [formatKind(type), name] : [];
+
       const args = [
         "why",
         "-o",
@@ -31,6 +32,7 @@ export function whyRoutes({
         "--",
         ...object,
       ];
+
       try {
         return JSON.parse(
           await run([cliWrapper(layout, install), ...args], {

@@ -32,10 +32,12 @@ function App() {
   const texts = useTexts();
   const connection = dashboard.connection.value;
   const side = dashboard.panel.value ?? "details";
+
   useEffect(() => {
     document.documentElement.lang = language.value;
     document.documentElement.dataset["theme"] = theme.value;
   }, [language.value, theme.value]);
+
   return (
     <div
       class="page"

@@ -117,18 +117,22 @@ test("an object's YAML can be edited, and API server errors are shown", () =>
     const text = page.getByRole("textbox", { name: "YAML of web" });
     const replace = async (replicas: number) =>
       text.fill((await text.inputValue()).replace(/replicas: .*/, `replicas: ${replicas}`));
+
     await replace(-1);
     await page.keyboard.press("Control+Enter");
     await shows(page, ".problem", /spec\.replicas: Invalid value: -1/);
+
     // Unapplied edits survive navigation.
     await page.locator(".node-name", { hasText: "worker1" }).click();
     await shows(page, ".details h2", /worker1/);
     await page.getByRole("button", { name: "Objects" }).click();
     assert.match(await text.inputValue(), /replicas: -1/);
+
     await replace(5);
     server.objects.pause();
     await page.getByRole("button", { name: "Apply", exact: true }).click();
     await shows(page, ".problem", /This object has been modified.*spec\.paused true/);
+
     await page.getByRole("button", { name: "Merge with my changes" }).click();
     assert.match(await text.inputValue(), /replicas: 5\n {2}paused: true/);
     await page.getByRole("button", { name: "Apply", exact: true }).click();
@@ -138,6 +142,7 @@ test("an object's YAML can be edited, and API server errors are shown", () =>
       /deployment\.apps\/web edited.*kubectl edit deployments\.apps web -n default/,
     );
     await page.locator(".problem").waitFor({ state: "detached" });
+
     await page.locator("input[type=range]").fill(String(Date.now() - 2000));
     await shows(page, ".details", /You are viewing a past state, which is read-only/);
     assert.equal(await text.count(), 0);
@@ -179,6 +184,7 @@ test("an experiment can be started, and its output and verdict are shown", () =>
   visit("en-US", async (page) => {
     await page.getByRole("button", { name: "Experiments" }).click();
     await shows(page, ".details", /There are no reports yet/);
+
     await page.getByRole("button", { name: "Start: etcd-leader" }).click();
     await shows(page, ".toast", /flotilla chaos run examples\/chaos\/etcd-leader\.yaml/);
     await shows(page, ".run", /killed etcd-cp3.*etcd is led by cp2/s);
@@ -193,16 +199,19 @@ test("an experiment can be started, and its output and verdict are shown", () =>
         .evaluate((element) => getComputedStyle(element).fontWeight),
       "700",
     );
+
     server.experiments.finish();
     await shows(page, ".run h3", /Last run: etcd-leader passed/);
     await shows(page, ".live-report p", /recovered within/);
     const report = page.getByRole("link", { name: "Open the report" });
     assert.equal(await report.getAttribute("href"), "report?page=etcd-leader-0.html");
+
     const text = "kind: Experiment\nmetadata:\n  name: mine\n";
     await page
       .getByLabel("Run an experiment file")
       .setInputFiles({ name: "mine.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) });
     await shows(page, ".run h3", /^mine/);
+
     await page.getByRole("button", { name: "Stop" }).click();
     await shows(page, ".run h3", /Last run: mine aborted/);
     await eventually(
@@ -372,6 +381,7 @@ test("a saved file shows the cluster at any point in time, without a server", as
   }
   const events = frames.flatMap((frame) => frame.events);
   const excerpt: Excerpt = { from: start, to: end, frames, events, thinned: false, objects: [] };
+
   const dir = mkdtempSync(join(tmpdir(), "flotilla-file-"));
   const file = join(dir, "saved.html");
   const recording = gzipSync(JSON.stringify(excerpt)).toString("base64");
@@ -379,6 +389,7 @@ test("a saved file shows the cluster at any point in time, without a server", as
     file,
     readFileSync(join(DIR, "recorded.html"), "utf8").replace("RECORDING", recording),
   );
+
   const checkPage = async (page: Page) => {
     await shows(page, "h1", /^etcd leader: cp[13]/);
     await shows(page, ".summary", /etcd on cp2 was killed/);
@@ -386,11 +397,13 @@ test("a saved file shows the cluster at any point in time, without a server", as
     await page.locator("input[type=range]").fill(String(start + 10_000));
     await shows(page, "h1", /^etcd leader: cp2/);
     assert.deepEqual(await page.getByRole("button", { name: /Kill|Terminal/ }).count(), 0);
+
     await page.getByRole("button", { name: "Labs" }).click();
     await shows(page, ".details", /This is a saved file, and labs need a running cluster/);
     await page.getByRole("button", { name: "Jump to end" }).click();
     await shows(page, "h1", /^etcd leader: cp[13]/);
   };
+
   try {
     await visit("en-US", checkPage, undefined, pathToFileURL(file).href);
   } finally {

@@ -52,6 +52,7 @@ async function checkScene(
     server.cluster.act({ action: "kill", target: "etcd-leader" });
     server.pass(15_000);
     prepare?.(server);
+
     await page.setViewportSize(SCREEN);
     await page.emulateMedia({ colorScheme: "light" });
     await page.clock.setFixedTime(server.now());
@@ -59,15 +60,19 @@ async function checkScene(
     await dropLongTimers(page);
     await page.locator(".node").first().waitFor();
     await show?.(page, server);
+
     const findViolations = async (rules?: string[]): Promise<string[]> =>
       process.env["UPDATE_TESTDATA"] ? [] : accessibilityViolations(page, rules);
     const check = (variant: string) =>
       checkScreenshot(`${name}-${variant}`, () => page.screenshot());
+
     await check("light");
     const violations = await findViolations();
+
     await page.emulateMedia({ colorScheme: "dark" });
     await check("dark");
     violations.push(...(await findViolations(["color-contrast"])));
+
     if (isMain) await checkMain(page, check);
     assert.deepEqual(violations, []);
   } finally {

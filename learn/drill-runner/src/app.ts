@@ -36,12 +36,14 @@ export async function createDrillRunner(
     json: config.json,
     colors: config.terminal,
   };
+
   const run = async (): Promise<number> => {
     if (command.action === "follow") return follow(env, input, terminal);
     return command.action === "test"
       ? test(env, command, terminal)
       : runDrillCommand(env, command, terminal);
   };
+
   void run()
     .catch((error) => {
       printError(env, error, terminal);
@@ -49,6 +51,7 @@ export async function createDrillRunner(
     })
     .finally(() => env.close())
     .then(exit);
+
   return {
     // Every command can be interrupted: the active drill always has what it takes to reset or stop
     // it.

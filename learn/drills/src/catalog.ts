@@ -65,9 +65,11 @@ function readCause(path: string, text: string, known: Omit<Catalog, "library">):
   const cause = readFixture<Omit<Cause, "topic">>(path, text, CAUSE);
   const errors = new FieldErrors();
   validateName(cause, path, errors);
+
   const symptom = known.symptoms.find(({ name }) => name === cause.symptom);
   if (symptom) validateVariables(cause, [known.application, symptom], errors);
   else errors.invalid("spec.symptom", cause.symptom, "there is no such file in symptoms/");
+
   if (known.causes.some(({ name }) => name === cause.name))
     errors.duplicate("metadata.name", cause.name);
   for (const language of ["en", "es"] as const) {
@@ -77,12 +79,14 @@ function readCause(path: string, text: string, known: Omit<Catalog, "library">):
   }
   if (cause.en.hints.length !== cause.es.hints.length)
     errors.invalidOmitValue("spec.es.hints", "must have as many items as spec.en.hints");
+
   const needs = { ...cause.needs, snapshots: cause.layer !== "workload" && cause.cleanUp === "" };
   if (needs.snapshots && !needs.realNodes)
     errors.invalidOmitValue(
       "spec.cleanUp",
       "is required outside the layer workload, because the playground has no snapshots",
     );
+
   const [, topic = ""] = CAUSE_PATH.exec(path) ?? [];
   if (!isTopic(topic)) {
     errors.invalid("(the directory)", topic, `must be one of ${Object.keys(TOPICS).join(", ")}`);

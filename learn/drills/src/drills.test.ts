@@ -211,6 +211,7 @@ function journalOf(causes: string[], ...events: DrillEvent[]): DrillEntry[] {
 describe("scoring", () => {
   const hint: DrillEvent = { type: "hinted", sinceMs: 0, cause: "a" };
   const answer = (...causes: string[]): DrillEvent => ({ type: "answered", causes });
+
   const CASES: [title: string, events: DrillEvent[], outcome: string, points: number][] = [
     ["both causes named", [PASS, answer("b", "a")], "solved", 100],
     ["one of two named", [PASS, answer("a")], "misdiagnosed", 85],
@@ -239,6 +240,7 @@ describe("scoring", () => {
     ["a repair after giving up", [{ type: "gave-up" }, PASS, answer("a", "b")], "gave-up", 0],
     ["a timeout after the repair", [PASS, { type: "timed-out" }], "timed-out", 70],
   ];
+
   for (const [title, events, outcome, points] of CASES) {
     test(`${title}: ${points} points`, () => {
       const attempt = replayDrill(journalOf(["a", "b"], ...events));

@@ -134,16 +134,19 @@ export function createDrill(
     ...clusterVariables(seed, nodes),
     ...drawVariables(seed, catalog.application),
   };
+
   const bindSymptom = (name: string) => {
     const symptom = catalog.symptoms.find((each) => each.name === name);
     assert(symptom, `the catalog has no symptom ${name}`);
     const ticket = randomItem(randomFor(seed, "ticket", name), symptom.tickets);
     return { ...symptom, ticket, variables: { ...variables, ...drawVariables(seed, symptom) } };
   };
+
   const bindCause = (cause: Cause) => ({
     ...cause,
     variables: { ...bindSymptom(cause.symptom).variables, ...drawVariables(seed, cause) },
   });
+
   const symptoms = [...new Set(causes.map(({ symptom }) => symptom))];
   return {
     ...draw,

@@ -68,6 +68,7 @@ export function replayDrill([started, ...entries]: readonly DrillEntry[]): Attem
 function apply(attempt: Attempt, entry: DrillEntry): Attempt {
   const { state } = attempt.progress;
   if (state === "finished") return attempt;
+
   const finish = (outcome: Outcome, named: string[]): Attempt => ({
     ...attempt,
     progress: {
@@ -78,6 +79,7 @@ function apply(attempt: Attempt, entry: DrillEntry): Attempt {
       atMs: entry.atMs,
     },
   });
+
   switch (entry.type) {
     case "hinted":
       return { ...attempt, hinted: [...attempt.hinted, entry.cause] };

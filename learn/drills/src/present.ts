@@ -38,6 +38,7 @@ export function buildDrillView(record: DrillRecord, language: Language, nowMs: n
   const { drill, lastCheck, exam } = record;
   const attempt = replayDrill(record.entries);
   const { progress, hinted } = attempt;
+
   const common = {
     seed: drill.seed,
     level: drill.level,
@@ -58,6 +59,7 @@ export function buildDrillView(record: DrillRecord, language: Language, nowMs: n
       lastCheck: lastCheck.map((result) => ({ ...result, text: result.text[language] })),
     }),
   };
+
   switch (progress.state) {
     case "broken":
       return { state: "broken", ...common };

@@ -67,6 +67,7 @@ class Session {
       same.similarCount++;
       return;
     }
+
     // A ReplicaSet only repeats its Deployment's findings.
     if (
       owner &&
@@ -75,11 +76,13 @@ class Session {
       )
     )
       return;
+
     // Several rules may find the same event. Only the first, most specific rule reports it.
     const fresh = finding.evidence.filter(
       (evidence) => !this.shown.has(keyOf(evidence)) && !this.isRepeated(evidence),
     );
     if (finding.evidence.length > 0 && fresh.length === 0) return;
+
     for (const evidence of fresh) {
       this.shown.add(keyOf(evidence));
       if (evidence.kind !== "event")

@@ -37,6 +37,7 @@ export function findFitFailure(
   snapshot: ClusterSnapshot,
 ): FitFailure | undefined {
   const { tolerations } = pod.spec;
+
   const taint = findUntoleratedTaint(node.spec?.taints, tolerations, ["NoSchedule", "NoExecute"]);
   if (node.spec?.unschedulable && taint?.key === "node.kubernetes.io/unschedulable") {
     return {
@@ -45,11 +46,13 @@ export function findFitFailure(
       evidence: citeField(node, "spec.unschedulable", true),
     };
   }
+
   if (taint) {
     const text = `${taint.key}${taint.value ? `=${taint.value}` : ""}:${taint.effect}`;
     const reason = { en: `Untolerated taint ${text}`, es: `Con el taint ${text}, que no tolera` };
     return { node, reason, evidence: citeField(node, "spec.taints", text) };
   }
+
   if (!matchesNodeAffinity(pod.spec, node)) {
     const requested = pod.spec.nodeSelector ?? pod.spec.affinity?.nodeAffinity;
     const reason = { en: "Missing the required labels", es: "Sin las etiquetas requeridas" };
@@ -63,6 +66,7 @@ export function findFitFailure(
       ),
     };
   }
+
   return shortageOf(pod, node, snapshot);
 }
 
@@ -75,6 +79,7 @@ function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure
     .podsOn(node.metadata.name)
     ?.filter((other) => other !== pod && !isPodTerminal(other));
   if (!others) return undefined;
+
   const used = others.reduce<ResourceList>(
     (sum, { spec }) => addResourceLists(sum, podRequests(spec)),
     {},
@@ -83,6 +88,7 @@ function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure
     const all = parseQuantity(node.status?.allocatable?.[name] ?? "0");
     const free = subtractQuantity(all, used[name] ? parseQuantity(used[name]) : ZERO);
     if (parseQuantity(requested).nanos <= free.nanos) continue;
+
     const left = formatQuantity(free.nanos < 0n ? ZERO : free);
     return {
       node,
@@ -94,6 +100,7 @@ function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure
       evidence: citeField(pod, `spec.containers[*].resources.requests.${name}`, requested),
     };
   }
+
   return undefined;
 }
 

@@ -157,6 +157,7 @@ async function callOf(
   );
   // Only these names are used below.
   const global = { ...flags, ...Object.fromEntries(initial) } as Values<typeof GLOBAL_FLAGS>;
+
   const context = resolveContext(
     await readKubeconfig(env, global.kubeconfig || env.kubeconfig),
     global,
@@ -168,6 +169,7 @@ async function callOf(
     signal: env.signal,
     warn: (text) => env.printErr(`Warning: ${text}\n`),
   });
+
   // Only the line below writes it.
   const cached = env.cache.get(KINDS + context.server) as Kind[] | undefined;
   const kinds = new Kinds(async () => {
@@ -175,6 +177,7 @@ async function callOf(
     env.cache.set(KINDS + context.server, all);
     return all;
   }, cached);
+
   return {
     env,
     path,

@@ -52,6 +52,7 @@ function readSection(source: string, language: Language): Section {
   const [main = "", ...subsections] = source.split(/^### /m);
   const [title = "", ...lines] = main.split("\n");
   const body = lines.join("\n");
+
   const subsection = (heading: string) =>
     subsections.find((text) => text.startsWith(`${heading}\n`))?.slice(heading.length + 1) ?? "";
   const unknown = subsections.find(
@@ -61,6 +62,7 @@ function readSection(source: string, language: Language): Section {
     throw new Error(
       `"${title}" has an unknown section "${unknown.split("\n")[0]}"; use "${hints}" and "${explanation}"`,
     );
+
   return {
     title,
     text: body

@@ -70,6 +70,7 @@ export function replay(lab: Lab, entries: readonly Entry[]): Run {
 function apply(lab: Lab, run: Run, entry: Entry): void {
   const step = lab.spec.steps[run.step];
   if (!step) return;
+
   switch (entry.type) {
     case "answered": {
       const known = [...step.predict, ...step.ask].some(({ name }) => name === entry.question);

@@ -53,6 +53,7 @@ const START: Entry = {
 
 test("a run: prediction, break, measurement, question", () => {
   const journal: Entry[] = [START];
+
   const observe = (observation: Observation) => {
     const entries = advance(LAB, replay(LAB, journal), observation);
     journal.push(...entries);
@@ -62,6 +63,7 @@ test("a run: prediction, break, measurement, question", () => {
   };
   const answer = (question: string, value: string) =>
     journal.push({ atMs: 1, type: "answered", question, value });
+
   assert.deepEqual(
     observe(observationAt(1000, pod("a"), pod("b"))),
     [],
@@ -69,6 +71,7 @@ test("a run: prediction, break, measurement, question", () => {
   );
   answer("seconds", "2,5 s");
   assert.deepEqual(observe(observationAt(2000, pod("a"))), ["done"]);
+
   assert.deepEqual(
     observe(observationAt(3000, pod("a"), pod("b"))),
     [],
@@ -76,6 +79,7 @@ test("a run: prediction, break, measurement, question", () => {
   );
   assert.deepEqual(observe(observationAt(4000, pod("a"), pod("b", false))), ["gone=1"]);
   assert.deepEqual(observe(observationAt(5500, pod("a"), pod("c"))), ["back=2", "gap=1.5"]);
+
   answer("left", "2");
   assert.deepEqual(observe(observationAt(6000, pod("a"), pod("c"))), [], "the answer is wrong");
   assert.deepEqual(missingIn(LAB.spec.steps[1]!, replay(LAB, journal), observationAt(6000)), [
@@ -83,6 +87,7 @@ test("a run: prediction, break, measurement, question", () => {
   ]);
   answer("left", "1");
   assert.deepEqual(observe(observationAt(6500, pod("a"), pod("c"))), ["done"]);
+
   const run = replay(LAB, journal);
   assert.equal(run.step, 2);
   assert.deepEqual(run.answers.get("left"), { value: "1", tries: 2 });
@@ -290,6 +295,7 @@ test("readGuide parses questions, hints and the explanation, and values are subs
       },
     ],
   });
+
   assert.equal(
     fill(
       guide.sections[0]!.explanation,
@@ -298,6 +304,7 @@ test("readGuide parses questions, hints and the explanation, and values are subs
     ),
     "0,46 s",
   );
+
   assert.throws(
     () => readGuide("# A\n\n## B\nx\n\n### Pistas\n- c\n", "en"),
     /unknown section "Pistas"/,

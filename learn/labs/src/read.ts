@@ -94,6 +94,7 @@ export function readLab(source: string, file: string): Lab {
     file,
   );
   const errors = new FieldErrors();
+
   const compile = (expression: string, path: string, observed?: readonly string[]): Expression => {
     try {
       return Expression.compile(expression, observed);
@@ -105,6 +106,7 @@ export function readLab(source: string, file: string): Lab {
   };
   const ask = (list: readonly Question<string>[], path: string) =>
     list.map((question, i) => ({ ...question, is: compile(question.is, `${path}[${i}].is`) }));
+
   const steps = spec.steps.map((step, i): Step => {
     const path = `spec.steps[${i}]`;
     const { record, predict, done, ...rest } = step;
@@ -122,6 +124,7 @@ export function readLab(source: string, file: string): Lab {
       ...(done !== undefined && { done: compile(done, `${path}.done`, spec.observe) }),
     };
   });
+
   validateUniqueNames(spec.steps, errors);
   if (!errors.empty) throw new ConfigFileError(file, errors);
   return { name: metadata.name, spec: { ...spec, steps } };

@@ -83,12 +83,14 @@ export function buildLabView(lab: Lab, guide: Guide, run: Run, language: Languag
     string
   >;
   const textOf = ({ name }: Question) => parseChoices(filled(texts[name] ?? name));
+
   const viewOfStep = (
     step: Step,
     { title, text, hints, explanation }: Section,
     index: number,
   ): StepView => {
     const read = run.hints.get(step.name) ?? 0;
+
     const question = (of: Question): QuestionView => {
       const answer = run.answers.get(of.name)?.value;
       const isPrediction = step.predict.includes(of);
@@ -103,6 +105,7 @@ export function buildLabView(lab: Lab, guide: Guide, run: Run, language: Languag
         isWrong,
       };
     };
+
     const predictions = () =>
       verdictsOfStep(lab, run, index).map(({ question, answer, actual, right }) => ({
         question: textOf(question).text,
@@ -110,6 +113,7 @@ export function buildLabView(lab: Lab, guide: Guide, run: Run, language: Languag
         actual: formatValue(actual, language),
         right,
       }));
+
     return {
       title,
       text: filled(text),
@@ -121,6 +125,7 @@ export function buildLabView(lab: Lab, guide: Guide, run: Run, language: Languag
       }),
     };
   };
+
   return {
     name: lab.name,
     title: guide.title,

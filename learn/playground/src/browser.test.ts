@@ -152,6 +152,7 @@ async function useTerminalWindows(page: Page): Promise<void> {
 test("a cluster starts in the tab, gets a new leader after a click, and runs pods", async () => {
   const { page, errors } = await open();
   await shows(page, ".headline", /3\/3 members healthy/);
+
   const leader = await leaderOn(page);
   await page.getByRole("button", { name: "Kill the etcd leader" }).click();
   await eventually(
@@ -164,6 +165,7 @@ test("a cluster starts in the tab, gets a new leader after a click, and runs pod
     TIMEOUT_MS,
   );
   await shows(page, ".explanation", new RegExp(`^Step 1 of .* ${leader} is the leader in term`));
+
   await page.getByRole("button", { name: "Nodes", exact: true }).click();
   await page.getByRole("button", { name: "Objects" }).click();
   await page.getByRole("button", { name: "New from YAML" }).click();
@@ -174,10 +176,12 @@ test("a cluster starts in the tab, gets a new leader after a click, and runs pod
     async () => (await page.locator(".pod[data-state=ready]").count()) === 3,
     TIMEOUT_MS,
   );
+
   await page.getByRole("button", { name: "Terminal" }).click();
   await shows(page, ".xterm-rows", /\$ /);
   await page.keyboard.type("kubectl get pods\n");
   await shows(page, ".xterm-rows", /web-\w+-\w+ +1\/1 +Running/);
+
   await page.getByRole("button", { name: "Workloads" }).click();
   await page.locator(".xterm").click();
   await page.keyboard.type(
@@ -188,6 +192,7 @@ test("a cluster starts in the tab, gets a new leader after a click, and runs pod
     ".app:has(.follow)",
     /hello 1\/1 ready.*ReplicaSet hello-\w+ 1\/1 ready.*Running.*Service.*1 endpoint/,
   );
+
   await page.keyboard.type(
     "kubectl run client --image=busybox -- sh -c 'while true; do wget -qO- hello; sleep 1; done'\n",
   );
@@ -198,11 +203,13 @@ test("a cluster starts in the tab, gets a new leader after a click, and runs pod
     ".lanes",
     /^receivedwritten to etcdReplicaSet createdpod createdscheduled.*container startedready/,
   );
+
   await page.locator(".xterm").click();
   // A real API server checks this kind with Node's cryptography, which a browser doesn't have.
   await page.keyboard.type(`echo '${JSON.stringify(SIGNING_REQUEST)}' | kubectl create -f -\n`);
   await shows(page, ".xterm-rows", /certificatesigningrequest\S+\/ada created/);
   await useTerminalWindows(page);
+
   assert.deepEqual(errors, []);
   await page.context().close();
 });
@@ -259,28 +266,35 @@ test("on a phone, everything fits, and a lab is visible together with its termin
 test("a lab can be done in Spanish with the keyboard, and the browser persists the progress", async () => {
   const { page, errors } = await open("", { locale: "es-ES", acceptDownloads: true });
   await shows(page, ".headline", /Líder de etcd: cp/);
+
   const press = async (name: string | RegExp) => {
     await page.getByRole("button", { name }).first().focus();
     await page.keyboard.press("Enter");
   };
+
   await press("Prácticas");
   await shows(page, ".details", /31\. .*Algunas prácticas necesitan nodos reales/s);
   await press(/^Empezar: Elección de líder en etcd/);
   await shows(page, ".lab", /Paso 1 de 4: Encuentra al líder/);
+
   const leader = await leaderOn(page);
   await page.getByRole("textbox", { name: /líder/ }).focus();
   await page.keyboard.type(`${leader}\n`);
   await shows(page, ".lab", /Paso 2 de 4: Predice/);
+
   await press("Terminar la práctica");
   await shows(page, ".details", /1 de 4 pasos hechos/);
+
   const download = page.waitForEvent("download");
   await press("Guardar mis resultados");
   const { kind, runs } = JSON.parse(readFileSync(await (await download).path(), "utf8"));
   assert.deepEqual([kind, runs.length], ["LabResults", 1]);
+
   await page.reload();
   await shows(page, ".headline", /Líder de etcd: cp/);
   await press("Prácticas");
   await shows(page, ".details", /1 de 4 pasos hechos/);
+
   assert.deepEqual(errors, []);
   await page.context().close();
 });
@@ -291,11 +305,13 @@ test("a link restores a question and faults, and a saved file resumes without a 
   await shows(page, ".scenario-question", /What is missing\?/);
   const isBroken = () => page.locator(".node[data-node=worker2][data-state=dead]").waitFor();
   await isBroken();
+
   await page.getByRole("button", { name: "Share" }).click();
   await page.getByRole("button", { name: "Create link" }).click();
   const link = await page.getByRole("textbox", { name: "Share" }).inputValue();
   assert.match(link, new RegExp(`^${playground.address}#scenario=[\\w-]{20,200}$`));
   assert.deepEqual(await accessibilityViolations(page), []);
+
   const files = ["first", "second"].map((name) => join(dir, `${name}.html`));
   for (const file of files) {
     const saving = page.waitForEvent("download");
@@ -305,8 +321,10 @@ test("a link restores a question and faults, and a saved file resumes without a 
     await shows(page, ".headline", /etcd leader: cp\d/);
     await isBroken();
   }
+
   await page.getByRole("button", { name: "Labs" }).click();
   await shows(page, ".details", /etcd leader election/);
+
   assert.deepEqual(
     errors,
     files.map((file) => pathToFileURL(file).href),

@@ -58,6 +58,7 @@ async function begin(options: Begin): Promise<(message: ToWorker) => void> {
   const saved = packed
     ? (JSON.parse(await unpack(packed, "gzip")) as SavedCluster)
     : resumed?.cluster;
+
   const reportError = (problem: Error) =>
     scope.postMessage({ kind: "scenario", problem: problem.message });
   const scenario = await readScenario(text ?? "{}").catch((error: Error): Scenario => {
@@ -66,6 +67,7 @@ async function begin(options: Begin): Promise<(message: ToWorker) => void> {
   });
   if (saved?.lab) scope.postMessage({ kind: "scenario", isInLab: true });
   if (scenario.question) scope.postMessage({ kind: "scenario", question: scenario.question });
+
   const seed = new DataView(crypto.getRandomValues(new Uint8Array(4)).buffer).getUint32(0);
   const first = saved?.speed ?? scenario.speed ?? 1;
   let pacer: Pacer | undefined;
@@ -77,10 +79,12 @@ async function begin(options: Begin): Promise<(message: ToWorker) => void> {
     nowMs: Date.now(),
     speed: () => pacer?.speed ?? first,
   });
+
   pacer = new Pacer(opened.simulator, realTime);
   pacer.speed = first;
   opened.scenarioDone.catch(reportError);
   opened.simulator.follow(BUG_LOG, (stack) => scope.reportError(new Error(stack)));
+
   const startJq = jq === undefined ? undefined : () => new scope.Worker(jq, { type: "module" });
   const desktop = new PageDesktop((request) => scope.postMessage(request), startJq);
   return serveDashboard(opened, pacer, desktop, openClassroom(opened, options));
@@ -123,9 +127,11 @@ function serveDashboard(
     const { speed, reached } = pacer;
     scope.postMessage({ kind: "time", now: simulator.epochMs + simulator.nowMs, speed, reached });
   };
+
   postTime();
   setInterval(postTime, TIME_MS);
   void pacer.run(new AbortController().signal);
+
   const receive = serve(
     {
       handlers,
@@ -137,6 +143,7 @@ function serveDashboard(
     },
     (message) => scope.postMessage(message),
   );
+
   return (message) => {
     if (message.kind === "visible") return void (pacer.isStopped = !message.isVisible);
     if (message.kind === "open") {

@@ -212,6 +212,7 @@ class Replay {
     const votes = [...new Set([...(before?.votes ?? []), ...(isGranted ? [peer] : [])])];
     const beginsRound = isCampaign(record) || (role === "candidate" && before?.role !== role);
     this.apply(record, beginsRound ? [member] : role.endsWith("candidate") ? votes : []);
+
     const change = this.changeOf(record, before);
     // A reply was drawn when it was sent. Other messages that change something are drawn when they
     // arrive.
@@ -224,6 +225,7 @@ class Replay {
         votes,
         arrived ? [{ ...message, from: peer, to: member, isLost: false }] : [],
       );
+
     if (kind === "sent" && message)
       this.sent(record, {
         ...message,

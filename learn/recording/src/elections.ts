@@ -43,6 +43,7 @@ export const isCampaign = ({ kind, message, role }: RaftRecord): boolean =>
 export function findElections(events: readonly ClusterEvent[]): Election[] {
   const traces = new Map<string, MemberRecord[]>();
   const voters = new Map<MemberRecord, readonly string[]>();
+
   for (const event of events) {
     if (event.type !== "raft-traced") continue;
     const member = event.member.slice("member/".length);
@@ -57,6 +58,7 @@ export function findElections(events: readonly ClusterEvent[]): Election[] {
       if (isCampaign(record)) voters.set(record, event.voters);
     }
   }
+
   const wins = [...traces.values()].flatMap((trace) =>
     trace.filter(({ role }, i) => role === "leader" && trace[i - 1]?.role === "candidate"),
   );
@@ -67,6 +69,7 @@ export function findElections(events: readonly ClusterEvent[]): Election[] {
         role === "follower" && leader !== "" && trace[i - 1]?.role === "pre-candidate",
     ),
   );
+
   const elections: Election[] = [];
   /** When the last election was won, or a member withdrew from it. */
   let endedAt: number | undefined;
@@ -89,6 +92,7 @@ export function findElections(events: readonly ClusterEvent[]): Election[] {
       endedAt = undefined;
     }
   }
+
   for (const trace of traces.values()) {
     for (const [i, record] of trace.entries()) {
       // These records describe the time before the member's next one.
@@ -117,6 +121,7 @@ export function matchMessages(records: readonly MemberRecord[]): Map<MemberRecor
       message?.entries,
       message?.rejected,
     ].join();
+
   const unmatched = new Set(records.filter(({ kind }) => kind === "sent"));
   const senders = new Map<MemberRecord, MemberRecord>();
   for (const received of records) {
@@ -128,6 +133,7 @@ export function matchMessages(records: readonly MemberRecord[]): Map<MemberRecor
     );
     const sent = same.find(({ atMs }) => received.atMs - atMs < DELIVERY_MS) ?? same.at(-1);
     if (!sent) continue;
+
     unmatched.delete(sent);
     senders.set(received, sent);
   }

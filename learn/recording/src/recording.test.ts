@@ -60,6 +60,7 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
     const events: ClusterEvent[] = [];
     let version: unknown;
     let at = 1000;
+
     for (let step = 0; step < 600; step++) {
       at += randomInt(random, 50) + 1;
       const key: Key<"pod"> = `pod/default/p${randomInt(random, 30)}`;
@@ -67,9 +68,11 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
       else live.set(key, pod(`worker${randomInt(random, 9)}`, randomInt(random, 3)));
       if (random.next() < 0.2)
         live.report({ type: "pod-ready", at: at - randomInt(random, 40), pod: key });
+
       const frame = live.take(at);
       if (frame) recording.add(frame);
       events.push(...(frame?.events ?? []));
+
       if (random.next() < 0.1) {
         version =
           random.next() < 0.2
@@ -83,6 +86,7 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
         recording.addObject(at, "pod/default/web", version ?? null);
       }
       seen.push({ at, table: [...live.table].sort(), version });
+
       if (random.next() > 0.01) continue;
       // flotillad crashes mid-write. Its successor starts with an empty table and observes the same
       // cluster.
@@ -91,6 +95,7 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
       recording = new Recording(files, () => live.table);
       if (version) recording.addObject(at, "pod/default/web", version);
     }
+
     for (let sample = 0; sample < 40; sample++) {
       const { at, table, version } = seen[randomInt(random, seen.length)]!;
       const read = await recording.table(at);
@@ -104,6 +109,7 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
         `the object at ${at}`,
       );
     }
+
     const from = seen[200]!.at;
     const to = seen[500]!.at;
     const excerpt = await recording.excerpt(from, to);
@@ -168,11 +174,13 @@ test("recording resumes after a full disk, and only the failed writes are missin
   const { parts, files } = disk();
   const live = new LiveTable(() => {});
   const recording = new Recording(files, () => live.table);
+
   const step = (at: number) => {
     live.set(`pod/default/web-${at}`, pod("worker1", at));
     live.report({ type: "pod-ready", at, pod: `pod/default/web-${at}` });
     recording.add(live.take(at)!);
   };
+
   step(1);
   for (const [at, stream] of [parts.events, parts.frames].entries()) {
     const { append } = stream;
@@ -184,6 +192,7 @@ test("recording resumes after a full disk, and only the failed writes are missin
     stream.append = append;
   }
   step(4);
+
   const { events } = await recording.history(0, 9);
   assert.deepEqual(
     events.map(({ at }) => at),

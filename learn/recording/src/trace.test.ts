@@ -79,6 +79,7 @@ test("a Deployment's request is followed to its pods and endpoints, and not to t
       removed: [],
     },
   ];
+
   const { steps } = traceRequest(events[0] as RequestServed, events, table);
   assert.deepEqual(
     steps.map(({ at, what, subject, node }) => [at, what, subject, node].filter(Boolean).join(" ")),

@@ -87,6 +87,7 @@ function stepsOf(
   table: Table,
 ): TraceStep[] {
   const { at } = event;
+
   switch (event.type) {
     case "replicaset-created":
     case "replicaset-scaled":

@@ -20,6 +20,7 @@ async function run(script: string, input = ""): Promise<string> {
     reportBug: assert.ifError,
   };
   system.files.mkdirAll("/tmp");
+
   let text = "";
   const output = { write: (more: string) => void (text += more) };
   const process = new Process({
@@ -31,6 +32,7 @@ async function run(script: string, input = ""): Promise<string> {
     output,
     errors: output,
   });
+
   let code: number | undefined;
   void process.run(() => createShell(process, "sh").main(script)).then((result) => (code = result));
   for (let round = 0; code === undefined && round < 5000; round++) {

@@ -36,6 +36,7 @@ test("bodies that aren't a valid pod are rejected with upstream's messages", () 
       'strict decoding error: duplicate field "spec.hostname"',
     ],
   ];
+
   for (const [text, problem] of table) {
     assert.throws(
       () => decode(text),
@@ -160,6 +161,7 @@ test("a pod round-trips through protobuf", () => {
       ],
     },
   });
+
   const { object } = decode(text);
   const contentType = "application/vnd.kubernetes.protobuf";
   assert.deepEqual(
@@ -195,6 +197,7 @@ test("a kind that several groups share is accepted with the apiVersion of each, 
     kind: "DeleteOptions",
     propagationPolicy: "Orphan",
   });
+
   for (const apiVersion of ["v1", "apps/v1"]) {
     const { object } = decodeAs(expected, bytes(JSON.stringify(tree(apiVersion))));
     assert.deepEqual(object, tree(apiVersion));
@@ -206,6 +209,7 @@ test("a kind that several groups share is accepted with the apiVersion of each, 
       "Orphan",
     );
   }
+
   assert.throws(() => decodeAs(expected, bytes(JSON.stringify(tree("batch/v1")))), {
     message: "the API version in the data (batch/v1) does not match the expected API version (v1)",
   });

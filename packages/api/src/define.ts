@@ -65,6 +65,7 @@ export function defineResource<T extends KubeObject>(
   const storage =
     options.storage ?? (type.stored === false ? undefined : { group, resource, version });
   const table = options.table ?? [nameColumn<T>(), createdColumn<T>()];
+
   return {
     group,
     version,

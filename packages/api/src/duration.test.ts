@@ -7,6 +7,7 @@ test("durations as kubectl prints them", () => {
   const m = 60_000;
   const h = 3_600_000;
   const d = 86_400_000;
+
   const table: [number, string][] = [
     [-2 * s, "<invalid>"],
     [-1.5 * s, "0s"],
@@ -28,6 +29,7 @@ test("durations as kubectl prints them", () => {
     [800 * d, "2y70d"],
     [365 * 9 * d, "9y"],
   ]; // prettier-ignore
+
   for (const [durationMs, want] of table)
     assert.equal(humanDuration(durationMs), want, String(durationMs));
 });

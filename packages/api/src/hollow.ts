@@ -127,6 +127,7 @@ export function validateHollowPool(
       'must be up to 32 lower-case letters, digits and "-", beginning with a letter',
     );
   }
+
   const subnet = parseCidr(pool.podSubnet);
   const maxCount =
     subnet?.bits === 32 ? Math.floor(Number(countAddresses(subnet)) / NODE_ADDRESSES) : 0;
@@ -138,6 +139,7 @@ export function validateHollowPool(
     );
   else if (!(pool.count >= 0 && pool.count <= maxCount))
     errors.invalid(`${path}count`, pool.count, `must be 0 to ${maxCount}`);
+
   for (const [name, amount] of Object.entries(pool.capacity)) {
     const problem = amountProblem(name, amount);
     if (problem)
@@ -150,6 +152,7 @@ export function validateHollowPool(
       zone === "" ? ["must not be empty"] : labelValueErrors(zone),
     );
   }
+
   validateLabels(pool.labels, `${path}labels`, errors);
   for (const key of Object.keys(pool.labels)) {
     if ([HOLLOW_LABEL, POOL_LABEL, ZONE_LABEL].includes(key))
@@ -157,6 +160,7 @@ export function validateHollowPool(
     else if (KUBERNETES_LABEL.test(key) && !KUBELET_LABEL.test(key))
       errors.invalid(`${path}labels`, key, "a kubelet may not set it");
   }
+
   const keysAndEffects = pool.taints.map((taint) => taint.replace(/=[^:]*/, ""));
   for (const [i, taint] of pool.taints.entries()) {
     const at = `${path}taints[${i}]`;
@@ -164,6 +168,7 @@ export function validateHollowPool(
     if (keysAndEffects.indexOf(keysAndEffects[i]!) < i)
       errors.invalid(at, taint, "taints must be unique by key and effect pair");
   }
+
   if (pool.startLatencyMs < 0 || pool.startLatencyMs >= 120_000) {
     errors.invalid(
       `${path}startLatency`,

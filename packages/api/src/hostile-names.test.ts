@@ -60,6 +60,7 @@ test("patches can set and remove the key __proto__, and don't change the prototy
     }) as KubeObject;
   const patched = (type: "json" | "merge" | "strategic", patch: string, text?: string) =>
     data(applyPatch(configMaps, live(text), { type, body: bytes(patch) }).object);
+
   for (const type of ["merge", "strategic"] as const) {
     assert.equal(patched(type, '{"data":{"__proto__":"1"}}'), '{"__proto__":"1"}', type);
     assert.equal(
@@ -78,6 +79,7 @@ test("patches can set and remove the key __proto__, and don't change the prototy
     );
     unpolluted();
   }
+
   assert.equal(
     patched("json", '[{"op":"add","path":"/data/__proto__","value":"1"}]'),
     '{"__proto__":"1"}',
@@ -91,6 +93,7 @@ test("patches can set and remove the key __proto__, and don't change the prototy
   assert.throws(() =>
     patched("json", '[{"op":"move","from":"/data/constructor","path":"/data/x"}]'),
   );
+
   const applied =
     '{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"a"},"data":{"__proto__":"1"}}';
   const { object } = applyServerSide(configMaps, live('{"a":"2"}'), {

@@ -44,9 +44,11 @@ export function parseRequirements(text: string): Requirement[] | string {
 function tokens(text: string): Token[] {
   const found: Token[] = [];
   let at = 0;
+
   while (at < text.length) {
     if (found.length > MAX_TOKENS)
       throw new SelectorSyntaxError(`the selector has more than ${MAX_TOKENS} tokens`);
+
     const char = text.charAt(at);
     if (/\s/.test(char)) {
       at++;
@@ -67,6 +69,7 @@ function tokens(text: string): Token[] {
       at = end;
     }
   }
+
   found.push(END);
   return found;
 }
@@ -92,6 +95,7 @@ class Parser {
         throw new SelectorSyntaxError(
           `found '${token.text}', expected: !, identifier, or 'end of string'`,
         );
+
       try {
         requirements.push(this.requirement());
       } catch (error) {
@@ -101,10 +105,12 @@ class Parser {
           });
         throw error;
       }
+
       const next = this.take();
       if (next.type === "end") return requirements;
       if (next.text !== ",")
         throw new SelectorSyntaxError(`found '${next.text}', expected: ',' or 'end of string'`);
+
       const after = this.peek();
       if (!startsRequirement(after))
         throw new SelectorSyntaxError(`found '${after.text}', expected: identifier after ','`);

@@ -123,6 +123,7 @@ export function beforeCreate(
   ctx: WriteContext,
 ): string[] {
   const { strategy } = def;
+
   const meta = (obj.metadata ??= {});
   meta.uid = ctx.newUid();
   meta.creationTimestamp = rfc3339(ctx.nowMs);
@@ -131,24 +132,28 @@ export function beforeCreate(
       meta.generateName.slice(0, MAX_GENERATED_NAME_BASE) +
       ctx.randomSuffix(GENERATED_SUFFIX_LENGTH);
   }
+
   if (hasStatus(def) && !strategy.keepsStatusOnCreate) resetStatus(def, obj, undefined);
   const warnings: string[] = [];
   strategy.prepareForCreate?.(obj, ctx, (text) =>
     ctx.warn ? ctx.warn(text) : warnings.push(text),
   );
   if (strategy.tracksGeneration === true) meta.generation = 1;
+
   const errors: FieldErrors = new FieldErrors(() => invalidObject(def, obj, errors));
   const { checksMetadata = "first" } = strategy;
   const checkMetadata = () => {
     validateMeta(def, meta, errors);
     validateFinalizerDomains(def, meta, errors);
   };
+
   if (checksMetadata === "first") checkMetadata();
   strategy.validate?.(obj, errors);
   if (checksMetadata === "second") checkMetadata();
   strategy.validateCreate?.(obj, errors);
   if (checksMetadata === "last" && errors.empty) checkMetadata();
   if (!errors.empty) throw invalidObject(def, obj, errors);
+
   strategy.finish?.(obj, undefined);
   return firstMessages([...warnings, ...(strategy.warnings?.(obj) ?? [])]);
 }
@@ -323,12 +328,15 @@ export function beforeDelete(
   ctx: WriteContext,
 ): DeleteDecision {
   checkPreconditions(def, live, options);
+
   const { strategy } = def;
   const finalizers = finalizersFor(def, live, options);
   const isBlocked = finalizers.length > 0 || (strategy.holdsDeletion?.(live) ?? false);
   const { deletionTimestamp, deletionGracePeriodSeconds: runningSeconds = 0 } = live.metadata;
+
   if (deletionTimestamp !== undefined && strategy.holdsDeletion?.(live))
     return { action: "none", object: live };
+
   if (deletionTimestamp !== undefined && runningSeconds > 0) {
     // During the grace period, only a request for a shorter one changes anything.
     const { gracePeriodSeconds: requestedSeconds = runningSeconds } = options;
@@ -339,12 +347,14 @@ export function beforeDelete(
       object: marked(def, live, finalizers, shorterSeconds, ctx),
     };
   }
+
   if (deletionTimestamp !== undefined) {
     if (!isBlocked) return { action: "remove", object: live };
     if (jsonEqual(finalizers, live.metadata.finalizers ?? []))
       return { action: "none", object: live };
     return { action: "mark", object: marked(def, live, finalizers, 0, ctx) };
   }
+
   const graceSeconds = strategy.gracePeriodSeconds?.(live, options.gracePeriodSeconds) ?? 0;
   // Clients read the deletion time from a pod's final state. Other kinds aren't marked before they
   // are removed.

@@ -62,6 +62,7 @@ test("canonical form", () => {
     ["007", "007"],
     ["k", "0"],
   ]; // prettier-ignore
+
   for (const [text, want] of table) assert.equal(canonicalQuantity(text), want, text);
 });
 

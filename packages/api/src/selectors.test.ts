@@ -28,6 +28,7 @@ test("selectors match labels", () => {
     ["in=x", false],
     ["empty in (,a)", true],
   ]; // prettier-ignore
+
   for (const [text, want] of table)
     assert.equal(parseLabelSelector(text).matches(labels), want, text);
 });

@@ -81,6 +81,7 @@ export function compileList(compiler: Compiler, node: Extract<Node, { kind: "lis
     };
   });
   const type = listOf(commonType(compiler, elements));
+
   const constant = node.elements.every(
     (element) => element.node.kind === "const" && !element.optional,
   );
@@ -90,6 +91,7 @@ export function compileList(compiler: Compiler, node: Extract<Node, { kind: "lis
     const list = new ConstantList(node.elements.map((element) => (element.node as Constant).value));
     return { type, run: () => list };
   }
+
   return {
     type,
     run(evaluation) {
@@ -118,6 +120,7 @@ export function compileMap(compiler: Compiler, node: Extract<Node, { kind: "map"
       optional,
     };
   });
+
   const type = mapOf(
     commonType(
       compiler,
@@ -128,6 +131,7 @@ export function compileMap(compiler: Compiler, node: Extract<Node, { kind: "map"
       entries.map(({ value }) => value),
     ),
   );
+
   return {
     type,
     run(evaluation) {
@@ -150,6 +154,7 @@ export function compileMessage(
   const type = compiler.messages?.(node.name);
   if (!type)
     return compiler.issue(node.at, `undeclared reference to '${node.name}' (in container '')`);
+
   const fields = node.fields.map(({ name, at, value, optional }) => {
     const compiled = compiler.compile(value);
     const actual = valueTypeOf(compiler, compiled, optional, value.at);
@@ -162,6 +167,7 @@ export function compileMessage(
       );
     return { name, optional, run: compiled.run };
   });
+
   return {
     type,
     run(evaluation) {

@@ -64,10 +64,12 @@ function resolved(
     for (const arg of argNodes) compiler.compile(arg);
     return compiler.issue(node.at, `undeclared reference to '${name}' (in container '')`);
   }
+
   // The list of arguments for format() may contain different types.
   const args = argNodes.map((arg) =>
     name === "format" ? compiler.compileMixed(arg) : compiler.compile(arg),
   );
+
   const matching = overloads.flatMap((overload) => {
     const bindings: Bindings = new Map();
     if (overload.parameters.length !== args.length) return [];
@@ -79,12 +81,15 @@ function resolved(
       return [];
     return [{ overload, result: substitute(overload.result, bindings) }];
   });
+
   const [first] = matching;
   if (!first) return mismatch(compiler, node, name, args, member);
+
   checkLiterals(compiler, name, node.at, argNodes);
   const namespaced = !member && node.target !== undefined;
   const candidates = matching.map(({ overload }) => overload);
   compiler.calls.set(node, { name, overloads: candidates, namespaced });
+
   const same = matching.every(({ result }) => typeText(result) === typeText(first.result));
   const certain =
     matching.length === 1 &&
@@ -94,6 +99,7 @@ function resolved(
   const runs = args.map(({ run }) => run);
   const type = same ? first.result : DYN;
   if (name === "or" || name === "orValue") return { type, run: alternative(name, runs) };
+
   const counted = readsArguments(name) ? runs.map(countingWork) : runs;
   const run = certain ? direct(first.overload, counted) : dispatched(name, candidates, counted);
   compiler.conversions.add(node, name, argNodes, run);

@@ -135,6 +135,7 @@ test("objects of declared types can be created", () => {
     ["true ? [] : [Edit{op: 'add'}]", []],
   ] as const)
     assert.deepEqual(make(expression), expected, expression);
+
   for (const [expression, expected] of [
     ["Nothing{a: 1}", "1:8: undeclared reference to 'Nothing' (in container '')"],
     ["Edit{what: 1}", "1:10: undefined field 'what'"],
@@ -286,6 +287,7 @@ test("any input compiles or is rejected, and every compiled expression returns a
       " ",
     ),
   );
+
   fc.assert(
     fc.property(
       fc.oneof(

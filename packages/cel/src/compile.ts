@@ -120,11 +120,13 @@ function programOf(
       for (const [name, variable] of variables)
         if (bindings[name] !== undefined)
           slots[variable.slot] = fromJson(bindings[name], variable.type);
+
       const evaluation = new Evaluation(
         slots,
         budget ? Math.min(maxCost, budget.left) : maxCost,
         budget,
       );
+
       try {
         return run(evaluation);
       } catch (error) {

@@ -247,6 +247,7 @@ export class Compiler {
       this.names.add(node);
       return found;
     }
+
     const operand = this.compile(node.operand);
     const chained = operand.type.kind === "optional";
     const member = this.fieldType(
@@ -258,6 +259,7 @@ export class Compiler {
     // A value of type dyn may be an optional at run time, and so may its field.
     const type = optional && member.kind !== "optional" ? optionalOf(member) : member;
     const { field } = node;
+
     return {
       type,
       run(evaluation) {
@@ -296,6 +298,7 @@ export class Compiler {
     const index = this.compile(node.index);
     const chained = operand.type.kind === "optional";
     const inner = operand.type.kind === "optional" ? operand.type.value : operand.type;
+
     let type: CelType | undefined;
     if (isDyn(inner)) type = DYN;
     else if (inner.kind === "list" && assignable(INT, index.type, new Map())) type = inner.element;
@@ -308,6 +311,7 @@ export class Compiler {
         `found no matching overload for '${node.optional ? "_[?_]" : "_[_]"}' applied to '(${types})'`,
       );
     }
+
     const read = node.optional ? readOptionalIndex : readIndex;
     return {
       // A value of type dyn may be a list or a map. Then cel-go doesn't even know that the result

@@ -126,13 +126,16 @@ export function compileComprehension(compiler: Compiler, node: Comprehension): C
     const problem = `expression of type '${typeText(range.type)}' cannot be range of a comprehension (must be list, map, or dynamic)`;
     return compiler.issue(node.range.at, problem);
   }
+
   const names =
     node.second === undefined
       ? { [node.first]: types[0] }
       : { [node.first]: types[0], [node.second]: types[1] };
+
   return compiler.within(names, (firstSlot) => {
     const test = node.test && compiler.compile(node.test);
     const body = compiler.compile(node.body);
+
     if (node.test && test && !assignable(BOOL, test.type, new Map()))
       return wrongBody(compiler, node.test.at, test);
     if (NEEDS_BOOL.has(node.macro) && !assignable(BOOL, body.type, new Map()))
@@ -144,6 +147,7 @@ export function compileComprehension(compiler: Compiler, node: Comprehension): C
         `found no matching overload for '@sortByAssociatedKeys' applied to '${applied}'`,
       );
     }
+
     const two = node.second !== undefined;
     const finish = RESULTS[node.macro];
     return {

@@ -162,6 +162,7 @@ for (const suite of (getConformanceSuite() as Suite).suites) {
   test(`CEL conformance: ${suite.name}`, () => {
     const failures: string[] = [];
     let run = 0;
+
     for (const { name, original } of casesOf(suite)) {
       const { expr, bindings, resultMatcher } = original;
       if (
@@ -176,10 +177,12 @@ for (const suite of (getConformanceSuite() as Suite).suites) {
       );
       if (values.some(([variable, value]) => value === undefined || variable.includes(".")))
         continue;
+
       run++;
       const variables: Record<string, CelType> = Object.fromEntries(
         values.map(([variable]) => [variable, types.DYN]),
       );
+
       let outcome: string;
       try {
         const actual = compile(expr, { variables, heterogeneous: true, binds: true }).evaluate(
@@ -200,10 +203,12 @@ for (const suite of (getConformanceSuite() as Suite).suites) {
             ? ""
             : `failed: ${error.message}`;
       }
+
       if (FAIL_IN_KUBERNETES.has(name))
         outcome = outcome === "" ? "passed, unlike in Kubernetes" : "";
       if (outcome !== "") failures.push(`${name}: ${expr} → ${outcome}`);
     }
+
     assert.deepEqual(failures, [], `${failures.length} of ${run} fail`);
   });
 }

@@ -18,9 +18,11 @@ export function equal(a: Value, b: Value, evaluation: Evaluation): boolean {
     evaluation.chargeText(Math.max(Math.min(a.length, b.length), 1));
     return a === b;
   }
+
   evaluation.charge(1);
   if (isNumeric(a) && isNumeric(b)) return compareNumbers(a, b) === 0;
   if (a === b) return true;
+
   if (a instanceof ListValue && b instanceof ListValue) return equalLists(a, b, evaluation);
   if (a instanceof MapValue && b instanceof MapValue)
     return a.typeName === b.typeName && equalMaps(a, b, evaluation);
@@ -29,6 +31,7 @@ export function equal(a: Value, b: Value, evaluation: Evaluation): boolean {
     evaluation.work(a.length);
     return compare(a, b) === 0;
   }
+
   if (a instanceof Timestamp && b instanceof Timestamp) return a.nanos === b.nanos;
   if (a instanceof Duration && b instanceof Duration) return a.nanos === b.nanos;
   if (a instanceof TypeValue && b instanceof TypeValue) return a.type === b.type;

@@ -33,6 +33,7 @@ const MAX_UINT = 2n ** 64n;
 export function tokenize(text: string, issues: Issue[]): Token[] {
   const tokens: Token[] = [];
   let at = 0;
+
   const take = (pattern: RegExp): RegExpExecArray | null => {
     pattern.lastIndex = at;
     return pattern.exec(text);
@@ -48,6 +49,7 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
     });
     at = end;
   };
+
   while (at < text.length) {
     const start = at;
     let found = take(SPACE);
@@ -97,6 +99,7 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
       skip(Math.min(at + 2, text.length));
     } else skip(at + String.fromCodePoint(text.codePointAt(at)!).length);
   }
+
   tokens.push({ kind: "end", text: "<EOF>", at: text.length });
   return tokens;
 }

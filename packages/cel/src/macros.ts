@@ -54,14 +54,17 @@ export function memberMacro(
     hasLength(args, 3)
   )
     return bind(args, at);
+
   if ((name === "optMap" || name === "optFlatMap") && hasLength(args, 2)) {
     const [variable, body] = args;
     if (variable.kind !== "ident")
       return misused(variable, `${name}() variable name must be a simple identifier`);
     return { kind: "optMap", at, target, name: variable.name, body, flat: name === "optFlatMap" };
   }
+
   const shape = SHAPES[`${name}/${args.length}`];
   if (!shape || !hasAtLeast(args, 2)) return undefined;
+
   const [first, second] = args;
   if (first.kind !== "ident") return misused(first, "argument must be a simple name");
   if (shape.variables === 2 && second.kind !== "ident")
@@ -70,6 +73,7 @@ export function memberMacro(
     return misused(second, `duplicate variable name: ${first.name}`);
   if (first.name === "__result__")
     return misused(first, "iteration variable overwrites accumulator variable");
+
   return {
     kind: "comprehension",
     at,

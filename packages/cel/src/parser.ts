@@ -194,6 +194,7 @@ class Parser {
       let count = 0;
       while (this.accept(operator)) count++;
       if (count === 0) continue;
+
       return this.nested(() => {
         const { kind, value } = this.peek;
         if (
@@ -205,6 +206,7 @@ class Parser {
           this.next++;
           return this.suffixes({ kind: "const", at: token.at, value: -value });
         }
+
         const operand = this.member();
         // Two equal operators cancel each other out: --x is x.
         return count % 2 === 0
@@ -218,6 +220,7 @@ class Parser {
             };
       });
     }
+
     return this.member();
   }
 
@@ -280,6 +283,7 @@ class Parser {
       if (token.value === 2n ** 63n) this.fail(token.at, "invalid int literal");
       return { kind: "const", at: token.at, value: token.value! };
     }
+
     if (this.accept("(")) {
       const inner = this.expression();
       this.expect(")");
@@ -288,6 +292,7 @@ class Parser {
     if (this.accept("[")) return this.list(token.at, false);
     if (this.accept("[?")) return this.list(token.at, true);
     if (this.accept("{")) return this.map(token.at);
+
     const rooted = this.accept(".") !== undefined;
     const name = this.peek;
     if (name.kind !== "ident" && rooted) {
@@ -297,8 +302,10 @@ class Parser {
       );
     }
     if (name.kind !== "ident") this.unexpected();
+
     this.next++;
     if (isReserved(name.text)) this.fail(name.at, `reserved identifier: ${name.text}`);
+
     if (this.is("(")) return this.globalCall(name);
     if (this.isMessage()) return this.message(name);
     return { kind: "ident", at: name.at, name: rooted ? `.${name.text}` : name.text };

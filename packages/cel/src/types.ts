@@ -153,6 +153,7 @@ export function assignable(expected: CelType, given: CelType, bindings: Bindings
     bindings.set(expected.name, commonType(bound, given));
     return true;
   }
+
   if (isDyn(expected) || isDyn(given)) return true;
   if (isNull(given)) return isNull(expected) || !SCALARS.has(nameOf(expected));
   if (isNull(expected)) return !SCALARS.has(nameOf(given));
@@ -160,6 +161,7 @@ export function assignable(expected: CelType, given: CelType, bindings: Bindings
     // An object can be used as a map if the map's values may have any type.
     return expected.kind === "map" && given.kind === "object" && isDyn(expected.value);
   }
+
   switch (expected.kind) {
     case "list":
       return assignable(expected.element, (given as typeof expected).element, bindings);

@@ -15,6 +15,7 @@ test("with gRPC servers, only the kinds of extension servers are requested over 
     },
     close: () => void requests.push("closed"),
   };
+
   const deps = {
     clock: new FakeClock(),
     random: seededRandom(1),
@@ -29,6 +30,7 @@ test("with gRPC servers, only the kinds of extension servers are requested over 
     credentials: { kind: "none" as const },
   };
   const client = createClient(deps, config);
+
   const widgets: ResourceType<KubeObject> = {
     group: "widgets.example.com",
     version: "v1",
@@ -39,8 +41,10 @@ test("with gRPC servers, only the kinds of extension servers are requested over 
   };
   const { items } = await client.list(widgets, { namespace: "ns" });
   assert.deepEqual([items[0]?.metadata.name, items[0]?.kind], ["a", "Widget"]);
+
   const stopped = AbortSignal.abort();
   await assert.rejects(client.list(ConfigMaps, { signal: stopped }));
+
   client.close();
   assert.deepEqual(requests, ["GET /apis/widgets.example.com/v1/namespaces/ns/widgets", "closed"]);
 });

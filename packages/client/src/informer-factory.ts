@@ -11,6 +11,7 @@ export function createInformerFactory(deps: ReflectorDeps): InformerFactory {
   // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   const informers = new Map<string, SharedInformer<any>>();
   let running: AbortSignal | undefined;
+
   return {
     informer<T>(type: ResourceType<T>, options: InformerOptions<T> = {}): Informer<T> {
       const { namespace, labelSelector, fieldSelector } = options;
@@ -22,6 +23,7 @@ export function createInformerFactory(deps: ReflectorDeps): InformerFactory {
         labelSelector,
         fieldSelector,
       ]);
+
       let informer = informers.get(key);
       if (informer) informer.addIndexers(options.indexers ?? {});
       else {

@@ -72,6 +72,7 @@ export async function reflect<T>(
   // consistent read.
   let from = consistentRead ? "" : "0";
   let version: string | undefined;
+
   while (!signal.aborted) {
     const openedMs = clock.monotonic();
     const listed = version === undefined;
@@ -82,6 +83,7 @@ export async function reflect<T>(
         if (signal.aborted) return;
         backoff.reset("");
       }
+
       const events = deps.client.watch(type, {
         ...filter,
         resourceVersion: version,
@@ -100,12 +102,14 @@ export async function reflect<T>(
         }
       }
       backoff.reset("");
+
       // The server closed the watch normally. Reopen it immediately, unless it was too short-lived.
       if (!progressed && clock.monotonic() - openedMs < HOT_LOOP_MS)
         await sleep(clock, backoff.next(""), signal);
     } catch (error) {
       if (signal.aborted) return;
       if (progressed || clock.monotonic() - openedMs >= HOT_LOOP_MS) backoff.reset("");
+
       if (isExpired(error)) {
         log.debug("watch expired, listing again", { resource: type.resource });
         version = undefined;

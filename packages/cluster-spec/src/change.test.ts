@@ -71,6 +71,7 @@ test("a file is authoritative: nodes are matched by name, and flags missing from
     `${HEAD}nodes:\n${nodes}- {role: worker, name: worker2, kubeletFlags: {max-pods: 9}}\n- {role: worker, name: big}\n`,
     "/",
   );
+
   const plan = change({ file });
   assert.deepEqual(plan.refused, []);
   assert.deepEqual(plan.toRemove, ["worker1"]);
@@ -85,6 +86,7 @@ test("a file is authoritative: nodes are matched by name, and flags missing from
     ],
   );
   assert.deepEqual(plan.flagged, ["kube-apiserver"]);
+
   const other = parseClusterFile(
     `${HEAD}networking: {podSubnet: 10.0.0.0/16}\nnodes: [{role: control-plane}]\n`,
     "/",

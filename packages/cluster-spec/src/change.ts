@@ -76,21 +76,26 @@ export function changeFlags(flags: ComponentFlags, changes: readonly FlagChange[
 export function planChange(before: ClusterSpec, request: ChangeRequest): Change {
   const { file } = request;
   const refused: string[] = [];
+
   const immutable = (what: string, was: unknown, want: unknown) => {
     if (want !== undefined && was !== want)
       refused.push(`${what} is ${was} and cannot become ${want}`);
   };
+
   immutable("--control-planes", listControlPlanes(before).length, request.controlPlanes);
   immutable("--runtime", before.runtime, request.runtime);
   immutable("runtime", before.runtime, file?.runtime);
   immutable("--etcd-binary", before.etcd?.binary ?? "not set", request.etcdBinary);
   immutable("--grpc-transport", before.grpcTransport ?? "builtin", request.grpcTransport);
+
   if (before.federation && request.workers)
     refused.push("--workers: a federation runs no pods itself, so it has no workers");
   if (request.federation && !before.federation)
     refused.push("the cluster runs pods and cannot become a federation");
+
   const zones = (cloud: CloudSpec | undefined) => cloud?.zones.join(",") ?? "not set";
   immutable("--cloud", zones(before.cloud), request.cloud && zones(request.cloud));
+
   const families = getFamilies(before.network);
   immutable(
     "networking.ipFamily",
@@ -102,13 +107,16 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
     if (before.network.ipv6)
       immutable(`networking.${field}`, before.network.ipv6[field], file?.network.ipv6?.[field]);
   }
+
   const named = file?.nodes
     ? matchNodes(before, file.nodes, refused)
     : { nodes: before.nodes, toRemove: [] };
   const isResized = request.workers !== undefined && !before.federation;
   const { nodes, toRemove } = isResized ? resize(before.nodes, request.workers!) : named;
+
   const hollow = planPools(before.hollowPools ?? [], file?.hollowPools, request.hollowNodes);
   refused.push(...hollow.refused);
+
   const spec: ClusterSpec = {
     ...changeHostPorts(before, request),
     nodes,
@@ -120,6 +128,7 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   };
   if (request.tracing === "off") delete spec.tracing;
   else if (request.tracing) spec.tracing = request.tracing;
+
   for (const old of before.nodes) {
     const was = getResources(before, old).disk;
     const { disk } = getResources(spec, nodes.find(({ name }) => name === old.name) ?? old);
@@ -128,6 +137,7 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
         `the disk size of ${old.name} is ${was ?? "not set"} and cannot become ${disk ?? "unset"}`,
       );
   }
+
   const settingsOf = ({ flags, tracing }: ClusterSpec, name: ComponentName) => [
     flags[name] ?? {},
     name === "kube-proxy" ? undefined : tracing,
@@ -135,6 +145,7 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   const flagged = COMPONENT_NAMES.filter(
     (name) => !isDeepStrictEqual(settingsOf(before, name), settingsOf(spec, name)),
   );
+
   return { spec, toRemove, flagged, refused };
 }
 
@@ -166,11 +177,13 @@ function matchNodes(
       `nodes: the control planes are ${names(planes)} and cannot become ${names(desiredPlanes)}`,
     );
   }
+
   const byName = new Map(desired.map((node) => [node.name, node]));
   let nodes = before.nodes.map((old): NodeSpec => {
     const now = byName.get(old.name);
     byName.delete(old.name);
     if (!now) return old;
+
     // The kubelet sets labels and taints only when it registers its node. Afterwards they are
     // changed through the API.
     if (!isDeepStrictEqual(old.labels ?? {}, now.labels ?? {})) {
@@ -183,10 +196,13 @@ function matchNodes(
         `nodes: ${old.name} exists; change its taints with: kubectl taint node ${old.name} KEY=VALUE:EFFECT`,
       );
     }
+
     return { ...now, address: old.address };
   });
+
   for (const { address: _, role, ...more } of byName.values())
     if (role === "worker") nodes = withNode(nodes, role, more);
+
   const kept = new Set(desired.map(({ name }) => name));
   return {
     nodes,

@@ -23,6 +23,7 @@ nodes:
     "/home/me",
     () => true,
   );
+
   assert.deepEqual(file.nodes, [
     {
       name: "cp2",

@@ -193,6 +193,7 @@ function networkOf(
         );
     }
   }
+
   if (ipFamily === "ipv6") {
     validateRanges(
       "IPv6",
@@ -202,6 +203,7 @@ function networkOf(
     );
     return specified;
   }
+
   const ipv4 = { ...DEFAULT_NETWORK, ...specified };
   validateRanges("IPv4", ipv4, [ipv4.nodeSubnet], errors);
   if (ipFamily === "dual")
@@ -272,6 +274,7 @@ function flagValues(
 function nodesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors): NodeSpec[] {
   const names = new Set<string>();
   const hostPorts = new Set<string>();
+
   const described = nodes.map((node, i) => {
     const path = `nodes[${i}]`;
     if (node.name && names.has(node.name)) errors.duplicate(`${path}.name`, node.name);
@@ -283,8 +286,10 @@ function nodesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors): 
     }
     return { role: node.role, more: settingsOf(node, path, host, errors) };
   });
+
   if (!nodes.some(({ role }) => role === "control-plane"))
     errors.required("nodes", "one must have the role control-plane");
+
   // Generated names must differ from all names in the file, including those of later nodes.
   const ordered = [
     ...described.filter(({ role }) => role === "control-plane"),
@@ -307,6 +312,7 @@ function settingsOf(
   errors: FieldErrors,
 ): Partial<NodeSpec> {
   const { name, labels, taints, extraMounts, extraPortMappings, kubeletFlags } = node;
+
   validateLabels(labels, `${path}.labels`, errors);
   for (const [i, { key, value = "" }] of (taints ?? []).entries()) {
     errors.invalidEach(`${path}.taints[${i}].key`, key, qualifiedNameErrors(key));
@@ -321,12 +327,14 @@ function settingsOf(
         `there is no ${resolve(host.dir, hostPath)}`,
       );
   }
+
   const mounts = extraMounts?.map(
     ({ hostPath, containerPath }) => [resolve(containerPath), resolve(host.dir, hostPath)] as const,
   );
   const readOnlyMounts = (extraMounts ?? [])
     .filter(({ readOnly }) => readOnly)
     .map(({ containerPath }) => resolve(containerPath));
+
   const ports = extraPortMappings?.map(
     ({ hostPort, containerPort, listenAddress = "127.0.0.1", protocol }): PortMapping => ({
       hostPort,
@@ -338,6 +346,7 @@ function settingsOf(
   const flags =
     kubeletFlags &&
     flagValues(kubeletFlags, `${path}.kubeletFlags`, COMPONENTS.kubelet.owned, errors);
+
   return {
     ...(name ? { name } : {}),
     ...(labels ? { labels } : {}),

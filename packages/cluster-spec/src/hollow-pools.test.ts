@@ -22,10 +22,12 @@ test("pools keep their subnets, and only their counts can change", () => {
     "nvidia.com/gpu": "4",
   });
   assert.deepEqual([first[0]?.taints, first[0]?.startLatencyMs], [[], 2000]);
+
   assert.deepEqual(planPools(first, undefined, 7), {
     pools: [first[0], { ...first[1], count: 7 }],
     refused: [],
   });
+
   const replaced = planPools(
     first,
     parse("[{name: big, count: 1}, {name: hollow, count: 1}]"),

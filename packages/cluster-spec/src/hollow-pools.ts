@@ -32,6 +32,7 @@ export function poolsFrom(docs: readonly HollowPoolDoc[], errors: FieldErrors): 
       const path = `hollowNodePools[${i}].`;
       if (docs.slice(0, i).some(({ name }) => name === settings.name))
         errors.duplicate(`${path}name`, settings.name);
+
       const startLatencyMs = parseDuration(startLatency);
       if (startLatencyMs === undefined)
         errors.invalid(
@@ -39,6 +40,7 @@ export function poolsFrom(docs: readonly HollowPoolDoc[], errors: FieldErrors): 
           startLatency,
           "must be a duration such as 500ms or 2s",
         );
+
       const amounts = Object.entries({ ...resources, ...(gpus && { [GPU_RESOURCE]: gpus }) });
       const capacity = Object.fromEntries(
         amounts.map(([name, value]) => [
@@ -46,6 +48,7 @@ export function poolsFrom(docs: readonly HollowPoolDoc[], errors: FieldErrors): 
           typeof value === "string" ? value : JSON.stringify(value),
         ]),
       );
+
       const pool = hollowPool({ ...settings, capacity, startLatencyMs });
       validateHollowPool(pool, path, errors);
       return pool;
@@ -72,11 +75,14 @@ export function planPools(
       hollowPool({});
     wanted.set(DEFAULT_POOL, { ...pool, count });
   }
+
   const taken = new Set(before.map(({ podSubnet }) => podSubnet));
   const refused: string[] = [];
+
   const pools = [...wanted.values()].map((pool) => {
     const old = before.find(({ name }) => name === pool.name);
     const planned = { ...pool, podSubnet: old?.podSubnet ?? claimSubnet(taken) };
+
     // A kubelet sets labels and taints only when it registers its node.
     if (
       old &&
@@ -90,6 +96,7 @@ export function planPools(
     }
     return planned;
   });
+
   return { pools, refused };
 }
 

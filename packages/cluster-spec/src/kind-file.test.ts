@@ -44,6 +44,7 @@ nodes:
       - { containerPort: 53, hostPort: 5353, protocol: udp }
       - { containerPort: 53, hostPort: 5353 }
 `);
+
   assert.deepEqual(
     [file.name, file.apiPort, file.network],
     ["demo", undefined, { podSubnet: "10.50.0.0/16" }],
@@ -53,6 +54,7 @@ nodes:
     "kube-apiserver": { "runtime-config": "api/beta=true,api/alpha=false", v: "2" },
     "kube-proxy": { "proxy-mode": "nftables" },
   });
+
   const [controlPlane, worker] = file.nodes ?? [];
   assert.deepEqual(
     [controlPlane?.kubeletFlags, controlPlane?.taints],

@@ -39,6 +39,7 @@ export function parseKubeadmPatch(text: string, path: string, errors: FieldError
   const content: unknown = document.errors.length === 0 ? document.toJS() : undefined;
   const { kind, apiVersion: _, metadata: __, ...settings } = isObject(content) ? content : {};
   const patch: KubeadmPatch = { kind: String(kind), flags: {} };
+
   const supported = new Map(Object.entries(FIELDS[patch.kind] ?? {}));
   if (supported.size === 0) {
     const hint = "set other components' flags with --kubelet-flag and --kube-proxy-flag";
@@ -48,6 +49,7 @@ export function parseKubeadmPatch(text: string, path: string, errors: FieldError
     );
     return patch;
   }
+
   const visit = (field: string, value: unknown): void => {
     const target = supported.get(field);
     if (target === "taints") patch.taints = value;
@@ -63,6 +65,7 @@ export function parseKubeadmPatch(text: string, path: string, errors: FieldError
         `a patch of ${patch.kind} can only set ${[...supported.keys()].join(", ")}`,
       );
   };
+
   for (const [name, value] of Object.entries(settings)) visit(name, value);
   return patch;
 }

@@ -97,6 +97,7 @@ export function clusterLayout(state: string): Layout {
   const id = createHash("sha1").update(state).digest("hex").slice(0, 8);
   const name = `flotilla-${basename(state)}-${id}`;
   const scope = userScope(name);
+
   return {
     state,
     id,

@@ -179,6 +179,7 @@ function checkHollowNodes(spec: ClusterSpec): void {
   if (count === 0) return;
   if (!(count > 0 && count <= MAX_HOLLOW_NODES))
     throw new SpecError(`${count} hollow nodes: use 0 to ${MAX_HOLLOW_NODES} in all pools`);
+
   if (spec.cloud)
     throw new SpecError(
       "hollow nodes can't be combined with --cloud, which would delete them because they have no instances",
@@ -187,6 +188,7 @@ function checkHollowNodes(spec: ClusterSpec): void {
     throw new SpecError("a federation runs no pods itself, so it has no hollow nodes");
   if (getFamilies(spec.network).includes("IPv6"))
     throw new SpecError("hollow nodes need networking.ipFamily: ipv4");
+
   const renewalSeconds = nodeLeaseDurationSeconds(spec) / 4;
   if (count / renewalSeconds > MAX_RENEWALS_PER_SECOND) {
     const limit = Math.floor(MAX_RENEWALS_PER_SECOND * renewalSeconds);
@@ -194,6 +196,7 @@ function checkHollowNodes(spec: ClusterSpec): void {
       `${count} hollow nodes can't renew their leases every ${renewalSeconds} s; use at most ${limit}, or the default failover`,
     );
   }
+
   const real = new Set(spec.nodes.map(({ name }) => name));
   const same = spec.hollowPools?.flatMap(listHollowNodes).find(({ name }) => real.has(name));
   if (same)

@@ -49,6 +49,7 @@ test("an event yields the object's own key, its owner's key, or the keys of all 
     },
     spec,
   } satisfies Stored<Deployment>;
+
   const deployments = new Indexer<Deployment>();
   deployments.set(web);
   deployments.set({ ...web, metadata: { ...web.metadata, namespace: "b" } });
@@ -57,6 +58,7 @@ test("an event yields the object's own key, its owner's key, or the keys of all 
     ({ spec }, { metadata }: Pick<KubeObject, "metadata">) =>
       matchesLabelSelector(spec?.selector, metadata.labels),
   );
+
   for (const [keysOf, metadata, expected] of [
     [selfKey, {}, "a/x"],
     [controllerKey(Jobs), ownedBy("Job", "j"), "a/j"],
@@ -87,6 +89,7 @@ test("a pod that gets another owner concerns both owners, and some kinds of even
   });
   const before = pod("x", { ...ownedBy("Job", "old"), resourceVersion: "1" });
   const after = pod("x", { ...ownedBy("Job", "new") });
+
   assert.equal(
     emit((to) => to.update!(after, before)),
     "a/old a/new",
@@ -99,6 +102,7 @@ test("a pod that gets another owner concerns both owners, and some kinds of even
     emit((to) => to.add?.(before)),
     "",
   );
+
   stop();
   assert.equal(
     emit((to) => to.update?.(after, before)),

@@ -42,10 +42,12 @@ test("a controller keeps its own objects, adopts matching ones, releases others,
     object("going", "x", undefined, "t"),
     object("other", "x", "2"),
   ];
+
   const names = (o: { metadata: { name?: string; deletionTimestamp?: string } }) => {
     const c = planClaims(o, (l) => l?.["app"] === "x", all);
     return [c.owned, c.adopt, c.release].map((l) => l.map((p) => p.metadata.name).join());
   };
+
   assert.deepEqual(names(owner), ["own", "free", "stray"]);
   assert.deepEqual(names({ metadata: { ...owner.metadata, deletionTimestamp: "t" } }), [
     "own",

@@ -171,10 +171,12 @@ export class Reconciler {
     const { log, metrics, clock } = this.deps;
     const { name } = this.options;
     const startedMs = clock.monotonic();
+
     const finish = (outcome: "success" | "error" | "requeue" | "terminal") => {
       metrics?.reconciled?.(name, outcome);
       this.queueMetrics?.processed((clock.monotonic() - startedMs) / 1000);
     };
+
     try {
       const result = (await this.options.reconcile(key, signal)) as Result;
       this.queue.forget(key);
@@ -184,12 +186,14 @@ export class Reconciler {
       return result;
     } catch (error) {
       if (signal.aborted) return;
+
       if (error instanceof TerminalError) {
         this.queue.forget(key);
         log.error("cannot reconcile", { controller: name, key, error });
         finish("terminal");
         return;
       }
+
       if (isNamespaceTerminating(error)) {
         // A new object would be deleted at once, together with the one that it is created for, so a
         // retry is pointless.
@@ -197,6 +201,7 @@ export class Reconciler {
         finish("success");
         return;
       }
+
       // A conflict only means that our cache was stale. The newer object will arrive soon.
       const expected = isApiError(error, "Conflict", "AlreadyExists", "NotFound");
       if (expected)
@@ -208,6 +213,7 @@ export class Reconciler {
           why: (error as Error).message,
           stack: stackOfBug(error),
         });
+
       this.queue.addRateLimited(key);
       finish("error");
     }

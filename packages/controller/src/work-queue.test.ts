@@ -65,6 +65,7 @@ test("a reconciler backs off after errors, requeues on request, and does not ret
     ],
     never: [() => Promise.reject(new TerminalError("z"))],
   };
+
   const reconcile = async (key: string) => {
     at.push(`${key}@${clock.monotonic()}`);
     return (await script[key]!.shift()!()) as any;
@@ -73,9 +74,11 @@ test("a reconciler backs off after errors, requeues on request, and does not ret
     { clock, random: seededRandom(1), log: silentLogger },
     { name: "t", reconcile },
   );
+
   r.start(stop.signal);
   for (const key of Object.keys(script)) r.queue.add(key);
   await clock.advanceAsync(5_000);
+
   assert.deepEqual(at, [
     "retry@0",
     "later@0",
@@ -100,6 +103,7 @@ test("keys that keep requeueing themselves do not block the event loop and are s
     ...silentLogger,
     warn: (_: string, keys?: object) => warned.push((keys as { key: string }).key),
   };
+
   const r: Reconciler = new Reconciler(
     { clock, random: seededRandom(1), log, metrics },
     {
@@ -114,12 +118,14 @@ test("keys that keep requeueing themselves do not block the event loop and are s
       },
     },
   );
+
   r.start(stop.signal);
   for (const key of ["self", "ping", "soon"]) r.queue.add(key);
   for (let s = 0; s < 60; s++) {
     r.queue.add("calm");
     await clock.advanceAsync(1_000);
   }
+
   for (const key of ["self", "ping", "pong", "soon"]) {
     const times = processed[key]!;
     assert.ok(
@@ -128,12 +134,14 @@ test("keys that keep requeueing themselves do not block the event loop and are s
     );
     assert.ok(times.at(-1)! > 58_000, `${key} is still processed`);
   }
+
   // Keys that are added externally are not delayed.
   assert.deepEqual(
     processed["calm"],
     Array.from({ length: 60 }, (_, s) => s * 1_000),
   );
   assert.ok(slowed.length > 100);
+
   // ping and pong queue each other, so delaying ping is enough to slow both.
   assert.deepEqual(warned.sort(), ["ping", "self", "soon"]);
   stop.abort();
@@ -190,6 +198,7 @@ test("a cache that never syncs is reported as a fault", async () => {
   const errors: unknown[] = [];
   const log = { ...silentLogger, error: (_: string, keys?: object) => errors.push(keys) };
   const deps = { clock, random: seededRandom(1), log, client: api };
+
   const refuse = api.react("list", "nodes", () => {
     throw apiError("Forbidden", "no");
   });
@@ -201,15 +210,18 @@ test("a cache that never syncs is reported as a fault", async () => {
     reads,
     reconcile: async (key) => void processed.push(key),
   });
+
   r.start(stop.signal);
   informers.start(stop.signal);
   r.queue.add("a");
   await clock.advanceAsync(119_000);
   assert.equal(r.fault(), undefined);
+
   await clock.advanceAsync(2_000);
   assert.equal(r.fault(), "t: no list of nodes for 121 s");
   assert.deepEqual(errors, [{ why: "no list of nodes for 120 s" }]);
   assert.deepEqual(processed, []);
+
   // The workers still start if the list succeeds later.
   refuse();
   await clock.advanceAsync(2_000);
@@ -231,18 +243,22 @@ test("metrics count each waiting key once, and its wait includes the time until 
     processed() {},
   };
   const queue = new WorkQueue({ clock, random: seededRandom(1) }, { metrics });
+
   queue.add("a");
   queue.add("a");
   clock.advance(2000);
   await queue.take();
+
   queue.add("a");
   queue.add("a");
   clock.advance(3000);
   queue.done("a");
   await queue.take();
+
   queue.addRateLimited("a");
   queue.add("b");
   queue.close();
+
   assert.deepEqual(calls, [
     "added",
     "taken 2",

@@ -39,6 +39,7 @@ export async function dialPod(
     const socket = await dialHost(ip, port).catch(() => undefined);
     if (socket) return socket;
   }
+
   const child = spawn(
     tool("nsenter"),
     [`--net=${netns}`, "--", process.execPath, "-e", BRIDGE, String(port)],
@@ -48,6 +49,7 @@ export async function dialPod(
     },
   );
   child.stdin.on("error", () => {});
+
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.stdout.once("end", () => reject(criErrors.failed(`port ${port}`, "connection closed")));
@@ -59,6 +61,7 @@ export async function dialPod(
             first.subarray(1).toString(),
           ),
         );
+
       child.stdout.pause();
       if (first.length > 1) child.stdout.unshift(first.subarray(1));
       const duplex = Duplex.from({ readable: child.stdout, writable: child.stdin });

@@ -86,6 +86,7 @@ export async function addImage(
 ): Promise<StoredImage> {
   if (!image.rootfs.startsWith("/"))
     throw criErrors.invalid(`image "${image.name}": rootfs must be an absolute path`);
+
   const entry: ProcessImage = {
     name: normalizeImage(image.name),
     rootfs: image.rootfs,
@@ -101,6 +102,7 @@ export async function addImage(
   };
   if (!(await isDirectory(entry.rootfs)))
     throw criErrors.invalid(`image "${entry.name}": rootfs ${entry.rootfs} is not a directory`);
+
   const imageDir = imageDirOf(dir, entry.name);
   await mkdir(imageDir, { recursive: true });
   const sizeBytes = entry.rootfs === "/" ? 0 : await directorySize(entry.rootfs);
@@ -108,14 +110,17 @@ export async function addImage(
   // Images are re-registered on every cluster start. Skip the write if unchanged, so that a full
   // disk doesn't prevent startup.
   if (before?.id === idOf(entry) && before.sizeBytes === sizeBytes) return before;
+
   const temporary = join(imageDir, `image.json.${process.pid}`);
   await writeFile(temporary, `${JSON.stringify({ ...entry, sizeBytes }, null, 2)}\n`);
   await rename(temporary, join(imageDir, "image.json"));
+
   const unpacked = (await readdir(imageDir))
     .filter((name) => name.startsWith(UNPACKED))
     .map((name) => join(imageDir, name));
   for (const old of unpacked)
     if (old !== entry.rootfs) await rm(old, { recursive: true, force: true });
+
   return { ...entry, sizeBytes, id: idOf(entry) };
 }
 

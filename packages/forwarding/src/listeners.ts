@@ -104,6 +104,7 @@ export class Listeners {
         },
         (error: NodeJS.ErrnoException) => {
           if (entry.state !== opening) return;
+
           const delayMs = this.backoff.next(key);
           if (this.backoff.failures(key) <= 1) {
             this.log.warn("could not listen, will retry", {
@@ -112,6 +113,7 @@ export class Listeners {
               code: error.code,
             });
           }
+
           const timer = this.clock.setTimeout(() => this.open(key, entry), delayMs);
           entry.state = { at: "waiting", timer };
         },

@@ -15,6 +15,7 @@ export function connectBackend(
 ): void {
   const clientIp = client.remoteAddress ?? "";
   const candidates = balancer.candidates(clientIp);
+
   const attempt = (index: number): void => {
     const target = candidates.length > 0 ? candidates[index % candidates.length] : undefined;
     const timeoutMs = balancer.dialTimeoutsMs[index];
@@ -26,6 +27,7 @@ export function connectBackend(
       dial(index, target, localAddress, timeoutMs),
     );
   };
+
   const dial = (
     index: number,
     target: string,
@@ -42,6 +44,7 @@ export function connectBackend(
       noDelay: true,
       keepAlive: true,
     });
+
     const timer = clock.setTimeout(() => failed(), timeoutMs);
     const failed = () => {
       timer.cancel();
@@ -49,6 +52,7 @@ export function connectBackend(
       balancer.failed(target);
       attempt(index + 1);
     };
+
     socket.once("error", failed);
     socket.once("connect", () => {
       timer.cancel();
@@ -57,5 +61,6 @@ export function connectBackend(
       done(socket, target);
     });
   };
+
   attempt(0);
 }

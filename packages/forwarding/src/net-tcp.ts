@@ -23,6 +23,7 @@ export function listenNet(
     (client) => {
       client.on("error", () => client.destroy());
       counts.connections++;
+
       connectBackend(client, balancer, clock, (backend, target) => {
         if (backend)
           return relay(
@@ -35,6 +36,7 @@ export function listenNet(
       });
     },
   );
+
   return new Promise((resolve, reject) => {
     server.once("error", reject);
     server.listen(target, BACKLOG, () => {

@@ -61,6 +61,7 @@ function load(): Raw | null {
     const { binding } = process as unknown as { binding(name: string): unknown };
     const tcp = binding("tcp_wrap") as TcpBinding;
     const stream = binding("stream_wrap") as StreamBinding;
+
     const methods = [
       "bind",
       "connect",
@@ -76,6 +77,7 @@ function load(): Raw | null {
       methods.every((name) => name in tcp.TCP.prototype) &&
       stream.kReadBytesOrError >= 0 &&
       stream.kLastWriteWasAsync >= 0;
+
     return complete ? wrap(tcp, stream) : null;
   } catch {
     // these Node.js internals may change in any way, so the caller falls back to `node:net`

@@ -47,6 +47,7 @@ function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, coun
     ? peerOf(client)
     : {};
   const candidates = balancer.candidates(clientIp);
+
   // The client's data is not read until an endpoint is connected. If the client disconnects, the
   // relay notices that with its first read.
   const attempt = (index: number): void => {
@@ -57,6 +58,7 @@ function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, coun
       client.reset();
       return;
     }
+
     const connected = (backend: Handle | undefined) => {
       if (!backend) {
         balancer.failed(target);
@@ -71,6 +73,7 @@ function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, coun
         balancer.opened(() => peerOf(client).address ?? "", target),
       );
     };
+
     balancer.source(clientIp, target, (address) =>
       dial(
         raw,
@@ -82,6 +85,7 @@ function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, coun
       ),
     );
   };
+
   attempt(0);
 }
 

@@ -22,6 +22,7 @@ test(`no connections leak, however they terminate (SEED=${SEED})`, {
 }, async (t) => {
   const random = seededRandom(SEED);
   const chance = (share: number) => random.next() < share;
+
   const misbehave = async (socket: net.Socket) => {
     socket.on("error", () => {});
     for (let i = randomInt(random, 4); i > 0 && !socket.destroyed; i--) {
@@ -40,10 +41,12 @@ test(`no connections leak, however they terminate (SEED=${SEED})`, {
       socket.destroy();
     }
   };
+
   const backend = net
     .createServer({ allowHalfOpen: true }, (socket) => void misbehave(socket))
     .listen(0, "127.0.0.1");
   await once(backend, "listening");
+
   const listeners = new Listeners(createSockets(systemClock, newCounts()), {
     clock: systemClock,
     random,
@@ -57,11 +60,13 @@ test(`no connections leak, however they terminate (SEED=${SEED})`, {
       [key, { key, protocol: "TCP", address: "127.0.0.1", port, service: "d/a:80", backends }],
     ]),
   );
+
   t.after(() => {
     listeners.closeAll();
     backend.close();
   });
   await eventually("the port is open", () => listeners.listening().length > 0);
+
   const before = openFiles();
   for (let round = 0; round < 10; round++) {
     await Promise.all(

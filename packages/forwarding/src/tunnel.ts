@@ -10,11 +10,13 @@ export function connectInside(forwardSocket: string, target: string): Promise<So
   return new Promise((resolve, reject) => {
     const socket = connect({ path: forwardSocket, allowHalfOpen: true });
     let received = Buffer.alloc(0);
+
     const fail = (error: Error) => {
       socket.destroy();
       reject(error);
     };
     const closed = () => fail(new Error("the relay closed the connection"));
+
     const read = () => {
       for (
         let chunk = socket.read() as Buffer | null;
@@ -26,6 +28,7 @@ export function connectInside(forwardSocket: string, target: string): Promise<So
         if (at < 0 && received.length < MAX_RESPONSE_BYTES) continue;
         const response = received.subarray(0, at).toString("utf8");
         if (response !== "OK") return fail(new Error(response.replace(/^ERROR /, "")));
+
         socket.off("readable", read);
         socket.off("error", fail);
         socket.off("close", closed);
@@ -33,6 +36,7 @@ export function connectInside(forwardSocket: string, target: string): Promise<So
         return resolve(socket);
       }
     };
+
     socket.once("error", fail);
     socket.once("close", closed);
     socket.on("readable", read);

@@ -81,20 +81,24 @@ export function forwardDatagrams(
   const server = socketFor(listenAddress);
   /** By client address, least recently used first. */
   const flows = new Map<string, Flow>();
+
   const close = (key: string, flow: Flow) => {
     if (flows.get(key) === flow) flows.delete(key);
     flow.expiry?.cancel();
     flow.outgoing.destroy();
   };
+
   const touch = (key: string, flow: Flow) => {
     flows.delete(key);
     flows.set(key, flow);
     flow.expiry?.cancel();
     flow.expiry = clock.setTimeout(() => close(key, flow), FLOW_IDLE_MS);
   };
+
   const open = (key: string, client: RemoteInfo): Flow => {
     const [oldest] = flows;
     if (oldest && flows.size >= MAX_FLOWS) close(...oldest);
+
     const flow: Flow = { outgoing: new PassThrough() };
     const fail = () => close(key, flow); // the client's next datagram opens another tunnel
     connectInside(forwardSocket, UDP_SCHEME + target).then((tunnel) => {
@@ -109,6 +113,7 @@ export function forwardDatagrams(
     }, fail);
     return flow;
   };
+
   server.on("message", (datagram, client) => {
     // A raw socket can send from port 0, but `send` throws for that destination.
     if (client.port === 0) return;
@@ -121,5 +126,6 @@ export function forwardDatagrams(
   server.on("close", () => {
     for (const [key, flow] of flows) close(key, flow);
   });
+
   return server;
 }

@@ -127,11 +127,13 @@ class UdpFlows {
   private open(key: string, from: dgram.RemoteInfo): Flow | undefined {
     const backend = this.balancer.candidates(from.address)[0];
     if (backend === undefined) return undefined;
+
     const { host } = splitHostPort(backend);
     const socket = dgram.createSocket({
       type: net.isIPv6(host) ? "udp6" : "udp4",
       lookup: literal,
     });
+
     const connection = this.balancer.opened(() => from.address, backend);
     const flow: Flow = {
       backend,
@@ -143,6 +145,7 @@ class UdpFlows {
       closed: false,
     };
     flow.connection.abort = () => this.drop(key, flow);
+
     socket.on("message", (reply) => {
       if (this.closed) return;
       this.used(flow);
@@ -153,6 +156,7 @@ class UdpFlows {
       this.balancer.failed(backend);
       this.drop(key, flow);
     });
+
     this.balancer.source(from.address, backend, (address) => connect(flow, address));
     this.balancer.succeeded(from.address, backend);
     this.counts.flows++;

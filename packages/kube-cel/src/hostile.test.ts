@@ -75,6 +75,7 @@ test("any string in a policy compiles or gets an error message", () => {
       " ",
     ),
   );
+
   fc.assert(
     fc.property(
       fc.oneof(

@@ -71,6 +71,7 @@ test("an expression that cannot work for a kind is reported with the kind, the f
   assert.deepEqual(check(validation("object.replicas > 1")), [
     "spec.validations[0].expression: apps/v1, Kind=Deployment: ERROR: <input>:1:7: undefined field 'replicas'\n | object.replicas > 1\n | ......^\n",
   ]);
+
   assert.deepEqual(
     check({
       ...validation("object.spec.replicas > 1"),
@@ -82,6 +83,7 @@ test("an expression that cannot work for a kind is reported with the kind, the f
       "spec.validations[0].expression: /v1, Kind=Pod: ERROR: <input>:1:12: undefined field 'replicas'\n | object.spec.replicas > 1\n | ...........^\n",
     ],
   );
+
   assert.deepEqual(
     check({
       ...validation("object.nope"),
@@ -125,6 +127,7 @@ test("all expressions of a policy are checked, but not the types of their result
     (one) =>
       `${one.split(": ")[0]} ${/found no matching overload[^\n]*|undefined field '\w+'/.exec(one)?.[0]}`,
   );
+
   assert.deepEqual(where, [
     "spec.variables[0].expression undefined field 'nope'",
     "spec.matchConditions[0].expression undefined field 'nope'",

@@ -78,6 +78,7 @@ export function openCgroups(parent: string, root = findRoot()): Cgroups {
     ? [join(root, parent)]
     : V1_CONTROLLERS.filter((c) => existsSync(join(root, c))).map((c) => join(root, c, parent));
   const problem = probe(v2, root, bases);
+
   return {
     problem,
     create(id, resources, pod = []) {
@@ -113,6 +114,7 @@ export function openCgroups(parent: string, root = findRoot()): Cgroups {
           if ((error as NodeJS.ErrnoException).code !== "ENOENT") empty = false;
         }
       }
+
       if (empty) for (const base of bases) removeEmpty(base, parent.split("/").length);
       return empty;
     },
@@ -207,6 +209,7 @@ function removeEmpty(dir: string, levels: number): void {
 export function settings(v2: boolean, r: CgroupResources): [string, string][] {
   const out: [string, string][] = [];
   const period = r.cpuPeriod || 100_000;
+
   if (v2) {
     if (r.cpuShares > 0)
       out.push([
@@ -220,6 +223,7 @@ export function settings(v2: boolean, r: CgroupResources): [string, string][] {
       out.push(["memory.max", String(r.memoryLimitInBytes)], ["memory.swap.max", "0"]);
     return out;
   }
+
   if (r.cpuShares > 0) out.push(["cpu.shares", String(Math.max(2, r.cpuShares))]);
   if (r.cpuQuota !== 0)
     out.push(["cpu.cfs_period_us", String(period)], ["cpu.cfs_quota_us", String(r.cpuQuota)]);

@@ -120,6 +120,7 @@ export function cloneTree(path: string, options: TreeOptions = {}): number {
   const recursive = options.recursive ? AT_RECURSIVE : 0;
   const source =
     options.noSymlinks && kernelAtLeast(5, 6) ? openWithoutSymlinks(path) : openSync(path, O_PATH);
+
   let tree: number;
   try {
     tree = syscall(
@@ -131,12 +132,14 @@ export function cloneTree(path: string, options: TreeOptions = {}): number {
   } finally {
     closeSync(source);
   }
+
   const { readonly, nodev, userNamespace } = options;
   const set =
     (readonly ? MOUNT_ATTR.RDONLY : 0n) |
     (nodev ? MOUNT_ATTR.NODEV : 0n) |
     (userNamespace === undefined ? 0n : MOUNT_ATTR.IDMAP);
   if (set === 0n) return tree;
+
   const attributes = struct(set, 0n, 0n, BigInt(userNamespace ?? 0));
   try {
     syscall("mount_setattr", tree, "", AT_EMPTY_PATH | recursive, attributes, attributes.length);

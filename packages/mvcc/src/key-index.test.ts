@@ -61,6 +61,7 @@ test("an index holds the same as a map, whatever the order of writes and deletio
     const model = new Map<string, number>();
     const keys = 10 ** (1 + (seed % 3));
     let next = 0;
+
     for (let step = 0; step < 4000; step++) {
       // Long runs of adjacent keys alternate with random ones, and growth phases with phases in
       // which most keys are deleted.
@@ -68,6 +69,7 @@ test("an index holds the same as a map, whatever the order of writes and deletio
       const key = random.next() < 0.2 ? keyOf(randomInt(random, keys)) : keyOf(next);
       const other = keyOf(randomInt(random, keys));
       if (random.next() < 0.3) assert.equal(index.get(other)?.mod, model.get(other));
+
       if (random.next() < (step % 2000 < 1000 ? 0.1 : 0.7)) {
         index.delete(key);
         model.delete(key);
@@ -78,6 +80,7 @@ test("an index holds the same as a map, whatever the order of writes and deletio
       assert.equal(index.get(key)?.mod, model.get(key));
       if (step % 100 === 0) compare(index, model, random, keys);
     }
+
     compare(index, model, random, keys);
   }
 });

@@ -82,6 +82,7 @@ function run(seed: number): void {
     compacted: boolean;
   }[] = [];
   const key = () => `k${randomInt(random, 12)}`;
+
   for (let i = 0; i < 400; i++) {
     step(random, i, key, space, model);
     if (random.next() < 0.03 && store.revision > store.compacted + 1) {
@@ -93,10 +94,12 @@ function run(seed: number): void {
     if (random.next() < 0.5) hub.catchUp();
     if (i % 20 === 0) compare(random, store, model);
   }
+
   draining = true;
   hub.publish();
   while (hub.catchUp());
   compare(random, store, model);
+
   for (const w of watches) {
     const expected = model.events.filter(
       (e) =>
@@ -124,6 +127,7 @@ function step(
   model: Model,
 ): void {
   const roll = random.next();
+
   if (roll < 0.5) {
     const k = key();
     put(space, {
@@ -173,6 +177,7 @@ function step(
         : [[k, undefined]],
     );
   }
+
   assert.equal(space.store.revision, model.revision);
 }
 

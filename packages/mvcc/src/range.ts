@@ -5,6 +5,7 @@ import type { Version } from "./version.ts";
 /** @throws StoreError if the requested revision is compacted or in the future */
 export function range(store: Store, query: RangeQuery): RangeResult {
   store.checkRevision(query.revision);
+
   const filtered =
     query.minModRevision > 0 ||
     query.maxModRevision > 0 ||
@@ -15,6 +16,7 @@ export function range(store: Store, query: RangeQuery): RangeResult {
   const sorted =
     query.sort && !(query.sort.target === "key" && !query.sort.descending) ? query.sort : undefined;
   const collectAll = filtered || sorted !== undefined;
+
   let kvs: Version[] = [];
   let count = 0;
   store.forEach(query, query.revision, (v) => {
@@ -24,8 +26,10 @@ export function range(store: Store, query: RangeQuery): RangeResult {
     return true;
   });
   if (query.countOnly) return { kvs: [], more: false, count };
+
   if (filtered) kvs = kvs.filter((v) => passes(v, query));
   if (sorted) kvs.sort(comparator(sorted.target, sorted.descending));
+
   const available = collectAll ? kvs.length : count;
   const more = query.limit > 0 && available > query.limit;
   return { kvs: more ? kvs.slice(0, query.limit) : kvs, more, count };

@@ -21,6 +21,7 @@ test("comparisons of transactions have the right results", () => {
   const s = space();
   put(s, putOp("a", "b")); // revision 2
   put(s, putOp("a", "c")); // revision 3
+
   const cases: [Partial<Compare>, boolean][] = [
     [{ target: "version", operand: 2 }, true],
     [{ target: "create", operand: 2 }, true],
@@ -36,6 +37,7 @@ test("comparisons of transactions have the right results", () => {
     [{ key: "a", end: "z", target: "version", operand: 1, result: "greater" }, true],
     [{ key: "x", end: "z", target: "version", operand: 0 }, true],
   ];
+
   for (const [over, holds] of cases) {
     const compare: Compare = {
       key: "a",
@@ -70,6 +72,7 @@ test("a rejected transaction changes nothing", () => {
       "key-not-found",
     ],
   ];
+
   for (const [success, code] of refused) {
     const s = space();
     assert.throws(
@@ -98,6 +101,7 @@ test("a transaction reads its own writes, and all of them have one revision", ()
     minCreateRevision: 0,
     maxCreateRevision: 0,
   };
+
   const result = txn(s, {
     compare: [],
     success: [
@@ -107,6 +111,7 @@ test("a transaction reads its own writes, and all of them have one revision", ()
     ],
     failure: [],
   });
+
   const read = result.responses[2]!;
   assert.deepEqual(read.kind === "range" && read.range.kvs.map((v) => [v.key, v.mod]), [
     ["a", 2],

@@ -14,12 +14,14 @@ function run(random: Random, withFile: boolean): void {
   const file = withFile ? new MemorySlabFile(() => random.next() < 0.1) : undefined;
   const values = new Values({ file, maxResidentBytes: 3 << 20 });
   const kept: { slab: ReturnType<Values["append"]>; at: number; bytes: Uint8Array }[] = [];
+
   for (let i = 0; i < 3000; i++) {
     const size = random.next() < 0.01 ? randomInt(random, 3 << 20) : randomInt(random, 8000);
     const bytes = filled(size, randomInt(random, 256));
     const slab = values.append(size % 2 === 0 ? bytes : Buffer.from(bytes).toString("latin1"));
     if (size > 0) kept.push({ slab, at: slab.usedBytes - size, bytes });
     if (random.next() < 0.3) file?.flush();
+
     while (kept.length > 0 && random.next() < 0.4) {
       const [deleted] = kept.splice(randomInt(random, Math.min(kept.length, 300)), 1);
       values.release(deleted!.slab, deleted!.bytes.length);
@@ -31,6 +33,7 @@ function run(random: Random, withFile: boolean): void {
         `value ${i}`,
       );
   }
+
   for (const v of kept)
     assert.ok(Buffer.compare(values.read(v.slab, v.at, v.bytes.length), v.bytes) === 0);
   for (const v of kept) values.release(v.slab, v.bytes.length);
@@ -76,6 +79,7 @@ test("memory stays bounded while no asynchronous write completes, as during a re
 
 test("a discarded store keeps its values until the snapshot that is being read from it is complete", () => {
   const file = new MemorySlabFile(() => false);
+
   const fill = (byte: number) => {
     const space = { store: new Store({ file, maxResidentBytes: 2 << 20 }), lessor: new Lessor() };
     for (let i = 0; i < 2000; i++) {
@@ -91,12 +95,14 @@ test("a discarded store keeps its values until the snapshot that is being read f
     }
     return space.store;
   };
+
   const old = fill(1);
   const release = old.hold();
   old.discard();
   const next = fill(2);
   for (const v of old.export(undefined, old.revision, Infinity))
     assert.deepEqual(v.bytes(), filled(4000, 1));
+
   release();
   next.discard();
   assert.equal(file.slots, 0);

@@ -95,15 +95,18 @@ export class WatchHub {
   publish(): void {
     const { history, revision } = this.store;
     if (revision === this.published) return;
+
     const from = this.published + 1;
     this.published = revision;
     if (this.byKey.size === 0 && this.ranges.size === 0) return;
+
     const touched: Watcher[] = [];
     for (let at = history.seek(from), v = history.at(at); v; v = history.at(++at)) {
       const exact = this.byKey.get(v.key);
       if (exact) for (const w of exact) collect(w, v, touched);
       for (const w of this.ranges) if (inRange(w.spec, v.key)) collect(w, v, touched);
     }
+
     for (const w of touched) {
       const { batch } = w;
       w.batch = [];
@@ -159,6 +162,7 @@ export class WatchHub {
     let at = history.seek(w.next);
     let last = revision;
     let bytes = 0;
+
     for (let seen = 0, v = history.at(at); v; v = history.at(++at), seen++) {
       // The events of one revision must be delivered together.
       if (
@@ -172,6 +176,7 @@ export class WatchHub {
       batch.push(v);
       bytes += v.size;
     }
+
     // A watcher may be waiting for a future revision, so `next` must not decrease.
     w.next = Math.max(w.next, last + 1);
     if (last === revision) {

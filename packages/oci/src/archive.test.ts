@@ -28,6 +28,7 @@ test("archives of docker save (with files or links) and OCI layouts become image
   const blobs = [...image.blobs].map(
     ([digest, data]): TestEntry => [`blobs/${digest.replace(":", "/")}`, data],
   );
+
   const saved = [
     { Config: "c.json", RepoTags: ["docker.io/library/saved:1", "also"], Layers: ["b/layer.tar"] },
   ];
@@ -41,6 +42,7 @@ test("archives of docker save (with files or links) and OCI layouts become image
     loaded.map(({ name, id }) => [name, id]),
     [["saved:1", image.id], ["also:latest", image.id]], // biome-ignore format: a table
   );
+
   const annotations = { "org.opencontainers.image.ref.name": "layout:2" };
   const index = JSON.stringify({
     manifests: [

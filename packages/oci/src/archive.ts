@@ -142,6 +142,7 @@ function layoutImages(
 ): ArchiveImage[] {
   const blob = (digest: string) => `blobs/${digest.replace(":", "/")}`;
   const { manifests } = JSON.parse(read(dir, "index.json")) as { manifests: LayoutEntry[] };
+
   return manifests.map(({ digest, annotations }) => {
     const name =
       annotations?.["io.containerd.image.name"] ??
@@ -152,12 +153,14 @@ function layoutImages(
         "invalid",
         `${file}: an image in it has no name (annotation org.opencontainers.image.ref.name)`,
       );
+
     let parsed = parseManifest(read(dir, blob(digest)));
     if (parsed.kind === "index")
       parsed = parseManifest(
         read(dir, blob(choosePlatform(parsed.manifests, getPlatform(arch)).digest)),
       );
     if (parsed.kind === "index") throw new ImageError("invalid", `${file}: an index of indexes`);
+
     const { config, layers } = parsed.manifest;
     return {
       names: [name],

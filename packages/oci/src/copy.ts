@@ -21,11 +21,13 @@ import { locate, namesIn } from "./stack.ts";
 export async function copyStack(layers: readonly string[], target: string): Promise<void> {
   /** The first copy of each hard-linked file, by device and inode. */
   const copies = new Map<string, string>();
+
   const copyDirectory = async (dir: string): Promise<void> => {
     for (const name of namesIn(layers, dir)) {
       const path = join(dir, name);
       const from = locate(layers, path);
       if (from === undefined) throw new Error(`${path} was removed from the image's layers`);
+
       const to = join(target, path);
       const stats = await lstat(from);
       const key = `${stats.dev} ${stats.ino}`;
@@ -34,6 +36,7 @@ export async function copyStack(layers: readonly string[], target: string): Prom
         await link(copy, to);
         continue;
       }
+
       if (stats.isDirectory()) {
         await mkdir(to);
         await copyDirectory(path);
@@ -42,11 +45,13 @@ export async function copyStack(layers: readonly string[], target: string): Prom
       else if (stats.isFIFO()) await run(["mkfifo", to]);
       else await copyFile(from, to, constants.COPYFILE_FICLONE);
       if (stats.nlink > 1) copies.set(key, to);
+
       await lchown(to, stats.uid, stats.gid);
       // Must follow chown, which clears the setuid bit.
       if (!stats.isSymbolicLink()) await chmod(to, stats.mode & 0o7777);
       await lutimes(to, stats.atime, stats.mtime);
     }
   };
+
   await copyDirectory("/");
 }

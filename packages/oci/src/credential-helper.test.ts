@@ -18,6 +18,7 @@ test("credential helpers are invoked as Docker does, with the config file's auth
     `#!/bin/sh\n[ "$1" = get ] || exit 2\n${response}\n`,
     { mode: 0o755 },
   );
+
   const file = join(dir, "config.json");
   const auths = { "other.example": { username: "from", password: "file" } };
   writeFileSync(
@@ -28,6 +29,7 @@ test("credential helpers are invoked as Docker does, with the config file's auth
       credsStore: "test",
     }),
   );
+
   process.env["PATH"] = `${dir}:${path}`;
   try {
     const login = async (image: string) => {

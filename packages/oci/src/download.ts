@@ -30,6 +30,7 @@ export async function download(
   try {
     let state = await resume(handle, file, size);
     onBytes(state.offset);
+
     await retrying(clock, MAX_ATTEMPTS, async (progressed) => {
       if (state.offset === size) return;
       const reply = await open_(state.offset);
@@ -42,6 +43,7 @@ export async function download(
         reply.body.destroy();
         throw new TransientError(`${digest}: the blob is shorter than its declared size`);
       }
+
       const before = state.offset;
       try {
         for await (const batch of inBatches(reply.body as AsyncIterable<Buffer>)) {
@@ -64,8 +66,10 @@ export async function download(
           { cause: error },
         );
       }
+
       if (state.offset < size) throw new TransientError(`failed to copy ${digest}: unexpected EOF`);
     });
+
     const found = `sha256:${state.hash.digest("hex")}`;
     if (found !== digest)
       throw new ImageError(

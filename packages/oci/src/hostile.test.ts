@@ -99,12 +99,14 @@ for (const { name, misbehave, refused } of HOSTILE_REGISTRIES) {
     const image = createTestImage([await createLayer(["app", "text"])]);
     registry.push("app:1", image);
     registry.misbehave = (request, response) => misbehave(request, response, image);
+
     const hosts = new Set<string>();
     const dial: Dial = (host, _port, secure) => {
       hosts.add(host);
       const [address, port] = registry.host.split(":");
       return dialDirectly(readProxies({}))(address!, Number(port), secure);
     };
+
     const registriesFile = join(dir, "registries.yaml");
     writeFileSync(registriesFile, `mirrors: {${REGISTRY}: {endpoint: ["http://${REGISTRY}"]}}`);
     const config = {
@@ -114,11 +116,13 @@ for (const { name, misbehave, refused } of HOSTILE_REGISTRIES) {
     };
     const secret = { username: "me", password: "secret", identityToken: "", registryToken: "" };
     const store = new ImageStore(join(dir, "store"), instantClock);
+
     await assert.rejects(
       pullImage(store, { clock: instantClock, dial }, config, `${REGISTRY}/app:1`, secret),
       refused,
     );
     registry.close();
+
     assert.deepEqual(
       [...hosts].filter((host) => host !== REGISTRY && host !== OTHER),
       [],

@@ -43,10 +43,12 @@ export async function send(
 ): Promise<HttpResponse> {
   const secure = url.protocol === "https:";
   const host = url.hostname.replace(/^\[|\]$/g, "");
+
   const failed = (error: Error) =>
     new TransientError(
       `failed to do request: ${method === "GET" ? "Get" : "Post"} "${url.origin}${url.pathname}": ${error.message || (error as NodeJS.ErrnoException).code}`,
     );
+
   let socket: Duplex;
   try {
     socket = await dial(host, Number(url.port) || (secure ? 443 : 80), secure);
@@ -54,6 +56,7 @@ export async function send(
   } catch (error) {
     throw error instanceof ImageError ? error : failed(error as Error);
   }
+
   return new Promise((resolve, reject) => {
     const call = request({
       method,
@@ -61,6 +64,7 @@ export async function send(
       headers: { host: url.host, connection: "close", "user-agent": "flotilla", ...headers },
       createConnection: () => socket,
     });
+
     call.setTimeout(IDLE_TIMEOUT_MS, () =>
       call.destroy(new Error(`no data for ${IDLE_TIMEOUT_MS / 1000} s`)),
     );
@@ -74,6 +78,7 @@ export async function send(
       }),
     );
     call.on("error", (error) => reject(failed(error)));
+
     call.end(body);
   });
 }

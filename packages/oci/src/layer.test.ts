@@ -63,6 +63,7 @@ test("a hostile layer can't write outside its directory or create devices", { sk
   const outside = join(dir, "outside");
   mkdirSync(outside);
   writeFileSync(join(outside, "victim"), "safe");
+
   // Symlinks to the outside are resolved relative to the layer's root.
   await unpack([
     [{ name: "out", type: "symlink", linkname: outside }],
@@ -77,6 +78,7 @@ test("a hostile layer can't write outside its directory or create devices", { sk
     [existsSync(at("disk")), existsSync(at("null")), lstatSync(at("up")).isFile()],
     [false, false, true],
   );
+
   for (const [entries, why] of [
     [[["../evil"]], /outside of the image/],
     [[[{ name: "x", type: "link", linkname: "../../outside/victim" }]], /outside of the image/],
@@ -121,18 +123,21 @@ test("stacked layers show replaced files, and hide deleted files and the content
     ),
     await createLayer([{ name: "link", type: "symlink", linkname: "/etc/x/../x" }]),
   ];
+
   for (const layer of layers)
     await store.ensureLayer(computeDigest(layer), (dir) =>
       unpackLayer(Readable.from([layer]), dir),
     );
   const { stack } = store.stackOf([...layers, layers[0]!].slice(0, 3).map(computeDigest));
   const tree = stack.map((name) => join(store.dir, "layers", name));
+
   assert.deepEqual([namesIn(tree, "/").sort(), namesIn(tree, "/a"), namesIn(tree, "/etc/x"), namesIn(tree, "/d")], [
     ["a", "d", "etc", "link"], ["keep"], ["new"], ["other"],
   ]); // biome-ignore format: a table
   assert.equal(locate(tree, "/a/old"), undefined);
   assert.equal(locate(tree, "/etc/x/deeper/y"), undefined);
   assert.equal(resolveIn(tree, "/link/new"), "/etc/x/new");
+
   // The kernel's own overlay file system has to show the same files.
   const { execFileSync } = await import("node:child_process");
   const script = `mount -t overlay overlay -o lowerdir=${tree.join(":")} "$1" && cd "$1" && find . ! -type d | sort`;
@@ -141,6 +146,7 @@ test("stacked layers show replaced files, and hide deleted files and the content
     encoding: "utf8",
   });
   assert.deepEqual(seen.trim().split("\n"), ["./a/keep", "./d/other", "./etc/x/new", "./link"]);
+
   // So does a copy, which is used where no overlay can be mounted.
   mkdirSync(join(dir, "copy"));
   await copyStack(tree, join(dir, "copy"));

@@ -212,6 +212,7 @@ class Unpacker {
 
   private async addFile(path: string, header: Header, entry: Entry): Promise<void> {
     if (path === "/") return void (header.type === "directory" && this.dirs.set("/", header));
+
     const real = this.resolveParent(path);
     const full = this.at(real);
     const existing = lstatIfExists(full);
@@ -220,6 +221,7 @@ class Unpacker {
       if (isWhiteout(existing) && header.type === "directory") this.opaque.add(real);
       this.remove(real);
     }
+
     switch (header.type) {
       case "directory":
         mkdirSync(full, { recursive: true });

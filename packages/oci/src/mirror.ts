@@ -60,6 +60,7 @@ export function serveMirror(options: MirrorOptions): Server {
   ): Promise<T> {
     // With other settings, another mirror may come first.
     const registries = readRegistries(options.config.registriesFile);
+
     const key = `${reference.registry}/${reference.repository} ${JSON.stringify([clientCredentials, registries])}`;
     const known = repositories.get(key);
     if (known) {
@@ -69,10 +70,12 @@ export function serveMirror(options: MirrorOptions): Server {
         repositories.delete(key); // all endpoints are tried again below, which reports their errors
       }
     }
+
     const credentials =
       clientCredentials ??
       (await dockerCredentials(options.config.dockerConfigFile, fullName(reference)));
     const endpoints = getEndpoints(reference.registry, registries, credentials);
+
     let failure: unknown;
     for (const endpoint of endpoints) {
       const repository = new Repository(options.dial, endpoint, reference);

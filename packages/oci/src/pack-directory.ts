@@ -39,12 +39,15 @@ export async function packImages(
   const staging = mkdtempSync(`${archive}-`);
   const write = (file: string, content: unknown) =>
     writeFileSync(join(staging, file), JSON.stringify(content));
+
   try {
     const layer = join(staging, LAYER);
     await run(["tar", "-C", dir, "--numeric-owner", "--owner=0", "--group=0", "-cf", layer, "."]);
+
     const hash = createHash("sha256");
     await pipeline(createReadStream(layer), hash);
     const rootfs = { type: "layers", diff_ids: [`sha256:${hash.digest("hex")}`] };
+
     const entries = images.map(({ name, entrypoint, cmd, env }, i) => {
       const Config = `config-${i}.json`;
       const settings = {
@@ -56,6 +59,7 @@ export async function packImages(
       return { Config, RepoTags: [name], Layers: [LAYER] };
     });
     write("manifest.json", entries);
+
     await run([
       "tar",
       "-C",

@@ -80,6 +80,7 @@ test("the image for this platform is chosen from an index, and its unpacked laye
   });
   const foreign = createTestImage([await createLayer(["x"])], {}, { architecture: "s390x" });
   for (const image of [native, foreign]) registry.push("web:part", image);
+
   const entry = (image: typeof native, architecture: string) => ({
     digest: computeDigest(image.manifest),
     size: image.manifest.length,
@@ -92,6 +93,7 @@ test("the image for this platform is chosen from an index, and its unpacked laye
     ],
   });
   registry.pushText("web:1", index);
+
   const image = await pull("web:1");
   assert.deepEqual(
     [image.id, image.repoDigest],
@@ -102,9 +104,11 @@ test("the image for this platform is chosen from an index, and its unpacked laye
     [["/app"], "7", "SIGQUIT", 8],
   );
   assert.equal(readFileSync(locate(store.layersOf(image), "/bin/sh")!, "utf8"), "shell");
+
   const seen = count(/blobs/);
   await pull("web:1");
   assert.equal(count(/blobs/), seen, "an unchanged image costs one request");
+
   registry.push(
     "other:1",
     createTestImage([base, await createLayer(["app", "two"])], {}, { compress: zstdCompressSync }),
@@ -196,6 +200,7 @@ test("invalid registry responses cause clear errors and leave no layer behind", 
     ...image,
     blobs: new Map(image.blobs).set(blob, change(image.blobs.get(blob)!)),
   });
+
   registry.push(
     "wrong:1",
     broken((data) => Buffer.alloc(data.length)),
@@ -203,11 +208,13 @@ test("invalid registry responses cause clear errors and leave no layer behind", 
   await assert.rejects(pull("wrong:1"), {
     message: /unexpected commit digest sha256:\w+, expected sha256:\w+: failed precondition/,
   });
+
   registry.push(
     "long:1",
     broken((data) => Buffer.concat([data, data])),
   );
   await assert.rejects(pull("long:1"), { message: /is larger than the \d+ bytes it should have/ });
+
   const lying = JSON.stringify({
     architecture: "",
     rootfs: { diff_ids: [computeDigest("other")] },
@@ -220,6 +227,7 @@ test("invalid registry responses cause clear errors and leave no layer behind", 
     blobs: new Map(image.blobs).set(config.digest, Buffer.from(lying)),
   });
   await assert.rejects(pull("lying:1"), { message: /wrong diff id sha256:/ });
+
   await assert.rejects(pull("none:1"), {
     kind: "not-found",
     message: `failed to pull and unpack image "${registry.host}/none:1": failed to resolve reference "${registry.host}/none:1": ${registry.host}/none:1: not found`,

@@ -139,6 +139,7 @@ async function resolve(
             break;
         }
       }
+
       throw failure;
     });
   } catch (error) {
@@ -156,6 +157,7 @@ async function fetchImage(
   onProgress: (progress: PullProgress) => void,
 ): Promise<StoredImage> {
   const platform = getPlatform(config.arch);
+
   const manifest = await manifestFor(clock, repository, text, platform);
   const settings = parseImageConfig(await configText(clock, repository, manifest.config));
   if (settings.architecture && settings.architecture !== platform.architecture) {
@@ -164,6 +166,7 @@ async function fetchImage(
       `no match for platform in manifest: not found (the image is for ${settings.os}/${settings.architecture})`,
     );
   }
+
   const { diffIds } = settings;
   if (diffIds.length !== manifest.layers.length) {
     throw new ImageError(
@@ -171,6 +174,7 @@ async function fetchImage(
       `the manifest has ${manifest.layers.length} layers, the configuration ${diffIds.length}`,
     );
   }
+
   const requested = zip(manifest.layers, diffIds).map(([layer, diffId]) => ({
     layer,
     diffId,
@@ -183,6 +187,7 @@ async function fetchImage(
   const reportProgress = () =>
     onProgress({ doneBytes: missing.reduce((sum, item) => sum + item.doneBytes, 0), totalBytes });
   reportProgress();
+
   await inParallel(missing, MAX_CONCURRENT_DOWNLOADS, async (item) => {
     const { layer, diffId } = item;
     await store.ensureLayer(diffId, async (dir) => {
@@ -196,9 +201,11 @@ async function fetchImage(
       await rm(file, { force: true });
       return unpacked;
     });
+
     item.doneBytes = layer.size; // another pull may have downloaded it
     reportProgress();
   });
+
   const stored = {
     name: canonicalName(image),
     id: manifest.config.digest,

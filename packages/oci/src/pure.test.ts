@@ -111,13 +111,16 @@ configs:
       url,
       credentials?.username,
     ]);
+
   assert.deepEqual(seen("docker.io"), [["https://mirror.example/hub", "m"], ["https://registry-1.docker.io", "me"]]); // biome-ignore format: a table
   assert.deepEqual(seen("reg.example:5000"), [["http://reg.example:5000", "me"]]);
   assert.deepEqual(seen("localhost:5000"), [["https://localhost:5000", "me"], ["http://localhost:5000", "me"]]); // biome-ignore format: a table
   assert.deepEqual(seen("ghcr.io"), [["https://ghcr.io", "me"]]);
+
   assert.throws(() => parseRegistries("mirors: {}"), /unknown field "mirors"/);
   const noScheme = parseRegistries("mirrors: { a: { endpoint: ['b:5000/v2'] } }");
   assert.equal(getEndpoints("a", noScheme, undefined)[0]?.url, "https://b:5000/v2");
+
   assert.throws(
     () => parseRegistries("mirrors: { a: { endpoint: ['ftp://b'] } }"),
     /"ftp:..b" is not a URL/,

@@ -108,6 +108,7 @@ export function getEndpoints(
   const mirrors = addresses.map(withScheme);
   const host = registry === "docker.io" ? "registry-1.docker.io" : registry;
   const registryUrls = isLocal(host) ? [`https://${host}`, `http://${host}`] : [`https://${host}`];
+
   const endpoint = (url: string, mirror: boolean): Endpoint => {
     const known =
       config.configs[new URL(url).host] ??
@@ -124,6 +125,7 @@ export function getEndpoints(
       tls: known?.tls ?? {},
     };
   };
+
   const named = new Set(mirrors.map((url) => new URL(url).host));
   return [
     // A registry may be configured as its own mirror, to say that it uses plain HTTP

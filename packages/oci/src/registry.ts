@@ -146,8 +146,10 @@ export class Repository {
       throw new ImageError("denied", `failed to authorize: the registry names no token server`);
     const url = new URL(realm);
     this.rejectLocal(url);
+
     const { credentials, tls } = this.endpoint;
     const requested = scope ?? `repository:${this.name}:pull`;
+
     // A password is only sent over HTTPS, unless the registry itself uses plain HTTP. Otherwise an
     // attacker who tampers with the challenge could steal it.
     const safe = url.protocol === "https:" || this.endpoint.url.startsWith("http:");
@@ -156,6 +158,7 @@ export class Repository {
         "denied",
         `failed to authorize: ${url.origin} wants a password without encryption`,
       );
+
     let reply: HttpResponse;
     if (credentials?.identityToken) {
       const form = {
@@ -180,6 +183,7 @@ export class Repository {
         : {};
       reply = await send(this.dial, url, { headers, tls });
     }
+
     const text = await readText(reply);
     if (reply.status !== 200) {
       const why = `failed to authorize: failed to fetch oauth token: unexpected status from ${url.origin}${url.pathname}: ${reply.status} ${reply.statusText}`;
@@ -187,6 +191,7 @@ export class Repository {
         ? new TransientError(why)
         : new ImageError("denied", why);
     }
+
     const { token, access_token } = parseJson(text) as { token?: string; access_token?: string };
     const granted = token || access_token;
     if (!granted)
@@ -203,6 +208,7 @@ export class Repository {
     const serverMessage = first
       ? `${(first.code ?? "").toLowerCase()}: ${first.message ?? ""}`
       : "";
+
     if (reply.status === 404)
       return new ImageError("not-found", `${fullName(this.reference)}: not found`);
     if (reply.status === 401 || reply.status === 403) {
@@ -212,9 +218,11 @@ export class Repository {
         `pull access denied, repository does not exist or may require authorization${server}`,
       );
     }
+
     const status = `unexpected status from GET request to ${reply.url.origin}${reply.url.pathname}: ${reply.status} ${reply.statusText}`;
     const message = serverMessage ? `${status} - Server message: ${serverMessage}` : status;
     if (reply.status !== 429 && reply.status < 500) return new ImageError("unavailable", message);
+
     const waitSeconds = Number(reply.headers["retry-after"]);
     return new TransientError(
       message,

@@ -97,6 +97,7 @@ test("the standard attributes of a CSR's subject are kept, and others are droppe
 }, (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
   t.after(() => rmSync(dir, { recursive: true }));
+
   const subject = "/CN=jane/OU=web/O=dev/DC=example/L=Ulm/C=DE/serialNumber=7";
   const args = [
     "req",
@@ -110,6 +111,7 @@ test("the standard attributes of a CSR's subject are kept, and others are droppe
     "ed25519",
   ];
   const csr = execFileSync("openssl", args, { encoding: "utf8", stdio: "pipe" });
+
   const cert = new X509Certificate(signCsr(ca, csr, { usages: ["client"] }, env));
   assert.deepEqual(cert.subject.split("\n"), [
     "C=DE",

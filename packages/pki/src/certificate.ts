@@ -125,6 +125,7 @@ export function certify(
   const ca = parseCa(signer);
   const subject = encodeName(options.subject, options.requestedName);
   const altNames = encodeAltNames(options.altNames ?? [], options);
+
   return signCertificate({
     issuer: ca.name,
     subject,
@@ -208,6 +209,7 @@ function signCertificate({
   const serial = Buffer.from(env.random.bytes(16));
   // The serial number must be positive and have no leading zero.
   serial[0] = (serial.readUInt8(0) & 0x7f) | 0x40;
+
   const tbsCertificate = new TBSCertificate({
     version: Version.v3,
     serialNumber: toArrayBuffer(serial),
@@ -221,6 +223,7 @@ function signCertificate({
     subjectPublicKeyInfo: publicKeyInfo(spki),
     extensions: new Extensions(extensions),
   });
+
   const signatureValue = signDer(signingKey, tbsCertificate);
   return pem(
     "CERTIFICATE",

@@ -60,10 +60,12 @@ export function issueControlPlane(
 ): ControlPlaneCerts {
   const { ca, etcdCa } = cas;
   const { node, address } = names;
+
   const user = (commonName: string, ...organizations: string[]) =>
     issue(ca, { subject: { commonName, organizations }, usages: ["client"] }, env);
   const etcdCert = (commonName: string, usages: ("server" | "client")[]) =>
     issue(etcdCa, { subject: { commonName }, altNames: [node, ...LOCAL, address], usages }, env);
+
   return {
     apiserver: issue(
       ca,

@@ -44,6 +44,7 @@ export function buildKubeconfig(options: KubeconfigOptions): Kubeconfig {
   const extensions = options.grpcServers?.length
     ? { extensions: [{ name: GRPC_EXTENSION, extension: { servers: [...options.grpcServers] } }] }
     : {};
+
   return {
     apiVersion: "v1",
     kind: "Config",

@@ -86,6 +86,7 @@ export function capture(
     killSignal = "SIGKILL",
     maxOutputBytes = MAX_OUTPUT_BYTES,
   } = options;
+
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {
       cwd,
@@ -94,20 +95,24 @@ export function capture(
     });
     const stdout = collect(child.stdout, maxOutputBytes);
     const stderr = collect(child.stderr, maxOutputBytes);
+
     const kill = () => {
       child.kill(killSignal);
       // The command's own children may keep the pipes open.
       child.stdout?.destroy();
       child.stderr?.destroy();
     };
+
     // The `timeout` option of spawn leaves its timer behind if the command can't be started.
     const timer = timeoutMs ? setTimeout(kill, timeoutMs) : undefined;
     if (canceled?.aborted) kill();
     canceled?.addEventListener("abort", kill);
+
     const disarm = () => {
       clearTimeout(timer);
       canceled?.removeEventListener("abort", kill);
     };
+
     child.on("error", (error) => {
       disarm();
       reject(error);
@@ -123,6 +128,7 @@ export function capture(
         truncated,
       });
     });
+
     child.stdin?.on("error", () => {}); // the command may exit without reading its input
     child.stdin?.end(stdin);
   });

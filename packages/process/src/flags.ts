@@ -118,6 +118,7 @@ function* tokens(specs: FlagSpecs, argv: string[]): Generator<[string, string]> 
     options[name] = { type: spec.type === "bool" ? "boolean" : "string", multiple: true };
     if (name === "v") options[name] = { ...options[name], short: "v" };
   }
+
   // pflag allows --bool=false, but Node's parseArgs doesn't. These flags are read here, and the
   // rest is left to parseArgs.
   const rest: string[] = [];
@@ -126,6 +127,7 @@ function* tokens(specs: FlagSpecs, argv: string[]): Generator<[string, string]> 
     if (match && specs[match[0]]?.type === "bool") yield [match[0], match[1]];
     else rest.push(arg);
   }
+
   let parsed: ReturnType<typeof parseArgs>;
   try {
     parsed = parseArgs({
@@ -138,6 +140,7 @@ function* tokens(specs: FlagSpecs, argv: string[]): Generator<[string, string]> 
   } catch (error) {
     throw new FlagError((error as Error).message, { cause: error });
   }
+
   for (const token of parsed.tokens ?? []) {
     if (token.kind === "positional") throw new FlagError(`unknown argument: ${token.value}`);
     if (token.kind !== "option") continue;
@@ -151,6 +154,7 @@ function* tokens(specs: FlagSpecs, argv: string[]): Generator<[string, string]> 
 function merge(spec: FlagSpec, name: string, text: string, before: unknown): unknown {
   const invalid = (why: string) =>
     new FlagError(`invalid argument "${text}" for "--${name}" flag: ${why}`);
+
   switch (spec.type) {
     case "string":
       if (spec.oneOf && !spec.oneOf.includes(text))
@@ -183,6 +187,7 @@ function merge(spec: FlagSpec, name: string, text: string, before: unknown): unk
         if (at < 1) throw invalid("must be key=value pairs");
         map[pair.slice(0, at)] = pair.slice(at + 1);
       }
+
       const problem = spec.problem?.(map);
       if (problem) throw invalid(problem);
       return map;

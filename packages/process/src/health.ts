@@ -28,9 +28,11 @@ export function healthPage(
 ): HealthPage {
   const [, endpoint = "", ...rest] = path.split("/");
   if (rest.length > 0) return oneCheck(checks.find(({ name }) => name === rest.join("/")));
+
   const unknown = new Set(query.getAll("exclude"));
   const lines: string[] = [];
   let failed = false;
+
   for (const { name, check } of checks) {
     if (unknown.delete(name)) {
       lines.push(`[+]${name} excluded: ok`);
@@ -45,10 +47,12 @@ export function healthPage(
       lines.push(`[-]${name} failed: reason withheld`);
     }
   }
+
   if (unknown.size > 0) {
     const names = [...unknown].sort().map((name) => JSON.stringify(name));
     lines.push(`warn: some health checks cannot be excluded: no matches for ${names.join(", ")}`);
   }
+
   if (!failed && !query.has("verbose")) return { code: 200, body: "ok", headers: NO_SNIFFING };
   const body = `${lines.join("\n")}\n${endpoint} check ${failed ? "failed" : "passed"}\n`;
   return { code: failed ? 500 : 200, body, headers: NO_SNIFFING };

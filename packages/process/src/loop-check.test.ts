@@ -16,14 +16,17 @@ test("the event loop check fails after several consecutive delays, but not after
       return { cancel() {} };
     },
   });
+
   const tick = (afterMs: number) => {
     nowMs += afterMs;
     for (const fn of callbacks) fn();
     return check.check();
   };
+
   assert.equal(tick(1_000), undefined);
   assert.equal(tick(60_000), undefined, "the host was paused");
   assert.equal(tick(1_000), undefined);
+
   assert.equal(tick(8_000), undefined);
   assert.equal(tick(10_000), undefined);
   assert.equal(tick(9_000), "the event loop was blocked for 6 s, 3 times in a row");

@@ -73,16 +73,19 @@ export async function runMain<const S extends FlagSpecs>(
   expand = (argv: string[]): string[] => argv,
 ): Promise<void> {
   const all = { ...COMMON, ...specs };
+
   const flags = readFlags(command, summary, all, expand);
   const log = createLogger(command, flags.v as number);
   compileAddressChecks();
   tuneLargeHeap();
+
   const crash = (error: unknown) => {
     log.error("crashed", { error });
     process.exit(1);
   };
   process.on("uncaughtException", crash);
   process.on("unhandledRejection", crash);
+
   try {
     const zPages = new ZPages(systemClock, command, flagTexts(all, flags));
     const component = await start(flags as Flags<S>, {

@@ -11,6 +11,7 @@ import { Counter, Gauge, type Registry } from "prom-client";
  */
 export function registerProcessMetrics(registry: Registry): void {
   const registers = [registry];
+
   const gauge = (name: string, help: string, value: () => number) =>
     new Gauge({
       name,
@@ -20,6 +21,7 @@ export function registerProcessMetrics(registry: Registry): void {
         this.set(value());
       },
     });
+
   new Counter({
     name: "process_cpu_seconds_total",
     help: "Total user and system CPU time spent in seconds.",
@@ -30,6 +32,7 @@ export function registerProcessMetrics(registry: Registry): void {
       this.inc((user + system) / 1e6);
     },
   });
+
   const startedSeconds = Date.now() / 1000 - process.uptime();
   gauge(
     "process_start_time_seconds",
@@ -44,6 +47,7 @@ export function registerProcessMetrics(registry: Registry): void {
     "Number of open file descriptors.",
     () => readdirSync("/proc/self/fd").length,
   );
+
   gauge(
     "nodejs_heap_size_total_bytes",
     "Process heap size from Node.js in bytes.",

@@ -41,6 +41,7 @@ export function serveSecure(options: ServingOptions): Promise<Listening> {
   const health = new HealthMetrics();
   // A client without a certificate may have a token instead.
   const tls = { cert, key, ca, requestCert: ca !== undefined, rejectUnauthorized: false };
+
   const server = https.createServer(
     tls,
     failingWith500(async (request, response) => {
@@ -48,9 +49,11 @@ export function serveSecure(options: ServingOptions): Promise<Listening> {
         response
           .writeHead(code, { "content-type": "text/plain; charset=utf-8", ...headers })
           .end(body);
+
       const url = URL.parse(request.url ?? "/", "https://localhost");
       if (!url) return reply(400, "400 Bad Request\n");
       const { pathname, searchParams } = url;
+
       if (/^\/(healthz|livez|readyz)(\/|$)/.test(pathname)) {
         const { code, body, headers } = healthPage(
           pathname,
@@ -60,11 +63,13 @@ export function serveSecure(options: ServingOptions): Promise<Listening> {
         );
         return reply(code, body, headers);
       }
+
       const denied = await admit(request, pathname);
       if (denied)
         return reply(denied.code, `${JSON.stringify(denied.body)}\n`, {
           "content-type": "application/json",
         });
+
       if (pathname === "/metrics") return reply(200, await options.metrics());
       if (pathname === "/metrics/slis") return reply(200, await health.text());
       const page = options.zPages.page(pathname, request.headers.accept, PATHS);
@@ -72,5 +77,6 @@ export function serveSecure(options: ServingOptions): Promise<Listening> {
       return reply(404, "404 page not found\n");
     }),
   );
+
   return listenOn(server, options.address, options.port);
 }

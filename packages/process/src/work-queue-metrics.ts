@@ -12,6 +12,7 @@ export function registerWorkQueueMetrics(registry: Registry) {
   const common = { labelNames: ["name"], registers: [registry] };
   const histogram = (name: string, help: string) =>
     new Histogram({ name, help, buckets: BUCKETS_SECONDS, ...common });
+
   const depth = new Gauge({
     name: "workqueue_depth",
     help: "Keys that wait in the queue.",
@@ -27,6 +28,7 @@ export function registerWorkQueueMetrics(registry: Registry) {
     help: "Keys that were added again after a failure.",
     ...common,
   });
+
   const waits = histogram(
     "workqueue_queue_duration_seconds",
     "How long a key waits in the queue, in seconds.",
@@ -35,10 +37,12 @@ export function registerWorkQueueMetrics(registry: Registry) {
     "workqueue_work_duration_seconds",
     "How long it takes to process a key, in seconds.",
   );
+
   return (name: string) => {
     const labels = { name };
     // The series exist from the start, so that rate() sees the first increase.
     for (const metric of [depth, adds, retries]) metric.inc(labels, 0);
+
     return {
       added(): void {
         adds.inc(labels);

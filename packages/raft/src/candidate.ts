@@ -11,6 +11,7 @@ export function campaign(core: Core, kind: "pre-vote" | "vote", transfer: boolea
     setTerm(core, core.term + 1);
     core.vote = id;
   }
+
   const role: CandidateRole = {
     kind: kind === "vote" ? "candidate" : "pre-candidate",
     votes: new Map(),
@@ -19,12 +20,14 @@ export function campaign(core: Core, kind: "pre-vote" | "vote", transfer: boolea
   core.leader = NONE;
   core.leaderSuspected = false;
   resetElection(core);
+
   const term = kind === "vote" ? core.term : core.term + 1;
   for (const to of allMembers(core.conf)) {
     if (!isVoter(core.conf, to) || to === id) continue;
     const { lastIndex, lastTerm } = core.log;
     core.messages.push({ type: kind, from: id, to, term, lastIndex, lastTerm, transfer });
   }
+
   // Like any other vote, the member's own vote counts only after it is durable.
   core.afterPersist.push({
     type: kind === "vote" ? "vote-reply" : "pre-vote-reply",

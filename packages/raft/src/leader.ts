@@ -12,9 +12,11 @@ import { maybeSendTimeoutNow } from "./transfer.ts";
 export function becomeLeader(core: Core): void {
   const { id } = core.settings;
   assert(core.role.kind === "candidate", "only a candidate becomes leader");
+
   const progress = new Map<NodeId, Progress>();
   for (const member of allMembers(core.conf))
     progress.set(member, new Progress(core.log.lastIndex + 1));
+
   core.role = {
     kind: "leader",
     progress,
@@ -32,6 +34,7 @@ export function becomeLeader(core: Core): void {
   core.leader = id;
   core.leaderSuspected = false;
   resetElection(core);
+
   // This empty entry lets the leader find out which entries are committed (dissertation §6.4, paper
   // §8).
   appendProposals(core, core.role, [{ kind: "normal", data: new Uint8Array(0) }]);
@@ -78,6 +81,7 @@ export function mayProposeConf(core: Core, role: LeaderRole): boolean {
 export function stepLeader(core: Core, role: LeaderRole, m: Message): void {
   const progress = role.progress.get(m.from);
   if (progress) progress.recentlyActive = true;
+
   switch (m.type) {
     case "append-reply":
       if (progress) handleAppendReply(core, role, m, progress);

@@ -58,6 +58,7 @@ export class RawNode {
     this.maxApplyPerReady = options.maxApplyPerReady ?? 4096;
     this.lastHardState = hardState;
     this.forwarded = new ForwardedIds(options.boot, options.random);
+
     this.core = {
       settings: {
         id: options.id,
@@ -87,6 +88,7 @@ export class RawNode {
       leaderSuspected: false,
       quietTicks: options.leaseReads ? (options.electionTicks ?? 10) : 0,
     };
+
     becomeFollower(this.core, hardState.term, NONE);
   }
 
@@ -103,6 +105,7 @@ export class RawNode {
   step(m: Message): void {
     const { core } = this;
     if (m.type === "vote" || m.type === "pre-vote") return handleVoteRequest(core, m);
+
     if (m.term > core.term) {
       // A granted pre-vote carries the candidate's future term, which has not begun yet.
       if (!(m.type === "pre-vote-reply" && m.granted)) {
@@ -114,6 +117,7 @@ export class RawNode {
       if (m.type === "append" || m.type === "heartbeat") this.rejectStale(m.from);
       return;
     }
+
     switch (m.type) {
       case "append":
       case "heartbeat":
@@ -246,12 +250,15 @@ export class RawNode {
   ready(): Ready {
     const { core } = this;
     if (core.role.kind === "leader") flushLeader(core, core.role);
+
     const snapshot = this.pendingSnapshot;
     const token = ++this.token;
     const entries = core.log.takeUnsubmitted(token);
+
     const before = this.lastHardState;
     const hardState = this.hardStateChanged() ? this.hardState : undefined;
     if (hardState) this.lastHardState = hardState;
+
     const { id } = core.settings;
     const ready: Ready = {
       token,
@@ -267,12 +274,15 @@ export class RawNode {
       committed: snapshot ? [] : core.log.takeApplicable(this.maxApplyPerReady),
       reads: core.reads,
     };
+
     const self = core.afterPersist.filter((m) => m.to === id);
     if (self.length > 0) this.toSelf.push({ token, messages: self });
+
     this.pendingSnapshot = undefined;
     core.messages = [];
     core.afterPersist = [];
     core.reads = [];
+
     return ready;
   }
 

@@ -23,9 +23,11 @@ export function sendAppend(core: Core, to: NodeId, progress: Progress, evenEmpty
     const prevIndex = progress.next - 1;
     const prevTerm = log.termAt(prevIndex);
     if (prevTerm === undefined) return sendSnapshot(core, to, progress);
+
     const entries =
       progress.next <= log.lastIndex ? log.slice(progress.next, settings.maxAppendBytes) : [];
     if (entries.length === 0 && !(first && evenEmpty)) return;
+
     core.messages.push({
       type: "append",
       from: settings.id,
@@ -36,6 +38,7 @@ export function sendAppend(core: Core, to: NodeId, progress: Progress, evenEmpty
       commit: log.committed,
       entries,
     });
+
     const last = entries.at(-1);
     if (!last) return;
     progress.sent(last.index, size(entries));

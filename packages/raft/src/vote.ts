@@ -9,6 +9,7 @@ export function handleVoteRequest(core: Core, m: VoteRequest): void {
   const { id, rules } = core.settings;
   if (core.quietTicks > 0) return;
   if (m.term > core.term && inLease(core) && !m.transfer) return;
+
   const replyType = m.type === "vote" ? "vote-reply" : "pre-vote-reply";
   if (m.term < core.term) {
     // The rejection informs the sender of the newer term.
@@ -21,7 +22,9 @@ export function handleVoteRequest(core: Core, m: VoteRequest): void {
     });
     return;
   }
+
   if (m.type === "vote" && m.term > core.term) becomeFollower(core, m.term, NONE);
+
   // A pre-vote is not binding, so several candidates may get one. It is only granted for a future
   // term.
   const free =
@@ -33,6 +36,7 @@ export function handleVoteRequest(core: Core, m: VoteRequest): void {
     core.vote = m.from;
     core.elapsedTicks = 0;
   }
+
   // A granted pre-vote echoes the request's term, and a rejection carries this member's own term.
   core.afterPersist.push({
     type: replyType,

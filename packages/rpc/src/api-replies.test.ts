@@ -13,6 +13,7 @@ test("replies have the same bytes as those of the generated encoders", () => {
       ApiService.get.responseSerialize(reply),
     );
   }
+
   const list = {
     resourceVersion: "7",
     continue: "x".repeat(300),
@@ -23,6 +24,7 @@ test("replies have the same bytes as those of the generated encoders", () => {
     ApiServerService.list.responseSerialize(list),
     ApiService.list.responseSerialize(list),
   );
+
   const watch = { events: objects.map((object) => ({ type: "MODIFIED", object })) };
   assert.deepEqual(
     ApiServerService.watch.responseSerialize(watch),

@@ -48,6 +48,7 @@ function parseLine(text: string): KeyLine | undefined {
   try {
     const { key, value, createRevision, modRevision, version, lease, ttlSeconds } =
       JSON.parse(text) ?? {};
+
     const hasStrings =
       [key, value, lease].every((each) => typeof each === "string") &&
       key !== "" &&
@@ -56,6 +57,7 @@ function parseLine(text: string): KeyLine | undefined {
       (each) => Number.isSafeInteger(each) && each > 0,
     );
     if (!hasStrings || !hasNumbers || createRevision > modRevision) return undefined;
+
     return {
       key: Buffer.from(key, "base64"),
       value: Buffer.from(value, "base64"),

@@ -92,6 +92,7 @@ export class Deframer {
         ? wholeMessage(chunk)
         : undefined;
     if (complete) return onMessage(complete);
+
     this.header ??= Buffer.alloc(FRAME_HEADER_BYTES);
     for (let at = 0; at < chunk.length; ) {
       if (!this.message) {
@@ -101,12 +102,14 @@ export class Deframer {
         if (this.headerBytes < FRAME_HEADER_BYTES) return;
         this.message = this.begin(this.header);
       }
+
       const needed = Math.min(this.messageBytes, this.filled + chunk.length - at);
       if (needed > this.message.length) this.message = this.grow(this.message, needed);
       const taken = chunk.copy(this.message, this.filled, at);
       this.filled += taken;
       at += taken;
       if (this.filled < this.messageBytes) return;
+
       const { message } = this;
       this.message = undefined;
       onMessage(message);

@@ -53,6 +53,7 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
     },
   );
   const exited = new Promise<void>((resolve) => child.once("exit", () => resolve()));
+
   const address = await new Promise<string>((resolve, reject) => {
     let text = "";
     child.stderr.on("data", (data) => {
@@ -67,6 +68,7 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
     socket.onopen = resolve;
     socket.onerror = reject;
   });
+
   const waiting = new Map<number, (reply: { result?: any; message?: string }) => void>();
   socket.onmessage = ({ data }) => {
     const reply = JSON.parse(data);
@@ -82,7 +84,9 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
     if (!reply.result) throw new Error(`${method}: ${reply.message}`);
     return reply.result;
   };
+
   await call("session.new", { capabilities: {} });
+
   const evaluateIn = async (where: string, expression: string) => {
     const options = { target: { context: where }, awaitPromise: true };
     const { result, exceptionDetails } = await call("script.evaluate", {
@@ -92,6 +96,7 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
     if (exceptionDetails) throw new Error(exceptionDetails.text);
     return result.value;
   };
+
   const tabOf = (context: string): FirefoxTab => ({
     open: (url) => call("browsingContext.navigate", { context, url, wait: "complete" }),
     another: async () => tabOf((await call("browsingContext.create", { type: "tab" })).context),
@@ -109,5 +114,6 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
       rmSync(profile, { recursive: true, force: true, maxRetries: 5 });
     },
   });
+
   return tabOf((await call("browsingContext.getTree", {})).contexts[0].context);
 }

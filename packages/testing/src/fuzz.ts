@@ -13,6 +13,7 @@ const MAX_INPUT_MS = 2000;
 export function generateDamagedBytes(valid: readonly Buffer[]): fc.Arbitrary<Buffer> {
   const noise = fc.uint8Array({ maxLength: 300 }).map((b) => Buffer.from(b));
   if (valid.length === 0) return noise;
+
   const at = fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true });
   const change = fc.oneof(
     fc.record({ kind: fc.constant("set" as const), at, byte: fc.integer({ min: 0, max: 255 }) }),
@@ -30,6 +31,7 @@ export function generateDamagedBytes(valid: readonly Buffer[]): fc.Arbitrary<Buf
       length: fc.integer({ min: 1, max: 64 }),
     }),
   );
+
   const mutated = fc
     .tuple(fc.constantFrom(...valid), fc.array(change, { minLength: 1, maxLength: 6 }))
     .map(([bytes, changes]) => {
@@ -52,6 +54,7 @@ export function generateDamagedBytes(valid: readonly Buffer[]): fc.Arbitrary<Buf
       }
       return out;
     });
+
   return fc.oneof({ weight: 3, arbitrary: mutated }, { weight: 1, arbitrary: noise });
 }
 

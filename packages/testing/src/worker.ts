@@ -22,15 +22,18 @@ export function inWorker<Fn extends (...args: never[]) => Promise<unknown>>(
 ): (...args: Parameters<Fn>) => Promise<Awaited<ReturnType<Fn>>> {
   let worker: Worker | undefined;
   let isBusy = false;
+
   return async (...args): Promise<Awaited<ReturnType<Fn>>> => {
     if (isBusy) throw new Error(`calls of ${name} must not overlap`);
     worker ??= new Worker(new URL("./worker-main.ts", import.meta.url), {
       workerData: { module, name },
     });
     const current = worker;
+
     current.postMessage(args);
     isBusy = true;
     current.ref();
+
     try {
       const [response]: WorkerResponse<Awaited<ReturnType<Fn>>>[] = await once(
         current,

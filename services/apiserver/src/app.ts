@@ -33,6 +33,7 @@ export async function createApiServer(
   };
   const core = createCore({ ...deps, certificates, cryptography }, config);
   const { handle } = core;
+
   const listenerDeps = { ...deps, metrics: core.metrics };
   const { bindAddress: host, securePort, requestTimeoutMs, goawayChance } = config;
   const http = await startHttp(
@@ -51,8 +52,10 @@ export async function createApiServer(
     config.grpcPort < 0
       ? undefined
       : await startGrpc(listenerDeps, `${host}:${config.grpcPort}`, certificates, core);
+
   certificates.start();
   deps.log.info("listening", { port: http.port, grpcPort: grpc?.port });
+
   return {
     port: http.port,
     grpcPort: grpc?.port ?? 0,

@@ -78,6 +78,7 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
   const file = (path: string | undefined) =>
     path === undefined ? Promise.resolve(undefined) : readFile(path, "utf8");
   if (flags["etcd-servers"].length === 0) throw new FlagError("--etcd-servers is required");
+
   const pem = async (entries: Record<string, string | undefined>) => {
     const read = await Promise.all(
       Object.entries(entries).map(async ([name, path]) => [name, await file(path)] as const),
@@ -87,12 +88,14 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
       string
     >;
   };
+
   const advertiseAddress = flags["advertise-address"] ?? firstAddress(flags["bind-address"]);
   const serviceCidrs = serviceRanges(flags["service-cluster-ip-range"]);
   const admissionFile = flags["admission-control-config-file"];
   const issuers = flags["service-account-issuer"];
   if (issuers.length === 0 || issuers.includes(""))
     throw new FlagError("--service-account-issuer can not be empty");
+
   return {
     etcd: {
       servers: flags["etcd-servers"],

@@ -16,6 +16,7 @@ test("changed files are applied if they are consistent; an error is reported onc
   };
   const read = async (path: string) => files[path] ?? Promise.reject(new Error(`no ${path}`));
   const reload = new FileReload(clock, ["cert", "key"], ["1", "1"], user, read);
+
   /** Changes the files, and returns what is reported within the next three seconds. */
   const changeFiles = async (cert: string | undefined, key: string | undefined) => {
     Object.assign(files, { cert, key });
@@ -25,6 +26,7 @@ test("changed files are applied if they are consistent; an error is reported onc
     }
     return reported.splice(0);
   };
+
   reload.start();
   assert.deepEqual(await changeFiles("1", "1"), []);
   assert.deepEqual(await changeFiles("2", "1"), ["2 is not of 1"]);
@@ -35,6 +37,7 @@ test("changed files are applied if they are consistent; an error is reported onc
   assert.deepEqual(await changeFiles("3", "2"), ["3 is not of 2"]);
   // The change was reverted, so there is nothing to do.
   assert.deepEqual(await changeFiles("2", "2"), []);
+
   reload.stop();
   assert.deepEqual(await changeFiles("4", "4"), []);
 });

@@ -48,6 +48,7 @@ test("a pod's whole lifecycle is reported, with the status of its containers", {
   const events = runtime.events();
   const pod = await runPod(runtime, podConfig(runtime));
   const id = await pod.run({ ...image, command });
+
   await runtime.call("stopContainer", { containerId: id, timeout: 0 });
   const stoppedEvent = await eventually("the exit is reported", async () =>
     events.find((event) => event.containerEventType === 2),
@@ -57,6 +58,7 @@ test("a pod's whole lifecycle is reported, with the status of its containers", {
     stoppedEvent.containersStatuses.map((status) => [status.id, status.state, status.exitCode]),
     [[id, ContainerState.CONTAINER_EXITED, 137]],
   );
+
   await runtime.call("removePodSandbox", { podSandboxId: pod.id });
   const expected = [
     "created pod",

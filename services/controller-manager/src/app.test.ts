@@ -34,6 +34,7 @@ test("the health check names the controller whose worker hangs", async () => {
     defaultConfig,
   );
   const done = manager.run(stop.signal);
+
   const create = api.create.bind(api);
   api.create = (type, ...rest) =>
     (type as unknown) === ReplicaSets ? new Promise(() => {}) : create(type, ...rest);
@@ -44,12 +45,14 @@ test("the health check names the controller whose worker hangs", async () => {
     template: { metadata: { labels }, spec: { containers: [{ name: "c", image: "i" }] } },
   };
   api.seed(Deployments, { metadata: { name: "a", namespace: "default" }, spec });
+
   const failingChecks = () =>
     manager
       .checks()
       .flatMap(({ name, check }) => (check() === undefined ? [] : [`${name}: ${check()}`]));
   await clock.advanceAsync(500_000);
   assert.deepEqual(failingChecks(), []);
+
   await clock.advanceAsync(110_000);
   assert.deepEqual(failingChecks(), [
     "deployment-controller: deployment has been working on default/a for 610 s",
@@ -62,6 +65,7 @@ test("only one of two managers is active, and the other takes over when it stops
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const times = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
+
   const start = (identity: string) => {
     const stop = new AbortController();
     const deps = {
@@ -80,6 +84,7 @@ test("only one of two managers is active, and the other takes over when it stops
     });
     return { stop, done, manager };
   };
+
   const deploy = (name: string) => {
     const labels = { app: name };
     const spec = {
@@ -92,22 +97,26 @@ test("only one of two managers is active, and the other takes over when it stops
       spec,
     } as Deployment);
   };
+
   const first = start("a");
   await clock.advanceAsync(100);
   assert.deepEqual(
     first.manager.checks().map((c) => [c.name, c.check()]),
     ["leaderElection", ...CONTROLLERS.map((c) => c.name)].map((name) => [name, undefined]),
   );
+
   const second = start("bb");
   await deploy("one");
   await clock.advanceAsync(500);
   assert.equal(api.all(Pods).length, 2);
+
   first.stop.abort();
   await first.done;
   await deploy("two");
   await clock.advanceAsync(5_000);
   assert.equal(api.all(Leases)[0]!.spec?.holderIdentity, "bb");
   assert.equal(api.all(Pods).length, 4);
+
   second.stop.abort();
   assert.equal(await second.done, "stopped");
 });

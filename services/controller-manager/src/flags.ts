@@ -214,6 +214,7 @@ export function buildManagerConfig(
   const file = (path: string) => (path === "" ? undefined : readFile(path));
   const certPem = file(flags["cluster-signing-cert-file"]);
   const keyPem = file(flags["cluster-signing-key-file"]);
+
   return {
     controllers: flags.controllers,
     concurrentSyncs: {

@@ -12,6 +12,7 @@ test("/healthz reports each check over https", async () => {
     { subject: { commonName: "localhost" }, usages: ["server"] },
     env,
   );
+
   let fault: string | undefined;
   const checks = (): HealthCheck[] => [
     { name: "leaderElection", check: () => undefined },
@@ -30,6 +31,7 @@ test("/healthz reports each check over https", async () => {
     metrics: async () => "up 1\n",
     checks,
   });
+
   const get = (path: string) =>
     new Promise<string>((resolve, reject) => {
       request(
@@ -44,6 +46,7 @@ test("/healthz reports each check over https", async () => {
         .on("error", reject)
         .end();
     });
+
   try {
     assert.equal(
       await get("//"),
@@ -55,6 +58,7 @@ test("/healthz reports each check over https", async () => {
       await get("/healthz?verbose"),
       "200 [+]leaderElection ok\n[+]deployment-controller ok\nhealthz check passed\n",
     );
+
     fault = "it hangs";
     assert.equal(
       await get("/healthz"),
@@ -64,6 +68,7 @@ test("/healthz reports each check over https", async () => {
       await get("/healthz/deployment-controller"),
       "500 internal server error: it hangs\n",
     );
+
     assert.equal(await get("/metrics"), "200 up 1\n");
     assert.equal(await get("/nothing"), "404 404 page not found\n");
   } finally {

@@ -43,6 +43,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
     ...loadKubeconfig(flags.kubeconfig, readFile),
     userAgent: "kube-controller-manager",
   };
+
   const clientMetrics = new RestClientMetrics();
   const clientDeps = { ...deps, readFile, clientMetrics };
   const client = createClient(clientDeps, access);
@@ -51,12 +52,14 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
   const accounts = separate
     ? createAccountClients(clientDeps, access, "kube-system", client)
     : undefined;
+
   const { manager, registry } = createControllerManager(
     { ...deps, client, readPath: reader.read, accessOf: accounts?.of },
     buildManagerConfig(flags, readFile),
   );
   clientMetrics.register(registry);
   registerBuildInfo(registry);
+
   const port = flags["secure-port"];
   const pair =
     port === 0
@@ -64,6 +67,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
       : servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], deps);
   const eventLoop = eventLoopCheck(deps.clock);
   const checks = () => [eventLoop, ...manager.checks()];
+
   const auth = connectDelegatedAuth(clientDeps, flags, "kube-controller-manager");
   const server =
     pair &&
@@ -76,6 +80,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
       metrics: () => registry.metrics(),
       checks,
     }));
+
   const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
   return {
     async stop() {

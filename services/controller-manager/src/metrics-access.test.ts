@@ -44,6 +44,7 @@ test("/metrics requires authorization by the API server, while /healthz is unaut
       },
     };
   });
+
   const admit = createAuthFilter(
     { clock, log: silentLogger },
     { authentication: api, authorization: api },
@@ -60,6 +61,7 @@ test("/metrics requires authorization by the API server, while /healthz is unaut
     metrics,
     checks: () => [],
   });
+
   const get = (path: string, options: RequestOptions = {}) =>
     new Promise<string>((resolve, reject) => {
       request(
@@ -86,6 +88,7 @@ test("/metrics requires authorization by the API server, while /healthz is unaut
         .end();
     });
   const forbidden = (user: string) => `403 forbidden: User "${user}" cannot get path "/metrics"`;
+
   try {
     assert.equal(await get("/healthz"), "200 ok");
     for (const [who, reply] of [
@@ -102,6 +105,7 @@ test("/metrics requires authorization by the API server, while /healthz is unaut
     ] as const) {
       assert.equal(await get("/metrics", who), reply);
     }
+
     // While the API server is unreachable, users that aren't cached are denied.
     api.react("create", "*", () => {
       throw apiError("ServiceUnavailable", "down");

@@ -12,6 +12,7 @@ export function createMetrics(): {
   const registry = new Registry();
   const registers = [registry];
   registerProcessMetrics(registry);
+
   const outcomes = new Counter({
     name: "controller_reconcile_total",
     help: "reconciled keys by outcome",
@@ -30,6 +31,7 @@ export function createMetrics(): {
     labelNames: ["name"],
     registers,
   });
+
   return {
     registry,
     reconcilers: {

@@ -57,6 +57,7 @@ export function createDns(deps: DnsDeps, config: DnsConfig): Dns {
     hasSynced(): boolean;
     subscribe: unknown;
   }[];
+
   let serial = Math.floor(deps.clock.now() / 1000);
   const changed = () => {
     serial = Math.floor(deps.clock.now() / 1000);
@@ -64,8 +65,10 @@ export function createDns(deps: DnsDeps, config: DnsConfig): Dns {
   const handler = { add: changed, update: changed, delete: changed };
   services.subscribe(handler);
   slices.subscribe(handler);
+
   const cluster = createClusterState(deps.informers);
   let blocks: ServerBlock[] = [];
+
   const configure: Dns["configure"] = (corefile, files = {}) => {
     const readFile = (path: string) => files[basename(path)] ?? deps.readFile(path);
     const context = { readFile, systemServers: config.upstreams };
@@ -75,8 +78,10 @@ export function createDns(deps: DnsDeps, config: DnsConfig): Dns {
     );
     return unsupported;
   };
+
   configure(undefined);
   deps.metrics.observe(() => blocks.map((block) => block.state()));
+
   return {
     handle: createHandler({ ...deps, blocks: () => blocks }),
     ready: () => all.every((i) => i.hasSynced()),

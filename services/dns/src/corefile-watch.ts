@@ -23,9 +23,11 @@ export function watchCorefile(
   dns: Pick<Dns, "configure">,
 ): void {
   let current: ConfigMap["data"];
+
   const reload = (map: ConfigMap | undefined) => {
     if (isDeepStrictEqual(map?.data, current)) return;
     current = map?.data;
+
     try {
       const unsupported = dns.configure(current?.["Corefile"], current);
       log.info("configured", { resourceVersion: map?.metadata.resourceVersion, unsupported });
@@ -48,5 +50,6 @@ export function watchCorefile(
         );
     }
   };
+
   configMaps.subscribe({ add: reload, update: reload, delete: () => reload(undefined) });
 }

@@ -100,15 +100,18 @@ export class Forwarder {
 
   private async queryUpstreams(query: Buffer, transport: Transport): Promise<Buffer | undefined> {
     const deadlineMs = this.deps.clock.monotonic() + QUERY_TIMEOUT_MS;
+
     // A random ID per query makes replies hard to spoof.
     const sent = Buffer.from(query);
     sent.writeUInt16BE(randomInt(this.deps.random, 65_536), 0);
     if (this.options.servers.every((server) => this.isUnhealthy(server)))
       this.deps.metrics.allUnhealthy.inc();
+
     for (let round = 0; round < 2; round++) {
       for (const server of this.order()) {
         const leftMs = deadlineMs - this.deps.clock.monotonic();
         if (leftMs <= 0) return undefined;
+
         const startMs = this.deps.clock.monotonic();
         try {
           const reply = await this.deps.exchange(
@@ -118,6 +121,7 @@ export class Forwarder {
             leftMs,
             this.options.tlsName,
           );
+
           this.deps.metrics.forwarded(
             server,
             rcodeOf(reply),
@@ -131,6 +135,7 @@ export class Forwarder {
         }
       }
     }
+
     return undefined;
   }
 

@@ -40,10 +40,12 @@ export type Handler = (
 
 export function createHandler(deps: HandlerDeps): Handler {
   const { clock, metrics, log } = deps;
+
   return async (message, transport, family = "1") => {
     const query = decodeQuery(message);
     if (!query) return undefined;
     if ("malformed" in query) return encodeError(query.malformed, "FORMERR");
+
     const startMs = clock.monotonic();
     const block = blockFor(deps.blocks(), query.question.name);
     const answeredBy = { plugin: "" };
@@ -54,6 +56,7 @@ export function createHandler(deps: HandlerDeps): Handler {
       metrics.panics.inc();
       throw error;
     }
+
     const seconds = (clock.monotonic() - startMs) / 1000;
     const { type, name } = query.question;
     const rcode = reply.readUInt8(3) & 15;
@@ -70,6 +73,7 @@ export function createHandler(deps: HandlerDeps): Handler {
       replyBytes: reply.length,
       seconds,
     });
+
     if (block?.settings.log)
       log.info("query", { name, type, transport, rcode, bytes: reply.length, seconds });
     return reply;

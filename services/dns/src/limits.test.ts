@@ -86,6 +86,7 @@ test("truncating a reply doesn't encode it once for each record", () => {
     authorities: [],
     additionals: [],
   } as Answer;
+
   const reply = encodeReply(decodeQuery(QUERY) as Query, answer, 512);
   const recordBytes = (reply.length - QUERY.length) / packet.decode(reply).answers!.length;
   assert.ok(

@@ -74,12 +74,14 @@ await runMain(
     const factory = createInformerFactory({ ...deps, client });
     const informers = clusterInformers(factory);
     const metrics = createMetrics();
+
     const addresses = [...new Set(flags["bind-address"])];
     const upstreams =
       flags.upstream.length > 0
         ? flags.upstream.map(withPort)
         : systemServers(flags["resolv-conf"], addresses);
     const config = { domain: flags.domain, ttlSeconds: flags.ttl, upstreams };
+
     const readForCorefile = (path: string) => {
       if (flags["corefile-local-files"] || path === "/etc/hosts") return readFile(path);
       throw new Error(`${path} is not in the ConfigMap, and --corefile-local-files is off`);
@@ -88,6 +90,7 @@ await runMain(
       { ...deps, informers, metrics, exchange: createExchange(clock), readFile: readForCorefile },
       config,
     );
+
     const configMaps = factory.informer(ConfigMaps, {
       namespace: "kube-system",
       fieldSelector: "metadata.name=coredns",
@@ -101,6 +104,7 @@ await runMain(
       },
       dns,
     );
+
     const stopped = new AbortController();
     factory.start(stopped.signal);
     const closers: (() => unknown)[] = [
@@ -113,6 +117,7 @@ await runMain(
         body: await metrics.registry.metrics(),
       })),
     ];
+
     // Listen only once all services are known. Otherwise the answer for an existing name could be
     // NXDOMAIN.
     const configured = raceTimeout(clock, CONFIG_WAIT_MS, configMaps.synced());
@@ -122,6 +127,7 @@ await runMain(
         closers.push((await listen(dns.handle, address, flags.port, { clock, log })).close);
       log.info("serving", { domain: flags.domain, addresses, port: flags.port, upstreams });
     });
+
     return {
       async stop() {
         stopped.abort();

@@ -68,10 +68,12 @@ export function createMetrics(): DnsMetrics {
   const registry = new Registry();
   registerProcessMetrics(registry);
   const registers = [registry];
+
   const counter = (name: string, help: string, labelNames: string[] = []) =>
     new Counter({ name, help, labelNames, registers });
   const histogram = (name: string, help: string, buckets: number[], labelNames: string[]) =>
     new Histogram({ name, help, buckets, labelNames, registers });
+
   const build = { version: `flotilla-${FLOTILLA_VERSION}`, revision: BUILD.commit };
   new Gauge({
     name: "coredns_build_info",
@@ -79,6 +81,7 @@ export function createMetrics(): DnsMetrics {
     labelNames: Object.keys(build),
     registers,
   }).set(build, 1);
+
   const baseLabels = ["server", "zone", "view"];
   const requests = counter("coredns_dns_requests_total", "DNS requests", [
     ...baseLabels,
@@ -105,6 +108,7 @@ export function createMetrics(): DnsMetrics {
     ...baseLabels,
     "proto",
   ]);
+
   const hits = counter("coredns_cache_hits_total", "replies from the cache", [
     ...Object.keys(CACHE),
     "type",
@@ -116,6 +120,7 @@ export function createMetrics(): DnsMetrics {
     SECONDS,
     ["proxy_name", "to", "rcode"],
   );
+
   const seriesOf = ({ transport: proto, family, zone, plugin, rcode }: Handled, type: string) => {
     const labels = { ...SERVER, zone };
     return {
@@ -128,6 +133,7 @@ export function createMetrics(): DnsMetrics {
   };
   // Looking up a series by its labels costs more than answering a query, so the series are cached.
   const series = new Map<string, ReturnType<typeof seriesOf>>();
+
   return {
     registry,
     handled(query) {
@@ -138,6 +144,7 @@ export function createMetrics(): DnsMetrics {
         one = seriesOf(query, type);
         series.set(key, one);
       }
+
       one.request.inc();
       one.response.inc();
       one.duration.observe(query.seconds);
@@ -174,6 +181,7 @@ function registerServerMetrics(registry: Registry, servers: () => readonly Serve
       }
     },
   });
+
   new Gauge({
     name: "coredns_plugin_enabled",
     help: "1 for each plugin of a server block",

@@ -76,6 +76,7 @@ async function setUp(t: TestContext, upstreams: string[] = []) {
     metadata: { namespace: "default", name: "away" },
     spec: { type: "ExternalName", externalName: "far.example" },
   });
+
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
   const factory = createInformerFactory({ ...deps, client: api });
   const informers = clusterInformers(factory);
@@ -84,10 +85,12 @@ async function setUp(t: TestContext, upstreams: string[] = []) {
     { ...deps, informers, exchange: createExchange(systemClock), metrics, readFile: () => "" },
     { domain: "cluster.local", ttlSeconds: 30, upstreams },
   );
+
   const stop = new AbortController();
   factory.start(stop.signal);
   await dns.synced();
   const server = await listen(dns.handle, "127.0.0.1", 0, deps);
+
   let closing: Promise<void> | undefined;
   const close = () => (closing ??= server.close());
   t.after(() => {
@@ -170,6 +173,7 @@ test("an answer too large for UDP is truncated, and complete over TCP", async (t
 test("external names fail over past a dead upstream, are cached, and resolve ExternalName targets", async (t) => {
   const queried: string[] = [];
   const upstream = dgram.createSocket("udp4");
+
   upstream.on("message", (data, from) => {
     const query = packet.decode(data);
     const [question] = query.questions!;
@@ -181,13 +185,16 @@ test("external names fail over past a dead upstream, are cached, and resolve Ext
       from.address,
     );
   });
+
   upstream.bind(0, "127.0.0.1");
   await once(upstream, "listening");
   t.after(() => upstream.close());
+
   const dead = dgram.createSocket("udp4").bind(0, "127.0.0.1");
   await once(dead, "listening");
   const deadPort = dead.address().port;
   dead.close();
+
   const { port, metrics } = await setUp(t, [
     `127.0.0.1:${deadPort}`,
     `127.0.0.1:${upstream.address().port}`,
@@ -195,11 +202,13 @@ test("external names fail over past a dead upstream, are cached, and resolve Ext
   assert.deepEqual(addresses(await lookup(port, "A", "www.example")), ["192.0.2.1"]);
   assert.deepEqual(addresses(await lookup(port, "A", "www.example")), ["192.0.2.1"]);
   assert.deepEqual(queried, ["www.example"]);
+
   const away = await lookup(port, "A", "away.default.svc.cluster.local");
   assert.deepEqual(
     away.answers!.map((a) => `${a.type} ${(a as { data: string }).data}`),
     ["CNAME far.example", "A 192.0.2.1"],
   );
+
   const text = await metrics.registry.metrics();
   for (const plugin of ["forward", "cache", "kubernetes"]) {
     assert.match(
@@ -215,6 +224,7 @@ test("external names fail over past a dead upstream, are cached, and resolve Ext
 test("a new Corefile takes effect immediately, and an invalid one is ignored", async (t) => {
   const queried: string[] = [];
   const upstream = dgram.createSocket("udp4");
+
   upstream.on("message", (data, from) => {
     const query = packet.decode(data);
     queried.push(query.questions![0]!.name);
@@ -232,9 +242,11 @@ test("a new Corefile takes effect immediately, and an invalid one is ignored", a
       from.address,
     );
   });
+
   upstream.bind(0, "127.0.0.1");
   await once(upstream, "listening");
   t.after(() => upstream.close());
+
   const { dns, port } = await setUp(t);
   const configMaps = new FakeConfigMapInformer();
   const events: string[] = [];
@@ -248,6 +260,7 @@ test("a new Corefile takes effect immediately, and an invalid one is ignored", a
     },
     dns,
   );
+
   configMaps.set(`. {
     hosts { 10.9.9.9 fixed.example
       fallthrough }
@@ -261,6 +274,7 @@ test("a new Corefile takes effect immediately, and an invalid one is ignored", a
   assert.deepEqual(addresses(await lookup(port, "A", "fixed.example")), ["10.9.9.9"]);
   const short = await lookup(port, "A", "web.short");
   assert.deepEqual([short.answers![0]!.name, addresses(short)], ["web.short", ["10.96.0.7"]]);
+
   const mail = await lookup(port, "MX", "mail.short.example", 1232);
   assert.deepEqual(
     [mail.questions![0]!.name, mail.answers![0]!.name, queried],
@@ -268,6 +282,7 @@ test("a new Corefile takes effect immediately, and an invalid one is ignored", a
   );
   assert.equal((await lookup(port, "A", "x.refused.example")).rcode, "REFUSED");
   assert.equal((await lookup(port, "A", "example.org")).rcode, "SERVFAIL");
+
   configMaps.set("nonsense");
   assert.deepEqual(addresses(await lookup(port, "A", "fixed.example")), ["10.9.9.9"]);
   assert.deepEqual(events, [
@@ -306,8 +321,10 @@ test("queries can be forwarded over TLS, and a large answer makes clients retry 
   const key = readFileSync(keyFile, "utf8");
   const cert = readFileSync(certFile, "utf8");
   rmSync(dir, { recursive: true });
+
   const trusted = tls.getCACertificates("default");
   tls.setDefaultCACertificates([cert]);
+
   const upstream = tls.createServer({ cert, key }, (socket) => {
     socket.on("error", () => {});
     socket.on("data", (data: Buffer) => {
@@ -327,12 +344,15 @@ test("queries can be forwarded over TLS, and a large answer makes clients retry 
     tls.setDefaultCACertificates(trusted);
     upstream.close();
   });
+
   const { dns, port } = await setUp(t);
   const server = `tls://127.0.0.1:${(upstream.address() as net.AddressInfo).port}`;
   const configure = (name: string) =>
     dns.configure(`. {\n forward . ${server} {\n tls_servername ${name}\n }\n}`);
+
   configure("other.example"); // the certificate isn't for this name
   assert.equal((await lookup(port, "A", "www.example")).rcode, "SERVFAIL");
+
   configure("dns.example");
   const truncatedReply = await lookup(port, "A", "www.example");
   assert.deepEqual([truncatedReply.flag_tc, addresses(truncatedReply)], [true, []]);

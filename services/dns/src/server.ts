@@ -44,6 +44,7 @@ export async function listen(
   tries = FREE_PORT_TRIES,
 ): Promise<DnsServer> {
   const family = net.isIPv6(address) ? "2" : "1";
+
   const receive = (socket: dgram.Socket) => {
     socket.on("error", (error) => deps.log.warn("datagram socket failed", { error }));
     socket.on("message", (message, from) => {
@@ -56,11 +57,13 @@ export async function listen(
         .catch((error) => deps.log.error("query failed", { error }));
     });
   };
+
   const first = await bindUdp(address, port);
   const udp = [first];
   const actual = first.address().port;
   while (udp.length < UDP_SOCKETS) udp.push(await bindUdp(address, actual));
   for (const socket of udp) receive(socket);
+
   const streams = new Set<net.Socket>();
   const tcp = net.createServer((socket) => {
     streams.add(socket);
@@ -68,6 +71,7 @@ export async function listen(
     serveStream(socket, socket.remoteFamily === "IPv6" ? "2" : "1", handler, deps);
   });
   new ConnectionLimiter(tcp, undefined, { maxUnauthenticated: TCP_LIMIT });
+
   try {
     await new Promise<void>((resolve, reject) => {
       tcp.once("error", reject);
@@ -80,6 +84,7 @@ export async function listen(
     }
     throw error;
   }
+
   return {
     port: actual,
     close: () =>
@@ -136,19 +141,24 @@ export function serveStream(
   let pending = 0;
   const closeWhenIdle = () => clock.setTimeout(() => socket.destroy(), TCP_IDLE_MS);
   let idle = closeWhenIdle();
+
   const answer = async (message: Buffer) => {
     const reply = await handler(message, "tcp", family);
     if (reply && socket.writable) await new Promise((sent) => socket.write(frame(reply), sent));
   };
+
   const readQueries = () => {
     while (!socket.destroyed && pending < MAX_TCP_PENDING && buffered.length >= 2) {
       const size = buffered.readUInt16BE(0);
       if (size > MAX_QUERY_BYTES) return void socket.destroy();
       if (buffered.length < 2 + size) break;
+
       const message = buffered.subarray(2, 2 + size);
       buffered = buffered.subarray(2 + size);
+
       idle.cancel();
       idle = closeWhenIdle();
+
       pending++;
       answer(message)
         .catch((error) => log.error("query failed", { error }))
@@ -157,9 +167,11 @@ export function serveStream(
           readQueries();
         });
     }
+
     if (pending < MAX_TCP_PENDING) socket.resume();
     else socket.pause();
   };
+
   socket.on("error", () => socket.destroy());
   socket.on("close", () => idle.cancel());
   socket.on("data", (chunk: Buffer) => {

@@ -83,10 +83,12 @@ export function encodeReply(query: Query, answer: Answer, limitBytes: number): B
   };
   const full = encode(query, answer, parts, false);
   if (full.length <= limitBytes) return full;
+
   const bare = encode(query, answer, { ...parts, additionals: [] }, false);
   // A reply without additional records doesn't count as truncated.
   if (bare.length <= limitBytes) return bare;
   if (parts.answers.length === 0) return bare;
+
   const truncated = (count: number) =>
     encode(
       query,
@@ -94,6 +96,7 @@ export function encodeReply(query: Query, answer: Answer, limitBytes: number): B
       { answers: parts.answers.slice(0, count), authorities: [], additionals: [] },
       true,
     );
+
   // A binary search, because a headless Service may have thousands of records.
   let fitting = 0;
   let tooMany = parts.answers.length;

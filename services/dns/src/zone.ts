@@ -233,6 +233,7 @@ function render(question: Question, found: Found, config: ZoneConfig): Answer {
     authorities: [],
     additionals: [],
   };
+
   const { name, type } = question;
   const ttl = config.ttlSeconds;
   if (found.kind === "hosts" && (type === "A" || type === "AAAA")) {
@@ -248,6 +249,7 @@ function render(question: Question, found: Found, config: ZoneConfig): Answer {
   } else if (found.kind === "text" && type === "TXT") {
     answer.answers = [{ type: "TXT", name, ttl, data: found.text }];
   }
+
   if (found.kind === "none") answer.rcode = "NXDOMAIN";
   if (answer.answers.length === 0) answer.authorities.push(soa(config));
   return answer;

@@ -79,6 +79,7 @@ test("etcd handles the writes and reads that Kubernetes makes", async () => {
   });
   assert.equal(create.succeeded, true);
   const revision = create.header!.revision;
+
   const conflict = await txn({
     compare: [
       { key, target: 2, result: 0, targetUnion: { $case: "modRevision", value: revision + 7 } },
@@ -93,6 +94,7 @@ test("etcd handles the writes and reads that Kubernetes makes", async () => {
     [found.value.kvs[0]!.value.toString(), found.value.kvs[0]!.modRevision],
     ["one", revision],
   );
+
   for (const name of ["b", "c", "d"]) await put(`/registry/pods/default/${name}`, name);
   const page = await get("/registry/pods/", { rangeEnd: b("/registry/pods0"), limit: 2 });
   assert.deepEqual(
@@ -105,6 +107,7 @@ test("etcd handles the writes and reads that Kubernetes makes", async () => {
     revision: page.header!.revision,
   });
   assert.deepEqual([next.kvs.map((k) => k.value.toString()), next.more], [["c", "d"], false]);
+
   const old = await get("/registry/pods/", { rangeEnd: b("/registry/pods0"), revision });
   assert.equal(old.kvs.length, 1);
   const count = await get("/registry/pods/", { rangeEnd: b("/registry/pods0"), countOnly: true });
@@ -119,12 +122,14 @@ test("invalid requests get etcd's errors", async () => {
   await fails(put("none", "", { ignoreValue: true }), "keyNotFound");
   await fails(put("k", "v", { ignoreValue: true }), "valueProvided");
   await fails(get("k", { revision: now + 100 }), "futureRevision");
+
   const twice = {
     request: { $case: "requestPut" as const, value: { key: b("k"), value: b("1") } },
   };
   await fails(txn({ success: [twice, twice] }), "duplicateKey");
   await fails(txn({ success: Array.from({ length: 129 }, () => twice) }), "tooManyOps");
   await fails(put("big", "x".repeat(1_600_000)), "requestTooLarge");
+
   await put("k", "v");
   await send<rpc.CompactionRequest, rpc.CompactionResponse>(kv.compact.bind(kv), {
     revision: now,
@@ -138,6 +143,7 @@ test("invalid requests get etcd's errors", async () => {
     "compacted",
   );
   await fails(get("k", { revision: now - 1 }), "compacted");
+
   const unknown = grpcJsClient(KVService, new URL(cluster.members[0]!.clientUrl).host);
   await assert.rejects(
     new Promise((_, reject) =>
@@ -161,6 +167,7 @@ test("a watch from the past gets every event once, with the previous value, and 
     kv.deleteRange.bind(kv),
     rpc.DeleteRangeRequest.create({ key: b("w/a") }),
   );
+
   const stream = watches.watch();
   const got: string[] = [];
   const received = (count: number) => until(() => got.length >= count);
@@ -173,6 +180,7 @@ test("a watch from the past gets every event once, with the previous value, and 
       );
   });
   stream.on("error", () => {});
+
   stream.write({
     requestUnion: {
       $case: "createRequest",
@@ -189,6 +197,7 @@ test("a watch from the past gets every event once, with the previous value, and 
   const last = (await put("w/b", "3")).header!.revision;
   await received(4);
   assert.deepEqual(got, ["PUT w/a 1<", "PUT w/a 2<1", "DELETE w/a <2", "PUT w/b 3<"]);
+
   stream.write({ requestUnion: { $case: "progressRequest", value: {} } });
   await until(() => progress >= last);
   stream.end();

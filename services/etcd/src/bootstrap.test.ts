@@ -28,6 +28,7 @@ test("a new member joins if only some of the others know of it already", async (
     ["http://a:2380", [a!, b!]],
     ["http://b:2380", [a!, b!, c!]],
   ]);
+
   const dial = (url: string) => {
     const router = new Router(1 << 20);
     router.unary(`${PEER_PATH}/Members`, (_, call) =>
@@ -38,6 +39,7 @@ test("a new member joins if only some of the others know of it already", async (
       () => router,
     );
   };
+
   const flags = [
     "--name=c",
     "--data-dir=/c",
@@ -58,6 +60,7 @@ test("a new member joins if only some of the others know of it already", async (
     onDiskFailure() {},
     dial,
   };
+
   const start = await prepareStart(config, deps, 1);
   assert.deepEqual([start.self, start.peers.length], [3, 3]);
 });
@@ -79,6 +82,7 @@ test("a new member cuts WAL segments at the same size before and after its first
     maxSegmentBytes: 1000,
   };
   const { wal } = await prepareStart(buildEtcdConfig(parseFlags(FLAGS, flags)), deps, 1);
+
   for (let index = 2; index < 12; index++) {
     const entries = [{ index, term: 1, kind: "normal", data: Buffer.alloc(500) }] as const;
     await new Promise<void>((done) =>

@@ -82,10 +82,12 @@ export async function prepareStart(
     onFailure: deps.onDiskFailure,
     maxSegmentBytes: deps.maxSegmentBytes,
   };
+
   const newest = files.newest(minTtlSeconds, deps.values);
   const stateMachine = new StateMachine(minTtlSeconds, deps.values);
   if (newest) stateMachine.restore(newest.stateMachine);
   const snapshot = newest?.header?.meta ?? EMPTY_SNAPSHOT;
+
   const opened = await openWal(walOptions, snapshot.index);
   if (opened) {
     const { meta, hardState } = opened.contents;
@@ -95,6 +97,7 @@ export async function prepareStart(
       entries: entries.length,
       term: hardState?.term,
     });
+
     // A member that hasn't received its first snapshot doesn't know the other members yet, so it
     // has to fetch them.
     const peers =
@@ -114,6 +117,7 @@ export async function prepareStart(
       peers,
     };
   }
+
   if (snapshot.index > BOOTSTRAP.index) {
     throw new Error(
       `${walOptions.dir} holds no log, but there is a snapshot of entry ${snapshot.index}: the log was lost. ${REPLACE_MEMBER_HINT}`,
@@ -121,6 +125,7 @@ export async function prepareStart(
   }
   if (config.initialClusterState === "existing")
     return join(config, deps, minTtlSeconds, files, walOptions);
+
   const members = bootstrapMembers(
     parseInitialCluster(config.initialCluster),
     config.initialClusterToken,
@@ -136,6 +141,7 @@ export async function prepareStart(
     );
   }
   checkNotBootstrapped(await remoteMembers(config, deps), self.id, config);
+
   const { onDiskFailure: onFailure, maxSegmentBytes } = deps;
   const bootstrapDeps = {
     disk,
@@ -189,12 +195,15 @@ export async function bootstrapCluster(
   const ids = members.map((m) => m.id);
   const clusterId = String(computeClusterId(ids, token));
   const first: SnapshotMeta = { ...BOOTSTRAP, conf: buildRaftConf(members) };
+
   stateMachine.members = new Map(members.map((m) => [m.id, m]));
   stateMachine.applied = first.index;
   stateMachine.appliedTerm = first.term;
+
   const file = await files.create(first.index, first.term);
   for (const chunk of exportSnapshot(stateMachine, first, clusterId)) await file.write(chunk);
   await file.commit();
+
   const hardState = { term: first.term, vote: 0, commit: first.index };
   const meta = { memberId: String(self.id), clusterId, dataId };
   const walOptions = {
@@ -205,6 +214,7 @@ export async function bootstrapCluster(
     meta,
   };
   const wal = await createWal(walOptions, first.index + 1, hardState);
+
   log.info("new cluster", { clusterId, member: self.id, members: members.map((m) => m.name) });
   return {
     self: self.id,
@@ -237,12 +247,14 @@ async function join(
   },
 ): Promise<InitialState> {
   const remote = await requireRemoteMembers(config, deps);
+
   const self = remote.members.find((m) => sameUrls(m.peerURLs, config.advertisePeerUrls));
   if (!self)
     throw new Error(
       `the cluster has no member with the peer URLs ${config.advertisePeerUrls.join()}; add it first (etcdctl member add)`,
     );
   checkNotBootstrapped(remote, self.id, config);
+
   const dataId = freshDataId(deps.random);
   const wal = await createWal(
     { ...walOptions, meta: { memberId: String(self.id), clusterId: remote.clusterId, dataId } },
@@ -250,6 +262,7 @@ async function join(
     undefined,
   );
   deps.log.info("joining", { clusterId: remote.clusterId, member: self.id });
+
   const stateMachine = new StateMachine(minTtlSeconds, deps.values);
   return {
     self: self.id,

@@ -29,6 +29,7 @@ export async function commandLine(
 ): Promise<CommandLine> {
   const specs: FlagSpecs = { ...COMMON, ...FLAGS };
   const argv = given.map((arg) => (/^-[a-z][a-z-]+/.test(arg) ? `-${arg}` : arg));
+
   for (let i = 0; i < argv.length; i++) {
     const arg = argv[i]!;
     if (arg === "-h" || arg === "-v") continue;
@@ -37,6 +38,7 @@ export async function commandLine(
         exit: 1,
         text: `error verifying flags, '${arg}' is not a valid flag. See 'etcd --help'.\n`,
       };
+
     const [, name = "", value] = /^--([^=]+)(=.*)?$/s.exec(arg) ?? [];
     const spec = specs[name];
     if (!spec)
@@ -48,12 +50,14 @@ export async function commandLine(
     // Skips the next argument, which is this flag's value.
     if (value === undefined && spec.type !== "bool") i++;
   }
+
   const all = [
     ...flagsFromEnvironment({ ...FLAGS, "config-file": COMMON["config-file"]! }, "ETCD", env, argv),
     ...argv,
   ];
   const file = configFile(all);
   if (file === undefined) return { argv: all };
+
   try {
     // The YAML library is loaded only when it is needed, because it would slow down every start.
     const { parse } = await import("yaml");

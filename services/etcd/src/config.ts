@@ -22,6 +22,7 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
     f["initial-advertise-peer-urls"].length > 0
       ? f["initial-advertise-peer-urls"]
       : ["http://localhost:2380"];
+
   const state = f["initial-cluster-state"];
   if (state !== "new" && state !== "existing")
     throw new FlagError(`--initial-cluster-state must be "new" or "existing", not "${state}"`);
@@ -30,10 +31,12 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
       `--election-timeout[${f["election-timeout"]}ms] should be at least as 5 times as --heartbeat-interval[${f["heartbeat-interval"]}ms]`,
     );
   }
+
   const urls = [...f["listen-client-urls"], ...f["listen-peer-urls"], ...f["listen-metrics-urls"]];
   for (const url of urls)
     if (!/^https?:\/\/.+:\d+$/.test(url))
       throw new FlagError(`"${url}" is not a URL to listen on, such as http://127.0.0.1:2379`);
+
   return {
     name: f.name,
     dataDir: f["data-dir"] ?? `${f.name}.etcd`,

@@ -31,6 +31,7 @@ export function httpApi(deps: HttpDeps): RequestListener {
   return (request, response) => {
     const url = URL.parse(request.url ?? "/", "http://localhost");
     if (!url) return send(response, 400, "text/plain; charset=utf-8", "400 Bad Request\n");
+
     switch (url.pathname) {
       case "/version":
         return onGet(request, response, () =>

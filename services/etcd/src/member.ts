@@ -102,9 +102,11 @@ export function createMember(deps: MemberDeps, config: EtcdConfig, start: Initia
     peers,
     snapshots: createSnapshots(deps, config, start, replica, peers),
   };
+
   const clients = serveClients(deps, config, start, components);
   const members = servePeerApi(deps, start, components);
   replica.events = replicaEvents(deps, config, components, () => members.disconnectRemoved());
+
   let compaction: { cancel(): void } | undefined;
   return {
     replica,
@@ -139,9 +141,11 @@ function createReplica(
   peers: PeerTransport,
 ): Replica {
   const { clock, random, log, defer } = deps;
+
   const tickMs = tickIntervalMs(config.heartbeatMs, config.leaseReads);
   const electionTicks = Math.round(config.electionMs / tickMs);
   const heartbeatTicks = Math.max(1, Math.round(config.heartbeatMs / tickMs));
+
   const node = new RawNode({
     id: start.self,
     random,
@@ -153,12 +157,14 @@ function createReplica(
     heartbeatTicks,
     rules: deps.tuning?.rules,
   });
+
   const boot = randomInt(random, 2 ** 20);
   const ticker = new Ticker(clock, tickMs, tickBatchSize(config.leaseReads));
   const { wal, stateMachine } = start;
   // As in etcd, two heartbeats are left for an existing leader to be heard. Read leases rely on
   // ticks never running fast.
   const advanceTicks = config.leaseReads ? 0 : electionTicks - 2 * heartbeatTicks;
+
   return new Replica({ clock, random, log, node, wal, peers, stateMachine, defer, ticker }, boot, {
     ...config,
     advanceTicks,
@@ -229,9 +235,11 @@ function serveClients(
 ) {
   const { clock, random, tracer } = deps;
   const memberId = String(self);
+
   const tokens = createTokens(config.authToken, config.authTokenTtlSeconds, clock);
   stateMachine.tokens = tokens instanceof SimpleTokens ? tokens : undefined;
   const passwords = new Passwords(deps.bcrypt, random, config.passwordCost);
+
   const context: ApiContext = {
     access: new Access({ stateMachine, clock, tokens, passwords, certAuth: config.clientCertAuth }),
     replica,
@@ -248,6 +256,7 @@ function serveClients(
       quotaBytes: config.quotaBytes,
     },
   };
+
   const router = new ClientRouter(
     config.maxRequestBytes + GRPC_OVERHEAD_BYTES,
     replica,
@@ -256,6 +265,7 @@ function serveClients(
     tracer,
   );
   const api = serveClientApi(router, context, config.progressNotifyMs);
+
   const stop = () => {
     api.stop();
     router.stop();
@@ -270,6 +280,7 @@ function servePeerApi(
   { replica, snapshots, peers }: Components,
 ) {
   const router = new Router(MAX_PEER_MESSAGE_BYTES);
+
   const step = (messages: readonly Message[]) => {
     // Another member may have used this address before, so messages for its id are ignored.
     const forSelf = messages.every((m) => m.to === self)
@@ -284,6 +295,7 @@ function servePeerApi(
       );
     }
   };
+
   const logged = publishedDataIds(entries);
   const service = servePeers(router, {
     replica,
@@ -297,6 +309,7 @@ function servePeerApi(
     received: deps.received,
     changeMembers: async (entry) => proposeChange(replica, JSON.parse(entry.toString())),
   });
+
   serveRole(router, replica);
   return { router, disconnectRemoved: () => service.disconnectRemoved() };
 }

@@ -80,6 +80,7 @@ export class Metrics {
   private server({ replica, self, quotaBytes }: MetricsOptions): string[] {
     const { node, stateMachine, proposals } = replica;
     const { auth } = stateMachine;
+
     return [
       gauge(
         "etcd_server_has_leader",
@@ -158,6 +159,7 @@ export class Metrics {
 
 function storeMetrics({ stateMachine }: Replica): string[] {
   const { store, watch, counts } = stateMachine;
+
   return [
     gauge(
       "etcd_mvcc_db_total_size_in_bytes",
@@ -245,6 +247,7 @@ function processMetrics(startedSeconds: number): string[] {
       memory.external,
     ),
   ];
+
   const open = openFiles();
   return open === undefined
     ? lines

@@ -19,6 +19,7 @@ test("the default backend serves error pages, and gets the error in headers", as
   const annotations = { "custom-http-errors": "404,503", "default-backend": "pages" };
   fixture.ingress("shop", "shop.test", { "/": "web" }, annotations);
   const accept = { accept: "text/html" };
+
   const { code, echo } = await fixture.requestUntil(
     { host: "shop.test", path: "/404?a=b", headers: accept },
     (reply) => reply.echo.pod === "pages",
@@ -36,6 +37,7 @@ test("the default backend serves error pages, and gets the error in headers", as
     "x-service-name": "web",
     "x-service-port": "80",
   });
+
   const posted = await fixture.request({
     host: "shop.test",
     path: "/503",
@@ -43,6 +45,7 @@ test("the default backend serves error pages, and gets the error in headers", as
     body: "x".repeat(100_000),
   });
   assert.deepEqual([posted.echo.headers!["x-code"], posted.echo.body], ["503", ""]);
+
   const other = await fixture.request({ host: "shop.test", path: "/500" });
   assert.deepEqual([other.code, other.text], [500, "the pod's own page"]);
 });

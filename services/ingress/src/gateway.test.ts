@@ -161,6 +161,7 @@ test("HTTPRouteHTTPSListenerDetectMisdirectedRequests: each host has its own TLS
     env,
   );
   fixture.secret("tls", { "tls.crt": cert, "tls.key": key });
+
   const tls = { certificateRefs: [{ name: "tls" }] };
   const port = await createGateway("secure", [
     { name: "a", port: 443, protocol: "HTTPS", hostname: "a.test", tls },
@@ -173,6 +174,7 @@ test("HTTPRouteHTTPSListenerDetectMisdirectedRequests: each host has its own TLS
       rules: [{ backendRefs: [{ name: "web", port: 80 }] }],
     },
   });
+
   const reply = await fixture.requestUntil(
     { host: "a.test", tls: true, port },
     ({ code }) => code === 200,

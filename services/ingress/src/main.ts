@@ -49,10 +49,12 @@ await runMain(
             tokenFile: `${SERVICE_ACCOUNT}/token`,
           },
         );
+
     const client = createClient(
       { ...deps, readFile },
       { ...access, userAgent: "flotilla-ingress" },
     );
+
     const metrics = createMetrics();
     const controller = createIngress(
       {
@@ -69,6 +71,7 @@ await runMain(
       },
     );
     controller.start();
+
     const pages = await servePages(flags["bind-address"], flags["healthz-port"], async (path) => {
       if (path === "/metrics") return { code: 200, body: await metrics.registry.metrics() };
       if (path !== "/healthz") return undefined;
@@ -76,6 +79,7 @@ await runMain(
         ? { code: 200, body: "ok" }
         : { code: 503, body: "routes are not synced yet" };
     });
+
     return {
       async stop() {
         pages.close();

@@ -52,6 +52,7 @@ test("each host has its own certificate, which can change while the proxy runs",
     { tls: [{ hosts: ["tls.test"], secretName: "tls" }] },
   );
   await until(async () => (await presentedName("tls.test")) === "first");
+
   const { code, echo } = await fixture.request({ host: "tls.test", tls: true });
   assert.deepEqual([code, echo.headers!["x-forwarded-proto"]], [200, "https"]);
   assert.equal(
@@ -59,6 +60,7 @@ test("each host has its own certificate, which can change while the proxy runs",
     "https://tls.test/a",
   );
   assert.match(await presentedName("other.test"), /Fake Certificate/);
+
   const next = Object.entries(certificate("second")).map(([name, text]) => [
     name,
     Buffer.from(text).toString("base64"),
@@ -80,6 +82,7 @@ test("WebSockets", async () => {
   await fixture.serve("chat", [server]);
   fixture.ingress("chat", "chat.test", { "/": "chat" });
   await fixture.requestUntil({ host: "chat.test" }, ({ code }) => code === 426);
+
   for (const origin of [
     `ws://127.0.0.1:${fixture.port()}`,
     `wss://127.0.0.1:${fixture.port(true)}`,
@@ -121,6 +124,7 @@ function call(
     };
     const stream = session.request(headers);
     const found: Streamed = { status: 0, body: "", trailers: {} };
+
     stream.on("response", (head, flags) => {
       found.status = Number(head[":status"]);
       // gRPC calls headers that end the stream "trailers-only".
@@ -134,6 +138,7 @@ function call(
     });
     stream.on("end", () => resolve(found));
     stream.on("error", reject);
+
     stream.end(body);
   });
 }
@@ -157,6 +162,7 @@ test("gRPC: HTTP/2 from the client to the pod, with trailers", async () => {
     { "/": "grpc" },
     { "backend-protocol": "GRPC", "ssl-redirect": "false" },
   );
+
   for (const origin of [
     `http://127.0.0.1:${fixture.port()}`,
     `https://127.0.0.1:${fixture.port(true)}`,
@@ -179,6 +185,7 @@ test("responses are streamed, and an upstream failure aborts them", async () => 
   await fixture.serve("slow", [server]);
   fixture.ingress("slow", "slow.test", { "/": "slow" });
   await fixture.requestUntil({ host: "slow.test" }, ({ code }) => code === 200);
+
   // The pod only finishes its response after the request body, so this would hang if the proxy
   // buffered either.
   const options = {
@@ -199,6 +206,7 @@ test("responses are streamed, and an upstream failure aborts them", async () => 
     request.on("error", reject);
     request.write("a part");
   });
+
   assert.equal(text, "firstlast");
   await assert.rejects(
     fixture.request({ host: "slow.test", path: "/broken" }),

@@ -22,6 +22,7 @@ test("requests are routed by host and path, balanced round-robin, and get X-Forw
     [1, 2].map(async () => (await fixture.request({ host: "shop.test", path: "/apis" })).echo.pod),
   );
   assert.deepEqual(pods.sort(), ["web-1", "web-2"]);
+
   const { echo } = await fixture.request({
     host: "shop.test",
     path: "/api/x?y=1",
@@ -36,12 +37,14 @@ test("requests are routed by host and path, balanced round-robin, and get X-Forw
     "x-forwarded-port": port,
   } = echo.headers!;
   assert.deepEqual([host, from, proto, port], ["shop.test", "127.0.0.1", "http", "80"]);
+
   assert.equal((await fixture.request({ host: "other.test" })).text, "default backend - 404\n");
   await eventually("a line in the access log", () =>
     fixture.log.some((line) =>
       /"POST \/api\/x\?y=1 HTTP\/1\.1" 200 \d+ .*\[default-api-80\]/.test(line),
     ),
   );
+
   const { status } = await eventually("an address", () => {
     const found = fixture.api.all(Ingresses).find(({ metadata }) => metadata.name === "shop");
     return found?.status?.loadBalancer?.ingress && found;
@@ -96,8 +99,10 @@ test("basic authentication accepts htpasswd hashes, and a missing Secret denies 
     { "/": "web" },
     { "auth-type": "basic", "auth-secret": "users", "auth-realm": "Members" },
   );
+
   const refused = await fixture.requestUntil({ host: "login.test" }, ({ code }) => code === 401);
   assert.equal(refused.headers["www-authenticate"], 'Basic realm="Members"');
+
   const login = async (text: string) => {
     const authorization = `Basic ${Buffer.from(text).toString("base64")}`;
     return (await fixture.request({ host: "login.test", headers: { authorization } })).code;
@@ -108,6 +113,7 @@ test("basic authentication accepts htpasswd hashes, and a missing Secret denies 
     ),
   );
   assert.deepEqual(codes, [200, 200, 200, 401, 401, 401]);
+
   fixture.ingress(
     "lost",
     "lost.test",
@@ -129,6 +135,7 @@ test("an external authentication server authorizes each request and supplies the
     "auth-signin": "https://login.test/start",
   };
   fixture.ingress("sso", "sso.test", { "/": "web" }, annotations);
+
   const refused = await fixture.requestUntil(
     { host: "sso.test", path: "/a?b" },
     ({ code }) => code === 302,
@@ -137,6 +144,7 @@ test("an external authentication server authorizes each request and supplies the
     refused.headers.location,
     `https://login.test/start?rd=${encodeURIComponent("http://sso.test/a?b")}`,
   );
+
   const user = async (cookie: string) => {
     const { echo } = await fixture.request({
       host: "sso.test",
@@ -145,6 +153,7 @@ test("an external authentication server authorizes each request and supplies the
     return echo.headers!["x-user"];
   };
   assert.deepEqual([await user("session=ann"), await user("session=unknown")], ["ann", undefined]);
+
   server.close();
   server.closeAllConnections();
   assert.equal(

@@ -59,6 +59,7 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
   const sync = () => {
     pending?.cancel();
     pending = undefined;
+
     const startMs = clock.monotonic();
     const zone = zoneOf(node.lister.get(config.nodeName));
     const nodeInfo = {
@@ -70,6 +71,7 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
       ...(zone ? { zone } : {}),
     };
     const rules = planRules(services.lister.list(), slices.lister.list(), nodeInfo);
+
     const appliedChanges = changes.beginSync();
     const onApplied = () => {
       const nowMs = clock.now();
@@ -80,8 +82,10 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
     };
     forwarder.sync(rules, onApplied);
     deps.onRules?.(rules);
+
     const checks = planHealthChecks(services.lister.list(), slices.lister.list(), config.nodeName);
     deps.healthChecks.sync(checks, nodeInfo.nodePortAddresses);
+
     lastMs = clock.now();
     metrics.rules.set(rules.size);
     if (!forwarder.progress) onApplied();
@@ -94,6 +98,7 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
     async start() {
       // Wait for the caches to sync. Otherwise the first sync would close ports that are in use.
       await Promise.all([services.synced(), slices.synced(), node.synced()]);
+
       periodic = clock.setInterval(sync, config.syncPeriodMs);
       unsubscribe = [services, slices].map((i) =>
         (i as Informer<unknown>).subscribe({
@@ -109,6 +114,7 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
           delete: (slice) => changes.deleted(slice),
         }),
       );
+
       // The node's status changes all the time, but only its zone matters here.
       unsubscribe.push(
         node.subscribe({
@@ -116,6 +122,7 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
           update: (next, old) => zoneOf(next) !== zoneOf(old) && scheduleSync(),
         }),
       );
+
       sync();
       log.info("synced", {
         services: services.lister.list().length,

@@ -30,6 +30,7 @@ export function findEndpoints(
   nodeName: string,
 ): PortEndpoint[] {
   const found = new Map<string, PortEndpoint>();
+
   for (const slice of slices) {
     for (const port of slice.ports ?? []) {
       if ((port.name ?? "") !== portName || (port.protocol ?? "TCP") !== protocol || !port.port)
@@ -38,6 +39,7 @@ export function findEndpoints(
         // Only the first address is used, as the EndpointSlice API requires.
         const ip = endpoint.addresses[0];
         if (ip === undefined) continue;
+
         const { ready, serving, terminating } = endpoint.conditions ?? {};
         const next: PortEndpoint = {
           ip,
@@ -48,12 +50,14 @@ export function findEndpoints(
           forNodes: (endpoint.hints?.forNodes ?? []).map(({ name }) => name),
           forZones: (endpoint.hints?.forZones ?? []).map(({ name }) => name),
         };
+
         const key = `${ip} ${port.port}`;
         // An endpoint that moves between slices may briefly be in both. The ready copy wins.
         if (!found.get(key)?.ready) found.set(key, next);
       }
     }
   }
+
   return [...found.values()];
 }
 

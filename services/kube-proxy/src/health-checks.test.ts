@@ -65,6 +65,7 @@ test("the port reports the number of endpoints until the service is deleted", as
       return { close: () => open.delete(address) };
     },
   });
+
   const sync = (...endpoints: string[]) =>
     servers.sync(planHealthChecks([service("web", 32001)], [slice("web", ...endpoints)], "w1"), [
       "127.0.0.1",
@@ -76,11 +77,14 @@ test("the port reports the number of endpoints until the service is deleted", as
   };
   const text = (count: number) =>
     `{\n\t"service": {\n\t\t"namespace": "d",\n\t\t"name": "web"\n\t},\n\t"localEndpoints": ${count},\n\t"serviceProxyHealthy": true\n}`;
+
   sync("10.1.0.1@w1");
   assert.deepEqual([...open.keys()], ["127.0.0.1:32001", "[::1]:32001"]);
   assert.deepEqual(await get(), [200, "1", text(1)]);
+
   sync("10.2.0.1@w2");
   assert.deepEqual(await get(), [503, "0", text(0)]);
+
   servers.sync(new Map(), ["127.0.0.1", "::1"]);
   await new Promise(setImmediate);
   assert.equal(open.size, 0);

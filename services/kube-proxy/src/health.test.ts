@@ -24,6 +24,7 @@ test("/healthz and /livez report each IP family, and only /healthz considers nod
     const { code, body } = (await respond(path, undefined))!;
     return [code, JSON.parse(String(body))];
   };
+
   const then = rfc3339(5_000);
   const now = rfc3339(70_000);
   const body = (lastUpdated: string, healthy: boolean) => ({
@@ -32,6 +33,7 @@ test("/healthz and /livez report each IP family, and only /healthz considers nod
     healthy,
     status: { IPv4: { lastUpdated: then, healthy } },
   });
+
   assert.deepEqual(await get("/livez", true, false), [200, body(now, true)]);
   assert.deepEqual(await get("/livez", false, true), [503, body(then, false)]);
   assert.deepEqual(await get("/healthz", true, false), [

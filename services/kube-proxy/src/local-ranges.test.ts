@@ -16,6 +16,7 @@ test("the CIDRs of all ServiceCIDRs are routed locally while those exist", async
     random: seededRandom(1),
     log: silentLogger,
   });
+
   const commands: string[] = [];
   const add = async (range: string) => void commands.push(`add ${range}`);
   const remove = async (range: string) => void commands.push(`remove ${range}`);
@@ -25,11 +26,13 @@ test("the CIDRs of all ServiceCIDRs are routed locally while those exist", async
     ["10.96.0.0/12"],
   ).start();
   informers.start(stop.signal);
+
   const range = (name: string, ...cidrs: string[]) =>
     api.create(ServiceCIDRs, { metadata: { name }, spec: { cidrs } });
   await range("kubernetes", "10.96.0.0/12");
   await range("more", "10.7.0.0/16", "fd00::/64");
   await clock.advanceAsync(1_000);
+
   await api.delete(ServiceCIDRs, "more");
   await clock.advanceAsync(1_000);
   assert.deepEqual(commands, ["add 10.96.0.0/12", "add 10.7.0.0/16", "remove 10.7.0.0/16"]);

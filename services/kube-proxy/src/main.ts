@@ -99,13 +99,16 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
   const clientMetrics = new RestClientMetrics();
   const client = createClient({ ...deps, readFile, clientMetrics }, config);
   const informers = createInformerFactory({ ...deps, client });
+
   const serviceCIDRs = flags["service-cluster-ip-range"].filter((range) => range !== "");
   const nodeInterfaces = () => ({ ...os.networkInterfaces(), [SERVICE_LINK]: undefined });
   const nodeName = flags["hostname-override"] || os.hostname();
   const podRanges = flags["cluster-cidr"].filter((range) => range !== "");
+
   const metrics = createMetrics(nodeFamilies());
   clientMetrics.register(metrics.registry);
   registerBuildInfo(metrics.registry);
+
   const policies = createEnforcer(
     { ...deps, client, policies: informers.informer(NetworkPolicies) },
     nodeName,
@@ -117,6 +120,7 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
     },
     deps.log,
   );
+
   const chooseMode = flags["proxy-mode"] === "nftables" ? kernelMode : userspaceMode;
   const mode = await chooseMode(
     {
@@ -129,11 +133,13 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
     { podRanges, routes: serviceCIDRs.length > 0, retry: flags["endpoint-retry"] },
   );
   countEndpointConnections(metrics, mode.forwarder);
+
   const ranges: LocalRanges = new LocalRanges(
     { ...deps, ranges: informers.informer(ServiceCIDRs), add: mode.add, remove: mode.remove },
     serviceCIDRs,
   );
   if (serviceCIDRs.length > 0) await ranges.start();
+
   const healthChecks = new HealthCheckServers({
     ...deps,
     serve,
@@ -166,6 +172,7 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
       podRanges,
     },
   );
+
   const families = nodeFamilies();
   const healthState = () => ({
     ...proxy.health(),
@@ -184,6 +191,7 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
       ),
     );
   }
+
   const stopped = new AbortController();
   informers.start(stopped.signal);
   // Policies should be synced before the first connection, but Services must work even if policies
@@ -193,6 +201,7 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
     mode.prepare();
     return proxy.start();
   });
+
   return {
     async stop() {
       proxy.stop();

@@ -38,6 +38,7 @@ export function createMetrics(families: readonly IpFamily[]): ProxyMetrics {
   const registry = new Registry();
   registerProcessMetrics(registry);
   const registers = [registry];
+
   const counts = newCounts();
   const total = (name: string, help: string, count: keyof Counts) =>
     new Counter({
@@ -49,9 +50,11 @@ export function createMetrics(families: readonly IpFamily[]): ProxyMetrics {
         this.inc(counts[count]);
       },
     });
+
   total("connections", "TCP connections accepted", "connections");
   total("connections_refused", "TCP connections that no endpoint accepted", "refused");
   total("udp_flows", "UDP flows opened", "flows");
+
   const labelNames = ["ip_family"];
   const syncDuration = new Histogram({
     name: "kubeproxy_sync_proxy_rules_duration_seconds",
@@ -73,6 +76,7 @@ export function createMetrics(families: readonly IpFamily[]): ProxyMetrics {
     labelNames,
     registers,
   });
+
   return {
     registry,
     counts,

@@ -184,6 +184,7 @@ test("endpoints for this node come first, then those for its zone, if every read
     }
     return built;
   };
+
   const chosen = (
     hints: Record<string, { node?: string; zone?: string }>,
     zone?: string,
@@ -199,10 +200,12 @@ test("endpoints for this node come first, then those for its zone, if every read
     }).values();
     return rule!.backends.map((backend) => backend.replace(":1", ""));
   };
+
   const here = { node: "w1", zone: "a" };
   const near = { node: "w2", zone: "a" };
   const far = { node: "w3", zone: "b" };
   const all = { "10.1.0.1": here, "10.1.0.2": near, "10.1.0.3": far };
+
   assert.deepEqual(chosen(all, "a"), ["10.1.0.1"]);
   assert.deepEqual(
     chosen({ "10.1.0.2": near, "10.1.0.3": far }, "a"),
@@ -219,6 +222,7 @@ test("endpoints for this node come first, then those for its zone, if every read
     ["10.1.0.1", "10.1.0.3"],
     "one endpoint has no hint at all",
   );
+
   assert.deepEqual(
     chosen({ "10.1.0.2": near, "10.1.0.3": far }, "c"),
     ["10.1.0.2", "10.1.0.3"],

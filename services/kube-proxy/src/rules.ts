@@ -81,18 +81,22 @@ function* rulesOf(
             1000,
         }
       : {};
+
   // Addresses of an IP family that the Service lacks are skipped, so that something else can serve
   // them.
   const families = clusterIPs(service).map(getIpFamily);
   const usable = (addresses: readonly string[]) =>
     addresses.filter((ip) => families.includes(getIpFamily(ip)));
+
   for (const port of spec.ports ?? []) {
     const protocol = port.protocol ?? "TCP";
     if (protocol !== "TCP" && protocol !== "UDP") continue;
+
     const name = `${service.metadata.namespace}/${service.metadata.name}:${port.name ?? port.port}`;
     const endpoints = findEndpoints(slices, port.name ?? "", protocol, node.nodeName);
     const shared = (address: string) =>
       node.sharesPorts || node.nodePortAddresses.includes(address);
+
     const rule = (
       address: string,
       number: number,
@@ -112,8 +116,10 @@ function* rulesOf(
       ...(protocol === "UDP" ? { serving: servingFor(endpoints, address) } : {}),
       ...(preserveSource.length > 0 ? { preserveSource } : {}),
     });
+
     for (const ip of clusterIPs(service))
       yield rule(ip, port.port, spec.internalTrafficPolicy === "Local", node.podRanges);
+
     const externalLocal = spec.externalTrafficPolicy === "Local";
     const external = (ip: string, number: number): Rule => {
       if (!externalLocal) return rule(ip, number, false, []);
@@ -126,6 +132,7 @@ function* rulesOf(
         ? local
         : { ...local, internal: { clients: internalClients, backends } };
     };
+
     for (const ip of usable(spec.externalIPs ?? [])) yield external(ip, port.port);
     const sources = spec.loadBalancerSourceRanges?.length
       ? { sources: spec.loadBalancerSourceRanges }

@@ -18,10 +18,12 @@ export async function userspaceMode(
   const namespace = routes ? await serviceNamespace(deps) : undefined;
   const plainSockets = createSockets(clock, counts, undefined, namespace?.bind);
   const sockets = namespace?.withExternalAddresses(plainSockets) ?? plainSockets;
+
   const clients = podRanges.every(canHaveAliases)
     ? new ClientAddresses(deps, podRanges)
     : undefined;
   const routing = namespace ?? localRoutes;
+
   return {
     forwarder: new Listeners(sockets, {
       ...deps,

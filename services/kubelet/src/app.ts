@@ -33,9 +33,11 @@ export async function createKubelet(
     createMounter: (plugins) =>
       measuredMounter(linux.createMounter(plugins), baseDeps.clock, metrics.registry),
   };
+
   const deps = { ...baseDeps, metrics, runtime, host };
   const kubelet = new Kubelet(deps, config);
   metrics.observe(() => running(kubelet.components.workerDeps.podCache.known()));
+
   const { server } = config;
   const healthz =
     server.healthzPort > 0
@@ -53,6 +55,7 @@ export async function createKubelet(
       ),
     );
   const node = server.port >= 0 ? await serve() : undefined;
+
   kubelet.start(node?.port ?? 0);
   const podResources = startPodResources(kubelet.components, config.rootDirectory).catch(
     (error) => {
@@ -60,6 +63,7 @@ export async function createKubelet(
       return undefined;
     },
   );
+
   return {
     kubelet,
     metrics,

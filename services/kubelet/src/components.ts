@@ -38,6 +38,7 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
   const node = new LocalNode(host, config);
   const { network } = host;
   const runtimeWatch = new RuntimeWatch({ clock, log, runtime });
+
   const podManager = new PodManager(
     api?.informers.informer(Pods, {
       ...selectNodePods(nodeName),
@@ -49,6 +50,7 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
     shutdown,
     config.statusDelayMs,
   );
+
   const recorder =
     deps.recorder ??
     (api &&
@@ -60,6 +62,7 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
   const podChanged = (uid: string) => emitters.pod.send(uid);
   const plugins =
     api && recorder && host.createPlugins({ clock, log, client: api.client, recorder, podChanged });
+
   return {
     emitters,
     node,
@@ -85,6 +88,7 @@ function createPodComponents(
   const client = api?.client;
   const workerDeps = createWorkerDeps(deps, config, from);
   const { podCache, devices, events } = workerDeps;
+
   const mirrors =
     client && new MirrorClient({ clock, log, client, podManager, node, emitters }, shutdown);
   const forget = (uid: string) => metrics?.forget(uid);
@@ -101,6 +105,7 @@ function createPodComponents(
     forget,
   });
   const workers = new PodWorkers(workerDeps, callbacks, shutdown);
+
   const changed = () => emitters.nodeStatus.send();
   const shutdownManager = new NodeShutdownManager(
     { clock, log, workers, event: nodeEvents.normal, changed },
@@ -111,6 +116,7 @@ function createPodComponents(
     config.eviction,
     config.imageCollection,
   );
+
   const host = () => ({
     node: node.objectOrNew(),
     allocatable: node.allocatable(),
@@ -130,6 +136,7 @@ function createPodComponents(
     readNode,
     newest: (pod) => podManager.apiPod(pod),
   });
+
   const sources = new PodConfig({
     log,
     client,
@@ -143,6 +150,7 @@ function createPodComponents(
       status.resync();
     },
   });
+
   emitters.pod.subscribe((uid) => workers.wake(uid));
   emitters.node.subscribe(() => workers.wakeAll());
   return { workerDeps, workers, shutdownManager, eviction, sources };

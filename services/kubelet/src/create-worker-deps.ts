@@ -39,6 +39,7 @@ export function createWorkerDeps(
   const { emitters, node, runtimeWatch, plugins } = parts;
   const { rootDirectory } = config;
   const pulled = host.files.checkpoint<never>(join(rootDirectory, "image_manager/pulled"));
+
   const events = createPodEvents(parts.recorder);
   const probes = new ProbeManager({
     clock,
@@ -50,6 +51,7 @@ export function createWorkerDeps(
     event: (pod, container, reason, message) =>
       events.emit(pod, "Warning", reason, message, container),
   });
+
   return {
     clock,
     random,

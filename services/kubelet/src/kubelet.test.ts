@@ -97,6 +97,7 @@ test("a pod runs with its environment, volumes and address, and events report it
     metadata: { name: "redis", namespace: "default" },
     spec: { clusterIP: "10.96.0.7", ports: [{ port: 6379 }] },
   } as never);
+
   const both = { cpu: "500m", memory: "64Mi" };
   await start(
     makePod("full", {
@@ -121,6 +122,7 @@ test("a pod runs with its environment, volumes and address, and events report it
     } as never),
   );
   await eventually("Ready", () => isReady("full"));
+
   const { status } = h.pod("full")!;
   assert.equal(status?.phase, "Running");
   assert.equal(status?.qosClass, "Guaranteed");
@@ -133,6 +135,7 @@ test("a pod runs with its environment, volumes and address, and events report it
     { name: "conf", mountPath: "/fixed", readOnly: true, recursiveReadOnly: "Disabled" },
   ]);
   assert.match(status?.podIP ?? "", /^10\.244\.0\./);
+
   const { config } = h.runtime.byName("app")!;
   const env = Object.fromEntries(config.envs.map((e) => [e.key, e.value]));
   assert.equal(env["COLOR"], "blue");
@@ -141,10 +144,12 @@ test("a pod runs with its environment, volumes and address, and events report it
   assert.equal(env["key"], "s3cret");
   assert.equal(env["REDIS_SERVICE_HOST"], "10.96.0.7");
   assert.equal(env["REDIS_PORT_6379_TCP"], "tcp://10.96.0.7:6379");
+
   assert.equal(config.linux?.resources?.cpuQuota, 50_000);
   assert.equal(config.linux?.resources?.memoryLimitInBytes, 64 * 1024 * 1024);
   const mount = config.mounts.find((m) => m.containerPath === "/conf")!;
   assert.equal(readFileSync(join(mount.hostPath, "color"), "utf8"), "blue");
+
   await eventually("Started", () =>
     h.events("Started").some((e) => e.involvedObject.name === "full"),
   );
@@ -225,6 +230,7 @@ test("a failed readiness probe makes a pod unready, and a failed liveness probe 
     readinessProbe: probe("ready"),
     livenessProbe: probe("alive"),
   };
+
   await start(
     makePod("probed", { containers: [{ ...container, imagePullPolicy: "IfNotPresent" }] } as never),
   );
@@ -233,8 +239,10 @@ test("a failed readiness probe makes a pod unready, and a failed liveness probe 
   await eventually("Unhealthy", () =>
     h.events("Unhealthy").some((e) => e.message === "Readiness probe failed: out"),
   );
+
   healthy = true;
   await eventually("Ready", () => isReady("probed"));
+
   // The probe fails only once, because a second restart would follow the first without a delay.
   livenessCodes.push(1);
   await eventually(
@@ -320,12 +328,14 @@ test("a static pod starts immediately, has a mirror pod, and terminates when its
   };
   mkdirSync(join(h.root, "manifests"), { recursive: true });
   const file = join(h.root, "manifests/etcd.yaml");
+
   const again = await startHarness({ root: h.root, config: { nodeName: "n9" } });
   writeFileSync(file, JSON.stringify(manifest));
   const mirror = await eventually("the mirror pod Running", () => {
     const pod = again.pod("etcd-n9", "kube-system");
     return pod?.status?.phase === "Running" ? pod : undefined;
   });
+
   assert.equal(
     mirror.metadata.annotations?.["kubernetes.io/config.mirror"],
     mirror.metadata.annotations?.["kubernetes.io/config.hash"],
@@ -337,11 +347,13 @@ test("a static pod starts immediately, has a mirror pod, and terminates when its
     "plain",
     "the handler that --static-pod-runtime-handler names",
   );
+
   await again.api.delete(Pods, "etcd-n9", { namespace: "kube-system", gracePeriodSeconds: 0 });
   await eventually("a new mirror pod", () => {
     const fresh = again.pod("etcd-n9", "kube-system");
     return fresh && fresh.metadata.uid !== mirror.metadata.uid && fresh.status?.phase === "Running";
   });
+
   rmSync(file);
   await eventually(
     "the pod is gone",
@@ -357,6 +369,7 @@ test("a restarted kubelet adopts running pods, and stops those that were deleted
     type: "merge",
     body: { spec: { podCIDR: "10.244.4.0/24" } },
   });
+
   // The container has started but isn't ready. The new kubelet must not wait for its startup probe
   // again.
   const probes = {
@@ -372,6 +385,7 @@ test("a restarted kubelet adopts running pods, and stops those that were deleted
     Pods,
     makePod("goes", { containers: [{ name: "goer", image: "side:v1" }] }),
   );
+
   await eventually(
     "both",
     () =>
@@ -380,10 +394,12 @@ test("a restarted kubelet adopts running pods, and stops those that were deleted
   );
   const stays = () => first.pod("stays")!.status!.containerStatuses![0]!;
   await eventually("its start", () => stays().started);
+
   await first.stop(true);
   first.runtime.execCode = () => 1;
   const id = first.runtime.byName("app")!.id;
   await first.api.delete(Pods, "goes", { namespace: "default", gracePeriodSeconds: 0 });
+
   const second = await startHarness({ runtime: first.runtime, api: first.api, root: first.root });
   await eventually("the orphan is removed", () => second.runtime.byName("goer") === undefined);
   assert.equal(second.runtime.byName("app")!.id, id);

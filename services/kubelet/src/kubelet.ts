@@ -35,12 +35,14 @@ export class Kubelet {
     const { podCache, runtime, devices } = workerDeps;
     const { pollPeriodMs } = this.config;
     const nodeChanged = () => emitters.node.send();
+
     devices
       .start()
       .catch((error) => log.error("device plugins cannot register", { error: formatError(error) }));
     if (this.config.podCIDRs.length > 0)
       void network.update({ podCIDRs: this.config.podCIDRs }).then(nodeChanged);
     void runtimeWatch.run(nodeChanged, signal, pollPeriodMs);
+
     const relisted = (healthy: boolean, tookMs: number) => {
       this.runtimeHealthy = healthy;
       this.deps.metrics?.relisted(tookMs);
@@ -52,12 +54,14 @@ export class Kubelet {
       signal,
       pollPeriodMs,
     );
+
     const refused = (message: string) => {
       log.error(message);
       this.components.nodeEvents.warn("InvalidStaticPodManifest", message);
     };
     const deliver = (pods: Pod[]) => sources.deliverManifests(pods);
     void host.watchStaticPods({ clock, log, podCache, onInvalid: refused }, deliver, signal);
+
     if (api) startNode({ ...this.deps, api }, this.config, this.components, port, signal);
     void this.components.eviction.run(signal, pollPeriodMs);
     void host.rotateLogs(podCache, signal);

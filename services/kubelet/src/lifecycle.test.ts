@@ -249,6 +249,7 @@ test("a pod is ready only while the conditions of all its readiness gates are tr
   await eventually("the reason", () =>
     gates.every((gate) => message().includes(`"${gate}" does not exist`)),
   );
+
   const set = (type: string, status: string) => {
     const options = { namespace: "default", subresource: "status" };
     return h.api.patch(
@@ -258,8 +259,10 @@ test("a pod is ready only while the conditions of all its readiness gates are tr
       options,
     );
   };
+
   await Promise.all(gates.map((gate) => set(gate, "True")));
   await eventually("Ready", () => isReady("gated"));
+
   await set(gates[1]!, "False");
   await eventually(
     "the new reason",

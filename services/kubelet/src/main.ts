@@ -27,6 +27,7 @@ const readFile = (path: string): string => readFileSync(path, "utf8");
 
 async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   const config = await buildKubeletConfig(flags, deps);
+
   const others = Object.entries(flags["runtime-handler-endpoints"]).map(
     ([handler, endpoint]) =>
       [
@@ -44,8 +45,10 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
     deps.clock,
   );
   const runtimes = others.length > 0 ? multiplexRuntimes(main, new Map(others)) : main;
+
   const cpus = config.nodeCgroup ? readNodeLimits(config.nodeCgroup).cpus : undefined;
   const runtime = cpus ? withCpuQuotaCap(runtimes, cpus) : runtimes;
+
   const clientMetrics = new RestClientMetrics();
   const connect = (client: ClientConfig) =>
     createClient({ ...deps, readFile, clientMetrics }, { ...client, userAgent: "kubelet" });
@@ -57,20 +60,24 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
     const access = loadKubeconfig(flags["bootstrap-kubeconfig"], readFile);
     await bootstrap({ ...deps, connect }, access, paths, config.nodeName, shutdown.signal);
   }
+
   const kubeconfig = wantsApi ? loadKubeconfig(flags.kubeconfig, readFile) : undefined;
   const client = kubeconfig && connect(kubeconfig);
   const api = client && { client, informers: createInformerFactory({ ...deps, client }) };
+
   const bindMount = flags["mount-subpaths"] ? systemBindMount : undefined;
   const kubelet = await createKubelet(
     { ...deps, runtime, exec: systemExec, bindMount, faultfs: flags.faultfs, api },
     config,
   );
   clientMetrics.register(kubelet.metrics.registry);
+
   // Init systems send this signal when the node is shutting down.
   process.on(
     "SIGPWR",
     () => void kubelet.kubelet.shutdownNode().finally(() => process.kill(process.pid, "SIGTERM")),
   );
+
   const stopped = new AbortController();
   if (client && flags["rotate-certificates"]) {
     const certificateConfig = { directory: flags["cert-dir"], nodeName: config.nodeName };
@@ -82,6 +89,7 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
       (renewed) => renewed && process.kill(process.pid, "SIGTERM"),
     );
   }
+
   return {
     async stop() {
       stopped.abort();

@@ -28,6 +28,7 @@ test("on node shutdown, regular pods terminate before critical ones, and new pod
   await eventually("both run", () =>
     names.every((name) => h.pod(name)?.status?.phase === "Running"),
   );
+
   await h.kubelet.kubelet.shutdownNode();
   assert.deepEqual(
     h.runtime.calls.filter((call) => /^stop (critical|ordinary)/.test(call)),
@@ -40,6 +41,7 @@ test("on node shutdown, regular pods terminate before critical ones, and new pod
       ["Failed", "Terminated", "Pod was terminated in response to imminent node shutdown."],
     );
   }
+
   await h.api.create(Pods, makePod("late"));
   await eventually("the rejection", () => h.pod("late")?.status?.reason === "NodeShutdown");
   const ready = await eventually("NotReady", () =>

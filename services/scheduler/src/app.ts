@@ -55,10 +55,12 @@ export interface RunningScheduler {
 export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): RunningScheduler {
   const sources = createSources(deps);
   const { profiles, extenders = [], backoff = BACKOFF } = config;
+
   const cache = new Cache();
   const nominations = new PodNominator();
   const queue = new SchedulingQueue(deps, retriesOf(profiles), backoff);
   const metrics = createMetrics(() => queue.sizes());
+
   const running = new Map(
     profiles.map(({ schedulerName, preempts, ...framework }) => [
       schedulerName,
@@ -78,8 +80,10 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
     listers: sources.listers,
     metrics,
   };
+
   const scheduler = new Scheduler(components, deps);
   const cacheSync = new CacheSyncWaiter(deps, sources.required);
+
   watchCluster(sources, {
     cache,
     nominations,
@@ -91,6 +95,7 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
       if (profile && scheduler.isRunning()) void reportGated(profile.deps, pod);
     },
   });
+
   return {
     registry: metrics.registry,
     fault: () => cacheSync.fault() ?? scheduler.fault(),

@@ -14,6 +14,7 @@ function checkIndex(snapshot: Snapshot): void {
   const { nodes } = snapshot;
   const inFirstNamespace = ({ metadata }: Pod) =>
     metadata.namespace === "ns-0" && !metadata.deletionTimestamp;
+
   for (const selector of [
     { matchLabels: { app: "app-0" } },
     { matchExpressions: [{ key: "app", operator: "NotIn", values: ["app-0"] }] },
@@ -30,6 +31,7 @@ function checkIndex(snapshot: Snapshot): void {
       expected,
     );
   }
+
   const classes = snapshot.podsWithAffinity();
   const withAffinity = nodes.map((node) =>
     classes.reduce((sum, { counts }) => sum + (counts.get(node) ?? 0), 0),
@@ -38,6 +40,7 @@ function checkIndex(snapshot: Snapshot): void {
     withAffinity,
     counted(nodes, ({ spec }) => spec.affinity !== undefined),
   );
+
   assert.equal(
     snapshot.nodesWithImage("image-0"),
     nodes.filter(({ images }) => images.has("image-0")).length,
@@ -48,6 +51,7 @@ test("the index of a snapshot agrees with its nodes after any changes, also if s
   const random = seededRandom(1);
   const pick = (prefix: string, count: number) => `${prefix}-${randomInt(random, count)}`;
   const sometimes = () => random.next() < 0.3;
+
   const anyNode = () =>
     ({
       metadata: { name: pick("node", 5) },
@@ -66,6 +70,7 @@ test("the index of a snapshot agrees with its nodes after any changes, also if s
       ...(sometimes() && { affinity: { podAntiAffinity: {} } }),
     },
   });
+
   const cache = new Cache();
   const changes = [
     () => cache.setNode(anyNode()),
@@ -75,6 +80,7 @@ test("the index of a snapshot agrees with its nodes after any changes, also if s
     () => cache.forget(anyPod()),
     () => cache.removePod(anyPod()),
   ];
+
   for (let step = 0; step < 500; step++) {
     changes[randomInt(random, changes.length)]!();
     let snapshot = cache.snapshot();

@@ -60,11 +60,13 @@ export function decide(cycle: Cycle, framework: Framework, start = 0): Decision 
   const { running, nodes, verdictOn, postFilter } = startCycle(cycle, framework);
   const refused = preFilterResult(running, cycle);
   if (refused) return refused;
+
   // Victims were preempted for the pod on its nominated node, so it goes there even if another node
   // scores higher.
   const nominatedName = cycle.pod.status?.nominatedNodeName;
   const nominated = nominatedName && nodes.find(({ name }) => name === nominatedName);
   if (nominated && !verdictOn(nominated)) return chosen(running, nominated, [nominated], 0);
+
   const requested = numFeasibleNodesToFind(nodes.length, framework.nodesToScorePercent);
   const feasible: NodeInfo[] = [];
   const rejections = new Map<string, Rejection>();
@@ -80,6 +82,7 @@ export function decide(cycle: Cycle, framework: Framework, start = 0): Decision 
       plugins.add(verdict.plugin);
     }
   }
+
   if (feasible.length === 0) return { kind: "none", rejections, plugins, postFilter };
   return chosen(running, selectHost(running, feasible, framework.random), feasible, evaluated);
 }

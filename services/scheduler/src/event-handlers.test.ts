@@ -6,6 +6,7 @@ import { requesting, setUp } from "./testing/harness.ts";
 test("a pod is retried when the kubelet has shrunk another one", async (t) => {
   const s = setUp(t);
   s.node("w1", { cpu: "2" });
+
   const setAllocated = (cpu: string) => {
     const body = {
       status: {
@@ -21,11 +22,13 @@ test("a pod is retried when the kubelet has shrunk another one", async (t) => {
       { namespace: "default", subresource: "status" },
     );
   };
+
   await s.pod("shrinks", { ...requesting("1"), nodeName: "w1" });
   await setAllocated("2");
   await s.pod("next", requesting("1"));
   await s.start();
   assert.equal(s.where()["next"], "");
+
   await setAllocated("1");
   await s.pass(2_000);
   assert.equal(s.where()["next"], "w1");

@@ -22,10 +22,12 @@ export interface EventHandlerDeps {
 /** Updates the cache and the queue with the events of the sources. */
 export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps): void {
   const { cache, queue, nominations } = deps;
+
   const notify = (event: ClusterEvent) => {
     queue.onClusterEvent(event);
     deps.notify();
   };
+
   sources.nodes.subscribe({
     add(node) {
       cache.setNode(node);
@@ -40,17 +42,20 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
       notify("node-removed");
     },
   });
+
   const onPodUpdate = (pod: Pod, old?: Pod) => {
     if (isPodTerminal(pod)) return onPodDelete(pod);
     if (pod.spec.nodeName) {
       const event = storeBound(deps, pod, old);
       return event && notify(event);
     }
+
     if (!deps.schedules(getSchedulerName(pod))) return;
     if (isPodTerminating(pod)) return onPodTerminating(pod, old);
     if (isGated(pod)) return deps.gated(pod);
     if (awaitsClaims(pod)) return;
     if (cache.isAssumed(pod)) return; // its bind is still in flight
+
     if (pod.status?.nominatedNodeName) nominations.set(pod, pod.status.nominatedNodeName);
     else if (old?.status?.nominatedNodeName) nominations.remove(pod);
     queue.set(pod, old !== undefined && podChanged(pod, old));
@@ -62,6 +67,7 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
       queue.onClusterEvent("pod-removed");
     deps.notify();
   };
+
   /**
    * A deleted pod that waits for a finalizer loses its nomination. It stays in the queue, so that
    * an event reports that it is skipped.
@@ -73,6 +79,7 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
     if (old?.status?.nominatedNodeName) queue.onClusterEvent("pod-removed");
     deps.notify();
   };
+
   const onPodDelete = (pod: Pod) => {
     const placed = pod.spec.nodeName || pod.status?.nominatedNodeName || cache.isAssumed(pod);
     cache.removePod(pod);
@@ -80,6 +87,7 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
     nominations.remove(pod);
     if (placed) notify("pod-removed");
   };
+
   sources.pods.subscribe({
     add: (pod) => onPodUpdate(pod),
     update: onPodUpdate,

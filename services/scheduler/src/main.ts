@@ -96,6 +96,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
     flags.config === "" ? undefined : readConfiguration(readFile(flags.config), plugins);
   const document = configuration?.document;
   const kubeconfig = flags.kubeconfig || document?.clientConnection?.kubeconfig || "";
+
   const clientMetrics = new RestClientMetrics();
   const clientDeps = { ...deps, readFile, clientMetrics };
   const client = createClient(clientDeps, {
@@ -103,6 +104,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
     userAgent: "kube-scheduler",
   });
   const informers = createInformerFactory({ ...deps, client, dropManagedFields: true });
+
   const recorders: EventRecorder[] = [];
   const recorder = (component: string) => {
     const created = createEventRecorder(
@@ -112,6 +114,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
     recorders.push(created);
     return created;
   };
+
   const scheduler = createScheduler(
     { ...deps, client, informers, recorder },
     {
@@ -124,11 +127,13 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
         : {}),
     },
   );
+
   const stopped = new AbortController();
   const pair = servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], deps);
   clientMetrics.register(scheduler.registry);
   registerBuildInfo(scheduler.registry);
   const metrics = () => scheduler.registry.metrics();
+
   const election = electionConfig(
     withElection(flags, FLAGS, document?.leaderElection ?? {}),
     `${os.hostname()}_${uuid(deps.random)}`,
@@ -141,6 +146,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
     ...leaderElection,
     { name: "scheduling", check: () => scheduler.fault() },
   ];
+
   const auth = connectDelegatedAuth(clientDeps, flags, "kube-scheduler");
   const port = flags["secure-port"];
   const server =
@@ -155,9 +161,11 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
           metrics,
           checks,
         });
+
   informers.start(stopped.signal);
   const elected = elector && campaign(elector, stopped.signal, (term) => scheduler.lead(term));
   if (!elector) scheduler.lead(stopped.signal);
+
   return {
     async stop() {
       stopped.abort();

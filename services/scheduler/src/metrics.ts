@@ -23,6 +23,7 @@ export function createMetrics(pending: () => Record<string, number>): SchedulerM
   const registry = new Registry();
   registerProcessMetrics(registry);
   const registers = [registry];
+
   new Gauge({
     name: "scheduler_pending_pods",
     help: "number of pending pods, by queue",
@@ -32,6 +33,7 @@ export function createMetrics(pending: () => Record<string, number>): SchedulerM
       for (const [queue, count] of Object.entries(pending())) this.set({ queue }, count);
     },
   });
+
   const attemptsTotal = new Counter({
     name: "scheduler_schedule_attempts_total",
     help: "number of scheduling attempts, by result",
@@ -52,6 +54,7 @@ export function createMetrics(pending: () => Record<string, number>): SchedulerM
     buckets: exponentialBuckets(0.01, 2, 20),
     registers,
   });
+
   return {
     registry,
     algorithm: new Histogram({

@@ -21,14 +21,17 @@ test("a victim that waits for its volume loses its reservation, but isn't delete
   };
   s.api.seed(PersistentVolumeClaims, { metadata: { namespace: "default", name: "data" }, spec });
   await s.start();
+
   await s.pod("low", {
     ...requesting("1"),
     volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }],
   });
   await s.pass();
+
   const boss = await s.pod("boss", { priority: 9, ...requesting("1") });
   await s.pass(3_000);
   assert.deepEqual(s.where(), { low: "", boss: "w1" });
+
   const { status } = await s.api.get(Pods, "low", { namespace: "default" });
   assert.deepEqual(
     [status!.nominatedNodeName, status!.conditions!.map(({ type }) => type)],

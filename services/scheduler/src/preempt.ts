@@ -100,6 +100,7 @@ function selectVictimsOnNode(
     .map((placed) => placed.pod)
     .filter((pod) => priority(pod) < priority(cycle.pod));
   if (lower.length === 0) return undefined;
+
   const removed = new Set(lower.map(podKey));
   const rejected = () => {
     const copy = node.without(removed);
@@ -109,8 +110,10 @@ function selectVictimsOnNode(
       copy,
     );
   };
+
   const rejection = rejected();
   if (rejection) return rejection;
+
   // Reprieve as many pods as possible. Those that a PodDisruptionBudget protects come first, then
   // the most important ones.
   const ranked = lower.toSorted(byImportance);
@@ -122,6 +125,7 @@ function selectVictimsOnNode(
     removed.delete(podKey(pod));
     if (rejected()) removed.add(podKey(pod));
   }
+
   const victims = ranked.filter((pod) => removed.has(podKey(pod)));
   return { node, victims, violations: victims.filter((pod) => violating.has(pod)).length };
 }

@@ -21,20 +21,24 @@ test("the event has upstream's text, and the pod is scheduled once there is capa
     });
   for (const name of ["w1", "w2", "w3"]) s.node(name, { cpu: "2" });
   await s.start();
+
   for (const name of ["x", "y", "z"]) await s.pod(name, requesting("1500m"));
   await s.pass();
+
   await s.pod("big", requesting("1"));
   await s.pass();
   const message =
     "0/6 nodes are available: 3 Insufficient cpu, 3 node(s) had untolerated taint(s). " +
     "no new claims to deallocate, preemption: 0/6 nodes are available: 3 No preemption victims found for incoming pod, 3 Preemption is not helpful for scheduling.";
   assert.equal(s.events().at(-1), `Warning FailedScheduling ${message}`);
+
   const condition = (await s.api.get(Pods, "big", { namespace: "default" })).status!
     .conditions![0]!;
   assert.deepEqual(
     [condition.type, condition.status, condition.reason, condition.message],
     ["PodScheduled", "False", "Unschedulable", message],
   );
+
   await s.api.delete(Pods, "y", { namespace: "default", gracePeriodSeconds: 0 });
   await s.pass(2_000);
   assert.notEqual(s.where()["big"], "");
@@ -63,6 +67,7 @@ test("replicas are spread over the nodes, with and without a service", async (t)
     spec: { selector: { app: "a" } },
   });
   await s.start();
+
   const owner = {
     apiVersion: "apps/v1",
     kind: "ReplicaSet",
@@ -82,6 +87,7 @@ test("replicas are spread over the nodes, with and without a service", async (t)
     });
   }
   await s.pass();
+
   const counts = Map.groupBy(Object.values(s.where()), (n) => n);
   assert.deepEqual(
     [...counts.values()].map((l) => l.length),
@@ -95,11 +101,13 @@ test("each filter rejects the nodes that it must", async (t) => {
   s.node("w2", { unschedulable: true });
   s.node("w3", { taints: [{ key: "only", value: "gpu", effect: "NoExecute" }] });
   await s.start();
+
   const port = {
     containers: [{ name: "c", image: "i", ports: [{ containerPort: 1, hostPort: 80 }] }],
   };
   await s.pod("port1", port);
   await s.pass();
+
   await s.pod("port2", port);
   await s.pod("ssd", { nodeSelector: { disk: "ssd" } });
   await s.pod("hdd", { nodeSelector: { disk: "hdd" } });
@@ -109,6 +117,7 @@ test("each filter rejects the nodes that it must", async (t) => {
   });
   await s.pass();
   assert.deepEqual(s.where(), { port1: "w1", port2: "", ssd: "w1", hdd: "", gpu: "w3" });
+
   const why = (pod: string) =>
     s.api
       .all(Pods)
@@ -133,6 +142,7 @@ test("required topology constraints and anti-affinity are respected", async (t) 
   ] as const)
     s.node(name, { labels: { zone } });
   await s.start();
+
   const labelSelector = { matchLabels: { app: "x" } };
   const spread = {
     topologySpreadConstraints: [
@@ -143,6 +153,7 @@ test("required topology constraints and anti-affinity are respected", async (t) 
   await s.pass();
   const inB = Object.values(s.where()).filter((n) => n === "w3").length;
   assert.equal(inB, 2);
+
   const term = {
     topologyKey: "kubernetes.io/hostname",
     labelSelector: { matchLabels: { app: "y" } },
@@ -192,14 +203,17 @@ test("a pod with higher priority evicts as few others as possible", async (t) =>
   s.node("w1", { cpu: "2" });
   s.node("w2", { cpu: "2", taints: [{ key: "no", effect: "NoSchedule" }] });
   await s.start();
+
   await s.pod("a", { priority: 5, ...requesting("1") });
   await s.pod("b", { priority: 1, ...requesting("500m") });
   await s.pod("c", { priority: 2, ...requesting("500m") });
   await s.pass();
+
   await s.pod("never", { priority: 100, preemptionPolicy: "Never", ...requesting("500m") });
   await s.pass();
   assert.match(s.events().at(-1)!, /preemption: not eligible due to preemptionPolicy=Never\.$/);
   await s.api.delete(Pods, "never", { namespace: "default" });
+
   await s.pod("boss", { priority: 100, ...requesting("500m") });
   await s.pass();
   const [boss, b] = await Promise.all(
@@ -211,6 +225,7 @@ test("a pod with higher priority evicts as few others as possible", async (t) =>
     b!.status!.conditions!.find((c) => c.type === "DisruptionTarget")!.reason,
     "PreemptionByScheduler",
   );
+
   const why = s.events().find((e) => e.includes("FailedScheduling") && e.endsWith("taint(s)."));
   assert.equal(
     why,
@@ -221,6 +236,7 @@ test("a pod with higher priority evicts as few others as possible", async (t) =>
       .events()
       .some((e) => e === `Normal Preempted Preempted by pod ${boss!.metadata.uid} on node w1`),
   );
+
   await s.pod("thief", { priority: 50, ...requesting("500m") });
   await s.api.delete(Pods, "b", { namespace: "default", gracePeriodSeconds: 0 });
   await s.pass(3_000);

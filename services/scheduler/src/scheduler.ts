@@ -154,6 +154,7 @@ export class Scheduler {
   private scheduleOne(pod: Pod, startedMs: number, extenderPlugin?: Plugin): void {
     const { cache, extenders, listers, metrics } = this.components;
     const profile = this.profileOf(pod);
+
     const decidingMs = this.deps.clock.monotonic();
     const snapshot = this.components.nominations.apply(cache.snapshot(), pod);
     const cycle: Cycle = { pod, amounts: podAmounts(pod), snapshot, listers };
@@ -161,11 +162,13 @@ export class Scheduler {
     const framework = extenderPlugin
       ? { ...profile.framework, plugins: [...plugins, { plugin: extenderPlugin, weight: 1 }] }
       : profile.framework;
+
     const span = this.deps.tracer?.start("schedule Pod", podSpan(this.deps.clock, pod));
     const decision = decide(cycle, framework, this.rotation);
     span?.setAttributes(decisionAttributes(decision));
     span?.end(decision.kind === "failed" ? decision.why : undefined);
     metrics.algorithm.observe(this.secondsSince(decidingMs));
+
     if (decision.kind === "failed") {
       void this.failed(pod, decision.why, startedMs);
       return;
@@ -175,19 +178,23 @@ export class Scheduler {
       this.unschedulable(cycle, { ...profile, framework }, decision);
       return;
     }
+
     const interested = extenders.filter((extender) => extender.concerns(cycle.amounts.requested));
     if (interested.length > 0 && !extenderPlugin) {
       void this.runExtenders(interested, cycle, decision.feasible, startedMs);
       return;
     }
+
     this.rotation = (this.rotation + decision.evaluated) % snapshot.nodes.length;
     const reservations = decision.reserve();
     cache.assume(pod, decision.node.name);
     this.components.nominations.remove(pod);
+
     // If the pod was nominated to another node, that capacity is free for others now.
     const nominated = pod.status?.nominatedNodeName;
     if (nominated && nominated !== decision.node.name)
       this.components.queue.onClusterEvent("pod-removed");
+
     if (reservations.length === 0) void this.bind(pod, decision.node.name, startedMs);
     else void this.commit(pod, decision.node.name, reservations, startedMs);
   }
@@ -237,20 +244,24 @@ export class Scheduler {
     const { queue } = this.components;
     const { framework, preempts, deps } = profile;
     const { pod } = cycle;
+
     const early = queue.isBackingOff(pod);
     queue.failed(pod, plugins);
+
     const count = cycle.snapshot.nodes.length;
     if (count === 0) {
       void this.clearNomination(pod);
       void reportUnscheduled(deps, pod, "Unschedulable", NO_NODES);
       return;
     }
+
     const attempts = (postFilter?.() ?? []).map((attempt) =>
       attempt.catch((error: Error) => error.message),
     );
     const result = preempts ? preempt(cycle, framework, rejections) : undefined;
     if (result?.kind === "found") this.startPreemption(cycle, deps, result.candidates);
     const cleared = !result || result.kind === "none" ? this.clearNomination(pod) : undefined;
+
     const report = async (done: string[]) => {
       const message = fitError(
         count,
@@ -264,6 +275,7 @@ export class Scheduler {
         return;
       await reportUnscheduled(deps, pod, "Unschedulable", message);
     };
+
     const reported = attempts.length === 0 ? report([]) : Promise.all(attempts).then(report);
     // A preempting pod waits out its backoff. Until the cache shows its writes, it would preempt
     // again.

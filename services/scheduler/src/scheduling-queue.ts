@@ -113,6 +113,7 @@ export class SchedulingQueue {
   set(pod: Pod, changed: boolean): void {
     const key = podKey(pod);
     const entry = this.entries.get(key);
+
     if (!entry) {
       const fresh: Entry = {
         pod,
@@ -129,11 +130,13 @@ export class SchedulingQueue {
       this.move(fresh, { at: "active" });
       return;
     }
+
     const isActive = entry.state.at === "active";
     // The pod's priority, and with it its position, may have changed.
     if (isActive) this.move(entry, { at: "inFlight" });
     entry.pod = pod;
     if (isActive) this.move(entry, { at: "active" });
+
     entry.changed ||= changed;
     if (changed) this.activate(pod);
   }

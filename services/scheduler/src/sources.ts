@@ -48,6 +48,7 @@ export function createSources(deps: Deps) {
   const budgets = informers.informer(PodDisruptionBudgets);
   const volumes = createVolumeBinder(deps);
   const devices = createDraManager(deps);
+
   const listers: Listers = {
     services: (namespace) => services.lister.list({ namespace }),
     replicaSet: (namespace, name) => replicaSets.lister.get(name, namespace),
@@ -58,6 +59,7 @@ export function createSources(deps: Deps) {
     volumes: volumes.binder,
     devices: devices.manager,
   };
+
   return {
     pods,
     nodes,

@@ -105,6 +105,7 @@ for (const browser of ["chromium", "firefox"] as const)
         await click(one, "Start: etcd leader election");
         await shows(one, ".lab", /Step 1 of/);
       }
+
       const leaders = await Promise.all([tab, second].map(leaderIn));
       await click(second, "Kill the etcd leader");
       await eventually(
@@ -113,6 +114,7 @@ for (const browser of ["chromium", "firefox"] as const)
         TIMEOUT_MS,
       );
       await shows(second, ".explanation", /Step \d+ of/);
+
       await click(second, "Nodes");
       await shows(second, ".nodes", /worker1/);
       await second.evaluate(`document.querySelector("[data-node=worker1] .node-name").click()`);
@@ -123,6 +125,7 @@ for (const browser of ["chromium", "firefox"] as const)
         async () => (await stateOf(second, "worker1")) === "dead",
         TIMEOUT_MS,
       );
+
       assert.deepEqual(
         [await stateOf(tab, "worker1"), await leaderIn(tab)],
         ["running", leaders[0]],

@@ -187,6 +187,7 @@ describe("disk faults", { skip: fuseProblem() }, () => {
       inject("annotated", { action: "mistake", mistake, path: "/data/mistaken" }),
       inject("annotated", { action: "attrOverride", attr: { perm: 72 }, path: "/data/modes" }),
     ]);
+
     const observe = `cat unreadable; busybox od -An -tx1 mistaken; busybox stat -c %a modes`;
     assert.match(await sh("annotated", observe), /Input\/output error\s+00\s+110$/);
     assert.ok(
@@ -194,6 +195,7 @@ describe("disk faults", { skip: fuseProblem() }, () => {
         await sh("annotated", "start=$(date +%s); echo >slow; echo $(($(date +%s) - start))"),
       ) >= 2,
     );
+
     const written = Number(
       await sh(
         "annotated",
@@ -202,6 +204,7 @@ describe("disk faults", { skip: fuseProblem() }, () => {
     );
     // seven standard deviations
     assert.ok(written > 15 && written < 85, `${written} of 100 writes succeeded`);
+
     await Promise.all(heals.map((heal) => heal()));
     assert.match(await sh("annotated", observe), /^x\s+78\s+644$/);
     assert.equal(await restartsOf("annotated"), 0);
@@ -259,6 +262,7 @@ describe("disk faults", { skip: fuseProblem() }, () => {
         spec,
       }),
     );
+
     const env = { ...process.env, ...cluster.environment };
     const runner = spawn(...cluster.command(["chaos", "run", file, "--name", cluster.name]), {
       env,
@@ -271,6 +275,7 @@ describe("disk faults", { skip: fuseProblem() }, () => {
       runner.signalCode === null &&
       process.kill(-runner.pid, "SIGKILL");
     t.after(kill);
+
     let printed = "";
     for (const stream of [runner.stdout, runner.stderr])
       stream.on("data", (text) => (printed += text));
@@ -279,6 +284,7 @@ describe("disk faults", { skip: fuseProblem() }, () => {
       return (await sh("plain", "echo a >file")).includes("Input/output error");
     });
     assert.match(printed, /default\/plain: restarted container c to prepare the volume/);
+
     kill();
     await eventually("writes succeed", async () => (await sh("plain", "echo a >file")) === "");
   });

@@ -72,9 +72,11 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
       "--kubelet-flag",
       "max-container-restart-period=1s",
     ]);
+
     await cluster.flotilla(["image", "add", IMAGE, "--path", rootfs]);
     await cluster.flotilla(["chaos", "install"]);
     await cluster.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
+
     for (const each of [pod("client", "client"), pod("near", "web"), pod("far", "web")])
       await cluster.apply(JSON.stringify(each));
     await cluster.kubectl("create", "service", "clusterip", "web", "--tcp=80:8080");
@@ -329,6 +331,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
     const spec = { action: "pod-pause", ...pods("near") };
     await inject("PodChaos", "first", spec);
     assert.equal(await get(`${await addressOf("near")}/name`), "no response");
+
     await cluster.apply(
       JSON.stringify({
         apiVersion: API_VERSION,
@@ -344,6 +347,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
     });
     assert.equal(record.phase, "Not Injected");
     assert.match(record.events[0].message, /already has the fault \w+ of PodChaos default\/first/);
+
     await cluster.fastKubectl("delete", "podchaos", "first");
     await cluster.fastKubectl(
       "wait",

@@ -37,9 +37,11 @@ describe("a cluster on grpc-js", () => {
       { clock: systemClock },
     );
     t.after(() => control.close());
+
     const { members, cert, key } = await control.call(ControlService.etcdAccess, {});
     const addresses = members.flatMap(({ address }) => [address, address.replace(/\d+$/, "6444")]);
     assert.equal(addresses.length, 6);
+
     for (const address of addresses) {
       const { socket } = await control.call(ControlService.openTunnel, { address });
       const server = new Channel(`unix://${socket}`, {
@@ -57,6 +59,7 @@ describe("a cluster on grpc-js", () => {
       );
       server.close();
     }
+
     const { components } = await cluster.status();
     const callers = components.filter(
       ({ name, pid }) => pid > 0 && /^(etcd|kube-|kubelet)/.test(name),
@@ -78,6 +81,7 @@ describe("a cluster on grpc-js", () => {
       "another process is the leader",
       async () => (await cluster.leaderOf("etcd")).pid !== leader.pid,
     );
+
     const manifest = JSON.stringify({
       apiVersion: "v1",
       kind: "Namespace",
@@ -87,6 +91,7 @@ describe("a cluster on grpc-js", () => {
       "a write succeeds",
       async () => (await cluster.tryFastKubectl(["apply", "-f", "-"], manifest)).code === 0,
     );
+
     // The controller manager learns of the namespace by a watch, and creates its service account.
     await eventually(
       "the controller acts",

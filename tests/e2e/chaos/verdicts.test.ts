@@ -105,11 +105,13 @@ describe("verdicts", () => {
       ],
       faults: serial(KILL),
     });
+
     const pod = (await cluster.kubectl("get", "pods", "-l", "app=db", "-o", "name")).trim();
     const broken = await run({ ...checker(pod), expect: { recovery: "10s" } });
     // On a busy host, a failed probe makes the result inconclusive.
     assert.equal(broken.code, /the host was busy/.test(broken.printed) ? 2 : 1, broken.printed);
     assertReported(broken, "probe my-checker still fails", OUTPUT);
+
     const healthy = await run({ ...checker("deployment/db"), expect: RELAXED_LIMITS });
     assert.equal(healthy.code, 0, healthy.printed);
   });

@@ -119,6 +119,7 @@ describe("a cluster with the simulated cloud provider", {
       "--target-port=8080",
       "--type=LoadBalancer",
     );
+
     const ip = await eventually(
       "an address",
       async () =>
@@ -128,6 +129,7 @@ describe("a cluster with the simulated cloud provider", {
       (await (await fetch(`http://${ip}/`, { signal: AbortSignal.timeout(3_000) })).text()) ===
       "hello\n";
     await eventually("a response", async () => (await responds().catch(() => false)) || undefined);
+
     await cluster.flotilla(["cloud", "stop", "worker1"]);
     const shutdown = "node.cloudprovider.kubernetes.io/shutdown";
     await eventually(
@@ -135,6 +137,7 @@ describe("a cluster with the simulated cloud provider", {
       async () => (await taints("worker1")).includes(shutdown) || undefined,
     );
     await eventually("a response", async () => (await responds().catch(() => false)) || undefined);
+
     await cluster.flotilla(["cloud", "start", "worker1"]);
     await eventually(
       "no taint",
@@ -145,11 +148,13 @@ describe("a cluster with the simulated cloud provider", {
   test("a volume follows its pod to another node, with its data", async () => {
     const applied = await apply(CLAIM, WRITER);
     assert.equal(applied.code, 0, applied.stderr);
+
     const pod = async () =>
       (await cluster.json("get", "pods", "-l", "app=writer")).items.find(
         ({ metadata, status }: any) => !metadata.deletionTimestamp && status.phase === "Running",
       );
     const first = await eventually("the pod runs", pod);
+
     await cluster.kubectl("cordon", first.spec.nodeName);
     await cluster.kubectl("delete", "pod", first.metadata.name);
     const second = await eventually("the next pod runs", pod);
@@ -159,9 +164,11 @@ describe("a cluster with the simulated cloud provider", {
         .length,
       3,
     );
+
     const [volume] = await cloud("volumes");
     const owner = (await cloud("instances")).find(({ id }) => id === volume.instance);
     assert.equal(owner.name, second.spec.nodeName);
+
     await cluster.kubectl("uncordon", first.spec.nodeName);
     await cluster.kubectl("delete", "deployment/writer", "pvc/data");
     await eventually(

@@ -65,6 +65,7 @@ export function upstreamSuite(cluster: TestCluster): void {
       );
       return items.length === 0 || undefined;
     });
+
     // Clusters on the same host have different CIDRs.
     const podCidr = (await nodes())[0].spec.podCIDR.replace(/\.\d+\.\d+\/24$/, ".0.0/16");
     const stop = start(MANAGER!, [
@@ -81,6 +82,7 @@ export function upstreamSuite(cluster: TestCluster): void {
       ],
     ]);
     t.after(stop);
+
     await cluster.flotilla(["cloud", "create", "--instance-name", "extra", "--zone", "berlin"]);
     const extra = await eventually("the node is initialized", async () =>
       (await nodes()).find(
@@ -88,6 +90,7 @@ export function upstreamSuite(cluster: TestCluster): void {
       ),
     );
     assert.equal(extra.metadata.labels["topology.kubernetes.io/zone"], "berlin");
+
     await cluster.kubectl("create", "service", "loadbalancer", "upstream", "--tcp=80:8080");
     await eventually(
       "an address",
@@ -95,6 +98,7 @@ export function upstreamSuite(cluster: TestCluster): void {
         (await cluster.json("get", "service", "upstream")).status.loadBalancer.ingress?.[0]?.ip,
     );
     await cluster.kubectl("delete", "service", "upstream");
+
     await cluster.flotilla(["cloud", "delete", "extra"]);
     await eventually(
       "the node is gone",
@@ -124,6 +128,7 @@ export function upstreamSuite(cluster: TestCluster): void {
       "--selector=k8s-app=cluster-autoscaler",
       "--timeout=2m",
     );
+
     const config = join(dir(), "cloud/autoscaler/cloud-config.yaml");
     const stop = start(AUTOSCALER!, [
       "--cloud-provider=externalgrpc",
@@ -137,6 +142,7 @@ export function upstreamSuite(cluster: TestCluster): void {
       ],
     ]);
     t.after(stop);
+
     const applied = await cluster.tryKubectl(["apply", "-f", "-"], {
       stdin: JSON.stringify(needsNewNode("more")),
     });
@@ -148,6 +154,7 @@ export function upstreamSuite(cluster: TestCluster): void {
     const added = async () =>
       (await nodes()).filter(({ metadata }) => metadata.name.startsWith("pool-")).length;
     assert.ok((await added()) > 0);
+
     await cluster.kubectl("delete", "deployment", "more");
     await eventually("the node is removed", async () => (await added()) === 0);
   });

@@ -66,14 +66,17 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
       "echo up; sleep 3600",
     );
     await cluster.kubectl("wait", "--for=condition=Ready", "pod/web", "--timeout=5m");
+
     const before = (await cluster.json("get", "pod", "web")).status;
     assert.match(before.containerStatuses[0].containerID, /^containerd:\/\//);
     assert.match(before.podIP, /^10\.\d+\.\d+\.\d+$/);
+
     await cluster.flotilla(["kill", "containerd@worker1"]);
     await eventually("commands run in the container again", async () => {
       const { stdout } = await cluster.tryKubectl(["exec", "web", "--", "hostname"]);
       return stdout.trim() === "web";
     });
+
     const { containerStatuses, podIP } = (await cluster.json("get", "pod", "web")).status;
     assert.deepEqual(
       [podIP, containerStatuses[0].containerID, containerStatuses[0].restartCount],

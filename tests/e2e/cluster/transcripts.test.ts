@@ -109,6 +109,7 @@ async function replaySession(
     PATH: `${binDir}:${process.env["PATH"]}`,
     TMPDIR: dir,
   };
+
   try {
     await cluster.createNamespace();
     const outputs: string[] = [];
@@ -119,6 +120,7 @@ async function replaySession(
       // If the command fails, its exit code is part of the output.
       outputs.push(normalize(code === 0 ? printed : `${printed.trimEnd()}\n(exit ${code})`));
     }
+
     // The pods are deleted at once, to save their grace period.
     await cluster.fastKubectl(
       "delete",

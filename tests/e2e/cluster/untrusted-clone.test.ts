@@ -215,6 +215,7 @@ describe("a clone without --allow-host-access", () => {
   test("runs the components' images only as Flotilla has configured them", async () => {
     const dns = await readTemplate("deployment/kube-dns");
     const image = dns.containers[0]?.image ?? "";
+
     await assertDenied({
       command: [
         plainPod({ image, command: ["rm", "-rf", "--", `${outside}/canary`] }),

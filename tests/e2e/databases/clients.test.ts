@@ -82,6 +82,7 @@ describe("the built-in clients", { skip: process.getuid?.() !== 0 && "chroot nee
     singlePrimary = false,
   ): Promise<void> {
     const connect = await CLIENTS[client]();
+
     for (const model of models) {
       const generator = new OperationGenerator(
         { model, cas: true },
@@ -92,10 +93,12 @@ describe("the built-in clients", { skip: process.getuid?.() !== 0 && "chroot nee
       const first: Invocation = { f: "read", key: `flotilla-${model}`, value: null, final: true };
       const context = { model, client: 0, singlePrimary, first, signal: lifetime.signal };
       const history: ClientOperation[] = [];
+
       try {
         const connection = await retry(systemClock, WAIT, () =>
           connect({ ...config, tls } as never, context),
         );
+
         const perform = async (invocation: Invocation) => {
           const { isMismatch, ...result } = await connection.execute(invocation);
           const times = { invokedMs: 2 * history.length, completedMs: 2 * history.length + 1 };
@@ -110,12 +113,14 @@ describe("the built-in clients", { skip: process.getuid?.() !== 0 && "chroot nee
           generator.observe(operation);
           return operation;
         };
+
         for (let i = 0; i < 30; i++) assert.equal((await perform(generator.next())).type, "ok");
         if (model === "register")
           assert.equal(
             (await perform({ f: "cas", key: `${first.key}-1`, value: [998, 999] })).type,
             "fail",
           );
+
         const [{ key } = first] = generator.finalOperations();
         const ofReplica = { ...first, key, replica: "127.0.0.1" };
         const replica = await connect({ ...config, tls } as never, {
@@ -131,6 +136,7 @@ describe("the built-in clients", { skip: process.getuid?.() !== 0 && "chroot nee
       } finally {
         lifetime.abort();
       }
+
       const { anomalies, unproven } = checkWorkload(history, { model, singlePrimary });
       assert.deepEqual([...anomalies, ...unproven], [], model);
       assert.equal(

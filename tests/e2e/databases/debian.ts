@@ -40,8 +40,10 @@ export async function debianRootfs(): Promise<string> {
   );
   const rootfs = join(cache, createHash("sha256").update(packages).digest("hex").slice(0, 12));
   if (existsSync(rootfs)) return rootfs;
+
   mkdirSync(cache, { recursive: true });
   const building = mkdtempSync(join(cache, "building-"));
+
   try {
     const root = join(building, "root");
     // The packages are only unpacked, which takes a fraction of the time of installing them.

@@ -135,6 +135,7 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
 
   describeSystem("postgres", () => {
     const kubectl = (...args: string[]) => cluster.kubectl("-n", "postgres", ...args);
+
     passes("a power failure loses no commit", "postgres/power-failure.yaml", INTERRUPTED);
     passes(
       "a client in shell, and a Job as a check",
@@ -146,17 +147,20 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
       "postgres/fsync-fails.yaml",
       /failed \d+ operations? with EIO/,
     );
+
     describe("with fsync=off", () => {
       before(async () => {
         await kubectl("set", "env", "statefulset/postgres", "FSYNC=off");
         await rolledOut("postgres");
       });
+
       passes(
         "a kill of its processes loses no commit",
         "postgres/process-killed.yaml",
         INTERRUPTED,
         /check indexes passed/,
       );
+
       // If the kernel had written back only some files of an earlier recovery, the server might
       // never start again.
       const sync = () => kubectl("exec", "postgres-0", "--", "sync", "-f", "/data");
@@ -172,11 +176,13 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
   describeSystem("patroni", () => {
     const kubectl = (...args: string[]) => cluster.kubectl("-n", "patroni", ...args);
     const example = "patroni/primary-cut-off.yaml";
+
     fails(
       "asynchronous replication loses commits",
       example,
       lost("while patroni-\\d was partitioned from patroni-\\d and "),
     );
+
     describe("in strict synchronous mode", () => {
       before(async () => {
         const settings = [
@@ -202,6 +208,7 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
           "--timeout=5m",
         );
       });
+
       passes("a partition loses no commit", example, INTERRUPTED, ALL_REPLICAS);
       passes(
         "a power failure of the primary's node loses no commit",

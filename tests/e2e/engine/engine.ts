@@ -42,6 +42,7 @@ export class Engine {
   async start(ports: readonly string[]): Promise<void> {
     const data = join(this.dir, "data");
     mkdirSync(data);
+
     // The engine must not see the client's files. /run has the socket of the host's own engine.
     const hidden = ["/run", ROOT, homedir()].map((path) => `mount -t tmpfs none '${path}'`);
     const flags = [
@@ -58,6 +59,7 @@ export class Engine {
       ...hidden,
       `exec dockerd ${[...flags, ...cgroups].join(" ")}`,
     ].join(" && ");
+
     const engine = this.spawn([
       "unshare",
       "--mount",
@@ -77,6 +79,7 @@ export class Engine {
       "ip link set lo up && exec sleep infinity",
     ]);
     await eventually("the engine responds", () => this.run("docker", ["version"]));
+
     const forward = (child: ChildProcess, side: string) =>
       this.spawn([...inNetworkOf(child), process.execPath, FORWARD, side, this.dir, ...ports]);
     forward(engine, "connect");

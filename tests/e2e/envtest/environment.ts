@@ -141,6 +141,7 @@ function writeCredentials(certDir: string, server: string): string {
   const servingCa = createCa("envtest-environment", env);
   const clientCa = createCa("envtest-environment", env);
   const signer = createCa("envtest-environment", env);
+
   const serving = issue(
     servingCa,
     { subject: { commonName: "localhost" }, altNames: ["127.0.0.1"], usages: ["server"] },
@@ -151,6 +152,7 @@ function writeCredentials(certDir: string, server: string): string {
     { subject: { commonName: "admin", organizations: ["system:masters"] }, usages: ["client"] },
     env,
   );
+
   const files = {
     "apiserver.crt": serving.cert,
     "apiserver.key": serving.key,

@@ -23,9 +23,11 @@ before(async () => {
   const jq = await localJq();
   const first = new Typist(playground, jq);
   const pass = (timeMs: number) => simulator.run(timeMs, () => {});
+
   /** Acts for the user while a command runs. */
   let react = () => {};
   bugs = () => simulator.linesOf(BUG_LOG);
+
   user = {
     start({ type, mode, input = [], edit }) {
       const typist = mode === "background" ? new Typist(playground, jq) : first;
@@ -35,9 +37,11 @@ before(async () => {
         code: undefined as number | undefined,
         interrupt: () => typist.type("\x03"),
       };
+
       typist.edit = (text) => (edit ? text.replace(...edit) : text);
       typist.type(`${type}\n`);
       typist.clear();
+
       let hasExited = false;
       react = () => {
         if (command.code !== undefined) return;
@@ -48,10 +52,12 @@ before(async () => {
           command.code = Number.parseInt(typist.text, 10);
           return;
         }
+
         hasExited = true;
         typist.type("echo $?\n");
         typist.clear();
       };
+
       return command;
     },
     async waitUntil(what, condition) {

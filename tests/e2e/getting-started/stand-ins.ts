@@ -31,6 +31,7 @@ const SCRIPTS = {
 export async function buildStandIns(dir: string): Promise<StandIn[]> {
   const coins = join(dir, "dockercoins");
   await ok(join(ROOT, "examples/dockercoins/build.sh"), ["--no-docker"], { env: { OUT: coins } });
+
   const busybox = () => {
     const rootfs = busyboxRootfs(dir);
     symlinkSync("busybox", join(rootfs, "bin/ping"));
@@ -38,17 +39,20 @@ export async function buildStandIns(dir: string): Promise<StandIn[]> {
       writeFileSync(join(rootfs, path), text, { mode: 0o755 });
     return rootfs;
   };
+
   const bootcamp = (name: string, version: number): StandIn => {
     const rootfs = busybox();
     cpSync(join(coins, "base/rootfs"), rootfs, { recursive: true });
     writeFileSync(join(rootfs, "server.js"), bootcampSource(version));
     return { name, rootfs, command: ["/bin/node", "/server.js"] };
   };
+
   const service = (name: string, tag = "latest"): StandIn => ({
     name: `dockercoins/${name}:${tag}`,
     rootfs: join(coins, "rootfs", name),
     command: ["/bin/node", `/app/${name}.mjs`],
   });
+
   const rootfs = busybox();
   return [
     bootcamp("gcr.io/google-samples/kubernetes-bootcamp:v1", 1),

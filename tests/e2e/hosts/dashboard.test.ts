@@ -117,6 +117,7 @@ describe("the dashboard of a multi-host cluster", {
       return found.length > 0 && found;
     });
     assert.ok(lines.every(({ at }) => at > 0));
+
     const address = new URL(
       "terminal?node=madrid&columns=80&rows=24",
       page.url().replace(/^http/, "ws"),
@@ -124,6 +125,7 @@ describe("the dashboard of a multi-host cluster", {
     const name = await page.evaluate(async (address) => {
       const socket = new WebSocket(address);
       socket.binaryType = "arraybuffer";
+
       return new Promise<string>((resolve) => {
         let text = "";
         let requested = false;

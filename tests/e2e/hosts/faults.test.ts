@@ -136,12 +136,14 @@ describe("faults in a multi-host cluster", {
       async () =>
         ![before, ""].includes(await madrid.sh("pgrep -f '/dist/kube-proxy.mjs' || true")),
     );
+
     // The brackets keep pgrep from finding its own shell.
     const kubelet = () => madrid.sh("pgrep -f '[/]dist/kubelet.mjs' || true");
     const first = await kubelet();
     assert.match(await flotilla("kill", "kubelet@madrid"), /^killed kubelet-madrid \(pid \d+\)$/m);
     await eventually("another kubelet runs", async () => ![first, ""].includes(await kubelet()));
     await eventually("it serves", () => flotilla("resume", "kube-proxy@madrid"));
+
     const overlay = () => madrid.sh("pgrep -f '[/]dist/overlay.mjs' || true");
     const old = await overlay();
     assert.match(

@@ -80,6 +80,7 @@ nft add table ip flotilla-mine`);
       wrongHash.stderr,
       /^error: error execution phase preflight: couldn't validate the identity of the API Server: cluster CA found in cluster-info ConfigMap is invalid: none of the public keys "sha256:[0-9a-f]{64}" are pinned$/m,
     );
+
     const token = success(await control.flotilla("token", "create", "--ttl", "1s")).trim();
     await eventually("the token has expired", async () => {
       const { data } = await get("configmap", "cluster-info", "-n", "kube-public");
@@ -97,6 +98,7 @@ nft add table ip flotilla-mine`);
       expired.stderr,
       /: could not find a JWS signature in the cluster-info ConfigMap for token ID "[a-z0-9]{6}"$/m,
     );
+
     const behindNat = await worker.flotilla(...command, "--behind-nat");
     assert.match(behindNat.stderr, /--behind-nat: only encrypted packets can traverse NAT/);
     assert.deepEqual(await worker.traces(), clean, "nothing was changed");
@@ -135,6 +137,7 @@ nft add table ip flotilla-mine`);
       ),
     );
     await kube("wait", "--for=condition=Ready", "pod/here", "pod/there", "--timeout=5m");
+
     const ip = async (pod: string): Promise<string> => (await get("pod", pod)).status.podIP;
     const here = await ip("here");
     const there = await ip("there");
@@ -146,6 +149,7 @@ nft add table ip flotilla-mine`);
       "pod there reaches pod here",
       async () => (await fetchFrom("there", `http://${here}:8080/`)) === "here\n",
     );
+
     const size = await kube(
       "exec",
       "here",

@@ -62,6 +62,7 @@ describe("flotilla join adds a host to a kubeadm cluster", {
     )
       .trim()
       .split("\n");
+
     const root = await rootfsWith(CONTROL_PLANE.map((name) => join(UPSTREAM, name)));
     try {
       const images = names.filter((name) =>

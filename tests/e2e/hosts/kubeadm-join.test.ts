@@ -87,6 +87,7 @@ describe("kubeadm join adds a host to a Flotilla cluster", {
       [webPod("here", control.name), webPod("there", worker.name)].join("---"),
     );
     await kube(["wait", "--for=condition=Ready", "pod/here", "pod/there", "--timeout=5m"]);
+
     const ip = async (pod: string) =>
       JSON.parse(await kube(["get", "pod", pod, "-o", "json"])).status.podIP;
     const here = await ip("here");
@@ -99,6 +100,7 @@ describe("kubeadm join adds a host to a Flotilla cluster", {
       "pod there reaches pod here",
       async () => (await fetchFrom("there", `http://${here}:8080/`)) === "here\n",
     );
+
     await kube(["create", "service", "clusterip", "web", "--tcp=80:8080"]);
     await kube(["patch", "service", "web", "-p", '{"spec":{"selector":{"app":null,"web":"yes"}}}']);
     for (const pod of ["here", "there"]) {

@@ -81,12 +81,14 @@ describe("hosts behind different routers with NAT", {
       await addImage(host.images, { name: "busybox:1", rootfs, env: ["PATH=/bin"] });
     await kube("apply -f -", NAT_HOSTS.map((name) => webPod(`web-${name}`, name)).join("---"));
     await kube("wait --for=condition=Ready pod/web-ana pod/web-ben --timeout=5m");
+
     const address = await kube("get pod web-ben -o jsonpath={.status.podIP}");
     await eventually(
       "ana reaches ben",
       async () =>
         (await kube(`exec web-ana -- wget -q -O - http://${address}:8080/`)) === "web-ben\n",
     );
+
     const sum = await kube([
       "exec",
       "web-ana",
@@ -97,6 +99,7 @@ describe("hosts behind different routers with NAT", {
     ]);
     assert.equal(Number(sum), 20 * 1024 * 1024, "large packets pass, too");
     assert.match(await kube("logs web-ben"), /20\+0 records out/);
+
     const forward = `${kubectl()} --kubeconfig=/etc/kubernetes/admin.conf port-forward pod/web-ben 18080:8080 >/dev/null & `;
     const sendRequest =
       "until busybox wget -q -O - http://127.0.0.1:18080/; do sleep 0.2; done; kill $!";
@@ -112,6 +115,7 @@ describe("hosts behind different routers with NAT", {
       { subject: { commonName: "hook" }, altNames: ["hook.default.svc"], usages: ["server"] },
       env,
     );
+
     const dirs = ["/lib", "/lib64", "/usr", "/var/lib/flotilla/install"];
     const webhooks = [
       {
@@ -133,6 +137,7 @@ describe("hosts behind different routers with NAT", {
         admissionReviewVersions: ["v1"],
       },
     ];
+
     const pod = {
       apiVersion: "v1",
       kind: "Pod",
@@ -159,6 +164,7 @@ describe("hosts behind different routers with NAT", {
     await kube("create -f -", JSON.stringify(pod));
     await kube("create service clusterip hook --tcp=443:8443");
     await kube("wait --for=condition=Ready pod/hook --timeout=2m");
+
     const metadata = { name: "hook" };
     await kube(
       "create -f -",

@@ -72,8 +72,10 @@ for controller in ${CONTROLLERS.join(" ")}; do
 done
 [ -e /sys/fs/cgroup/cgroup.controllers ] && mkdir -p /sys/fs/cgroup/${cgroupOf(host)}
 true`);
+
   background(host, "containerd", "exec containerd");
   await eventually("containerd responds", () => host.sh("ctr version"));
+
   // As in kubeadm's systemd unit for the kubelet.
   background(
     host,
@@ -87,6 +89,7 @@ true`);
   sleep 1
 done`,
   );
+
   const rootfs = busyboxRootfs();
   try {
     await importImages(host, rootfs, [

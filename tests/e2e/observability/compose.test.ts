@@ -114,6 +114,7 @@ describe("the Compose profile monitoring", {
         .split("\n")
         .map(() => "kube-dns"),
     ];
+
     await soon("all targets are up", async () => {
       const targets: { labels: { job: string }; health: string; lastError: string }[] = (
         await ask("targets")

@@ -133,6 +133,7 @@ describe("a cluster that Prometheus monitors", {
       "--etcd-flag",
       "metrics=extensive",
     ]);
+
     await cluster.flotilla([
       "image",
       "add",
@@ -142,6 +143,7 @@ describe("a cluster that Prometheus monitors", {
       "--env",
       "PATH=/bin",
     ]);
+
     await cluster.apply(readFileSync(join(EXAMPLE, "prometheus.yaml"), "utf8"));
     await cluster.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
     await cluster.apply(WORKLOAD);
@@ -164,6 +166,7 @@ describe("a cluster that Prometheus monitors", {
     const expected = Object.keys(METRICS).flatMap((job) =>
       Array.from({ length: countOf(job) }, () => `${job} up`),
     );
+
     await eventually(
       "all targets are up",
       async () => {

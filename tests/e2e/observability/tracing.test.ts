@@ -45,6 +45,7 @@ function podPaths(setWritten: string[]): string[][] {
     "kube-controller-manager: reconcile ReplicaSet",
     ...call("kube-controller-manager", "Create", `POST ${PODS}`),
   ];
+
   return [
     [...created, "apiserver: Mutating admission"],
     [...created, "apiserver: Validating admission"],

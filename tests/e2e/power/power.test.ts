@@ -204,6 +204,7 @@ describe("nodes with their own resources", {
       await diskOf(node).sync();
       await ok("fstrim", [join(state, "nodes", node)]);
     }
+
     const ballast = join(cluster.stateDir, "ballast");
     const { bavail, bsize } = statfsSync(cluster.stateDir);
     // A running flotillad would limit the disks before they fail.
@@ -211,6 +212,7 @@ describe("nodes with their own resources", {
       await ok("pgrep", ["-of", `^[^ ]*node [^ ]*flotillad.mjs --state-dir=${state}`]),
     );
     process.kill(flotillad, "SIGSTOP");
+
     try {
       await ok("fallocate", ["--length", String(bavail * bsize - 20 * MIB), ballast]);
       assert.notEqual(
@@ -232,6 +234,7 @@ describe("nodes with their own resources", {
       rmSync(ballast, { force: true });
       process.kill(flotillad, "SIGCONT");
     }
+
     await shell(cluster, "writer", "rm -f /data/big; echo a | dd of=/data/other conv=fsync");
     assert.equal(await shell(cluster, "writer", "cat /data/file"), "synced");
     await cluster.fastKubectl("get", "configmap", "acknowledged");

@@ -86,6 +86,7 @@ describe("a cluster with hollow nodes", {
       kind,
       metadata: { name: "mute" },
     });
+
     await cluster.apply(
       JSON.stringify({
         ...head("ValidatingAdmissionPolicy"),
@@ -98,6 +99,7 @@ describe("a cluster with hollow nodes", {
         spec: { policyName: "mute", validationActions: ["Deny"] },
       }),
     );
+
     const refused = async () =>
       /"node":"hollow-9".*ValidatingAdmissionPolicy/.test(
         await cluster.flotilla(["logs", "hollow-nodes"]),

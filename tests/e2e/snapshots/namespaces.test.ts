@@ -139,6 +139,7 @@ for (const { who, uid, skip } of USERS) {
 
     test("a save under writes leaves the cluster running", async () => {
       let saved = false;
+
       const count = async (n: number) => {
         await shell(cluster, "db", `echo ${n} >/data/next; busybox mv /data/next /data/count`);
         await cluster.apply(
@@ -150,17 +151,20 @@ for (const { who, uid, skip } of USERS) {
           }),
         );
       };
+
       await count(1);
       const counting = (async () => {
         for (let n = 2; !saved; n++) await count(n);
       })();
       await cluster.flotilla(["snapshot", "save", "base"]).finally(() => (saved = true));
       await counting;
+
       assert.deepEqual(await snapshots(), ["base"]);
       assert.match(
         (await cluster.tryFlotilla(["snapshot", "save", "base"])).stderr,
         /snapshot "base" exists/,
       );
+
       const lines = await shell(cluster, "writer", "wc -l </data/lines");
       await eventually(
         "the writer goes on",
@@ -251,6 +255,7 @@ for (const { who, uid, skip } of USERS) {
           (await cluster.status()).components.find(({ name }) => name === "kube-apiserver-cp1")
             ?.pid ?? 0;
         const isFrozen = () => readStat(apiServer)?.state === "T";
+
         // The save waits for this agent, with the other node frozen.
         const slow = agent("worker1");
         process.kill(slow, "SIGSTOP");
@@ -266,6 +271,7 @@ for (const { who, uid, skip } of USERS) {
         } finally {
           process.kill(slow, "SIGCONT");
         }
+
         assert.notEqual((await exited)[0], 0);
         await eventually(
           "nothing is left of it",
@@ -317,6 +323,7 @@ for (const { who, uid, skip } of USERS) {
     test("a clone runs next to the original, with its own volumes and keys", async () => {
       const file = join(cluster.home, "base.tar.zst");
       await cluster.flotilla(["snapshot", "export", "base", file]);
+
       const clone = cluster.sibling("clone");
       try {
         await clone.flotilla(["up", "--from", file]);
@@ -333,6 +340,7 @@ for (const { who, uid, skip } of USERS) {
           await shell(clone, "writer", "nslookup kubernetes.default.svc.cluster.local"),
           /Name:/,
         );
+
         await shell(clone, "db", "echo cloned >/data/marker");
         assert.equal(await marker(), "saved");
         const ca = (of: TestCluster) =>
@@ -342,6 +350,7 @@ for (const { who, uid, skip } of USERS) {
           (await cluster.tryFlotilla(["up", "--from", file])).stderr,
           /cluster "snap" exists/,
         );
+
         await clone.flotilla(["stop"]);
         await restore(clone);
         assert.equal(await marker(clone), "saved");
@@ -358,6 +367,7 @@ for (const { who, uid, skip } of USERS) {
       await cluster.flotilla(["snapshot", "export", "edited", file]);
       await cluster.flotilla(["snapshot", "rm", "edited"]);
       assert.deepEqual(await snapshots(), ["base"]);
+
       await cluster.flotilla(["stop"]);
       const clone = cluster.sibling("trusted");
       try {
@@ -368,6 +378,7 @@ for (const { who, uid, skip } of USERS) {
             `access to this host:\n  nodes/cp1/${manifest}: a file outside of the volumes\nIf you trust`,
           ),
         );
+
         await clone.flotilla(["up", "--from", file, "--allow-host-access"]);
         assert.match(
           readFileSync(join(cluster.stateDir, "trusted/nodes/cp1", manifest), "utf8"),

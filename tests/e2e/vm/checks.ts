@@ -29,10 +29,12 @@ export function podLimitTests(started: () => VmCluster): void {
       restartPolicy: "Never",
       containers: [{ name: "app", image: IMAGE, command, resources }],
     };
+
     await cluster.apply(
       JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "limited" }, spec }),
     );
     await cluster.becomes("pod/limited", ".status.phase", "Running");
+
     assert.equal(
       await shell(cluster, "limited", "cat /proc/1/cgroup /proc/self/cgroup"),
       "0::/\n0::/",

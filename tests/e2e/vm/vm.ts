@@ -61,6 +61,7 @@ export async function boot(architecture: Architecture): Promise<{ vm: Vm; stop()
   const debian = await debianDisk(architecture);
   const dir = mkdtempSync(join(tmpdir(), "flotilla-vm-"));
   const processes: { kill(): void; exited: Promise<unknown> }[] = [];
+
   const start = (command: string, args: string[]) => {
     // The kernel kills it if this process dies.
     const child = spawn("setpriv", ["--pdeathsig=KILL", command, ...args], {
@@ -69,16 +70,19 @@ export async function boot(architecture: Architecture): Promise<{ vm: Vm; stop()
     processes.push({ kill: () => child.kill("SIGKILL"), exited: once(child, "exit") });
     return child;
   };
+
   const stop = async () => {
     for (const { kill } of processes) kill();
     await Promise.all(processes.map(({ exited }) => exited));
     rmSync(dir, { recursive: true });
   };
+
   try {
     const [sshPort = 0, apiPort = 0] = await freePorts(2);
     const sshConfig = join(dir, "ssh_config");
     writeFileSync(sshConfig, sshSettings(sshPort, join(debian, "key")));
     const vm = new Vm(sshConfig, apiPort);
+
     const qemu = start(
       `qemu-system-${architecture.qemu}`,
       await qemuArguments(architecture, debian, dir, sshPort),
@@ -93,6 +97,7 @@ export async function boot(architecture: Architecture): Promise<{ vm: Vm; stop()
         cause: error,
       });
     });
+
     await vm.run("root", `tar --extract --no-overwrite-dir --file=${FILES_DEVICE} --directory=/`);
     start("ssh", [
       "-F",

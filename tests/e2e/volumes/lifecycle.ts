@@ -77,6 +77,7 @@ class VolumePod {
       "--kubelet-flag",
       "max-container-restart-period=1s",
     ]);
+
     const rootfs = busyboxRootfs();
     try {
       chmodSync(rootfs, 0o755);
@@ -90,6 +91,7 @@ class VolumePod {
       rmSync(rootfs, { recursive: true });
     }
     if (this.runtime === "docker") return;
+
     const archive = join(this.cluster.home, "image.tar");
     await ok("docker", ["save", IMAGE, "-o", archive]);
     await this.cluster.flotilla(["image", "load", archive]);
@@ -98,6 +100,7 @@ class VolumePod {
   async create(value: string): Promise<void> {
     for (const name of ["host-path", "local"])
       mkdirSync(join(this.host, name), { recursive: true });
+
     const image = this.hasImageVolumes
       ? { image: { image: { reference: IMAGE, pullPolicy: "Never" } } }
       : {};
@@ -110,6 +113,7 @@ class VolumePod {
         subPath: API.includes(name) ? "value" : name === "image" ? "data" : "dir",
       },
     ]);
+
     const command = ["sh", "-c", "trap exit TERM; until test -f /tmp/stop; do sleep 1; done"];
     const spec = {
       terminationGracePeriodSeconds: 2,
@@ -122,6 +126,7 @@ class VolumePod {
       metadata: { name: "app", labels: { value } },
       spec,
     };
+
     await this.cluster.fastKubectl(
       "wait",
       "--for=create",

@@ -40,6 +40,7 @@ export function storageObjects(host: string, node: string): object[] {
   const onNode = {
     matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [node] }],
   };
+
   return [
     {
       apiVersion: "v1",

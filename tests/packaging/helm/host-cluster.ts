@@ -115,9 +115,11 @@ export class UpstreamHost implements HostCluster {
     this.lan = new Lan();
     this.host = await this.lan.addHost("upstream");
     await prepareUpstreamNode(this.host);
+
     const binary = join(UPSTREAM, "kubeadm");
     const version = (await ok(binary, ["version", "-o", "short"])).trim();
     await this.importControlPlane(version);
+
     await this.host.sh("mkdir -p /etc/cni/net.d && cat > /etc/cni/net.d/10-pods.conflist", {
       stdin: JSON.stringify(NETWORK),
     });
@@ -127,6 +129,7 @@ export class UpstreamHost implements HostCluster {
       "--skip-phases=addon,preflight",
     ];
     success(await kubeadm(this.host, "init", ...options));
+
     // The simulated host shares the kernel's conntrack limits with the real one, and may not change
     // them.
     const limits = ["max-per-core", "tcp-timeout-established", "tcp-timeout-close-wait"].map(
@@ -141,6 +144,7 @@ export class UpstreamHost implements HostCluster {
     await this.host.sh(
       `nohup ${UPSTREAM}/kube-proxy ${proxy.join(" ")} >/var/log/kube-proxy.log 2>&1 </dev/null &`,
     );
+
     await this.sh("kubectl taint nodes --all node-role.kubernetes.io/control-plane-");
     await this.sh("kubectl wait --for=condition=Ready node --all --timeout=5m");
     await this.startClusterDns();
@@ -214,6 +218,7 @@ export class UpstreamHost implements HostCluster {
     await this.host.sh(
       `nohup ${process.execPath} ${ROOT}/dist/dns.mjs --kubeconfig=${ADMIN} --bind-address=${this.host.address} >/var/log/dns.log 2>&1 </dev/null &`,
     );
+
     const ports = ["UDP", "TCP"].map((protocol) => ({
       name: protocol.toLowerCase(),
       protocol,
@@ -240,6 +245,7 @@ export class UpstreamHost implements HostCluster {
         ports,
       },
     ];
+
     await this.sh("kubectl create -f -", {
       stdin: JSON.stringify({ apiVersion: "v1", kind: "List", items }),
     });

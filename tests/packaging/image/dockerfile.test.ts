@@ -62,6 +62,7 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
       HELM_URL: `http://127.0.0.1:${port}`,
     };
     const args = Object.entries(given).map(([name, value]) => `--build-arg=${name}=${value}`);
+
     // Each stage is tagged, so that no dangling images are left.
     const stages = [
       ...readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8").matchAll(/^FROM .* AS (\w+)$/gm),
@@ -80,6 +81,7 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
         ".",
       ]);
     }
+
     const size = Number(await ok("docker", ["image", "inspect", "--format={{.Size}}", IMAGE]));
     t.diagnostic(`it has ${Math.round(size / 1e6)} MB`);
   });

@@ -61,6 +61,7 @@ export class ApiAccess {
           res.on("error", reject);
         },
       );
+
       req.on("timeout", () => req.destroy(new Error("timed out")));
       req.on("error", reject);
       req.end(body === undefined ? undefined : JSON.stringify(body));

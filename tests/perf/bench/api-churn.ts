@@ -60,8 +60,10 @@ export default async function churn(args: string[]): Promise<Record<string, unkn
     () => Object.values(memories).forEach((memory) => void memory.sample()),
     SAMPLE_MS,
   );
+
   const end = performance.now() + minutes * 60_000;
   let calls = 0;
+
   const worker = async (offset: number) => {
     for (let n = offset; performance.now() < end; n += workers) {
       const name = `c-${n % OBJECTS}`;
@@ -75,6 +77,7 @@ export default async function churn(args: string[]): Promise<Record<string, unkn
       calls += 4;
     }
   };
+
   try {
     await Promise.all(Array.from({ length: workers }, (_, i) => worker(i)));
     return {

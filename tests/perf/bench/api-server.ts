@@ -147,6 +147,7 @@ async function startReplica(
   const file = (name: string) => join(etcd.dir, name);
   const log = file(`apiserver-${index}.log`);
   const output = openSync(log, "a");
+
   const [command, ...args] =
     program === "ours"
       ? [...flotillaCommand(), `--grpc-port=${grpcPort}`]
@@ -168,6 +169,7 @@ async function startReplica(
     ...componentEnv(INSTALL, "kube-apiserver"),
     ...largeClusterEnv("kube-apiserver", nodes),
   };
+
   const child = spawn(command!, [...args, ...flags, ...more], {
     stdio: ["ignore", output, output],
     cwd: etcd.dir,

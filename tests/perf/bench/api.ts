@@ -40,12 +40,14 @@ export default async function api(args: string[] = []): Promise<Record<string, u
   const isSelected = (phase: string) => phases.length === 0 || phases.includes(phase);
   const single = ["create", "get", "patch", "list", "labels", "delete", "alone"].some(isSelected);
   const version = upstreamVersion();
+
   const runs: Record<Program, Metrics[]> = { ours: [], upstream: [] };
   for (let run = 0; single && run < RUNS; run++) {
     runs.ours.push(await oneServer({ store }, isSelected));
     if (version)
       runs.upstream.push(await oneServer({ program: "upstream", store: "etcd" }, isSelected));
   }
+
   const ours = single ? medians(runs.ours) : {};
   const upstream = runs.upstream.length > 0 ? medians(runs.upstream) : undefined;
   return {
@@ -100,6 +102,7 @@ async function oneServer(
   const options: Load = { workers: CONNECTIONS, seconds: SECONDS, pids };
   const out: Record<string, unknown> = { readyMs: round(server.readyMs, 0) };
   const pool = await Pool.open(ports, identity, CONNECTIONS);
+
   try {
     if (isSelected("list")) {
       for (let i = 0; i < LISTED; i++) await pool.send("POST", NAMESPACE, object(`listed-${i}`));
@@ -108,9 +111,11 @@ async function oneServer(
       out["list500by4"] = figures(await load(list, { ...options, workers: LISTERS_FEW }));
     }
     if (isSelected("labels")) out["labels"] = figures(await listByLabel(pool, options));
+
     const created = await createAndWatch(pool, ports, identity, options);
     out["create"] = figures(created.measured);
     out["watchDelay"] = created.delay;
+
     const name = (n: number) => `${NAMESPACE}/o-${n % created.measured.count}`;
     if (isSelected("get"))
       out["get"] = figures(await load((n) => pool.send("GET", name(n)), options));
@@ -118,6 +123,7 @@ async function oneServer(
       out["patch"] = figures(
         await load((n) => pool.send("PATCH", name(n), { data: { n: String(n) } }, MERGE), options),
       );
+
     // A new server is slow until V8 has compiled what a create needs. Here it has, because many
     // clients have created objects before.
     if (isSelected("alone"))
@@ -135,6 +141,7 @@ async function oneServer(
           calls: created.measured.count,
         }),
       );
+
     out["memoryMb"] = round(memoryMb(pids[0]!), 0);
     // During the first creates, V8 still compiles. This is the rate of a server that has run for a
     // while.

@@ -89,6 +89,7 @@ export default async function chaos(args: string[]): Promise<Record<string, unkn
   const watchedSeconds = Number(args[1] ?? 30);
   const cluster = new TestCluster("bench-chaos");
   const rootfs = busyboxRootfs();
+
   try {
     await cluster.flotilla([
       "up",
@@ -108,9 +109,11 @@ export default async function chaos(args: string[]): Promise<Record<string, unkn
       "pod/asker",
       "--timeout=60s",
     );
+
     const usage = await watching(cluster, watchedSeconds);
     const delays: Record<string, Delay>[] = [];
     for (let i = 0; i < rounds; i++) delays.push(await delaysOf(cluster));
+
     const medians = (of: "delayMs" | "healMs") =>
       Object.fromEntries(
         Object.keys(FAULTS).map((name) => [
@@ -152,11 +155,13 @@ async function run(
     metadata: { name },
     spec: { steadyState: [], load: [], faults },
   };
+
   const file = join(cluster.home, `${name}.yaml`);
   writeFileSync(file, JSON.stringify(experiment));
   const result = await cluster.tryFlotilla(["chaos", "run", file, "--report", cluster.home], {
     timeoutMs: 300_000,
   });
+
   const report = readdirSync(cluster.home).findLast(
     (file) => file.startsWith(name) && file.endsWith(".json"),
   );

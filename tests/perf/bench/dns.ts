@@ -26,6 +26,7 @@ export default async function bench([
   const [host, port] = child
     ? ["127.0.0.1", Number(String((await once(child.stdout, "data"))[0]))]
     : [target.split(":")[0]!, Number(target.split(":")[1])];
+
   const name = (i: number) =>
     child ? `svc-${i % 1000}.default.svc.cluster.local` : "kubernetes.default.svc.cluster.local";
   const questions = Array.from({ length: 1000 }, (_, i) =>
@@ -36,6 +37,7 @@ export default async function bench([
       questions: [{ type: "A", name: name(i) }],
     }),
   );
+
   const sentMs = new Map<number, number>();
   const timesMs: number[] = [];
   const sockets = await Promise.all(
@@ -53,6 +55,7 @@ export default async function bench([
       return socket;
     }),
   );
+
   const total = Number(rate) * Number(seconds);
   const startedAt = performance.now();
   for (let sent = 0; sent < total; ) {
@@ -70,11 +73,13 @@ export default async function bench([
     await delay(TICK_MS);
   }
   const tookSeconds = (performance.now() - startedAt) / 1000;
+
   await delay(1000);
   for (const socket of sockets) socket.close();
   timesMs.sort((a, b) => a - b);
   const cpu = child && once(child.stdout, "data");
   child?.kill();
+
   return {
     questions: total,
     lost: total - timesMs.length,

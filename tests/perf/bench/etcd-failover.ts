@@ -80,10 +80,12 @@ export async function restartSeconds(cluster: EtcdCluster, clients: EtcdClient[]
     }
   };
   await Promise.all(Array.from({ length: 8 }, fill));
+
   const victim = (leader + 1) % clients.length;
   await cluster.kill(cluster.members[victim]!);
   clients[victim]!.close();
   await retry(clients[leader]!, "restart/last");
+
   const started = performance.now();
   cluster.run(cluster.members[victim]!);
   const client = new EtcdClient(cluster.members[victim]!.clientUrl);

@@ -34,10 +34,12 @@ export interface LoadMetrics {
 export async function clientLoad(leaderUrl: string, seconds: number): Promise<LoadMetrics> {
   const clients = Array.from({ length: 4 }, () => new EtcdClient(leaderUrl));
   const of = (n: number) => clients[n % clients.length]!;
+
   try {
     for (let i = 0; i < READ_KEYS; i += 50) {
       await Promise.all(Array.from({ length: 50 }, (_, n) => of(n).put(key("list", i + n), VALUE)));
     }
+
     const put = (n: number) => of(n).put(key("load", n), VALUE);
     const get = (n: number) => of(n).get(key("list", (n * 7) % READ_KEYS));
     await load(WORKERS, 1, put);
@@ -46,6 +48,7 @@ export async function clientLoad(leaderUrl: string, seconds: number): Promise<Lo
     const serializableReads = await load(WORKERS, seconds, (n) =>
       of(n).get(key("list", (n * 7) % READ_KEYS), "", true),
     );
+
     // A typical cluster makes one write for every four reads.
     const mixed = await load(WORKERS, seconds, (n) => (n % 5 === 0 ? put(n) : get(n)));
     const ranges500 = await load(8, seconds, (n) =>
@@ -56,6 +59,7 @@ export async function clientLoad(leaderUrl: string, seconds: number): Promise<Lo
       clients[0]!.put(key("alone", n), VALUE),
     );
     const watchEventsPerSecond = await fanOut(leaderUrl, clients[0]!);
+
     return {
       writes,
       reads,
@@ -100,6 +104,7 @@ export async function load(
   const tookMs: number[] = [];
   let n = 0;
   let failed = 0;
+
   const worker = async () => {
     while (performance.now() < until) {
       const started = performance.now();
@@ -111,6 +116,7 @@ export async function load(
       else failed++;
     }
   };
+
   await Promise.all(Array.from({ length: workers }, worker));
   const elapsedSeconds = (performance.now() - from) / 1000;
   return {
@@ -126,6 +132,7 @@ export async function load(
  */
 async function fanOut(url: string, writer: EtcdClient): Promise<number> {
   const clients = Array.from({ length: WATCH_CONNECTIONS }, () => new EtcdClient(url));
+
   let received = 0;
   const expected = WATCHERS * WATCH_WRITES;
   const { promise, resolve } = Promise.withResolvers<void>();
@@ -138,12 +145,14 @@ async function fanOut(url: string, writer: EtcdClient): Promise<number> {
       watchPrefix(clients[i % clients.length]!, "watched/", onEvents),
     ),
   );
+
   const from = performance.now();
   let written = 0;
   const write = async () => {
     while (written < WATCH_WRITES) await writer.put(key("watched", written++), VALUE);
   };
   await Promise.all([write(), write(), write(), write()]);
+
   const late = new Promise<never>((_, reject) => {
     setTimeout(
       () => reject(new Error(`watchers got ${received} of ${expected} events`)),
@@ -152,6 +161,7 @@ async function fanOut(url: string, writer: EtcdClient): Promise<number> {
   });
   await Promise.race([promise, late]);
   const rate = expected / ((performance.now() - from) / 1000);
+
   for (const cancel of cancels) cancel();
   for (const c of clients) c.close();
   return round(rate, 0);

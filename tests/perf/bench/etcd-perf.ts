@@ -25,6 +25,7 @@ export interface PerfMetrics {
 export async function checkPerf(kind: Kind, load: PerfLoad): Promise<PerfMetrics> {
   const cluster = await EtcdCluster.start(kind);
   const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
+
   try {
     const leader = await waitForLeader(clients);
     const pids = cluster.members.map((m) => m.process!.pid!);
@@ -35,6 +36,7 @@ export async function checkPerf(kind: Kind, load: PerfLoad): Promise<PerfMetrics
       load,
     );
     const usedMs = pids.map(cpuMs).reduce((sum, ms, i) => sum + ms - cpu[i]!, 0);
+
     await new Promise((resolve) => setTimeout(resolve, 2000));
     const memory = pids.map(pssMb);
     const writesPerSecond = parseMetric(output, /Throughput (?:is|too low:) (\d+) writes\/s/);

@@ -76,6 +76,7 @@ export async function watchPrefix(
   onEvents: (count: number) => void,
 ): Promise<() => void> {
   const { promise, resolve } = Promise.withResolvers<void>();
+
   const onMessage = (message: Buffer) => {
     const r = new Reader(message);
     let events = 0;
@@ -88,6 +89,7 @@ export async function watchPrefix(
     }
     if (events > 0) onEvents(events);
   };
+
   const call = client.connection.call(
     { path: "/etcdserverpb.Watch/Watch", metadata: {} },
     {
@@ -95,6 +97,7 @@ export async function watchPrefix(
       onClose() {},
     },
   );
+
   const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
   const w = new Writer();
   w.message(0x0a, () => void w.latin1(0x0a, prefix).latin1(0x12, end));

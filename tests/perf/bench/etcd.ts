@@ -43,11 +43,13 @@ export default async function bench(args: string[] = []): Promise<Record<string,
     stdio: ["ignore", "ignore", "inherit"],
   });
   const kinds: Kind[] = hasRealEtcd() ? ["bundle", "etcd"] : ["bundle"];
+
   const perf: Partial<Record<Kind, Metrics["checkPerf"]>> = { bundle: {}, etcd: {} };
   // The two implementations alternate for each load, so that other work on the host affects both
   // equally.
   for (const load of quick ? [] : LOADS)
     for (const kind of kinds) perf[kind]![load] = await checkPerf(kind, load);
+
   const runs: Partial<Record<Kind, Omit<Metrics, "checkPerf">[]>> = { bundle: [], etcd: [] };
   for (let run = 0; run < RUNS; run++)
     for (const kind of kinds)
@@ -55,6 +57,7 @@ export default async function bench(args: string[] = []): Promise<Record<string,
         ...(await measure(kind)),
         restartSameDataSeconds: round(await restartWithSameDataSeconds(kind)),
       });
+
   const ours: Metrics = { ...medians(runs.bundle!), checkPerf: perf.bundle! };
   if (kinds.length === 1) return { ...ours, reference: "etcd is not installed" };
   const etcd: Metrics = { ...medians(runs.etcd!), checkPerf: perf.etcd! };
@@ -91,6 +94,7 @@ function ratios(ours: Metrics, etcd: Metrics): Record<string, number | undefined
     const b = pick(etcd);
     return a === undefined || b === undefined ? undefined : round(a / b);
   };
+
   return {
     checkPerfM: of((f) => f.checkPerf.m?.writesPerSecond),
     checkPerfL: of((f) => f.checkPerf.l?.writesPerSecond),

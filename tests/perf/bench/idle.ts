@@ -9,15 +9,18 @@ const WARMUP_SECONDS = 30;
 export default async function idle(args: string[]): Promise<Record<string, unknown>> {
   const seconds = Number(args[0] ?? 60);
   const cluster = new TestCluster("bench-idle");
+
   try {
     await cluster.flotilla(["up"]);
     const ready = clusterUsage(cluster);
     await pause(WARMUP_SECONDS);
+
     const before = clusterUsage(cluster);
     const fromMs = performance.now();
     await pause(seconds);
     const after = clusterUsage(cluster);
     const tookSeconds = (performance.now() - fromMs) / 1000;
+
     const used = after.map((usage) => ({
       ...usage,
       cpuSeconds: usage.cpuSeconds - (before.find(({ pid }) => pid === usage.pid)?.cpuSeconds ?? 0),

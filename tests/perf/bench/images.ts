@@ -55,6 +55,7 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
     }),
   );
   const image = `${registry.host}/bench:1`;
+
   const [process, raw]: [number[], number[]] = [[], []];
   try {
     for (let i = 0; i < runs; i++) {
@@ -64,6 +65,7 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   } finally {
     registry.close();
   }
+
   const ratio = median(process.map((s, i) => s / raw[i]!));
   return {
     runs,

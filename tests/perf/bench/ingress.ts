@@ -19,8 +19,10 @@ export default async function bench(args: string[] = []): Promise<Record<string,
   if ((await run("which", ["wrk"])).code !== 0)
     throw new Error("wrk is not installed: apt-get install wrk");
   const runs = Number(args[0] ?? 3);
+
   const backend = createServer((_request, response) => response.end("hello"));
   await new Promise<void>((resolve) => backend.listen(0, "127.0.0.1", resolve));
+
   const port = await freePort();
   const child = fileURLToPath(new URL("./ingress-child.ts", import.meta.url));
   const address = `127.0.0.1:${(backend.address() as AddressInfo).port}`;
@@ -28,9 +30,11 @@ export default async function bench(args: string[] = []): Promise<Record<string,
     stdio: ["ignore", "ignore", "inherit"],
   });
   const usedSeconds = () => total(processUsage(child), "cpuSeconds");
+
   try {
     const url = `http://127.0.0.1:${port}/`;
     await until(async () => (await fetch(url)).ok);
+
     const rates: number[] = [];
     const costsUs: number[] = [];
     for (let i = 0; i < runs; i++) {
@@ -42,6 +46,7 @@ export default async function bench(args: string[] = []): Promise<Record<string,
       const requests = Number(/(\d+) requests in/.exec(text)![1]);
       costsUs.push(((usedSeconds() - beforeSeconds) / requests) * 1e6);
     }
+
     return {
       runs,
       clients: CONNECTIONS,

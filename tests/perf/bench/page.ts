@@ -30,6 +30,7 @@ export default async function bench([
     podsPerWorker: Number(pods),
   });
   const browser = await launchBrowser();
+
   try {
     await delay(1000); // the cluster has its first frames then
     const firstsMs: number[] = [];
@@ -38,6 +39,7 @@ export default async function bench([
       firstsMs.push(await firstRenderMs(page, server.url));
       await page.close();
     }
+
     const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
     await firstRenderMs(page, server.url);
     const measure = () => measureFrameRate(page, Number(seconds));

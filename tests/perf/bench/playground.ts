@@ -86,23 +86,27 @@ async function opened(
   slowdown = 1,
 ) {
   const found: { firstMs: number; readyMs: number; cpuMs: number }[] = [];
+
   for (let at = 0; at < pageLoads; at++) {
     const context = await browser.newContext(device);
     const page = await context.newPage();
     // From this page on, the browser reuses the renderer process.
     await page.goto(`${address}THIRD_PARTY_NOTICES.txt`);
+
     const renderer = await newestRenderer(browser);
     const stopThrottling = slowDown(renderer.id, slowdown);
     await page.addInitScript(MARK_READY);
     const firstMs = await firstRenderMs(page, address);
     const readyMs = await markedMs(page, "ready");
     stopThrottling();
+
     const { id, cpuTime } = await newestRenderer(browser);
     if (id !== renderer.id)
       throw new Error("the browser has changed the page's process, which was slowed down");
     found.push({ firstMs, readyMs, cpuMs: (cpuTime - renderer.cpuTime) * 1000 });
     await context.close();
   }
+
   const medianOf = (metric: keyof (typeof found)[0]) =>
     Math.round(median(found.map((one) => one[metric])));
   return {

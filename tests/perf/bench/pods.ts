@@ -25,6 +25,7 @@ const PODS = "/api/v1/namespaces/default/pods";
  */
 async function rawDocker(count: number): Promise<number> {
   const names = Array.from({ length: count }, (_, i) => `flotilla-bench-${process.pid}-${i}`);
+
   try {
     return await timedSeconds(() =>
       Promise.all(
@@ -87,9 +88,11 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   await buildBusybox();
   const cluster = new TestCluster("bench-pods");
   const rootfs = busyboxRootfs();
+
   try {
     await cluster.flotilla(["up", "--runtime", "docker"]);
     await cluster.flotilla(["image", "add", BUSYBOX, "--path", rootfs, "--env", "PATH=/bin"]);
+
     const metrics: Record<string, unknown> = { runs };
     for (const count of [1, 20]) {
       const ours: number[] = [];
@@ -100,12 +103,14 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
         ours.push(await pods(cluster, count, "docker"));
         process.push(await pods(cluster, count, "process"));
       }
+
       metrics[`pods${count}Seconds`] = round(median(ours));
       metrics[`docker${count}Seconds`] = round(median(raw));
       metrics[`ratio${count}`] = round(median(ours.map((s, i) => s / raw[i]!)));
       metrics[`process${count}Seconds`] = round(median(process));
       metrics[`process_ratio${count}`] = round(median(process.map((s, i) => s / raw[i]!)));
     }
+
     return { ...metrics, goalRatio: 1.5, goalProcessRatio: 0.8 };
   } finally {
     await cluster.destroy();

@@ -48,6 +48,7 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   const unknown = names.find((name) => !NAMES.includes(name));
   if (unknown)
     throw new Error(`unknown scenario "${unknown}"; the scenarios are ${NAMES.join(", ")}`);
+
   const versions = { kubernetes: upstreamVersion(), etcd: realEtcdVersion() };
   const hasUpstream = Boolean(
     versions.kubernetes && versions.etcd && UPSTREAM.manager && UPSTREAM.scheduler,
@@ -57,9 +58,11 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   const sides = available.filter((side) => side === (values.only ?? side));
   if (sides.length === 0)
     throw new Error(`--only must be ${available.join(" or ")}, not "${values.only}"`);
+
   const runs = Number(values.runs);
   if (!Number.isInteger(runs) || runs < 1)
     throw new Error(`--runs must be a positive integer, not "${values.runs}"`);
+
   const results: Record<string, unknown> = { runs, upstream: versions };
   for (const name of names) {
     results[name] = await (name === HOLLOW

@@ -52,6 +52,7 @@ export default async function snapshot([runs = "3", ...upOptions]: string[]): Pr
   const cluster = new TestCluster("bench-snapshot");
   try {
     await fill(cluster, upOptions);
+
     const load = new HostLoad(systemClock);
     const saves: number[] = [];
     const restores: number[] = [];
@@ -65,9 +66,11 @@ export default async function snapshot([runs = "3", ...upOptions]: string[]): Pr
       );
     }
     load.stop();
+
     const restarted = clusterUsage(cluster);
     const size = Number(await shell(cluster, `data-${PODS - 1}`, "wc -c </data/file"));
     if (size !== POD_MEGABYTES * 1e6) throw new Error(`a restored file has ${size} bytes`);
+
     return {
       saveSeconds: round(median(saves)),
       saveGoalSeconds: 3,

@@ -51,10 +51,12 @@ export default async function stability(args: string[] = []): Promise<Record<str
 async function measure(kind: Kind, rounds: number, busySeconds: number): Promise<Results> {
   const cluster = await EtcdCluster.start(kind);
   const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
+
   try {
     await waitForLeader(clients);
     await waitForStableLeader(clients);
     const busy = await underLoad(cluster, clients, busySeconds);
+
     const many = async (once: () => Promise<number>) => {
       const took: number[] = [];
       for (let i = 0; i < rounds; i++) took.push(round(await once(), 0));
@@ -64,6 +66,7 @@ async function measure(kind: Kind, rounds: number, busySeconds: number): Promise
     const killAllMs = await many(() => signalLeader(cluster, clients, "SIGKILL"));
     const endAllMs = await many(() => signalLeader(cluster, clients, "SIGTERM"));
     const stopAllMs = await many(() => signalLeader(cluster, clients, "SIGSTOP"));
+
     return {
       killMs: median(killAllMs),
       killAllMs,
@@ -157,10 +160,12 @@ async function underLoad(
     spawn(process.execPath, ["-e", "for (;;);"], { stdio: "ignore" }),
   );
   const before = (await status(clients[leader]!)).raftTerm;
+
   const until = performance.now() + seconds * 1000;
   let written = 0;
   let longestGapMs = 0;
   let last = performance.now();
+
   try {
     const writer = async (w: number) => {
       for (let n = 0; performance.now() < until; n++) {
@@ -175,6 +180,7 @@ async function underLoad(
   } finally {
     for (const h of hogs) h.kill("SIGKILL");
   }
+
   const terms = await Promise.all(clients.map(async (c) => (await status(c)).raftTerm));
   return {
     seconds,

@@ -51,6 +51,7 @@ export async function bootUpstream(binDir: string): Promise<number> {
     stdio: ["ignore", "pipe", "inherit"],
   });
   const children: ChildProcess[] = [];
+
   const inside = (command: string, ...args: string[]) => [
     "-t",
     String(node.pid),
@@ -60,6 +61,7 @@ export async function bootUpstream(binDir: string): Promise<number> {
     command,
     ...args,
   ];
+
   const start = (command: string, ...args: string[]) => {
     const log = openSync(join(dir, `${command.split("/").at(-1)}.log`), "a");
     const child = spawn("nsenter", inside(command, ...args), {
@@ -69,6 +71,7 @@ export async function bootUpstream(binDir: string): Promise<number> {
     closeSync(log);
     children.push(child);
   };
+
   const get = (path: string) => {
     const client = join(dir, "pki/apiserver-kubelet-client");
     const access = [
@@ -81,12 +84,14 @@ export async function bootUpstream(binDir: string): Promise<number> {
     ];
     return run("nsenter", inside("curl", "-s", ...access, `https://${NODE}:6443${path}`));
   };
+
   try {
     await new Promise((resolve) => node.stdout!.once("data", resolve));
     const fromMs = performance.now();
     const file = (name: string) => join(dir, name);
     writeConfigs(dir);
     start("containerd", "-c", file("containerd.toml"));
+
     const phase = (...args: string[]) =>
       ok(join(binDir, "kubeadm"), [
         "init",
@@ -97,9 +102,11 @@ export async function bootUpstream(binDir: string): Promise<number> {
     const common = [`--cert-dir=${file("pki")}`, "--kubernetes-version=v1.20.2"];
     await phase("certs", "all", ...common);
     await phase("kubeconfig", "all", ...common, `--kubeconfig-dir=${dir}`, "--node-name=node");
+
     start("etcd", `--data-dir=${file("etcd")}`);
     start(join(binDir, "kube-apiserver"), ...apiServerFlags(file("pki")));
     await until("the API server", async () => (await get("/readyz")).stdout === "ok");
+
     for (const name of ["controller-manager", "scheduler"]) {
       const config = file(`${name}.conf`);
       const access = ["kubeconfig", "authentication-kubeconfig", "authorization-kubeconfig"].map(
@@ -111,6 +118,7 @@ export async function bootUpstream(binDir: string): Promise<number> {
         ...(name === "scheduler" ? [] : controllerFlags(file("pki"))),
       );
     }
+
     start(
       join(binDir, "kube-proxy"),
       `--kubeconfig=${file("admin.conf")}`,
@@ -128,6 +136,7 @@ export async function bootUpstream(binDir: string): Promise<number> {
       "--hostname-override=node",
       `--node-ip=${NODE}`,
     );
+
     await until("the node", async () => {
       // This version crashes with newer releases of Go when it indents JSON, which it does for
       // curl.
@@ -155,6 +164,7 @@ function writeConfigs(dir: string): void {
     join(dir, "cni/10-bridge.conflist"),
     JSON.stringify({ cniVersion: "0.4.0", name: "pods", plugins: [bridge] }),
   );
+
   const toml = [
     "version = 2",
     `root = "${dir}/containerd"`,
@@ -166,6 +176,7 @@ function writeConfigs(dir: string): void {
     `conf_dir = "${dir}/cni"`,
   ];
   writeFileSync(join(dir, "containerd.toml"), toml.join("\n"));
+
   const kubelet = {
     apiVersion: "kubelet.config.k8s.io/v1beta1",
     kind: "KubeletConfiguration",

@@ -82,8 +82,10 @@ async function generateOpenApi(
 ): Promise<void> {
   const output = "k8s.io/kubernetes/pkg/generated/openapi";
   if (existsSync(join(gopath, "src", output, "zz_generated.openapi.go"))) return;
+
   const tool = join(gopath, "bin/openapi-gen");
   await build("build", "-o", tool, "k8s.io/kubernetes/vendor/k8s.io/kube-openapi/cmd/openapi-gen");
+
   const marked = (
     await ok("grep", ["-rl", "--include=*.go", "+k8s:openapi-gen=", "staging/src/k8s.io"], { cwd })
   )
@@ -93,6 +95,7 @@ async function generateOpenApi(
     marked.map((file) => dirname(file).replace(/^staging\/src/, "k8s.io/kubernetes/vendor")),
   );
   const inputs = [...dirs].filter((dir) => !/code-generator|sample-|\/examples/.test(dir)).join();
+
   const header = "vendor/k8s.io/code-generator/hack/boilerplate.go.txt";
   const report = join(gopath, "openapi-violations");
   await ok(

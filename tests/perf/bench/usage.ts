@@ -39,6 +39,7 @@ export function processUsage(path: string, cgroup?: string): Usage[] {
       const isInCgroup =
         cgroup !== undefined && readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(`/${cgroup}/`);
       if (!isInCgroup && !argv.some((arg) => arg.includes(path))) return [];
+
       const bundle =
         basename(argv[0]!) === "node" ? argv.find((arg) => arg.endsWith(".mjs")) : undefined;
       const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
@@ -52,6 +53,7 @@ export function processUsage(path: string, cgroup?: string): Usage[] {
       const pssKb = Number(
         /^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))?.[1] ?? 0,
       );
+
       return [
         {
           pid,

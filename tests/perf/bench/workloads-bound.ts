@@ -13,6 +13,7 @@ export async function untilBound(
   limitMs: number,
 ): Promise<{ done: Promise<void> }> {
   const path = `/api/v1/namespaces/${namespace}/pods?watch=true&fieldSelector=${encodeURIComponent("spec.nodeName!=")}`;
+
   return new Promise((opened, refused) => {
     const watch = request(
       { host: "127.0.0.1", port: server.ports[0], path, ...server.identity, agent: false },
@@ -41,6 +42,7 @@ export async function untilBound(
         opened({ done });
       },
     );
+
     watch.on("error", refused);
     watch.end();
   });

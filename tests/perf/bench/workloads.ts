@@ -110,6 +110,7 @@ class Testbed {
   static async start(candidate: Candidate): Promise<Testbed> {
     const server = await BenchApiServer.start();
     const pool = await Pool.open(server.ports, server.identity, 8);
+
     const allocatable = { cpu: "64", memory: "256Gi", pods: "1000" };
     const now = new Date().toISOString().replace(/\.\d+/, "");
     const conditions = [
@@ -120,12 +121,14 @@ class Testbed {
       const status = { capacity: allocatable, allocatable, conditions };
       await pool.send("POST", "/api/v1/nodes", { metadata: { name: `n${i}`, labels }, status });
     }
+
     const nodeFlags = (process.env["BENCH_CONTROLLER_ARGS"] ?? "").split(" ").filter(Boolean);
     const testbed = new Testbed(
       server,
       pool,
       Controllers.start(server, { ...candidate, nodeFlags }),
     );
+
     const { deployment200 } = TASKS;
     await testbed.place("warm-up", {
       ...deployment200!,
@@ -222,16 +225,19 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   const names = Object.keys(CANDIDATES).filter(
     (name) => (hasUpstream || name === "ours") && (only?.includes(name) ?? true),
   );
+
   const testbeds: Record<string, Testbed> = {};
   try {
     for (const name of names) testbeds[name] = await Testbed.start(CANDIDATES[name]!);
     for (let i = 0; i < rounds; i++) for (const name of names) await testbeds[name]!.run(i);
+
     const medians = (name: string) =>
       Object.fromEntries(
         Object.entries(testbeds[name]!.seconds).map(([task, all]) => [task, median(all)]),
       );
     const rounded = (metrics: Record<string, number>) =>
       Object.fromEntries(Object.entries(metrics).map(([k, v]) => [k, round(v)]));
+
     /** How many times as fast as the reference ours are. */
     const ratios = (reference: string) => {
       const ours = medians("ours");
@@ -241,6 +247,7 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
         ),
       );
     };
+
     const references = names.filter((name) => name !== "ours");
     return {
       rounds,

@@ -30,9 +30,11 @@ export default async function soak(argv: string[]): Promise<number> {
       keep: { type: "boolean", default: false },
     },
   });
+
   const cluster = new TestCluster("soak");
   const dir = resolve(values.report);
   mkdirSync(dir, { recursive: true });
+
   let problems = ["the test itself has failed"];
   try {
     const ledger = await prepare(cluster);
@@ -47,6 +49,7 @@ export default async function soak(argv: string[]): Promise<number> {
       problems.push(...(await runExperiment(cluster, seed, dir)));
       await healthy(cluster);
     }
+
     await ledger.stop();
     const lost = await eventually("Redis responds", async () => ({ numbers: await ledger.lost() }));
     if (lost.numbers.length > 0)
@@ -63,6 +66,7 @@ export default async function soak(argv: string[]): Promise<number> {
       console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateDir} --name soak`);
     else await cluster.destroy();
   }
+
   console.log(problems.length > 0 ? `PROBLEMS\n${problems.join("\n")}` : "HEALTHY, with all data");
   console.log(`reports: ${dir}`);
   return problems.length > 0 ? 1 : 0;
@@ -78,6 +82,7 @@ async function prepare(cluster: TestCluster): Promise<LedgerClient> {
     String(NODES.workers.length),
   ];
   await cluster.flotilla(["up", "--runtime", "process", "--failover", "fast", ...size]);
+
   const add = (name: string, ...command: string[]) =>
     cluster.flotilla([
       "image",
@@ -90,9 +95,11 @@ async function prepare(cluster: TestCluster): Promise<LedgerClient> {
   for (const name of ["rng", "hasher", "worker", "webui"])
     await add(name, "/bin/node", `/app/${name}.mjs`);
   await add("redis", "/bin/redis-server", "/etc/redis.conf");
+
   await cluster.apply(LEDGER);
   await deployDockercoins(cluster);
   await cluster.kubectl("rollout", "status", "statefulset/ledger", "--timeout=90s");
+
   const { hostname, port } = new URL(
     (await cluster.flotilla(["service", "ledger", "--url"])).trim(),
   );
@@ -125,6 +132,7 @@ async function runExperiment(cluster: TestCluster, seed: number, dir: string): P
 async function healthy(cluster: TestCluster): Promise<void> {
   const faults = await cluster.flotilla(["chaos", "ls"]);
   if (!faults.includes("No faults")) throw new Error(`faults have stayed behind:\n${faults}`);
+
   await cluster.kubectl(
     "wait",
     "--for=condition=Ready",
@@ -142,6 +150,7 @@ async function healthy(cluster: TestCluster): Promise<void> {
   ]) {
     await cluster.kubectl("rollout", "status", workload, `--timeout=${HEALTHY_TIMEOUT_MS / 1000}s`);
   }
+
   const url = (await cluster.flotilla(["service", "webui", "--url"])).trim();
   const before = await eventually("the page of DockerCoins responds", async () => ({
     hashes: await hashes(url),

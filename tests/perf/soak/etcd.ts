@@ -25,6 +25,7 @@ export default async function soak(argv: string[]): Promise<number> {
       report: { type: "string", default: "soak-etcd.md" },
     },
   });
+
   const until = performance.now() + Number(values.minutes) * 60_000;
   const outcomes: HistoryOutcome[] = [];
   for (let seed = Number(values.seed); outcomes.length === 0 || performance.now() < until; seed++) {
@@ -38,6 +39,7 @@ export default async function soak(argv: string[]): Promise<number> {
       faults: values.faults?.split(","),
     });
     outcomes.push(outcome);
+
     const { operations } = outcome.recorder;
     const verdict =
       outcome.violations.length > 0 ? "VIOLATION" : (outcome.undecided ?? "linearizable");
@@ -47,6 +49,7 @@ export default async function soak(argv: string[]): Promise<number> {
     for (const v of outcome.violations) console.log(v);
     writeFileSync(values.report, formatReport(outcomes));
   }
+
   console.log(`report: ${values.report}`);
   return outcomes.some((o) => o.violations.length > 0) ? 1 : 0;
 }

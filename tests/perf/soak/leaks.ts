@@ -49,11 +49,13 @@ export default async function soak(argv: string[]): Promise<number> {
       keep: { type: "boolean", default: false },
     },
   });
+
   const rounds = Number(values.rounds);
   const perRound = (total: string) => Math.ceil(Number(total) / rounds);
   const containers = perRound(values.containers);
   const simulated = Math.max(0, perRound(values.pods) - containers);
   const eventsPerPod = simulated === 0 ? 0 : Math.round(perRound(values.events) / simulated);
+
   const cluster = new TestCluster("leaks");
   const rootfs = busyboxRootfs();
   const cleanUp = async () => {
@@ -62,12 +64,14 @@ export default async function soak(argv: string[]): Promise<number> {
   };
   for (const signal of ["SIGINT", "SIGTERM"] as const)
     process.once(signal, () => void cleanUp().finally(() => process.exit(1)));
+
   let leaks = true;
   try {
     const testbed = await Testbed.start(cluster, rootfs);
     const points: Point[] = [];
     const snapshots: Snapshot[] = [];
     const dirs = new Set<string>();
+
     for (let round = 0; round <= rounds; round++) {
       const beganMs = performance.now();
       // The first round only fills caches and lets V8 compile what is used often.
@@ -81,6 +85,7 @@ export default async function soak(argv: string[]): Promise<number> {
         connections: many(perRound(values.connections)),
       });
       const workSeconds = (performance.now() - beganMs) / 1000;
+
       await new Promise((done) => setTimeout(done, CLEANUP_WAIT_MS));
       const takesSnapshot = [1, Math.ceil((rounds + 1) / 2), rounds].includes(round);
       const census = await sampleResources(join(cluster.stateDir, "leaks"), dirs, takesSnapshot);
@@ -89,6 +94,7 @@ export default async function soak(argv: string[]): Promise<number> {
         unit: "disk space",
         value: await testbed.leaders.sizeBytes(),
       } as const;
+
       const pods = round * (simulated + containers);
       if (takesSnapshot) snapshots.push({ pods, heaps: census.heaps });
       if (round > 0) points.push({ pods, readings: [...census.readings, etcd] });
@@ -96,11 +102,13 @@ export default async function soak(argv: string[]): Promise<number> {
         `round ${round} of ${rounds}: ${workSeconds.toFixed(0)} s of work, ${((performance.now() - beganMs) / 1000).toFixed(0)} s in all`,
       );
       if (points.length < 3) continue;
+
       const growths = computeGrowth(points);
       const collections = growingCollections(snapshots);
       leaks = collections.length > 0 || growths.some((growth) => growth.leaks);
       writeFileSync(values.report, formatReport(growths, collections));
     }
+
     testbed.close();
     console.log(readFileSync(values.report, "utf8"));
   } finally {
@@ -108,6 +116,7 @@ export default async function soak(argv: string[]): Promise<number> {
       console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateDir} --name leaks`);
     else await cleanUp();
   }
+
   console.log(`report: ${resolve(values.report)}`);
   return leaks ? 1 : 0;
 }
@@ -151,6 +160,7 @@ class Testbed {
       ...FLAGS,
     ]);
     await cluster.flotilla(["image", "add", BUSYBOX, "--path", rootfs, "--env", "PATH=/bin"]);
+
     await cluster.kubectl(
       "create",
       "deployment",
@@ -167,6 +177,7 @@ class Testbed {
     );
     await cluster.kubectl("expose", "deployment", "web", "--port=80", "--type=NodePort");
     await cluster.kubectl("rollout", "status", "deployment/web", "--timeout=90s");
+
     const { hostname, port } = new URL(
       (await cluster.flotilla(["service", "web", "--url"])).trim(),
     );
@@ -175,6 +186,7 @@ class Testbed {
       "the Service responds",
       async () => (await makeConnections(service.host, service.port, 1)) === 0,
     );
+
     const api = new ApiAccess(cluster.kubeconfig, { connections: 16, timeoutMs: 30_000 });
     const nodes = (await cluster.status()).nodes.filter(({ role }) => role === "control-plane");
     const leaders = new EtcdLeaders(
@@ -192,6 +204,7 @@ class Testbed {
     await eventually("the namespace has its account", () =>
       send(this.api, "GET", `${inside}/serviceaccounts/default`),
     );
+
     await send(this.api, "POST", `${inside}/configmaps`, {
       metadata: { name: "settings" },
       data: { round: String(round) },
@@ -205,6 +218,7 @@ class Testbed {
         externalIPs: ["192.0.2.7"],
       },
     });
+
     for (let done = 0, batch = 0; done < work.simulated; done += SIMULATED_AT_ONCE, batch++) {
       await this.nodes.run(
         namespace,
@@ -221,9 +235,11 @@ class Testbed {
         Math.min(CONTAINERS_AT_ONCE, work.containers - done),
       );
     }
+
     await this.leaders.change(work.leaderChanges);
     const failed = await makeConnections(this.service.host, this.service.port, work.connections);
     if (failed > 0) console.log(`${failed} of ${work.connections} connections have failed`);
+
     await send(this.api, "DELETE", inside);
     await eventually(
       "the namespace is gone",

@@ -33,15 +33,18 @@ export default async function soak(argv: string[]): Promise<number> {
   } as const;
   const { values } = parseArgs({ args: argv, options });
   const minutes = Number(values.minutes);
+
   const dir = mkdtempSync(join(tmpdir(), "flotilla-soak-tab-"));
   buildPlayground(dir);
   const site = await serveDirectory(dir);
   const tab = await (values.firefox ? openFirefox : openChromium)();
+
   try {
     const startedMs = Date.now();
     await tab.open(
       `${site.address}#scenario=${encodeURIComponent(busyHour(minutes, Number(values.speed)))}`,
     );
+
     const snapshots: Snapshot[] = [];
     for (let passed = 0; passed < minutes; ) {
       const next = Math.floor(passed) + 1;
@@ -56,6 +59,7 @@ export default async function soak(argv: string[]): Promise<number> {
         `${snapshot.minutes.toFixed(0)} min: ${sizes.join(", ")}. ${await tab.evaluate(STATE)}`,
       );
     }
+
     const growths = computeGrowth(snapshots);
     for (const { what, beforeBytes, afterBytes, isFlat } of growths)
       console.log(

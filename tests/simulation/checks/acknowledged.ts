@@ -14,6 +14,7 @@ export function checkAcknowledged(
 ): string | undefined {
   const [old] = stale;
   if (old) return `${old.user} ${old.what} at revision ${old.written}, and then read ${old.read}`;
+
   // A Service is written together with the records of its addresses and ports, so a revision can
   // have several events.
   const byRevision = Map.groupBy(
@@ -27,6 +28,7 @@ export function checkAcknowledged(
       return `${one.user} ${one.what}, which was confirmed at revision ${one.revision} but is not there`;
     }
   }
+
   const deleted = new Map(
     acknowledged.flatMap((one) => (one.kind === "deleted" ? [[one.uid, one] as const] : [])),
   );

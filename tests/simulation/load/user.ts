@@ -115,6 +115,7 @@ export class User {
     const { simulator, clients } = this.deps;
     const written = await this.attempt(what, send(simulator.pick(clients)));
     if (!written) return;
+
     const revision = Number(written.metadata.resourceVersion);
     this.acknowledged.push({
       kind: "written",
@@ -123,6 +124,7 @@ export class User {
       uid: written.metadata.uid!,
       revision,
     });
+
     // Pods without a controller are also deleted by the cluster.
     if (type === (Pods as unknown)) return;
     const reads = clients.map((client) =>

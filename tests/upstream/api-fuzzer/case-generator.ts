@@ -168,15 +168,18 @@ function portable(object: CreatedObject): CreatedObject {
   for (const name of DEFAULT_CLASSES)
     delete (annotations as Record<string, unknown> | undefined)?.[name];
   delete copy["globalDefault"];
+
   const name = SERVER_SETTINGS.has(copy.kind) ? (copy.metadata?.["name"] ?? "x") : "x";
   copy.metadata = {
     ...(NAMELESS.has(copy.kind) ? {} : { name }),
     ...(labels ? { labels } : {}),
     ...(annotations ? { annotations } : {}),
   };
+
   // Otherwise the roles in one case would decide what users may do in others.
   if (copy.kind.endsWith("RoleBinding") && Array.isArray(copy["subjects"]))
     for (const subject of copy["subjects"]) subject.name = "nobody";
+
   const spec = copy["spec"] as
     | { clusterIP?: string; clusterIPs?: string[]; ports?: { nodePort?: number }[] }
     | undefined;

@@ -103,12 +103,14 @@ export class Comparator {
     const verdicts = await this.try(tried, resource, name);
     if (!this.upstream || !this.allowances.some((allowed) => allowed.name === NONDETERMINISTIC))
       return verdicts;
+
     for (const pauseMs of PAUSES_MS) {
       const steps = buildSteps(tried, resource, name).slice(
         0,
         verdicts.findLastIndex(({ kind }) => kind !== undefined) + 1,
       );
       if (steps.length === 0) break;
+
       const upstream = new CaseRunner(this.upstream);
       for (const [index, step] of steps.entries()) {
         await sleep(pauseMs);
@@ -127,6 +129,7 @@ export class Comparator {
         // one, this is another case.
         if (index === 0 && verdict.upstream.status === 409) break;
       }
+
       if (!tried.dryRun) await this.remove(getUrls(tried, resource, name), [this.upstream]);
     }
     return verdicts;

@@ -107,6 +107,7 @@ export class FuzzRun {
   async writeCases(file: string, shrinks: boolean): Promise<void> {
     const cases = new Map<string, object>();
     const end = performance.now() + (shrinks ? MAX_SHRINKING_MS : 0);
+
     for (const [group, { count, example, verdict }] of this.sorted) {
       const isLate = performance.now() >= end;
       const first = { small: example, verdict };
@@ -115,6 +116,7 @@ export class FuzzRun {
         : await shrink(this.comparator, example, this.resourceOf(example.create));
       if (!shrunk)
         console.log(`did not happen again, so it probably depends on the time: ${group}`);
+
       const found = shrunk ?? first;
       const { kind: difference, differences, upstream, flotilla } = found.verdict;
       const answers = { upstream: shown(upstream), flotilla: shown(flotilla), differences };
@@ -127,6 +129,7 @@ export class FuzzRun {
         ...answers,
       });
     }
+
     writeFileSync(
       file,
       `[\n${[...cases.values()].map((each) => JSON.stringify(each)).join(",\n")}\n]\n`,

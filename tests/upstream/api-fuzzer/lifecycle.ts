@@ -151,6 +151,7 @@ export function paginationRequests(object: CreatedObject, random: Random): Chang
     ...object,
     metadata: { ...object.metadata, labels: { ...labels, group: "<name>" } },
   };
+
   const accept = pick(random, [undefined, TABLE, PARTIAL]);
   const list = (path: string): Change => ({
     method: "GET",
@@ -158,6 +159,7 @@ export function paginationRequests(object: CreatedObject, random: Random): Chang
     path,
     ...(accept === undefined ? {} : { accept }),
   });
+
   return [
     ...["-a", "-b", "-c", "-d", "-e"].map(
       (copy): Change => ({ method: "POST", collection: true, path: "", copy, body }),
@@ -195,6 +197,7 @@ function plainChange(object: CreatedObject, random: Random): Change {
     pick(random, [damageField, grown, alterField, () => object])(object, random),
     name,
   );
+
   const kinds = [
     "put",
     "merge",
@@ -208,6 +211,7 @@ function plainChange(object: CreatedObject, random: Random): Change {
     ...(randomInt(random, 3) === 0 ? ["delete"] : []),
     ...(SCALED.includes(object.kind) ? ["scale"] : []),
   ];
+
   switch (pick(random, kinds)) {
     case "put":
       return { method: "PUT", path: "", body: source, type: "application/json" };

@@ -70,11 +70,13 @@ export default async function fuzz(args: string[]): Promise<number> {
     throw new Error(
       `--sweep always sends the same requests to both servers, so it can't be used with ${badFlag}`,
     );
+
   const program = upstreamServer();
   if (values.help || (!program && !values.replay)) {
     console.error(values.help ? USAGE : `upstream's kube-apiserver is missing\n\n${USAGE}`);
     return values.help ? 0 : 2;
   }
+
   const objects = listObjects(
     values.record ? [] : positionals.length > 0 ? positionals : OWN_OBJECTS,
   );
@@ -84,11 +86,13 @@ export default async function fuzz(args: string[]): Promise<number> {
     process.exit(130);
   };
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, interrupted);
+
   const end = performance.now() + Number(values.minutes) * 60_000;
   const shouldContinue = (sent: number) =>
     sent < Number(values.requests ?? (values.replay ? Infinity : REQUESTS)) &&
     performance.now() < end;
   const allowances = values.strict ? ALLOWED.filter(({ name }) => name === DESCRIPTIONS) : ALLOWED;
+
   try {
     if (values.replay) {
       const flotilla = await servers.startFlotilla(objects);
@@ -101,6 +105,7 @@ export default async function fuzz(args: string[]): Promise<number> {
       await fuzzRun.writeCases(values.output, false);
       return 0;
     }
+
     const upstream = await servers.startUpstream(program!, objects);
     const resources = await discover(upstream);
     const chosen = objects.filter(({ kind }) => !values.kind || values.kind === kind);
@@ -109,15 +114,18 @@ export default async function fuzz(args: string[]): Promise<number> {
       await transcribe(upstream, resources, generator(), shouldContinue, values.transcribe);
       return 0;
     }
+
     const flotilla = await servers.startFlotilla(objects);
     const comparator = new Comparator(upstream, flotilla, allowances);
     if (values.record) return await record(comparator, resources, positionals);
     if (values["inject-bugs"])
       return await detectInjectedBugs(upstream, flotilla, resources, generator);
+
     const fuzzRun = new FuzzRun(comparator, resources);
     await (values.sweep
       ? fuzzRun.tryAll(generator().sweep())
       : fuzzRun.run(generator(), shouldContinue));
+
     const requests = values.sweep ? "every field" : `seed ${values.seed}`;
     console.log(
       `upstream's kube-apiserver ${await versionOf(upstream)} and ours, ${requests}, ${generator().description}`,

@@ -36,6 +36,7 @@ export function* everyField(objects: readonly CreatedObject[]): Generator<Varian
   // Objects with an added struct come last, so that a struct is visited in a published object,
   // which is valid, if there is one.
   const queue = [...objects];
+
   for (const object of queue) {
     const schema = getSchema(object);
     if (schema === undefined) continue;
@@ -46,6 +47,7 @@ export function* everyField(objects: readonly CreatedObject[]): Generator<Varian
     })) {
       if (visited.has(holder)) continue;
       visited.add(holder);
+
       for (const field of type.fields.values()) {
         if (
           isChosen(field, type) ||

@@ -25,6 +25,7 @@ export async function unpackPackages(
   mkdirSync(join(cache, "partial"), { recursive: true });
   mkdirSync(root, { recursive: true });
   for (const old of readdirSync(cache)) if (old.endsWith(".deb")) rmSync(join(cache, old));
+
   // With an empty status file no package counts as installed, so that all dependencies are
   // downloaded.
   const status = join(cache, "status");
@@ -41,11 +42,13 @@ export async function unpackPackages(
     [...flags, "--no-install-recommends", "--download-only", "-y", "-qq", "install", ...packages],
     LONG,
   );
+
   for (const file of readdirSync(cache)) {
     if (file.endsWith(".deb")) await ok("dpkg-deb", ["-x", join(cache, file), root], LONG);
   }
   link(root, "usr/bin/awk", "mawk");
   link(root, "bin/nc", "nc.openbsd");
+
   for (const dir of ["etc", "root", "tmp", "var/tmp"])
     mkdirSync(join(root, dir), { recursive: true });
   for (const dir of ["tmp", "var/tmp"]) chmodSync(join(root, dir), 0o1777);

@@ -129,6 +129,7 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
     copyFileSync(join(programs, name), join(root, path));
     chmodSync(join(root, path), mode);
   };
+
   const busybox: Layer = {
     async fill(root) {
       await debian(root, ["busybox-static", "bash-static"]);
@@ -140,6 +141,7 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
     },
   };
   const tools: Layer = { fill: (root) => debian(root, TOOLS) };
+
   const agnhost: Layer = {
     async fill(root) {
       addBinary(root, "agnhost", "agnhost");
@@ -148,11 +150,13 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
       writeFileSync(join(root, "localhost.crt"), cert);
       writeFileSync(join(root, "localhost.key"), key);
       mkdirSync(join(root, "uploads"));
+
       // Specs use `[[ … ]]` with sh, which BusyBox has and Debian's sh lacks.
       mkdirSync(join(root, "usr/local/bin"), { recursive: true });
       writeFileSync(join(root, "usr/local/bin/[["), `#!/bin/bash\ntest "\${@:1:$#-1}"\n`, {
         mode: 0o755,
       });
+
       mkdirSync(join(root, "etc"));
       writeFileSync(
         join(root, "etc/passwd"),
@@ -173,6 +177,7 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
       );
     },
   };
+
   const onBusybox = (fill: Layer["fill"], config: Image["config"]) => ({
     layers: [busybox, { fill }],
     config: {
@@ -180,6 +185,7 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
       ...config,
     },
   });
+
   /** An image that serves the name of a picture, as the suite's update demo expects it. */
   const picture = (name: string) => ({
     layers: [
@@ -192,6 +198,7 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
     ],
     config: { Entrypoint: ["/agnhost"], Cmd: ["test-webserver"] },
   });
+
   const drivers = DRIVER_BINARIES.filter((name) => existsSync(join(programs, name))).map((name) => {
     const binaryLayer: Layer = { fill: (root) => addBinary(root, name, name) };
     return [name, { layers: [tools, binaryLayer], config: { Entrypoint: [`/${name}`] } }] as const;
@@ -204,6 +211,7 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
     },
   };
   const hasConsumer = CONSUMER_BINARIES.every((name) => existsSync(join(programs, name)));
+
   return {
     ...Object.fromEntries(drivers),
     ...(existsSync(join(programs, PACKET_BINARY)) && {

@@ -25,20 +25,24 @@ test("a registry serves the images in a directory, and images share layers", asy
     ],
     dir,
   );
+
   const registry = await serveLayout(dir, 0);
   try {
     const get = (path: string) => fetch(`http://${registry.host}/v2/${path}`);
     const json = async (path: string): Promise<any> => (await get(path)).json();
+
     const one = await json("e2e-test-images/one/manifests/1");
     const two = await json("two/manifests/2");
     assert.equal(two.layers.length, 2);
     assert.deepEqual(two.layers[0], one.layers[0]);
+
     const blob = await get(`two/blobs/${one.layers[0].digest}`);
     assert.equal(Number(blob.headers.get("content-length")), one.layers[0].size);
     assert.match(
       Buffer.from(await blob.arrayBuffer()).toString("latin1"),
       /\.\/etc\/name[\s\S]*shared\n/,
     );
+
     const config = await json(`e2e-test-images/one/blobs/${one.config.digest}`);
     assert.deepEqual(
       [config.config, config.rootfs.diff_ids],

@@ -53,6 +53,7 @@ const LONG = { timeoutMs: 600_000 };
 export async function writeLayout(images: readonly Image[], dir: string): Promise<void> {
   mkdirSync(dirname(dir), { recursive: true });
   const work = mkdtempSync(`${dir}-`);
+
   try {
     mkdirSync(join(work, "blobs/sha256"), { recursive: true });
     const addText = (mediaType: string, content: object): Descriptor => {
@@ -61,6 +62,7 @@ export async function writeLayout(images: readonly Image[], dir: string): Promis
       writeFileSync(join(work, "blobs/sha256", hex), text);
       return { mediaType, digest: `sha256:${hex}`, size: Buffer.byteLength(text) };
     };
+
     const written = new Map<Layer, Descriptor>();
     const manifests: Descriptor[] = [];
     for (const { name, layers, config } of images) {
@@ -74,6 +76,7 @@ export async function writeLayout(images: readonly Image[], dir: string): Promis
         rootfs: { type: "layers", diff_ids: descriptors.map(({ digest }) => digest) },
         history: layers.map(() => ({ created_by: "conformance" })),
       });
+
       const mediaType = `${OCI}.manifest.v1+json`;
       const manifest = addText(mediaType, {
         schemaVersion: 2,
@@ -83,6 +86,7 @@ export async function writeLayout(images: readonly Image[], dir: string): Promis
       });
       manifests.push({ ...manifest, annotations: { [NAME]: name } });
     }
+
     writeFileSync(join(work, "oci-layout"), JSON.stringify({ imageLayoutVersion: "1.0.0" }));
     writeFileSync(join(work, "index.json"), JSON.stringify({ schemaVersion: 2, manifests }));
     // A concurrent run may have created the same directory.

@@ -149,12 +149,14 @@ async function onNewCluster(
   const registry = images === undefined ? undefined : await serveLayout(images, REGISTRY_PORT);
   const cluster = new TestCluster("conformance-run");
   let stopSnapshots = () => {};
+
   try {
     const environment: Record<string, string> = {};
     if (registry) {
       environment["KUBE_TEST_REPO_LIST"] = join(cluster.home, "registries.yaml");
       writeFileSync(environment["KUBE_TEST_REPO_LIST"], registryList(registry.host));
     }
+
     console.error(`starting a cluster with the runtime ${runtime}`);
     // Many specs that are no part of Conformance are about Services with IPv4 and IPv6 addresses.
     const stdin = `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nnetworking: {ipFamily: ${isForAll ? "dual" : "ipv4"}}\n`;
@@ -163,6 +165,7 @@ async function onNewCluster(
       ["up", ...size, "--runtime", runtime, ...(isForAll ? FLAGS_FOR_ALL : []), "--config", "-"],
       { stdin },
     );
+
     stopSnapshots = await addSnapshots(dir, cluster);
     await run({ kubeconfig: cluster.kubeconfig, environment });
   } finally {

@@ -82,6 +82,7 @@ export function summary(specs: readonly Spec[], { specs: results }: Results, log
     row(["area", "specs", "passed", "failed", "skipped", "not run"]),
     row(Array(6).fill("---")),
   ];
+
   for (const [area, names] of [...areas(specs), ["all", specs.map(({ name }) => name)] as const]) {
     const count = (state?: string) => names.filter((name) => results[name]?.state === state).length;
     lines.push(
@@ -95,6 +96,7 @@ export function summary(specs: readonly Spec[], { specs: results }: Results, log
       ]),
     );
   }
+
   for (const { name } of specs) {
     const result = results[name];
     if (result?.state === "failed")
@@ -107,6 +109,7 @@ export function summary(specs: readonly Spec[], { specs: results }: Results, log
     else if (result?.state === "passed" && result.attempts > 1)
       lines.push("", `passed at attempt ${result.attempts}: ${name}`);
   }
+
   const skipped = specs.flatMap(({ name }) =>
     results[name]?.state === "skipped" ? (results[name].reason ?? "") : [],
   );
@@ -163,6 +166,7 @@ function table(specs: readonly Spec[], results: readonly Results[]): string {
   for (const [area, names] of [...areas(specs), ["all", specs.map(({ name }) => name)] as const])
     lines.push(row([area, names.length, ...results.map((each) => cell(names, each))]));
   lines.push("");
+
   for (const each of results) {
     const dates = specs.flatMap(({ name }) => each.specs[name]?.date ?? []).sort();
     if (dates.length > 0)
@@ -170,11 +174,13 @@ function table(specs: readonly Spec[], results: readonly Results[]): string {
         `- ${each.runtime}: suite ${each.version}, ${[...new Set([dates[0], dates.at(-1)])].join(" to ")}`,
       );
   }
+
   const failures = failureLines(
     specs.map(({ name }) => name),
     results,
   );
   if (failures.length > 0) lines.push("", "What did not pass:", "", ...failures);
+
   const skipped = specs.flatMap(
     ({ name }) =>
       results.find((each) => each.specs[name]?.state === "skipped")?.specs[name]?.reason ?? [],

@@ -122,10 +122,12 @@ export async function runSpecs(
     "ginkgo.focus": `^${SUITE_NAME} (?:${names.map(patternOf).join("|")})$`,
   };
   const args = Object.entries(flags).map(([flag, value]) => `-${flag}=${value}`);
+
   const timeoutMs = (names.length * MAX_SPEC_MINUTES + 2) * 60_000;
   const { specs, before, result } = await withReport((report) =>
     run(programs.e2e, [...args, report], { timeoutMs, env: environment }),
   );
+
   const reports = new Map(specs.map((report) => [nameOf(report), report]));
   const problem = before ?? `${result.stdout}${result.stderr}`.trim().split("\n").at(-1) ?? "";
   mkdirSync(logs, { recursive: true });

@@ -51,6 +51,7 @@ export class Api {
         accept: "application/json",
         ...(text ? { "content-type": type, "content-length": Buffer.byteLength(text) } : {}),
       };
+
       const sent = request(
         {
           host: "127.0.0.1",
@@ -72,6 +73,7 @@ export class Api {
           });
         },
       );
+
       sent.on("error", reject);
       sent.end(text);
     });

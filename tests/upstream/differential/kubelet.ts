@@ -97,6 +97,7 @@ export class Kubelet {
     const scheduled =
       pod.status.conditions?.find((each: Json) => each.type === "PodScheduled") ??
       condition("PodScheduled", true);
+
     const terminated = {
       exitCode: exitCode(image),
       startedAt: time,
@@ -117,8 +118,10 @@ export class Kubelet {
         stuck: "Pending",
         succeed: "Succeeded",
       }[image] ?? "Failed";
+
     this.addresses++;
     const podIP = `10.1.${this.addresses >> 8}.${this.addresses & 255}`;
+
     return {
       phase,
       // Records that this image has been handled. Nothing else writes this field.

@@ -47,6 +47,7 @@ async function runScenario(scenario: Scenario, sides: readonly [Side, Side]): Pr
   const observers = contexts.map((ctx) => new Observer(ctx, scenario)) as [Observer, Observer];
   const report: string[] = [];
   const reported = new Set<string>();
+
   try {
     await Promise.all(
       contexts.map(async (ctx) => {
@@ -65,6 +66,7 @@ async function runScenario(scenario: Scenario, sides: readonly [Side, Side]): Pr
   } catch (error) {
     report.push(`  ${(error as Error).message}`);
   }
+
   await Promise.all(contexts.map((ctx) => clear(ctx))).catch((error: Error) =>
     report.push(`  ${error.message}`),
   );
@@ -110,6 +112,7 @@ async function compareControllers(words: string[]): Promise<number> {
     console.log(NO_UPSTREAM);
     return 0;
   }
+
   const chosen = SCENARIOS.filter(
     ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
   );
@@ -119,11 +122,13 @@ async function compareControllers(words: string[]): Promise<number> {
     );
     return 2;
   }
+
   console.log(
     `upstream's controllers are of ${readVersion(UPSTREAM.manager)}, its scheduler of ${readVersion(UPSTREAM.scheduler)}`,
   );
   const sides = await Promise.all([Side.start("upstream"), Side.start("ours")]);
   let different = 0;
+
   const run = async (scenario: Scenario) => {
     const report = await runScenario(scenario, sides);
     if (report.length > 0) different++;
@@ -131,6 +136,7 @@ async function compareControllers(words: string[]): Promise<number> {
       [`${report.length > 0 ? "DIFFERENT" : "same     "} ${scenario.name}`, ...report].join("\n"),
     );
   };
+
   try {
     const parallel = chosen.filter(({ serial }) => !serial);
     const worker = async () => {
@@ -141,6 +147,7 @@ async function compareControllers(words: string[]): Promise<number> {
   } finally {
     await Promise.all(sides.map((side) => side.stop()));
   }
+
   console.log(
     `${chosen.length - different} of ${chosen.length} scenarios end in the same state ("-": only upstream's, "+": only ours)`,
   );

@@ -82,6 +82,7 @@ export class MetricsServer {
         resources: [pods],
       };
     }
+
     const pods = await this.side.api.list(`api/v1/namespaces/${namespace}/pods${query}`);
     // The timestamp is in the future, because samples from before a pod was ready don't count.
     const timestamp = new Date(Date.now() + 3_600_000).toISOString().replace(/\.\d+/, "");

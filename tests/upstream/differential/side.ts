@@ -79,6 +79,7 @@ export class Side {
         nodeObject(name, { labels: { "topology.kubernetes.io/zone": `z${i + 1}` } }),
       );
     }
+
     const flags = implementation === "upstream" ? UPSTREAM_FLAGS : [];
     const controllers = Controllers.start(server, {
       implementation,
@@ -89,11 +90,13 @@ export class Side {
     process.once("exit", () =>
       [...controllers.pids, ...server.pids, ...server.etcdPids].forEach(killProcess),
     );
+
     await eventually(
       "namespace kube-node-lease",
       () => api.find("api/v1/namespaces/kube-node-lease") as Promise<Json>,
     );
     const kubelet = new Kubelet(api);
+
     const stops = [
       () => kubelet.stop(),
       () => controllers.stop(),

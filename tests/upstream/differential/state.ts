@@ -50,6 +50,7 @@ export class Observer {
       ...(await Promise.all(shared)),
       { resource: "namespaces", items: namespace ? [namespace] : [] },
     ];
+
     for (const { resource, items } of all)
       if (resource === "replicasets" || resource === "controllerrevisions")
         this.recordHashes(items);

@@ -38,6 +38,7 @@ export class MemoryCluster {
     this.simulator = simulator;
     this.clock = new SimulatorClock(simulator);
     this.http = createServer();
+
     const network = new SimNetwork(simulator);
     const member = new SimMember(simulator, network, {
       name: "m1",
@@ -48,6 +49,7 @@ export class MemoryCluster {
       injectBug() {},
       onViolation() {},
     });
+
     const nodes = ["cp1", "worker1"];
     const server = apiServer({
       address: "10.0.0.1",
@@ -70,6 +72,7 @@ export class MemoryCluster {
         );
       },
     });
+
     const supervised = (name: string, program: Program) =>
       new Supervisor(simulator, network, name, program);
     const api = supervised("api", server);
@@ -84,6 +87,7 @@ export class MemoryCluster {
         kubelet({ node, address: `172.30.0.${at + 11}`, servers: [api.url], runtime }),
       );
     });
+
     member.start();
     for (const each of [
       api,

@@ -32,6 +32,7 @@ const RESPONSES: Record<string, object> = {
 
 test("delete --all ignores objects that others have deleted since they were listed", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "kubectl-delete-"));
+
   const server = createServer((request, response) => {
     const reply =
       request.method === "GET" ? RESPONSES[request.url!.replace(/\?.*/, "")] : undefined;
@@ -52,6 +53,7 @@ test("delete --all ignores objects that others have deleted since they were list
     server.close();
     rmSync(dir, { recursive: true, force: true });
   });
+
   const kubeconfig = join(dir, "kubeconfig");
   const cluster = { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
   const contexts = [{ name: "a", context: { cluster: "a", user: "a" } }];
@@ -64,6 +66,7 @@ test("delete --all ignores objects that others have deleted since they were list
       "current-context": "a",
     }),
   );
+
   const codeOf = async (...args: string[]) =>
     (await fastKubectl(["delete", "pods", ...args], kubeconfig, new Map())).code;
   assert.equal(await codeOf("--all"), 0);

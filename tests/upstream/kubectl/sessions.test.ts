@@ -72,6 +72,7 @@ function terminal(cluster: MemoryCluster, address: string, namespace: string) {
     connect: () => createNodeHttp(address, {}),
   };
   const names = COMMANDS.map(({ name }) => name);
+
   return async (command: string): Promise<string | undefined> => {
     const parsed = parseCommand(command);
     if (
@@ -80,6 +81,7 @@ function terminal(cluster: MemoryCluster, address: string, namespace: string) {
       )
     )
       return undefined;
+
     const stop = new AbortController();
     const timer = cluster.clock.setTimeout(() => stop.abort(), TIMEOUT_MS);
     const { output, code } = await cluster

@@ -74,6 +74,7 @@ export async function runCommand(
   let output = "";
   let code = 0;
   let last = "";
+
   for (const { words, marks, after } of programs) {
     if (after === "|") {
       const lines = FILTERS[words[0]!]!(last.trimEnd().split("\n"), Number(words[1]?.slice(1)));
@@ -84,6 +85,7 @@ export async function runCommand(
     output += last;
     last = "";
     if (after === "&&" && code !== 0) continue;
+
     const decoder = new TextDecoder();
     code = await kubectl(words.slice(1), {
       ...env,
@@ -97,5 +99,6 @@ export async function runCommand(
       },
     });
   }
+
   return { output: output + last, code };
 }

@@ -95,6 +95,7 @@ export function commandSections(): string {
     print: console.log,
     printErr: console.error,
   });
+
   const groups = program
     .createHelp()
     .groupItems([...program.commands], subcommandsOf(program), (command) => command.helpGroup());
@@ -103,6 +104,7 @@ export function commandSections(): string {
   const overview = [...groups]
     .filter(([, commands]) => commands.length > 0)
     .map(([heading, commands]) => [heading.replace(/:$/, ""), commands.map(link).join(", ")]);
+
   const delegated = new Map(
     bootstrapProgram().commands.map((command) => [command.name(), command]),
   );

@@ -27,10 +27,12 @@ function checkWrites(
   history: readonly WatchedEvent[],
 ): string | undefined {
   const byRevisionAndKey = new Map(history.map((e) => [`${e.mod} ${e.key}`, e]));
+
   const requested = new Set<string>();
   for (const { input } of operations)
     for (const step of stepsOf(input))
       if (step.kind === "put") requested.add(`${step.key}=${step.value}`);
+
   const seen = new Map<string, number>();
   for (const { type, key, value, mod } of history) {
     if (type !== "put") continue;
@@ -40,6 +42,7 @@ function checkWrites(
     if (before !== undefined) return `${name} took effect twice, at ${before} and ${mod}`;
     seen.set(name, mod);
   }
+
   for (const { client, input, output } of operations) {
     if (!output || output.revision === undefined) continue;
     for (const step of branchOf(input, output)) {
@@ -50,6 +53,7 @@ function checkWrites(
         return `client ${client}'s ${step.key}=${step.value} was acknowledged at ${output.revision} and is not there`;
     }
   }
+
   return undefined;
 }
 
@@ -90,6 +94,7 @@ export function resolveIndeterminate(
   const revisionOf = new Map(
     history.filter((e) => e.type === "put").map((e) => [`${e.key}=${e.value}`, e.mod]),
   );
+
   const found = (steps: readonly KvStep[]) => {
     for (const s of steps)
       if (s.kind === "put" && revisionOf.has(`${s.key}=${s.value}`))
@@ -98,6 +103,7 @@ export function resolveIndeterminate(
   };
   const mayHide = (steps: readonly KvStep[]) =>
     steps.some((s) => s.kind === "delete") && !steps.some((s) => s.kind === "put");
+
   return operations.flatMap((o): KvOperation[] => {
     if (o.output !== undefined) return [o];
     const { input } = o;
@@ -107,6 +113,7 @@ export function resolveIndeterminate(
       const revision = found([input]);
       return revision === undefined ? [] : [{ ...o, output: { kind: "put", revision } }];
     }
+
     for (const succeeded of [true, false]) {
       const revision = found(succeeded ? input.success : input.failure);
       if (revision !== undefined) return [{ ...o, output: { kind: "txn", succeeded, revision } }];

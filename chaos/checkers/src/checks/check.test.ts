@@ -35,6 +35,7 @@ function history(text: string): Op[] {
       const of = rest.find((w) => w.startsWith("~"));
       const mod = of === undefined ? {} : { mod: Number(of.slice(1)) };
       const [first = "", second = ""] = rest;
+
       const [input, output] = ((): [KvInput, KvOutput] => {
         switch (kind) {
           case "put":
@@ -62,6 +63,7 @@ function history(text: string): Op[] {
           }
         }
       })();
+
       const from = Number(call);
       return {
         client: client!,
@@ -227,6 +229,7 @@ function generate(seed: number, count: number, clients: number, indeterminateRat
     const call = free[client]! + random.next();
     const effect = call + random.next() * 5;
     free[client] = effect + random.next() * 5;
+
     return {
       client,
       call,
@@ -236,12 +239,15 @@ function generate(seed: number, count: number, clients: number, indeterminateRat
       lost: random.next() < indeterminateRate,
     };
   });
+
   let value: string | null = null;
   let mod = 0;
   let revision = 1;
   const out: Op[] = [];
+
   for (const p of planned.sort((a, b) => a.effect - b.effect)) {
     const roll = random.next();
+
     const done = (input: KvInput, output: KvOutput) => {
       const unknown = p.lost && input.kind !== "get";
       out.push({
@@ -252,6 +258,7 @@ function generate(seed: number, count: number, clients: number, indeterminateRat
         output: unknown ? undefined : output,
       });
     };
+
     const isDropped = p.lost && random.next() < 0.5;
     if (roll < 0.5) done({ kind: "get", key: "k" }, { kind: "get", value, mod, revision });
     else if (roll < 0.8) {
@@ -273,6 +280,7 @@ function generate(seed: number, count: number, clients: number, indeterminateRat
       done(input, { kind: "txn", succeeded, revision });
     }
   }
+
   return out;
 }
 

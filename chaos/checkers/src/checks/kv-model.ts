@@ -138,16 +138,19 @@ function apply(
 ): KvState[] {
   let { entries, revision: floor } = state;
   let wrote = false;
+
   const set = (key: string, entry: Entry | undefined) => {
     const copy = new Map(entries);
     if (entry) copy.set(key, entry);
     else copy.delete(key);
     entries = copy;
   };
+
   for (const [i, step] of steps.entries()) {
     const output = outputs?.[i];
     if (output && output.kind !== step.kind) return [];
     const entry = entries.get(step.key);
+
     if (step.kind === "put") {
       wrote = true;
       const create = entry ? entry.create : revision;
@@ -173,6 +176,7 @@ function apply(
       floor = Math.max(floor, observed?.mod ?? 0);
     }
   }
+
   if (revision !== undefined) {
     // A write needs a higher revision than the previous one, and a read must not return an older
     // revision.

@@ -80,11 +80,13 @@ class Search<S, I, O> {
     let stuck = this.operation(0, false);
     // Where the search of the current configuration resumes.
     let at: Cursor = { unknown: false, node: this.list.first };
+
     for (let steps = 0; this.left > 0; ) {
       if (this.applyReadOnly(at)) {
         at = { unknown: false, node: this.list.first };
         continue;
       }
+
       const candidate = this.candidate(at);
       if (candidate) {
         if (++steps > maxSteps) return { verdict: "undecided" };
@@ -93,15 +95,18 @@ class Search<S, I, O> {
         else at = candidate.next;
         continue;
       }
+
       if (this.stack.length > depth) {
         depth = this.stack.length;
         longest = this.order(-SHOWN_OPERATIONS);
         stuck = this.operation(this.list.firstReturn(), false);
       }
+
       const back = this.backtrack();
       if (!back) return { verdict: "violation", longest, stuck };
       at = back;
     }
+
     return { verdict: "linearizable", order: this.order() };
   }
 

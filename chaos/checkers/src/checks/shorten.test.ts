@@ -76,10 +76,12 @@ function linearizableHistory(random: Random, count: number, indeterminateRate: n
     return { client, call, effect, return: client.free };
   });
   planned.sort((a, b) => a.effect - b.effect);
+
   return planned.map(({ client, call, return: end }) => {
     const input = client.chooser.choose(0);
     const output = store.run(input);
     client.chooser.remember(input, output);
+
     const lost = random.next() < indeterminateRate;
     return {
       client: client.name,
@@ -109,6 +111,7 @@ test("leaving out operations on which no other relies never makes a correct hist
       return operation.output ? { ...operation, output: plain(operation.output) } : operation;
     });
     assert.equal(verdictOf(operations), "linearizable", `seed ${seed}, everything`);
+
     const subset = without(
       operations,
       operations.filter(() => random.next() < 0.5),
@@ -126,6 +129,7 @@ test("a stale read among hundreds of operations is shown with few others", () =>
   for (let seed = 1; seed <= 10; seed++) {
     const random = seededRandom(seed);
     const operations = linearizableHistory(random, 300, 0);
+
     const reads = operations.filter(
       ({ input, output, call }) =>
         input.kind === "get" && output?.kind === "get" && output.value && call > 60,
@@ -140,6 +144,7 @@ test("a stale read among hundreds of operations is shown with few others", () =>
       value: (old.input as { value: string }).value,
       mod: old.output!.revision!,
     } as const;
+
     const result = checkLinearizable(
       kvModel,
       operations.map((operation) =>
@@ -147,6 +152,7 @@ test("a stale read among hundreds of operations is shown with few others", () =>
       ),
     );
     assert.ok(result.verdict === "violation", `seed ${seed}: ${result.verdict}`);
+
     const short = shorten(result.partition);
     assert.equal(verdictOf(short.operations), "violation");
     assert.ok(short.operations.length <= 5, `seed ${seed}: ${short.operations.length} operations`);

@@ -161,6 +161,7 @@ function observationsOf({ input, output }: KvOperation): Observation[] {
   if (input.kind === "get") return output?.kind === "get" ? [toObservation(input.key, output)] : [];
   if (input.kind !== "txn") return [];
   if (output?.kind !== "txn") return input.compare.map(({ key }) => ({ key, kind: "other" }));
+
   const steps = output.succeeded ? input.success : input.failure;
   const read = steps.flatMap((step, i) => {
     const response = output.responses?.[i];
@@ -168,6 +169,7 @@ function observationsOf({ input, output }: KvOperation): Observation[] {
       ? [toObservation(step.key, response)]
       : [];
   });
+
   const compared = input.compare.flatMap(
     ({ key, target, result = "equal", operand }): Observation[] => {
       // A failed comparison adds no information if the transaction has read the key.
@@ -181,6 +183,7 @@ function observationsOf({ input, output }: KvOperation): Observation[] {
         : [{ key, kind: "other" }];
     },
   );
+
   return [...read, ...compared];
 }
 

@@ -58,6 +58,7 @@ export function checkWatch(
   const expected = inOrder(history.filter((e) => e.mod >= stream.start && matches(stream, e)));
   const fail = (what: string) =>
     `watch ${stream.name} of ${stream.key} from ${stream.start}: ${what}`;
+
   let at = 0;
   let split: number | undefined;
   for (const response of stream.responses) {
@@ -66,6 +67,7 @@ export function checkWatch(
     const again = expected[at]?.mod !== split && split !== undefined;
     if (first !== undefined && first === split && !again)
       return fail(`revision ${split} was split across two responses`);
+
     const last = events.at(-1)?.mod;
     for (const event of inOrder(events)) {
       const want = expected[at];
@@ -76,12 +78,14 @@ export function checkWatch(
       return fail(`a response is out of order: ${events.map((e) => e.mod).join(", ")}`);
     if (last !== undefined && last > response.revision)
       return fail(`an event of ${last} came with header revision ${response.revision}`);
+
     split = response.fragment ? undefined : last;
     const missing = expected[at];
     if (events.length === 0 && missing && missing.mod <= response.revision) {
       return fail(`progress of ${response.revision} was reported before ${show(missing)} was sent`);
     }
   }
+
   const missing = expected[at];
   if (missing && stream.until !== undefined && missing.mod <= stream.until)
     return fail(`${show(missing)} was never delivered`);

@@ -55,6 +55,7 @@ export async function execute(
         failure: input.failure.map(opOf),
       });
       const reply = TxnResponse.decode(await callKv("Txn", TxnRequest.encode(request).finish()));
+
       const responses = reply.responses.map(({ response }): KvOutput => {
         if (response?.$case === "responseRange")
           return withoutRevision(toGetOutput(response.value));
@@ -151,6 +152,7 @@ export async function watch(
   onResponse: (response: WatchResponse) => void,
 ): Promise<WatchHandle> {
   const { promise, resolve } = deferred<void>();
+
   const onMessage = (message: Buffer) => {
     const r = rpc.WatchResponse.decode(message);
     if (r.canceled) return call.cancel();
@@ -161,6 +163,7 @@ export async function watch(
         fragment: r.fragment,
       });
   };
+
   const call = client.connection.call(
     { path: "/etcdserverpb.Watch/Watch", metadata: {} },
     {
@@ -168,6 +171,7 @@ export async function watch(
       onClose: () => resolve(),
     },
   );
+
   const create = rpc.WatchCreateRequest.create({
     key: bytes(key),
     rangeEnd: bytes(end),
@@ -180,6 +184,7 @@ export async function watch(
     ),
     false,
   );
+
   return { cancel: () => call.cancel(), ended: promise };
 }
 

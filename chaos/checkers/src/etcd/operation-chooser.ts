@@ -35,12 +35,15 @@ export class OperationChooser {
     const { random } = this;
     const generation = Math.floor(nowMs / KEY_LIFE_MS);
     const keyAt = (i: number) => `${this.prefix}${String(generation).padStart(4, "0")}/${i}`;
+
     const i = randomInt(random, KEYS);
     const key = keyAt(i);
+
     const roll = random.next();
     if (roll < 0.4) return { kind: "get", key };
     if (roll < 0.68) return { kind: "put", key, value: this.value() };
     if (roll < 0.73) return { kind: "delete", key };
+
     const put = { kind: "put", key, value: this.value() } as const;
     if (roll < 0.78) {
       return {
@@ -50,12 +53,14 @@ export class OperationChooser {
         failure: [{ kind: "get", key }],
       };
     }
+
     // Writes two keys in one transaction, so that the checker has to consider their histories
     // together.
     if (roll < 0.82) {
       const pair = { kind: "put", key: keyAt(i ^ 1), value: this.value() } as const;
       return { kind: "txn", compare: [], success: [put, pair], failure: [] };
     }
+
     const { value, mod } = this.lastKnown.get(key) ?? { value: null, mod: 0 };
     const compare: KvCompare =
       value !== null && roll < 0.9

@@ -81,11 +81,13 @@ export class EtcdWatcher {
   private async watchOnce(client: MemberClient): Promise<void> {
     const { name, key, end } = this.options;
     const { clock } = this;
+
     const responses: WatchResponse[] = [];
     const range = { key, end, start: this.next };
     const stream: WatchStream = { name: `${name}/${this.streams.length}`, ...range, responses };
     this.streams.push(stream);
     this.recording.streams.push(stream);
+
     let lastResponseMs = clock.monotonic();
     let closed = false;
     const watching = await watch(client, range, (response) => {
@@ -100,6 +102,7 @@ export class EtcdWatcher {
     void watching.ended.then(() => {
       closed = true;
     });
+
     while (
       !closed &&
       !this.stopped.signal.aborted &&

@@ -112,6 +112,7 @@ test("a register", () => {
   const ambiguous = [
     "unproven: 1 write with an unknown outcome either took effect late, or acknowledged writes that followed were lost",
   ];
+
   assert.deepEqual(
     findings("register", "info write 1", "ok write 2", "info write 3", "ok final read 3"),
     [],
@@ -128,6 +129,7 @@ test("a register", () => {
     findings("register", "ok write 1", "ok write 2", "ok read 1", "ok final read 2"),
     ["1 of 2 reads returned data that was up to 90 ms out of date"],
   );
+
   for (const impossible of ["ok cas [7,3]", "ok read 5", "ok read 9"]) {
     assert.deepEqual(
       findings(
@@ -141,6 +143,7 @@ test("a register", () => {
       ["the history was not linearizable"],
     );
   }
+
   assert.match(
     checkRegister(history("ok write 1", "ok write 2", "ok final read 2"), 1).unproven.join(),
     /gave up/,
@@ -241,6 +244,7 @@ function simulate(
   const delayed: Invocation[] = [];
   let replica = lists;
   let nowMs = 0;
+
   const record = (
     invocation: Invocation,
     type: ClientOperation["type"],
@@ -256,10 +260,12 @@ function simulate(
     operations.push(operation);
     generator.observe(operation);
   };
+
   for (let i = 0; i < 300; i++) {
     const active = i >= 100 && i < 200 ? bug : undefined;
     if (i === 100) replica = structuredClone(lists);
     for (const late of random.next() < 0.1 ? delayed.splice(0, 1) : []) apply(lists, model, late);
+
     const invocation = generator.next();
     const isWrite = invocation.value !== null;
     if (hasTimeouts && random.next() < 0.2) {
@@ -278,11 +284,13 @@ function simulate(
       else record(invocation, "ok", result);
     }
   }
+
   nowMs += 100;
   for (const invocation of generator.finalOperations()) {
     do record(invocation, "ok", apply(lists, model, invocation) as Value);
     while (invocation.f === "dequeue" && operations.at(-1)?.value !== null);
   }
+
   return operations.sort((a, b) => a.completedMs - b.completedMs);
 }
 

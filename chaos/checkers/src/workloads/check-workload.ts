@@ -66,12 +66,15 @@ export function checkWorkload(
   ]
     .filter(({ kind }) => !(allowDuplicates && kind === "duplicated"))
     .sort((a, b) => Number(b.kind === "lost") - Number(a.kind === "lost"));
+
   const writes = { ok: 0, fail: 0, info: 0 };
   for (const { type } of history.filter(isWrite)) writes[type]++;
+
   const unproven = [
     ...(writes.ok === 0 ? ["no write was acknowledged"] : []),
     ...results.flatMap((result) => result.unproven),
   ];
+
   const lostWindow = anomalies.find(({ kind }) => kind === "lost")?.period;
   const outage = longestOutage(history, sinceMs);
   const downtimeMs = outage ? outage.toMs - outage.fromMs : 0;

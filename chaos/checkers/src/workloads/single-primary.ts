@@ -28,17 +28,20 @@ export function checkSinglePrimary(history: History): CheckResult {
   const writes = acknowledged
     .filter(({ node }) => node !== undefined)
     .sort((a, b) => a.invokedMs - b.invokedMs);
+
   const unproven: string[] = [];
   if (writes.length < acknowledged.length)
     unproven.push(
       "not every acknowledged write names its node, so there may have been two primaries",
     );
+
   const terms = groupBy(writes, ({ node, term }) => JSON.stringify([node, term]));
   if (terms.size > MAX_TERMS)
     return {
       anomalies: [],
       unproven: [`the writes name more than ${MAX_TERMS} different nodes and terms`],
     };
+
   for (const own of terms.values()) {
     const overlap = findOverlap(own, writes);
     if (!overlap) continue;
@@ -49,6 +52,7 @@ export function checkSinglePrimary(history: History): CheckResult {
       );
       continue;
     }
+
     // Behind a Service, clients know both by the same address.
     const who =
       before.node === other.node
@@ -61,6 +65,7 @@ export function checkSinglePrimary(history: History): CheckResult {
       unproven,
     };
   }
+
   return { anomalies: [], unproven };
 }
 

@@ -25,10 +25,12 @@ export async function startClockFault(
 ): Promise<RunningFault> {
   if (process.arch !== "x64")
     throw new Error("per-process clock skew is only supported on x86-64 CPUs");
+
   const owner = Buffer.from(random.bytes(8)).readBigInt64LE();
   const roots = processes.map(({ pid, startTicks }): ProcessId => ({ pid, startTicks }));
   const shifted = new Map<string, { id: ProcessId; name: string }>();
   const problems = new Set<string>();
+
   const scan = () => {
     const nowSeconds = Math.floor(clock.now() / 1000);
     for (const id of roots.flatMap(processTree)) {
@@ -40,8 +42,10 @@ export async function startClockFault(
       }
     }
   };
+
   scan();
   if (shifted.size === 0) throw new Error([...problems][0] ?? "the container has no process");
+
   const timer = clock.setInterval(scan, SCAN_INTERVAL_MS);
   return {
     effect() {

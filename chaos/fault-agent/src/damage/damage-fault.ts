@@ -29,11 +29,13 @@ export async function startDamageFault(
   const random = seededRandom(damage.seed);
   const inContainer = (path: ByteString) => posix.join(volumePath, toUtf8(path));
   const matches = glob(damage.path);
+
   const root = openWithoutSymlinks(directory);
   try {
     const isNotEmpty = (path: ByteString) => withFile(root, path, (_, size) => size > 0);
     const found = listFiles(root).filter((path) => matches(inContainer(path)) && isNotEmpty(path));
     if (found.length === 0) throw new Error(`no file with any data matches ${damage.path}`);
+
     const count = Math.ceil((found.length * damage.percent) / 100);
     if (count > MAX_FILES)
       throw new Error(
@@ -42,6 +44,7 @@ export async function startDamageFault(
     const chosen = Array.from({ length: count }).flatMap(() =>
       found.splice(randomInt(random, found.length), 1),
     );
+
     const changed = chosen.sort().flatMap((path) => {
       const what = withFile(root, path, (file, size) => change(file, size, damage, random));
       return what ? [`${inContainer(path)} ${what}`] : [];

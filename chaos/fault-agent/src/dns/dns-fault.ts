@@ -12,6 +12,7 @@ export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<Run
   const { random } = task.fault;
   let hits = 0;
   let respond: (frame: Buffer) => void = () => {};
+
   const queries: Diversion = {
     iface: task.queries,
     receive: (pass) => (frame) => {
@@ -22,6 +23,7 @@ export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<Run
       respond(responseFrame(query, message));
     },
   };
+
   const responses: Diversion = {
     iface: task.responses,
     receive: (write) => {
@@ -29,6 +31,7 @@ export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<Run
       return () => {};
     },
   };
+
   const diverted = await divertAll(deps.id, [queries, responses]);
   return {
     effect: () => ({

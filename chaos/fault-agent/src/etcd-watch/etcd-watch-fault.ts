@@ -22,6 +22,7 @@ export async function startEtcdWatchFault(
     cert: readFileSync(cert),
     key: readFileSync(key),
   });
+
   const proxies = await Promise.all(
     members.map(async (member) => {
       if (!member.server || !client) throw new Error("the task has no etcd certificates");
@@ -30,11 +31,13 @@ export async function startEtcdWatchFault(
         identity(member.server),
         identity(client),
       );
+
       proxy.server.listen(0, ADDRESS);
       await once(proxy.server, "listening");
       return { proxy, member, port: (proxy.server.address() as AddressInfo).port };
     }),
   );
+
   const match = ({ address, port }: (typeof members)[number]) =>
     `ip daddr ${address} tcp dport ${port} tcp sport != ${SOURCE_PORTS.first}-${SOURCE_PORTS.last}`;
   const redirects = proxies
@@ -43,9 +46,11 @@ export async function startEtcdWatchFault(
   const resets = members.map((member) => `${match(member)} reject with tcp reset;`).join(" ");
   const redirectChain = `chain redirects { type nat hook output priority -100; ${redirects} }`;
   const resetChain = `chain resets { type filter hook output priority 0; ${resets} }`;
+
   const closeProxies = () => {
     for (const { proxy } of proxies) proxy.close();
   };
+
   const table = `{ flags owner; ${redirectChain}; ${resetChain}; }`;
   const rules = await createOwnedTable(
     `inet flotilla-fault-${id}`,
@@ -55,6 +60,7 @@ export async function startEtcdWatchFault(
     closeProxies();
     throw error;
   });
+
   return {
     effect() {
       const stalled = proxies.reduce((sum, { proxy }) => sum + proxy.held, 0);

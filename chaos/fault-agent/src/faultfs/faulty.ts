@@ -56,6 +56,7 @@ class Injector {
 
   fileSystem(): FileSystem {
     const { inner } = this;
+
     const guarded =
       <Request extends Target, Result>(
         method: Method,
@@ -65,6 +66,7 @@ class Injector {
         await this.disturb(method, request);
         return serve(request);
       };
+
     const withAttributes =
       <Request extends Target, Result extends CachedAttributes>(
         method: Method,
@@ -72,6 +74,7 @@ class Injector {
       ) =>
       async (request: Request) =>
         this.changeAttributes(method, request, await guarded(method, serve)(request));
+
     return {
       // The kernel doesn't wait for these three, and ignores their errors.
       forget: inner.forget,

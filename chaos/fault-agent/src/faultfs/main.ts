@@ -37,17 +37,21 @@ await runMain(
       process.stdout.write(`${problem}\n`);
       return new Error(problem);
     };
+
     const problem = fuseProblem();
     if (problem) throw refuse(problem);
+
     // each missing file is an error, and its stack would cost more than the lookup
     Error.stackTraceLimit = 0;
     const root = openWithoutSymlinks(flags.source);
     if (!fstatSync(root).isDirectory()) throw refuse("it is not a directory");
+
     const inodes = new Inodes(root);
     const rules = new Set<Rule>();
     const pathOf = (inode: number, name = "") =>
       posix.join(flags["container-path"], ...[...inodes.namesOf(inode), name].map(toUtf8));
     const fileSystem = withFaults(passthrough(inodes), { ...deps, rules, pathOf });
+
     const restrictions = mountFlags(pathOfDescriptor(root));
     const inherited =
       (restrictions.includes("nosuid") ? MS.NOSUID : 0) |
@@ -60,6 +64,7 @@ await runMain(
     );
     void served.then(() => process.exit(0));
     process.stdout.write("\n");
+
     return {
       shutdownTimeoutMs: SHUTDOWN_TIMEOUT_MS,
       // The node shuts down. Its containers got the same signal, and may still have to save their

@@ -20,10 +20,12 @@ test("an in-flight request fails when the fault is healed, and the next one succ
 }, async (t) => {
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
+
   const [a, b] = await networks.create();
   await networks.program(b, SERVER);
   const client = await networks.program(a, CLIENT);
   const output = async () => String((await once(client.stdout!, "data"))[0]).trim();
+
   const fault = {
     pod: undefined,
     port: 80,
@@ -47,12 +49,15 @@ test("an in-flight request fails when the fault is healed, and the next one succ
     tls: undefined,
     network: b.network,
   });
+
   client.stdin!.write("\n");
   while (running.effect().hits === 0)
     await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 5));
+
   const response = output();
   await running.stop();
   assert.equal(await response, "ECONNRESET");
+
   client.stdin!.write("\n");
   assert.equal(await output(), "hello");
 });

@@ -27,6 +27,7 @@ const interceptions = new Map<string, Interception>();
 export async function startHttpFault(deps: FaultDeps, task: HttpTask): Promise<RunningFault> {
   const { fault } = task;
   if (!fault) throw new Error("the HTTP task has no fault");
+
   const key = `${task.network} ${fault.port}`;
   while (interceptions.get(key)?.closing) await interceptions.get(key)?.closing;
   const interception = interceptions.get(key) ?? intercept(deps, task, fault.port);
@@ -36,11 +37,14 @@ export async function startHttpFault(deps: FaultDeps, task: HttpTask): Promise<R
       `another HTTPChaos with different tls settings is active on port ${fault.port} of the pod`,
     );
   }
+
   const { proxy } = interception;
   const applied = proxy.add(fault);
+
   const stop = async () => {
     proxy.remove(applied);
     if (!proxy.isIdle) return;
+
     // Close the connections before removing the rules. Otherwise the kernel would stop translating
     // their packets, and clients would never see the close.
     proxy.close();
@@ -49,6 +53,7 @@ export async function startHttpFault(deps: FaultDeps, task: HttpTask): Promise<R
     interception.closing = released.then(() => void interceptions.delete(key));
     await interception.closing;
   };
+
   try {
     await interception.rules;
   } catch (error) {

@@ -84,6 +84,7 @@ test("matching requests are modified, and others pass through unchanged", async 
     body: '{"y":null,"z":3}',
     hasBody: true,
   };
+
   await startProxy({ path: "/api/*", method: "POST", replace, patch }, async (url, applied) => {
     const changed = JSON.parse(
       (await send(`${url}/api/v1?a=1&b=1`, { method: "POST", body: "old" })).body,
@@ -94,6 +95,7 @@ test("matching requests are modified, and others pass through unchanged", async 
       extra: "1",
       body: '{"x":1,"z":3}',
     });
+
     const same = JSON.parse((await send(`${url}/other`, { method: "POST", body: "old" })).body);
     assert.deepEqual(same, { method: "POST", url: "/other", body: "old" });
     assert.equal(applied.hits, 1);
@@ -128,6 +130,7 @@ test("several faults on one port all apply, and are healed independently", async
       first: 1,
       second: 2,
     });
+
     proxy.remove(first);
     assert.deepEqual(JSON.parse((await send(url)).body), {
       method: "GET",
@@ -136,6 +139,7 @@ test("several faults on one port all apply, and are healed independently", async
       second: 2,
     });
     await assert.rejects(send(`${url}/abort`));
+
     proxy.remove(abort);
     assert.equal((await send(`${url}/abort`)).status, 200);
   });
@@ -176,6 +180,7 @@ test("the proxy terminates TLS and re-encrypts, if the pod's certificate is vali
     altNames: ["web.example"],
     usages: ["server"] as const,
   };
+
   const app = createTlsServer(issue(inner, server, env), (_, response) =>
     response.end("secret"),
   ).listen(0, "127.0.0.1");
@@ -186,12 +191,14 @@ test("the proxy terminates TLS and re-encrypts, if the pod's certificate is vali
     responses: true,
     replace: { ...CHANGE, code: 503 },
   };
+
   const sendThrough = async (ca: string) => {
     const proxy = new HttpProxy(fault.port, systemClock, { ...issue(frontend, server, env), ca });
     proxy.add(fault);
     proxy.server.listen(0, "127.0.0.1");
     await once(proxy.server, "listening");
     t.after(() => proxy.close());
+
     const { port } = proxy.server.address() as AddressInfo;
     const request = get({
       host: "127.0.0.1",
@@ -203,11 +210,14 @@ test("the proxy terminates TLS and re-encrypts, if the pod's certificate is vali
     const [response] = (await once(request, "response")) as [IncomingMessage];
     return [response.statusCode, await text(response)];
   };
+
   t.after(() => {
     app.close();
     app.closeAllConnections();
   });
+
   assert.deepEqual(await sendThrough(inner.cert), [503, "secret"]);
+
   const [code, why] = await sendThrough(frontend.cert);
   assert.equal(code, 502);
   assert.match(String(why), /unable to verify/);

@@ -70,11 +70,13 @@ export class HttpProxy {
     this.port = port;
     this.clock = clock;
     this.hasTls = tls !== undefined;
+
     // Skip hostname verification, since the proxy always connects to the pod.
     const options = { ...(tls?.ca ? { ca: tls.ca } : {}), checkServerIdentity: () => undefined };
     this.connect = tls ? (to) => connectTls({ ...options, socket: open(to) }) : open;
     this.agent = new Agent({ keepAlive: true });
     this.agent.createConnection = (to) => this.connect(to as { host: string; port: number });
+
     this.http = createServer(
       { requestTimeout: 0, headersTimeout: 0, keepAliveTimeout: 0 },
       (request, response) => {
@@ -85,6 +87,7 @@ export class HttpProxy {
         });
       },
     );
+
     this.http.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
       const { method, url, httpVersion, rawHeaders } = request;
       const headers = headerList(rawHeaders).map(([name, value]) => `${name}: ${value}\r\n`);
@@ -96,6 +99,7 @@ export class HttpProxy {
         ]),
       );
     });
+
     const accept = (socket: Socket) => this.accept(socket);
     this.server = tls
       ? createTlsServer({ cert: tls.cert, key: tls.key, ALPNProtocols: ["http/1.1"] }, accept)

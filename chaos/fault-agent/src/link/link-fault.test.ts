@@ -25,13 +25,16 @@ test("an established connection is delayed during the fault, and the network is 
 }, async (t) => {
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
+
   const [a, b] = await networks.create();
   await networks.program(b, SERVER);
   const client = await networks.program(a, CLIENT);
+
   const send = async () => {
     client.stdin!.write("\n");
     return Number(String((await once(client.stdout!, "data"))[0]));
   };
+
   const interfaces = [{ network: a.network, device: "eth0", matches: [`ip daddr ${b.address}`] }];
   const fault = {
     flows: [],
@@ -44,8 +47,10 @@ test("an established connection is delayed during the fault, and the network is 
   };
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test" };
   const running = await startLinkFault(deps, { interfaces, fault });
+
   assert.ok((await send()) >= 299);
   assert.ok(running.effect().hits > 0);
+
   await running.stop();
   await eventually("the connection is as fast as before", async () => (await send()) < 299);
   assert.equal(networks.run(a, "nft", "list", "ruleset"), "");

@@ -12,8 +12,10 @@ export async function startLinkFault(
 ): Promise<RunningFault> {
   const { fault } = task;
   if (!fault) throw new Error("the link task has no fault");
+
   const hits = new Map<Impairment, number>();
   const count = (impairment: Impairment) => hits.set(impairment, (hits.get(impairment) ?? 0) + 1);
+
   const queues: DelayQueue[] = [];
   const receive: Receive = (write) => {
     const link = new EmulatedLink(fault, random);
@@ -24,8 +26,10 @@ export async function startLinkFault(
         if (!queue.add(delayed)) count("lost");
     };
   };
+
   const diversions = task.interfaces.map((iface) => ({ iface, receive }));
   const diverted = await divertAll(id, diversions);
+
   return {
     effect() {
       const parts = [...hits].map(([what, times]) => `${times} ${what}`);

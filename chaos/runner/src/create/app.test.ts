@@ -25,6 +25,7 @@ async function experiment(provided: FlagValues, inputs?: string[]) {
       { metadata: { name, namespace: "shop" }, spec } as KubeObject,
     );
   const template = (app: string) => ({ template: { metadata: { labels: { app, tier: "x" } } } });
+
   seed(Deployments, "frontend", template("web"));
   seed(StatefulSets, "db", template("db"));
   seed(Services, "web", {
@@ -50,11 +51,13 @@ async function experiment(provided: FlagValues, inputs?: string[]) {
       selector: { app: "api" },
       ports: [{ port: 80 }],
     });
+
   const questions: string[] = [];
   const prompt = async (question: string) => {
     questions.push(question);
     return inputs!.shift()!;
   };
+
   const { name, text, note } = await create(provided, inputs && prompt, (namespace) =>
     findApps(api, namespace),
   );

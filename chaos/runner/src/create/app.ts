@@ -125,12 +125,14 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
     }));
   });
   const workloads = (await Promise.all(lists)).flat();
+
   const inventory = await readInventory(api, namespace);
   const services = inventory.services.flatMap((service): App[] => {
     const name = service.metadata.name;
     const selector = service.spec?.selector ?? {};
     // A Service without a selector has no known pods.
     if (Object.keys(selector).length === 0) return [];
+
     const behind = workloads
       .filter(({ labels }) => matchesLabels(selector, labels))
       .map(({ workload }) => workload);
@@ -146,6 +148,7 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
       },
     ];
   });
+
   const byWorkload = workloads.map(({ workload, labels }): App => {
     const selectingServices = services.filter(({ workloads }) => workloads.includes(workload));
     const { kind, name } = workload;
@@ -159,6 +162,7 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
       inventory,
     };
   });
+
   return Object.fromEntries([...byWorkload, ...services].map((app) => [app.name, app]));
 }
 
@@ -203,6 +207,7 @@ export function composeApp({
   const { namespace, labels, workloads, http } = app;
   const { summary } = ACTIONS[action]!;
   const isReplaced = action === "kill" && workloads.some(({ kind }) => kind !== "DaemonSet");
+
   const ready = workloads.map((workload) => ({
     name: workload.name,
     ready: { ...workload, namespace },
@@ -218,6 +223,7 @@ export function composeApp({
     },
   };
   const load = "whyNot" in http ? [] : [requestsTo(http, namespace, path)];
+
   return writeExperiment(name, {
     description: `A pod of ${namespace}/${app.name} ${summary}${duration ? ` for ${duration}` : ""}.`,
     steadyState: ready.length > 0 ? ready : [pods],

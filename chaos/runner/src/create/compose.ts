@@ -141,6 +141,7 @@ export const workflow = (
 /** Injects a fault into one of the selected pods. */
 export function podFault(action: string, duration: string, selector: object): object {
   const selected = { mode: "one", selector };
+
   switch (action) {
     case "cut-off":
       return workflow(duration, "NetworkChaos", "networkChaos", {

@@ -67,6 +67,7 @@ export function composeDatabase(answers: DatabaseAnswers): string {
   const { namespace } = app;
   const { workload, primary, labels, env, failoverSeconds } = recognized;
   const pods = { namespace, labelSelector: formatLabelSelector({ matchLabels: labels }) };
+
   // While a pod is being replaced, all that exist may be ready.
   const workloads = app.workloads.map((each) => ({
     name: each.name,
@@ -78,6 +79,7 @@ export function composeDatabase(answers: DatabaseAnswers): string {
       maxDuration: `${2 * failoverSeconds + FAILOVER_MARGIN_SECONDS}s`,
     }),
   };
+
   return writeExperiment(name, {
     description: `In ${namespace}/${app.name}, ${describeFault(answers)}.`,
     steadyState: [
@@ -106,6 +108,7 @@ function faultsOf({ app, recognized, action, duration }: DatabaseAnswers): objec
   const { primary, labels, nodes, locksInApi } = recognized;
   const all = { namespaces: [app.namespace], labelSelectors: labels };
   const selector = primary ? { role: ROLE } : all;
+
   if (action === "power-off") {
     const target = primary ? { nodeOf: ROLE } : { address: nodes };
     return workflow(duration, "PhysicalMachineChaos", "physicalmachineChaos", {
@@ -115,6 +118,7 @@ function faultsOf({ app, recognized, action, duration }: DatabaseAnswers): objec
     });
   }
   if (action !== "partition") return podFault(action, duration, selector);
+
   const target = { mode: "all", selector: primary ? { peersOf: ROLE } : all };
   const partition = {
     action,
@@ -124,6 +128,7 @@ function faultsOf({ app, recognized, action, duration }: DatabaseAnswers): objec
     target,
     ...(locksInApi && { externalTargets: [API_SERVICE] }),
   };
+
   return workflow(
     duration,
     "NetworkChaos",

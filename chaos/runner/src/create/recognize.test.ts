@@ -136,6 +136,7 @@ test("Bitnami's Redis with Sentinel, and the password in a file", async () => {
     .service("cache-headless", release("cache"), "sentinel", HEADLESS)
     .service("cache", release("cache"), 26379)
     .create({ app: "cache" });
+
   const sentinel = { masterName: "shop", port: 26379, password: "$(SENTINEL_PASSWORD)" };
   assert.deepEqual(workload.redis, { host: "cache", password: "$(PASSWORD)", sentinel });
   assert.deepEqual(workload.env[0], fromSecret("PASSWORD", "cache", "redis-password"));
@@ -188,6 +189,7 @@ test("Bitnami's PostgreSQL, with its replica in another StatefulSet, next to ano
     ...release("db"),
     "app.kubernetes.io/component": component,
   });
+
   const { workload, role } = await new Namespace()
     .secret("db", "password", "replication-password")
     .statefulSet("db-primary", labels("primary"), [{}], pod)
@@ -197,6 +199,7 @@ test("Bitnami's PostgreSQL, with its replica in another StatefulSet, next to ano
     .service("db-primary", labels("primary"), "postgresql")
     .service("db-read", labels("read"), "postgresql")
     .create({ app: "db-read" });
+
   assert.deepEqual(workload.postgres, {
     host: "db-primary",
     port: 1000,
@@ -226,6 +229,7 @@ test("Zalando's operator, whose Service for the primary has no selector", async 
     .service("acid", { "spilo-role": "master" }, 5432, { selector: undefined })
     .service("acid-repl", { "spilo-role": "replica" }, 5432)
     .create({ app: "acid" });
+
   assert.deepEqual(workload.postgres, {
     host: "acid",
     port: 5432,
@@ -307,6 +311,7 @@ test("an unknown image on a known port is asked about", async () => {
     { app: "db" },
     5432,
   );
+
   await assert.rejects(
     namespace.create({ app: "db" }),
     /--system postgres .*our-db, which is unknown, but the port 5432.*\n.*--system none/,
@@ -319,6 +324,7 @@ test("an unknown image on a known port is asked about", async () => {
     (await namespace.create({ app: "db", system: "none", action: "kill" })).workload,
     undefined,
   );
+
   await assert.rejects(
     namespace.create({ app: "db", system: "redis" }),
     /--system can't be "redis" here; use postgres, none/,

@@ -113,6 +113,7 @@ async function chooseClue(
       []
     );
   });
+
   if (asker.provided.system === undefined) {
     const sentinel = servers.find(isSentinel);
     if (clues.length === 0 && sentinel)
@@ -123,6 +124,7 @@ async function chooseClue(
       !("whyNot" in app.http) && server.container !== server.pod.spec?.containers[0];
     if (hasLength(clues, 1) && clues[0].hasImage && !mayBeSidecar(clues[0])) return clues[0];
   }
+
   const choices = Object.fromEntries(
     clues.map(({ system, text }) => [system.name, { text: `${system.title}, because ${text}` }]),
   );

@@ -59,17 +59,21 @@ export async function create(
     targets,
     prompt,
   );
+
   const unsupported = target === "app" ? (["load"] as const) : APP_FLAGS;
   for (const name of unsupported)
     if (provided[name] !== undefined)
       throw new AnswerError(`${FLAGS[name]} cannot be used with --target ${target}`);
+
   if (target !== "app") {
     const answers = await complete({ ...provided, target }, prompt);
     return { name: answers.name, text: compose(answers), note: "" };
   }
+
   const app = await chooseApp(provided, prompt, findApps);
   const recognized = await recognize(app, askerOf(provided, prompt));
   if (recognized) return createForDatabase(app, recognized, provided, prompt);
+
   const answers = await completeApp(app, provided, prompt);
   return {
     name: answers.name,
@@ -155,6 +159,7 @@ async function completeApp(app: App, provided: FlagValues, prompt: Prompt): Prom
     if (whyNoHttp && provided[name] !== undefined)
       throw new AnswerError(`${FLAGS[name]} needs HTTP requests, but ${whyNoHttp}`);
   }
+
   const path = whyNoHttp
     ? ""
     : await text(
@@ -165,12 +170,14 @@ async function completeApp(app: App, provided: FlagValues, prompt: Prompt): Prom
         /^\/\S*$/,
         prompt,
       );
+
   const { action, duration } = await completeFault(
     provided,
     APP_ACTIONS,
     "Which fault should be injected into one of its pods?",
     prompt,
   );
+
   const gap = whyNoHttp
     ? ""
     : await text(
@@ -181,6 +188,7 @@ async function completeApp(app: App, provided: FlagValues, prompt: Prompt): Prom
         DURATION,
         prompt,
       );
+
   const end = await completeRecoveryAndName(provided, defaultNameOf(app, action), prompt);
   return { app, path, action, duration, gap, ...end };
 }

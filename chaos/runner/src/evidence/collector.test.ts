@@ -32,6 +32,7 @@ const spec = {
 function clusterWithLogs() {
   const cluster = new SimulatedCluster();
   const instances: string[] = [];
+
   const restart = () => {
     const status = {
       containerStatuses: [
@@ -50,11 +51,13 @@ function clusterWithLogs() {
       { namespace: "default", subresource: "status" },
     );
   };
+
   const print = (text: string) => {
     instances.push(
       `${instances.pop()}${new Date(cluster.clock.now()).toISOString().replace("Z", "000000Z")} ${text}\n`,
     );
   };
+
   cluster.log = ({ pod, previous }) => {
     if (!cluster.api.all(Pods).some(({ metadata }) => metadata.name === pod))
       throw new Error("HTTP 404");
@@ -72,6 +75,7 @@ const textsOf = (entries: readonly LogEntry[] = []) => entries.map(({ text }) =>
 test("logs outlive the container and the pod, each line is there once, and events are between them", async () => {
   const { cluster, restart, print } = clusterWithLogs();
   await restart();
+
   cluster.onFault = () => {
     for (const text of ["twice", "twice"]) print(text);
     cluster.later(1000, async () => {
@@ -93,6 +97,7 @@ test("logs outlive the container and the pod, each line is there once, and event
     );
     cluster.onFault = () => {};
   };
+
   const { runs } = await cluster.run(spec);
   assert.deepEqual(textsOf(runs[0]?.evidence.entries), [
     "twice",
@@ -114,10 +119,12 @@ test("no report has a Secret's value or markup, whether a pod or a probe has pri
     cluster.state === "untouched"
       ? { status: 200 }
       : { status: 500, body: `wrong password ${PASSWORD}` };
+
   let printed = "";
   const outcome = await cluster.run(spec, { print: (text) => (printed += text) });
   const files = [{ name: "test.yaml", text: `# ${PASSWORD}` }];
   const html = toHtml(outcome, files, "");
+
   assert.match(html, /&lt;img src=x&gt; postgres:\/\/app:\[redacted\]@db/);
   for (const report of [
     html,

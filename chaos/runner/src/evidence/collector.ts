@@ -170,6 +170,7 @@ export class EvidenceCollector {
       // An operator may have created or changed one since the start.
       signal.aborted || this.readSecrets(),
     ]);
+
     const offsetMs = clock.monotonic() - clock.now();
     const lines = logs.flatMap(({ log: { container, lines }, isOnlyContainer }) => {
       if (!this.redactable.has(container.namespace)) return [];
@@ -185,6 +186,7 @@ export class EvidenceCollector {
       ({ namespace }) => namespace === undefined || this.redactable.has(namespace),
     );
     const all = [...lines, ...events.map(({ namespace, ...entry }) => entry)];
+
     const entries = excerpt(all, momentsMs, MAX_ENTRIES).map((entry) => ({
       ...entry,
       text: this.printable(entry.text),
@@ -242,6 +244,7 @@ export class EvidenceCollector {
     if (this.stopped.signal.aborted || !this.isOfInterest(pod)) return;
     const node = this.nodes?.get(pod.spec?.nodeName ?? "");
     if (node && isHollow(node)) return; // its containers have no logs
+
     const { namespace = "", name = "" } = pod.metadata;
     const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
     // Init containers that were done before the run have nothing to say.
@@ -249,12 +252,14 @@ export class EvidenceCollector {
       !(Date.parse(state?.terminated?.finishedAt ?? "") < this.sinceMs);
     const isOnlyContainer = (container: string) =>
       containerStatuses.length === 1 && containerStatuses[0]?.name === container;
+
     for (const { name: container, containerID, restartCount } of [
       ...initContainerStatuses.filter(isRecent),
       ...containerStatuses,
     ]) {
       const key = `${namespace}/${name}/${container}`;
       if (!containerID) continue;
+
       const isNew = !this.logs.has(key);
       if (
         isNew &&
@@ -263,6 +268,7 @@ export class EvidenceCollector {
         this.skipped.add(key);
         continue;
       }
+
       if (isNew) {
         const log = new ContainerLog(this.deps, { namespace, pod: name, container }, this.sinceMs);
         this.logs.set(key, { log, isOnlyContainer: isOnlyContainer(container) });
@@ -270,6 +276,7 @@ export class EvidenceCollector {
       }
       this.logs.get(key)?.log.follow(containerID, restartCount);
     }
+
     if (namespace !== SYSTEM_NAMESPACE)
       for (const { image } of pod.spec?.containers ?? []) if (image) this.images.add(image);
   }

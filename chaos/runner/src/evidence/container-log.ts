@@ -99,12 +99,14 @@ export class ContainerLog {
     onResponse = () => {},
   ): Promise<void> {
     if (this.remainingLength <= 0) return;
+
     const sinceTime = rfc3339(this.lines.at(-1)?.unixMs ?? this.sinceMs);
     const chunks = await raceAbort(
       signal,
       this.deps.requests.streamLog({ ...this.container, ...options, sinceTime }, signal),
     );
     onResponse();
+
     const decoder = new TextDecoder();
     let known: ContainerLog["cursor"] | undefined = { ...this.cursor };
     let partial = "";
@@ -122,6 +124,7 @@ export class ContainerLog {
         }
         partial = next;
       }
+
       this.remainingLength -= chunk.length;
       if (this.remainingLength <= 0) return;
     }

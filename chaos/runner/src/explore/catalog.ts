@@ -135,6 +135,7 @@ function networkFaults(group: TargetGroup): CatalogFault[] {
           delay: DELAY,
         }),
       ];
+
     return [
       ...alone,
       partition(`partition ${text} from its peers`, { direction: "both", target }),

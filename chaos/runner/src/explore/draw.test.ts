@@ -100,6 +100,7 @@ test("every fault makes a valid experiment", () => {
 test("the file has the schedule's timing, and its recovery limit begins when the faults end", () => {
   const workloads = [{ name: "own", command: ["sh"], files: ["client.sh"] }];
   const { source, catalog } = setUp({ roles: [primary], workloads, expect: { recovery: "1m" } });
+
   const scheduled = (
     text: string,
     waitSeconds: number,
@@ -110,12 +111,14 @@ test("the file has the schedule's timing, and its recovery limit begins when the
     assert.ok(fault);
     return { fault, waitSeconds, durationSeconds, overlaps };
   };
+
   const schedule = [
     scheduled("disconnect the primary", 0, 10),
     scheduled("pause one pod of app=db", 4, 8, true),
     scheduled("delete the primary", 3, 0),
   ];
   const { spec } = readExperiment(experimentFile(source, schedule, "saved", 4), "found.yaml");
+
   assert.deepEqual(
     spec.faults.templates.map(
       ({ name, templateType, children, deadline }) =>
@@ -145,6 +148,7 @@ test("only the allowed actions are drawn, and only those that the targets are en
       size,
       namespace,
     ).catalog.map(({ text }) => text);
+
   assert.deepEqual(texts(["partition", "power-off"], 1), [
     "disconnect the pod app=db",
     "power off node0",

@@ -51,6 +51,7 @@ export function buildWorkflow(schedule: FaultSchedule): Workflow {
     templates.push(template);
     return template.name;
   };
+
   const steps: string[] = [];
   for (const [i, { fault, waitSeconds, durationSeconds, overlaps }] of schedule.entries()) {
     const number = i + 1;
@@ -66,6 +67,7 @@ export function buildWorkflow(schedule: FaultSchedule): Workflow {
         ...spec,
       }),
     ];
+
     if (overlaps) {
       const delayed = add({ name: `delayed-${number}`, templateType: "Serial", children });
       steps.push(
@@ -77,6 +79,7 @@ export function buildWorkflow(schedule: FaultSchedule): Workflow {
       );
     } else steps.push(...children);
   }
+
   const [first = ""] = steps;
   if (steps.length === 1) return { entry: first, templates };
   return {

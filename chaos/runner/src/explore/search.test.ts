@@ -44,6 +44,7 @@ async function explore(cluster: SimulatedCluster, onKeep = () => {}) {
     findTargetGroups(spec, cluster.api.all(Pods), []),
     spec.explore.actions,
   );
+
   const files: string[] = [];
   let output = "";
   const searching = search(

@@ -126,19 +126,23 @@ class Search {
     let undecided = 0;
     let isRetry = false;
     let next = shrinker.next();
+
     for (let runs = 0; !next.done; runs++) {
       if (this.isStopped() || runs === MAX_SHRINK_RUNS)
         return { smallest, caveat: `shrinking stopped after ${formatCount(runs, "run")}` };
       const schedule = next.value;
       const { trial, result } = await this.run("Shrinking", schedule, first.seed);
+
       // An inconclusive run doesn't tell whether the schedule fails, so it gets a second one.
       isRetry = trial.verdict === "inconclusive" && !isRetry;
       if (isRetry) continue;
       if (trial.verdict === "inconclusive") undecided++;
+
       const failure = sameFailure(trial, first);
       if (failure) smallest = this.keep({ schedule, seed: first.seed, failure, result });
       next = shrinker.next(failure !== undefined);
     }
+
     return {
       smallest,
       ...(undecided > 0 && {

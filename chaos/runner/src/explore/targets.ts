@@ -39,6 +39,7 @@ export function findTargetGroups(
     throw new Error(
       "there is nothing to inject faults into; add spec.roles or spec.explore.targets",
     );
+
   return [
     ...groupBy(all, ({ namespace, labelSelector }) => `${namespace}/${labelSelector}`).values(),
   ].map((same) => {
@@ -48,6 +49,7 @@ export function findTargetGroups(
     const pods = findCandidates(first, allPods).filter(({ spec }) => spec?.nodeName);
     if (pods.length === 0)
       throw new Error(`no scheduled pod in the namespace ${namespace} matches ${labelSelector}`);
+
     const components = allComponents.filter(
       ({ name }) => namespace === "kube-system" && pods.some((pod) => pod.metadata.name === name),
     );

@@ -80,10 +80,12 @@ export function planWorkflow({
   nowMs,
 }: Observed): WorkflowPlan {
   const byName = new Map(steps.map((step) => [step.name, step]));
+
   const slotOf = (template: string, parent: Step | undefined, index: number): StepSlot => {
     const name = `${template}-${shortHash(`${parent?.uid ?? uid} ${index}`)}`;
     return { name, template, parent, step: byName.get(name) };
   };
+
   const entry = slotOf(workflow.entry, undefined, 0);
   const plan: WorkflowPlan = {
     entry,
@@ -94,7 +96,9 @@ export function planWorkflow({
     nextMs: undefined,
   };
   if (!entry.step) return { ...plan, begin: [entry] };
+
   const isAborting = isAborted || steps.some(({ end }) => end === "Aborted");
+
   const visit = (step: Step, parentEndReason: EndReason | undefined) => {
     const stepWork = work.get(step.name);
     const children = (stepWork?.next ?? step.children).map((template, i) =>
@@ -105,6 +109,7 @@ export function planWorkflow({
       parentEndReason ??
       (isAborting ? "Aborted" : endReasonOf(step, stepWork, children, nowMs));
     plan.steps.push({ step, children, end });
+
     if (end) {
       if (stepWork?.needsCleanup) plan.stop.push(step);
     } else {
@@ -116,6 +121,7 @@ export function planWorkflow({
     for (const child of children)
       if (child.step) visit(child.step, end === "Accomplished" ? undefined : end);
   };
+
   visit(entry.step, undefined);
   return plan;
 }

@@ -67,9 +67,11 @@ export function advance(
   nowMs: number,
 ): StatusCheckStatus {
   const created = check ? [{ startTime: rfc3339(check.startedMs), outcome: check.outcome }] : [];
+
   // The thresholds apply to the latest records, so keep at least that many.
   const kept = Math.max(spec.recordsHistoryLimit, spec.failureThreshold, spec.successThreshold);
   const records = [...status.records, ...created].slice(-kept);
+
   const hasConsecutive = (outcome: Outcome, threshold: number) =>
     records.length >= threshold &&
     records.slice(-threshold).every((record) => record.outcome === outcome);
@@ -77,6 +79,7 @@ export function advance(
   const failed = hasConsecutive("Failure", spec.failureThreshold);
   const succeeded = hasConsecutive("Success", spec.successThreshold);
   const completed = expired || failed || (spec.mode === "Synchronous" && succeeded);
+
   const now = rfc3339(nowMs);
   const condition = (
     type: StatusCheckCondition["type"],
@@ -93,6 +96,7 @@ export function advance(
       lastTransitionTime: transitionTime(before, value, nowMs),
     };
   };
+
   const why = expired
     ? "StatusCheckDurationExceed"
     : failed

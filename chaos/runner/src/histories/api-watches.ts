@@ -75,13 +75,16 @@ export class ApiWatches {
   async check(): Promise<HistoryResult> {
     const etcd = this.etcd;
     assert(etcd, "start() was called");
+
     const endMs = this.clock.monotonic() + CATCH_UP_TIMEOUT_MS;
     await sleep(this.clock, RETRY_MS); // the last events may be in flight
     while (!haveCaughtUp(etcd.shown, this.streams) && this.clock.monotonic() < endMs)
       await sleep(this.clock, POLL_INTERVAL_MS);
+
     this.stopped.abort();
     etcd.stop();
     await Promise.all(this.running);
+
     const until = etcd.shown;
     const history = this.reference.streams
       .flatMap(({ responses }) => responses)
@@ -95,6 +98,7 @@ export class ApiWatches {
       ),
       ...all.flatMap((stream) => checkWatch(stream, history) ?? []),
     ];
+
     return {
       name: "API server watches",
       operations: 0,
@@ -109,6 +113,7 @@ export class ApiWatches {
     const { signal } = this.stopped;
     const options = { namespace: NAMESPACE, labelSelector: this.labelSelector, signal };
     let next: number | undefined;
+
     while (!signal.aborted) {
       const api = this.connectApi();
       try {
@@ -121,6 +126,7 @@ export class ApiWatches {
           start: next,
           responses,
         });
+
         for await (const event of api.watch(ConfigMaps, {
           ...options,
           resourceVersion: String(next - 1),

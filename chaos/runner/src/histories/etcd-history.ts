@@ -87,6 +87,7 @@ export class EtcdHistory {
       const onlyReads = this.load.etcd?.reads === "serializable" && i % 2 === 1;
       let member = i;
       let client = this.members.connect(member);
+
       return {
         attempt: async (signal) => {
           let input = chooser.choose(this.recording.nowMs());
@@ -113,6 +114,7 @@ export class EtcdHistory {
   /** Checks the recorded history. Call after all clients have stopped. */
   async check(): Promise<HistoryResult> {
     const { name } = this.load;
+
     try {
       const last = await this.lastWrite();
       await Promise.all(

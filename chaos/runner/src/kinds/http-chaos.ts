@@ -184,6 +184,7 @@ const named = (list: readonly [string, string][] = []): NameValue[] =>
 
 function faultOf(spec: HttpChaos): Omit<HttpFault, "pod"> {
   const { replace, patch, tls } = spec;
+
   return {
     port: spec.port,
     responses: spec.target === "Response",

@@ -50,6 +50,7 @@ test("a pod that can't have the fault is rejected with a remedy", () => {
     volumeMounts: [...DB.volumeMounts, { name: "conf", mountPath: "/data/conf" }],
   };
   const hostPath = { volumes: [{ name: "data", hostPath: { path: "/home" } }] };
+
   assert.throws(
     () => inject(pod("a"), { volumePath: "/var" }),
     /mounts no volume at \/var; it has \/data in db/,
@@ -100,6 +101,7 @@ test("an experiment prepares each candidate of a role once, and none for damage"
     pod("db-2", { nodeName: undefined }),
     pod("web", {}, { labels: {} }),
   ];
+
   const prepared = (...specs: object[]) => {
     const steps = specs.map((ioChaos, i) => ({
       name: `io-${i}`,
@@ -126,6 +128,7 @@ test("an experiment prepares each candidate of a role once, and none for damage"
       nodes: [],
     }).map(({ pod }) => pod.metadata.name);
   };
+
   const selector = { role: "primary" };
   assert.deepEqual(prepared({ ...EIO, selector }, { ...EIO, errno: 28, selector }), [
     "db-0",

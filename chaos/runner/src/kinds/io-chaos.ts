@@ -48,6 +48,7 @@ function inject(spec: IoChaos, { pod, component }: PodTarget, context: FaultCont
       kind: "sustained",
       fault: volumeFault(spec, pod, { $case: "io", value: ruleOf(spec) }),
     };
+
   const { path = "", percent, bytes = 1 } = spec;
   const damage = {
     path,
@@ -57,6 +58,7 @@ function inject(spec: IoChaos, { pod, component }: PodTarget, context: FaultCont
     seed: randomInt(context.random, 2 ** 32),
   };
   const fault = volumeFault(spec, pod, { $case: "damage", value: damage });
+
   const run = async () => {
     const { message, atMs } = await context.injectOnce(fault);
     return { message: `${getPodId(pod)}: ${message}`, atMs };

@@ -94,20 +94,24 @@ export const networkChaos: FaultKind<NetworkChaos> = {
   isInstant: () => false,
   injections(spec, context) {
     if (spec.shape) return [shaped(spec.shape, spec, context)];
+
     const sources = runningTargets(spec, context);
     const candidates = sources.map((source) => getPeer(source, context));
     const others = othersOf(spec, context);
     const peers = (others ?? []).flatMap((other) => (other.kind === "outside" ? [] : [other.id]));
     const packets = toPacketFault(spec);
+
     const component = candidates.find(({ kind }) => kind === "component");
     if (component && spec.externalTargets) {
       throw new NoTargetError(
         `${component.name}: externalTargets only work for pods with their own network namespace`,
       );
     }
+
     const injections = zip(sources, candidates).flatMap(([{ component }, source]): Injection[] => {
       const { flows, podFlows } = flowsOf(source, candidates, others, spec, context);
       if (flows.length + podFlows.length === 0) return [];
+
       const names = others?.filter((other) => other.name !== source.name).map(({ name }) => name);
       const what = `network between ${component ? describe(component) : source.name} and ${names?.join(", ") ?? "everything else"}`;
       const fault = { kind: { $case: "network" as const, value: { ...packets, flows, podFlows } } };
@@ -122,6 +126,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
         },
       ];
     });
+
     if (injections.length > 0) return injections;
     throw new NoTargetError(NO_LINK);
   },
@@ -138,11 +143,13 @@ function shaped(shape: Shape, spec: NetworkChaos, context: FaultContext): Inject
     );
   if (parts.some(({ flows, podFlows }) => flows.length + podFlows.length === 0))
     throw new NoTargetError(NO_LINK);
+
   const value = {
     ...toPacketFault(spec),
     flows: parts.flatMap(({ flows }) => flows),
     podFlows: parts.flatMap(({ podFlows }) => podFlows),
   };
+
   const leaders = minority.flatMap((peer) =>
     peer.kind === "component" ? getHits(peer.component).leaders : [],
   );
@@ -204,6 +211,7 @@ function flowsOf(
 ): Flows {
   const { direction } = spec;
   if (!others) return flowsBetween(source, undefined, direction);
+
   const isAmong = (peer: Peer, candidates: readonly Peer[]) =>
     peer.kind !== "outside" && candidates.some((each) => peerId(each) === peer.id);
   const isPartition = spec.action === "partition";
@@ -212,11 +220,13 @@ function flowsOf(
     direction === "both" && !isPartition && isAmong(source, others)
       ? others.filter((peer) => !isAmong(peer, sources))
       : others;
+
   const parts: Flows[] = [];
   if (direction !== "from")
     parts.push(flowsBetween(source, others, "to"), byService(source, others, "to", context));
   if (direction !== "to")
     parts.push(flowsBetween(source, senders, "from"), byService(source, senders, "from", context));
+
   if (source === sources[0]) {
     // Packets from the others to the Services of the sources. A pod already matches these at its
     // own interface, where a partition would come too late: kube-proxy has accepted the connection
@@ -224,12 +234,14 @@ function flowsOf(
     const backends = isPartition ? sources : sources.filter(({ kind }) => kind === "component");
     parts.push(...others.map((other) => byService(other, backends, reverse(direction), context)));
   }
+
   if (isPartition && source.kind === "pod") {
     // If a Service also has other endpoints, only the target can tell which packets are for it.
     // Chaos Mesh has rules there, too.
     const served = others.filter((other) => other.kind === "pod" && isEndpoint(other, context));
     parts.push(...served.map((other) => flowsBetween(other, [source], reverse(direction))));
   }
+
   return {
     flows: parts.flatMap(({ flows }) => flows),
     podFlows: parts.flatMap(({ podFlows }) => podFlows),

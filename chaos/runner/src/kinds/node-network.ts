@@ -128,6 +128,7 @@ function packetSpec(action: (typeof NETWORK_ACTIONS)[number], effect: Effect): P
     limit,
     buffer,
   } = effect;
+
   switch (action) {
     case "network-partition":
       return { action: "partition" };

@@ -135,8 +135,10 @@ function onPod(
   requireContainers(pod, containerNames);
   if (isMirrorPod(pod) && !isStaticPod(pod))
     throw new NoTargetError(`${id} is a static pod; these can only be targeted in kube-system`);
+
   const injection = { id, what: `pod ${id}`, hits: NOTHING_HIT };
   const killContainers = () => context.injectOnce(containerFault(pod, containerNames, "kill"));
+
   switch (action) {
     case "pod-kill": {
       // Deleting a mirror pod would leave its containers running.

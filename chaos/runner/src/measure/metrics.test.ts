@@ -132,6 +132,7 @@ test("a run fails if etcd is not linearizable, regardless of its metrics", () =>
     ).verdict,
     "passed",
   );
+
   const stale = {
     ...history,
     violations: ["x: no order of the 3 operations explains the responses\nmore"],
@@ -139,6 +140,7 @@ test("a run fails if etcd is not linearizable, regardless of its metrics", () =>
   assert.deepEqual(evaluateRun({ ...run, histories: [stale] }, expect).reasons, [
     "etcd is not linearizable: x: no order of the 3 operations explains the responses",
   ]);
+
   assert.equal(
     evaluateRun(
       { ...run, histories: [{ ...history, watches: ["watch 1: put x at 3 was never delivered"] }] },
@@ -165,6 +167,7 @@ test("a watch that skips an event fails the run, and a complete one passes", () 
       events: [{ type: "put" as const, key: "k", value: `v${mod}`, mod }],
     })),
   });
+
   const writes = [2, 3, 4].map((revision) => ({
     client: "c1",
     call: revision,
@@ -172,6 +175,7 @@ test("a watch that skips an event fails the run, and a complete one passes", () 
     input: { kind: "put" as const, key: "k", value: `v${revision}` },
     output: { kind: "put" as const, revision },
   }));
+
   const verdictOf = (revisions: number[]) => {
     const history = {
       name: "etcd",

@@ -117,6 +117,7 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
     aborted === undefined
       ? [...found("unavailable"), ...exceeded(run, expect)]
       : [aborted, ...found("unavailable")];
+
   if (wrong.length > 0 && aborted !== INTERRUPTED)
     return { verdict: "failed", reasons: [...wrong, ...slow] };
   if (load.isBusy && slow.length > 0 && aborted !== INTERRUPTED) {
@@ -131,6 +132,7 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
   }
   if (aborted !== undefined) return { verdict: "aborted", reasons: [...slow, ...wrong] };
   if (slow.length > 0) return { verdict: "failed", reasons: slow };
+
   const power = run.workloads.length > 0 ? unsyncedWrites(run.proofs) : undefined;
   const inconclusiveReasons = [
     ...(run.proofs.length === 0 ? ["no fault was injected"] : []),
@@ -233,6 +235,7 @@ function exceeded(
       return [
         `${METRICS[name]}: not within the ${format(name, waited)} of the fault, and the limit is ${format(name, limit)}`,
       ];
+
     const value = metrics[name];
     const minimum = getMinimum(expect, name);
     if (value !== undefined && minimum > 0 && value < minimum)
@@ -240,11 +243,13 @@ function exceeded(
         `${METRICS[name]}: ${format(name, value)}, and the minimum is ${format(name, minimum)}`,
       ];
     if (value === undefined || value <= limit) return [];
+
     const which = name === "rescheduling" ? stuck.join(", ") : sources?.[name];
     return [
       `${METRICS[name]}: ${format(name, value)}, and the limit is ${format(name, limit)}${which ? ` (${which})` : ""}`,
     ];
   });
+
   return isStuck
     ? [...overLimit, `pods without a ready replacement: ${stuck.join(", ")}`]
     : overLimit;

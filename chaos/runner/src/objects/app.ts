@@ -28,12 +28,14 @@ export function createControllers(deps: Omit<ControllerDeps, "informers" | "even
   const manager = new Manager({ ...deps, client: api });
   const events = manager.eventRecorder({ component: "chaos-controller-manager" });
   const all: ControllerDeps = { ...deps, informers: manager.informers, events };
+
   const faults = FAULT_KINDS.map((kind) => new FaultController(kind, chaosType(kind.name), all));
   const controllers = [...faults, new ScheduleController(all), new WorkflowController(all)];
   manager.add("chaos", (signal) => [
     ...controllers.map((controller) => controller.start(signal)),
     startStatusChecks(all, signal),
   ]);
+
   const run = async () => {
     const applied = new Set<CustomResourceDefinition>();
     // The API server may just be starting, or be the target of a fault.
@@ -46,10 +48,12 @@ export function createControllers(deps: Omit<ControllerDeps, "informers" | "even
         await sleep(clock, POLL_INTERVAL_MS, abortController.signal);
       }
     }
+
     if (abortController.signal.aborted) return;
     log.info("serving chaos objects", { kinds: DEFINITIONS.map(({ spec }) => spec.names.kind) });
     await manager.run(abortController.signal);
   };
+
   const running = run();
   return {
     async stop() {
@@ -68,6 +72,7 @@ export function createControllers(deps: Omit<ControllerDeps, "informers" | "even
  */
 async function define(api: ApiClient, applied: Set<CustomResourceDefinition>): Promise<void> {
   const options = { fieldManager: "flotilla-chaos", force: true };
+
   // The policies come first, so that no object is ever admitted without them.
   for (const policy of POLICIES) {
     const name = policy.metadata.name!;
@@ -79,6 +84,7 @@ async function define(api: ApiClient, applied: Set<CustomResourceDefinition>): P
       options,
     );
   }
+
   // `flotilla chaos install` treats the last CRD, WorkflowNode, as the signal that all others
   // exist.
   for (const definition of DEFINITIONS.filter((each) => !applied.has(each))) {
@@ -90,6 +96,7 @@ async function define(api: ApiClient, applied: Set<CustomResourceDefinition>): P
     );
     applied.add(definition);
   }
+
   for (const { metadata } of DEFINITIONS) {
     const { status } = await api.get(CustomResourceDefinitions, metadata.name!);
     if (!isConditionTrue(status?.conditions, "Established"))

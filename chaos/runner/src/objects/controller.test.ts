@@ -34,10 +34,12 @@ class FakeApi extends FakeApiClient {
 async function failTwoPods(more: object = {}, annotations: Record<string, string> = {}) {
   const clock = new FakeClock();
   const api = new FakeApi(clock);
+
   const active = new Map<string, ActiveFault>();
   const stopped = new Set<string>();
   let injected = 0;
   const rejection = { message: "" };
+
   const control = {
     status: async () => ({ nodes: [], components: [] }),
     inject: async (fault: Fault) => {
@@ -63,6 +65,7 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
       return fault;
     },
   } as unknown as Control;
+
   active.set("old", { id: "old" } as ActiveFault); // left by a controller that crashed
   for (const name of ["a", "b"]) {
     const spec = { nodeName: "worker1", containers: [{ name: "c", image: "i" }] };
@@ -72,6 +75,7 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
       status: { phase: "Running" },
     } as Pod);
   }
+
   const deps = {
     clock,
     random: seededRandom(1),
@@ -90,12 +94,14 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
     abortController.signal,
   );
   informers.start(abortController.signal);
+
   const spec = { action: "pod-failure", mode: "all", selector: {}, gracePeriod: 0, ...more };
   await api.create(PodChaos, {
     metadata: { name: "fail", namespace: NAMESPACE, annotations },
     spec,
   });
   await clock.advanceAsync(3000);
+
   const pause = async (value: string | null) => {
     await api.patch(
       PodChaos,
@@ -105,6 +111,7 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
     );
     await clock.advanceAsync(3000);
   };
+
   const status = async () => {
     const { conditions, experiment } = (await api.get(PodChaos, "fail", { namespace: NAMESPACE }))
       .status!;
@@ -113,6 +120,7 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
       records: experiment.containerRecords!,
     };
   };
+
   return {
     clock,
     api,

@@ -122,11 +122,13 @@ export class FaultController {
     const state = await this.injectionsOf(object);
     const isInstant = this.kind.isInstant(object.spec);
     const desired = desiredState(object, isInstant, clock.now());
+
     const { deletionTimestamp, finalizers = [] } = object.metadata;
     if (!deletionTimestamp && !finalizers.includes(FINALIZER)) {
       await this.patch(object, { metadata: { finalizers: [...finalizers, FINALIZER] } });
       return undefined; // the update requeues the object
     }
+
     if (
       desired.phase === "Run" &&
       [...state.activeFaults.values()].some(({ stopped }) => stopped.aborted)
@@ -140,23 +142,28 @@ export class FaultController {
       await this.patch(object, { metadata: { annotations: { [PAUSE]: "true" } } });
       return undefined;
     }
+
     if (desired.phase === "Stop") state.deleted.clear();
     const isNewPhase = object.status?.experiment.desiredPhase !== desired.phase;
     if (isNewPhase) {
       const [reason, message] = PHASE_EVENTS[desired.phase === "Run" ? "started" : desired.why];
       events.event(object, "Normal", reason, message);
     }
+
     let before = object.status?.experiment.containerRecords;
     let written = object.status;
+
     const write = async (records: readonly TargetRecord[] | undefined) => {
       const status = buildChaosStatus(desired, records, isPaused(object));
       if (!semanticEqual(status, written ?? {})) await this.patch(object, { status });
       written = status;
     };
+
     const isPending = ({ id, selectorKey, phase }: TargetRecord) =>
       selectorKey === "." &&
       (isInstant ? phase !== "Injected" : !state.activeFaults.has(id) && !state.deleted.has(id));
     let found = NOT_FOUND;
+
     // If no target was found, selection isn't retried until the object is paused and resumed.
     if (
       !before &&
@@ -174,15 +181,18 @@ export class FaultController {
       }
     } else if (desired.phase === "Run" && before?.some(isPending))
       found = await this.find(object, state, before);
+
     const after = before && (await this.syncTargets(object, state, desired, before, found));
     this.recordEvents(object, before, after);
     await write(after);
+
     if (deletionTimestamp && canRemoveFinalizer({ ...object, status: written }, isInstant)) {
       await this.patch(object, {
         metadata: { finalizers: finalizers.filter((name) => name !== FINALIZER) },
       });
       return undefined;
     }
+
     const isUnfinished =
       desired.phase === "Run" ? isPending : ({ phase }: TargetRecord) => phase === "Injected";
     if (!isInstant && after?.some(isUnfinished)) return { requeueAfterMs: RETRY_MS };
@@ -204,6 +214,7 @@ export class FaultController {
         injections: [],
         skipReason: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", "),
       };
+
     const context = await readContext(
       this.deps,
       object.metadata.namespace,
@@ -217,6 +228,7 @@ export class FaultController {
           .filter((pod) => !isMirrorPod(pod))
           .map((pod) => [getPodId(pod), pod.metadata.uid]),
       );
+
       // A kill that is retried must not hit the replacement of its pod, which may have the same
       // name.
       const isReplaced = ({ id, kind }: Injection) =>
@@ -225,6 +237,7 @@ export class FaultController {
         (injection) =>
           !isReplaced(injection) && (!chosen || chosen.some(({ id }) => id === injection.id)),
       );
+
       for (const { id } of injections) {
         const uid = uids.get(id);
         if (uid !== undefined && !activeFaults.has(id)) pods.set(id, uid);
@@ -284,6 +297,7 @@ export class FaultController {
     const applied = (message: string) =>
       isInjected ? record : recordAttempt(record, "Apply", message, false, clock.now());
     const isInstant = this.kind.isInstant(object.spec);
+
     if (desired.phase === "Stop" || (deleted.has(id) && !isInstant)) {
       try {
         // A previous controller process may have injected it. In that case its lease has expired
@@ -296,10 +310,12 @@ export class FaultController {
         return recordAttempt(record, "Recover", errorMessage(error), true, clock.now());
       }
     }
+
     if (fault) return applied(fault.effect);
     if (isInjected && isInstant) return record;
     const result = done.get(id);
     if (result !== undefined) return applied(result);
+
     try {
       const injection = found.injections.find((each) => each.id === id);
       if (!injection) throw new NoTargetError(found.skipReason);
@@ -308,6 +324,7 @@ export class FaultController {
         done.set(id, message);
         return applied(message);
       }
+
       const active = await LeasedFault.begin(control, clock, injection.fault, this.ownerOf(key));
       activeFaults.set(id, active);
       active.stopped.addEventListener("abort", () => this.reconciler?.queue.add(key), {

@@ -45,6 +45,7 @@ function definitionOf(
   options: DefinitionOptions = {},
 ): CustomResourceDefinition {
   const { shortNames, columns = [], hasStatus } = options;
+
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",

@@ -16,6 +16,7 @@ export function comparePage(
     const b = getValues(results[1], name);
     return a.length > 0 && b.length > 0 ? [{ name, a, b, difference: compareMetric(a, b) }] : [];
   });
+
   const real = rows.filter(({ difference }) => difference.isReal);
   const summary =
     real.length > 0
@@ -26,6 +27,7 @@ export function comparePage(
           )
           .join("")
       : "<li>No difference is larger than the noise between runs.</li>";
+
   const chart = milestones(
     rows.map(({ name, a, b, difference }): Milestone => {
       return {
@@ -35,6 +37,7 @@ export function comparePage(
       };
     }),
   );
+
   const [a, b] = results;
   const title =
     a.experiment === b.experiment ? a.experiment : `${a.experiment} and ${b.experiment}`;

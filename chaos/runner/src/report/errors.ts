@@ -23,6 +23,7 @@ export function errorsHtml({
       (members) => ({ name, members }),
     );
   });
+
   const rows = groups
     .sort((a, b) => b.members.length - a.members.length)
     .slice(0, MAX_ROWS)
@@ -36,6 +37,7 @@ export function errorsHtml({
       return `<tr><td>${members.length}</td><td>${[...times].join(" to ")}</td><td>${e(name)}: ${e(error.toWellFormed())}</td></tr>`;
     });
   if (rows.length === 0) return "";
+
   const title =
     groups.length > rows.length
       ? `The ${rows.length} most frequent of ${groups.length} errors`

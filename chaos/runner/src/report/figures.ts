@@ -23,12 +23,14 @@ export function figures({ experiment, runs }: Pick<Outcome, "experiment" | "runs
   return (Object.keys(METRICS) as MetricName[]).flatMap((name) => {
     const values = runs.flatMap(({ metrics }) => metrics[name] ?? []);
     if (values.length === 0) return [];
+
     const limit = set.get(name);
     const written = experiment.spec.expect[name] ?? "";
     const minimum = getMinimum(experiment.spec.expect, name);
     const texts = values.map((value) => format(name, value));
     const low = format(name, Math.min(...values));
     const high = format(name, Math.max(...values));
+
     return {
       name,
       label: METRICS[name],

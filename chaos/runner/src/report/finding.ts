@@ -53,6 +53,7 @@ export function cardsHtml({ experiment, verdict, runs }: Outcome, { featured }: 
           ),
         ]
       : [];
+
   const hasLost = workloads.some(({ anomalies }) => anomalies.some(({ kind }) => kind === "lost"));
   // These two only repeat what a workload's downtime and counts say.
   const isRedundant = (name: MetricName) =>
@@ -76,5 +77,6 @@ export function cardsHtml({ experiment, verdict, runs }: Outcome, { featured }: 
       const isNone = name === "dataLoss" && workloads.every(({ lostWindow }) => !lostWindow);
       return card(label, isNone ? "none" : median, note, !kept || (name === "dataLoss" && hasLost));
     });
+
   return `<div class="cards">${[...writes, ...cards].join("")}</div>`;
 }

@@ -144,6 +144,7 @@ test("all formats and the dashboard feature the run that failed, and the dashboa
   cluster.onFault = () => faults++;
   cluster.database.behavior = () => (cluster.state === "faulty" && faults === 2 ? "lose" : "work");
   cluster.onRestore = () => cluster.database.clear();
+
   const views: string[] = [];
   const file = JSON.stringify({
     apiVersion: "flotilla.dev/v1alpha1",
@@ -154,14 +155,17 @@ test("all formats and the dashboard feature the run that failed, and the dashboa
   const live = new LiveReport(cluster.clock, readExperiment(file, "test.yaml"), ({ html }) =>
     views.push(html),
   );
+
   const result = await cluster.run({ ...spec, snapshot: "empty" }, { onStart: live.follow });
   live.stop();
+
   assert.ok(views.some((view) => /Run 1 of 2\. Waiting for the first fault/.test(view)));
   assert.ok(
     views.some((view) =>
       /Run 2 of 2\. A fault is active.*worker1 was paused.*aria-label="ok: \d+"/s.test(view),
     ),
   );
+
   live.showVerdict(result);
   for (const report of [
     summary(result),

@@ -32,6 +32,7 @@ export function toHtml(outcome: Outcome, files: readonly SourceFile[], date: str
   const { run, number } = story.featured;
   const { name } = experiment.metadata;
   const ofRun = runs.length > 1 ? ` of run ${number}` : "";
+
   const facts = conditions(outcome, story).map(
     ([label, text]) => `<dt>${label}</dt><dd>${e(text)}</dd>`,
   );
@@ -51,6 +52,7 @@ export function toHtml(outcome: Outcome, files: readonly SourceFile[], date: str
     section("Conditions", `<dl>${facts.join("")}</dl>`),
     section("Reproduce", reproduce(replayCommand(outcome, story, files), files, run.redact)),
   ];
+
   return page(
     `${name}: ${story.headline}`,
     `<header class="${verdict}">

@@ -21,15 +21,18 @@ export function logsHtml({
       ? `<details><summary>Some logs are incomplete</summary>${list(gaps)}</details>`
       : "";
   if (entries.length === 0) return missing;
+
   const sources = [
     ...new Set(entries.filter(({ kind }) => kind === "log").map(({ source }) => source)),
   ]
     .sort()
     .slice(0, MAX_LOG_SOURCES);
+
   const row = (atMs: number, classes: string, source: string, text: string) => ({
     atMs,
     html: `<div class="${classes}"><time>${seconds(atMs)}</time><b>${e(source)}</b><span>${e(text)}</span></div>`,
   });
+
   const marks = events.filter(({ mark }) => mark).slice(0, MAX_MARKS);
   const anomalies = workloads.flatMap(({ name, anomalies }) =>
     anomalies.flatMap(({ period, summary }) =>
@@ -53,6 +56,7 @@ export function logsHtml({
       );
     }),
   ].sort((a, b) => a.atMs - b.atMs);
+
   const filters = sources.map(
     (source, i) => `<label><input type="checkbox" class="s${i}" checked> ${e(source)}</label>`,
   );

@@ -14,6 +14,7 @@ import { anomaliesText, workloadJson } from "./workloads.ts";
 export function toJson(outcome: Outcome, date: string): string {
   const { experiment, verdict, reasons, runs, failoverShortcuts } = outcome;
   const { headline, featured } = buildStory(outcome);
+
   const results = runs.map(
     ({
       seed,
@@ -59,6 +60,7 @@ export function toJson(outcome: Outcome, date: string): string {
       })),
     }),
   );
+
   const spec = JSON.parse(JSON.stringify(experiment.spec), (_name, value) =>
     typeof value === "string" ? featured.run.redact(value) : value,
   );

@@ -33,11 +33,13 @@ export function toMarkdown(outcome: Outcome, files: readonly SourceFile[]): stri
   const { experiment, verdict, runs } = outcome;
   const story = buildStory(outcome);
   const { run, number } = story.featured;
+
   const columns = runs.length > 1 ? ["Median", "Worst", "Limit"] : ["Measured", "Limit"];
   const rows = figures(outcome).map(({ name, label, limit, median, values, kept }) => {
     const worst = format(name, Math.max(...values));
     return `| ${[label, ...(runs.length > 1 ? [median] : []), kept ? worst : `**${worst}**`, limit].join(" | ")} |`;
   });
+
   const marks = run.events.filter(({ mark }) => mark);
   const events = marks
     .slice(0, MAX_EVENTS)
@@ -46,6 +48,7 @@ export function toMarkdown(outcome: Outcome, files: readonly SourceFile[]): stri
         `| ${seconds(atMs - run.observations.injectedMs, 1)} | ${escaped(text)} |`,
     );
   if (marks.length > events.length) events.push(`| | … ${marks.length - events.length} more |`);
+
   const blocks = [
     `## ${verdict.toUpperCase()}: ${escaped(story.headline)}`,
     `Experiment \`${experiment.metadata.name}\`${verdict === "passed" && story.tally ? `: ${story.tally}` : ""}. ${escaped(experiment.spec.description ?? "")}`.trim(),

@@ -30,15 +30,18 @@ export function milestones(all: readonly Milestone[]): string {
     .flatMap(({ values, limit }) => [...values.flat(), limit ?? 0])
     .filter((value) => Number.isFinite(value) && value > 0);
   if (values.length === 0) return "";
+
   const low = Math.min(...values);
   const high = Math.max(...values) * 1.05;
   const isLinear = high / low < MAX_LINEAR;
   const from = isLinear ? 0 : low * 0.8;
+
   const position = (value: number): string => {
     const within = Math.min(Math.max(value, from), high);
     const fraction = isLinear ? within / high : Math.log(within / from) / Math.log(high / from);
     return `${(fraction * 100).toFixed(2)}%`;
   };
+
   const rows = times.map(({ name, values, limit, note }) => {
     const marks = values.flatMap((each, i) => {
       const style = i === 1 ? ' class="b"' : "";
@@ -51,12 +54,14 @@ export function milestones(all: readonly Milestone[]): string {
         ? [...dots, `<u${style} style="left:${position(medianValue)}"></u>`]
         : dots;
     });
+
     const line =
       limit !== undefined
         ? `<s style="left:${position(limit)}" title="limit ${format(name, limit)}"></s>`
         : "";
     return `<div class="row"><span>${METRICS[name]}</span><div class="track">${line}${marks.join("")}</div><span>${note}</span></div>`;
   });
+
   const round = new TimeAxis(0, high).ticks().atMs.filter((_, i) => i % 2 === 0);
   const ticks = isLinear ? round : TICKS_MS.filter((tick) => tick >= from && tick <= high);
   const axis = ticks.map(

@@ -53,10 +53,12 @@ const ANOMALY_LABELS: Record<Anomaly["kind"], string> = {
 export function timeline(run: RunProgress, untilMs = run.observations.endMs): string {
   const { series, injectedMs, steadyMs = Number.NEGATIVE_INFINITY } = run.observations;
   const endMs = run.observations.endMs - injectedMs;
+
   const relative = (fromMs: number, toMs: number): Period => ({
     fromMs: fromMs - injectedMs,
     toMs: Math.min(endMs, toMs - injectedMs),
   });
+
   const faults = run.faults
     .slice(0, MAX_SHAPES)
     .map((fault) => ({ ...fault, ...relative(fault.fromMs, fault.toMs) }));
@@ -66,6 +68,7 @@ export function timeline(run: RunProgress, untilMs = run.observations.endMs): st
     .map(({ atMs, text }) => ({ atMs: atMs - injectedMs, text }));
   const numbered = marks.filter(({ atMs }) => atMs >= axis.fromMs).slice(0, MAX_SHAPES);
   const probes = series.filter(({ kind }) => kind === "probe");
+
   const groups = [
     group("", [
       ...(faults.length > 0 ? [faultLane(axis, faults)] : []),
@@ -90,6 +93,7 @@ export function timeline(run: RunProgress, untilMs = run.observations.endMs): st
       probes.map((probe) => probeLane(axis, probe, relative)),
     ),
   ];
+
   const origin = faults.length > 0 ? "Times count from the first fault. " : "";
   return `<div class="chart">${backdrop(axis, faults)}${groups.join("\n")}${laneHtml(tickLane(axis))}</div>
 <p class="caption">${origin}Failed requests and those with an unknown outcome span their duration. Latency has a logarithmic scale.</p>
@@ -165,6 +169,7 @@ function faultLane(axis: TimeAxis, faults: readonly FaultPeriod[]): Lane {
     if (step) step.push(fault);
     else steps.push([fault]);
   }
+
   const rows: (Period & { text: string; periods: Period[] })[][] = [];
   for (const periods of steps) {
     const { fromMs } = periods[0];
@@ -176,6 +181,7 @@ function faultLane(axis: TimeAxis, faults: readonly FaultPeriod[]): Lane {
       text,
       periods,
     };
+
     const free = rows.find((row) => row.every(({ toMs }) => toMs <= fromMs));
     const row =
       free ??
@@ -183,6 +189,7 @@ function faultLane(axis: TimeAxis, faults: readonly FaultPeriod[]): Lane {
     if (row) row.push(item);
     else rows.push([item]);
   }
+
   const shapes = rows.flatMap((row, level) =>
     row.map(({ fromMs, text, periods }, i) => {
       const y = level * FAULT_ROW_HEIGHT;
@@ -213,11 +220,13 @@ function roleLane(
 ): Lane {
   const isNormal = (holders: string[] | undefined) =>
     holders !== undefined && (isShared ? holders.length > 0 : holders.length === 1);
+
   const names = [
     ...new Set(
       changes.filter(({ holders }) => isNormal(holders)).map(({ holders }) => holdersText(holders)),
     ),
   ];
+
   const spans = changes.slice(0, MAX_SHAPES).map(({ atMs, holders }, i) => {
     const text = holdersText(holders);
     const tone = isNormal(holders)
@@ -229,6 +238,7 @@ function roleLane(
         : "soft";
     return labeledBar(axis, relative(atMs, changes[i + 1]?.atMs ?? Infinity), tone, text);
   });
+
   return {
     label: name,
     value: changes.length > 1 ? `→ ${holdersText(changes.at(-1)?.holders)}` : "role",
@@ -325,6 +335,7 @@ function operationLanes(axis: TimeAxis, { history, anomalies }: WorkloadProgress
     ),
   );
   const operations = history.filter((operation) => !operation.final || culprits.has(operation));
+
   // A compare-and-swap that has found another value got a valid response.
   const responded = ({ type, f, error }: ClientOperation) =>
     type === "ok" || (type === "fail" && f === "cas" && error === undefined);
@@ -332,6 +343,7 @@ function operationLanes(axis: TimeAxis, { history, anomalies }: WorkloadProgress
   const servers = new Set(judged.flatMap(({ node }) => node ?? []));
   const where = ({ node }: ClientOperation) =>
     node && servers.size > 1 && servers.size <= MAX_SERVERS ? ` on ${node}` : "";
+
   const lanes = [
     ...groupBy(judged, (operation) => `${culprits.get(operation) ?? "ok"}${where(operation)}`),
   ]
@@ -342,12 +354,14 @@ function operationLanes(axis: TimeAxis, { history, anomalies }: WorkloadProgress
       isBad: members.some((each) => culprits.has(each)),
     }))
     .sort((a, b) => a.server.localeCompare(b.server) || Number(a.isBad) - Number(b.isBad));
+
   const unanswered = (type: ClientOperation["type"]) =>
     operations
       .filter(
         (operation) => operation.type === type && !responded(operation) && !culprits.has(operation),
       )
       .map(({ invokedMs, completedMs }) => ({ fromMs: invokedMs, toMs: completedMs }));
+
   return [
     ...lanes.flatMap(({ label, members, isBad }) =>
       countLane(

@@ -67,6 +67,7 @@ function rowsOf(anomaly: Anomaly, maxRows: number): { cells: string[]; isCulprit
   const hasServers = operations.some(({ node }) => node);
   const columns = (cells: string[]) =>
     cells.filter((_, i) => (i !== 3 || hasKeys) && (i !== 6 || hasServers));
+
   const row = (operation: ClientOperation) => {
     const { invokedMs, completedMs, client, key, type, error, node = "", term } = operation;
     const server = term === undefined ? node : `${node} (term ${term})`;
@@ -85,6 +86,7 @@ function rowsOf(anomaly: Anomaly, maxRows: number): { cells: string[]; isCulprit
       isCulprit,
     };
   };
+
   const omitted = operations.length - maxRows;
   const rows =
     omitted > 1

@@ -92,6 +92,7 @@ async function byCommand(
   { execInPod, privilegedRoles }: HolderDeps,
 ): Promise<Finding> {
   const timeoutMs = Math.ceil(durationToMs(role.timeout));
+
   const failureOf = async (pod: Stored<Pod>): Promise<string | undefined> => {
     if (!pod.spec?.nodeName) return "not scheduled";
 
@@ -110,6 +111,7 @@ async function byCommand(
       errorMessage,
     );
   };
+
   const results = await Promise.all(
     candidates.map(async (pod) => ({ pod, failure: await failureOf(pod) })),
   );

@@ -99,6 +99,7 @@ export class RoleTracker {
       needed.length === new Set(names).size,
       "a validated experiment defines the roles that it names",
     );
+
     const startMs = clock.monotonic();
     for (let round = 0; ; round++) {
       const found = await Promise.all(
@@ -109,6 +110,7 @@ export class RoleTracker {
         return new Map(
           found.map(({ role, ...observation }) => [role.name, resolved(role, observation)]),
         );
+
       for (const { role, text } of problems) {
         if (signal.aborted) throw new UnresolvedRoleError(text);
         const hasTimedOut = clock.monotonic() - startMs >= durationToMs(role.waitTimeout);

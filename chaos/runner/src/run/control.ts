@@ -71,11 +71,13 @@ const RESTORE_TIMEOUT_MS = 600_000;
 export function connectControl(socket: string, clock: Clock, restores?: RestorePolicy): Control {
   const channel = new Channel(`unix://${socket}`, { clock });
   const options = { timeoutMs: TIMEOUT_MS };
+
   const classifyError = (error: unknown): "lost" | "healed" => {
     if (error instanceof RpcError && error.code === Code.NOT_FOUND) return "lost";
     if (error instanceof RpcError && error.code === Code.ABORTED) return "healed";
     throw error;
   };
+
   return {
     status: () => channel.call(ControlService.status, {}, options),
     kill: (target) =>

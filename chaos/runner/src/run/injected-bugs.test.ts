@@ -678,6 +678,7 @@ test("an expected alert is inconclusive unless Prometheus shows that the fault h
       },
     ],
   ];
+
   for (const [reason, serve] of cases) {
     const cluster = new SimulatedCluster();
     cluster.serve = serve(cluster);

@@ -15,6 +15,7 @@ export function redactResults(
     reason: redact(reason),
     ...(output && { output: redact(output) }),
   });
+
   const redactWorkload = (workload: WorkloadResult): WorkloadResult => {
     // An anomaly refers to the same objects as the history.
     const redacted = new Map(
@@ -25,11 +26,13 @@ export function redactResults(
     );
     const of = (operations: readonly ClientOperation[]) =>
       operations.map((each) => redacted.get(each) ?? each);
+
     const redactAnomaly = (anomaly: Anomaly) => ({
       ...anomaly,
       summary: redact(anomaly.summary),
       operations: of(anomaly.operations),
     });
+
     const { history, anomalies, unproven, clientError } = workload;
     return {
       ...workload,
@@ -39,6 +42,7 @@ export function redactResults(
       ...(clientError && { clientError: redact(clientError) }),
     };
   };
+
   return {
     findings: findings.map(redactFinding),
     workloads: workloads.map(redactWorkload),

@@ -114,11 +114,13 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   const view = new ClusterView(deps);
   const collector = new EvidenceCollector(deps, experiment, view.pods, view.nodes.lister);
   const { redact } = collector;
+
   const recordEvent = (mark: boolean) => (text: string, atMs: number) => {
     events.push({ atMs, text: redact(text), mark });
     deps.progress(redact(text), atMs);
   };
   const progress = (text: string, atMs = clock.monotonic()) => recordEvent(true)(text, atMs);
+
   const runFinished = new AbortController();
   const probeRunner = new ProbeRunner({
     ...deps,
@@ -136,6 +138,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     over: runFinished.signal,
   });
   const load = new HostLoad(clock, deps.cpuStats);
+
   const roleTracker = trackRoles(spec.roles, view, deps, progress);
   let trackingRoles: Promise<void> | undefined;
   const context: StepDeps["context"] = async (names, signal) => {
@@ -144,6 +147,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   };
   const workloads = new Workloads({ ...deps, progress }, experiment, () => view.pods.lister.list());
   const { series } = probeRunner;
+
   const preparations: LeasedFault[] = [];
   const findings: Finding[] = [];
   const report = (finding: Finding) => void findings.push(finding);
@@ -152,7 +156,9 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   let aborted: string | undefined;
   let steadyMs: number | undefined;
   const owner = `experiment ${metadata.name}`;
+
   deps.onStart?.(progressOf(clock, { events, series, observer, roleTracker, workloads }));
+
   try {
     if (spec.snapshot) await startFromSnapshot(spec.snapshot, deps, load);
     if (spec.restartBackOff === "none")
@@ -174,6 +180,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     findings.push(...(await waitForSteadyState(series, clock, signal)));
     if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
     steadyMs = clock.monotonic();
+
     const alertDeps = {
       ...deps,
       progress,
@@ -182,13 +189,16 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     };
     const alerts = (spec.expect.alerts ?? []).map((alert) => new AlertWatch(alert, alertDeps));
     for (const alert of alerts) await alert.prepare();
+
     trackingRoles = roleTracker.run(runFinished.signal);
     await sleep(clock, BASELINE_MS, signal);
     await runBeforeFaults(experiment, deps);
+
     const workflowFinished = new AbortController();
     const failing =
       spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, workflowFinished.signal);
     const flow = AbortSignal.any(failing ? [signal, failing] : [signal]);
+
     const onInjection = async (injection: Injection) => {
       collector.addTarget(injection);
       return workloads.observe(injection, await observeInjection(injection, observer, load));
@@ -208,12 +218,14 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     };
     const waitForFailover: StepDeps["waitForFailover"] = (role, until) =>
       roleTracker.waitForFailover(role, until);
+
     const result = await runWorkflow(spec.faults, { ...steps, waitForFailover }).finally(() =>
       workflowFinished.abort(),
     );
     proofs = result.proofs;
     if (result.failure) throw result.failure.error;
     if (failing?.aborted) throw failing.reason;
+
     const unheld = roleTracker.waitUntilHeld(durationToMs(spec.expect.recovery), signal);
     const wasSustained = proofs.some(({ healMs }) => healMs !== undefined);
     const alerted = Promise.all(alerts.map((alert) => alert.result()));
@@ -226,6 +238,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
       waits,
       runFinished.signal,
     );
+
     findings.push(...recovery.findings, ...(await alerted).flat());
     for (const problem of await unheld)
       report({ kind: "unavailable", reason: `after the faults, ${problem}` });
@@ -233,10 +246,12 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   } catch (error) {
     aborted = signal.aborted ? INTERRUPTED : errorMessage(error);
   }
+
   const endMs = clock.monotonic();
   await probeRunner.stop();
   runFinished.abort();
   load.stop();
+
   const observations = {
     ...(await observationsUntil(endMs, steadyMs, probeRunner, observer)),
     faultsEndedMs: recovery?.faultsEndedMs,
@@ -244,20 +259,24 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   const checked = await workloads.finish(observations, recovery);
   if (checked.isInterrupted) aborted = INTERRUPTED;
   findings.unshift(...checked.findings);
+
   const histories = await probeRunner.check();
   findings.push(
     ...brokenContinuous(series, observations),
     ...probeRunner.findSkippedRequests(observations.steadyMs),
   );
   const lostWrites = await findLostWrites(probeRunner, report);
+
   await Promise.all(preparations.map((preparation) => preparation.release()));
   await trackingRoles;
+
   const roles = roleTracker.histories();
   events.sort((a, b) => a.atMs - b.atMs);
   const measured = measureRun(observations, observer, spec.expect, checked.metrics);
   const evidence = await collector.finish(
     momentsOf(observations.injectedMs, checked.results, events),
   );
+
   const results = {
     seed,
     ...measured,
@@ -406,11 +425,13 @@ async function awaitRecovery(
   const endedMs = clock.monotonic();
   probeRunner.faultsEnded();
   const limitMs = durationToMs(limit);
+
   // Recovery and the steady state share one timeout.
   await Promise.race([observer.results(), sleep(clock, limitMs, signal, runFinished)]);
   // The probes keep running until the expected alerts are decided, so the steady state must be
   // proved after that.
   await alerted;
+
   const judged = () => series.map((each) => omitOrdinaryFailures(each, steadyMs, endedMs));
   const decide = () =>
     afterFaults(
@@ -421,10 +442,12 @@ async function awaitRecovery(
       probeRunner.oldestPendingMs(),
     );
   const unrecovered = await poll(decide, clock, signal);
+
   const stuck = observer.stuck();
   const problems = unrecovered.map(({ reason }) => reason);
   if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);
   if (problems.length > 0) progress(`not recovered after ${limit}: ${problems.join("; ")}`);
+
   const firstMs = observer.injectedMs ?? endedMs;
   const unobserved = wasSustained ? unobservedDuring(series, firstMs, endedMs) : [];
   return {

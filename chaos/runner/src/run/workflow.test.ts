@@ -24,10 +24,12 @@ function fakeControl(clock: FakeClock, ended?: "lost" | "healed") {
     hits: 1,
     effect: "paused it",
   } satisfies ActiveFault;
+
   const recordCall = <T>(text: string, result: T) => {
     calls.push(`${(clock.monotonic() / 1000).toFixed(0)} s ${text}`);
     return Promise.resolve(result);
   };
+
   const control = {
     kill: (target: string) =>
       recordCall(`kill ${target}`, {
@@ -57,6 +59,7 @@ const nodeStatuses = ["worker1", "worker2"].map((name) => ({
 async function runTemplates(templates: Template[], ended?: "lost" | "healed") {
   const clock = new FakeClock();
   const { calls, control } = fakeControl(clock, ended);
+
   const context = async (): Promise<FaultContext> => ({
     random: seededRandom(1),
     namespace: "default",
@@ -70,6 +73,7 @@ async function runTemplates(templates: Template[], ended?: "lost" | "healed") {
     injectOnce: control.injectOnce,
     now: () => clock.now(),
   });
+
   const running = runWorkflow(
     { entry: templates[0]!.name, templates },
     {
@@ -90,6 +94,7 @@ async function runTemplates(templates: Template[], ended?: "lost" | "healed") {
     proofs,
     error: failure && errorMessage(failure.error),
   }));
+
   for (let i = 0; i < 60; i++) await clock.advanceAsync(1000);
   return { ...(await outcome), calls };
 }
@@ -178,6 +183,7 @@ test("a schedule starts its fault until its deadline", async () => {
     deadline: "21s",
     schedule: { schedule: every, type, concurrencyPolicy, physicalmachineChaos },
   });
+
   assert.deepEqual((await runTemplates([schedule("Forbid", "*/10 * * * * *")])).calls, [
     "10 s inject",
     "13 s heal",

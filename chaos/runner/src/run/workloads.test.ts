@@ -170,6 +170,7 @@ function runJob(exitCode: number | undefined) {
     runnable: 100,
     task: { exitCode: 0, log: "3 accounts | don't add up ```" },
   });
+
   cluster.api.react("create", Jobs.resource, ({ name = "" }) =>
     cluster.later(500, () => {
       if (exitCode === undefined) return;
@@ -188,6 +189,7 @@ function runJob(exitCode: number | undefined) {
       cluster.api.react("get", Jobs.resource, () => ({ metadata: { name }, status }));
     }),
   );
+
   const job = { spec: { template: { spec: { containers: [{ name: "c", image: "c" }] } } } };
   return run(cluster, { checks: [{ name: "balance", timeout: "5s", job }] }).finally(() =>
     assert.deepEqual(cluster.api.all(Jobs), []),

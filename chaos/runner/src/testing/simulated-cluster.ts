@@ -182,8 +182,10 @@ export class SimulatedCluster {
     const components = [
       { name: "etcd-cp1", component: "etcd", node: "cp1", state: "running", leader: true },
     ];
+
     let sinceMs = 0;
     const fault = () => ({ id: "1", sinceMs, hits: this.faultEffects, effect: this.faultEffect });
+
     const control = {
       status: async () => ({ nodes, components, failoverShortcuts: [] }),
       leader: async () => this.etcdLeader,

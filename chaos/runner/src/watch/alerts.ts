@@ -89,11 +89,13 @@ export class AlertWatch {
     const { within } = this.alert;
     /** Why the state was unknown at some time. The alert may have fired and resolved then. */
     let gap: string | undefined;
+
     for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
       const injectedMs = this.deps.injectedMs();
       if (injectedMs === undefined) continue;
       const elapsedMs = clock.monotonic() - injectedMs;
       const leftMs = durationToMs(within) - elapsedMs;
+
       const reading = await this.read();
       if (reading.state === "firing") {
         progress(`the alert ${this.title} is firing`);
@@ -103,6 +105,7 @@ export class AlertWatch {
       }
       if (reading.state === "unknown") gap = reading.why;
       if (leftMs > 0) continue;
+
       if (gap !== undefined) return [this.unproven(gap)];
       const pending = reading.state === "pending" ? "; it was still pending" : "";
       return [
@@ -119,6 +122,7 @@ export class AlertWatch {
     const { clock, requests, signal } = this.deps;
     const { name, labels = {}, prometheus } = this.alert;
     let rules: Rule[] = [];
+
     const attempt = async (timeout: AbortSignal) => {
       // Older versions of Prometheus ignore the name, and return all rules.
       this.call ??= await prometheusCaller<Rules>(
@@ -130,11 +134,13 @@ export class AlertWatch {
         .flatMap((group) => group.rules)
         .filter((rule) => rule.name === name);
     };
+
     const { error } = await tryOnce(clock, attempt, REQUEST_TIMEOUT_MS, signal);
     if (error !== undefined)
       return { state: "unknown", why: `the request to Prometheus failed: ${error}` };
     if (rules.length === 0)
       return { state: "unknown", why: "Prometheus has no alerting rule with this name" };
+
     const states = rules
       .flatMap(({ alerts = [] }) => alerts)
       .filter((alert) =>

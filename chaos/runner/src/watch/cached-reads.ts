@@ -39,13 +39,16 @@ export async function cachedReads(
     api.delete(ConfigMaps, name, { namespace }).catch((error) => {
       if (!isNotFound(error)) throw error;
     });
+
   await remove();
   await api.create(ConfigMaps, { metadata: { name, namespace, labels }, data: { count: "0" } });
+
   const times = new CountTimes();
   times.add(clock.monotonic());
   const cachedReads: CachedRead[] = [];
   const reader = connectApi();
   let count = 0;
+
   return {
     cachedReads,
     async attempt(signal) {
@@ -53,6 +56,7 @@ export async function cachedReads(
       await api.patch(ConfigMaps, name, { type: "merge", body }, { namespace, signal });
       count += 1;
       times.add(clock.monotonic());
+
       const atMs = clock.monotonic();
       const { items } = await reader.list(ConfigMaps, {
         namespace,

@@ -73,6 +73,7 @@ export class ClusterView {
       let stop: (() => void) | undefined;
       let timer: Timer | undefined;
       const objects = this.pods.lister.size + this.nodes.lister.size;
+
       const finish = (result: number | "never") => {
         resolve(result);
         stop?.();
@@ -81,6 +82,7 @@ export class ClusterView {
         signal.removeEventListener("abort", onAbort);
       };
       const onAbort = () => finish("never");
+
       const check = () => {
         timer?.cancel();
         timer = undefined;
@@ -90,6 +92,7 @@ export class ClusterView {
         timer ??= this.clock.setTimeout(check, objects * INTERVAL_MS_PER_OBJECT);
       };
       const onChange = objects > MAX_OBJECTS ? checkSoon : check;
+
       if (signal.aborted) return onAbort();
       signal.addEventListener("abort", onAbort, { once: true });
       this.conditions.add(check);

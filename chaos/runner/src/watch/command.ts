@@ -28,10 +28,12 @@ export function commandAttempt(
         stdio: ["ignore", "pipe", "pipe"],
       });
       let output = "";
+
       // One character more than is reported shows that the output was truncated.
       const collect = (text: string) => {
         output = (output + text).slice(-MAX_OUTPUT_LENGTH - 1);
       };
+
       const kill = () => {
         child.stdout?.destroy();
         child.stderr?.destroy();
@@ -45,10 +47,12 @@ export function commandAttempt(
           if (!hasErrorCode(error, "ESRCH", "EPERM")) throw error;
         }
       };
+
       signal.addEventListener("abort", kill, { once: true });
       child.once("error", reject);
       child.stdout?.setEncoding("utf8").on("data", collect);
       child.stderr?.setEncoding("utf8").on("data", collect);
+
       child.once("close", (code, signalName) => {
         signal.removeEventListener("abort", kill);
         if (code === 0) resolve();

@@ -28,18 +28,21 @@ export async function dnsAttempt(
   if (host === undefined) throw new Error("the Service kube-dns has no cluster IP");
   const target =
     server && !isIP(server) ? { host, port: PORT } : { path: await openTunnel(`${host}:${PORT}`) };
+
   const query = streamEncode({
     type: "query",
     id: 1,
     flags: RECURSION_DESIRED,
     questions: [{ type, name }],
   });
+
   return (signal) =>
     new Promise((resolve, reject) => {
       const socket = connect({ ...target, signal });
       let received = Buffer.alloc(0);
       socket.once("error", reject);
       socket.once("close", () => reject(new Error("the connection was closed without a response")));
+
       socket.on("data", (chunk) => {
         received = Buffer.concat([received, chunk]);
         if (received.length < 2 || received.length < received.readUInt16BE(0) + 2) return;
@@ -51,6 +54,7 @@ export async function dnsAttempt(
         }
         socket.destroy();
       });
+
       socket.write(query);
     });
 }

@@ -61,7 +61,9 @@ export async function nextLeader(
     );
     return atMs === "never" ? atMs : { atMs, identity: identity() };
   }
+
   if (signal.aborted) return "never";
+
   // A request to a hung member may block while the others elect a leader, so polls don't wait for
   // each other.
   const found = Promise.withResolvers<NextLeader>();
@@ -75,6 +77,7 @@ export async function nextLeader(
     if (identity !== "" && identity !== old && !isDeposed)
       found.resolve({ atMs: clock.monotonic(), identity });
   };
+
   const timer = clock.setInterval(() => void poll(), PERIOD_MS);
   const aborted = untilAborted(signal).then(() => "never" as const);
   return Promise.race([found.promise, aborted]).finally(() => timer.cancel());

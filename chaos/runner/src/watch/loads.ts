@@ -38,10 +38,12 @@ export async function countingWriter(
   });
   const metadata = { name, namespace: NAMESPACE, labels: { [EXPERIMENT_LABEL]: experiment } };
   await api.create(ConfigMaps, { metadata, data: { count: "0" } });
+
   let sent = 0;
   let key = "count";
   /** The last acknowledged count of each key. */
   const acknowledged = new Map<string, number>();
+
   return {
     async attempt(signal) {
       const count = ++sent;

@@ -26,6 +26,7 @@ test("a Prometheus probe succeeds if every value meets the criteria", async (t) 
     "scalar(5)": { status: "success", data: { resultType: "scalar", result: [1, "5"] } },
     "up{": { status: "error", errorType: "bad_data", error: "parse error" },
   };
+
   const server = createServer((request, response) => {
     const url = new URL(request.url!, "http://x");
     paths.push(url.pathname);
@@ -34,12 +35,14 @@ test("a Prometheus probe succeeds if every value meets the criteria", async (t) 
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => server.close());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/prometheus/`;
+
   const probeOnce = async (query: string, criteria: "==" | "!=" | ">", value: number) =>
     (
       await prometheusAttempt({ url, query, criteria, value }, {
         connectHttp: createHttpConnection,
       } as RequestDeps)
     )(signal);
+
   await probeOnce("up", "==", 1);
   await probeOnce("scalar(5)", ">", 4);
   await assert.rejects(probeOnce("some", "==", 1), /some is 0, and not == 1/);
@@ -55,12 +58,14 @@ test("a condition is read as kubectl wait does it", async () => {
     { metadata: { name: "a" }, status: { conditions: [{ type: "Available", status: "True" }] } },
     { metadata: { name: "b" }, status: { conditions: [{ type: "Available", status: "False" }] } },
   ];
+
   const listed: unknown[] = [];
   const list = async (type: unknown) => {
     listed.push(type);
     return { items };
   };
   const api = { list } as unknown as ApiClient;
+
   const probe = { name: "p", interval: "1s", timeout: "1s", when: [] };
   const probeOnce = async (name?: string) => {
     const condition = {
@@ -72,6 +77,7 @@ test("a condition is read as kubectl wait does it", async () => {
     };
     return (await probeAttempt({ ...probe, condition }, { api } as unknown as RequestDeps))(signal);
   };
+
   await probeOnce("a");
   await assert.rejects(probeOnce(), /b: Available is False/);
   await assert.rejects(probeOnce("c"), /there is no deployments "c"/);
@@ -99,10 +105,13 @@ test("a Service name resolves to a socket to its cluster IP, or to a forwarded p
     serviceUrls,
     openTunnel: async (address: string) => `socket to ${address}`,
   } as unknown as RequestDeps;
+
   const openTunnel = (url: string) =>
     reachableUrl(url, requests).then(({ url: { href }, socketPath }) => socketPath ?? href);
+
   assert.equal(await openTunnel("http://web.shop:8080/"), "socket to 10.96.0.7:8080");
   assert.equal(await openTunnel("http://web.shop/"), "socket to 10.96.0.7:80");
+
   spec.clusterIP = "None";
   assert.equal(
     await openTunnel("http://web.shop.svc:9090/health?x=1"),

@@ -13,6 +13,7 @@ test("pods of a node that recovers before they are replaced count as replaced", 
   const view = new ClusterView({ clock, random: seededRandom(1), log: silentLogger, api });
   const abortController = new AbortController();
   t.after(() => abortController.abort());
+
   const owner = {
     apiVersion: "apps/v1",
     kind: "ReplicaSet",
@@ -30,6 +31,7 @@ test("pods of a node that recovers before they are replaced count as replaced", 
     { type: "merge", body: { status: ready } },
     { namespace: "default", subresource: "status" },
   );
+
   await view.start(abortController.signal);
   const observer = new RecoveryObserver({
     clock,
@@ -47,9 +49,11 @@ test("pods of a node that recovers before they are replaced count as replaced", 
     kind: "once",
     run: async () => ({ message: "", atMs: 0 }),
   });
+
   watched.injected(clock.now());
   clock.advance(5000);
   watched.healed();
+
   const { rescheduledMs } = await observer.results();
   assert.equal(rescheduledMs, clock.monotonic());
 });

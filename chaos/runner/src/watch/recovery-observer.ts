@@ -60,8 +60,10 @@ export class RecoveryObserver {
         old: await findLeader(component, this.deps),
       })),
     );
+
     this.losses ??= new NodeLosses(clock, view.nodes, over);
     this.losses.expect(hits.nodes);
+
     const healed = new AbortController();
     const ended = AbortSignal.any([healed.signal, over]);
     const injected = Promise.withResolvers<number | undefined>();
@@ -69,6 +71,7 @@ export class RecoveryObserver {
     over.addEventListener("abort", () => injected.resolve(undefined), { once: true });
     for (const { component, old } of leaders)
       this.elections.push(this.election(component, old, injected.promise, ended));
+
     if (hits.nodes.length + hits.pods.length > 0) {
       const pods = () => view.pods.lister.list();
       this.replacements.expect(pods(), hits);
@@ -86,6 +89,7 @@ export class RecoveryObserver {
           view.when(view.pods, () => this.replacements.areReady(pods()), over),
         );
     }
+
     const isLost = (name: string) =>
       !isConditionTrue(view.nodes.lister.get(name)?.status?.conditions, "Ready");
     // A status that was NotReady before the fault doesn't show that it was detected.
@@ -99,6 +103,7 @@ export class RecoveryObserver {
         ),
       );
     }
+
     return {
       injected: (unixMs) => {
         const atMs = clock.monotonic() - (clock.now() - unixMs);

@@ -45,6 +45,7 @@ async function runCheck(
   const timedOut = new AbortController();
   const timer = deps.clock.setTimeout(() => timedOut.abort(), durationToMs(timeout));
   const signal = AbortSignal.any([deps.signal, timedOut.signal]);
+
   try {
     await (job
       ? runJob(name, job, { ...deps, signal })
@@ -64,6 +65,7 @@ async function runCheck(
         ...output,
       };
     }
+
     if (!timedOut.signal.aborted)
       return {
         kind: "unproven",
@@ -88,6 +90,7 @@ async function runJob(
 ): Promise<void> {
   const { clock, requests, progress, signal } = deps;
   const { api } = requests;
+
   const name = `chaos-check-${check}-${clock.now().toString(36)}`;
   const template = {
     ...spec.template,
@@ -97,6 +100,7 @@ async function runJob(
     metadata: { name, namespace },
     spec: { backoffLimit: 0, ...spec, template },
   });
+
   const pods = async () =>
     (await api.list(Pods, { namespace, labelSelector: `batch.kubernetes.io/job-name=${name}` }))
       .items;

@@ -35,11 +35,13 @@ export function describeInjection(injection: Injection): FaultClause {
   const target = id.includes("/") ? name : what;
   if (injection.kind === "once")
     return { conjunction: "when", subject: target, predicate: injection.predicate ?? "was killed" };
+
   const during = (subject: string, predicate: string): FaultClause => ({
     conjunction: "while",
     subject,
     predicate,
   });
+
   const { kind } = injection.fault;
   if (kind?.$case === "network") {
     if (kind.value.lossPermille !== ALL_PACKETS_PERMILLE)
@@ -50,6 +52,7 @@ export function describeInjection(injection: Injection): FaultClause {
       !what.startsWith(`network between ${name} and `) &&
       !what.startsWith(`network between ${id} and `);
     if (isShape) return during("the network", what.replace(/^network/, "was partitioned"));
+
     const others = peers
       .filter((peer) => peer !== id)
       .map(withoutNamespace)
@@ -59,6 +62,7 @@ export function describeInjection(injection: Injection): FaultClause {
       others.length > 0 ? `was partitioned from ${enumerate(others)}` : "was partitioned",
     );
   }
+
   if (kind?.$case === "volume") return during(name, "had disk faults");
   if (kind?.$case === "power")
     return {

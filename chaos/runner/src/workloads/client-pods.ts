@@ -66,6 +66,7 @@ export class ClientPods {
     const values = await Promise.all(workload.env.map((variable) => this.valueOf(variable)));
     for (const [i, variable] of workload.env.entries())
       this.variables.set(variable.name, Buffer.from(values[i] ?? "", "base64").toString());
+
     const data = Object.fromEntries([
       ...values.map((value, i) => [envKey(i), value]),
       ...(workload.files ?? []).map((file, i) => [
@@ -76,11 +77,13 @@ export class ClientPods {
     const clusterDns = workload.image
       ? ""
       : ((await api.get(Services, "kube-dns", { namespace })).spec?.clusterIP ?? "");
+
     await this.delete(); // what a crashed run has left
     await api.create(Secrets, {
       metadata: { name, namespace, labels: ownerLabels(experiment, workload) },
       data,
     });
+
     for (let client = 0; client < workload.clients; client++) {
       const desired = clientPod(workload, client, {
         experiment,

@@ -184,11 +184,13 @@ export class WorkloadClient {
     replica?: Replica,
   ): Promise<Completion> {
     const { model, onProtocolError } = this.options;
+
     const abandon = (error: string): Completion => {
       this.hangUp();
       this.restartAtMs = this.clock.monotonic() + RESTART_DELAY_MS;
       return { type: "info", value: invocation.value, error };
     };
+
     const next = await raceTimeout(this.clock, limitMs, events.next());
     if (!next)
       return abandon(
@@ -201,6 +203,7 @@ export class WorkloadClient {
         this.crash = withLastLine(`${this.name} crashed (${reason})`, this.log);
       return abandon(withLastLine(`the client is gone (${reason})`, this.log));
     }
+
     try {
       return parseCompletion(next.value.fields, this.index, invocation, model, replica);
     } catch (error) {

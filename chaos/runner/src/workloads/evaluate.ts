@@ -43,6 +43,7 @@ export function evaluateWorkload(
     const { writes, downtimeMs } = verdict;
     return { ...result, writes, downtimeMs, anomalies: [], unproven: [violation] };
   }
+
   const anomalies = explained(verdict.anomalies, context);
   const isTolerated = ({ kind, period }: Anomaly) =>
     kind === "lost" &&
@@ -50,6 +51,7 @@ export function evaluateWorkload(
     period.toMs - period.fromMs < durationToMs(context.expect.dataLoss ?? "0s");
   const tolerated = anomalies.find(isTolerated);
   const toleratedLoss = tolerated?.summary;
+
   // A database that loses everything would otherwise pass, as long as the workload is younger than
   // the limit.
   const firstWrite = history.find(
@@ -57,6 +59,7 @@ export function evaluateWorkload(
   );
   const isOpenEnded = firstWrite !== undefined && tolerated?.operations.includes(firstWrite);
   const openEnded = `${toleratedLoss}, including its first, so older data may be lost too; wait longer than dataLoss before the first fault`;
+
   return {
     ...result,
     ...verdict,

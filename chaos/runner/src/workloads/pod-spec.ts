@@ -64,6 +64,7 @@ export function clientPod(workload: WorkloadSpec, client: number, context: PodCo
     : getInstallDirs(install).map((path, i) => ({ name: `host-${i}`, path }));
   const items = files.map((file, i) => ({ key: fileKey(i), path: basename(file) }));
   const hasFiles = files.length > 0;
+
   const container = {
     name: CONTAINER,
     image: image ?? WORKLOAD_IMAGE,
@@ -82,6 +83,7 @@ export function clientPod(workload: WorkloadSpec, client: number, context: PodCo
       ...(hasFiles ? [{ name: "files", mountPath: FILES_DIRECTORY }] : []),
     ],
   };
+
   return {
     metadata: {
       name: `${name}-${client}`,

@@ -58,6 +58,7 @@ export function parseCompletion(
   if (fields["index"] !== index)
     throw new ProtocolError(`expected the index ${index}, but got ${brief(fields)}`);
   const type = fields["type"] === "ok" ? "ok" : fields["type"] === "fail" ? "fail" : "info";
+
   // A client that ignores `replica` reads the primary each time, and all replicas would seem to
   // agree.
   if (replica && type === "ok" && fields["node"] !== replica.ip) {
@@ -65,12 +66,14 @@ export function parseCompletion(
       `expected the node ${replica.ip} for a read of that replica, but got ${brief(fields)}`,
     );
   }
+
   const isList = model === "set" || (model === "queue" && invocation.f === "read");
   const hasResult = type === "ok" && (invocation.f === "read" || invocation.f === "dequeue");
   const text = (name: "error" | "node" | "term") => {
     const value = fields[name] ?? "";
     return value === "" ? {} : { [name]: brief(value) };
   };
+
   return {
     type,
     value: hasResult ? resultOf(fields, isList) : invocation.value,

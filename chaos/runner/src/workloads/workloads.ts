@@ -87,6 +87,7 @@ export class Workloads {
   ): Promise<Checked> {
     const { deps, workloads } = this;
     const { checks, expect } = this.experiment.spec;
+
     await Promise.all(
       workloads.map(async (workload) => {
         if (recovery)
@@ -101,6 +102,7 @@ export class Workloads {
           );
       }),
     );
+
     const context = this.context(injectedMs);
     const results = workloads.map((workload) => evaluateWorkload(workload, context, steadyMs));
     const findings = [

@@ -43,10 +43,12 @@ export class HostActor {
     this.dashboard?.boost();
     const { clock } = this.view;
     const atMs = clock.now();
+
     if (target.startsWith("pod/")) {
       const [, namespace = "", name = ""] = target.split("/");
       const pod = await this.api.get(Pods, name, { namespace }).catch(ignoreNotFound);
       if (!pod?.spec.nodeName) throw new UsageError(`no container of ${target} is running`);
+
       // A mirror pod's UID differs from that of its static pod.
       const uid =
         pod.metadata.annotations?.["kubernetes.io/config.mirror"] ?? pod.metadata.uid ?? "";
@@ -59,10 +61,12 @@ export class HostActor {
       });
       return { components: [], message, atMs };
     }
+
     const found = await this.view.findTarget(target);
     if (found.kind === "unknown") throw new UsageError(found.why);
     if (found.kind === "node")
       throw new UsageError(`${found.name} is a separate host: power it off or on there`);
+
     const reply = await actOnComponents(this.hosts.all(), found.components, action);
     const targets = reply.components.map(
       ({ node, component }): Key => `process/${node}/${component}`,

@@ -39,6 +39,7 @@ test("the status of hosts and components comes from the API, unless an agent rep
       ["madrid", "worker", "10.61.2.2", "unreachable"],
     ],
   );
+
   const paused = NodeComponent.create({
     component: "kubelet",
     state: NodeComponent_State.PAUSED,
@@ -49,6 +50,7 @@ test("the status of hosts and components comes from the API, unless an agent rep
     pod({ component: "etcd" }, "berlin", "False"),
     pod({}, "berlin", "True"),
   ];
+
   assert.deepEqual(
     mergeComponents({
       nodes,

@@ -51,10 +51,12 @@ export async function startControlServer(
   mkdirSync(CLUSTER, { recursive: true });
   rmSync(join(CLUSTER, "admin.conf"), { force: true });
   symlinkSync(ADMIN, join(CLUSTER, "admin.conf"));
+
   const access = loadKubeconfig(ADMIN, readFile);
   const api = createClient({ ...deps, readFile }, { ...access, userAgent: "flotilla" });
   const hosts = new Hosts(api, deps.clock, self, dirname(socket));
   const view = new ClusterView(deps, api, hosts);
+
   const faults = new FaultLeases({
     ...deps,
     pinTarget: (fault) => pinTarget(fault, view.findTarget),
@@ -65,6 +67,7 @@ export async function startControlServer(
   const actor = new HostActor(api, view, faults);
   const dashboard = await openDashboard(actor);
   actor.dashboard = dashboard;
+
   const tunnels = new TunnelSockets(dirname(socket), directServer);
   rmSync(socket, { force: true });
   const server = await startServer({
@@ -76,6 +79,7 @@ export async function startControlServer(
       ),
     ],
   });
+
   return {
     async stop() {
       await faults.healAll();
@@ -99,6 +103,7 @@ function controlBackend(
 ): ControlBackend {
   const { clock } = view;
   const { leases } = actor;
+
   return {
     clock,
     faults: { leases },
@@ -109,6 +114,7 @@ function controlBackend(
       const snapshot = await view.snapshot().catch((error: Error) => {
         throw advice ? new UsageError(`${error.message}\n${advice}`, { cause: error }) : error;
       });
+
       // An active fault may be why a kubelet is unreachable.
       const kubeletWarnings =
         (await leases.list()).length > 0 ? [] : await unreachableKubeletWarnings(snapshot.nodes);

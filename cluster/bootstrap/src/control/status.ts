@@ -57,6 +57,7 @@ export function mergeComponents({ nodes, pods, leaders, reported }: ClusterSnaps
     restarts: 0,
     pid: 0,
   }));
+
   const others = pods.flatMap((pod) => {
     const component = nameOf(pod);
     const node = pod.spec?.nodeName;
@@ -68,10 +69,12 @@ export function mergeComponents({ nodes, pods, leaders, reported }: ClusterSnaps
     );
     return [{ component, node, state, restarts, pid: 0 }];
   });
+
   const rank = (component: string) =>
     (COMPONENT_ORDER.indexOf(component) + COMPONENT_ORDER.length + 1) %
     (COMPONENT_ORDER.length + 1);
   const fromApi = [...others, ...kubelets];
+
   const fromAgents = [...reported].flatMap(([node, components]) =>
     components.map(({ component, state, restarts, pid }) => {
       const isUnready = fromApi.some(
@@ -86,6 +89,7 @@ export function mergeComponents({ nodes, pods, leaders, reported }: ClusterSnaps
       };
     }),
   );
+
   const isReported = ({ node, component }: (typeof fromApi)[number]) =>
     reported.get(node)?.some((each) => each.component === component);
   return [...fromAgents, ...fromApi.filter((each) => !isReported(each))]

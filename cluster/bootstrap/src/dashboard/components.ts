@@ -52,6 +52,7 @@ class KubeletHeartbeats {
  */
 export function componentCollector({ clock, live, nodes }: Sources): Collector<MultiHostCluster> {
   const kubelets = new KubeletHeartbeats(clock);
+
   return {
     name: "components",
     watchedMs: 1000,
@@ -63,6 +64,7 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
         api.list(Pods, STATIC_PODS),
         kubelets.poll(api),
       ]);
+
       const existing = new Set<Key>();
       const set = <T extends "node" | "process">(
         key: Key<T>,
@@ -71,6 +73,7 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
         existing.add(key);
         live.set(key, entry);
       };
+
       cluster.spec.nodes = buildNodeStatuses(all.items).map(({ name, role, address }) => ({
         name,
         address,
@@ -82,12 +85,14 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
         set(`node/${name}`, { role, address, state: "running", ...nodeState });
         set(`process/${name}/kubelet`, { state: kubelets.stateOf(name), pid: 0, restarts: 0 });
       }
+
       for (const pod of pods.items) {
         const key: Key<"process"> = `process/${pod.spec.nodeName}/${pod.metadata.labels?.["component"]}`;
         const before = live.get(key);
         const entry = entryOf(pod);
         set(key, entry);
         if (!before || before.restarts >= entry.restarts) continue;
+
         const finishedAt = Date.parse(
           pod.status?.containerStatuses?.[0]?.lastState?.terminated?.finishedAt ?? "",
         );
@@ -104,6 +109,7 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
           pid: 0,
         });
       }
+
       for (const type of ["node", "process"] as const) {
         for (const [key] of [...listEntries(live.table, type)])
           if (!existing.has(key)) live.delete(key);

@@ -23,6 +23,7 @@ function fakeActor(done: string[]) {
       metadata: { name },
       status: { addresses: [{ type: "InternalIP", address: `10.0.0.${at + 1}` }] },
     } as never);
+
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
   const effect = async () => ({ hits: 3, text: "3 packets lost" });
   const leases = new FaultLeases({
@@ -36,6 +37,7 @@ function fakeActor(done: string[]) {
     pinTarget: async (fault) => fault,
     save() {},
   });
+
   const actor = {
     api,
     leases,

@@ -52,6 +52,7 @@ export async function firstStart(deps: HostDeps, layout: HostLayout, node: PodNo
   } = node;
   const isControlPlane = ordinal.role === "control-plane";
   const isFirst = isControlPlane && ordinal.number === 0;
+
   // Other nodes may have joined since `init` was interrupted, so resume with the existing files.
   const isResuming = existsSync(INIT_MARKER);
   if (isResuming || (isFirst && !(await clusterExists(deps.clock, node.otherControlPlanes)))) {
@@ -90,6 +91,7 @@ export async function firstStart(deps: HostDeps, layout: HostLayout, node: PodNo
       ignored: [BRIDGE_CHECK],
     });
   }
+
   replaceFile(MEMBER_MARKER, "");
 }
 

@@ -23,6 +23,7 @@ export interface Addresses {
 export function natScript({ range, self, others }: Addresses): string {
   const map = (name: string, pairs: readonly (readonly [string, string])[]) =>
     `map ${name} { type ipv4_addr : ipv4_addr; ${pairs.length > 0 ? `elements = { ${pairs.map((pair) => pair.join(" : ")).join(", ")} }; ` : ""}}`;
+
   return `table ip ${TABLE} {
 }
 delete table ip ${TABLE}

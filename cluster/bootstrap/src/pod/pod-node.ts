@@ -73,10 +73,12 @@ export async function startPodNode(
   const ordinal = parseOrdinal(name);
   if (!ordinal)
     throw new Error(`"${name}" is not a pod name from a StatefulSet of Flotilla's Helm chart`);
+
   const layout = hostLayout(name);
   const range = flags["node-cidr"];
   const address = getNodeAddress(range, ordinal);
   const network = await startNetwork(deps, flags, { name, range, address });
+
   const running: Component[] = [];
   const wireAddress = (stable: string) =>
     network.others.find((other) => other.stable === stable)?.pod ?? stable;
@@ -84,6 +86,7 @@ export async function startPodNode(
     void running.push(
       await createSupervisor(layout, name, { ...deps, wireAddress }, dashboardOptions(flags)),
     );
+
   const node = {
     name,
     address,
@@ -104,6 +107,7 @@ export async function startPodNode(
     await installNode(layout, deps.dist);
     await supervise();
   } else await firstStart({ ...deps, supervise }, layout, node);
+
   const isFirst = ordinal.role === "control-plane" && ordinal.number === 0;
   const stopSync = isFirst
     ? syncJoinCredentials(deps, () => readJoinCredentials(flags["join-dir"]))

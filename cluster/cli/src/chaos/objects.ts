@@ -50,10 +50,12 @@ export async function chaosObjects(
   api: ApiClient,
 ): Promise<{ kind: string; name: string; state: string }[]> {
   const { items } = await api.list(CustomResourceDefinitions, { resourceVersion: "0" });
+
   // The steps of a workflow are shown by the workflow itself.
   const kinds = items.filter(
     ({ spec }) => spec.group === GROUP && spec.names.kind !== "WorkflowNode",
   );
+
   const lists = await Promise.all(
     kinds.map(async ({ spec }) => {
       const { kind, plural } = spec.names;
@@ -74,5 +76,6 @@ export async function chaosObjects(
       });
     }),
   );
+
   return lists.flat();
 }

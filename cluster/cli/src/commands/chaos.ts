@@ -241,6 +241,7 @@ function authoringCommands(chaos: Command, context: Context): void {
         "recovery",
         "experiment",
       ];
+
       process.exitCode = await runChaos(context.hostEnv.dist, [
         "--new",
         ...(file ? [`--output=${resolve(file)}`] : []),
@@ -337,8 +338,10 @@ function objectCommands(chaos: Command, context: Context): void {
           context.printErr(`Objects can't be listed: ${error.message}\n`);
           return [];
         });
+
         if (settings.output === "json")
           return context.print(`${JSON.stringify({ experiments, faults, objects }, null, 2)}\n`);
+
         const sections = [
           experiments.length > 0
             ? table([

@@ -119,6 +119,7 @@ function instanceCommands(cloud: Command, call: CloudCall): void {
           `${created.name} (${created.id}) runs in ${created.zone}. Its node will be Ready soon\n`,
       ),
     );
+
   const act = (verb: "stop" | "start" | "delete", summary: string, done: string) =>
     common(cloud.command(`${verb} <instance>`))
       .summary(summary)
@@ -138,6 +139,7 @@ function instanceCommands(cloud: Command, call: CloudCall): void {
           () => `${id} ${done}\n`,
         ),
       );
+
   act("stop", "stop an instance", "is stopped");
   act("start", "start a stopped instance", "starts");
   act("delete", "remove an instance with its data, without draining its node", "is deleted");

@@ -39,6 +39,7 @@ export function clusterCommands(program: Command, context: Context): void {
 async function down(context: Context, options: any): Promise<void> {
   const settings = readSettings(options, context.hostEnv);
   const clusters = clustersIn(dirname(settings.stateDir));
+
   // Otherwise the container would keep running without a cluster.
   if (!options.name && context.hostEnv.removal) {
     throw new UsageError(
@@ -55,14 +56,17 @@ async function down(context: Context, options: any): Promise<void> {
       "this host belongs to a multi-host cluster; leave it with `flotilla reset`. To delete a local cluster, specify its --name",
     );
   }
+
   context.selected.cluster = settings.name;
   const ownership = readOwnership(settings.stateDir, CLUSTER_DIRECTORY);
   if (ownership === "foreign")
     throw new ForeignDirectoryError(settings.stateDir, CLUSTER_DIRECTORY);
+
   const existed = clusterExists(settings);
   const warnings = await removeContexts(settings, existed, context.clock);
   if (existed) context.printErr(" • Deleting nodes, containers and data\n");
   if (ownership === "owned") warnings.push(...(await runRemoval(settings, context.hostEnv)));
+
   for (const warning of warnings) context.printErr(`Warning: ${warning}\n`);
   context.printErr(
     existed

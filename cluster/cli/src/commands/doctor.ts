@@ -28,6 +28,7 @@ export function doctorCommand(program: Command, context: Context): void {
         context.hostEnv,
       );
       context.selected.cluster = settings.name;
+
       const { report, hasErrors } = await runDoctor(
         settings,
         context.hostEnv,

@@ -14,6 +14,7 @@ import { buildUpConfig } from "./up.ts";
 /** Adds the command `export logs`. */
 export function exportCommands(program: Command, context: Context): void {
   const group = program.command("export").summary("Export logs for a bug report");
+
   common(group.command("logs [dir]"))
     .summary("Write the cluster's logs and state to a directory")
     .description(
@@ -24,12 +25,14 @@ export function exportCommands(program: Command, context: Context): void {
       const settings = readSettings(options, hostEnv);
       if (await targetsHostCluster(options, settings))
         throw new UsageError("this command is not supported on multi-host clusters yet");
+
       context.selected.cluster = settings.name;
       if (!hasClusterFiles(settings.stateDir)) {
         throw new Error(
           `there is no cluster "${settings.name}". If you can't create one, check this host with: flotilla doctor`,
         );
       }
+
       const dir =
         requestedDir === undefined
           ? mkdtempSync(join(hostEnv.hostWorkspace ? WORKSPACE : tmpdir(), "flotilla-logs-"))
@@ -47,12 +50,14 @@ export function exportCommands(program: Command, context: Context): void {
         doctor,
         proxies: Object.values(hostEnv.proxies),
       });
+
       if (!checkedForSecrets)
         context.printErr(
           "Warning: without the API, the components' logs and manifests were not searched for the values of Secrets.\n",
         );
       if (settings.output === "json")
         return context.print(`${JSON.stringify({ dir, files, missing }, null, 2)}\n`);
+
       for (const line of missing) context.printErr(`Not exported: ${line}\n`);
       context.printErr(`Exported ${files} files of cluster "${settings.name}" to:\n`);
       context.print(`${dir}\n`);

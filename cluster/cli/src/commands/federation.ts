@@ -67,6 +67,7 @@ export function federationCommands(program: Command, context: Context): void {
   const federation = program
     .command("federation")
     .summary("Manage several clusters through one API (up --federation; experimental)");
+
   memberOptions(federation.command("join <cluster>"))
     .summary("add a cluster to the federation")
     .option("--cluster-provider <name>", "provider of the cluster; placements can select it")
@@ -86,6 +87,7 @@ export function federationCommands(program: Command, context: Context): void {
         ...(region ? { region } : {}),
         ...(zones ? { zones } : {}),
       };
+
       const problem = await withApi(clock, dir, ({ api }) =>
         withKubeconfig(clock, file, options.clusterContext, (member) =>
           join(clock, api, { api: member.api, server }, { name, ...location }),
@@ -97,6 +99,7 @@ export function federationCommands(program: Command, context: Context): void {
         );
       print(`cluster(${name}) is joined successfully\n`);
     });
+
   memberOptions(federation.command("unjoin <cluster>"))
     .summary(
       "remove a cluster from the federation, and delete the objects that the federation created in it",
@@ -108,6 +111,7 @@ export function federationCommands(program: Command, context: Context): void {
         throw new Error(
           `cluster(${name}) is leaving, but still has objects of the federation: kubectl get works -n karmada-es-${name}`,
         );
+
       try {
         await withKubeconfig(
           clock,

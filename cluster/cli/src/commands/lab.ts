@@ -47,6 +47,7 @@ export function labCommands(program: Command, context: Context): void {
   const lab = program
     .command("lab")
     .summary("Learn with guided labs: predict, break, observe, explain");
+
   for (const { usage, summary, offline } of COMMANDS) {
     const command = common(lab.command(usage))
       .summary(summary)
@@ -71,6 +72,7 @@ export function labCommands(program: Command, context: Context): void {
         count(1, 86_400),
         60,
       );
+
     command.action(async (...actionArgs) => {
       const options = actionArgs.at(-2);
       const args = [actionArgs.slice(0, -2)]
@@ -79,12 +81,14 @@ export function labCommands(program: Command, context: Context): void {
       const run = async () => {
         process.exitCode = await spawnLabRunner(context, name, args, options);
       };
+
       const hints = containerCommands(context.hostEnv, "");
       if (name === "start" && hints) {
         context.printErr(
           `In a shell of the container, commands are shorter, and kubectl knows the lab's namespace: ${hints.shell}\n\n`,
         );
       }
+
       if (offline) return run();
       return withControl(context, options, ({ settings }) => {
         if (isMultiHost(settings))

@@ -34,6 +34,7 @@ export function nextSteps(started: StartedCluster, command: string, removal?: st
   const kubectl = removal ? command.replace(/flotilla$/, "kubectl") : "kubectl";
   // A TTY would change the line endings.
   const saveKubeconfig = `  ${command.replace(/compose( -p \S+)? exec/, "$& -T").replace(" -it ", " ")} kubeconfig${flag} > kubeconfig.yaml      # for kubectl outside of the container`;
+
   const forPods = [
     `  ${kubectl} get nodes -o wide`,
     `  ${kubectl} create deployment web --image=IMAGE`,
@@ -46,6 +47,7 @@ export function nextSteps(started: StartedCluster, command: string, removal?: st
     `  ${kubectl} get clusters`,
     `  ${command} status${flag}`,
   ];
+
   return [
     "",
     `Cluster "${name}" is up after ${elapsedSeconds.toFixed(1)} s: ${kubeconfig.server}${removal ? "" : `, context ${kubeconfig.context} in ${file}`}`,

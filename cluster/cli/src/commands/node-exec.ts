@@ -110,6 +110,7 @@ async function runOnNode(
     argv.length === 0 ? ["/bin/sh"] : argv.length === 1 ? ["/bin/sh", "-c", ...argv] : argv;
   const size = () => ({ columns: stdout.columns, rows: stdout.rows });
   const terminal = stdin.isTTY && stdout.isTTY ? size() : undefined;
+
   const channel = new Channel(`unix://${agentSocket}`, { clock });
   const streams = {
     stdin,
@@ -121,10 +122,12 @@ async function runOnNode(
     { command, env: { PATH: hostEnv.path, TERM: "xterm-256color" }, terminal },
     streams,
   );
+
   if (terminal) {
     stdin.setRawMode(true); // the terminal on the node handles Ctrl-C and echoes
     stdout.on("resize", () => running.resize(size()));
   }
+
   try {
     return await running.exitCode;
   } catch (error) {

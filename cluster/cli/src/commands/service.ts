@@ -24,6 +24,7 @@ export function serviceCommand(program: Command, context: CommandContext): void 
           name,
           colocated: false,
         });
+
         if (settings.output === "json") context.print(`${JSON.stringify({ urls })}\n`);
         else if (options.url) context.print(`${urls.join("\n")}\n`);
         else {

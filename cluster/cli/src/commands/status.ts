@@ -48,6 +48,7 @@ export function statusCommands(program: Command, context: CommandContext): void 
 function toJson(status: StatusReply): object {
   const { config, state, server, nodes, components, warnings } = status;
   const groups = hollowGroups(status);
+
   return {
     name: config?.name,
     state,
@@ -106,6 +107,7 @@ function toText(status: StatusReply): string {
     );
     return [pool, zone || "-", `${ready}/${nodes}`, counts.join(", "), String(pods)];
   });
+
   const components = status.components.map((c) => [
     `${c.component}@${c.node}`,
     c.pid ? String(c.pid) : "-",
@@ -113,6 +115,7 @@ function toText(status: StatusReply): string {
     String(c.restarts),
     c.leader ? "leader" : "",
   ]);
+
   return [
     `Cluster "${status.config?.name}" (${status.state}), API at ${status.server}${services && `, Services at ${services}`}\n`,
     status.config?.registry ? `Registry: localhost:${status.config.registry}\n` : "",

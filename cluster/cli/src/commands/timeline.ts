@@ -33,9 +33,11 @@ export function timelineCommand(program: Command, context: Context): void {
         const sinceMs = parseDuration(options.since);
         if (sinceMs === undefined || sinceMs <= 0)
           throw new UsageError(`--since "${options.since}": use a duration such as 30s or 1h`);
+
         checkUnlocked(settings);
         const { url } = await control.call(ControlService.dashboard, { once: true });
         const from = context.clock.now() - sinceMs;
+
         if (options.save) {
           writeOutputFile(
             options.save,
@@ -44,6 +46,7 @@ export function timelineCommand(program: Command, context: Context): void {
           );
           return context.print(`Saved. Open it in a browser: ${resolve(options.save)}\n`);
         }
+
         const { events } = JSON.parse(await fetchDashboard(url, `history?from=${from}`)) as {
           events: TimelineEvent[];
         };

@@ -198,6 +198,7 @@ async function up(
   }
   if (options.allowHostAccess && !options.from)
     throw new UsageError("--allow-host-access needs --from");
+
   const config = buildUpConfig(
     context,
     readSettings(options, context.hostEnv).name,
@@ -214,6 +215,7 @@ async function up(
       `a Compose project has one cluster, because it only publishes the ports of that one. For another, start a second project on the host, with other ports in ${config.name}.env (see docs/guides/docker.md): docker compose -p ${config.name} --env-file ${config.name}.env up --wait`,
     );
   }
+
   await withControl(
     context,
     options,
@@ -230,6 +232,7 @@ async function up(
         : control.callWithProgress(ControlService.up, request, display(context));
       const failure = await call.catch((error) => error);
       if (failure && !clusterExists(settings)) throw failure;
+
       // The kubeconfig is also written if some nodes did not become ready in time, because the user
       // needs kubectl to find out why.
       const kubeconfig = await control.call(ControlService.kubeconfig, {}).catch((error) => {
@@ -237,6 +240,7 @@ async function up(
       });
       const file = await addContext(settings, kubeconfig.yaml, context.clock);
       if (failure) throw failure;
+
       const elapsedSeconds = (context.clock.monotonic() - startMs) / 1000;
       // Users may have removed the proxy for Ingresses.
       const ingress = { namespace: "kube-system", name: "ingress", colocated: false };
@@ -248,6 +252,7 @@ async function up(
         ControlService.dashboard,
         { once: false },
       );
+
       if (settings.output === "json") {
         const result = {
           name: settings.name,
@@ -262,6 +267,7 @@ async function up(
         context.print(`${JSON.stringify(result, null, 2)}\n`);
         return;
       }
+
       const started = {
         name: settings.name,
         kubeconfig,

@@ -42,10 +42,12 @@ export function whyCommand(
         const { snapshot, found, warnings } = await withApi(session, (deps) =>
           explainTarget(deps, session, named, options.namespace),
         );
+
         if (session.settings.output === "json") {
           context.print(`${JSON.stringify(found.map(toJson), null, 2)}\n`);
           return;
         }
+
         for (const warning of warnings) context.print(`Warning: ${warning}\n`);
         const isHealthy =
           warnings.length === 0 && found.every(({ severity }) => severity === "fact");

@@ -60,6 +60,7 @@ async function ps(session: Session, options: PsOptions): Promise<void> {
     labelSelector: options.label ?? {},
     state,
   };
+
   const response = await session.call(Runtime.listContainers, { filter });
   const containers = newestFirst(response.containers)
     .filter(
@@ -67,6 +68,7 @@ async function ps(session: Session, options: PsOptions): Promise<void> {
         matches(options.name, each.metadata?.name) && matches(options.namespace, namespace(each)),
     )
     .slice(0, options.latest ? 1 : undefined);
+
   printList(session, options, {
     ids: containers.map(({ id }) => id),
     response: {
@@ -128,12 +130,14 @@ async function logs(
   { follow = false, previous, timestamps = false, tail, since }: LogsOptions,
 ) {
   const { clock } = session;
+
   if (!/^-?\d+$/.test(tail)) throw new Error(`invalid value "${tail}" for flag --tail`);
   const sinceMs =
     since === undefined
       ? 0
       : clock.now() - (parseDuration(since) ?? clock.now() - Date.parse(since));
   if (Number.isNaN(sinceMs)) throw new Error(`invalid value "${since}" for flag --since`);
+
   const { status } = await statusOf(session, id);
   const attempt = status.metadata?.attempt ?? 0;
   if (previous && attempt === 0)
@@ -141,6 +145,7 @@ async function logs(
   const path = previous
     ? status.logPath.replace(/\d+\.log$/, `${attempt - 1}.log`)
     : status.logPath;
+
   await session.streamLog(
     path,
     { follow, timestamps, sinceMs, ...(Number(tail) >= 0 && { tailLines: Number(tail) }) },
@@ -160,11 +165,14 @@ async function stats({ call, clock, print }: Session, id = ""): Promise<void> {
         filter: { id, podSandboxId: "", labelSelector: {} },
       })
     ).stats;
+
   const before = new Map((await sample()).map(({ attributes, cpu }) => [attributes?.id, cpu]));
   await sleep(clock, SAMPLE_MS);
+
   const rows = (await sample()).flatMap(({ attributes, cpu, memory, writableLayer }) => {
     const earlier = before.get(attributes?.id);
     if (!attributes || !cpu?.usageCoreNanoSeconds || !earlier?.usageCoreNanoSeconds) return [];
+
     const usedNs = cpu.usageCoreNanoSeconds.value - earlier.usageCoreNanoSeconds.value;
     const elapsedNs = Number(BigInt(cpu.timestamp) - BigInt(earlier.timestamp));
     const row = [
@@ -177,6 +185,7 @@ async function stats({ call, clock, print }: Session, id = ""): Promise<void> {
     ];
     return [row];
   });
+
   print(columns([["CONTAINER", "NAME", "CPU %", "MEM", "DISK", "INODES"], ...rows]));
 }
 
@@ -191,6 +200,7 @@ async function remove(session: Session, containerId: string, force = false): Pro
 
 export function addContainerCommands(program: Command, session: Session): void {
   const { call, print } = session;
+
   listCommand(program.command("ps").summary("List containers"))
     .option("-a, --all", "Show all containers")
     .option("--id <id>", "Filter by container id")
@@ -201,6 +211,7 @@ export function addContainerCommands(program: Command, session: Session): void {
     .option("--label <key=value>", "Filter by label", addLabel)
     .option("-l, --latest", "Show the most recently created container (includes all states)")
     .action((options: PsOptions) => ps(session, options));
+
   program
     .command("inspect <container-id...>")
     .summary("Display the status of one or more containers")
@@ -208,6 +219,7 @@ export function addContainerCommands(program: Command, session: Session): void {
     .action(async (ids: string[], { output }: { output: Format }) => {
       for (const id of ids) await inspect(session, id, output);
     });
+
   program
     .command("logs <container-id>")
     .summary("Fetch the logs of a container")
@@ -220,6 +232,7 @@ export function addContainerCommands(program: Command, session: Session): void {
       "Show logs since a timestamp (2013-01-02T13:23:37Z) or a duration (42m)",
     )
     .action((id: string, options: LogsOptions) => logs(session, id, options));
+
   program
     .command("exec <container-id> <command...>")
     .summary("Run a command in a running container")
@@ -240,10 +253,12 @@ export function addContainerCommands(program: Command, session: Session): void {
         await session.stream(url, { stdin, tty });
       },
     );
+
   program
     .command("stats [container-id]")
     .summary("List container(s) resource usage statistics")
     .action((id: string | undefined) => stats(session, id));
+
   program
     .command("stop <container-id...>")
     .summary("Stop one or more running containers")
@@ -259,6 +274,7 @@ export function addContainerCommands(program: Command, session: Session): void {
         print(`${containerId}\n`);
       }
     });
+
   program
     .command("rm <container-id...>")
     .summary("Remove one or more containers")

@@ -23,6 +23,7 @@ function namesOf({ repoTags, repoDigests }: Image): string[][] {
  */
 export function addImageCommands(program: Command, session: Session): void {
   const { call, print } = session;
+
   listCommand(
     program.command("images [repository]").aliases(["image", "img"]).summary("List images"),
   ).action(async (repository: string | undefined, options: ListOptions) => {
@@ -42,6 +43,7 @@ export function addImageCommands(program: Command, session: Session): void {
       ],
     });
   });
+
   program
     .command("inspecti <image...>")
     .summary("Return the status of one or more images")
@@ -56,6 +58,7 @@ export function addImageCommands(program: Command, session: Session): void {
         print(formatStructured({ status: image }, output));
       }
     });
+
   program
     .command("pull <image>")
     .summary("Pull an image from a registry")

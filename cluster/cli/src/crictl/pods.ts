@@ -42,6 +42,7 @@ async function list(session: Session, options: PodsOptions): Promise<void> {
     ({ metadata }) =>
       matches(options.name, metadata?.name) && matches(options.namespace, metadata?.namespace),
   );
+
   printList(session, options, {
     ids: pods.map(({ id }) => id),
     response: {
@@ -64,10 +65,12 @@ async function list(session: Session, options: PodsOptions): Promise<void> {
 
 export function addPodCommands(program: Command, session: Session): void {
   const { call, print } = session;
+
   const stop = async (podSandboxId: string) => {
     await call(Runtime.stopPodSandbox, { podSandboxId });
     print(`Stopped sandbox ${podSandboxId}\n`);
   };
+
   listCommand(program.command("pods").summary("List pods"))
     .option("--id <id>", "Filter by pod id")
     .option("--name <pattern>", "Filter by pod name regular expression pattern")
@@ -75,6 +78,7 @@ export function addPodCommands(program: Command, session: Session): void {
     .option("-s, --state <state>", "Filter by pod state", parseState)
     .option("--label <key=value>", "Filter by label", addLabel)
     .action((options: PodsOptions) => list(session, options));
+
   program
     .command("inspectp <pod-id...>")
     .summary("Display the status of one or more pods")
@@ -93,12 +97,14 @@ export function addPodCommands(program: Command, session: Session): void {
         print(formatStructured({ ...parseInfo(info), status: readable }, output));
       }
     });
+
   program
     .command("stopp <pod-id...>")
     .summary("Stop one or more running pods")
     .action(async (ids: string[]) => {
       for (const id of ids) await stop(id);
     });
+
   program
     .command("rmp <pod-id...>")
     .summary("Remove one or more pods")

@@ -22,6 +22,7 @@ export async function runCrictl(deps: CrictlDeps, argv: readonly string[]): Prom
     .enablePositionalOptions()
     .exitOverride()
     .configureOutput({ writeOut: deps.print, writeErr: deps.printErr });
+
   const endpoint = () =>
     (
       program.opts<{ runtimeEndpoint?: string }>().runtimeEndpoint ?? deps.defaultEndpoint()
@@ -32,6 +33,7 @@ export async function runCrictl(deps: CrictlDeps, argv: readonly string[]): Prom
   };
   for (const add of [addContainerCommands, addPodCommands, addImageCommands, addRuntimeCommands])
     add(program, session);
+
   try {
     await program.parseAsync([...argv], { from: "user" });
     return 0;

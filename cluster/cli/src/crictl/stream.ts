@@ -17,6 +17,7 @@ export async function streamCommand(
 ): Promise<void> {
   const { stdin, stdout, stderr } = process;
   const socket = await openChannel(url, { headers: {}, protocols: PROTOCOLS, tls: {} });
+
   const send = (channel: number, data: Uint8Array) =>
     socket.send(Buffer.concat([Buffer.of(channel), data]));
   const resize = () =>
@@ -24,6 +25,7 @@ export async function streamCommand(
       CHANNEL.resize,
       Buffer.from(JSON.stringify({ Width: stdout.columns, Height: stdout.rows })),
     );
+
   const isRaw = options.stdin && options.tty && stdin.isTTY;
   if (isRaw) stdin.setRawMode(true);
   if (options.tty && stdout.isTTY) {
@@ -34,6 +36,7 @@ export async function streamCommand(
     stdin.on("data", (data: Buffer) => send(CHANNEL.stdin, data));
     stdin.on("end", () => send(CHANNEL.close, Buffer.of(CHANNEL.stdin)));
   }
+
   let status: Status | undefined;
   for await (const message of socket.messages) {
     const data = message.subarray(1);
@@ -42,9 +45,11 @@ export async function streamCommand(
     else if (message[0] === CHANNEL.status && data.length > 0)
       status = readJson<Status>(Buffer.from(data).toString());
   }
+
   if (isRaw) stdin.setRawMode(false);
   if (options.stdin) stdin.destroy();
   if (status?.status === "Success") return;
+
   const code = status?.details?.causes?.find(({ reason }) => reason === "ExitCode")?.message;
   const reason = code
     ? `command terminated with exit code ${code}`

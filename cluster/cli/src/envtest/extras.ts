@@ -108,6 +108,7 @@ function componentsOf(
   server: ServerFlags,
 ): { name: string; user: string; group?: string; flags: string[] }[] {
   const singleInstance = ["--leader-elect=false", "--secure-port=0"];
+
   const controllerManager = {
     name: "kube-controller-manager",
     user: "system:kube-controller-manager",
@@ -119,6 +120,7 @@ function componentsOf(
       `--root-ca-file=${server["tls-cert-file"] || join(server["cert-dir"], "apiserver.crt")}`,
     ],
   };
+
   if (nodes === 0) return [controllerManager];
   return [
     controllerManager,

@@ -57,6 +57,7 @@ export function parseKeyRange(
       `too many arguments, only accept one argument when \`--${prefix ? "prefix" : "from-key"}\` is set`,
       BAD_ARGS,
     );
+
   const key = Buffer.from(first);
   const allKeys = first === "" && (prefix || fromKey);
   return {
@@ -160,6 +161,7 @@ export const keyCommands = {
 /** Adds get, put, del and compaction. */
 export function addKeyCommands(program: Command, add: Add): void {
   const { get, put, del } = keyCommands;
+
   get.options(
     add(
       program,
@@ -177,6 +179,7 @@ export function addKeyCommands(program: Command, add: Add): void {
       },
     ),
   );
+
   put.options(
     add(
       program,
@@ -190,6 +193,7 @@ export function addKeyCommands(program: Command, add: Add): void {
       },
     ),
   );
+
   del.options(
     add(
       program,
@@ -201,6 +205,7 @@ export function addKeyCommands(program: Command, add: Add): void {
       },
     ),
   );
+
   add(
     program,
     "compaction <revision>",

@@ -120,11 +120,13 @@ async function lock(
   const done = new AbortController();
   const expired = keepAlive(session, ID, done.signal);
   expired.catch(() => {}); // not awaited while a command runs
+
   const revoke = async () => {
     done.abort();
     // The lease has expired, or will without renewals.
     await client.call(LeaseService.leaseRevoke, { ID }).catch(() => {});
   };
+
   try {
     const acquired = client.call(
       LockService.lock,
@@ -140,9 +142,11 @@ async function lock(
       if (code !== 0) throw new CtlError(`exit status ${code}`);
       return;
     }
+
     const { kvs } = await client.call(KVService.range, RangeRequest.create({ key }));
     if (kvs.length === 0) throw new CtlError("lock lost on init");
     print(pairs(kvs));
+
     const stopped = untilAborted(interrupted).then(() => true);
     if (!(await Promise.race([stopped, expired.then(() => false)])))
       throw new CtlError("session expired");

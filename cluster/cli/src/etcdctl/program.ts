@@ -32,6 +32,7 @@ const GLOBAL: [flags: string, help: string, value?: string][] = [
  */
 export function createProgram(deps: CtlDeps): Command {
   const program = new Command("etcdctl").description("A simple command line client for etcd3.");
+
   const add: Add = (parent, usage, summary, handler) => {
     const command = parent.command(usage).summary(summary).description(summary);
     for (const [flags, help, value] of GLOBAL) {
@@ -43,6 +44,7 @@ export function createProgram(deps: CtlDeps): Command {
         .choices(FORMATS)
         .default("simple"),
     );
+
     return command.action(async () => {
       const options = command.opts();
       const client = new EtcdClient({
@@ -67,6 +69,7 @@ export function createProgram(deps: CtlDeps): Command {
       }
     });
   };
+
   addKeyCommands(program, add);
   addTxnCommand(program, add);
   addWatchCommand(program, add);
@@ -74,6 +77,7 @@ export function createProgram(deps: CtlDeps): Command {
   addMemberCommands(program, add);
   addEndpointCommands(program, add);
   addSnapshotCommand(program, add);
+
   program
     .command("version")
     .summary("Prints the version of etcdctl")

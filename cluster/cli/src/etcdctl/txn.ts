@@ -29,12 +29,15 @@ export function comparison(line: string): Compare {
   const value = other && unquoted(other);
   if (!target || !quoted || value === undefined)
     throw new CtlError(`malformed comparison: ${line}`, BAD_INPUT);
+
   const result = RESULTS[operator!]!;
   const key = Buffer.from(unquoted(quoted));
+
   const number = () => {
     if (!/^\d+$/.test(value)) throw new CtlError(`invalid txn compare request: ${line}`, BAD_INPUT);
     return Number(value);
   };
+
   const of = (name: keyof typeof Compare_CompareTarget, targetUnion: Compare["targetUnion"]) =>
     Compare.create({
       result,
@@ -42,6 +45,7 @@ export function comparison(line: string): Compare {
       key,
       ...(targetUnion && { targetUnion }),
     });
+
   switch (target) {
     case "ver":
     case "version":
@@ -85,6 +89,7 @@ const wordsOf = (line: string): string[] =>
 export function operation(line: string): RequestOp {
   const [name = "", ...words] = wordsOf(line);
   if (!(name in keyCommands)) throw new CtlError(`invalid txn request: ${line}`, BAD_INPUT);
+
   const command = new Command(name)
     .argument("[args...]")
     .exitOverride()
@@ -93,6 +98,7 @@ export function operation(line: string): RequestOp {
   const parse = (kind: { options: (command: Command) => Command }) =>
     kind.options(command).parse(words, { from: "user" });
   const { get, put, del } = keyCommands;
+
   try {
     if (name === "get")
       return {
@@ -129,12 +135,14 @@ export function addTxnCommand(program: Command, add: Add): void {
           .splice(0, end < 0 ? lines.length : end + 1)
           .filter((line) => line.trim() !== "");
       };
+
       const request = {
         compare: section().map(comparison),
         success: section().map(operation),
         failure: section().map(operation),
       };
       const response = await client.call(KVService.txn, request);
+
       if (format === "json") return print(`${json(response)}\n`);
       print(response.succeeded ? "SUCCESS\n" : "FAILURE\n");
       for (const each of response.responses)

@@ -21,6 +21,7 @@ export function addWatchCommand(program: Command, add: Add): void {
         prevKv: options["prevKv"] === true,
       };
       const channel = await client.connected();
+
       const reason = await new Promise<string | undefined>((resolve, reject) => {
         const stream = channel.stream(
           WatchService.watch,
@@ -39,11 +40,13 @@ export function addWatchCommand(program: Command, add: Add): void {
           },
           reject,
         );
+
         stream.write(
           WatchRequest.create({ requestUnion: { $case: "createRequest", value: request } }),
         );
         interruption().addEventListener("abort", () => resolve(undefined), { once: true });
       });
+
       if (reason === undefined) return;
       printErr(`watch was canceled (${reason})\n`);
       throw new CtlError("watch is canceled by the server", INTERRUPTED);

@@ -59,6 +59,7 @@ export function summarizePod({ metadata, spec, status }: Pod): object {
   // A termination message is the container's own output.
   const withoutOutput = (key: string, value: unknown) =>
     key === "terminated" ? { ...Object(value), message: undefined } : value;
+
   return {
     metadata: {
       name,
@@ -97,6 +98,7 @@ export function apiState(
         list(Events),
         api.list(Secrets, { signal }),
       ]);
+
       const toYaml = (items: readonly object[]) =>
         stringify(items, (key, value) => (key === "managedFields" ? undefined : value), {
           lineWidth: 0,

@@ -48,6 +48,7 @@ function accessObjects(name: string): [ResourceType<KubeObject>, KubeObject][] {
   const role = roleOf(name);
   const namespace = CREDENTIALS_NAMESPACE;
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: role };
+
   const all = [
     [ServiceAccounts, { metadata: { name: account, namespace } }],
     [
@@ -174,14 +175,17 @@ export async function join(
   const known = await checkFederation(federation);
   if (await member.api.list(Clusters).catch(ignoreNotFound))
     throw new UsageError(`"${name}" is a federation itself, and runs no pods`);
+
   const id = (await member.api.get(Namespaces, "kube-system")).metadata.uid;
   const same = known.find(({ metadata, spec }) => spec.id === id || metadata.name === name);
   if (same) throw new UsageError(`the cluster has joined already, as "${same.metadata.name}"`);
+
   const apiEndpoint = await addressOf(member.api, member.server);
   const secretRef = { namespace: CREDENTIALS_NAMESPACE, name };
   await rejectForeign(federation, Secrets, secretRef);
   for (const [type, { metadata }] of accessObjects(name))
     await rejectForeign(member.api, type, metadata);
+
   await create(member.api, Namespaces, { metadata: { name: CREDENTIALS_NAMESPACE } });
   for (const [type, object] of accessObjects(name)) await create(member.api, type, object);
   const access = await poll(clock, async () => {
@@ -194,6 +198,7 @@ export async function join(
     throw new Error(
       `the cluster created no token for ${CREDENTIALS_NAMESPACE}/${accountOf(name)}; is its controller manager running?`,
     );
+
   await create(federation, Namespaces, { metadata: { name: CREDENTIALS_NAMESPACE } });
   const data = { token: access["token"]!, caBundle: access["ca.crt"] ?? "" };
   // An earlier cluster of this name may have left it.
@@ -203,6 +208,7 @@ export async function join(
     metadata: { name },
     spec: { id, syncMode: "Push", apiEndpoint, secretRef, ...location },
   });
+
   let last = "the federation has not reconciled it yet";
   const ready = await poll(clock, async () => {
     const { status } = await federation.get(Clusters, name);

@@ -58,6 +58,7 @@ function inPki(name: string, file: string, ca: CaName, description: string): Man
 
 function inKubeconfig(name: string, owner: string): ManagedCertificate {
   const path = join(NODE_PATHS.kubernetes, name);
+
   return {
     name,
     description: `certificate embedded in the kubeconfig file for ${owner}`,

@@ -30,6 +30,7 @@ function expiryText(date: Date): string {
  */
 export function expirationTables(deps: KubeadmDeps): string {
   const external = (ca: CaName) => (deps.readFile(caFile(ca, "key")) === undefined ? "yes" : "no");
+
   const row = (name: string, pem: string | undefined, ...more: string[]) => {
     if (pem === undefined) return [`!MISSING! ${name}`];
     try {
@@ -46,6 +47,7 @@ export function expirationTables(deps: KubeadmDeps): string {
       });
     }
   };
+
   const certificates = table([
     ["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "CERTIFICATE AUTHORITY", "EXTERNALLY MANAGED"],
     ...CERTIFICATES.map(({ name, ca, read }) => row(name, read(deps), ca, external(ca))),

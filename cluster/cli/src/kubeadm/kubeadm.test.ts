@@ -43,6 +43,7 @@ function controlPlane(days: number) {
       kubeconfigYaml({ ...access, user: "system:kube-scheduler", credentials: scheduler }),
     ],
   ]);
+
   const kubeadm = (line: string) => {
     let text = "";
     const print = (more: string) => {
@@ -59,6 +60,7 @@ function controlPlane(days: number) {
     };
     return { code: runKubeadm(deps, line.split(" ")), text };
   };
+
   return {
     files,
     kubeadm,

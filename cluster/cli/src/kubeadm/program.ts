@@ -38,13 +38,16 @@ function addCertsCommands(program: Command, deps: KubeadmDeps): void {
     .command("certs")
     .alias("certificates")
     .summary("Commands related to handling Kubernetes certificates");
+
   certs
     .command("check-expiration")
     .summary("Check certificates expiration for a Kubernetes cluster")
     .action(() => deps.print(expirationTables(deps)));
+
   const renewCommand = certs
     .command("renew")
     .summary("Renew certificates for a Kubernetes cluster");
+
   const add = (
     name: string,
     summary: string,
@@ -64,6 +67,7 @@ function addCertsCommands(program: Command, deps: KubeadmDeps): void {
           deps.print(`${renewOne(deps, certificate, validityMs)}\n`);
         deps.print(note);
       });
+
   add("all", "Renew all available certificates", CERTIFICATES, `\n${RESTART_NOTE}\n`);
   for (const certificate of CERTIFICATES)
     add(certificate.name, `Renew the ${certificate.description}`, [certificate]);
@@ -142,12 +146,14 @@ function addKubeconfigCommands(program: Command, deps: KubeadmDeps): void {
           throw new Error(
             `couldn't load the private key file ${caFile("ca", "key")}: only control plane nodes have it`,
           );
+
         const subject = { commonName: clientName, organizations: org };
         const credentials = issue(
           ca,
           { subject, usages: ["client"], validityMs: parsePeriodMs(validityPeriod) },
           deps.issueEnv,
         );
+
         deps.print(
           kubeconfigYaml({
             clusterName: deps.clusterName,

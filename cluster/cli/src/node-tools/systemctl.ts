@@ -89,6 +89,7 @@ function unitCommands(
     deps.printErr(`${message}\n`);
     return code;
   };
+
   const job = (verb: string, action: Action, summary: string): UnitCommand => ({
     summary,
     found: ({ name }) => deps.services(action, name).then(() => EXIT.ok),
@@ -98,6 +99,7 @@ function unitCommands(
         `Failed to ${verb} ${unit}: Unit ${unit} ${verb === "stop" ? "not loaded" : "not found"}.`,
       ),
   });
+
   const install = (
     verb: string,
     action: Action,
@@ -113,10 +115,12 @@ function unitCommands(
     missing: (unit) =>
       fail(EXIT.failed, `Failed to ${verb} unit: Unit file ${unit} does not exist.`),
   });
+
   const printState = (state: string) => {
     if (!options().quiet) deps.print(`${state}\n`);
     return state === "active" ? EXIT.ok : EXIT.notActive;
   };
+
   return {
     status: {
       summary: "Show runtime status of one or more units",
@@ -180,6 +184,7 @@ export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => voi
     .option("-q, --quiet", "Suppress output")
     .option("-l, --full", "Don't ellipsize output (always on)")
     .option("--no-pager", "Do not pipe output into a pager (always on)");
+
   for (const [verb, { summary, found, missing }] of Object.entries(
     unitCommands(deps, () => program.opts()),
   )) {
@@ -190,6 +195,7 @@ export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => voi
         const service = findUnit(services, name);
         codes.push(service ? await found(service) : missing(unitName(name)));
       }
+
       // is-active succeeds if any unit is active. The others report the first failure.
       setExitCode(
         verb === "is-active"
@@ -199,12 +205,14 @@ export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => voi
     };
     program.command(`${verb} <unit...>`).summary(summary).action(run);
   }
+
   program
     .command("daemon-reload")
     .summary("Generate the unit files again")
     .action(async () => {
       for (const service of await list()) deps.writeFile(unitPath(service), unitFile(service));
     });
+
   const listUnits = async () => {
     const { all, type } = program.opts();
     deps.print(
@@ -216,6 +224,7 @@ export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => voi
     );
   };
   program.command("list-units").summary("List units").action(listUnits);
+
   return program.allowExcessArguments().action(() => {
     const [verb] = program.args;
     const known = program.commands.map((command) => command.name()).join(", ");

@@ -42,6 +42,7 @@ export async function explainTarget(
     named && findKind(rest, named.kind),
   ]);
   const census = censusIfLarge(status);
+
   if (!named || !type) {
     const snapshot = await readSnapshot({ api, control, clock }, status);
     const found = explainCluster(snapshot);
@@ -54,6 +55,7 @@ export async function explainTarget(
       warnings,
     };
   }
+
   const namespace = type.namespaced ? await resolveNamespace(requested) : undefined;
   const get = async (): Promise<KubeObject> => {
     const found = await api.get(type, named.name, { namespace }).catch((error) => {
@@ -63,6 +65,7 @@ export async function explainTarget(
     });
     return { kind: type.kind, ...found };
   };
+
   const subject = census && (await get());
   const snapshot = await readSnapshot({ api, control, clock }, status, subject);
   const object =

@@ -29,6 +29,7 @@ async function namesRead(subject?: KubeObject) {
       metadata: { namespace: "default", name: app },
       spec: { selector: { app } },
     });
+
   const examples = {
     unhealthyNodes: ["hollow-3"],
     unreadyPods: ["default/web-2"],
@@ -40,6 +41,7 @@ async function namesRead(subject?: KubeObject) {
     subject,
     new AbortController().signal,
   );
+
   return [Nodes, Pods, Services].map(({ kind }) =>
     (kinds.get(kind) ?? []).map(({ metadata }) => metadata.name).sort(),
   );
@@ -72,6 +74,7 @@ test("a sample has the normal events of workloads only if one of them has failed
       reason,
       involvedObject,
     });
+
   const census = {
     groups: [],
     unreadyPodCount: 0,
@@ -83,8 +86,10 @@ test("a sample has the normal events of workloads only if one of them has failed
     (await readSample(api, census, undefined, new AbortController().signal))
       .get(Events.kind)
       ?.map(({ metadata }) => metadata.name);
+
   record("Normal", "SuccessfulCreate");
   assert.deepEqual(await eventsRead(), []);
+
   record("Warning", "FailedCreate");
   assert.deepEqual(await eventsRead(), ["FailedCreate", "SuccessfulCreate"]);
 });

@@ -115,6 +115,7 @@ export class FaultLeases {
     const fault = await this.deps.pinTarget(requested);
     const injected = await this.deps.prepare(id, fault);
     this.rejectConflicts(injected);
+
     const sinceMs = clock.now();
     const expiresMs = this.expiry(leaseMs);
     const entry: Entry = {
@@ -132,6 +133,7 @@ export class FaultLeases {
     };
     this.entries.set(id, entry);
     this.startTimer();
+
     try {
       this.save();
       entry.applying = injected.apply();
@@ -142,6 +144,7 @@ export class FaultLeases {
       await Promise.allSettled([this.startHealing(entry)]);
       throw error;
     }
+
     entry.applying = undefined;
     entry.sinceMs = injected.sinceMs ?? sinceMs;
     log.warn("injected a fault", { id, owner, fault });

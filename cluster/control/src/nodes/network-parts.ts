@@ -19,6 +19,7 @@ export function divideNetworkFault(
   const isLoss = isLossOnly(fault);
   const sides = ({ from, to }: Flow) =>
     isLoss ? { own: to, peer: from } : { own: from, peer: to };
+
   const parts = new Map<string, NodeFault["kind"]>();
   for (const name of hosts.keys()) {
     const flows = fault.flows.filter(
@@ -26,6 +27,7 @@ export function divideNetworkFault(
     );
     const podFlows = fault.podFlows.filter(({ pod }) => pod?.node === name);
     if (flows.length + podFlows.length === 0) continue;
+
     const peers = flows.flatMap((flow): PeerFlow[] => {
       const { peer } = sides(flow);
       const address = hosts.get(peer) ?? "";
@@ -43,5 +45,6 @@ export function divideNetworkFault(
           },
     );
   }
+
   return parts;
 }

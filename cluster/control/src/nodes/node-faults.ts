@@ -25,6 +25,7 @@ export async function prepareNodeFault(
   { kind }: Fault,
 ): Promise<InjectedFault | undefined> {
   const { cluster, clock, id } = preparation;
+
   switch (kind?.$case) {
     case "process":
       return onComponents(preparation, kind.value.target, kind);

@@ -36,6 +36,7 @@ export function createCloud(
   deps: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install },
 ): Supervised {
   const { driver, install } = deps;
+
   return new Supervised(
     {
       component: "cloud",

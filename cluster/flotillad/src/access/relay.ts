@@ -31,6 +31,7 @@ export function createRelay(
   listen: () => Promise<InheritedDescriptor>,
 ): Supervised {
   const { driver, install, bindAddress } = deps;
+
   // In a container that is itself the gateway, the socket for the published port may already have
   // the load balancer's address.
   const coversLoadBalancer = () =>
@@ -38,6 +39,7 @@ export function createRelay(
     spec().apiPort === 6443 &&
     bindAddress === "0.0.0.0" &&
     !isIPv6Only(spec().network);
+
   return new Supervised(
     {
       component: "relay",

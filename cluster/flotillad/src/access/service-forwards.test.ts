@@ -70,6 +70,7 @@ test("every TCP port of a Service gets a port on the host", async () => {
       { addresses: ["10.244.1.5"], conditions: { ready: true } },
     ],
   });
+
   assert.deepEqual(await targetsOf("plain"), ["10.96.0.7:80"]);
   assert.deepEqual(await targetsOf("open"), ["172.30.0.21:32767"]);
   assert.match((await forwards.urls("d", "open"))[0]!, /^https:/);

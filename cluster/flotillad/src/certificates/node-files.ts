@@ -54,6 +54,7 @@ export function credentialFiles({ pki, kubelet, kubernetes }: NodeLayout): strin
     "etcd/peer",
     "etcd/healthcheck-client",
   ];
+
   const users = [
     "kubelet",
     "kube-proxy",
@@ -64,6 +65,7 @@ export function credentialFiles({ pki, kubelet, kubernetes }: NodeLayout): strin
     "federation",
     "admin",
   ];
+
   return [
     ...pairs.flatMap((name) => [join(pki, `${name}.crt`), join(pki, `${name}.key`)]),
     join(pki, "sa.pub"),
@@ -106,11 +108,13 @@ function writeControlPlane(input: NodeCredentialsInput): void {
   const { node, layout, cas, env } = input;
   const pki = (name: string) => join(layout.pki, name);
   const certs = issueControlPlane(cas, listCertificateNames(input.spec, node), env);
+
   replaceFile(pki("ca.key"), cas.ca.key, SECRET_MODE);
   replaceFile(pki("etcd/ca.crt"), cas.etcdCa.cert);
   replaceFile(pki("etcd/ca.key"), cas.etcdCa.key, SECRET_MODE);
   replaceFile(pki("sa.pub"), cas.serviceAccount.publicPem);
   replaceFile(pki("sa.key"), cas.serviceAccount.privatePem, SECRET_MODE);
+
   writePair(pki("apiserver"), certs.apiserver);
   writePair(pki("apiserver-kubelet-client"), certs.apiserverKubeletClient);
   writePair(pki("apiserver-etcd-client"), certs.apiserverEtcdClient);
@@ -118,6 +122,7 @@ function writeControlPlane(input: NodeCredentialsInput): void {
   writePair(pki("etcd/server"), certs.etcdServer);
   writePair(pki("etcd/peer"), certs.etcdPeer);
   writePair(pki("etcd/healthcheck-client"), certs.etcdHealthcheckClient);
+
   writeConf(input, "scheduler.conf", "system:kube-scheduler", certs.scheduler);
   writeConf(
     input,

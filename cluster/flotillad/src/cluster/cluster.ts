@@ -259,6 +259,7 @@ export class Cluster {
     const hosts = driver
       .ensure(listNodes(this.spec), this.spec.network)
       .then(() => this.startAgents());
+
     const preparing = steps.step("prepare", "Preparing certificates and manifests", async () => {
       if (this.spec.cloud) cloudToken(this.layout, random);
       await Promise.all([
@@ -274,10 +275,12 @@ export class Cluster {
       });
       if (this.clientPort !== this.spec.apiPort) this.closeClient();
     });
+
     // don't return an error while networks are still being created
     await Promise.allSettled([preparing, hosts]);
     this.isPrepared = true;
     await preparing;
+
     // Workers in containers are added as their containers appear.
     const description =
       driver.kind === "containers" ? "the nodes in their containers" : describeSpec(this.spec);
@@ -290,6 +293,7 @@ export class Cluster {
       const missing = uplink ? await tryOpenUplink(uplink, this.spec.network, log) : [];
       for (const message of [...missing, ...driver.limits()]) steps.info(message);
     });
+
     await this.connectEtcd();
     await this.hostServices.open(this.spec, this.apiClient(), getHostAddress(this.spec.network));
     await this.forwards.restore(this.state.forwards);

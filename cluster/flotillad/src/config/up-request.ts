@@ -46,6 +46,7 @@ export function parseUpRequest(config: ClusterConfig): ChangeRequest {
   const file = config.configFile
     ? parseClusterFile(config.configFile, config.configDir || "/")
     : undefined;
+
   return {
     file,
     controlPlanes: config.controlPlanes || undefined,
@@ -96,6 +97,7 @@ export function initialSpec(
   const { file } = requested;
   if (file?.nodes && requested.controlPlanes !== undefined)
     throw new SpecError("--control-planes: the number is set by the nodes in the cluster file");
+
   const initial = file?.nodes ?? defaultNodes(...countsOf(requested));
   const sized =
     requested.workers === undefined
@@ -104,6 +106,7 @@ export function initialSpec(
   if (requested.federation && sized.nodes.some(({ role }) => role === "worker")) {
     throw new SpecError("--federation: a federation runs no pods itself, so it has no workers");
   }
+
   const network = chooseNetwork(file?.network ?? {}, taken);
   const remaining = sized.nodes.filter(({ name }) => !sized.toRemove.includes(name));
   const { pools } = planPools([], file?.hollowPools, requested.hollowNodes);
@@ -146,6 +149,7 @@ export async function checkFlags(
   before?: ClusterSpec,
 ): Promise<void> {
   const check = componentCheck(install, spec, layout);
+
   const nodeFlags = listNodes(spec).flatMap(({ name, kubeletFlags }) =>
     kubeletFlags
       ? [{ where: `kubelet of ${name}`, component: "kubelet" as const, flags: kubeletFlags }]
@@ -156,6 +160,7 @@ export async function checkFlags(
     component,
     flags: spec.flags[component] ?? {},
   }));
+
   const known = before
     ? Object.values(before.flags).concat(
         listNodes(before).flatMap(({ kubeletFlags }) => (kubeletFlags ? [kubeletFlags] : [])),
@@ -164,6 +169,7 @@ export async function checkFlags(
   const changed = [...all, ...nodeFlags].filter(
     ({ flags }) => !known.some((other) => isDeepStrictEqual(other, flags)),
   );
+
   await Promise.all(
     changed.map(async ({ where, component, flags }) => {
       const problem = await flagProblem(component, flags, check);

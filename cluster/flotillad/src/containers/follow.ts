@@ -100,6 +100,7 @@ class Follower {
     const hasControlPlane = cluster
       .all()
       .some(({ context, state }) => context.node.role === "control-plane" && state === "running");
+
     for (const [name, followed] of this.followed) {
       const node = cluster.node(name);
       const isGone =
@@ -113,6 +114,7 @@ class Follower {
         clock.monotonic() - followed.removedMs < REMOVAL_DELAY_MS
       )
         continue;
+
       log.info("removing the node of a removed container", { node: name });
       await removeNode(cluster.apiClient(), name);
       // It is back after all, and its kubelet registers the Node again.

@@ -19,6 +19,7 @@ export function controlBackend(
   dashboard: Pick<Dashboard, "url" | "act" | "beforeFault" | "census">,
 ): ControlBackend {
   const { clock } = daemon.deps;
+
   return {
     clock,
     faults: daemon.faults,
@@ -74,6 +75,7 @@ async function logFile(daemon: Daemon, targetName: string, previous: boolean): P
       ? cluster.spec.hollowPools
       : cluster.hollow.has(targetName.replace(/^kubelet@/, ""));
   if (isHollow) return hollowLogFile(cluster.layout);
+
   const components = await cluster.components();
   const names = cluster.all().map((node) => node.name);
   const leaders = /-leader$/.test(targetName) ? await cluster.leaders() : {};
@@ -81,6 +83,7 @@ async function logFile(daemon: Daemon, targetName: string, previous: boolean): P
   if (target.kind === "unknown") throw new UsageError(target.why);
   if (target.kind !== "components")
     throw new UsageError(`${target.name} is a node; specify a component: kubelet@${target.name}`);
+
   const { component, node: name } = target.components[0]!;
   const node = cluster.node(name);
   if (previous) {
@@ -92,6 +95,7 @@ async function logFile(daemon: Daemon, targetName: string, previous: boolean): P
     if (!earlier) throw new UsageError(`previous terminated container of ${targetName} not found`);
     return earlier;
   }
+
   const file = node?.logFiles(component)[0];
   if (!file) throw new UsageError(`${targetName} has not written a log yet`);
   return file;

@@ -90,6 +90,7 @@ export class ContainerdImages {
       );
       const used = new Set(containers.flatMap(({ image, imageRef }) => [image?.image, imageRef]));
       const unused = (await imagesOf(channel)).filter(({ id }) => !used.has(id));
+
       for (const { id } of unused) {
         await channel.call(
           ImageServiceService.removeImage,
@@ -99,6 +100,7 @@ export class ContainerdImages {
       }
       return unused;
     });
+
     const names = new Set(
       removed.flat().flatMap((image) => toMessages(image).map(({ name }) => name)),
     );

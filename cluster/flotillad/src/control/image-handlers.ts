@@ -11,6 +11,7 @@ const megabytes = (bytes: number): string => (bytes / 1e6).toFixed(1);
 /** Handlers of the image RPCs. */
 export function imageHandlers(daemon: Daemon): Handlers<typeof ControlService> {
   const { clock } = daemon.deps;
+
   const images = () => {
     const cluster = daemon.cluster();
     const running = cluster.all().filter((node) => node.state === "running");
@@ -22,6 +23,7 @@ export function imageHandlers(daemon: Daemon): Handlers<typeof ControlService> {
       cluster.spec.runtime === "containerd" ? containerd : undefined,
     );
   };
+
   return {
     addImage: unaryHandler((request) => images().add(request)),
     listImages: unaryHandler(async () => ({ images: await images().list() })),

@@ -8,6 +8,7 @@ import { snapshotProblem } from "../snapshots/index.ts";
 /** Handlers of the snapshot RPCs. */
 export function snapshotHandlers(daemon: Daemon): Handlers<typeof ControlService> {
   const { clock } = daemon.deps;
+
   return {
     saveSnapshot: streamHandler((request, send, canceled) =>
       daemon.saveSnapshot(request, new Steps(clock, send), canceled),

@@ -30,6 +30,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     fullDiskWarnings(cluster.layout.state),
     cluster.components(),
   ]);
+
   const components = found
     .map((c) => ({
       ...c,
@@ -37,6 +38,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     }))
     .map((c) => (c.state === "running" && unready.has(c.name) ? { ...c, state: "not ready" } : c))
     .sort((a, b) => rank(a.component) - rank(b.component));
+
   const { spec } = cluster;
   return {
     config: describeConfig(cluster),
@@ -85,6 +87,7 @@ export function describeConfig(cluster: Cluster): StatusReply["config"] {
     dockerEndpoint,
     grpcTransport = "builtin",
   } = spec;
+
   const controlPlanes = listControlPlanes(spec).length;
   const workers = listWorkers(spec).length;
   const flags = Object.entries(spec.flags).flatMap(([component, values]) =>
@@ -94,6 +97,7 @@ export function describeConfig(cluster: Cluster): StatusReply["config"] {
   const tracing = spec.tracing?.endpoint ?? "";
   const registry = String(spec.registryPort ?? "");
   const nodePorts = spec.nodePorts?.length ? `${spec.nodePorts[0]}-${spec.nodePorts.at(-1)}` : "";
+
   const extra = {
     tracing,
     registry,
@@ -107,6 +111,7 @@ export function describeConfig(cluster: Cluster): StatusReply["config"] {
     federation: spec.federation === true,
   };
   const nodeResources = { ...spec.nodeResources };
+
   return {
     name,
     controlPlanes,

@@ -125,6 +125,7 @@ export class Daemon {
   async resume(): Promise<void> {
     const { clock, random, log } = this.deps;
     const backoff = new Backoff(RESUME_RETRY, random);
+
     const launched = () =>
       this.mutex.runExclusive(async () => {
         const cluster = this.current;
@@ -132,6 +133,7 @@ export class Daemon {
           .removeGarbage()
           .catch((error) => log.warn("could not delete an incomplete snapshot", { error }));
         if (cluster?.state.desired !== "running") return true;
+
         await this.launch(cluster, silentSteps(this.deps), []);
         await discardStaged(clock, cluster.all());
         await cluster.hollow.start();
@@ -141,6 +143,7 @@ export class Daemon {
           .catch((error) => log.warn("could not open the host ports", { error }));
         return true;
       });
+
     while (!this.released.signal.aborted) {
       if (
         await launched().catch((error) => void log.error("could not resume the cluster", { error }))
@@ -225,6 +228,7 @@ export class Daemon {
           );
         }
         if (source) steps.info("The cluster exists, so it keeps its data");
+
         const requested =
           this.deps.driver.kind === "containers" ? forContainers(parsed, this.current) : parsed;
         const toRemove = this.current
@@ -250,12 +254,15 @@ export class Daemon {
         const all = cluster.all().map(({ name }) => name);
         return this.bringUp(all, [], waitTimeoutMs, steps, signal);
       }
+
       await this.finishRestore(cluster, steps);
       if (cluster.hollow.has(node)) return this.startHollowNode(node, waitTimeoutMs, steps, signal);
+
       this.node(node);
       cluster.setDown(node, false);
       cluster.state.desired = "running";
       cluster.save();
+
       const infoOnly = new Steps(
         this.deps.clock,
         ({ state, message }) => void (state === Progress_State.INFO && steps.info(message)),
@@ -504,6 +511,7 @@ export class Daemon {
         { cause: error },
       );
     });
+
     const deadlineMs = clock.monotonic() + timeoutMs;
     try {
       await this.bringUp([], [], timeoutMs, steps, signal);
@@ -521,6 +529,7 @@ export class Daemon {
         { cause: error },
       );
     }
+
     steps.info(`Restored snapshot "${name}"`);
   }
 
@@ -588,6 +597,7 @@ export class Daemon {
         this.deps.driver.kind === "containers" ? forContainers(request, undefined) : request,
         steps,
       );
+
     const { name, spec, chaos } = await importSnapshot(
       this.snapshots,
       source,
@@ -595,6 +605,7 @@ export class Daemon {
       plan,
       steps,
     );
+
     this.current = this.newCluster({
       spec,
       desired: "running",
@@ -627,11 +638,13 @@ export class Daemon {
       ? { ...first, etcd: await upstreamEtcd(requested.etcdBinary) }
       : first;
     validateSpec(spec);
+
     const errors = findings
       .filter(({ status }) => status === "error")
       .map((finding) => ` ✗ ${formatFinding(finding)}`);
     if (errors.length > 0)
       throw new Error(`this host can't run the cluster:\n${errors.join("\n")}`);
+
     spec.nodeStorage = await chooseNodeStorage(
       this.layout,
       spec,
@@ -645,6 +658,7 @@ export class Daemon {
     if (this.deps.driver.kind === "containers")
       await waitForControlPlaneContainers(this.layout, spec, this.deps.clock);
     claimSharedImages(this.layout);
+
     if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.binary})`);
     steps.info(`Runtime: ${spec.runtime}${runtimeNote && ` (${runtimeNote})`}`);
     if (spec.nodeStorage.kind === "directory") {
@@ -685,6 +699,7 @@ export class Daemon {
     steps: Steps,
   ): Promise<string[]> {
     const { spec, toRemove, flagged, refused } = planChange(cluster.spec, requested);
+
     const edited = listControlPlanes(cluster.spec).flatMap(({ name }) => {
       const paths = this.layout.node(name);
       return flagged.flatMap((component) =>
@@ -698,6 +713,7 @@ export class Daemon {
         `${edited.join(", ")}: edited manually, so these flags would have no effect. Set them in that file, or delete the file first`,
       );
     }
+
     if (refused.length > 0) {
       const { name } = cluster.spec;
       const remedy =
@@ -706,6 +722,7 @@ export class Daemon {
           : `Remove it first with: flotilla down --name ${name}`;
       throw new UsageError(`cluster "${name}" exists: ${refused.join("; ")}. ${remedy}`);
     }
+
     validateSpec(spec);
     checkResources(spec, thisHost(this.layout));
     if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort)
@@ -716,6 +733,7 @@ export class Daemon {
     ]);
     if (spec.registryPort)
       await ensureRegistryBinary(this.layout, this.deps, { noInstall: requested.noInstall, steps });
+
     const joining = spec.nodes.length - cluster.spec.nodes.length;
     if (joining > 0) steps.info(`Adding ${joining} worker(s)`);
     await rollOut(cluster, this.deps.clock, spec, steps, waitTimeoutMs);

@@ -54,6 +54,7 @@ export class ApiServerReader {
           response.on("error", reject);
         },
       );
+
       request.on("timeout", () =>
         request.destroy(new Error(`${path}: no response within ${TIMEOUT_MS} ms`)),
       );

@@ -37,6 +37,7 @@ export class Dashboard {
     options: DashboardOptions = {},
   ) {
     const { clock } = deps;
+
     const isLocked = () => existsSync(getLockFile(layout.state));
     this.dashboardServer = new DashboardServer(layout.state, { ...deps, isLocked }, options);
     const { observer } = this.dashboardServer;
@@ -48,6 +49,7 @@ export class Dashboard {
       recording,
       beforeAction: () => observer.boost(),
     });
+
     const steps = () => new Steps(clock, () => {});
     const { faults } = daemon;
     const backend: CommandBackend = {
@@ -57,10 +59,12 @@ export class Dashboard {
       beforeFault: () => this.beforeFault(),
       faults,
     };
+
     const nodeShell = (node: string) => {
       daemon.enter(node); // throws the reason if there can't be a shell
       return ["flotilla", "ssh", node];
     };
+
     this.content = {
       assets: getAssetsDirectory(install),
       routes: {

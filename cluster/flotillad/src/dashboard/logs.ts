@@ -39,6 +39,7 @@ export function logHandlers(
     if (!file || !existsSync(file)) throw new NotFoundError(`${key} has not written a log yet`);
     return file;
   };
+
   return {
     "GET logs": async (query) => {
       const lines = Number(query.get("lines") ?? LINES);

@@ -31,6 +31,7 @@ async function fakeDocker(t: TestContext, container?: object): Promise<string> {
     },
     [`/v1.44/containers/${ID}/json`]: container,
   };
+
   const server = createServer(({ url = "" }, response) =>
     response.writeHead(responses[url] ? 200 : 404).end(JSON.stringify(responses[url])),
   );

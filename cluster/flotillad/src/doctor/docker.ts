@@ -83,6 +83,7 @@ export function dockerProblem(facts: DockerFacts, isRoot: boolean): Verdict | un
       "sudo systemctl start docker",
     );
   }
+
   const { version, apiVersion, operatingSystem, isRootless, sharesKernel, sharesPidsAndPaths } =
     facts.engine;
   if (!apiVersion) {
@@ -98,6 +99,7 @@ export function dockerProblem(facts: DockerFacts, isRoot: boolean): Verdict | un
       "Start it with deploy/pods-in-docker.yml (docs/guides/docker.md).",
     );
   }
+
   if (!sharesKernel)
     return error(`${at} runs in a virtual machine (${operatingSystem})`, SELECT_LOCAL, USE_COMPOSE);
   if (isRootless)
@@ -110,5 +112,6 @@ export function dockerProblem(facts: DockerFacts, isRoot: boolean): Verdict | un
       "only root can connect Docker's containers to a node's network",
       "Run flotilla as root.",
     );
+
   return undefined;
 }

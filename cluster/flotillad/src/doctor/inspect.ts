@@ -55,6 +55,7 @@ export async function inspectHost(options: InspectOptions): Promise<HostFacts> {
         ),
   ]);
   const enforce = read("/sys/fs/selinux/enforce");
+
   return {
     spec,
     isRunning,

@@ -49,6 +49,7 @@ export function namespaces({ namespaces, isRoot, sysctls, binaries }: HostFacts)
       "In a container, add: --cap-add NET_ADMIN --cap-add SYS_ADMIN --security-opt seccomp=unconfined --security-opt apparmor=unconfined",
     );
   }
+
   const restriction = RESTRICTIONS.find(({ sysctl, denies }) => sysctls[sysctl] === denies);
   if (!restriction) {
     return error(
@@ -57,6 +58,7 @@ export function namespaces({ namespaces, isRoot, sysctls, binaries }: HostFacts)
       AS_ROOT,
     );
   }
+
   const setting = `${restriction.sysctl}=${restriction.allows}`;
   return error(
     restriction.message,

@@ -41,15 +41,18 @@ export async function serveHostDns(
   const forward = createForwarder(clock, (server, query) => queryServer(clock, server, query));
   const respond = async (query: Buffer) =>
     answerHostName(query, hostAddress) ?? forward(hostNameServers(resolvConf), query);
+
   const server = createServer((client) => {
     let received = Buffer.alloc(0);
     client.on("error", () => client.destroy());
+
     client.on("data", (chunk: Buffer) => {
       received = Buffer.concat([received, chunk]);
       if (received.length < HEADER_BYTES) return;
       const size = received.readUInt16BE(0);
       if (size > MAX_QUERY_BYTES) return void client.destroy();
       if (received.length < HEADER_BYTES + size) return;
+
       client.pause();
       respond(received.subarray(HEADER_BYTES, HEADER_BYTES + size)).then(
         (response) => {
@@ -61,6 +64,7 @@ export async function serveHostDns(
       );
     });
   });
+
   await listenUnix(server, path);
   return server;
 }
@@ -87,6 +91,7 @@ export function createForwarder(
   exchange: (server: string, query: Buffer) => Promise<Buffer>,
 ) {
   const failing = new Map<string, { failures: number; untilMs: number }>();
+
   const recordFailure = (server: string) => {
     const failures = (failing.get(server)?.failures ?? 0) + 1;
     failing.set(server, {
@@ -94,10 +99,12 @@ export function createForwarder(
       untilMs: failures < MAX_FAILURES ? 0 : clock.monotonic() + SKIP_MS,
     });
   };
+
   return async (servers: readonly string[], query: Buffer): Promise<Buffer> => {
     for (const server of servers) {
       const state = failing.get(server);
       if (state && state.untilMs > clock.monotonic()) continue;
+
       // Half-open: this query probes the server, and other queries skip it until it responds.
       if (state && state.failures >= MAX_FAILURES) recordFailure(server);
       try {
@@ -109,6 +116,7 @@ export function createForwarder(
         recordFailure(server);
       }
     }
+
     return Buffer.from(dnsFailure(query));
   };
 }

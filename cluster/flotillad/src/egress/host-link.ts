@@ -52,11 +52,13 @@ export class HostLink implements Uplink {
   async open(network: Network): Promise<string[]> {
     const gateway = getGateway(network, "IPv4");
     const host = getHostAddress(network, "IPv4");
+
     const taken = await routedRanges(this.name);
     const ranges = getRanges(network, "IPv4");
     // The host keeps its own routes to these. The doctor reports them.
     const blocked = ranges.filter((range) => overlapsAny(range, taken));
     const routes = [network.nodeSubnet, ...ranges.filter((range) => !blocked.includes(range))];
+
     const inside = `nsenter --net=${shellQuote(this.outer)}`;
     await run(["sh", "-eu"], {
       stdin: `
@@ -74,6 +76,7 @@ END
 ${inside} sh -c 'echo 1 > ${FORWARDING}'
 ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.name} onlink src ${host} metric ${METRIC}`).join("\n")}`,
     });
+
     const changes = [`network interface ${this.name}`, `routes to ${routes.join(", ")}`];
     const ipv6 = getFamilies(network).includes("IPv6") ? await this.openIPv6(network) : undefined;
     const messages: string[] = [];
@@ -90,6 +93,7 @@ ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.nam
       this.log.warn("could not set up the firewall", { error });
       messages.push(`Pods reach this host but nothing beyond it: ${reasonOf(error as Error)}`);
     }
+
     return [
       `Changes to this host while the cluster runs: ${changes.join("; ")}`,
       ...messages,
@@ -106,6 +110,7 @@ ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.nam
     const gateway = getGateway(network, "IPv6");
     const host = getHostAddress(network, "IPv6");
     const ranges = [ipv6NodeSubnet(network.nodeSubnet), ...getRanges(network, "IPv6")];
+
     // Routers need link-local addresses (fe80::) for neighbor discovery, and this link doesn't
     // generate any.
     const script = `
@@ -124,6 +129,7 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
     } catch (error) {
       return `This host can't reach the cluster's IPv6 addresses: ${reasonOf(error as Error)}`;
     }
+
     const forwards = readFileSync(FORWARDING_IPV6, "utf8").trim() === "1";
     try {
       await run(["sh", "-eu"], { stdin: openFirewall(this.linkIPv6(network)) });

@@ -15,6 +15,7 @@ import { HostServices } from "./host-services.ts";
 test("the DNS and registry sockets accept connections until closed, and can be reopened", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-host-"));
   t.after(() => rmSync(dir, { recursive: true }));
+
   const layout = clusterLayout(join(dir, "c"));
   mkdirSync(layout.run, { recursive: true });
   const registries = { proxies: {} } as RegistryAccess; // the test connects to no registry
@@ -26,6 +27,7 @@ test("the DNS and registry sockets accept connections until closed, and can be r
   });
   // Nothing else is read.
   const spec = { runtime: "process", network: DEFAULT_NETWORK } as ClusterSpec;
+
   const accepting = () =>
     Promise.all(
       [layout.dnsSocket, layout.registrySocket].map(
@@ -37,6 +39,7 @@ test("the DNS and registry sockets accept connections until closed, and can be r
           }),
       ),
     );
+
   for (let i = 0; i < 2; i++) {
     await services.open(spec, new FakeApiClient(systemClock), "172.30.0.254");
     await services.open(spec, new FakeApiClient(systemClock), "172.30.0.254");

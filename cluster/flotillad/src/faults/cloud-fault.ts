@@ -22,6 +22,7 @@ export async function cloudFault(
   const described: FaultDescription = isThrottled
     ? { kind: "throttled", requestsPerMinute: fault.requestsPerMinute }
     : { kind: "stuck-detach", volume: fault.volume };
+
   let last: FaultInCloud | undefined;
   return {
     async apply() {

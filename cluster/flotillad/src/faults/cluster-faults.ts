@@ -46,14 +46,17 @@ export function clusterFaults(
   const { clock, random, log, driver } = deps;
   const file = join(layout.run, "faults.json");
   const orphans = readOptionalJson<SavedFault[]>(file) ?? [];
+
   const openMember = (port: "peer" | "client") => (name: string) => {
     const node = listControlPlanes(cluster().spec).find((node) => node.name === name)!;
     const cas = loadCas(layout, { nowMs: clock.now(), random });
     return openMemberChannel(layout, node, port, etcdCredentials(cas, clock, random), clock);
   };
+
   // Faults on the same node share its channels, which stay open until flotillad exits.
   const etcdPeer = memoize(openMember("peer"));
   const etcdClient = memoize(openMember("client"));
+
   const agent = new FaultAgent({
     clock,
     command: () => [...driver.enterGateway(), ...nodeCommand(deps.install, "fault-agent")],
@@ -64,6 +67,7 @@ export function clusterFaults(
     async (fault) => createGatewayFault(gatewayNetwork(), { clock, agent }, fault),
     deps,
   );
+
   const leaseDeps: FaultLeasesDeps = {
     clock,
     random,
@@ -75,6 +79,7 @@ export function clusterFaults(
     save: (faults) => replaceVolatileFile(file, JSON.stringify(faults)),
   };
   const leases = new FaultLeases(leaseDeps, orphans);
+
   const controller = new Supervised(
     {
       component: "chaos",
@@ -90,6 +95,7 @@ export function clusterFaults(
     },
     deps,
   );
+
   return {
     leases,
     controller,
@@ -109,6 +115,7 @@ export function clusterFaults(
       const healing = leases.healAll();
       const experiments = interruptExperiments(layout);
       const { faults, problems } = await healing;
+
       try {
         // Do this after healing, since a fault may have made the API unavailable.
         const objects = cluster().state.chaos ? await stopFaultSources(cluster().apiClient()) : [];

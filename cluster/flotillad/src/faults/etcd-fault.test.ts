@@ -72,11 +72,13 @@ test("a member that exits on a full disk counts as an effect, and is healed when
     clock,
     isRunning,
   );
+
   await full.apply();
   faults = HEALTHY; // the member has exited and restarted
   clock.advance(1000);
   await full.apply();
   assert.deepEqual(await full.effect(), { hits: 1, text: "member-exited 1 times" });
+
   isUp = false;
   const healed = full.heal();
   await clock.advanceAsync(500);

@@ -90,6 +90,7 @@ export class EtcdMemberFault implements InjectedFault {
       network: network && HEALTHY.network,
       clock: clock && HEALTHY.clock,
     };
+
     for (
       const deadlineMs = this.clock.monotonic() + RESTART_MS;
       ;

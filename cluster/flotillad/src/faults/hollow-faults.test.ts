@@ -17,6 +17,7 @@ async function setUp() {
     "process",
   );
   const state: ClusterState = { spec, desired: "running", down: [], forwards: [] };
+
   const sent: HollowState[] = [];
   const process = {
     pid: 1,
@@ -26,6 +27,7 @@ async function setUp() {
     starting: async () => 0,
     apply: async (s: HollowState) => void sent.push(s),
   };
+
   const hollow = new HollowNodes(state, { clock, log: silentLogger, process, save() {} });
   await hollow.start();
   sent.length = 0;

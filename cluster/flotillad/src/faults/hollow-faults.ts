@@ -35,6 +35,7 @@ export function splitFault(
       ),
     };
   }
+
   if (kind?.$case === "power" && kind.value.nodes.some((name) => hollow.has(name))) {
     const { true: names = [], false: nodes } = Object.groupBy(
       new Set(kind.value.nodes),
@@ -45,6 +46,7 @@ export function splitFault(
       real: nodes && { kind: { $case: "power", value: { nodes } } },
     };
   }
+
   const unsupported = nodesNamedBy(fault).find((name) => hollow.has(name));
   if (unsupported) throw new UsageError(notOnHollowNode(unsupported));
   return kind?.$case === "network"
@@ -84,12 +86,14 @@ function splitNetworkFault(
       peers.set(name, (peers.get(name) ?? new Set()).add(peer));
     }
   }
+
   if (peers.size === 0) return { real: { kind: { $case: "network", value: fault } } };
   const flows = fault.flows.filter(({ from, to }) => !hollow.has(from) && !hollow.has(to));
   const real: Fault | undefined =
     flows.length + fault.podFlows.length > 0
       ? { kind: { $case: "network", value: { ...fault, flows } } }
       : undefined;
+
   const names = [...peers].flatMap(([name, cut]) => {
     const reachable = cut.has("") ? [] : controlPlanes.filter((other) => !cut.has(other));
     if (reachable.length > 0 && reachable.length < controlPlanes.length)

@@ -50,11 +50,13 @@ async function prepareRealFault(
 ): Promise<InjectedFault> {
   const preparation = { cluster: agentsOf(cluster, deps), clock: deps.clock, id };
   const { kind } = fault;
+
   const wholeNode = kind?.$case === "process" && cluster.node(kind.value.target);
   if (wholeNode)
     return exclusively(new NodePowerFault(cluster, wholeNode, kind.value.state), [
       `the node ${wholeNode.name}`,
     ]);
+
   switch (kind?.$case) {
     case "power": {
       const nodes = [...new Set(kind.value.nodes)].map((name) => cluster.requireNode(name));
@@ -71,6 +73,7 @@ async function prepareRealFault(
         throw new UsageError(
           `no API server runs on "${kind.value.node}"; use a control plane node`,
         );
+
       const watchStall = await onNode(preparation, node.name, {
         $case: "etcdWatch",
         value: etcdWatchTask(cluster, node),
@@ -90,6 +93,7 @@ async function prepareRealFault(
     case "cloud":
       return cloudFault(cluster, id, kind.value);
   }
+
   const onNodes = await prepareNodeFault(preparation, fault);
   if (onNodes) return onNodes;
   throw new UsageError("the fault has no kind");
@@ -116,6 +120,7 @@ async function etcdFault(
   if (!members.includes(node))
     throw new UsageError(`no etcd member runs on "${node}"; they run on ${members.join(", ")}`);
   if (!faults) throw new UsageError("an etcd fault needs at least one of disk, network and clock");
+
   const { etcd } = cluster.spec;
   const { disk, network, clock: skew } = faults;
   if (etcd && skew && !disk && !network && skew.driftPpm === 0) {
@@ -131,6 +136,7 @@ async function etcdFault(
     throw new UsageError(
       `this cluster runs upstream etcd ${etcd.version}, and only Flotilla's etcd supports disk faults`,
     );
+
   const runs = async () =>
     (await cluster.requireNode(node).components()).some(
       ({ component, pid }) => component === "etcd" && pid > 0,

@@ -32,6 +32,7 @@ export function readRevisions(
       const socket = await connectInside(layout.forwardSocket, `${address}:${API_PORT}`);
       const createConnection = () =>
         connect({ socket, host: address, ca: tls.ca, cert: tls.cert, key: tls.key });
+
       const list = await new Promise<string>((resolve, reject) => {
         const request = get(
           { host: address, path: FROM_CACHE, createConnection, timeout: TIMEOUT_MS },
@@ -43,6 +44,7 @@ export function readRevisions(
           .once("timeout", () => request.destroy(new Error("no response")))
           .once("error", reject);
       }).finally(() => socket.destroy());
+
       return Number(JSON.parse(list).metadata.resourceVersion);
     },
   };

@@ -31,6 +31,7 @@ function twoNodes(failing?: Action) {
       if (this.state === "dead") this.state = "running";
     },
   }));
+
   const state = { down: [] };
   const cluster = {
     state,

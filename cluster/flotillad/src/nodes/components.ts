@@ -79,6 +79,7 @@ export function getNodeView({ spec, node, layout, install }: NodeContext): NodeV
 export function nodeServices(context: NodeContext): ServiceConfig[] {
   const { spec, node, layout, install } = context;
   const paths = layout.node(node.name);
+
   const service = (name: string, argv: string[], more: Partial<ServiceConfig> = {}) =>
     ServiceConfig.create({
       name,
@@ -88,11 +89,13 @@ export function nodeServices(context: NodeContext): ServiceConfig[] {
       disabledFile: join(paths.root, "etc/systemd/system", `${name}.service.disabled`),
       ...more,
     });
+
   const containerd = () => [
     findBinary("containerd", install.path) ?? "containerd",
     "--config",
     containerdPaths(paths).config,
   ];
+
   return [
     ...(spec.runtime === "containerd" ? [service("containerd", containerd())] : []),
     service(
@@ -204,6 +207,7 @@ export function kubeletConfig(context: NodeContext): string {
 
 function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
   const { node, spec } = context;
+
   // The root cgroup of a container has its limits, and only the volume is shared with the other
   // nodes.
   const isContainer = context.driver.kind === "containers";
@@ -218,10 +222,12 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
     `${role}=`,
     ...Object.entries(node.labels ?? {}).map(([key, value]) => `${key}=${value}`),
   ];
+
   // The kubelet and the runtimes see the host's paths, as the Docker daemon does. The kubelet
   // translates those that users write.
   const allMounts = { ...hostPathMappings(getNodeView(context)), ...node.mounts };
   const mounts = Object.entries(allMounts).map(([path, hostPath]) => `${path}=${hostPath}`);
+
   return [
     `--kubeconfig=${join(paths.kubernetes, "kubelet.conf")}`,
     `--hostname-override=${node.name}`,

@@ -114,6 +114,7 @@ function ownFilesScript(view: NodeView): string[] {
       ),
     `mount --move /mnt ${directory}`,
   ]);
+
   const links = LINKED_FILES.map(
     (path) => `mkdir -p ${dirname(path)} && ln -sfT ${shellQuote(root + path)} ${path}`,
   );

@@ -75,16 +75,19 @@ export function writeContainerdFiles(
   mirrorToken: string,
 ): void {
   const paths = containerdPaths(layout);
+
   const write = (file: string, text: string) => {
     mkdirSync(dirname(file), { recursive: true });
     replaceFile(file, text, file.startsWith(paths.cniBin) ? 0o755 : 0o600);
   };
+
   write(paths.config, config(paths, findBinary("runc", install.path) ?? "runc"));
   const header = `${MIRROR_TOKEN_HEADER} = "${mirrorToken}"`;
   write(
     join(paths.registries, "_default/hosts.toml"),
     `server = "http://${getMirrorAddress(network)}"\n\n[header]\n${header}\n\n[host]\n`,
   );
+
   const plugin = {
     type: "flotilla",
     capabilities: { portMappings: true },
@@ -95,6 +98,7 @@ export function writeContainerdFiles(
     join(paths.cniConf, "flotilla.conflist"),
     JSON.stringify({ cniVersion: "1.0.0", name: "flotilla", plugins: [plugin] }),
   );
+
   const quoted = nodeCommand(install, "cni").map(shellQuote);
   write(join(paths.cniBin, "flotilla"), `#!/bin/sh\nexec ${quoted.join(" ")}\n`);
   write(join(paths.cniBin, "loopback"), LOOPBACK);

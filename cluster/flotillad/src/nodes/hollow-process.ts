@@ -54,6 +54,7 @@ export function createHollowProcess(
     "--count=0",
     `--port=${KUBELET_PORT}`,
   ];
+
   let address = "";
   const supervised = new Supervised(
     {
@@ -70,6 +71,7 @@ export function createHollowProcess(
     },
     deps,
   );
+
   const call = async <Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> => {
     const deadlineMs = clock.monotonic() + TIMEOUT_MS;
     for (;;) {
@@ -90,6 +92,7 @@ export function createHollowProcess(
       await sleep(clock, RETRY_MS);
     }
   };
+
   return {
     get pid() {
       return supervised.process?.pid;
@@ -100,11 +103,13 @@ export function createHollowProcess(
     async start(spec) {
       const env = { nowMs: clock.now(), random };
       replaceFile(kubeconfig, hollowKubeconfig(spec, loadCas(layout, env), env), 0o600);
+
       // Otherwise connections to the pods of hollow nodes would leave the cluster, and hang.
       const routes = (spec.hollowPools ?? []).map(
         ({ podSubnet }) => `route replace unreachable ${podSubnet}`,
       );
       await run([...driver.enterGateway(), "ip", "-batch", "-"], { stdin: routes.join("\n") });
+
       address = getGateway(spec.network);
       supervised.start();
     },

@@ -77,9 +77,11 @@ export class NetnsDriver implements Driver {
       );
       await this.unpin(name);
     }
+
     const pinned = await this.pinned();
     const missing = nodes.filter((node) => !pinned.has(this.file(node.name, "net")));
     const outer = pinned.has(this.file("outer", "net")) ? [] : this.outerScript(network);
+
     // The shell creates all nodes in parallel and then waits for each. It fails if any of them
     // fails.
     const each = missing.flatMap((node) => [
@@ -240,6 +242,7 @@ export class NetnsDriver implements Driver {
     const marker = shellQuote(this.file(node.name, "making"));
     const veth = `m-${node.name}`;
     const hasIPv6 = getFamilies(network).includes("IPv6");
+
     return [
       `: > ${marker}`,
       `: > ${net}`,

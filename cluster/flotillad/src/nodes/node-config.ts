@@ -18,6 +18,7 @@ export function nodeConfig(context: NodeContext): NodeConfig {
     image: layout.nodeDisk(node.name),
     sizeBytes: diskSize ? quantityValue(diskSize) : defaultDiskBytes(layout),
   });
+
   return {
     name: node.name,
     paths: {

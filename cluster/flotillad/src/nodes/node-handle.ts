@@ -78,9 +78,11 @@ export class NodeHandle implements AgentNode {
     const { layout, install, driver } = context;
     const { name } = context.node;
     const log = deps.log.with({ node: name });
+
     this.name = name;
     this.context = context;
     this.podLogs = layout.node(name).podLogs;
+
     const { enterNode } = driver;
     const flags = [`--name=${name}`, `--socket-dir=${layout.agents}`];
     // These files aren't on the node's disk, because the agent outlives its failure.
@@ -99,6 +101,7 @@ export class NodeHandle implements AgentNode {
         { component: "node-agent", argv, env: componentEnv(install), ...files },
         { ...deps, log },
       );
+
     const events = {
       onStatus: (status: NodeStatus) => {
         if (status.configured) this.status = status;

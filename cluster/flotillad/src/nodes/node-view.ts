@@ -247,6 +247,7 @@ function enterScript(root: string, shared: readonly string[]): string {
     ...linkedDirectories().map((source) => ({ source, target: HOST_MOUNT + source })),
     ...shared.map((source) => ({ source, target: source })),
   ];
+
   const privateMounts = PRIVATE_DIRECTORIES.filter((directory) => existsSync(directory)).flatMap(
     (directory) => {
       const inner = fromHost.filter(({ target }) => isWithin(target, directory));
@@ -258,6 +259,7 @@ function enterScript(root: string, shared: readonly string[]): string {
       ];
     },
   );
+
   return `set -e
 [ "$1" = unshared ] || exec unshare --mount --propagation slave --mount-proc -- /bin/sh "$0" unshared "$@"
 shift

@@ -74,6 +74,7 @@ export interface PrepareResult {
 export function prepareNode(options: PrepareOptions): PrepareResult {
   const prepared: PrepareResult = { kept: [], written: [] };
   const { spec, node, layout, cas, env, restore, installDirs } = options;
+
   for (const dir of nodeDirs(layout)) mkdirSync(dir, { recursive: true });
   writeNodeCredentials({ spec, node, layout, cas, env });
   if (kubeletConfigWriter(layout).put(KUBELET_CONFIG, options.kubeletConfig, true) === "edited") {
@@ -81,6 +82,7 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
       `${node.name}: the kubelet's ${KUBELET_CONFIG} was edited and is left unchanged (${kubeletConfigFile(layout)})`,
     );
   }
+
   if (node.role !== "control-plane") return prepared;
   replaceFile(auditPolicyFile(layout), AUDIT_POLICY);
   const tracing = nodeTracing(spec);
@@ -91,6 +93,7 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
       `${JSON.stringify({ url: `http://${cloudAddress(spec)}`, token: options.cloudToken })}\n`,
       0o600,
     );
+
   const writer = manifestWriter(layout);
   for (const pod of controlPlanePods(spec, node, NODE_PATHS)) {
     const name = `${pod.component}.yaml`;
@@ -100,6 +103,7 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
       ...extraVolumes(pod, node, installDirs),
     ];
     const text = staticPodManifest(pod, componentImage(pod.component, spec), volumes);
+
     switch (writer.put(name, text, restore)) {
       case "edited":
         prepared.kept.push(
@@ -115,6 +119,7 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
         prepared.written.push(pod.component);
     }
   }
+
   return prepared;
 }
 

@@ -80,10 +80,12 @@ export class NodeProvisioner {
         ensureMirrorToken(this.layout, this.deps.random),
       );
     }
+
     const context = this.context(name);
     writeSystemFiles(context);
     // `docker compose exec` opens a shell without asking flotillad.
     if (context.driver.kind === "containers") writeShellTools(context);
+
     const cas = this.cas();
     const env = this.env();
     const cloudToken = spec.cloud ? readFileSync(join(this.layout.cloud, "token"), "utf8") : "";

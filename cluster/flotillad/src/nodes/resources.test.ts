@@ -42,6 +42,7 @@ const fileWith = (resources: string) =>
 test("resources that can't be enforced are refused with the reason", () => {
   check({ nodeResources: { cpu: "4", memory: "8Gi", disk: "1Gi" } })();
   check(ROOTLESS, "cgroups are not writable")();
+
   assert.throws(check({ nodeResources: { cpu: "5" } }), /--cpus 5: the host has only 4 CPUs/);
   assert.throws(
     check({ nodeResources: { memory: "9Gi" } }),
@@ -55,6 +56,7 @@ test("resources that can't be enforced are refused with the reason", () => {
     check({ nodeResources: { memory: "2GB" } }),
     /--memory 2GB: must be a quantity, such as 2Gi/,
   );
+
   assert.throws(
     check({ nodeResources: { cpu: "1" } }, "cgroups are not writable"),
     /can't be enforced, because cgroups are not writable/,

@@ -86,6 +86,7 @@ function toolScripts(context: NodeContext): Record<(typeof SHELL_TOOLS)[number],
   const defaults = Object.entries(etcdctlEnv(context, NODE_PATHS)).map(([variable, value]) =>
     defaultUnlessGiven(variable, value),
   );
+
   return {
     systemctl: nodeTool("systemctl"),
     journalctl: nodeTool("journalctl"),

@@ -23,6 +23,7 @@ export function writeSystemFiles(context: NodeContext): void {
   const { root } = paths;
   const create = (path: string, text: string) =>
     existsSync(root + path) || writeIfChanged(root + path, text);
+
   writeNodeView(getNodeView(context));
   if (spec.deniesHostAccess) {
     writeIfChanged(
@@ -30,10 +31,12 @@ export function writeSystemFiles(context: NodeContext): void {
       JSON.stringify(createHostAccessPolicy(spec, layout, context.install, node.name)),
     );
   }
+
   for (const directory of ["var/log/containers", "run/containerd"])
     mkdirSync(join(root, directory), { recursive: true });
   const socket = spec.runtime === "containerd" ? containerdPaths(paths).socket : paths.criSocket;
   linkIfMissing(relative(join(root, "run/containerd"), socket), root + CRI_SOCKET);
+
   create("/etc/crictl.yaml", `runtime-endpoint: unix:///run/${basename(socket)}\n`);
   create(KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT);
   create("/etc/hostname", `${node.name}\n`);

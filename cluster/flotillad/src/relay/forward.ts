@@ -35,12 +35,14 @@ export async function handleForward(client: Socket, clock: Clock): Promise<void>
 function readLine(client: Socket): Promise<string | undefined> {
   return new Promise((resolve) => {
     let received = Buffer.alloc(0);
+
     const done = (line?: string) => {
       client.off("readable", read);
       client.off("close", closed);
       resolve(line);
     };
     const closed = () => done();
+
     const read = () => {
       for (
         let chunk = client.read() as Buffer | null;
@@ -56,6 +58,7 @@ function readLine(client: Socket): Promise<string | undefined> {
         if (received.length > MAX_LINE_BYTES) return done();
       }
     };
+
     client.on("readable", read);
     client.on("close", closed);
   });

@@ -35,6 +35,7 @@ export function dial(clock: Clock, host: string, port: number, timeoutMs: number
       keepAlive: true,
       keepAliveInitialDelay: KEEPALIVE_MS,
     });
+
     const timer = clock.setTimeout(
       () => fail(new Error(`connect ${host}:${port}: no response in ${timeoutMs} ms`)),
       timeoutMs,
@@ -44,6 +45,7 @@ export function dial(clock: Clock, host: string, port: number, timeoutMs: number
       socket.destroy();
       reject(error);
     };
+
     socket.once("error", fail);
     socket.once("connect", () => {
       timer.cancel();

@@ -210,6 +210,7 @@ export class Resolver {
     const clusterAddresses =
       pod || !clusterIP || clusterIP === "None" ? [] : [joinHostPort(clusterIP, port.port)];
     const { metadata } = service;
+
     const first = async (addresses: readonly string[]): Promise<Socket | undefined> => {
       for (const address of addresses) {
         // On any error, try the next address.
@@ -218,6 +219,7 @@ export class Resolver {
       }
       return undefined;
     };
+
     const noReadyPods = () =>
       new ProxyError(503, `Service "${metadata.name}" has no pod that is ready.`, [
         `kubectl get pods -n ${metadata.namespace}${selectorOf(service)}`,
@@ -229,16 +231,20 @@ export class Resolver {
         `The pods of Service "${metadata.name}" are on hollow nodes, where containers have no processes.`,
         [`kubectl get pods -o wide -n ${metadata.namespace}${selectorOf(service)}`],
       );
+
     return {
       ...(isTls(port) && { tls: `${metadata.name}.${metadata.namespace}.svc` }),
       connect: async () => {
         const direct = await first(clusterAddresses);
         if (direct) return direct;
+
         const pods = await this.endpoints(service, port, pod);
         if (pods.length === 0) throw noReadyPods();
         if (pods.every(isHollowPodAddress)) throw onlyHollowPods();
+
         const socket = await first(pods);
         if (socket) return socket;
+
         const target = port.targetPort ?? port.port;
         throw new ProxyError(
           502,
@@ -250,6 +256,7 @@ export class Resolver {
         const pods = await this.endpoints(service, port, pod);
         if (pods.length === 0) return noReadyPods();
         if (pods.every(isHollowPodAddress)) return onlyHollowPods();
+
         const why = isWeb(port)
           ? "Either the application has failed, or it doesn't speak HTTP"
           : "This port is usually not one for HTTP";

@@ -59,6 +59,7 @@ export function indexResponse(
     "kubectl expose deployment web --port=80",
     `curl http://web.default.svc.localhost${port}/`,
   ];
+
   if (!wantsHtml(request)) {
     return plain(
       200,
@@ -67,6 +68,7 @@ export function indexResponse(
         : example.join("\n"),
     );
   }
+
   const rows = entries.map(
     ({ name, url }) =>
       `<tr><td>${escapeHtml(name)}</td><td><a href="${escapeHtml(url)}">${escapeHtml(url)}</a></td></tr>`,

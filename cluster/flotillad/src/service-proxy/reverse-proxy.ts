@@ -64,6 +64,7 @@ export async function proxyRequest(
   target: ProxyTarget,
 ): Promise<void> {
   if (outgoing.destroyed) return void target.socket.destroy();
+
   const { "content-length": length, "transfer-encoding": encoding } = incoming.headers;
   // The client has already received 100 Continue.
   const headers = withoutHopByHop(headersOf(incoming)).filter(
@@ -71,6 +72,7 @@ export async function proxyRequest(
   );
   if (encoding !== undefined && length === undefined)
     headers.push(["Transfer-Encoding", "chunked"]);
+
   const upstream = sendRequest(incoming, headers, target);
   outgoing.once("close", () => upstream.destroy());
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -82,6 +84,7 @@ export async function proxyRequest(
     });
     incoming.pipe(upstream);
   });
+
   const changed = withoutHopByHop(headersOf(response)).map(([name, value]): [string, string] =>
     name.toLowerCase() === "location"
       ? [name, rewriteLocation(value, incoming.headers.host, target.host)]

@@ -38,10 +38,12 @@ test("the Ingress or Gateway with the most specific host wins", () => {
     [gateway],
     [route("shop", ["shop.localhost"]), route("sections", undefined, "tls")],
   );
+
   const sourceOf = (host: string) => findHostRoute(hostRoutes, host)?.source;
   assert.equal(sourceOf("web.localhost"), "ingress default/exact");
   assert.equal(sourceOf("other.localhost"), "ingress default/wild");
   assert.equal(sourceOf("example.com"), "ingress default/all");
+
   assert.deepEqual(findHostRoute(hostRoutes, "shop.localhost"), {
     host: "shop.localhost",
     source: "httproute default/shop",

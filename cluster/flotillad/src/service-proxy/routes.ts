@@ -70,18 +70,21 @@ function gatewayRoutes({ metadata, spec }: HttpRoute, gateways: readonly Gateway
         (each) => each.metadata.name === name && each.metadata.namespace === namespace,
       );
       if (kind !== "Gateway" || !gateway) return [];
+
       const listeners = gateway.spec.listeners.filter(
         (each) => sectionName === undefined || each.name === sectionName,
       );
       const hosts = spec.hostnames?.length
         ? spec.hostnames
         : [...new Set(listeners.map(({ hostname }) => hostname ?? ""))];
+
       const portFor = (protocol: string) =>
         listeners.find((each) => each.protocol === protocol)?.port;
       const address = gateway.status?.addresses?.[0]?.value;
       const source = `httproute ${metadata.namespace}/${metadata.name}`;
       const http = portFor("HTTP");
       const https = portFor("HTTPS");
+
       return hosts.map((host) => ({
         host,
         source,

@@ -225,9 +225,11 @@ test("TLS is passed through to the application, and originated for plain HTTP cl
         )
         .on("error", reject);
     });
+
   assert.equal(await get("secure.default.svc.localhost"), "secure secure.default.svc.localhost");
   assert.equal(await get("web.localhost"), "secure web.localhost");
   await assert.rejects(get("evil.example"), /unrecognized name/);
+
   assert.equal(
     (await send("secure.default.svc.localhost")).text,
     "secure secure.default.svc.localhost",
@@ -247,6 +249,7 @@ test("forward proxy clients reach every port in the cluster, and nothing else", 
     ];
     return { code: statusCode, socket };
   };
+
   for (const name of ["db.default.svc.cluster.local", "db.default", "10.96.0.9"]) {
     const { code, socket } = await connect(`${name}:5432`);
     assert.equal(code, 200, name);
@@ -254,6 +257,7 @@ test("forward proxy clients reach every port in the cluster, and nothing else", 
     assert.equal(String((await once(socket, "data"))[0]), "1");
     socket.destroy();
   }
+
   const refused = [
     "127.0.0.1:22",
     "localhost:22",
@@ -268,18 +272,22 @@ test("forward proxy clients reach every port in the cluster, and nothing else", 
     assert.ok(code === 403 || code === 404, `${path}: ${code}`);
     socket.destroy();
   }
+
   assert.equal((await seen("web.default", "http://web.default/a")).url, "/a");
   assert.equal((await send("www.example.com", "http://www.example.com/")).code, 403);
 });
 
 test("other hosts are rejected, whatever they resolve to", async () => {
   assert.equal((await seen("web.example.com")).method, "GET"); // an Ingress has this host
+
   // So that it can be opened without changing the DNS.
   const { host } = await seen("web.example.com.ingress.localhost:7080");
   assert.equal(host, "web.example.com");
+
   const { code, text } = await send("evil.example");
   assert.equal(code, 403);
   assert.match(text, /doesn't serve "evil\.example"/);
+
   const form = { method: "POST", headers: { origin: "https://evil.example" } };
   assert.match((await send("web.default.svc.localhost", "/", form)).text, /as evil\.example does/);
   assert.equal(
@@ -291,6 +299,7 @@ test("other hosts are rejected, whatever they resolve to", async () => {
     ).code,
     200,
   );
+
   const origins = {
     "http://127.0.0.1:3000": 200,
     "http://[::1]:3000": 200,
@@ -328,12 +337,14 @@ test("error pages give the reason and suggested commands", async () => {
     ],
     ["localhost", 200, /service default\/web +http:\/\/web\.default\.svc\.localhost\//],
   ];
+
   for (const [host, code, expected] of table) {
     const reply = await send(host);
     assert.match(reply.text, expected);
     assert.equal(reply.code, code, host);
     assert.match(String(reply.headers["content-type"]), /^text\/plain/);
   }
+
   const page = await send("empty.default.svc.localhost", "/", {
     headers: { accept: "text/html,*/*" },
   });

@@ -69,6 +69,7 @@ export class ServiceProxy {
     this.options = options;
     this.resolver = new Resolver(options.forwardSocket, options.client, options.clock);
     this.router = new Router(this.resolver, () => options.spec().network);
+
     this.http = createServer(
       { keepAliveTimeout: IDLE_MS, requestTimeout: 0 },
       (request, response) => {
@@ -77,6 +78,7 @@ export class ServiceProxy {
         );
       },
     );
+
     const raw = (
       serve: (request: IncomingMessage, socket: Duplex, head: Buffer) => Promise<void>,
     ) => {
@@ -87,6 +89,7 @@ export class ServiceProxy {
         );
       };
     };
+
     this.http.on(
       "upgrade",
       raw((request, socket, head) => this.upgrade(request, socket, head)),

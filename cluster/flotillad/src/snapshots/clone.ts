@@ -146,6 +146,7 @@ async function unpack(
 ) {
   const paths = snapshotPaths(target);
   mkdirSync(target, { recursive: true, mode: 0o700 });
+
   // The nodes get a second copy, and base64 makes etcd's keys a third larger.
   const limits = {
     maxBytes: Math.max(0, usableSpaceBytes(target) / 2),
@@ -153,6 +154,7 @@ async function unpack(
     maxKeysBytes: 1.5 * MAX_ETCD_BYTES,
   };
   const { nodeFiles } = await runUnpack(install, { input, target, ...limits }, canceled);
+
   const { damage } = await runVerify(
     install,
     { directory: target, coversAttributes: false },
@@ -160,16 +162,19 @@ async function unpack(
   );
   if (damage) throw new Error(`it is damaged: ${damage}`);
   rmSync(join(target, MANIFEST));
+
   const exported = parseExportFile(readFileSync(join(target, DESCRIPTION), "utf8"));
   const keys = parseKeyLines(readFileSync(paths.keys));
   requireReadable(keys);
   // Loaded lazily, because nothing else in flotillad needs the validation of all kinds.
   (await import("./validate-objects.ts")).validateObjects(keys);
+
   const reserved = exported.images.find(({ name }) => isComponentImage(name));
   if (reserved)
     throw new Error(`its image ${reserved.name} would replace a component of the cluster`);
   const missing = exported.images.find((_, index) => !existsSync(paths.image(index)));
   if (missing) throw new Error(`it lacks the image ${missing.name}`);
+
   // Whether the mounts exist isn't checked until the file is trusted.
   const file = parseClusterFile(exported.cluster, "/", () => true);
   if (
@@ -186,6 +191,7 @@ async function unpack(
   ) {
     throw new Error("its cluster has settings that no export has");
   }
+
   const fileAccess = nodeFiles.map((each) => `${each}: a file outside of the volumes`);
   return { exported, file, keys, fileAccess };
 }
@@ -222,6 +228,7 @@ export function cloneRequest(
     controlPlanes: listControlPlanes({ nodes }).length,
     workers: listWorkers({ nodes }).length,
   };
+
   const conflicts = {
     "--config": requested.file,
     "--cloud": requested.cloud,
@@ -237,6 +244,7 @@ export function cloneRequest(
     const has = `${counts.controlPlanes} control plane node(s), ${counts.workers} worker(s) and the process runtime`;
     throw new SpecError(`${option} can't be combined with --from: the snapshot has ${has}`);
   }
+
   return {
     ...requested,
     runtime: "process",

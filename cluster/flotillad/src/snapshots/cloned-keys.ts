@@ -46,10 +46,12 @@ export function clonedKeys(exported: readonly KeyLine[], relocation: Relocation)
   const { from, to, ca, hasDisks } = relocation;
   const move = (path: string) =>
     isWithin(path, join(from, "nodes")) ? to + path.slice(from.length) : path;
+
   let keys = withoutHostAddons(exported).filter((line) => getKeyPath(line) !== AUTHENTICATION);
   const edit = <T>(prefix: string, change: (object: T) => unknown) => {
     keys = editObjects(keys, prefix, change);
   };
+
   edit<Pod>("pods/", ({ metadata }) =>
     metadata.annotations?.["kubernetes.io/config.mirror"] === undefined ? "keep" : "delete",
   );
@@ -67,6 +69,7 @@ export function clonedKeys(exported: readonly KeyLine[], relocation: Relocation)
     parameters["nodePath"] = move(parameters["nodePath"]);
     if (!hasDisks) delete parameters["fsType"];
   });
+
   edit<Node>("nodes/", ({ status }) => delete status?.addresses);
   edit<Service>("services/", ({ status }) => delete status?.loadBalancer?.ingress);
   edit<ConfigMap>("configmaps/", (map) => {
@@ -77,6 +80,7 @@ export function clonedKeys(exported: readonly KeyLine[], relocation: Relocation)
     "secrets/",
     (secret) => secret.type === "kubernetes.io/service-account-token" && delete secret.data,
   );
+
   return keys;
 }
 

@@ -41,6 +41,7 @@ export async function readKeys(
   const options = { timeoutMs: READ_TIMEOUT_MS, signal };
   if ((await member.call(AuthService.authStatus, {}, options)).enabled)
     throw new UsageError("snapshots don't support etcd's authentication");
+
   const all: KeyValue[] = [];
   let sizeBytes = 0;
   for (let key: Buffer = NUL, revision = 0, more = true; more; ) {
@@ -55,10 +56,12 @@ export async function readKeys(
       throw new UsageError(
         `etcd has more than ${siBytes(MAX_ETCD_BYTES)}, which is the limit for snapshots`,
       );
+
     revision ||= page.header?.revision ?? 0;
     key = Buffer.concat([page.kvs.at(-1)?.key ?? key, NUL]);
     more = page.more;
   }
+
   const ttls = new Map([["0", 0]]);
   for (const { lease: ID } of all) {
     // A lease that has just expired has the TTL -1.
@@ -71,6 +74,7 @@ export async function readKeys(
         ),
       );
   }
+
   return all.map((each) => ({ ...each, ttlSeconds: ttls.get(each.lease) ?? 0 }));
 }
 

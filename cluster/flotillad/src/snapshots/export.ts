@@ -26,6 +26,7 @@ export async function exportSnapshot(
   const { clock, layout, install, store } = deps;
   const { createdMs, spec, chaos, images } = store.get(name);
   const paths = store.paths(name);
+
   if (spec.runtime === "docker") {
     throw new UsageError(
       "Docker has this cluster's images, so an export would be incomplete. Create a cluster with --runtime process",
@@ -38,7 +39,9 @@ export async function exportSnapshot(
   if (!file.startsWith("/") || !existsSync(dirname(file)))
     throw new UsageError(`${dirname(file)}: there is no such directory`);
   if (existsSync(file)) throw new UsageError(`${file} exists; choose another file`);
+
   await steps.step("verify", `Verifying snapshot "${name}"`, () => store.verify(name, canceled));
+
   const imageStore = new ImageStore(layout.imageStore, clock);
   const sources = [
     ...images.registered.map(({ image, isCopied }, index) => ({
@@ -59,6 +62,7 @@ export async function exportSnapshot(
         `the image ${image.name} can't be exported, because ${missing} was deleted`,
       );
   }
+
   const description: ExportFile = {
     apiVersion: "flotilla.dev/v1alpha1",
     kind: "Snapshot",
@@ -72,6 +76,7 @@ export async function exportSnapshot(
     },
     images: sources.map(({ image }) => imageSettings(image)),
   };
+
   const trees: Tree[] = [
     // The user's directory may be a symlink.
     ...sources.map(({ layers }, index) => ({
@@ -85,6 +90,7 @@ export async function exportSnapshot(
       exclude: generatedFiles(paths.node(name)),
     })),
   ];
+
   const output = join(dirname(file), `.${basename(file)}.flotilla.new`);
   const job = {
     output,
@@ -105,6 +111,7 @@ export async function exportSnapshot(
   } finally {
     rmSync(output, { force: true });
   }
+
   steps.info(
     `Exported snapshot "${name}" (${siBytes(statSync(file).size)}). It has the cluster's Secrets and the data of its volumes`,
   );

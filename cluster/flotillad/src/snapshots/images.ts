@@ -86,10 +86,12 @@ export async function restoreImages(
         `Warning: the image ${image.name} is missing, because its directory ${image.rootfs} was deleted`,
       );
   }
+
   const store = new ImageStore(layout.imageStore, clock);
   for (const image of images.pulled) {
     const current = store.find(image.name);
     if (current?.id === image.id) continue;
+
     if (!store.isComplete(image))
       messages.push(
         `Warning: the layers of the image ${image.name} were deleted from ${store.dir}`,
@@ -100,6 +102,7 @@ export async function restoreImages(
         `The image ${image.name} had changed. All clusters in ${dirname(layout.state)} now have the saved one`,
       );
   }
+
   for (const [name, id] of Object.entries(images.docker)) {
     if ((await docker?.imageId(name)) === id) continue;
     messages.push(

@@ -100,6 +100,7 @@ test("volumes are found on their nodes, and those elsewhere are external", () =>
     key("persistentvolumes/unbound", { spec: { nfs: {} } }),
   );
   keys.push(key("persistentvolumes/hollow", volume("/old/nodes/hollow-1/var/lib/volumes/b")));
+
   const layout = clusterLayout("/old");
   assert.deepEqual(externalVolumes(keys, layout, nodes, new Set(["hollow-1"])), [
     "host",
@@ -155,6 +156,7 @@ test("a clone has its own volumes and CA, and installs the addons that the origi
       data: { token: "old" },
     }),
   ];
+
   const cloned = clonedKeys(exported, { from: "/old", to: "/new", ca: "new", hasDisks: false });
   const [record, ca, moved, token] = cloned.map((line) =>
     decodeObject<{
@@ -163,6 +165,7 @@ test("a clone has its own volumes and CA, and installs the addons that the origi
       spec?: { hostPath: object };
     }>(line),
   );
+
   assert.equal(cloned.length, 4);
   assert.deepEqual(
     [record?.data, ca?.data, token?.data],

@@ -58,11 +58,13 @@ export function etcdDataDirectory(root: string): string {
     unlessErrorCode(["ENOENT"], () => readFileSync(file, "utf8")) ?? "",
   );
   const pod: Pod | null = document.errors.length === 0 ? document.toJS() : null;
+
   const [container] = pod?.spec?.containers ?? [];
   const args = [...(container?.command ?? []), ...(container?.args ?? [])].flatMap((arg) =>
     String(arg).split("="),
   );
   if (args.includes("--wal-dir")) throw new UsageError("snapshots don't support etcd's --wal-dir");
+
   const inContainer = resolve(
     "/",
     (args.includes("--data-dir") && args[args.lastIndexOf("--data-dir") + 1]) ||
@@ -77,6 +79,7 @@ export function etcdDataDirectory(root: string): string {
     mount && hostPath
       ? resolve("/", hostPath, relative(mount.mountPath, inContainer))
       : inContainer;
+
   if (!onNode.startsWith("/var/lib/"))
     throw new UsageError(
       `snapshots need etcd's data directory to be in /var/lib, but it is ${onNode}`,

@@ -132,6 +132,7 @@ export class Restore {
       );
     }
     requireSpace(deps.layout.state, snapshot.sizeBytes);
+
     await steps.step("stage", `Copying snapshot "${snapshot.name}" to the nodes`, async () => {
       await cluster.provision();
       const live = await highestRevision(
@@ -142,6 +143,7 @@ export class Restore {
         0,
       );
       this.revision = Math.max(live, saved, cluster.state.restoredRevision ?? 0) + REVISION_BUMP;
+
       await this.stageNodes(nodes, this.revision, canceled);
     });
   }
@@ -196,10 +198,12 @@ export class Restore {
     const { cluster, deps, snapshot } = this;
     const messages = await steps.step("restore", "Replacing the data of the nodes", async () => {
       await cluster.provision();
+
       // A node that still ran could send its old state to a restored one.
       await cluster.hollow.stop();
       await this.cutPower();
       await this.restoreNodes();
+
       const unstaged = cluster.all().filter(({ name }) => !this.staged.has(name));
       // The old files go first, in case the disk is what made an earlier attempt fail.
       await replaceFiles(unstaged, true);
@@ -208,9 +212,11 @@ export class Restore {
       );
       // A clone has no earlier revisions.
       await this.stageNodes(saved, cluster.state.restoredRevision ?? 0, NEVER);
+
       const staged = cluster.all().filter(({ name }) => this.staged.has(name));
       this.staged.clear();
       await replaceFiles(staged, false);
+
       return restoreImages(
         imageDeps(deps, cluster),
         snapshot.images,
@@ -218,6 +224,7 @@ export class Restore {
       );
     });
     for (const message of messages) steps.info(message);
+
     cluster.state.down = [...snapshot.down];
     cluster.state.leavingHollow = undefined;
     cluster.state.restoring = undefined;
@@ -251,6 +258,7 @@ export class Restore {
     const { clock, install, layout, store } = this.deps;
     const { snapshot } = this;
     const keysFile = join(layout.run, "restored-keys.jsonl");
+
     try {
       writeFileSync(keysFile, formatKeyLines(restoredKeys(this.keys, afterRevision, clock.now())), {
         mode: 0o600,
@@ -273,6 +281,7 @@ export class Restore {
             join(layout.node(node.name).root, STAGING),
           );
       });
+
       for (const { name } of nodes) this.staged.add(name);
     } finally {
       rmSync(keysFile, { force: true });

@@ -197,6 +197,7 @@ export async function whileFrozen<T>(
 ): Promise<T> {
   const thawed = new AbortController();
   const signal = AbortSignal.any([canceled, thawed.signal]);
+
   const freeze = (node: (typeof nodes)[number]) => {
     const frozen = Promise.withResolvers<void>();
     const ended = node.stream(Agent.freeze, { exceptComponents: ["etcd"] }, signal, () =>
@@ -210,6 +211,7 @@ export async function whileFrozen<T>(
       throw new UsageError(`the agent of ${node.name} is not responding`);
     });
   };
+
   try {
     await Promise.all(nodes.map(freeze));
     const result = await task(signal);

@@ -64,12 +64,14 @@ test("an import keeps the snapshots in a state directory that has lost its clust
     dist: dir,
     path: "",
   });
+
   mkdirSync(store.paths("base").directory, { recursive: true });
   writeFileSync(join(store.paths("base").directory, "snapshot.json"), "{}");
   writeFileSync(
     join(dir, "snapshot-archive.mjs"),
     `import ${JSON.stringify(import.meta.resolve("./archive/main.ts"))};`,
   );
+
   writeFileSync(join(dir, "keys"), "");
   const exported: ExportFile = {
     apiVersion: "flotilla.dev/v1alpha1",
@@ -88,6 +90,7 @@ test("an import keeps the snapshots in a state directory that has lost its clust
     keys: join(dir, "keys"),
     trees: [],
   });
+
   const deps = { layout, store, install: { node: process.execPath, dist: dir } } as SnapshotDeps;
   const source = { path, allowHostAccess: false, canceled: new AbortController().signal };
   const importing = importSnapshot(
@@ -97,6 +100,7 @@ test("an import keeps the snapshots in a state directory that has lost its clust
     () => assert.fail("planned"),
     new Steps(systemClock, () => {}),
   );
+
   await assert.rejects(importing, /base is a snapshot of an earlier cluster/);
   assert.deepEqual(readdirSync(layout.snapshots, { recursive: true }), [
     "base",
@@ -177,8 +181,10 @@ test("an export leaves out all that Flotilla writes to a node, unless it was edi
     kubeletConfig: "{}",
     restore: false,
   };
+
   for (const node of spec.nodes) prepareNode({ ...options, node });
   writeFileSync(join(layout.manifests, "etcd.yaml"), "edited");
+
   const generated = generatedFiles(layout.root).map((path) => join(layout.root, path));
   const files = readdirSync(layout.root, { recursive: true, withFileTypes: true }).filter((entry) =>
     entry.isFile(),
@@ -187,6 +193,7 @@ test("an export leaves out all that Flotilla writes to a node, unless it was edi
     ({ parentPath, name }) =>
       !generated.includes(parentPath) && !generated.includes(join(parentPath, name)),
   );
+
   assert.deepEqual(
     exported.map(({ name }) => name),
     ["etcd.yaml"],

@@ -179,6 +179,7 @@ export class SnapshotStore {
       throw new UsageError(
         `snapshot "${name}" exists; remove it with: flotilla snapshot rm ${name}`,
       );
+
     await removeTree(directory);
     try {
       mkdirSync(directory, { recursive: true, mode: 0o700 });
@@ -188,6 +189,7 @@ export class SnapshotStore {
         run(["sync", "--file-system", directory]),
       ]);
       await runChecksum(this.install, { directory, coversAttributes: true }, canceled);
+
       const snapshot = { name, sizeBytes: Number.parseInt(usage, 10), ...contents };
       replaceFile(
         join(directory, SUMMARY),

@@ -42,6 +42,7 @@ export class FaultFsRule {
       () => socket.destroy(new Error("faultfs did not respond")),
       TIMEOUT_MS.inject,
     );
+
     try {
       await new Promise<void>((resolve, reject) => {
         socket.once("close", () => reject(new Error("faultfs has exited")));
@@ -54,6 +55,7 @@ export class FaultFsRule {
           });
         socket.on("error", reject); // a later error closes the socket, which `isActive` reports
       });
+
       return injected;
     } finally {
       timeout.cancel();

@@ -34,6 +34,7 @@ export async function createNodeFault(
 ): Promise<InjectedFault> {
   const { clock } = deps;
   const inFaultAgent = (plan: () => Promise<AgentPlan>) => new AgentFault(id, plan, deps);
+
   switch (kind?.$case) {
     case "process": {
       const processes = async () =>
@@ -88,6 +89,7 @@ async function containerFault(
   fault: ContainerFault,
 ): Promise<InjectedFault> {
   const { podUid, containers, state } = fault;
+
   const listProcesses = async () => {
     const found = await podContainers(node.runtime, podUid, containers);
     const processes = (container: PodContainer) =>
@@ -98,11 +100,13 @@ async function containerFault(
       processes(container).map((id) => ({ name: `container ${container.name}`, id })),
     );
   };
+
   let last = await listProcesses();
   let listedMs = clock.monotonic();
   // Another fault may already keep the containers stopped, and this one may overlap with it.
   if (last.length === 0 && !fault.keepStopped)
     throw new UsageError(`no container of the pod runs on ${fault.node}`);
+
   const recent = async () => {
     if (clock.monotonic() - listedMs > CONTAINER_CACHE_MS) {
       last = await listProcesses();
@@ -110,12 +114,14 @@ async function containerFault(
     }
     return last;
   };
+
   const signaling = new ProcessesFault(recent, state, clock);
   if (state === ProcessFault_State.PAUSED) {
     return Object.assign(signaling, {
       exclusive: [...new Set(last.map(({ name }) => `${name} of the pod ${podUid}`))],
     });
   }
+
   if (!fault.keepStopped) return signaling;
   if (last.length === 0 && !(await hasSandbox(node.runtime, podUid)))
     throw new UsageError(`the pod does not run on ${fault.node}`);

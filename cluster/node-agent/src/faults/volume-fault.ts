@@ -131,12 +131,14 @@ export class FaultFsFault implements InjectedFault {
     { containerId, gracePeriodSeconds = RESTART.gracePeriodMaxSeconds }: ContainerVolume,
   ): Promise<ContainerVolume> {
     const { node, clock } = this;
+
     const notPrepared = (why: string) =>
       new UsageError(
         `container ${name} was stopped to prepare its volume for disk faults, but ${why}`,
       );
     if (this.restarted.has(name)) throw notPrepared("it runs without faultfs again");
     this.restarted.add(name);
+
     const deadlineMs = clock.monotonic() + RESTART.timeoutMs;
     const timeout = Math.min(gracePeriodSeconds, RESTART.gracePeriodMaxSeconds);
     try {
@@ -146,6 +148,7 @@ export class FaultFsFault implements InjectedFault {
         { containerId, timeout },
         { timeoutMs: RESTART.timeoutMs },
       );
+
       for (; clock.monotonic() < deadlineMs; await sleep(clock, RESTART.pollMs)) {
         await this.noBackoff.apply();
         const volume = await findVolume(node, this.fault, name);

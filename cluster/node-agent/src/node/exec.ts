@@ -70,6 +70,7 @@ class Session {
   ) {
     this.stream = stream;
     this.clock = clock;
+
     const namespace = sandbox.pidNamespace();
     const inShell = [...(config.shell?.argv ?? []), ...command];
     // The terminal is opened inside the PID namespace, because a shell can't hand it back to a
@@ -80,6 +81,7 @@ class Session {
       ...(terminal ? inTerminal([...withSize(terminal), ...inShell]) : inShell),
     ];
     this.isWrapped = enter.length > 0;
+
     const stdin = pipe();
     const stdout = pipe();
     const stderr = pipe();
@@ -87,6 +89,7 @@ class Session {
     this.stdin = new Socket({ fd: stdin.writer, readable: false });
     this.stdin.on("error", () => {}); // the command may exit without reading its input
     this.outputs = [this.forward(stdout.reader, "stdout"), this.forward(stderr.reader, "stderr")];
+
     try {
       this.child = spawn(executable, args, {
         detached: true,
@@ -100,6 +103,7 @@ class Session {
     } finally {
       for (const fd of stdio) closeSync(fd);
     }
+
     this.child.once("error", (error) => stream.fail(error));
     this.child.once("exit", (code, signal) => {
       this.exitCode = code ?? 128 + (signal ? constants.signals[signal] : 0);

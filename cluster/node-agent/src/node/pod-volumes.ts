@@ -35,17 +35,20 @@ export async function findVolume(
   name: string,
 ): Promise<ContainerVolume | undefined> {
   const options = { timeoutMs: TIMEOUT_MS };
+
   const labelSelector = {
     "io.kubernetes.pod.namespace": fault.namespace,
     "io.kubernetes.pod.name": fault.pod,
   };
   const filter = { id: "", state: undefined, podSandboxId: "", labelSelector };
   const { containers } = await runtime.call(Cri.listContainers, { filter }, options);
+
   const started = containers.filter(
     ({ metadata, state }) => metadata?.name === name && state !== ContainerState.CONTAINER_CREATED,
   );
   const [latest] = started.sort((a, b) => Number(b.createdAt) - Number(a.createdAt));
   if (!latest) return undefined;
+
   const { status } = await runtime.call(
     Cri.containerStatus,
     { containerId: latest.id, verbose: false },
@@ -58,6 +61,7 @@ export async function findVolume(
     throw new UsageError(
       `container ${name} has no volume with files of its node at ${fault.volumePath}`,
     );
+
   const isPrepared = /^pods\/[^/]+\/faultfs\/[^/]+\/\d+\/mount$/.test(
     relative(paths.kubelet, mount.hostPath),
   );

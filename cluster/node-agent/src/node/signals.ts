@@ -21,6 +21,7 @@ export async function signalTarget(
   const found = isPod
     ? await podContainers(node.runtime, target.value, [])
     : await findComponents(node, target ? [target.value] : []);
+
   const act = async (container: PodContainer): Promise<void> => {
     const all = () =>
       isPod ? findProcesses(container, node.sandbox.pidNamespace()) : [container.main];
@@ -42,6 +43,7 @@ export async function signalTarget(
       }
     }
   };
+
   await Promise.all(found.map(act));
   return found.map(({ name, main }) => ({ name, pid: main.pid }));
 }

@@ -136,6 +136,7 @@ function linkScript(
   routes: readonly string[],
 ): string {
   const hasIPv6 = addresses.some((address) => getIpFamily(address) === "IPv6");
+
   const addressCommands = addresses.flatMap((cidr) => {
     const [address = ""] = cidr.split("/");
     const options = getIpFamily(address) === "IPv6" ? " nodad" : "";
@@ -146,6 +147,7 @@ function linkScript(
       `address replace ${cidr} dev ${device}${options}`,
     ];
   });
+
   const enableIPv6 = (name: string) => `echo 0 > /proc/sys/net/ipv6/conf/${name}/disable_ipv6`;
   return [
     ...(hasIPv6 ? ["lo", "default", device].map(enableIPv6) : []),

@@ -17,6 +17,7 @@ test("a process joins its node's PID namespace, is found by its host pid, and is
 }, async () => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-processes-"));
   const namespaces = new ProcessNamespaces(dir);
+
   try {
     const file = namespaces.open("worker1");
     assert.equal(
@@ -24,6 +25,7 @@ test("a process joins its node's PID namespace, is found by its host pid, and is
       file,
       "the next agent finds the namespace",
     );
+
     const shell = spawn(
       "nsenter",
       [`--pid=${file}`, "--no-fork", ...SHELL_WRAPPER, "sleep", "600"],
@@ -35,6 +37,7 @@ test("a process joins its node's PID namespace, is found by its host pid, and is
     });
     assert.equal(readNamespaceId(child, "pid"), readlinkSync(file));
     assert.notEqual(readlinkSync(file), readNamespaceId("self", "pid"));
+
     const exited = once(shell, "exit");
     namespaces.remove("worker1");
     assert.deepEqual(await exited, [137, null]);

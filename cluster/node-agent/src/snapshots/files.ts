@@ -115,12 +115,14 @@ export class NodeFiles {
       const { staging } = this.node.paths;
       await removeTree(staging);
       if (!source) return;
+
       await copyPaths(
         source,
         { exclude: volumes.map(({ directory }) => directory), include: [] },
         staging,
         signal,
       );
+
       for (const { directory, sizeBytes } of volumes.filter((volume) =>
         existsSync(join(source, volume.directory)),
       )) {
@@ -133,6 +135,7 @@ export class NodeFiles {
           );
         });
       }
+
       // A full disk must be noticed before the node's own files are deleted.
       await run(["sync", "--file-system", staging]);
     });

@@ -51,6 +51,7 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
   const remove = sets
     .filter((set) => isOwned(set) && !desired.has(set.metadata.name))
     .map((set) => set.metadata.name);
+
   const write: ClusterWrite[] = [];
   const clusters: StudentCluster[] = [];
   const conflicts: string[] = [];
@@ -62,11 +63,13 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
       conflicts.push(objects.name);
       continue;
     }
+
     const useLeftMs = classroom.spec.paused
       ? 0
       : (lastUse(set) ?? Number.NEGATIVE_INFINITY) + view.idleTimeoutMs - nowMs;
     const replicas = useLeftMs > 0 ? 1 : 0;
     if (replicas === 1) leftMs.push(useLeftMs);
+
     const isCurrent =
       set?.metadata.annotations?.[SPEC_HASH] === objects.hash && set.spec?.replicas === replicas;
     if (!isCurrent)
@@ -81,6 +84,7 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
       labsDone: view.labsDone(student),
     });
   }
+
   return {
     write,
     remove,

@@ -114,9 +114,11 @@ export class DashboardProxy {
     socket.on("error", () => socket.destroy());
     const rejection = this.admit(request, socket);
     if (rejection) return rejectUpgrade(socket, rejection.code);
+
     const cluster = clusterOf(request);
     const server = this.locator.serverOf(cluster);
     if (!server) return rejectUpgrade(socket, 503);
+
     try {
       const outgoing = requestTo(server, request, request.headers);
       const token = this.locator.tokenOf(cluster);
@@ -130,6 +132,7 @@ export class DashboardProxy {
         outgoing.socket?.destroy();
         socket.destroy();
       });
+
       const cancel = () => outgoing.destroy();
       socket.once("end", cancel).once("close", cancel);
       await passUpgrade(outgoing, socket, head);

@@ -24,6 +24,7 @@ test("results of running clusters are saved, and those of other clusters are ret
     const { objects } = clusterRenderer(TEMPLATE, KEY, classroom([student]))(student);
     client.seed(StatefulSets, objects.find(({ kind }) => kind === "StatefulSet") as StatefulSet);
   }
+
   const requests: string[][] = [];
   const rows = [{ number: "01", name: "parts", done: 4, steps: 4 }] as LabRow[];
   const fetchResults = async (
@@ -38,6 +39,7 @@ test("results of running clusters are saved, and those of other clusters are ret
   const locator = {
     serverOf: (cluster: string) => (cluster === "math-ben" ? undefined : `${cluster}:7069`),
   } as unknown as ClusterLocator;
+
   const collecting = new ResultsCollector(
     { ...deps, informers, locator, fetchResults },
     NAMESPACE,
@@ -45,6 +47,7 @@ test("results of running clusters are saved, and those of other clusters are ret
   ).run(stop.signal);
   informers.start(stop.signal);
   await clock.advanceAsync(130_000);
+
   assert.deepEqual(requests[0], ["math-ana:7069", dashboardToken(KEY, "math-ana"), "ana"]);
   const kept = client.all(ConfigMaps);
   assert.deepEqual(
@@ -52,6 +55,7 @@ test("results of running clusters are saved, and those of other clusters are ret
     ["math-ana-results"],
   );
   assert.equal(labsDone(kept[0], ["1"]), 1);
+
   const writes = client.writes("configmaps").length;
   await clock.advanceAsync(240_000);
   assert.equal(
@@ -59,6 +63,7 @@ test("results of running clusters are saved, and those of other clusters are ret
     writes,
     "unchanged results are not written again",
   );
+
   stop.abort();
   await collecting;
 });

@@ -74,6 +74,7 @@ export class ResultsCollector {
     const { name, labels, ownerReferences } = set.metadata;
     const student = labels?.[STUDENT];
     if (!student) return;
+
     try {
       const { classroom, results } = await this.deps.fetchResults(
         server,
@@ -82,6 +83,7 @@ export class ResultsCollector {
       );
       this.lastResponseMs.set(server, clock.now());
       if (results === undefined) return;
+
       const data = { [RESULTS]: results, [PROGRESS]: JSON.stringify(getProgress(classroom.labs)) };
       const target = `${name}-results`;
       const { namespace } = this;
@@ -96,6 +98,7 @@ export class ResultsCollector {
         });
       }
       if (semanticEqual(before?.data, data)) return;
+
       const resultLabels = { [CLASSROOM]: labels?.[CLASSROOM], [STUDENT]: student };
       const body = {
         apiVersion: "v1",

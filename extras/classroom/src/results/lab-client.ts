@@ -87,6 +87,7 @@ const isLabRow = (row: Partial<LabRow> | null): boolean =>
 function exchangeMessages(socket: WebSocket, student: string): Promise<LabResults> {
   const send = (command: LabCommand) => socket.send(JSON.stringify(command));
   let classroom: Classroom | undefined;
+
   /**
    * Returns the result once it is complete.
    * @throws Error if the message is malformed
@@ -106,12 +107,14 @@ function exchangeMessages(socket: WebSocket, student: string): Promise<LabResult
       classroom = message.classroom;
       return undefined;
     }
+
     if (!("results" in message || "problem" in message)) return undefined;
     if (!classroom) throw new Error("the list of labs is missing");
     if ("problem" in message) return { classroom, results: undefined };
     if (typeof message.results?.text !== "string") throw new Error("the results are not text");
     return { classroom, results: message.results.text };
   };
+
   return new Promise((resolve, reject) => {
     socket.on("error", reject);
     socket.on("close", () => reject(new Error("the lab server closed the connection")));

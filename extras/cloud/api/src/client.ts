@@ -79,6 +79,7 @@ export class CloudClient {
         : { "content-type": "application/json", "content-length": Buffer.byteLength(text) }),
     };
     const options = { method, headers, agent: this.agent, timeout: TIMEOUT_MS };
+
     return new Promise((resolve, reject) => {
       const onResponse = (response: http.IncomingMessage) => {
         const chunks: Buffer[] = [];
@@ -92,6 +93,7 @@ export class CloudClient {
           }
         });
       };
+
       const request =
         "url" in this.endpoint
           ? http.request(new URL(path, this.endpoint.url), options, onResponse)

@@ -41,6 +41,7 @@ export function createAutoscaler(deps: AutoscalerDeps, config: AutoscalerConfig)
   const nodes = manager.informers.informer(Nodes);
   const pods = manager.informers.informer(Pods);
   const { informers, listers } = createListers(manager.informers);
+
   const rounds: Reconciler = new Reconciler(deps, {
     name: "cluster-autoscaler",
     reads: [nodes, pods, ...informers],
@@ -54,12 +55,14 @@ export function createAutoscaler(deps: AutoscalerDeps, config: AutoscalerConfig)
       return { requeueAfterMs: config.scanIntervalMs };
     },
   });
+
   const autoscaler = new Autoscaler(
     deps,
     config,
     manager.eventRecorder({ component: "cluster-autoscaler" }),
     rounds.queue,
   );
+
   rounds.queue.add(SCAN_KEY);
   manager.addReconciler("rounds", () => rounds);
   return manager;
@@ -128,6 +131,7 @@ class Autoscaler {
         this.unneeded.get(metadata.uid) ?? nowMs,
       ]),
     );
+
     if (
       nowMs - this.lastScaleUpMs < this.config.scaleDownDelayAfterAddMs ||
       view.nodes.some(isMarkedForDeletion)
@@ -139,6 +143,7 @@ class Autoscaler {
         this.config.scaleDownUnneededTimeMs,
     );
     if (!due) return;
+
     const { name, resourceVersion } = due.node.metadata;
     const taint = {
       key: TO_BE_DELETED_TAINT,
@@ -150,6 +155,7 @@ class Autoscaler {
       type: "merge",
       body: { metadata: { resourceVersion }, spec: { taints } },
     });
+
     this.deps.log.info("marked unneeded node for deletion", { node: name, group: due.group.id });
     this.recorder.event(
       due.node,

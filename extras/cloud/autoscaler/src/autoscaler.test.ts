@@ -128,8 +128,10 @@ test("the cluster scales up for unschedulable pods, and down when the node is un
     },
     close() {},
   };
+
   api.seed(Nodes, node("base", "1"));
   api.seed(Pods, pod("a", "700m", "base"), pod("b", "700m"));
+
   const stop = new AbortController();
   const autoscaler = createAutoscaler(
     { clock, random: seededRandom(1), log: silentLogger, client: api, provider },
@@ -139,6 +141,7 @@ test("the cluster scales up for unschedulable pods, and down when the node is un
   const run = async (seconds: number) => {
     for (let i = 0; i < seconds; i++) await clock.advanceAsync(1_000);
   };
+
   await run(30);
   assert.deepEqual(calls, ["grow pool 1"]);
   assert.ok(
@@ -150,20 +153,24 @@ test("the cluster scales up for unschedulable pods, and down when the node is un
           message === "pod triggered scale-up: [{pool 0->1 (max: 3)}]",
       ),
   );
+
   const place = async (cpu: string) => {
     await api.delete(Pods, "b", IMMEDIATE);
     api.seed(Pods, pod("b", cpu, "pool0"));
   };
+
   // The cloud has created the node, and the scheduler has bound the pod to it.
   pool.instances = ["cloud://pool0"];
   api.seed(Nodes, node("pool0"));
   await place("700m");
   await run(1_300);
   assert.deepEqual(calls, ["grow pool 1"], "a node that is used stays");
+
   await api.delete(Pods, "a", IMMEDIATE);
   await place("100m");
   await run(590);
   assert.equal(calls.length, 1);
+
   const evicted: string[] = [];
   api.react("create", "pods", (request: any) => {
     if (request.subresource !== "eviction") return undefined;
@@ -174,6 +181,7 @@ test("the cluster scales up for unschedulable pods, and down when the node is un
   await run(60);
   assert.deepEqual(calls, ["grow pool 1", "remove pool pool0"]);
   assert.deepEqual([...new Set(evicted)], ["b"]);
+
   stop.abort();
   await running;
 });

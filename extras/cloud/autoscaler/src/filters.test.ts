@@ -44,6 +44,7 @@ async function runRound(nodes: Node[], pods: Pod[]) {
     metadata: { name: "disk" },
     spec: { nodeAffinity: { required: { nodeSelectorTerms } } },
   });
+
   const groups = ["a", "b"].map((id) => ({
     ...group(id, nodes.filter(({ metadata }) => metadata.name!.startsWith(id)).length, 5),
     template: nodeIn(id, `${id}-template`),
@@ -55,6 +56,7 @@ async function runRound(nodes: Node[], pods: Pod[]) {
     remove: async () => {},
     close() {},
   };
+
   const stop = new AbortController();
   const config = { ...defaultConfig, scaleDownUnneededTimeMs: 0 };
   const running = createAutoscaler(
@@ -65,6 +67,7 @@ async function runRound(nodes: Node[], pods: Pod[]) {
   stop.abort();
   await clock.advanceAsync(500);
   await running;
+
   const removed = api.all(Nodes).filter(isMarkedForDeletion);
   return { grown, removed: removed.map(({ metadata }) => metadata.name) };
 }

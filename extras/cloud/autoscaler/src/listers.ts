@@ -22,11 +22,13 @@ export function createListers(factory: InformerFactory): {
   informers: InformerSync[];
 } {
   const informers: InformerSync[] = [];
+
   const listerOf = <T extends KubeObject>(type: ResourceType<T>) => {
     const informer = factory.informer(type);
     informers.push(informer);
     return informer.lister;
   };
+
   const namespaces = listerOf(Namespaces);
   const listers: Listers = {
     namespace: (name) => namespaces.get(name),
@@ -45,5 +47,6 @@ export function createListers(factory: InformerFactory): {
     statefulSet: () => undefined,
     replicationController: () => undefined,
   };
+
   return { listers, informers };
 }

@@ -77,11 +77,13 @@ await runMain(
             tokenFile: `${SERVICE_ACCOUNT}/token`,
           },
         );
+
     const client = createClient(
       { ...deps, readFile },
       { ...access, userAgent: "cluster-autoscaler" },
     );
     const provider = connectProvider(flags["cloud-config"], deps.clock);
+
     const autoscaler = createAutoscaler(
       { ...deps, client, provider },
       {
@@ -95,6 +97,7 @@ await runMain(
     const running = autoscaler.start(
       electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`),
     );
+
     const at = flags.address.lastIndexOf(":");
     const eventLoop = eventLoopCheck(deps.clock);
     const healthServer = await servePages(
@@ -105,6 +108,7 @@ await runMain(
           ? healthPage("/healthz", [eventLoop, ...autoscaler.checks()], new URLSearchParams())
           : undefined,
     );
+
     return {
       async stop() {
         healthServer.close();

@@ -38,6 +38,7 @@ export function connectProvider(file: string, clock: Clock): Provider {
     key && cert && cacert ? { key: read(key), cert: read(cert), ca: read(cacert) } : undefined;
   const channel = new Channel(`${tls ? "https" : "http"}://${config.address}`, { clock, tls });
   const options = { timeoutMs: TIMEOUT_MS };
+
   return {
     async groups() {
       await channel.call(CloudProviderService.refresh, {}, options);
@@ -50,6 +51,7 @@ export function connectProvider(file: string, clock: Clock): Provider {
             channel.call(CloudProviderService.nodeGroupTemplateNodeInfo, { id }, options),
           ]);
           const template = unmarshal<Node>("core/v1.Node", nodeBytes);
+
           return {
             id,
             min: minSize,

@@ -44,9 +44,11 @@ export function planScaleUp(view: View): ScaleUpPlan {
       simulation.addNode(group),
     );
   });
+
   const candidates = [...usable, ...upcoming];
   const waiting = pods.filter(isUnschedulable).filter((pod) => !simulation.place(pod, candidates));
   if (waiting.length === 0) return { scaleUp: undefined, unhelped: [] };
+
   const options = groups.flatMap((group) => optionOf(group, waiting, simulation.fork()) ?? []);
   const [scaleUp] = options.sort((a, b) => b.pods.length - a.pods.length || a.delta - b.delta);
   const full = groups.filter(({ target, max }) => target >= max).length;

@@ -37,6 +37,7 @@ function simulate(random: Random) {
         spec: { taints, podCIDR: `10.244.${created}.0/24`, podCIDRs: [`10.244.${created++}.0/24`] },
       });
     }
+
     for (const node of c.api.all(Nodes)) {
       const isAlive = instances().some(
         ({ name, state }) => name === node.metadata.name && state === "running",
@@ -90,14 +91,17 @@ for (let seed = 1; seed <= 10; seed++) {
   test(`the cluster and its cloud converge, seed ${seed}`, async () => {
     const w = simulate(seededRandom(seed));
     for (let i = 0; i < 40; i++) await w.step();
+
     w.cloud.refuse = 0;
     for (let i = 0; i < 40; i++) {
       await w.beat();
       await w.run(30_000);
     }
+
     const nodes = w.api.all(Nodes);
     const ids = (list: readonly Node[]) =>
       list.map(({ spec }) => spec!.providerID!.split("/").at(-1)).sort();
+
     // An instance that was stopped before its node registered has none.
     for (const { metadata, spec } of nodes) {
       const matching = w.instances().find(({ name }) => name === metadata.name);
@@ -111,6 +115,7 @@ for (let seed = 1; seed <= 10; seed++) {
     for (const { name, state } of w.instances())
       if (state === "running") assert.ok(nodes.some(({ metadata }) => metadata.name === name));
     assert.deepEqual(w.cloud.objects.routes.map((route) => route.instance).sort(), ids(nodes));
+
     const services: Service[] = w.api.all(Services);
     assert.equal(w.cloud.objects["load-balancers"].length, services.length);
     for (const balancer of w.cloud.objects["load-balancers"])

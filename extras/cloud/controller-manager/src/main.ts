@@ -76,6 +76,7 @@ await runMain(
       { ...deps, readFile },
       { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "cloud-controller-manager" },
     );
+
     const cloud = new CloudClient(
       JSON.parse(readFile(flags["cloud-config"])) as { url: string; token: string },
     );
@@ -90,11 +91,13 @@ await runMain(
         concurrentServiceSyncs: flags["concurrent-service-syncs"],
       },
     );
+
     const eventLoop = eventLoopCheck(deps.clock);
     const port = flags["healthz-port"];
     const healthServer = port
       ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...manager.checks()])
       : undefined;
+
     const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
     return {
       async stop() {

@@ -34,6 +34,7 @@ export async function createDiskDriver(
   const endpoint = join(registry, SOCKET);
   mkdirSync(registry, { recursive: true });
   rmSync(endpoint, { force: true }); // a killed driver leaves a stale socket
+
   const registration = {
     getInfo: async () => ({
       type: "CSIPlugin",
@@ -53,10 +54,12 @@ export async function createDiskDriver(
       return {};
     },
   };
+
   const server = await startServer({
     address: `unix://${endpoint}`,
     services: [bind(NodeService, nodeHandlers(config)), bind(RegistrationService, registration)],
   });
+
   return {
     async stop() {
       await server.stop();

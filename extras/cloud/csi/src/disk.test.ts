@@ -26,6 +26,7 @@ test("the kubelet discovers the driver, and attached volumes are published to po
     { log: silentLogger },
     { nodeName: "w1", nodeRoot: root, kubeletDir },
   );
+
   const registrar = new Channel(`unix://${kubeletDir}/plugins_registry/disk.sock`, {
     clock: systemClock,
   });
@@ -37,7 +38,9 @@ test("the kubelet discovers the driver, and attached volumes are published to po
     await driver.stop();
     rmSync(root, { recursive: true });
   });
+
   assert.equal((await channel.call(NodeService.nodeGetInfo, {})).nodeId, "w1");
+
   const targetPath = join(root, "pods/u/volumes/pv/mount");
   const request = {
     volumeId: "vol-1",
@@ -53,7 +56,9 @@ test("the kubelet discovers the driver, and attached volumes are published to po
       secrets: {},
       volumeContext: {},
     });
+
   await assert.rejects(publish(), /vol-1 is not attached to w1/);
+
   mkdirSync(join(root, "data"));
   writeFileSync(join(root, "data/file"), "kept");
   mkdirSync(join(root, "dev/disk/by-id"), { recursive: true });
@@ -61,6 +66,7 @@ test("the kubelet discovers the driver, and attached volumes are published to po
   await publish();
   await publish(); // a restarted kubelet repeats the call
   assert.equal(readFileSync(join(targetPath, "file"), "utf8"), "kept");
+
   await channel.call(NodeService.nodeUnpublishVolume, { volumeId: "vol-1", targetPath });
   assert.deepEqual([existsSync(targetPath), existsSync(join(root, "data/file"))], [false, true]);
 });

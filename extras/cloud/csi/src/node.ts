@@ -22,6 +22,7 @@ export function nodeHandlers({ nodeName, nodeRoot }: NodeConfig): Handlers<typeo
   const unimplemented = (call: string) => async (): Promise<never> => {
     throw new RpcError(Code.UNIMPLEMENTED, `${call} is not implemented`);
   };
+
   return {
     nodeGetInfo: async () => ({
       nodeId: nodeName,
@@ -47,9 +48,11 @@ export function nodeHandlers({ nodeName, nodeRoot }: NodeConfig): Handlers<typeo
           "a disk can't be published read-only: set readOnly on the volumeMounts of the containers",
         );
       }
+
       const dir = await readlink(join(nodeRoot, devicePath(volumeId))).catch(undefinedIfMissing);
       if (!dir)
         throw new RpcError(Code.NOT_FOUND, `the volume ${volumeId} is not attached to ${nodeName}`);
+
       const group =
         volumeCapability?.accessType?.$case === "mount"
           ? volumeCapability.accessType.value.volumeMountGroup
@@ -59,6 +62,7 @@ export function nodeHandlers({ nodeName, nodeRoot }: NodeConfig): Handlers<typeo
         await run(["chmod", "-R", "g+rwX", dir]);
         await run(["chmod", "g+s", dir]); // new files get the same group
       }
+
       await rm(targetPath, { recursive: false, force: true });
       await mkdir(dirname(targetPath), { recursive: true });
       await symlink(dir, targetPath);

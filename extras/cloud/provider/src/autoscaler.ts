@@ -35,12 +35,14 @@ export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): S
     maxSize: max,
     debug: `${id}: ${target} instances of the type ${type}, ${min} to ${max} are possible`,
   });
+
   const groupOf = async (node: ExternalGrpcNode | undefined): Promise<NodeGroup | undefined> => {
     for (const group of groups.list()) {
       if ((await groups.members(group.id)).some((member) => isNodeOf(node, member))) return group;
     }
     return undefined;
   };
+
   const handlers = {
     nodeGroups: async () => ({ nodeGroups: groups.list().map(toProto) }),
     nodeGroupForNode: async ({ node }: { node: ExternalGrpcNode | undefined }) => {
@@ -79,6 +81,7 @@ export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): S
       return { nodeBytes: Buffer.from(marshal("core/v1.Node", node)) };
     },
   } satisfies Handlers<typeof CloudProviderService>;
+
   return bind(CloudProviderService, withCodes(handlers));
 }
 

@@ -33,6 +33,7 @@ async function startCloud(t: TestContext) {
   };
   const random = seededRandom(1);
   const tls = autoscalerTls(dir, { address: "127.0.0.1", port: 0 }, { nowMs: Date.now(), random });
+
   const cloud = await createCloud(
     {
       clock: systemClock,
@@ -65,6 +66,7 @@ async function startCloud(t: TestContext) {
       visible: ["10.9.9.9/32"],
     },
   );
+
   const url = `http://127.0.0.1:${cloud.port}`;
   const client = new CloudClient({ url, token: TOKEN });
   const read = (name: string) => readFileSync(`${dir}/${name}`, "utf8");
@@ -73,6 +75,7 @@ async function startCloud(t: TestContext) {
     clock: systemClock,
     tls: credentials,
   });
+
   t.after(async () => {
     client.close();
     autoscaler.close();
@@ -153,6 +156,7 @@ test("a load balancer has an address and forwards to its instances while they ex
     preserveClientIp: true,
     ipFamilies: ["IPv4"],
   };
+
   assert.deepEqual((await client.put("load-balancers", "web", spec)).addresses, ["10.0.0.1"]);
   assert.deepEqual(seen.rules, [
     {
@@ -168,6 +172,7 @@ test("a load balancer has an address and forwards to its instances while they ex
       healthPort: 31000,
     },
   ]);
+
   assert.deepEqual(
     (await client.put("load-balancers", "b", { ...spec, address: "10.0.0.2" })).addresses,
     ["10.0.0.2"],
@@ -176,6 +181,7 @@ test("a load balancer has an address and forwards to its instances while they ex
     client.put("load-balancers", "c", spec),
     isError("Conflict", /all addresses from 10.0.0.1 to 10.0.0.2 are in use/),
   );
+
   await client.delete("load-balancers", "b");
   await client.delete("instances", w1!.id);
   await eventually("the instance has left", async () =>
@@ -250,12 +256,14 @@ test("an autoscaler resizes a node group over externalgrpc", async (t) => {
     ]),
     [["pool", 0, 2]],
   );
+
   await call(CloudProviderService.nodeGroupIncreaseSize, { id: "pool", delta: 2 });
   await eventually("two more VMs", async () => (hypervisor.all.length === 5 ? true : undefined));
   const members = (await client.list("instances")).filter(({ group }) => group === "pool");
   assert.deepEqual(members.map(({ zone }) => zone).sort(), ["a", "b"]);
   const { instances } = await call(CloudProviderService.nodeGroupNodes, { id: "pool" });
   assert.deepEqual(instances.map(({ id }) => id).sort(), members.map(formatProviderId).sort());
+
   const node = {
     providerID: formatProviderId(members[0]!),
     name: members[0]!.name,
@@ -268,6 +276,7 @@ test("an autoscaler resizes a node group over externalgrpc", async (t) => {
     (await call(CloudProviderService.nodeGroupForNode, { node: other })).nodeGroup!.id,
     "",
   );
+
   await assert.rejects(
     call(CloudProviderService.nodeGroupIncreaseSize, { id: "pool", delta: 1 }),
     (error) =>
@@ -275,6 +284,7 @@ test("an autoscaler resizes a node group over externalgrpc", async (t) => {
       error.code === Code.INVALID_ARGUMENT &&
       /0 to 2 instances, and not 3/.test(error.message),
   );
+
   await call(CloudProviderService.nodeGroupDeleteNodes, { id: "pool", nodes: [node] });
   assert.equal(
     (await call(CloudProviderService.nodeGroupTargetSize, { id: "pool" })).targetSize,

@@ -18,10 +18,12 @@ export function autoscalerTls(
   if (!existsSync(path("client.key"))) {
     mkdirSync(dir, { recursive: true, mode: 0o700 });
     const ca = createCa("flotilla-cloud", env);
+
     const write = (name: string, { cert, key }: KeyPair) => {
       replaceFile(path(`${name}.crt`), cert);
       replaceFile(path(`${name}.key`), key, 0o600);
     };
+
     replaceFile(path("ca.crt"), ca.cert);
     write(
       "server",
@@ -33,6 +35,7 @@ export function autoscalerTls(
       issue(ca, { subject: { commonName: "cluster-autoscaler" }, usages: ["client"] }, env),
     );
   }
+
   // Upstream's names for these fields. The file is for `cluster-autoscaler --cloud-provider=externalgrpc --cloud-config=FILE`.
   const fields = {
     address: `${address}:${port}`,
@@ -44,6 +47,7 @@ export function autoscalerTls(
     ([name, value]) => `${name}: ${JSON.stringify(value)}\n`,
   );
   replaceFile(path("cloud-config.yaml"), lines.join(""));
+
   const read = (name: string) => readFileSync(path(name), "utf8");
   const certificates = { ca: read("ca.crt"), cert: read("server.crt"), key: read("server.key") };
   return { options: { ...certificates, requestCert: true, rejectUnauthorized: true } };

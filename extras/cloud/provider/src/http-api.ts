@@ -34,12 +34,14 @@ export function serveApi(
         .writeHead(status, { "content-type": "application/json", ...headers })
         .end(body && `${JSON.stringify(body)}\n`);
     };
+
     const respond = async () => {
       if (!isAllowed(request, token))
         throw new CloudError(
           "Unauthorized",
           "the token in the header Authorization is missing or wrong",
         );
+
       const path = new URL(request.url ?? "/", "http://cloud").pathname
         .split("/")
         .slice(1)
@@ -47,9 +49,11 @@ export function serveApi(
       const limit = path[1] === "faults" ? undefined : throttle();
       if (limit !== undefined)
         throw new CloudError("Throttled", `Rate exceeded: the limit is ${limit} per minute`);
+
       const body = await handle(resources, request.method ?? "GET", path, () => readBody(request));
       reply(body ? 200 : 204, body);
     };
+
     respond().catch((error) => {
       const { code, message } =
         error instanceof CloudError
@@ -61,6 +65,7 @@ export function serveApi(
       reply(ERROR_STATUS[code], body, code === "Throttled" ? { "retry-after": "5" } : {});
     });
   });
+
   return listenOn(server, address, port);
 }
 

@@ -38,6 +38,7 @@ const START_TIMEOUT_MS = 120_000;
 export function connectHypervisor(socket: string, clock: Clock): Hypervisor {
   const channel = new Channel(`unix://${socket}`, { clock });
   const options = { timeoutMs: TIMEOUT_MS };
+
   return {
     async list() {
       const { nodes } = await channel.call(ControlService.listNodes, {}, options);

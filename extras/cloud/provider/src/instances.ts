@@ -64,6 +64,7 @@ export class Instances {
         `there is no zone "${zone}"; there are ${this.zones.map(({ id }) => id).join(", ")}`,
       );
     }
+
     const others = await this.list();
     const chosen = name ?? `${group || "node"}-${randomName(random, 4)}`;
     if (!NAME.test(chosen))
@@ -73,6 +74,7 @@ export class Instances {
       );
     if (others.some((other) => other.name === chosen))
       throw new CloudError("Conflict", `there is already an instance "${chosen}"`);
+
     const groupMembers = Object.values(store.records.instances).filter(
       (other) => other.group === group,
     );
@@ -84,6 +86,7 @@ export class Instances {
       group,
     };
     store.save();
+
     try {
       await hypervisor.create(chosen, capacity);
     } finally {

@@ -94,6 +94,7 @@ export function chooseAddresses(
   const ranges = ipFamilies.flatMap((family) =>
     pool.filter(({ first }) => getIpFamily(formatIp(first)) === family),
   );
+
   if (ranges.length === 0)
     throw new CloudError(
       "BadRequest",
@@ -110,6 +111,7 @@ export function chooseAddresses(
       `the address ${requested} isn't one of this cloud, which has ${text}`,
     );
   }
+
   return ranges.map((range) => {
     const preferred = requested && inAddressRange(range, requested) ? [requested] : before;
     const found =

@@ -75,6 +75,7 @@ await runMain(
     ] as const)
       if (!flags[name]) throw new FlagError(`--${name} is missing`);
     if (flags.zones.length === 0) throw new FlagError("--zones needs at least one name");
+
     mkdirSync(join(flags["data-dir"], "volumes"), { recursive: true });
     const relay = new RuleChannel(deps, flags["services-socket"]);
     const cloud = await createCloud(
@@ -102,6 +103,7 @@ await runMain(
         visible: flags["visible-clients"],
       },
     );
+
     return {
       async stop() {
         relay.close();

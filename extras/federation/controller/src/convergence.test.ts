@@ -28,6 +28,7 @@ function simulate(random: Random) {
   const pick = <T>(list: readonly T[]): T => list[randomInt(random, list.length)]!;
   const web = () => f.api.all(Deployments)[0];
   const members = [...f.members.values()];
+
   const steps: (() => unknown)[] = [
     async () => {
       const old = web();
@@ -57,6 +58,7 @@ function simulate(random: Random) {
     () => f.api.disconnectWatches(),
     () => f.run(40),
   ];
+
   const step = async () => {
     await Promise.resolve()
       .then(() => pick(steps)())
@@ -65,6 +67,7 @@ function simulate(random: Random) {
       });
     await f.run(1 + randomInt(random, 5));
   };
+
   return { ...f, members, step, web };
 }
 
@@ -74,6 +77,7 @@ for (let seed = 1; seed <= 12; seed++) {
     for (let i = 0; i < 40; i++) await w.step();
     for (const member of w.members) member.power(true);
     await w.run(900);
+
     const targets = w.binding()?.spec.clusters ?? [];
     const joined = w.members.filter(({ name }) => w.cluster(name));
     const has = (name: string) => targets.find((target) => target.name === name);
@@ -83,11 +87,13 @@ for (let seed = 1; seed <= 12; seed++) {
         has(member.name) && (has(member.name)!.replicas ?? 0),
         member.name,
       );
+
     const isDivided = w.binding()?.spec.placement?.replicaScheduling !== undefined;
     if (w.binding() && joined.length > 0 && isDivided) {
       const sum = targets.reduce((all, { replicas = 0 }) => all + replicas, 0);
       assert.equal(sum, w.web()!.spec!.replicas, "all replicas are somewhere");
     }
+
     const desired =
       w.api.all(PropagationPolicies).length > 0
         ? w.api

@@ -33,10 +33,12 @@ test("a Deployment is divided between two clusters, and its status is aggregated
   const f = startFederation({ madrid: 8, berlin: 8 });
   await f.run(5);
   assert.equal(f.cluster("madrid")?.status?.conditions?.[0]?.reason, "ClusterReady");
+
   await f.api.create(Deployments, deployment(5));
   await f.apply(policy(DIVIDED));
   await f.run(5);
   assert.deepEqual(f.replicas(), { madrid: 2, berlin: 3 });
+
   const web = () => f.api.all(Deployments)[0]!;
   const counts = (n: number) => ({
     replicas: n,
@@ -49,6 +51,7 @@ test("a Deployment is divided between two clusters, and its status is aggregated
     "FullyApplied=True",
     "Scheduled=True",
   ]);
+
   await f.api.update(Deployments, {
     ...web(),
     spec: { ...web().spec!, replicas: 8 },
@@ -56,9 +59,11 @@ test("a Deployment is divided between two clusters, and its status is aggregated
   await f.run(5);
   assert.deepEqual(f.replicas(), { madrid: 4, berlin: 4 });
   assert.deepEqual(web().status, { observedGeneration: 2, ...counts(8) });
+
   const writes = f.api.writes().length;
   await f.run(60);
   assert.equal(f.api.writes().length, writes, "nothing is written while nothing changes");
+
   await f.api.delete(Deployments, "web", { namespace: "default" });
   await f.run(5);
   assert.deepEqual(
@@ -75,9 +80,11 @@ test("replicas fail over from a failed cluster, and don't move back when it reco
   await f.apply(policy(DIVIDED));
   await f.run(10);
   assert.deepEqual(f.replicas(), { madrid: 2, berlin: 2 });
+
   f.members.get("madrid")!.power(false);
   await f.run(20);
   assert.deepEqual(f.replicas(), { madrid: 2, berlin: 2 }, "a short outage moves nothing");
+
   await f.run(40);
   assert.equal(f.cluster("madrid")?.status?.conditions?.[0]?.reason, "ClusterNotReachable");
   assert.deepEqual(
@@ -89,6 +96,7 @@ test("replicas fail over from a failed cluster, and don't move back when it reco
   );
   assert.equal(f.replicas()["berlin"], 4);
   assert.equal(f.api.all(Deployments)[0]!.status?.readyReplicas, 4);
+
   f.members.get("madrid")!.power(true);
   await f.run(60);
   assert.equal(f.cluster("madrid")?.spec.taints?.length ?? 0, 0);
@@ -99,6 +107,7 @@ test("replicas fail over from a failed cluster, and don't move back when it reco
     ["settings"],
     "objects without replicas belong in every cluster",
   );
+
   const body = { spec: { rescheduleTriggeredAt: rfc3339(f.clock.now()) } };
   await f.api.patch(
     ResourceBindings,
@@ -170,6 +179,7 @@ test("an exported Service can be reached from every cluster, and has the endpoin
     ports: [{ name: "http", port: 8080 }],
     endpoints: [{ addresses: ["10.1.0.5"], nodeName: "worker1", conditions: { ready: true } }],
   };
+
   const service = {
     metadata: { name: "web", namespace: "default" },
     spec: { clusterIP: "10.0.0.1", ports: [{ name: "http", port: 80 }] },
@@ -177,6 +187,7 @@ test("an exported Service can be reached from every cluster, and has the endpoin
   madrid.seed(Services, service);
   madrid.seed(EndpointSlices, slice);
   await f.run(5);
+
   await madrid.create(ServiceExports, { metadata: { name: "web", namespace: "default" } });
   await berlin.create(ServiceExports, { metadata: { name: "web", namespace: "default" } });
   await f.run(10);
@@ -190,9 +201,11 @@ test("an exported Service can be reached from every cluster, and has the endpoin
     "Ready=False",
     "Valid=False",
   ]);
+
   const [imported] = berlin.all(ServiceImports);
   assert.deepEqual(imported.status, { clusters: [{ cluster: "madrid" }] });
   assert.deepEqual(imported.spec.ports, [{ name: "http", protocol: "TCP", port: 80 }]);
+
   const endpoints = () =>
     berlin
       .all(EndpointSlices)
@@ -201,12 +214,15 @@ test("an exported Service can be reached from every cluster, and has the endpoin
           `${metadata.name} ${endpoints[0].addresses} ${endpoints[0].nodeName}`,
       );
   assert.deepEqual(endpoints(), ["imported-madrid-web-1 10.1.0.5 undefined"]);
+
   f.members.get("madrid")!.power(false);
   await f.run(60);
   assert.deepEqual(endpoints(), []);
+
   f.members.get("madrid")!.power(true);
   await f.run(60);
   assert.equal(endpoints().length, 1);
+
   await madrid.delete(ServiceExports, "web", { namespace: "default" });
   await f.run(10);
   assert.deepEqual(
@@ -221,6 +237,7 @@ test("a namespace that is deleted and recreated while a cluster is down exists t
   const madrid = f.members.get("madrid")!;
   await f.api.create(Namespaces, { metadata: { name: "shop" } });
   await f.run(5);
+
   madrid.power(false);
   await f.api.delete(Namespaces, "shop");
   const [terminating] = f.api.all(Namespaces).filter(({ metadata }) => metadata.name === "shop");
@@ -233,6 +250,7 @@ test("a namespace that is deleted and recreated while a cluster is down exists t
   await f.run(5);
   await f.api.create(Namespaces, { metadata: { name: "shop", labels: { round: "2" } } });
   await f.run(5);
+
   madrid.power(true);
   await f.run(120);
   assert.equal(

@@ -52,6 +52,7 @@ await runMain(
     const client = createClient({ ...deps, readFile }, config);
     const http = createNodeHttp(config.server, config.tls);
     const rest = restDeps({ ...deps, readFile, http }, config);
+
     const federation = createFederation(
       {
         ...deps,
@@ -65,11 +66,13 @@ await runMain(
         clusterSuccessThresholdMs: flags["cluster-success-threshold"],
       },
     );
+
     const eventLoop = eventLoopCheck(deps.clock);
     const port = flags["healthz-port"];
     const healthServer = port
       ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...federation.checks()])
       : undefined;
+
     const running = federation.start(
       electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`),
     );

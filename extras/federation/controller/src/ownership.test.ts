@@ -74,6 +74,7 @@ test("a member that leaves keeps its namespaces and the objects that were adopte
       .length,
     2,
   );
+
   await f.api.delete(Clusters, "madrid");
   await f.run(20);
   assert.equal(f.cluster("madrid"), undefined);
@@ -96,6 +97,7 @@ test("Services and ServiceImports of a member are neither overwritten nor delete
   const f = startFederation({ madrid: 8, berlin: 8 });
   const madrid = f.members.get("madrid")!.client;
   const berlin = f.members.get("berlin")!.client;
+
   const service = (name: string, port: number) =>
     ({ metadata: { name, ...AT }, spec: { ports: [{ port }] } }) as Service;
   madrid.seed(Services, service("web", 80));
@@ -110,6 +112,7 @@ test("Services and ServiceImports of a member are neither overwritten nor delete
     metadata: { name: "db", ...AT, labels },
     spec: { type: "ClusterSetIP", ports: [] },
   } as ServiceImport);
+
   const memberObjects = () => [
     berlin.all(Services),
     berlin.all(EndpointSlices),
@@ -117,9 +120,11 @@ test("Services and ServiceImports of a member are neither overwritten nor delete
   ];
   const before = memberObjects();
   await f.run(5);
+
   await madrid.create(ServiceExports, { metadata: { name: "web", ...AT } });
   await f.run(10);
   assert.deepEqual(memberObjects(), before);
+
   await madrid.delete(ServiceExports, "web", AT);
   await f.run(10);
   await f.api.delete(Clusters, "berlin");

@@ -7,6 +7,7 @@ const TIMEOUT_MS = 1000;
 /** Probes whether a consistent read succeeds on any API server, as it would for kubectl. */
 export function apiProbe({ clock, live, unknown }: Sources): Collector<AnyCluster> {
   let ok: boolean | undefined;
+
   return {
     name: "api-probe",
     watchedMs: 500,
@@ -19,6 +20,7 @@ export function apiProbe({ clock, live, unknown }: Sources): Collector<AnyCluste
         () => true,
         () => false,
       );
+
       if (succeeded) unknown.delete("objects");
       else unknown.add("objects");
       // A cluster that is being started isn't a failure.

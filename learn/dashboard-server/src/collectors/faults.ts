@@ -27,6 +27,7 @@ export function faultList({
     async poll() {
       const found = await faults.leases.list();
       const existing = new Set(found.map(({ id }): Key => `fault/${id}`));
+
       for (const fault of found) {
         const key: Key<"fault"> = `fault/${fault.id}`;
         const before = live.get(key);
@@ -42,6 +43,7 @@ export function faultList({
             targets: entry.targets,
           });
       }
+
       for (const [key] of [...listEntries(live.table, "fault")]) {
         if (existing.has(key)) continue;
         live.delete(key);
@@ -62,6 +64,7 @@ function describe(
 ): Pick<FaultEntry, "action" | "targets" | "flows"> {
   const stateOf = (state: ProcessFault_State) =>
     state === ProcessFault_State.PAUSED ? "pause" : "down";
+
   switch (kind.$case) {
     case "process":
       return { action: stateOf(kind.value.state), targets: targetsOf(kind.value.target, live) };

@@ -12,6 +12,7 @@ const TIMEOUT_MS = 800;
  */
 export function leaders({ clock, live, sinceMs }: Sources): Collector<AnyCluster> {
   const holders = new Map<string, string>();
+
   return {
     name: "leaders",
     watchedMs: 1000,
@@ -25,13 +26,16 @@ export function leaders({ clock, live, sinceMs }: Sources): Collector<AnyCluster
         const holder = spec?.holderIdentity;
         // A leader releases its Lease on graceful shutdown.
         if (!holder) return live.delete(key);
+
         const node = holder.split("_")[0]!;
         live.set(key, { node, transitions: spec.leaseTransitions ?? 0 });
+
         const at = Date.parse(spec.acquireTime ?? "");
         if (holders.get(component) !== holder && at > sinceMs)
           live.report({ type: "leader-changed", at, component, node });
         holders.set(component, holder);
       };
+
       await withTimeout(clock, TIMEOUT_MS, (signal) =>
         Promise.all(COMPONENTS.map((component) => pollLease(component, signal))),
       );

@@ -13,6 +13,7 @@ test("during a write outage, probes back off, never overlap on one object, and m
   const waiting = new Set<string>();
   let isDown = false;
   let written = 0;
+
   const patch = async (
     _kind: unknown,
     name: string,
@@ -27,6 +28,7 @@ test("during a write outage, probes back off, never overlap on one object, and m
         signal.addEventListener("abort", () => reject(signal.reason)),
       );
   };
+
   const deleted: string[] = [];
   const remove = async (_kind: unknown, name: string) => void deleted.push(name);
   const client = {
@@ -41,18 +43,22 @@ test("during a write outage, probes back off, never overlap on one object, and m
     isDisrupted: () => true,
   } as unknown as Sources;
   const probe = writeProbe(sources);
+
   const poll = async (forMs: number) => {
     for (let passed = 0; passed < forMs; passed += probe.watchedMs) {
       await probe.poll({ apiClient: () => client as unknown as ApiClient } as AnyCluster);
       await clock.advanceAsync(probe.watchedMs);
     }
   };
+
   await poll(1000);
   assert.deepEqual([written, reports.length], [20, 0]);
+
   isDown = true;
   written = 0;
   await poll(DOWN_MS);
   assert.ok(written < 70, `${written} writes were tried`);
+
   isDown = false;
   await poll(DOWN_MS / 5);
   assert.deepEqual(
@@ -64,6 +70,7 @@ test("during a write outage, probes back off, never overlap on one object, and m
     measuredMs >= DOWN_MS && measuredMs <= DOWN_MS * 1.1 + 2 * probe.watchedMs,
     `${measuredMs} ms were measured`,
   );
+
   probe.suspend!();
   assert.equal(new Set(deleted).size, deleted.length);
   assert.ok(deleted.length > 1);

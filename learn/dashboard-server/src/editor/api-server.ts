@@ -42,6 +42,7 @@ export function apiServerOver(http: HttpTransport, token?: string): ApiServer {
   const call = <R>(request: RestCall) => callRest<R>(deps, request);
   // Uses kubectl's field manager names, so that users can continue with kubectl without conflicts.
   const strict = (fieldManager: string) => query({ fieldManager, fieldValidation: "Strict" });
+
   return {
     kinds: () => discoverKinds(deps),
     get: (type, { namespace, name }, { accept, ...options } = {}) =>

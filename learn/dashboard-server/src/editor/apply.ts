@@ -11,6 +11,7 @@ import { formatResource, resolveResourceType } from "./kinds.ts";
 export async function apply(api: ApiServer, objects: readonly KubeObject[]): Promise<string> {
   const served = await api.kinds();
   const types = objects.map((object) => resolveResourceType(object, served));
+
   const done: string[] = [];
   const rejected: ApiError[] = [];
   for (const [at, object] of objects.entries()) {
@@ -29,6 +30,7 @@ export async function apply(api: ApiServer, objects: readonly KubeObject[]): Pro
       rejected.push(error);
     }
   }
+
   const [first] = rejected;
   if (!first) return done.join(", ");
   if (objects.length === 1) throw first;

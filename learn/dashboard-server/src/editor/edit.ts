@@ -51,11 +51,13 @@ export async function edit(
   ];
   if (!jsonEqual(identity(before), identity(after)))
     throw new UsageError("apiVersion, kind, namespace and name of an object can't be changed");
+
   const type = resolveResourceType(before, await api.kinds());
   const { namespace, name } = before.metadata;
   const command = `kubectl edit ${formatResource(type)} ${name}${namespace ? ` -n ${namespace}` : ""}`;
   const subject = `${formatResource({ ...type, resource: type.kind.toLowerCase() })}/${name}`;
   if (jsonEqual(before, after)) return { command, message: `${subject}: nothing was changed` };
+
   let desired = after;
   for (let attempt = 1; ; attempt++) {
     try {
@@ -63,6 +65,7 @@ export async function edit(
       return { command, message: `${subject} edited` };
     } catch (error) {
       if (!isApiError(error, "Conflict")) throw error;
+
       const current = withoutManagers(await api.get(type, before.metadata));
       const merged = applyMergePatch(current, createMergePatch(before, after)) as KubeObject;
       const others = changesOf(before, current);

@@ -27,6 +27,7 @@ export function editorRoutes(
       return { problem: problemOf(error) };
     }
   };
+
   return {
     "GET kinds": () => respond(async (api) => listedKinds(await api.kinds())),
     "GET list": (query) =>
@@ -47,6 +48,7 @@ export function editorRoutes(
           namespace: query.get("namespace") ?? undefined,
           name,
         });
+
         return writeYaml(
           withoutManagers(query.get("values") === "true" ? object : withoutValues(object)),
         );

@@ -30,6 +30,7 @@ export async function sendAsset(
   response: ServerResponse,
 ): Promise<boolean> {
   if (!/^(index\.html|assets\/[\w-]+(\.[\w-]+)*)$/.test(name)) return false;
+
   const accepted = String(request.headers["accept-encoding"] ?? "").split(/\s*,\s*/);
   const headers: Record<string, string> = {
     "content-type": TYPES[name.split(".").at(-1)!] ?? "application/octet-stream",
@@ -37,6 +38,7 @@ export async function sendAsset(
     "cache-control": name === "index.html" ? "no-cache" : "private, max-age=31536000, immutable",
     vary: "accept-encoding",
   };
+
   for (const { name: encoding, extension } of [
     ...ENCODINGS.filter((one) => accepted.includes(one.name)),
     { name: "", extension: "" },
@@ -50,6 +52,7 @@ export async function sendAsset(
       .end(request.method === "HEAD" ? undefined : body);
     return true;
   }
+
   if (name === "index.html")
     response.writeHead(503, { "content-type": "text/plain; charset=utf-8" }).end(NOT_BUILT);
   return name === "index.html";

@@ -126,6 +126,7 @@ test("rejects requests without the token, from other origins, or for another hos
     [403, `${access.path}act`, { ...mine, origin: "http://127.0.0.1:30080" }, "POST"],
     [400, `${access.path}act`, { ...mine, origin: sameOrigin }, "POST"],
   ];
+
   for (const [code, path, headers, method] of table) {
     assert.equal(
       (await send(path, headers, method, "{}")).code,

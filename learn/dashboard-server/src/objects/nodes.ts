@@ -18,6 +18,7 @@ export function nodes({ live, nodes }: Sources): ObjectView<KubeNode> {
    * an event each.
    */
   const lost = new Set<string>();
+
   return {
     type: Nodes,
     keyOf: (node) => (isHollow(node) ? undefined : `node/${node.metadata.name}`),
@@ -25,6 +26,7 @@ export function nodes({ live, nodes }: Sources): ObjectView<KubeNode> {
       const name = metadata.name!;
       const ready = isConditionTrue(status?.conditions, "Ready");
       const before = nodes.get(name);
+
       const address = status?.addresses?.find(({ type }) => type === "InternalIP")?.address ?? "";
       const { unschedulable: _, ...rest } = before ?? {};
       const { cpu, memory } = status?.allocatable ?? {};
@@ -47,6 +49,7 @@ export function nodes({ live, nodes }: Sources): ObjectView<KubeNode> {
         ready,
         ...(spec?.unschedulable ? { unschedulable: true } : {}),
       });
+
       if (isInitial || ready === (before?.ready ?? false)) return;
       if (pool !== undefined && !ready) lost.add(name);
       else if (pool !== undefined && !lost.delete(name)) return;

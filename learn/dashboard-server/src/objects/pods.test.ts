@@ -31,6 +31,7 @@ const READY = [{ type: "Ready", status: "True" }];
 
 test("pod events are derived from state changes", () => {
   let before: PodState | undefined;
+
   const next = (state: Pod) => {
     const current = podState(state, 0);
     const events = podEvents("pod/default/web-5f4-x", before, current, 5);
@@ -39,6 +40,7 @@ test("pod events are derived from state changes", () => {
       [type, ...Object.values(rest)].join(" "),
     );
   };
+
   assert.deepEqual(next(pod()), ["pod-created workload/default/Deployment/web"]);
   assert.deepEqual(next(pod({}, "worker1")), ["pod-scheduled worker1"]);
   assert.deepEqual(
@@ -53,12 +55,14 @@ test("pod events are derived from state changes", () => {
     ),
     [],
   );
+
   // The kubelet may report an exit and the next start in one update.
   const again = running("b", { restartCount: 1, lastState: terminated("a", 137) });
   assert.deepEqual(
     next(pod({ phase: "Running", containerStatuses: [again], conditions: READY }, "worker1")),
     ["container-exited web 137 Error", "container-started web"],
   );
+
   const done = {
     name: "web",
     containerID: "b",

@@ -30,16 +30,19 @@ const LISTED_PER_OWNER = 3;
 export function pods({ live, unlisted }: Sources): ObjectView<Pod> {
   const known = new Map<string, PodState>();
   const listedByOwner = new Map<string | undefined, number>();
+
   const countListed = ({ owner }: PodEntry, change: 1 | -1) => {
     const count = (listedByOwner.get(owner) ?? 0) + change;
     if (count > 0) listedByOwner.set(owner, count);
     else listedByOwner.delete(owner);
   };
+
   const mayList = ({ node, owner }: PodEntry): boolean => {
     if (known.size < MAX_LISTED || (listedByOwner.get(owner) ?? 0) < LISTED_PER_OWNER) return true;
     const entry = live.get<"node">(`node/${node}`);
     return entry !== undefined && entry.pool === undefined;
   };
+
   return {
     type: Pods,
     // Unlike a list from the watch cache, a consistent one has pages.
@@ -51,16 +54,19 @@ export function pods({ live, unlisted }: Sources): ObjectView<Pod> {
       const before = known.get(key);
       const current = podState(pod, at);
       const { entry } = current;
+
       if (!before && !mayList(entry))
         return unlisted.set(key, {
           node: entry.node,
           health: podHealth(entry),
           owner: entry.owner,
         });
+
       // What has changed since an unlisted pod's previous version is unknown.
       const wasUnlisted = unlisted.delete(key);
       if (!isInitial && !wasUnlisted)
         for (const event of podEvents(key, before, current, at)) live.report(event);
+
       if (before) countListed(before.entry, -1);
       countListed(entry, 1);
       known.set(key, current);
@@ -112,6 +118,7 @@ export function podState(pod: Pod, nowMs: number): PodState {
     ...(addresses ? { addresses } : {}),
     createdAt: Date.parse(pod.metadata.creationTimestamp ?? ""),
   };
+
   const statuses = [
     ...(pod.status?.initContainerStatuses ?? []),
     ...(pod.status?.containerStatuses ?? []),
@@ -128,6 +135,7 @@ export function podState(pod: Pod, nowMs: number): PodState {
       ];
     }),
   );
+
   return { entry, containers };
 }
 

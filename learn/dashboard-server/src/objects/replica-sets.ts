@@ -20,6 +20,7 @@ export function replicaSets({ live }: Sources): ObjectView<ReplicaSet> {
       const owner: { owner?: Key<"workload"> } = controller
         ? { owner: `workload/${metadata.namespace}/${controller.kind}/${controller.name}` }
         : {};
+
       const desired = spec?.replicas ?? 1;
       const before = live.get(key);
       live.set(key, {
@@ -28,6 +29,7 @@ export function replicaSets({ live }: Sources): ObjectView<ReplicaSet> {
         revision: Number(metadata.annotations?.[REVISION]) || 0,
         ...owner,
       });
+
       if (isInitial || before?.desired === desired) return;
       live.report({
         type: before ? "replicaset-scaled" : "replicaset-created",

@@ -28,11 +28,13 @@ export function services({
 }: Sources): [ObjectView<Service>, ObjectView<EndpointSlice>] {
   const known = new Map<Key<"service">, Known>();
   const owners = new Map<string, Key<"service">>();
+
   const entryFor = (key: Key<"service">): Known => {
     const found = known.get(key) ?? { slices: new Map(), endpoints: [] };
     known.set(key, found);
     return found;
   };
+
   const changed = (key: Key<"service">, at: number, isInitial: boolean) => {
     const entry = entryFor(key);
     const before = entry.endpoints;
@@ -43,10 +45,12 @@ export function services({
     const podsThatAre = (ready: boolean) =>
       [...new Set(all.flatMap(({ pod, isReady }) => (isReady === ready ? [pod] : [])))].sort();
     entry.endpoints = podsThatAre(true);
+
     const added = without(entry.endpoints, before);
     const removed = without(before, entry.endpoints);
     if (!isInitial && added.length + removed.length > 0)
       live.report({ type: "endpoints-changed", at, service: key, added, removed });
+
     if (entry.service)
       live.set(key, {
         ...entry.service,
@@ -57,6 +61,7 @@ export function services({
     else live.delete(key);
     if (!entry.service && entry.slices.size === 0) known.delete(key);
   };
+
   return [
     {
       type: Services,
@@ -86,6 +91,7 @@ export function services({
       set({ metadata: { namespace, name, labels }, endpoints }, at, isInitial) {
         const service = labels?.[SERVICE_LABEL];
         if (!service) return;
+
         const key: Key<"service"> = `service/${namespace}/${service}`;
         const pods = (endpoints ?? []).flatMap(({ conditions, targetRef }) =>
           targetRef?.kind === "Pod"
@@ -97,6 +103,7 @@ export function services({
               ]
             : [],
         );
+
         owners.set(`${namespace}/${name}`, key);
         const unlistedReady = pods.filter(
           ({ pod, isReady }) => isReady && unlisted.has(pod),

@@ -49,6 +49,7 @@ export class ViewWatch {
         else this.set(object, clock.now());
       },
     };
+
     void reflect(deps, this.view.type, this.view.options ?? {}, sink, signal);
     return listed.promise;
   }

@@ -10,6 +10,7 @@ export function Compared() {
   const dashboard = useDashboard();
   const settings = useSettings();
   const texts = useTexts();
+
   const differences = useComputed(() => {
     const { value: compared } = dashboard.compared;
     if (!compared) return undefined;
@@ -22,6 +23,7 @@ export function Compared() {
     return findDifferences(before, after, settings.texts.value);
   }).value;
   if (!differences) return null;
+
   return (
     <section class="compared">
       <h2>{texts.details.differences}</h2>

@@ -55,16 +55,19 @@ function SelectionDetails({ selected }: { selected: Selected }) {
   const dashboard = useDashboard();
   const texts = useTexts();
   const { details, nodes } = texts;
+
   const [type, a = "", b = ""] = selected.split("/");
   const key = type === "link" ? undefined : (selected as Key);
   const object = key && findObjectRef(key);
   const facts = key ? buildFacts(key, dashboard.table.value, texts) : [];
+
   const table = dashboard.table.value;
   const node = type === "pod" ? (table.get(selected as Key) as PodEntry | undefined)?.node : a;
   // Nothing runs on a hollow node, so neither it nor its pods have a shell.
   const isHollow = (table.get(`node/${node}`) as NodeEntry | undefined)?.pool !== undefined;
   const hasShell =
     (type === "node" || type === "pod") && !isHollow && dashboard.selectedTime.value === undefined;
+
   return (
     <>
       <PanelHeader

@@ -35,6 +35,7 @@ test("findDifferences reports added, removed and changed entries, and ignores vo
     ["member/cp1", member("follower", 9)],
     ["member/cp2", member("follower", 9)],
   ]);
+
   assert.deepEqual(
     findDifferences(before, after, en).map(({ key, kind, changes }) => [
       key,

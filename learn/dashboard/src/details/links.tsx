@@ -12,6 +12,7 @@ const LIMIT = 12;
 export function Links({ node }: { node: string }) {
   const dashboard = useDashboard();
   const { details } = useTexts();
+
   const { controlPlanes, workers } = dashboard.fleet.value;
   const faults = linkFaults(dashboard.table.value);
   const others = [...controlPlanes, ...workers.filter((each) => !isHollow(each))]
@@ -20,6 +21,7 @@ export function Links({ node }: { node: string }) {
   const actionTo = (other: string) =>
     faults.find(({ a, b }) => (a === node && b === other) || (a === other && b === node))?.action;
   const visible = others.filter((other, at) => at < LIMIT || actionTo(other) !== undefined);
+
   return (
     <section>
       <h3>{details.links}</h3>

@@ -9,12 +9,14 @@ export function ObjectText({ of }: { of: Key }) {
   const { details } = useTexts();
   const object = findObjectRef(of);
   if (!object) return null;
+
   const selectedTime = dashboard.selectedTime.value;
   const edit = () => {
     dashboard.selected.value = undefined;
     dashboard.panel.value = "objects";
     dashboard.editor.open(object);
   };
+
   const load = async () => {
     const [found, { stringify }] = await Promise.all([
       dashboard.requests.object(of, selectedTime),
@@ -25,6 +27,7 @@ export function ObjectText({ of }: { of: Key }) {
       return dashboard.requests.yaml(object, false);
     return stringify(found);
   };
+
   return (
     <>
       <TextOf

@@ -30,6 +30,7 @@ export function Overview() {
   const dashboard = useDashboard();
   const texts = useTexts();
   const { details } = texts;
+
   const faults = [...listEntries(dashboard.table.value, "fault")];
   const targets = new Set(faults.flatMap(([, fault]) => fault.targets));
   // A fault's own item stands for its hollow nodes, which may be a whole zone.
@@ -42,6 +43,7 @@ export function Overview() {
   const incidents = dashboard.incidents.value.slice(-LIMIT).reverse();
   const live = dashboard.selectedTime.value === undefined;
   const now = dashboard.selectedTime.value ?? dashboard.deps.now();
+
   return (
     <>
       {faults.length + off.length > 0 && !dashboard.isLocked.value && (

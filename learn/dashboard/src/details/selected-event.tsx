@@ -14,6 +14,7 @@ export function SelectedEvent() {
   const texts = useTexts();
   const event = dashboard.event.value;
   const trace = dashboard.trace.value;
+
   // Highlights the components in the order of the trace, or all at once with
   // prefers-reduced-motion.
   useEffect(() => {
@@ -23,6 +24,7 @@ export function SelectedEvent() {
       dashboard.marked.value = new Set(components.filter((component) => component !== undefined));
       return () => (dashboard.marked.value = new Set());
     }
+
     const stops = components.map((component, at) =>
       dashboard.deps.after(
         at * STEP_MS,
@@ -32,14 +34,17 @@ export function SelectedEvent() {
     stops.push(
       dashboard.deps.after(components.length * STEP_MS, () => (dashboard.marked.value = new Set())),
     );
+
     return () => {
       for (const stop of stops) stop();
       dashboard.marked.value = new Set();
     };
   }, [trace]);
+
   if (!event) return null;
   const first = trace?.steps[0]?.at ?? event.at;
   const totalMs = Math.max(1, (trace?.steps.at(-1)?.at ?? event.at) - first);
+
   return (
     <section class="selected-event">
       <button

@@ -13,6 +13,7 @@ export function Debrief({ drill }: { drill: Finished }) {
   const strings = useDrillTexts();
   const { labs } = useTexts();
   const { outcome, debrief, exam } = drill;
+
   return (
     <>
       {exam?.result && (
@@ -77,6 +78,7 @@ function Cause({
 }) {
   const strings = useDrillTexts();
   const { title, explanation, solution, source } = cause;
+
   return (
     <section class="cause">
       <small>{isMissed ? strings.missedCause : strings.cause}</small>

@@ -22,6 +22,7 @@ export function Drill({
   const strings = useDrillTexts();
   const { level, topic, exam, seed } = drill;
   const topicTitle = state.topics.find(({ name }) => name === topic)?.title;
+
   const article = useRef<HTMLElement>(null);
   // The button that led to this stage is gone, so keyboard navigation continues here. A terminal
   // keeps the focus.
@@ -29,6 +30,7 @@ export function Drill({
     if (document.activeElement === document.body) article.current?.focus({ preventScroll: true });
     article.current?.closest(".details")?.scrollTo(0, 0);
   }, [drill.state, seed]);
+
   return (
     <article class="drill" ref={article} tabIndex={-1}>
       <div class="drill-status">

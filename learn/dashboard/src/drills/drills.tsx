@@ -13,11 +13,14 @@ export function Drills() {
   const { drills } = useDashboard();
   const { locale, details } = useTexts();
   const strings = useDrillTexts();
+
   useEffect(() => drills.follow(locale), [locale]);
   useEffect(() => () => drills.leave(), []);
+
   const state = drills.state.value;
   const problem = drills.problem.value;
   const isChanging = state?.working === "preparing" || state?.working === "ending";
+
   return (
     <>
       {drills.notices.value.map((notice) => (

@@ -13,18 +13,22 @@ export function LinkStart({ link, student }: { link: string; student: string }) 
   const { labs } = useTexts();
   const strings = useDrillTexts();
   const [name, setName] = useState("");
+
   const command = parseLink(link);
   const needsName =
     student === ANONYMOUS_STUDENT && (command.seed !== undefined || command.causes !== undefined);
+
   useEffect(() => {
     if (!needsName) drills.send(command);
   }, []);
   if (!needsName) return null;
+
   const start = (event: Event) => {
     event.preventDefault();
     if (name.trim()) drills.send({ action: "student", name: name.trim() });
     drills.send(command);
   };
+
   return (
     <form class="drill-form" onSubmit={start}>
       <p>

@@ -9,6 +9,7 @@ export function NameCauses({ choices }: { choices: readonly string[] }) {
   const strings = useDrillTexts();
   /** Numbers from 1. */
   const [picked, setPicked] = useState<readonly number[]>([]);
+
   const toggle = (number: number) =>
     setPicked(
       picked.includes(number) ? picked.filter((each) => each !== number) : [...picked, number],
@@ -17,6 +18,7 @@ export function NameCauses({ choices }: { choices: readonly string[] }) {
     event.preventDefault();
     if (picked.length > 0) drills.send({ action: "answer", choices: [...picked] });
   };
+
   return (
     <form class="name-causes" onSubmit={submit}>
       <fieldset>

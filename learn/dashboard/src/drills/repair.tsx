@@ -12,6 +12,7 @@ export function Repair({ drill, isChecking }: { drill: DrillView; isChecking: bo
   const { ticket, application, hints, lastCheck } = drill;
   const hintList = useScrollOnChange<HTMLDivElement>(hints.length);
   const checkResult = useScrollOnChange<HTMLDivElement>(isChecking);
+
   return (
     <>
       <section class="ticket" aria-label={strings.ticket}>
@@ -81,11 +82,13 @@ function Actions({ drill, isChecking }: { drill: DrillView; isChecking: boolean 
   const strings = useDrillTexts();
   const [asked, setAsked] = useState<"give-up" | "reset">();
   const isBusy = isChecking || drills.isPending.value;
+
   const send = (action: "check" | "hint" | "give-up" | "reset") => {
     if (isBusy) return;
     setAsked(undefined);
     drills.send({ action });
   };
+
   const askButton = (action: "give-up" | "reset") => (
     <button
       type="button"
@@ -96,6 +99,7 @@ function Actions({ drill, isChecking }: { drill: DrillView; isChecking: boolean 
       {strings.ask[action].button}
     </button>
   );
+
   return (
     <footer class="drill-actions">
       <div class="actions">

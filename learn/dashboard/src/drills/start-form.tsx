@@ -16,15 +16,18 @@ export function StartForm({ state: { topics, student } }: { state: DrillsState }
   const [topic, setTopic] = useState("");
   const [seedText, setSeedText] = useState("");
   const seed = seedText === "" ? {} : { seed: Number(seedText) };
+
   const start = (event: Event) => {
     event.preventDefault();
     drills.send({ action: "start", level, ...(topic && { topic }), ...seed });
   };
+
   const total = (field: "solved" | "available") => topics.reduce((sum, row) => sum + row[field], 0);
   const rows = [
     { name: "", title: strings.anyTopic, solved: total("solved"), available: total("available") },
     ...topics,
   ];
+
   return (
     <>
       <p>{strings.about}</p>

@@ -13,11 +13,14 @@ import { Stage } from "./stage.tsx";
 export function Elections() {
   const dashboard = useDashboard();
   const { election: strings, locale } = useTexts();
+
   const start = dashboard.start.value;
   useEffect(() => dashboard.loadSince(start), [start]);
+
   void dashboard.eventsVersion.value; // subscribe to new events
   const traces = dashboard.events.all.filter(({ type }) => type === "raft-traced");
   const elections = useMemo(() => findElections(traces), [traces.length, traces.at(-1)]);
+
   const since = dashboard.electionSince.value;
   const election =
     since === undefined
@@ -27,6 +30,7 @@ export function Elections() {
   useEffect(() => {
     if (election && since === undefined) dashboard.electionSince.value = election.at;
   }, [election, since]);
+
   const picker = elections.length > 0 && (
     <select
       aria-label={strings.choose}
@@ -44,6 +48,7 @@ export function Elections() {
   if (election) {
     return <Replay election={election}>{picker}</Replay>;
   }
+
   const hasTraces = hasRaftTraces(dashboard.fleet.value);
   const isExpected = since !== undefined && hasTraces;
   return (
@@ -60,6 +65,7 @@ function Replay({ election, children }: { election: Election; children: Componen
   const { events } = useDashboard();
   const texts = useTexts();
   const strings = texts.election;
+
   const steps = useMemo(() => electionSteps(election, events.all), [election]);
   const voters = election.voters.length;
   const playback = usePlayback(
@@ -70,9 +76,11 @@ function Replay({ election, children }: { election: Election; children: Componen
     ),
     election.at,
   );
+
   const step = steps[playback.index];
   if (!step) return null;
   const isLast = playback.index === steps.length - 1;
+
   return (
     <section class="election" aria-label={strings.title}>
       <Stage step={step} index={playback.index} voters={voters} />

@@ -17,6 +17,7 @@ export function RaftLogs({
   members: readonly ReplayedMember[];
 }) {
   const { election, locale } = useTexts();
+
   const elected = steps.flatMap((step) => (step.kind === "elected" ? [step.record] : []))[0];
   const longest = Math.max(
     0,
@@ -25,6 +26,7 @@ export function RaftLogs({
   // The columns are the same in all steps, so that entries stay in place.
   const first = Math.max(1, (elected ? elected.last + NEW_ENTRIES - 1 : longest) - COLUMNS + 1);
   const indexes = Array.from({ length: COLUMNS }, (_, i) => first + i);
+
   return (
     <table class="raft-logs">
       <caption>{election.logs}</caption>

@@ -39,11 +39,13 @@ export function Stage({
   const { election, states, nodes } = useTexts();
   const { members, messages } = step;
   const positions = new Map(members.map(({ name }, i) => [name, positionOf(i, members.length)]));
+
   const roleOf = ({ role }: ReplayedMember) => election.roles[role] ?? states[role] ?? role;
   const statusOf = (member: ReplayedMember) =>
     [roleOf(member), member.term !== undefined && nodes.term(member.term)]
       .filter(Boolean)
       .join(" · ");
+
   return (
     <figure class="stage">
       <svg
@@ -87,6 +89,7 @@ function Member(props: {
   const { member, at, status, voters, isActing } = props;
   const { election, locale } = useTexts();
   const { name, role, timer, votes, state } = member;
+
   const milliseconds = (value: number) => Math.round(value).toLocaleString(locale);
   let detail = timer
     ? election.timer(milliseconds(timer.elapsedMs), milliseconds(timer.timeoutMs))
@@ -97,6 +100,7 @@ function Member(props: {
   else if (role === "follower" && state?.vote && state.leader === "")
     detail = election.votedFor(state.vote);
   const labelY = at.y < SIZE.height / 2 ? -RING_RADIUS - 26 : RING_RADIUS + 19;
+
   return (
     <g
       class="raft-member"

@@ -16,6 +16,7 @@ export function Experiments() {
   const [reports, setReports] = useState<readonly ExperimentReport[]>();
   const [run, setRun] = useState<ExperimentRun>({ text: "" });
   const isRunning = run.running !== undefined;
+
   // Ignore errors and keep the last state: the dashboard already shows when flotillad is
   // unreachable.
   const ignore = () => {};
@@ -23,19 +24,23 @@ export function Experiments() {
   useEffect(() => {
     if (!isRunning) dashboard.requests.reports().then(setReports, ignore);
   }, [isRunning]);
+
   useEffect(() => {
     let isMounted = true;
     let cancel = () => {};
+
     const poll = async () => {
       await dashboard.requests.experiment().then((found) => isMounted && setRun(found), ignore);
       if (isMounted) cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
     };
+
     void poll();
     return () => {
       isMounted = false;
       cancel();
     };
   }, []);
+
   const isLive = dashboard.selectedTime.value === undefined;
   return (
     <>

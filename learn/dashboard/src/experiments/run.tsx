@@ -11,6 +11,7 @@ export function Run({ run: { running, text, view } }: { run: ExperimentRun }) {
   const { experiments: strings, details } = useTexts();
   const section = useRef<HTMLElement>(null);
   const output = useRef<HTMLPreElement>(null);
+
   // The user may have scrolled this section out of view to start the experiment.
   useEffect(() => {
     if (running) section.current?.scrollIntoView({ block: "nearest" });
@@ -18,8 +19,10 @@ export function Run({ run: { running, text, view } }: { run: ExperimentRun }) {
   useEffect(() => {
     if (output.current) output.current.scrollTop = output.current.scrollHeight;
   }, [text]);
+
   if (!running && !text) return null;
   const { name, verdict, report } = parseOutcome(text);
+
   return (
     <section class="run" ref={section}>
       <h3>

@@ -7,8 +7,10 @@ export function FaultButtons({ selected }: { selected: Selected }) {
   const dashboard = useDashboard();
   const { actions, details } = useTexts();
   if (dashboard.selectedTime.value !== undefined || dashboard.isLocked.value) return null;
+
   const offered = actionsFor(selected, dashboard.latest.value);
   if (offered.length === 0) return null;
+
   return (
     <section>
       <h3>{details.breakIt}</h3>

@@ -11,6 +11,7 @@ export function ResultToast() {
   const command = result?.ok ? result.reply.command : "";
   const close = () => (dashboard.answer.value = undefined);
   useEffect(() => (result ? dashboard.deps.after(TOAST_DURATION_MS, close) : undefined), [result]);
+
   return (
     <div class="toast" role="status" data-shown={result !== undefined} data-ok={result?.ok}>
       {result && (

@@ -19,10 +19,12 @@ export function drawGrid(
 ): void {
   const context = canvas.getContext("2d");
   if (!context) return;
+
   const scale = devicePixelRatio;
   canvas.width = canvas.clientWidth * scale;
   canvas.height = computeHeight(layout, nodes.length) * scale;
   context.scale(scale, scale);
+
   const style = getComputedStyle(canvas);
   const color = (name: string) => style.getPropertyValue(`--${name}`);
   const health = {
@@ -40,6 +42,7 @@ export function drawGrid(
   };
   context.font = `11px ${style.fontFamily}`;
   context.textBaseline = "top";
+
   const draw = layout.podPx > 0 ? drawCell : drawTile;
   nodes.forEach(
     (node, at) => void draw(pen, node, nodeAt(layout, at), at === cursor || node.key === selected),
@@ -55,6 +58,7 @@ function drawCell(
 ): void {
   context.fillStyle = colors.surface;
   context.fillRect(x, y, layout.widthPx, layout.heightPx);
+
   if (isMarked || !isHealthy(node)) {
     context.strokeStyle = isMarked ? colors.select : colors.broken;
     context.lineWidth = 1.5;
@@ -64,6 +68,7 @@ function drawCell(
     context.fillStyle = isHealthy(node) ? colors.ink : colors.broken;
     context.fillText(node.name, x + 4, y + 3, layout.widthPx - 8);
   }
+
   const side = layout.podPx - Math.max(1, Math.round(layout.podPx / 6));
   let index = 0;
   const drawDots = (color: string, count: number) => {
@@ -73,6 +78,7 @@ function drawCell(
       context.fillRect(x + position.x, y + position.y, side, side);
     }
   };
+
   for (const pod of node.pods)
     drawDots(isPodSelected(pod, selected) ? colors.select : colors[podState(pod)], 1);
   for (const [health, count] of Object.entries(node.unlisted ?? {}))

@@ -17,11 +17,13 @@ export function NodeGrid({ nodes }: { nodes: readonly NodeView[] }) {
   const texts = useTexts();
   const field = useRef<HTMLDivElement>(null);
   const [widthPx, setWidth] = useState(800);
+
   useEffect(() => {
     const observer = new ResizeObserver(([entry]) => entry && setWidth(entry.contentRect.width));
     if (field.current) observer.observe(field.current);
     return () => observer.disconnect();
   }, []);
+
   const zones = [...Map.groupBy(nodes, ({ entry }) => entry.zone ?? "")].sort(([a], [b]) =>
     a.localeCompare(b, "en", { numeric: true }),
   );
@@ -37,6 +39,7 @@ export function NodeGrid({ nodes }: { nodes: readonly NodeView[] }) {
   });
   const hint = layout.podPx > 0 ? texts.nodes.fleetHint : texts.nodes.tilesHint;
   const hasZones = zones.some(([zone]) => zone !== "");
+
   return (
     <div class="field" ref={field}>
       <h2>

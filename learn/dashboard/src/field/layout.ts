@@ -36,6 +36,7 @@ export function gridLayout(options: {
 }): GridLayout {
   const podColumns = Math.max(3, Math.ceil(Math.sqrt(options.maxPods * 1.5)));
   const podRows = Math.max(1, Math.ceil(options.maxPods / podColumns));
+
   const withColumns = (cell: Omit<GridLayout, "columns" | "podColumns">): GridLayout => {
     const columns = Math.max(
       1,
@@ -43,6 +44,7 @@ export function gridLayout(options: {
     );
     return { ...cell, columns, podColumns };
   };
+
   const withPods = SIZES_PX.map((podPx) => {
     const widthPx = podColumns * podPx + 2 * EDGE_PX;
     const namePx = widthPx >= NAMED_PX ? NAME_PX : 0;
@@ -54,11 +56,13 @@ export function gridLayout(options: {
       gapPx: GAP_PX,
     });
   });
+
   const tiles = TILE_SIZES_PX.map((side) =>
     withColumns({ podPx: 0, widthPx: side, heightPx: side, namePx: 0, gapPx: TILE_GAP_PX }),
   );
   const fitting = (layouts: GridLayout[], share: number) =>
     layouts.find((layout) => computeHeight(layout, options.nodes) <= options.heightPx * share);
+
   return (
     fitting(withPods, 1) ?? fitting(withPods.slice(-1), 1.5) ?? fitting(tiles, 0.5) ?? tiles.at(-1)!
   );

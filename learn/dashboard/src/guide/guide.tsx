@@ -11,11 +11,13 @@ export function Guide() {
   const guide = useGuide();
   const { at, step, roles, played } = guide;
   const texts = strings.steps[step.name];
+
   const heading = useRef<HTMLHeadingElement>(null);
   // Move focus here for keyboard and screen reader users.
   useEffect(() => {
     if (at > 0) heading.current?.focus({ preventScroll: true });
   }, [at]);
+
   return (
     <section
       class="guide"
@@ -78,16 +80,19 @@ function After({ guide: { at, goTo } }: { guide: GuideState }) {
   const dashboard = useDashboard();
   const { guide: strings } = useTexts();
   const next = useRef<HTMLButtonElement>(null);
+
   // The focused button has been removed.
   useEffect(() => {
     if (document.activeElement === document.body) next.current?.focus({ preventScroll: true });
   }, []);
+
   if (at + 1 < STEPS.length)
     return (
       <button type="button" class="advance" ref={next} onClick={() => goTo(at + 1)}>
         {strings.next}
       </button>
     );
+
   return (
     <>
       <button

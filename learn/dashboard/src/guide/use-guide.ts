@@ -31,10 +31,12 @@ export function useGuide(): GuideState {
   const [at, setAt] = useState(0);
   const [isolated, setIsolated] = useState("");
   const [played, setPlayed] = useState<StepRun>();
+
   const fleet = dashboard.fleet.value;
   const step = STEPS[at]!;
   const roles = played?.before ?? getRoles(fleet, isolated);
   const [cluster] = [...listEntries(dashboard.table.value, "cluster")].map(([, entry]) => entry);
+
   // After nodes are started, wait until the cluster responds again, except in the step that has no
   // quorum.
   const isResponsive = step.name === "two" || cluster?.unknown.length === 0;
@@ -47,6 +49,7 @@ export function useGuide(): GuideState {
   useEffect(() => {
     if (isComplete) setPlayed({ ...played, after: getRoles(fleet, roles.isolated) });
   }, [isComplete]);
+
   return {
     at,
     step,

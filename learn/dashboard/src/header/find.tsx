@@ -10,6 +10,7 @@ export function Find() {
   const isNarrow = useMedia("(max-width: 900px)");
   const [query, setQuery] = useState("");
   const found = findKeys(dashboard.table.value.keys(), query);
+
   return (
     <search class="find">
       <input

@@ -9,6 +9,7 @@ export function Header() {
   const dashboard = useDashboard();
   const texts = useTexts();
   const [cluster] = [...listEntries(dashboard.table.value, "cluster")];
+
   return (
     <header class="top">
       <span class="brand">
@@ -52,6 +53,7 @@ export function Header() {
 function Preferences() {
   const { language, theme } = useSettings();
   const { page: strings } = useTexts();
+
   return (
     <div class="preferences">
       <select

@@ -19,6 +19,7 @@ const CLOCK_ERROR_MS = 60_000;
 export function Headline() {
   const dashboard = useDashboard();
   const texts = useTexts();
+
   const fleet = dashboard.fleet.value;
   const [cluster] = [...listEntries(dashboard.table.value, "cluster")].map(([, entry]) => entry);
   const selectedTime = dashboard.selectedTime.value;
@@ -32,6 +33,7 @@ export function Headline() {
   const sentences = new Set(
     recentIncidents.flatMap((incident) => incidentSentences(incident, texts)),
   );
+
   return (
     <section class="headline" data-health={healthOf(fleet, members.length, isStarting)}>
       <div>

@@ -44,7 +44,9 @@ export function workerDeps(options: WorkerOptions): Pick<
   const info = signal<ScenarioLink["info"]["value"]>({});
   let clock = { clusterMs: now, realMs: realMs() };
   let id = 0;
+
   const post = (message: ToWorker) => worker.postMessage(message);
+
   worker.onmessage = ({ data }: MessageEvent<FromWorker>) => {
     if (data.kind === "time") {
       clock = { clusterMs: data.now, realMs: realMs() };
@@ -66,12 +68,15 @@ export function workerDeps(options: WorkerOptions): Pick<
       sockets.delete(data.id);
     } else options.onWindowRequest?.(data);
   };
+
   post({ kind: "begin", ...begin });
+
   const request: DashboardDeps["fetch"] = (path, { method = "GET", body } = {}) =>
     new Promise((resolve) => {
       waiting.set(++id, resolve);
       post({ kind: "request", id, method, path, ...(typeof body === "string" && { body }) });
     });
+
   return {
     now: () =>
       clock.clusterMs + Math.min(realMs() - clock.realMs, MAX_INTERPOLATION_MS) * reached.peek(),
@@ -79,6 +84,7 @@ export function workerDeps(options: WorkerOptions): Pick<
     async download(path) {
       const [page, response] = await Promise.all([savedPage(), request(path)]);
       const cluster = await response.text();
+
       const link = document.createElement("a");
       link.href = URL.createObjectURL(
         new Blob([page.replace("RECORDING", () => cluster)], { type: "text/html" }),

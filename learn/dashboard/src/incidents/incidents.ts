@@ -55,6 +55,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
    * that fails it.
    */
   let outageStart: number | undefined;
+
   const begin = (
     at: number,
     cause: Incident["cause"],
@@ -75,6 +76,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
       ...writes,
     });
   };
+
   for (const event of events) {
     const last = incidents.at(-1);
     const open = last && event.at - last.at <= CONSEQUENCES_MS ? last : undefined;
@@ -115,6 +117,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
       case "role-changed": {
         if (event.role !== "leader") break;
         const node = nodeOf(event.member);
+
         // Other incidents may have followed the one that hit the leader. For example, controllers
         // exit if the election takes long.
         const recent = incidents.filter(
@@ -145,6 +148,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         break;
     }
   }
+
   return incidents;
 }
 

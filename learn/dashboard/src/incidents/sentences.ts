@@ -19,6 +19,7 @@ export function incidentSentences(incident: Incident, texts: Texts): string[] {
           ),
         ),
   ];
+
   if (election)
     sentences.push(
       (election.same ? incidents.ledAgain : incidents.led)(
@@ -30,6 +31,7 @@ export function incidentSentences(incident: Incident, texts: Texts): string[] {
   for (const { component, node, afterMs } of takeovers.slice(0, 2)) {
     sentences.push(incidents.component(node, componentName(component, texts), duration(afterMs)));
   }
+
   if (writes)
     sentences.push(
       writes.until === undefined
@@ -39,6 +41,7 @@ export function incidentSentences(incident: Incident, texts: Texts): string[] {
   if (lastedMs !== undefined) sentences.push(incidents.lasted(duration(lastedMs)));
   if (backMs !== undefined && sentences.length === 1)
     sentences.push(incidents.back(duration(backMs)));
+
   return sentences;
 }
 

@@ -15,6 +15,7 @@ export function CurrentStep({
 }) {
   const dashboard = useDashboard();
   const { labs: strings } = useTexts();
+
   return (
     <section class="current-step">
       <h4>{strings.step(number, count, step.title)}</h4>
@@ -43,6 +44,7 @@ function Questions({ questions }: { questions: readonly QuestionView[] }) {
   const dashboard = useDashboard();
   const { labs: strings } = useTexts();
   const [typed, setTyped] = useState<Record<string, string>>({});
+
   const answer = (event: Event) => {
     event.preventDefault();
     for (const { name, answer } of questions) {
@@ -51,6 +53,7 @@ function Questions({ questions }: { questions: readonly QuestionView[] }) {
         dashboard.labs.send({ action: "answer", question: name, value });
     }
   };
+
   return (
     <form class="questions" onSubmit={answer}>
       {questions.map((question) => {
@@ -58,6 +61,7 @@ function Questions({ questions }: { questions: readonly QuestionView[] }) {
         if (choices.length > 0) return <MultipleChoice key={name} question={question} />;
         // Hide the feedback while the answer is being edited.
         const isShown = (typed[name]?.trim() ?? answer) === answer;
+
         return (
           <label key={name}>
             <span>

@@ -11,6 +11,7 @@ export function DoneStep({
   isOpen: boolean;
 }) {
   const { labs: strings } = useTexts();
+
   return (
     <details class="done" open={isOpen}>
       <summary>✓ {title}</summary>

@@ -11,6 +11,7 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
   const { labs: strings } = useTexts();
   const { isSimulated, obstacleOf, next, start } = useCatalog(labs);
   const topics = [...new Set(labs.map(({ topic }) => topic))];
+
   return (
     <>
       <p class="note">{strings.about}</p>

@@ -16,6 +16,7 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
   const { next, start } = useCatalog(classroom.labs, lab.name);
   const done = steps.filter(({ result }) => result);
   const currentStep = steps.find(({ result }) => !result);
+
   const latest = useRef<HTMLDivElement>(null);
   const before = useRef(done.length);
   // Scroll to the result of the last step, which is followed by the next step.
@@ -24,6 +25,7 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
       latest.current?.scrollIntoView({ block: "start", behavior: "smooth" });
     before.current = done.length;
   }, [done.length]);
+
   return (
     <article class="lab">
       <h3>{title}</h3>

@@ -12,6 +12,7 @@ interface StudentResultsProps {
 /** The learner's name, and the button that saves the results of their labs and drills. */
 export function StudentResults({ student, hint, resultsHint, send }: StudentResultsProps) {
   const { labs: strings } = useTexts();
+
   return (
     <>
       <label class="student">

@@ -20,6 +20,7 @@ export function Splitter({ pane, label }: { pane: Pane; label: string }) {
   const { layout } = useDashboard();
   const orientation = pane === "terminal" ? "horizontal" : "vertical";
   const size = layout.sizeOf(pane);
+
   const drag = (splitter: HTMLElement, { pointerId, clientX, clientY }: PointerEvent) => {
     const bounds = splitter.parentElement?.getBoundingClientRect();
     if (!bounds || !splitter.hasPointerCapture(pointerId)) return;
@@ -29,6 +30,7 @@ export function Splitter({ pane, label }: { pane: Pane; label: string }) {
         : (bounds.bottom - clientY) / innerHeight;
     layout.resize(pane, fraction * 100);
   };
+
   return (
     // biome-ignore lint/a11y/useSemanticElements: <hr> is not interactive
     <div

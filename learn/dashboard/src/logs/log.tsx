@@ -16,9 +16,11 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
   const selectedTime = dashboard.selectedTime.value;
   const list = useRef<HTMLOListElement>(null);
   const [lines, setLines] = useState<readonly LogLine[]>();
+
   useEffect(() => {
     let isCurrent = true;
     let cancel = () => {};
+
     const poll = async () => {
       // Ignore errors and keep the last lines: the dashboard already shows when flotillad is
       // unreachable.
@@ -29,6 +31,7 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
       if (isCurrent && selectedTime === undefined)
         cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
     };
+
     if (selectedTime === undefined) void poll();
     else cancel = dashboard.deps.after(DEBOUNCE_MS, poll);
     return () => {
@@ -36,6 +39,7 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
       cancel();
     };
   }, [of, selectedTime]);
+
   // Follow the tail, unless the user has scrolled up.
   const isAtEnd =
     !list.current ||
@@ -44,6 +48,7 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
     if (list.current && (isAtEnd || selectedTime !== undefined))
       list.current.scrollTop = list.current.scrollHeight;
   }, [lines]);
+
   const name = getDisplayName(of, texts);
   return (
     <section data-color={color} aria-label={name}>

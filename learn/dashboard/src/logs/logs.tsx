@@ -18,6 +18,7 @@ export function Logs() {
   const chosen = dashboard.logs.value ?? etcdProcesses(fleet);
   const remove = (key: Key) => (dashboard.logs.value = chosen.filter((other) => other !== key));
   const nodes = [...fleet.controlPlanes, ...fleet.workers.filter((node) => !isHollow(node))];
+
   return (
     <>
       <PanelHeader title={texts.page.logs} />

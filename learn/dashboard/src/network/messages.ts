@@ -19,6 +19,7 @@ export function useMessages(
   fleet: Fleet,
 ): void {
   const before = useRef<{ leader?: string; last: number }>({ last: 0 });
+
   useEffect(() => {
     const { leader, last } = fleet;
     const grown =
@@ -26,11 +27,13 @@ export function useMessages(
       last > before.current.last &&
       last - before.current.last < 100_000;
     before.current = { last, ...(leader !== undefined && { leader }) };
+
     const container = strip.current;
     if (!grown || !leader || !container || matchMedia("(prefers-reduced-motion: reduce)").matches)
       return;
     const positions = new Map(anchors.map(({ name, x }) => [name, x]));
     const widest = Math.max(...positions.values()) - Math.min(...positions.values());
+
     const send = (kind: string, from: string, to: string, delay: number) => {
       const start = positions.get(from);
       const end = positions.get(to);
@@ -42,10 +45,12 @@ export function useMessages(
         container.querySelectorAll(".message").length >= LIMIT
       )
         return;
+
       const dot = document.createElement("i");
       dot.className = `message ${kind}`;
       dot.style.offsetPath = `path("${pathBetween(start, end, widest)}")`;
       container.append(dot);
+
       const animation = dot.animate([{ offsetDistance: "0%" }, { offsetDistance: "100%" }], {
         duration: TRAVEL_MS,
         delay,
@@ -55,6 +60,7 @@ export function useMessages(
       });
       animation.onfinish = () => dot.remove();
     };
+
     for (const { name, member, traffic } of fleet.controlPlanes) {
       if (name === leader) continue;
       if (traffic && traffic.writes > 0) send("request", name, leader, 0);

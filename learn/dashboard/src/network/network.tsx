@@ -22,10 +22,12 @@ export function Network({
   const texts = useTexts();
   const anchors = useAnchors(columns, names);
   const strip = useRef<HTMLDivElement>(null);
+
   const fleet = dashboard.fleet.value;
   const members = fleet.controlPlanes.filter(({ member }) => member).map(({ name }) => name);
   const arcs = buildArcs(anchors, members, linkFaults(dashboard.table.value));
   useMessages(strip, anchors, arcs, fleet);
+
   return (
     <div class="network" ref={strip} style={{ height: `${STRIP_HEIGHT_PX}px` }}>
       {/* biome-ignore lint/a11y/noSvgWithoutTitle: each link in it has its own title */}

@@ -13,6 +13,7 @@ const CELLS = 34;
 export function LogEntries({ member, end }: { member: MemberEntry; end: number }) {
   const strip = useRef<HTMLSpanElement>(null);
   const before = useRef(end);
+
   useLayoutEffect(() => {
     const grown = Math.min(end - before.current, CELLS);
     before.current = end;
@@ -26,6 +27,7 @@ export function LogEntries({ member, end }: { member: MemberEntry; end: number }
       );
     }
   }, [end]);
+
   return (
     <span class="log-entries" aria-hidden="true">
       <span ref={strip}>

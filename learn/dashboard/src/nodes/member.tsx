@@ -20,6 +20,7 @@ export function Member({
   const behind = fleet.committed - member.committed;
   const log = texts.nodes.log(member.last, member.committed);
   const role = texts.states[member.role] ?? member.role;
+
   return (
     <button
       type="button"

@@ -19,6 +19,7 @@ export function NodeColumn({
   const texts = useTexts();
   const { name, key, entry, member } = node;
   const state = nodeState(node, fleet);
+
   return (
     <li
       class={`node ${entry.role}`}

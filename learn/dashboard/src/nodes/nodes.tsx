@@ -22,6 +22,7 @@ export function Nodes() {
   const fleet = useDashboard().fleet.value;
   const texts = useTexts();
   const columns = useRef<HTMLElement>(null);
+
   const real = fleet.workers.filter((node) => !isHollow(node));
   const realPods = [...fleet.controlPlanes, ...real].reduce(
     (sum, { pods }) => sum + pods.length,
@@ -30,9 +31,11 @@ export function Nodes() {
   const asGrid = real.length > MAX_WORKERS || realPods > MAX_PODS;
   const visible = asGrid ? fleet.controlPlanes : [...fleet.controlPlanes, ...real];
   const inGrid = asGrid ? fleet.workers : fleet.workers.filter(isHollow);
+
   const waiting = fleet.waiting.slice(0, MAX_WAITING);
   const moreWaiting = fleet.waiting.length - waiting.length + fleet.unlistedWaiting;
   const small = visible.some(({ pods }) => pods.length > MAX_NAMED_PODS);
+
   usePodAnimation(
     columns,
     inGrid.length > 0
@@ -41,6 +44,7 @@ export function Nodes() {
           .map((pod) => pod.key + pod.entry.node)
           .join(),
   );
+
   return (
     <section class="nodes" aria-label={texts.nodes.title} ref={columns}>
       <Network columns={columns} names={visible.map(({ name }) => name).join()} />

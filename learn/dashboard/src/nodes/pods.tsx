@@ -6,12 +6,14 @@ import { podStatus, splitKey } from "../text/names.ts";
 export function Pods({ pods, small }: { pods: readonly Pod[]; small: boolean }) {
   const dashboard = useDashboard();
   const texts = useTexts();
+
   return (
     <ul class={small ? "pods small" : "pods"} aria-label={texts.nodes.pods(pods.length)}>
       {pods.map((pod) => {
         const name = splitKey(pod.key)[1] ?? "";
         const status = podStatus(pod.entry, texts);
         const label = `${name}: ${status}`;
+
         return (
           <li key={pod.key}>
             <button

@@ -17,6 +17,7 @@ export function Process({
   const state = processState(entry, node.entry);
   const leads = node.leads.includes(component);
   const traffic = component === "kube-apiserver" && state === "running" ? node.traffic : undefined;
+
   return (
     <div
       class="process"

@@ -10,6 +10,7 @@ export function Usage({ entry }: { entry: NodeEntry }) {
   const { deps } = useDashboard();
   const { facts, nodes } = useTexts();
   const { cpuMillicores, memoryBytes, allocatable, state } = entry;
+
   const meters = [
     {
       label: facts.cpu,
@@ -19,6 +20,7 @@ export function Usage({ entry }: { entry: NodeEntry }) {
     },
     { label: facts.memory, used: memoryBytes, total: allocatable?.memoryBytes, format: byteSize },
   ];
+
   return (
     <dl class="usage">
       {meters.map(({ label, used, total, format }) => {
@@ -26,6 +28,7 @@ export function Usage({ entry }: { entry: NodeEntry }) {
         const current = state === "running" ? used : undefined;
         const isKnown = current !== undefined && total !== undefined && total > 0;
         const share = isKnown ? nodes.usage(format(current), format(total)) : "";
+
         return (
           <div
             key={label}

@@ -12,6 +12,7 @@ export function Editor({ edited }: { edited: Edited }) {
   const draft = state.draft.value;
   const busy = state.busy.value;
   const isChanged = draft !== undefined && draft.text !== draft.before;
+
   return (
     <>
       <div class="actions">

@@ -22,9 +22,11 @@ interface Loaded {
 function useObjects(type: string, namespace: string): Loaded {
   const dashboard = useDashboard();
   const [loaded, setLoaded] = useState<Loaded>({ kinds: [], namespaces: [] });
+
   useEffect(() => {
     let isMounted = true;
     let cancel = () => {};
+
     const load = async () => {
       try {
         const [kinds, list, namespaceList] = await Promise.all([
@@ -39,6 +41,7 @@ function useObjects(type: string, namespace: string): Loaded {
       }
       if (isMounted) cancel = dashboard.deps.after(REFRESH_MS, load);
     };
+
     setLoaded(({ kinds, namespaces }) => ({ kinds, namespaces }));
     void load();
     return () => {
@@ -46,6 +49,7 @@ function useObjects(type: string, namespace: string): Loaded {
       cancel();
     };
   }, [type, namespace]);
+
   return loaded;
 }
 
@@ -54,11 +58,13 @@ export function ObjectList() {
   const dashboard = useDashboard();
   const { editor } = useTexts();
   const [filter, setFilter] = useState("");
+
   const type = dashboard.editor.type.value;
   const namespace = dashboard.editor.namespace.value;
   const { kinds, namespaces, list, problem } = useObjects(type, namespace);
   const isNamespaced = kinds.find((kind) => kind.type === type)?.namespaced ?? true;
   const rows = list?.rows.filter((row) => `${row.namespace} ${row.name}`.includes(filter)) ?? [];
+
   return (
     <>
       <div class="choose">
@@ -138,6 +144,7 @@ function Rows({ type, columns, rows, withNamespace }: RowsProps) {
   const dashboard = useDashboard();
   const { editor } = useTexts();
   const served = SERVED[type];
+
   const name = (row: Listed["rows"][number]) => (
     <>
       <button
@@ -149,6 +156,7 @@ function Rows({ type, columns, rows, withNamespace }: RowsProps) {
       {served && <OpenLink of={`${served}/${row.namespace}/${row.name}`} />}
     </>
   );
+
   return (
     <div class="table">
       <table>

@@ -12,6 +12,7 @@ export function Objects() {
     typeof edited === "object"
       ? [edited.type, edited.namespace].filter(Boolean).join(", ")
       : undefined;
+
   return (
     <>
       <PanelHeader

@@ -8,6 +8,7 @@ export function ProblemText({ problem: { message, causes = [], merged } }: { pro
   // With several fields, the message ends with a list of them: 'Deployment "web" is invalid:
   // [spec.replicas: …, …]'.
   const summary = causes.length > 1 ? message.split(": [")[0] : message;
+
   return (
     <div class="problem" role="alert" id="problem">
       <p>{merged ? editor.conflict : summary}</p>

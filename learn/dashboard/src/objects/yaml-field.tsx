@@ -17,6 +17,7 @@ export function YamlField({
   const { editor } = useDashboard();
   const field = useRef<HTMLTextAreaElement>(null);
   useEffect(() => field.current?.focus(), []);
+
   // Move the cursor to the position of the error.
   useEffect(() => {
     const position = problem && getPosition(problem.message, text);
@@ -24,6 +25,7 @@ export function YamlField({
     field.current?.focus();
     field.current?.setSelectionRange(position, position);
   }, [problem]);
+
   const onKeyDown = (event: KeyboardEvent & { currentTarget: HTMLTextAreaElement }) => {
     if (event.key !== "Enter" || hidden) return;
     event.preventDefault();
@@ -32,6 +34,7 @@ export function YamlField({
     // Unlike a change of the value, this can be undone by the user.
     document.execCommand("insertText", false, `\n${indentationAfter(before)}`);
   };
+
   return (
     <textarea
       ref={field}

@@ -17,6 +17,7 @@ export function Loaded<T>({ title, of, load, show, children }: LoadedProps<T>) {
   const { details } = useTexts();
   const [open, setOpen] = useState(false);
   const [result, setResult] = useState<{ found: T } | { problem: string }>();
+
   useEffect(() => {
     if (!open) return;
     let isCurrent = true;
@@ -25,10 +26,12 @@ export function Loaded<T>({ title, of, load, show, children }: LoadedProps<T>) {
       .then((found) => ({ found }))
       .catch((error: Error) => ({ problem: error.message }))
       .then((loaded) => isCurrent && setResult(loaded));
+
     return () => {
       isCurrent = false;
     };
   }, [open, of]);
+
   return (
     <details onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>{title}</summary>

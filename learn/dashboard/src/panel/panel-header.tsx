@@ -18,16 +18,19 @@ export function PanelHeader({
   const texts = useTexts();
   const heading = useRef<HTMLHeadingElement>(null);
   const before = useRef<Element | null>(null);
+
   useEffect(() => {
     const { activeElement } = document;
     if (!heading.current?.closest("aside")?.contains(activeElement)) before.current = activeElement;
     heading.current?.focus();
   }, [title]);
+
   const onClose = () => {
     if (close) close();
     else dashboard.panel.value = undefined;
     if (before.current instanceof HTMLElement) before.current.focus();
   };
+
   return (
     <header>
       <h2 ref={heading} tabIndex={-1}>

@@ -27,10 +27,12 @@ export function usePlayback(sentences: readonly string[], id: string | number): 
   const isMotionReduced = useMedia("(prefers-reduced-motion: reduce)");
   const [position, setPosition] = useState(0);
   const [shouldPlay, setShouldPlay] = useState(!isMotionReduced);
+
   useLayoutEffect(() => {
     setPosition(0);
     setShouldPlay(!isMotionReduced);
   }, [id]);
+
   const last = sentences.length - 1;
   const index = Math.max(0, Math.min(position, last));
   const isPlaying = shouldPlay && index < last;
@@ -39,6 +41,7 @@ export function usePlayback(sentences: readonly string[], id: string | number): 
     () => (isPlaying ? deps.after(durationMs, () => setPosition(index + 1)) : undefined),
     [isPlaying, index],
   );
+
   return {
     index,
     sentences,
@@ -63,6 +66,7 @@ export function Player({ playback, elapsedMs }: { playback: Playback; elapsedMs:
   const { index, sentences, isPlaying, goTo, toggle } = playback;
   const last = sentences.length - 1;
   const progress = replay.progress(index + 1, sentences.length);
+
   return (
     <div class="player">
       <div class="actions">

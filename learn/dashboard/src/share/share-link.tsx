@@ -12,6 +12,7 @@ export function ShareLink() {
   const { playground, page } = useTexts();
   const [question, setQuestion] = useState("");
   const [result, setResult] = useState<{ link: string } | { problem: string }>();
+
   const createLink = async () => {
     try {
       if (!deps.scenario?.link) throw new Error("this cluster can't be shared");
@@ -23,6 +24,7 @@ export function ShareLink() {
       setResult({ problem: (error as Error).message });
     }
   };
+
   return (
     <>
       <PanelHeader title={playground.link} />

@@ -24,6 +24,7 @@ export function keepConnected(
   let waitMs = retry.firstMs;
   let socket: WebSocket;
   let cancel = () => {};
+
   const connect = () => {
     socket = deps.socket(path);
     socket.onmessage = ({ data }) => {
@@ -37,6 +38,7 @@ export function keepConnected(
       waitMs = Math.min(waitMs * 2, retry.lastMs);
     };
   };
+
   connect();
   return {
     send: (text) => socket.readyState === WebSocket.OPEN && socket.send(text),

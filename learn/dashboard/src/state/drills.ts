@@ -53,10 +53,12 @@ export function createDrills(deps: DashboardDeps): Drills {
   const hasBegun = signal(false);
   let connection: { locale: string; socket: ReconnectingSocket } | undefined;
   let sent: DrillCommand | undefined;
+
   const disconnect = () => {
     connection?.socket.close();
     connection = undefined;
   };
+
   const receive = (text: string) => {
     const update = JSON.parse(text) as DrillUpdate;
     isPending.value = false;
@@ -70,6 +72,7 @@ export function createDrills(deps: DashboardDeps): Drills {
       problem.value = { message: update.problem, ...(retry && { retry }) };
     }
   };
+
   return {
     state,
     problem,

@@ -53,6 +53,7 @@ test("nodes are sorted numerically, with their processes and pods", () => {
     fleet.waiting.map(({ key }) => key),
     ["pod/default/a"],
   );
+
   assert.deepEqual(
     fleet.controlPlanes[0]!.processes.map(({ component }) => component),
     ["etcd", "kubelet"],

@@ -71,6 +71,7 @@ export function buildFleet(table: Table): Fleet {
   const waiting: Pod[] = [];
   let pods = 0;
   let isStarting = false;
+
   for (const [key, entry] of table) {
     if (!key.startsWith("node/")) continue;
     const name = key.slice("node/".length);
@@ -84,6 +85,7 @@ export function buildFleet(table: Table): Fleet {
       faults: [],
     });
   }
+
   for (const [key, entry] of table) {
     // Most entries are pods, so only the keys of other entries are split.
     if (key.startsWith("pod/")) {
@@ -110,6 +112,7 @@ export function buildFleet(table: Table): Fleet {
       if (node && type === "traffic") node.traffic = entry as TrafficEntry;
     }
   }
+
   const all = [...nodes.values()].sort((a, b) => byName(a.name, b.name));
   for (const node of all) {
     node.processes.sort(
@@ -117,6 +120,7 @@ export function buildFleet(table: Table): Fleet {
     );
     node.pods.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
+
   const members = all.flatMap(({ name, member }) => (member ? [{ ...member, name }] : []));
   const leader = leaderOf(members);
   return {

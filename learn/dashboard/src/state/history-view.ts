@@ -86,10 +86,12 @@ export function createHistory(options: {
     tableAt(selectedTime) {
       const table = signal<Table | undefined>();
       let inFlight = false;
+
       // Coalesces requests: while the timeline is dragged, only the latest time is fetched.
       const fetchLatest = async () => {
         const requested = selectedTime.peek();
         if (requested === undefined || inFlight) return;
+
         inFlight = true;
         let failed = false;
         try {
@@ -103,6 +105,7 @@ export function createHistory(options: {
         inFlight = false;
         if (failed || selectedTime.peek() !== requested) void fetchLatest();
       };
+
       effect(() => {
         if (selectedTime.value === undefined) table.value = undefined;
         else void fetchLatest();

@@ -29,17 +29,20 @@ export function createLabs(deps: DashboardDeps, notify: (reply: Reply) => void):
   const classroom = signal<Classroom | undefined>();
   let socket: ReconnectingSocket | undefined;
   let followed = "";
+
   const disconnect = () => {
     socket?.close();
     socket = undefined;
     followed = "";
   };
+
   return {
     classroom,
     follow({ locale, labs: strings }) {
       if (followed === locale) return;
       disconnect();
       followed = locale;
+
       const show = (text: string) => {
         const update = JSON.parse(text) as ClassroomUpdate;
         if ("classroom" in update) classroom.value = update.classroom;
@@ -51,6 +54,7 @@ export function createLabs(deps: DashboardDeps, notify: (reply: Reply) => void):
             reply: { command: update.command, message: strings.did[update.done] },
           });
       };
+
       socket = keepConnected(deps, `labs?language=${locale}`, show, () => {}, {
         firstMs: RETRY_MS,
         lastMs: RETRY_MS,

@@ -9,6 +9,7 @@ export function recordedRequests(recorded: Excerpt): Requests {
   const rejectReadOnly = async () => {
     throw new HttpError(409, "a recording can't be changed");
   };
+
   const past = {
     history: async (from: number, to: number) => ({
       start,
@@ -17,6 +18,7 @@ export function recordedRequests(recorded: Excerpt): Requests {
     }),
     table: async (at: number) => tableAt(frames, at),
   };
+
   return {
     ...past,
     async object(key, at = end) {

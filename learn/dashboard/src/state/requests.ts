@@ -78,6 +78,7 @@ export function createRequests({ fetch }: Pick<DashboardDeps, "fetch">): Request
   const send = async (path: string, init?: RequestInit): Promise<Response> => {
     const response = await fetch(path, init);
     if (response.ok) return response;
+
     const text = await response.text();
     let message = text;
     try {
@@ -87,6 +88,7 @@ export function createRequests({ fetch }: Pick<DashboardDeps, "fetch">): Request
     }
     throw new HttpError(response.status, message || response.statusText);
   };
+
   const json = async <T>(path: string, init?: RequestInit): Promise<T> =>
     (await send(path, init)).json() as Promise<T>;
   const post = <T = ActionReply>(path: string, body: unknown) =>
@@ -95,11 +97,13 @@ export function createRequests({ fetch }: Pick<DashboardDeps, "fetch">): Request
       headers: { "content-type": "application/json" },
       body: JSON.stringify(body),
     });
+
   const outcome = async <T>(reply: Promise<Outcome<T>>): Promise<T> => {
     const found = await reply;
     if ("problem" in found) throw new RejectedError(found.problem);
     return found.done;
   };
+
   const unlessMissing = async <T>(fn: () => Promise<T>): Promise<T | undefined> => {
     try {
       return await fn();
@@ -108,12 +112,14 @@ export function createRequests({ fetch }: Pick<DashboardDeps, "fetch">): Request
       throw error;
     }
   };
+
   const query = (values: Record<string, string | number | undefined>) =>
     new URLSearchParams(
       Object.entries(values).flatMap(([name, value]) =>
         value === undefined ? [] : [[name, String(value)]],
       ),
     );
+
   return {
     history: (from, to) => json(`history?${query({ from: Math.floor(from), to: Math.ceil(to) })}`),
     table: (at) => json(`table?${query({ at: Math.round(at) })}`),

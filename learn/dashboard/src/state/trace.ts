@@ -36,6 +36,7 @@ export function componentOfStep({ what, node, subject }: TraceStep, table: Table
     )?.[1];
     return entry && (`process/${entry.node}/${component}` as const);
   };
+
   switch (what) {
     case "received":
       return node ? `process/${node}/kube-apiserver` : undefined;

@@ -19,18 +19,21 @@ export const openScreen: OpenScreen = (element, connect, strings) => {
     screenReaderMode: true,
     theme: { background: style.backgroundColor, foreground: style.color, cursor: style.color },
   });
+
   const fit = new FitAddon();
   terminal.loadAddon(fit);
   // Tab is used for completion, so Shift+Tab moves focus out of the terminal.
   terminal.attachCustomKeyEventHandler(({ key, shiftKey }) => !(key === "Tab" && shiftKey));
   terminal.open(element);
   fit.fit();
+
   const socket = connect(terminal.cols, terminal.rows);
   socket.binaryType = "arraybuffer";
   let opened = false;
   socket.onopen = () => {
     opened = true;
   };
+
   // The shell is ready when it has printed its prompt. Before that, it would run each line of what
   // is pasted at once.
   let ready = false;
@@ -45,17 +48,20 @@ export const openScreen: OpenScreen = (element, connect, strings) => {
       ready ? undefined : prompted,
     );
   socket.onclose = () => terminal.write(`\r\n${opened ? strings.ended : strings.failed}\r\n`);
+
   const encoder = new TextEncoder();
   const send = (data: string | Uint8Array<ArrayBuffer>) =>
     socket.readyState === WebSocket.OPEN && socket.send(data);
   terminal.onData((text) => send(encoder.encode(text)));
   terminal.onResize(({ cols, rows }) => send(JSON.stringify({ columns: cols, rows })));
+
   const observer = new ResizeObserver(() => {
     if (element.clientWidth === 0) return; // another terminal is shown
     terminal.options.fontSize = fontSize();
     fit.fit();
   });
   observer.observe(element);
+
   return {
     show() {
       fit.fit();

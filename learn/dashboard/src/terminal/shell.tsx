@@ -11,11 +11,13 @@ export function Shell({ target, visible }: { target: TerminalTarget; visible: bo
   const element = useRef<HTMLDivElement>(null);
   const screen = useRef<Screen | undefined>(undefined);
   const [loading, setLoading] = useState(true);
+
   useEffect(() => {
     let isMounted = true;
     void dashboard.deps.loadScreen?.().then(({ openScreen }) => {
       setLoading(false);
       if (!isMounted || !element.current) return;
+
       const path = (columns: number, rows: number) => {
         const query = new URLSearchParams({
           columns: `${columns}`,
@@ -26,6 +28,7 @@ export function Shell({ target, visible }: { target: TerminalTarget; visible: bo
         if (target.pod) query.set("pod", target.pod);
         return `terminal?${query}`;
       };
+
       screen.current = openScreen(
         element.current,
         (columns, rows) => dashboard.deps.socket(path(columns, rows)),
@@ -33,14 +36,17 @@ export function Shell({ target, visible }: { target: TerminalTarget; visible: bo
       );
       if (!target.isQuiet) screen.current.show();
     });
+
     return () => {
       isMounted = false;
       screen.current?.close();
     };
   }, []);
+
   useEffect(() => {
     if (visible) screen.current?.show();
   }, [visible, theme]);
+
   const typed = dashboard.typed.value;
   useEffect(() => {
     if (loading || typed?.terminal !== target.id) return;
@@ -48,6 +54,7 @@ export function Shell({ target, visible }: { target: TerminalTarget; visible: bo
     else screen.current?.type(typed.text);
     dashboard.typed.value = undefined;
   }, [typed, loading]);
+
   return (
     <div class="shell-screen" hidden={!visible} ref={element}>
       {loading && <p class="note">{texts.terminal.loading}</p>}

@@ -31,14 +31,17 @@ export function Terminals() {
   const newest = terminals.at(-1)?.id;
   const [chosen, choose] = useState(newest);
   useEffect(() => choose(newest), [newest]);
+
   const typed = dashboard.typed.value;
   useEffect(() => {
     if (typed) choose(typed.terminal);
   }, [typed]);
+
   if (terminals.length === 0) return null;
   const visible = terminals.some(({ id }) => id === chosen) ? chosen : newest;
   const close = (id: number) =>
     (dashboard.terminals.value = terminals.filter((terminal) => terminal.id !== id));
+
   return (
     <section class="terminals" aria-label={texts.terminal.hint}>
       <Splitter pane="terminal" label={texts.terminal.resize} />

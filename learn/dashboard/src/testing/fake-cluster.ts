@@ -51,10 +51,12 @@ export class FakeCluster {
       unknown: [],
       servicesPort: 7080,
     });
+
     const names = (prefix: string, count: number) =>
       Array.from({ length: count }, (_, at) => `${prefix}${at + 1}`);
     const controlPlanes = names("cp", size.controlPlanes);
     const workers = names("worker", size.workers);
+
     controlPlanes.forEach((name, at) => {
       this.addNode(name, "control-plane", `172.30.0.${11 + at}`);
       const log = {
@@ -73,6 +75,7 @@ export class FakeCluster {
       });
       world.set(`traffic/${name}`, { reads: 4, writes: 1, errors: 0, watches: 61 });
     });
+
     workers.forEach(
       (name, at) => void this.addNode(name, "worker", `172.30.${at >> 7}.${21 + (at & 127)}`),
     );
@@ -81,6 +84,7 @@ export class FakeCluster {
         void world.set(`leader/${component}`, { node: controlPlanes[at]!, transitions: 0 }),
     );
     this.pods = new FakePods(world, workers, size.podsPerWorker, () => this.etcdLeader());
+
     names("hollow-", size.hollowNodes ?? 0).forEach((name, at) => {
       world.set(`node/${name}`, {
         role: "worker",
@@ -143,12 +147,14 @@ export class FakeCluster {
       down: "down",
       "slow-disk": `disk delay ${delayMs}ms`,
     }[action];
+
     const [component, node] = a.split("@");
     const affected: Key[] = b
       ? [`node/${a}`, `node/${b}`]
       : [node ? `process/${node}/${component}` : `node/${a}`];
     const flows = b ? [{ from: a, to: b }, ...(oneWay ? [] : [{ from: b, to: a }])] : [];
     const kind = b ? "network" : "process";
+
     this.world.set(fault, {
       kind,
       targets: b ? [] : affected,
@@ -226,6 +232,7 @@ export class FakeCluster {
     const leader = this.etcdLeader();
     const before = leader === undefined ? undefined : world.get<"member">(`member/${leader}`)!.last;
     const appended = world.below(3);
+
     for (const [key, member] of world.all("member")) {
       if (before === undefined || member.role === "unreachable") continue;
       const last =
@@ -235,6 +242,7 @@ export class FakeCluster {
       if (last > member.last || member.committed < before)
         world.change(key, { last, committed: before, applied: before, revision: before - 233 });
     }
+
     for (const [key, { watches }] of world.all("traffic")) {
       if (world.below(5) > 0) continue;
       const runs =
@@ -292,8 +300,10 @@ export class FakeCluster {
     const wasLeader = this.etcdLeader() === node;
     world.change(`member/${node}`, { role: "unreachable" });
     if (!wasLeader) return;
+
     world.emit({ type: "probe", probe: "writes", ok: false });
     const at = world.now;
+
     world.later(110, () => {
       const [member, { term }] = world
         .all("member")
@@ -301,10 +311,12 @@ export class FakeCluster {
       if (!member) return;
       world.change(member, { role: "candidate", term: term + 1 });
       world.emit({ type: "role-changed", member, role: "candidate", term: term + 1 });
+
       world.later(73, () => {
         for (const [key] of world.all("member")) world.change(key, { term: term + 1 });
         world.change(member, { role: "leader" });
         world.emit({ type: "role-changed", member, role: "leader", term: term + 1 });
+
         const [winner = "", voter] = [
           member,
           ...world.all("member").flatMap(([key, { role }]) => (role === "follower" ? [key] : [])),
@@ -352,6 +364,7 @@ export class FakeCluster {
         restart: "dead",
       } as const
     )[action];
+
     this.world.change(node, { state });
     this.world.emit({ type: "node-changed", node, state });
     if (state === "running") {
@@ -359,9 +372,11 @@ export class FakeCluster {
       for (const key of processes) this.start(key);
       return;
     }
+
     for (const key of processes) if (state !== "paused") this.exit(key);
     this.loseMember(name);
     for (const component of ELECTED) this.failOver(component, name);
+
     if (action === "restart") this.world.later(1500, () => this.actOnNode(name, "start"));
     this.world.later(3000, () => {
       if (this.world.get(node)!.state === "running") return;

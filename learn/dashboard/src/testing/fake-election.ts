@@ -43,6 +43,7 @@ export function fakeElection({
     expiredMs: 0,
   };
   const traces = new Map<string, RaftRecord[]>();
+
   const record = (member: string, afterMs: number, kind: string, change: Partial<RaftRecord>) => {
     const trace = traces.get(member) ?? [];
     const state = trace.at(-1) ?? {
@@ -63,6 +64,7 @@ export function fakeElection({
       },
     ]);
   };
+
   /**
    * Sends a message, which arrives a millisecond later and changes the recipient. Requests also go
    * to the old leader.
@@ -79,10 +81,12 @@ export function fakeElection({
     record(from, afterMs, "sent", { peer: to, message });
     record(to, afterMs + 1, "received", { peer: from, message, ...change });
   };
+
   const newLog = { last: last + 1, logTerms: [...oldLog.slice(1), term + 1] };
   for (const member of [winner, voter]) record(member, 0, "contact", {});
   record(winner, timeoutMs, "timeout", { role: "pre-candidate", leader: "", expiredMs: timeoutMs });
   send(winner, timeoutMs, { type: "pre-vote", index: last }, { elapsedMs: timeoutMs });
+
   send(
     voter,
     timeoutMs + 2,
@@ -96,6 +100,7 @@ export function fakeElection({
     { term: term + 1, vote: winner, leader: "", elapsedMs: 0 },
   );
   send(voter, electedMs - 1, { type: "vote-reply" }, { role: "leader", leader: winner, ...newLog });
+
   send(
     winner,
     electedMs + 1,
@@ -104,6 +109,7 @@ export function fakeElection({
   );
   send(voter, electedMs + 6, { type: "append-reply", index: last + 1 }, { committed: last + 1 });
   send(winner, electedMs + 8, { type: "append", index: last + 1 }, { committed: last + 1 });
+
   const voters = [old, winner, voter];
   return [...traces].map(([member, records]) => ({
     type: "raft-traced",

@@ -75,6 +75,7 @@ export class FakeObjects {
           causes: [invalid],
         },
       };
+
     if (!before.includes(`"${this.version}"`)) {
       const latest = this.yaml("apps/v1/deployments", "web", true);
       const merged = {
@@ -85,6 +86,7 @@ export class FakeObjects {
         problem: { message: CONFLICT, causes: [{ field: "spec.paused", message: "true" }], merged },
       };
     }
+
     this.version++;
     this.replicas = replicas;
     return {

@@ -109,6 +109,7 @@ export class FakePods {
     const service: Key<"service"> = `service/default/${appOf(pod)}`;
     const begin = world.now;
     const steps: Trace["steps"] = [{ at: begin, what: "created", subject: pod }];
+
     const step = (afterMs: number, what: Trace["steps"][number]["what"], run: () => void) => {
       steps.push({
         at: begin + afterMs,
@@ -118,8 +119,10 @@ export class FakePods {
       });
       world.later(afterMs, run);
     };
+
     world.emit({ type: "pod-created", pod, owner: `workload/default/Deployment/${appOf(pod)}` });
     this.count(appOf(pod));
+
     step(14, "scheduled", () => {
       world.change(pod, { node, status: "ContainerCreating" });
       world.emit({ type: "pod-scheduled", pod, node });
@@ -144,6 +147,7 @@ export class FakePods {
     world.later(DEPLOY_EVERY_MS, () => this.scale(round + 1));
     const leader = this.etcdLeader();
     if (!leader) return;
+
     const name = APPS[Math.floor(round / 2) % APPS.length]!;
     const who = { node: "cp1", user: "admin", client: "kubectl" };
     const what = {
@@ -162,6 +166,7 @@ export class FakePods {
       ...what,
     };
     world.emit(request);
+
     const subject = `workload/default/Deployment/${name}` as const;
     const desired = (world.get<"workload">(subject)?.desired ?? 0) + (round % 2 === 1 ? 1 : -1);
     world.emit({
@@ -170,6 +175,7 @@ export class FakePods {
       desired,
       owner: subject,
     });
+
     const steps: Trace["steps"] = [
       { at: world.now - 7, what: "received", subject, node: "cp1" },
       { at: world.now - 3, what: "written", subject, node: leader },

@@ -79,6 +79,7 @@ export async function serveFake(
   const world = new World(size, start);
   const { cluster, objects, labs, drills, experiments } = world;
   const sockets = new WebSocketServer({ noServer: true });
+
   const server = createServer(async (request, response) => {
     const url = new URL(request.url!, "http://localhost");
     if (url.pathname === "/" || url.pathname.startsWith("/assets/"))
@@ -91,6 +92,7 @@ export async function serveFake(
         : JSON.stringify(found || { message: "there is no such thing" }),
     );
   });
+
   server.on("upgrade", (request, socket, head) =>
     sockets.handleUpgrade(request, socket, head, (client) => {
       if (request.url!.startsWith("/terminal")) return runShell(client);
@@ -100,10 +102,12 @@ export async function serveFake(
       world.follow(client);
     }),
   );
+
   await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
   const disconnect = () => {
     for (const client of sockets.clients) client.terminate();
   };
+
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
     cluster,

@@ -9,6 +9,7 @@ const upperFirst = (text: string) =>
 export function eventSentence(event: ClusterEvent, texts: Texts): string {
   const templates = texts.events;
   const name = (key: string) => getDisplayName(key, texts);
+
   switch (event.type) {
     case "fault-started":
       return templates[event.type](

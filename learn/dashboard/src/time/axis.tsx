@@ -65,14 +65,17 @@ export function Axis() {
   const [spanMs, setSpan] = useState(INITIAL_SPAN_MS);
   const isExpanded = useIsExpanded();
   const size = useSize(canvas);
+
   const timeline = timelineOf(dashboard, spanMs, size);
   const { view, goTo, now } = timeline;
   const zoom = (factor: number) => setSpan(zoomSpan(spanMs, factor));
+
   useDrawing(canvas, timeline, size, isExpanded);
   useEffect(
     () => dashboard.loadSince(toTime(view(), 0) - spanMs),
     [spanMs, dashboard.selectedTime.value],
   );
+
   return (
     <section class="axis" aria-label={texts.axis.title} data-expanded={isExpanded}>
       <Controls
@@ -149,6 +152,7 @@ function useDrawing(
   const texts = useTexts();
   const theme = useSettings().theme.value;
   const isDark = useMedia("(prefers-color-scheme: dark)");
+
   useEffect(() => {
     if (!isExpanded) return;
     const draw = () => {
@@ -157,6 +161,7 @@ function useDrawing(
       const compared = dashboard.comparedTime.value;
       void dashboard.eventsVersion.value; // subscribe to new events
       if (!canvas.current) return;
+
       drawAxis(canvas.current, {
         view: { at: dashboard.selectedTime.value ?? now(), spanMs, widthPx: size.widthPx },
         rowPx: size.rowPx,
@@ -168,7 +173,9 @@ function useDrawing(
         ...(compared !== undefined && { compared }),
       });
     };
+
     const stop = effect(draw);
+
     // The live timeline also scrolls by itself: one pixel at a time, with a capped frame rate.
     const pauseMs = matchMedia("(prefers-reduced-motion: reduce)").matches
       ? REDUCED_MOTION_MS
@@ -179,6 +186,7 @@ function useDrawing(
       cancel = dashboard.deps.after(pauseMs, move);
     };
     move();
+
     return () => {
       stop();
       cancel();
@@ -199,6 +207,7 @@ function Canvas({ canvas, timeline, zoom }: CanvasProps) {
   const texts = useTexts();
   const [tip, setTip] = useState<TipProps>();
   const drag = useRef<{ x: number; at: number; moved: boolean } | undefined>(undefined);
+
   const markAt = (event: MouseEvent) => {
     const row = ROWS[Math.floor((event.offsetY - RULER_PX) / rowPx)];
     return (
@@ -206,6 +215,7 @@ function Canvas({ canvas, timeline, zoom }: CanvasProps) {
       markNear(marks(), row, toTime(view(), event.offsetX), (HIT_RADIUS_PX * spanMs) / widthPx)
     );
   };
+
   const move = (event: MouseEvent) => {
     const from = drag.current;
     if (from && (from.moved || Math.abs(event.offsetX - from.x) > CLICK_PX)) {
@@ -224,6 +234,7 @@ function Canvas({ canvas, timeline, zoom }: CanvasProps) {
       );
     }
   };
+
   return (
     <div class="canvas" aria-hidden="true">
       <canvas

@@ -22,6 +22,7 @@ export function Controls({ isExpanded, goTo, zoom, shown }: ControlsProps) {
   const dashboard = useDashboard();
   const { axis, playground, locale } = useTexts();
   void dashboard.eventsVersion.value; // new events move the end of the slider
+
   const selectedTime = dashboard.selectedTime.value;
   const now = dashboard.deps.now();
   const at = selectedTime ?? now;
@@ -29,11 +30,13 @@ export function Controls({ isExpanded, goTo, zoom, shown }: ControlsProps) {
   // With an empty or very short history, the slider would have no steps and show the present at its
   // left end.
   const start = Math.min(dashboard.start.value || now, now - SHORTEST_MS);
+
   const step = (next: ClusterEvent | undefined) => {
     if (!next) return;
     dashboard.event.value = next;
     goTo(next.at);
   };
+
   return (
     <div class="controls">
       <button

@@ -98,6 +98,7 @@ function drawMark(
   const end =
     mark.until === undefined ? x + 2 : Math.max(x + 2, toX(view, Math.min(mark.until, scene.now)));
   if (end < 0 || x > view.widthPx) return;
+
   const bottom = RULER_PX + (ROWS.indexOf(mark.row) + 1) * rowPx - 1;
   // Bars are thin, to leave space for labels above them.
   const height = mark.until === undefined ? Math.max(2, (rowPx - 3) * mark.height) : BAR_PX;
@@ -112,8 +113,10 @@ function drawMark(
     context.lineWidth = 2;
     context.strokeRect(x - 3, bottom - height - 2, end - x + 6, height + 4);
   }
+
   const start = Math.max(x, 0) + 4;
   if (!mark.label || start < (labelEnds.get(mark.row) ?? 0)) return;
+
   const fill = context.fillStyle;
   context.fillStyle = colors.ink;
   context.fillText(mark.label, start, bottom - rowPx / 2);

@@ -33,12 +33,14 @@ export function buildMarks(events: readonly ClusterEvent[]): Mark[] {
   const marks: Mark[] = [];
   /** Open bars, by fault, node or probe. */
   const open = new Map<string, Mark>();
+
   const closeBar = (name: string, at: number) => {
     const mark = open.get(name);
     if (mark) mark.until = at;
     open.delete(name);
     return mark !== undefined;
   };
+
   for (const event of events) {
     const row = buildEventRow(event);
     if (row === "raft") continue;
@@ -50,6 +52,7 @@ export function buildMarks(events: readonly ClusterEvent[]): Mark[] {
       event,
       ...appearanceOf(event),
     };
+
     if (event.type === "node-changed") {
       // A node that is off is a fault for as long as it stays off, whatever stopped it.
       if (event.state === "running") closeBar(event.node, event.at);
@@ -72,6 +75,7 @@ export function buildMarks(events: readonly ClusterEvent[]): Mark[] {
     else if (event.type === "probe" && closeBar(event.probe, event.at)) continue;
     marks.push(mark);
   }
+
   return marks;
 }
 

@@ -55,6 +55,7 @@ function Owners({ of }: { of: Evidence }) {
 
 function Explanations({ found, isCluster }: { found: readonly Explanation[]; isCluster: boolean }) {
   const { why, locale } = useTexts();
+
   return (
     <>
       <ul class="why">

@@ -37,6 +37,7 @@ export const createEditor: CreateEditor = (parent, { path, text }, onSave) => {
     onSave();
     return true;
   };
+
   // In a shadow root, CodeMirror uses constructed style sheets, which the Content Security Policy
   // allows.
   const root = parent.attachShadow({ mode: "open" });
@@ -60,6 +61,7 @@ export const createEditor: CreateEditor = (parent, { path, text }, onSave) => {
       /\.(ya?ml|json)$/.test(path) ? [yaml(), syntaxHighlighting(COLORS)] : [],
     ],
   });
+
   view.focus();
   return { text: () => view.state.doc.toString(), destroy: () => view.destroy() };
 };

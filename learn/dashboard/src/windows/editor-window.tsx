@@ -18,6 +18,7 @@ export function EditorWindow({ path, text, loadEditor, onClose }: EditorProps) {
   const editor = useRef<CodeEditor | undefined>(undefined);
   const [status, setStatus] = useState(texts.loading);
   const save = () => onClose(editor.current?.text());
+
   useEffect(() => {
     loadEditor().then(
       ({ createEditor }) => {
@@ -28,6 +29,7 @@ export function EditorWindow({ path, text, loadEditor, onClose }: EditorProps) {
     );
     return () => editor.current?.destroy();
   }, []);
+
   const bar = (
     <>
       <h2>{path}</h2>
@@ -39,6 +41,7 @@ export function EditorWindow({ path, text, loadEditor, onClose }: EditorProps) {
       </button>
     </>
   );
+
   return (
     <Window kind="editor" label={path} bar={bar} status={status}>
       <div class="window-code" ref={parent} />

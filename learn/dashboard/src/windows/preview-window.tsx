@@ -47,13 +47,16 @@ export function PreviewWindow({ url: first, fetch, after, onClose }: PreviewProp
   const [visit, setVisit] = useState({ url: first });
   const [isReady, setReady] = useState(false);
   const [status, setStatus] = useState(texts.connecting);
+
   const go = (url: string) => {
     if (input.current) input.current.value = url;
     setVisit({ url });
   };
+
   useEffect(() => {
     if (!isReady) return;
     let isCurrent = true;
+
     const load = async () => {
       const response = await fetch(`preview?${new URLSearchParams(visit)}`);
       const page: PreviewPage = response.ok
@@ -64,6 +67,7 @@ export function PreviewWindow({ url: first, fetch, after, onClose }: PreviewProp
         show(frame.current, texts.unreachable(page.problem), false);
         return setStatus(page.problem);
       }
+
       const { headers, body } = page;
       // Like a browser, this guesses the type if the server doesn't name it.
       show(
@@ -72,9 +76,11 @@ export function PreviewWindow({ url: first, fetch, after, onClose }: PreviewProp
         headers["content-type"]?.startsWith("text/html") ?? /^\s*</.test(body),
       );
       setStatus(texts.status(page.status));
+
       const refreshSeconds = Number.parseInt(headers["refresh"] ?? "", 10);
       if (refreshSeconds > 0) after(refreshSeconds * 1000, () => isCurrent && void load());
     };
+
     const follow = (event: MouseEvent) => {
       // The target belongs to the frame, so it isn't an instance of this window's Element.
       const link = (event.target as Element).closest("a, area");
@@ -83,20 +89,24 @@ export function PreviewWindow({ url: first, fetch, after, onClose }: PreviewProp
       const url = URL.parse(link.getAttribute("href") ?? "", visit.url);
       if (url) go(url.href.replace(/#.*/, ""));
     };
+
     const content = frame.current?.contentDocument;
     content?.addEventListener("click", follow);
     setStatus(texts.connecting);
     void load();
+
     return () => {
       isCurrent = false;
       content?.removeEventListener("click", follow);
     };
   }, [visit, isReady]);
+
   const submit = (event: Event) => {
     event.preventDefault();
     const text = input.current?.value.trim() ?? "";
     go(text.includes("://") ? text : `http://${text}`);
   };
+
   const bar = (
     <>
       <form onSubmit={submit}>
@@ -108,6 +118,7 @@ export function PreviewWindow({ url: first, fetch, after, onClose }: PreviewProp
       </button>
     </>
   );
+
   return (
     <Window kind="preview" label={texts.preview} bar={bar} status={status}>
       <iframe

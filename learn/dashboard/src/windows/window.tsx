@@ -16,6 +16,7 @@ const VISIBLE_PX = 80;
 export function Window({ kind, label, bar, status, children }: WindowProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const grip = useRef<{ x: number; y: number } | undefined>(undefined);
+
   const grab = (event: PointerEvent) => {
     const { target, clientX, clientY, pointerId } = event;
     if (!dialog.current || !(target instanceof Element) || target.closest("button, input")) return;
@@ -23,15 +24,18 @@ export function Window({ kind, label, bar, status, children }: WindowProps) {
     grip.current = { x: clientX - left, y: clientY - top };
     target.setPointerCapture(pointerId);
   };
+
   const drag = ({ clientX, clientY }: PointerEvent) => {
     if (!dialog.current || !grip.current) return;
     const within = (value: number, size: number) =>
       `${Math.min(Math.max(0, value), size - VISIBLE_PX)}px`;
     dialog.current.style.inset = `${within(clientY - grip.current.y, innerHeight)} auto auto ${within(clientX - grip.current.x, innerWidth)}`;
   };
+
   const release = () => {
     grip.current = undefined;
   };
+
   return (
     // The dashboard's keyboard shortcuts must not react to what is typed here.
     <dialog

@@ -27,6 +27,7 @@ export function AppRow({ app, follow }: { app: App; follow: (() => void) | undef
   const { workload, namespace, groups, services } = app;
   const kind = workload && splitKey(workload.key)[1];
   const pods = groups.flatMap((group) => group.pods);
+
   return (
     <li class="app">
       {workload && (
@@ -81,6 +82,7 @@ function Group({ group: { replicaSet, pods }, isOwned }: { group: PodGroup; isOw
       : pods;
   // In a large cluster, most of a ReplicaSet's pods are unlisted.
   const more = Math.max(pods.length, replicaSet?.entry.ready ?? 0) - shown.length;
+
   return (
     <div class="group" data-owned={isOwned}>
       {replicaSet && (
@@ -103,6 +105,7 @@ function PodRow({ pod }: { pod: AppPod }) {
   const { selected } = useDashboard();
   const texts = useTexts();
   const { workloads: strings } = texts;
+
   const { key, entry, endpoint, rate } = pod;
   const name = splitKey(key)[1] ?? "";
   const state = podState(pod);
@@ -113,6 +116,7 @@ function PodRow({ pod }: { pod: AppPod }) {
   ]
     .filter(Boolean)
     .join(" · ");
+
   return (
     <li>
       <button

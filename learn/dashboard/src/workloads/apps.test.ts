@@ -26,6 +26,7 @@ test("a rollout, a pod without a workload and a Service without pods are grouped
       ["connections/a/web", { perSecond: { "10.244.0.2": 4 } }],
     ]),
   );
+
   assert.deepEqual(
     apps.map(({ id, groups, services }) => [
       id,

@@ -54,6 +54,7 @@ export function traceRequestPath(
   table: Table,
 ): PathStep[] {
   const received = request.at - request.durationMs;
+
   const later = events.filter(({ at }) => at >= received && at <= received + TRACE_MS);
   const first = later.find(
     (event) => event.type === "pod-created" && event.owner === getSubject(request),
@@ -63,10 +64,12 @@ export function traceRequestPath(
     later.filter((event) => event.type !== "pod-created" || event === first),
     table,
   );
+
   const podNode = steps.find(({ what }) => what === "scheduled")?.node;
   return Object.keys(STAGES).flatMap((what) => {
     const step = steps.find((each) => each.what === what);
     if (!step) return [];
+
     const actor = STAGES[step.what];
     const kubeletNode = step.what === "deleted" ? undefined : podNode;
     return [

@@ -11,6 +11,7 @@ export function RequestPath({ request, close }: { request: RequestServed; close(
   const dashboard = useDashboard();
   const texts = useTexts();
   const heading = useRef<HTMLHeadingElement>(null);
+
   // The leaders may have changed since the request.
   const [table, setTable] = useState<Table>();
   useEffect(() => {
@@ -23,11 +24,13 @@ export function RequestPath({ request, close }: { request: RequestServed; close(
       },
     );
   }, [request]);
+
   const version = dashboard.eventsVersion.value;
   const steps = useMemo(
     () => table && traceRequestPath(request, dashboard.events.all, table),
     [table, version],
   );
+
   return (
     <section class="request-path" aria-label={texts.details.trace}>
       <header>
@@ -60,8 +63,10 @@ function Lanes({ request, steps }: { request: RequestServed; steps: readonly Pat
     ),
     request.id,
   );
+
   const start = steps[0]?.at ?? 0;
   const current = steps[playback.index];
+
   return (
     <>
       <Player

@@ -70,9 +70,11 @@ export function planTrials(
   options: ProofOptions,
 ): { trials: Trial[]; skipped: string[] } {
   const { names, seed, only, combinations } = options;
+
   const isNamed = (cause: Cause, name: string) => name === cause.name || name === cause.topic;
   const unknown = names.find((name) => !catalog.causes.some((cause) => isNamed(cause, name)));
   if (unknown !== undefined) throw new DrillError((messages) => messages.noCause(unknown));
+
   const requested = catalog.causes.filter(
     (cause) => names.length === 0 || names.some((name) => isNamed(cause, name)),
   );
@@ -80,6 +82,7 @@ export function planTrials(
   const skipped = requested.filter((cause) => !causes.includes(cause)).map(({ name }) => name);
   if (combinations !== undefined)
     return { trials: planCombinations(catalog, cluster, causes, seed, combinations), skipped };
+
   const trials = causes.flatMap(({ name, level, shortcuts }): Trial[] => {
     const selection = { draw: { seed, level }, causes: [name], isChosen: true };
     const solution: Trial = { title: `${name}: solution`, selection, plan: { kind: "solution" } };
@@ -92,6 +95,7 @@ export function planTrials(
     );
     return [...(only === "shortcuts" ? [] : [solution]), ...(only === "solution" ? [] : others)];
   });
+
   return { trials, skipped };
 }
 
@@ -158,12 +162,14 @@ export function runTrial(
   const { clock } = env.lab.deps;
   return env.lab.withLock(async () => {
     if (env.active()) throw new DrillError((messages) => messages.stopFirst);
+
     const result: TrialResult = { title, durationsMs: {} };
     let phaseStartMs = clock.monotonic();
     const endPhase = (name: keyof TrialResult["durationsMs"]) => {
       result.durationsMs[name] = Math.round(clock.monotonic() - phaseStartMs);
       phaseStartMs = clock.monotonic();
     };
+
     const active = await reserve(env, selection, await saveCluster(env, false, options.notify));
     const drill = drillFor(env, active);
     try {
@@ -175,8 +181,10 @@ export function runTrial(
       );
       await proof.expectDetected(false, "before break");
       endPhase("deploy");
+
       await inject(env, drill);
       endPhase("break");
+
       if (plan.kind === "shortcut") await proof.shortcutFails(plan.name);
       else {
         await (plan.kind === "solution" ? proof.doingNothingFails() : proof.ticketStaysTrue());
@@ -186,9 +194,11 @@ export function runTrial(
       result.problem = (error as Error).message;
     }
     endPhase("proof");
+
     const { problems, outcome } = await tearDown(env, active, { ...options, isTrial: true });
     await release(env, active.before);
     endPhase("teardown");
+
     if (outcome === "restored") result.restoredFor = problems.join(", ");
     else if (problems.length > 0)
       result.problem ??= `the cluster isn't as before after cleanUp: ${problems.join(", ")}`;

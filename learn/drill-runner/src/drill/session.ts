@@ -395,6 +395,7 @@ export class DrillSession {
         Object.keys(before.namespaces).map((kubeconfig) => [kubeconfig, drill.namespace]),
       ),
     );
+
     let healthy: Inventory;
     try {
       healthy = await deploy(env, drill, before);
@@ -404,6 +405,7 @@ export class DrillSession {
         ? new DrillError((messages) => `${error.message}\n${messages.incomplete}`, { cause: error })
         : error;
     }
+
     if (reset) this.record(reset.journal, { type: "reset", sinceMs: reset.sinceMs });
     env.setActive({
       ...active,

@@ -43,6 +43,7 @@ export async function runDrillCommand(
   });
   const print = (json: unknown, text: string) =>
     terminal.print(`${terminal.json ? JSON.stringify(json, null, 2) : text}\n`);
+
   try {
     if (command.action === "results" || command.action === "student")
       throw new Error(`there is no command "${command.action}"`);
@@ -54,6 +55,7 @@ export async function runDrillCommand(
       print(rows, table([messages.topicsHead, ...cells]).trimEnd());
       return 0;
     }
+
     if (command.action === "stop") {
       const result = await session.stop(command);
       const restored = result?.outcome === "restored";
@@ -66,9 +68,11 @@ export async function runDrillCommand(
       );
       return 0;
     }
+
     await dispatch(session, command);
     const view = session.view();
     if (!view) throw new DrillError((localized) => whyNoView(env, localized));
+
     print(
       view,
       formatMarkdown(

@@ -32,6 +32,7 @@ export const claim: Rule<PersistentVolumeClaim> = {
     const { storageClassName, volumeName } = object.spec ?? {};
     const phase = object.status?.phase ?? "Pending";
     const state = citeField(object, "status.phase", phase);
+
     if (phase === "Bound") {
       return [
         {
@@ -44,6 +45,7 @@ export const claim: Rule<PersistentVolumeClaim> = {
         },
       ];
     }
+
     if (phase === "Lost") {
       const text = {
         en: `Its volume ${volumeName} no longer exists, and its data is lost.`,
@@ -51,6 +53,7 @@ export const claim: Rule<PersistentVolumeClaim> = {
       };
       return [{ severity: "problem", text, evidence: [state] }];
     }
+
     const storageClass = snapshot.one(StorageClasses, storageClassName);
     const why = missingClass(object, snapshot);
     if (why) {
@@ -63,6 +66,7 @@ export const claim: Rule<PersistentVolumeClaim> = {
         },
       ];
     }
+
     const used = snapshot
       .all(Pods, object.metadata.namespace)
       ?.some(({ spec }) =>
@@ -83,6 +87,7 @@ export const claim: Rule<PersistentVolumeClaim> = {
         },
       ];
     }
+
     const event = snapshot.events(object)[0];
     return [
       {

@@ -9,6 +9,7 @@ export const componentState: Rule<ComponentState> = {
   explain(object) {
     const { component, node, state } = object.status;
     if (state === "running") return [];
+
     const target = component ? `${component}@${node}` : node;
     const evidence = [citeField(object, "state", state)];
     if (!component && state !== "paused") {
@@ -18,6 +19,7 @@ export const componentState: Rule<ComponentState> = {
       };
       return [{ severity: "problem", text, evidence, next: `flotilla start ${target}` }];
     }
+
     switch (state) {
       case "paused":
         return [

@@ -25,6 +25,7 @@ function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapsho
       evidence,
     };
   }
+
   if (finalizer === "foregroundDeletion") {
     return {
       severity: "waiting",
@@ -35,6 +36,7 @@ function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapsho
       evidence,
     };
   }
+
   const setter = ownerOfField(object, [
     "f:metadata",
     "f:finalizers",

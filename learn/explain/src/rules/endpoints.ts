@@ -33,6 +33,7 @@ export const endpoints: Rule<Service> = {
         },
       ];
     }
+
     const pods = snapshot.all(Pods, service.metadata.namespace);
     if (!selector || Object.keys(selector).length === 0 || !pods) return address(service);
     const selected = pods.filter(
@@ -40,6 +41,7 @@ export const endpoints: Rule<Service> = {
     );
     if (selected.length === 0)
       return [noMatchingPods(service, selector, pods, snapshot), ...address(service)];
+
     const ready = selected.filter(isPodReady);
     const readyNames = ready.flatMap(({ metadata }) => metadata.name ?? []);
     const evidence = [citeField(service, "spec.selector", selector)];
@@ -62,6 +64,7 @@ export const endpoints: Rule<Service> = {
             },
             evidence,
           };
+
     return [finding, ...portFindings(service, selected, snapshot), ...address(service)];
   },
 };
@@ -73,6 +76,7 @@ function noMatchingPods(
   snapshot: ClusterSnapshot,
 ): Finding {
   const evidence = [citeField(service, "spec.selector", selector)];
+
   const { namespace } = service.metadata;
   const workloads = [
     ...(snapshot.all(Deployments, namespace) ?? []),
@@ -81,6 +85,7 @@ function noMatchingPods(
   const scaledToZero = workloads.find(
     ({ spec }) => spec?.replicas === 0 && matchesLabels(selector, spec.template.metadata?.labels),
   );
+
   if (scaledToZero) {
     const name = scaledToZero.metadata.name;
     const text = {
@@ -93,6 +98,7 @@ function noMatchingPods(
       evidence: [...evidence, citeField(scaledToZero, "spec.replicas", 0)],
     };
   }
+
   // Listing the pods' values for the selector's keys makes a typo obvious.
   const existingLabels = Object.keys(selector).flatMap((key) =>
     pods.flatMap(({ metadata }) =>

@@ -9,6 +9,7 @@ export const job: Rule<Job> = {
   explain(object, snapshot) {
     const { spec, status } = object;
     const { succeeded = 0, failed = 0 } = status ?? {};
+
     if (findCondition(status?.conditions, "Failed")?.status === "True") {
       const text = {
         en: `It has failed: ${failed} of its pods did.`,
@@ -23,6 +24,7 @@ export const job: Rule<Job> = {
         },
       ];
     }
+
     if (findCondition(status?.conditions, "Complete")?.status === "True") {
       return [
         {
@@ -32,6 +34,7 @@ export const job: Rule<Job> = {
         },
       ];
     }
+
     if (spec?.suspend) {
       const text = {
         en: "It is suspended, so it has no pods.",
@@ -39,6 +42,7 @@ export const job: Rule<Job> = {
       };
       return [{ severity: "waiting", text, evidence: [citeField(object, "spec.suspend", true)] }];
     }
+
     const total = spec?.completions ?? 1;
     const text = {
       en: `${succeeded} of ${total} completions are done. Failed pods: ${failed}.`,

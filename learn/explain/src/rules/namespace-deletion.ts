@@ -59,6 +59,7 @@ export const namespaceDeletion: Rule<Namespace> = {
         },
       ];
     }
+
     const unavailable = (snapshot.all(APIServices) ?? []).filter(
       ({ status }) => !isConditionTrue(status?.conditions, "Available"),
     );

@@ -64,10 +64,12 @@ export const nodeHealth: Rule<Node> = {
         evidence: citeCondition(node, "Ready"),
       });
     }
+
     for (const [type, text] of Object.entries(PRESSURES)) {
       if (findCondition(node.status?.conditions, type)?.status === "True")
         findings.push({ severity: "problem", text, evidence: citeCondition(node, type) });
     }
+
     if (node.spec?.unschedulable) {
       findings.push({
         severity: "waiting",
@@ -79,6 +81,7 @@ export const nodeHealth: Rule<Node> = {
         next: `kubectl uncordon ${node.metadata.name}`,
       });
     }
+
     return findings;
   },
 };

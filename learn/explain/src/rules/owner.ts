@@ -28,6 +28,7 @@ export const owner: Rule<KubeObject> = {
           | KubeObject
           | undefined);
     }
+
     if (chain.length === 0) return [];
     const [first, ...rest] = chain;
     return [

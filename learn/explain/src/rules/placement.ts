@@ -10,6 +10,7 @@ export const placement: Rule<Pod> = {
   explain(pod, snapshot) {
     const nodeName = pod.spec?.nodeName;
     if (!nodeName) return [];
+
     const nodeNameField = citeField(pod, "spec.nodeName", nodeName);
     if (isMirrorPod(pod)) {
       const text = {
@@ -18,6 +19,7 @@ export const placement: Rule<Pod> = {
       };
       return [{ severity: "fact", text, evidence: [nodeNameField] }];
     }
+
     const scheduled = snapshot.events(pod).find(({ reason }) => reason === "Scheduled");
     const chosen: Finding = {
       severity: "fact",
@@ -30,6 +32,7 @@ export const placement: Rule<Pod> = {
       evidence: [scheduled ? citeEvent(scheduled) : nodeNameField],
     };
     if (snapshot.isSample) return [chosen];
+
     const others: readonly Node[] = (snapshot.all(Nodes) ?? []).filter(
       ({ metadata }) => metadata.name !== nodeName,
     );
@@ -45,6 +48,7 @@ export const placement: Rule<Pod> = {
       },
       evidence: [],
     };
+
     return [
       chosen,
       ...fitFailureFindings(

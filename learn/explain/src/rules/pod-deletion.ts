@@ -13,6 +13,7 @@ export const podDeletion: Rule<Pod> = {
     const { deletionTimestamp, finalizers = [], name, namespace } = pod.metadata;
     const nodeName = pod.spec?.nodeName;
     if (!deletionTimestamp || finalizers.length > 0 || !nodeName) return [];
+
     const evidence = [citeField(pod, "metadata.deletionTimestamp", deletionTimestamp)];
     const node = snapshot.one(Nodes, nodeName);
     const ready = findCondition(node?.status?.conditions, "Ready");
@@ -30,6 +31,7 @@ export const podDeletion: Rule<Pod> = {
         },
       ];
     }
+
     const leftMs = Date.parse(deletionTimestamp) - snapshot.nowMs;
     if (leftMs > 0) {
       const left = humanDuration(leftMs);
@@ -44,6 +46,7 @@ export const podDeletion: Rule<Pod> = {
         },
       ];
     }
+
     const late = humanDuration(-leftMs);
     return [
       {

@@ -16,6 +16,7 @@ export const podTermination: Rule<Pod> = {
       };
       return [{ severity: "fact", text, evidence: [citeField(pod, "status.phase", phase)] }];
     }
+
     if (phase !== "Failed") return [];
     if (reason) {
       const text = {
@@ -30,6 +31,7 @@ export const podTermination: Rule<Pod> = {
         },
       ];
     }
+
     const codes = containerStatuses(pod).flatMap(({ name, state }) =>
       state?.terminated?.exitCode ? [`${name}: ${state.terminated.exitCode}`] : [],
     );

@@ -64,6 +64,7 @@ function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
         },
       ];
     }
+
     if (!state?.running) return [];
     const failed = snapshot
       .events(pod)
@@ -82,6 +83,7 @@ function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
           en: `Container "${name}" is running, but isn't ready yet.`,
           es: `El contenedor "${name}" está en marcha, pero aún no está listo.`,
         };
+
     return [
       {
         severity: failed ? "problem" : "waiting",

@@ -27,6 +27,7 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
   const terminated = state?.terminated ?? lastState?.terminated;
   const isInBackoff = state?.waiting?.reason === "CrashLoopBackOff";
   if (!terminated || (restartCount === 0 && !isInBackoff)) return [];
+
   const path = `status.containerStatuses[${name}]`;
   const killed = snapshot
     .events(pod)
@@ -38,6 +39,7 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
   const hasRecovered =
     restartCount <= 2 &&
     snapshot.nowMs - Date.parse(state?.running?.startedAt ?? "") > RECOVERED_AFTER_MS;
+
   const cause = causeOf(pod, name, terminated, killed !== undefined);
   const backoffNote = isInBackoff
     ? {
@@ -48,6 +50,7 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
   const when = Number.isNaN(agoMs)
     ? { en: "", es: "" }
     : { en: `, last ${humanDuration(agoMs)} ago`, es: `, la última hace ${humanDuration(agoMs)}` };
+
   return [
     {
       severity: isInBackoff || (agoMs < RECENT_MS && !hasRecovered) ? "problem" : "fact",
@@ -91,18 +94,21 @@ function causeOf(
       es: `Necesitaba más memoria de la permitida${limit ? ` (${limit})` : ""}, y el sistema lo detuvo.`,
     };
   }
+
   if (probeFailed) {
     return {
       en: "The kubelet killed it, because its liveness or startup probe failed.",
       es: "El kubelet lo detuvo, porque falló su sonda de vida (liveness) o de arranque (startup).",
     };
   }
+
   if (exitCode === 0) {
     return {
       en: "Its process exited successfully, and the restart policy restarts it.",
       es: "Su proceso terminó sin errores, y la política de reinicio lo reinicia.",
     };
   }
+
   const by = signal || (exitCode > 128 ? exitCode - 128 : 0);
   return by
     ? {

@@ -23,6 +23,7 @@ export const scheduling: Rule<Pod> = {
     if (pod.spec?.nodeName || isPodTerminal(pod) || isPodTerminating(pod)) return [];
     const condition = findCondition(pod.status?.conditions, "PodScheduled");
     if (!condition) return notYetProcessed(pod, snapshot);
+
     if (condition.reason === "SchedulingGated") {
       const gates = pod.spec?.schedulingGates?.map(({ name }) => name).join(", ");
       return [
@@ -36,6 +37,7 @@ export const scheduling: Rule<Pod> = {
         },
       ];
     }
+
     // The condition counts the reasons over all nodes, which a sample can't improve on.
     const nodes: readonly Node[] = snapshot.isSample ? [] : (snapshot.all(Nodes) ?? []);
     return [

@@ -88,6 +88,7 @@ function notListeningFindings(
   const bad = known.filter(({ state }) => state !== "listening");
   const [first] = bad;
   if (!first) return [];
+
   const open = [...new Set(bad.flatMap((one) => one.open))].sort((a, b) => a - b);
   const all = bad.length === known.length;
   const pods = names(bad.map(({ pod }) => pod));
@@ -97,10 +98,12 @@ function notListeningFindings(
     en: `Port ${port} targets port ${first.port} of ${all ? "its pods" : pods}, which does not accept connections. ${where.en}`,
     es: `El puerto ${port} apunta al puerto ${first.port} de ${all ? "sus pods" : pods}, que no acepta conexiones. ${where.es}`,
   };
+
   const { name, namespace } = service.metadata;
   const patch = JSON.stringify([
     { op: "replace", path: `/spec/ports/${at}/targetPort`, value: open[0] },
   ]);
+
   return [
     {
       severity: "problem",

@@ -19,6 +19,7 @@ export const volumes: Rule<Pod> = {
     if (isPodReady(pod) || isPodTerminal(pod) || isPodTerminating(pod)) return [];
     const { namespace } = pod.metadata;
     const findings: Finding[] = [];
+
     for (const { name: volume, persistentVolumeClaim, ephemeral } of pod.spec?.volumes ?? []) {
       // The claim of a generic ephemeral volume is named POD-VOLUME.
       const name = ephemeral ? `${pod.metadata.name}-${volume}` : persistentVolumeClaim?.claimName;
@@ -27,6 +28,7 @@ export const volumes: Rule<Pod> = {
       const evidence = [
         citeField(pod, `spec.volumes[${volume}].persistentVolumeClaim.claimName`, name),
       ];
+
       if (!claim) {
         const other = alternative(snapshot, PersistentVolumeClaims, name, namespace);
         const text = {
@@ -48,6 +50,7 @@ export const volumes: Rule<Pod> = {
         });
       }
     }
+
     const failed = snapshot
       .events(pod)
       .find(({ reason = "" }) => /^Failed(Mount|AttachVolume|MapVolume)$/.test(reason));

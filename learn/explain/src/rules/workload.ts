@@ -42,6 +42,7 @@ export const workload: Rule<Workload> = {
     const desired = daemons ? (status?.desiredNumberScheduled ?? 0) : (spec?.replicas ?? 1);
     const ready = (daemons ? status?.numberReady : status?.readyReplicas) ?? 0;
     const updated = status?.updatedReplicas ?? desired;
+
     const findings: Finding[] = [];
     if (spec?.paused) {
       const text = {
@@ -56,6 +57,7 @@ export const workload: Rule<Workload> = {
         next,
       });
     }
+
     const evidence = [
       citeField(object, daemons ? "status.numberReady" : "status.readyReplicas", ready),
     ];
@@ -88,6 +90,7 @@ export const workload: Rule<Workload> = {
       };
       findings.push({ severity: "fact", text, evidence });
     }
+
     return [...findings, ...creationFailures(object, ready < desired, snapshot)];
   },
 };
@@ -102,6 +105,7 @@ function creationFailures(
   snapshot: ClusterSnapshot,
 ): Finding[] {
   const findings: Finding[] = [];
+
   // An earlier failure no longer matters, because pods have been created since.
   const latest = snapshot
     .events(object)
@@ -121,6 +125,7 @@ function creationFailures(
       ],
     });
   }
+
   if (stuck(object)) {
     const text = {
       en: "Its rollout is not progressing. The old pods keep running.",
@@ -134,6 +139,7 @@ function creationFailures(
       next,
     });
   }
+
   return findings;
 }
 

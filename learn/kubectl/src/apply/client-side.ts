@@ -28,6 +28,7 @@ export async function applyObject(
   dryRun: boolean,
 ): Promise<Applied> {
   const desired = { ...found, object: lastApplied(found.object) };
+
   const existing = await readOne(call.server, found).catch((error) => {
     if (isNotFound(error)) return undefined;
     throw withSource(error, "retrieving current configuration of", found.source);
@@ -42,12 +43,15 @@ export async function applyObject(
       outcome: "created",
     };
   }
+
   let live = existing;
   if (live.metadata.annotations?.[LAST_APPLIED] === undefined) call.printErr(neverApplied(found));
+
   for (let tries = 1; ; tries++) {
     const patch = patchToApply(desired, live);
     if (Object.keys(patch).length === 0) return { object: live, outcome: "unchanged" };
     if (dryRun) return { object: live, outcome: "configured" };
+
     try {
       return {
         object: await patchObject(call.server, found, getPatchType(found), patch, query),

@@ -123,6 +123,7 @@ export async function prune(
   const { flags, server } = call;
   if (flags["prune-allowlist"].length === 0)
     call.printErr(`${logHeader(call)} prune.go:71] ${DEPRECATED}\n`);
+
   const kept = new Set(applied.map(({ metadata: { uid } }) => uid));
   const namespacedTargets = kinds
     .filter(({ namespaced }) => namespaced)
@@ -130,6 +131,7 @@ export async function prune(
   const global = kinds
     .filter(({ namespaced }) => !namespaced)
     .map((kind) => ({ kind, namespace: undefined }));
+
   for (const target of [...namespacedTargets, ...global]) {
     const { found, errors } = await readAll(server, [
       { type: "many", ...target, selection: { labelSelector: flags.selector } },
@@ -138,6 +140,7 @@ export async function prune(
       ({ object: { metadata } }) =>
         metadata.annotations?.[LAST_APPLIED] !== undefined && !kept.has(metadata.uid),
     );
+
     try {
       if (errors.length > 0) throw errors[0];
       for (const each of old) await pruneOne(call, each, report);

@@ -73,9 +73,11 @@ function compareLists(
 ): void {
   const { patchMergeKey } = field;
   if (patchMergeKey === undefined) return compareScalars(patch, key, [last, modified, live]);
+
   const idOf = (item: unknown) => (isObject(item) ? item[patchMergeKey] : undefined);
   const withSameKey = (list: readonly unknown[], item: unknown) =>
     list.filter((other) => jsonEqual(idOf(other), idOf(item))) as Obj[];
+
   const changed = (modified as Obj[]).flatMap((item, at) => {
     // Merge keys aren't always unique: a Service may have port 53 for UDP and for TCP. Such items
     // are compared in their order.
@@ -89,6 +91,7 @@ function compareLists(
     .filter((item) => withSameKey(modified, item).length === 0)
     .map((item) => ({ $patch: "delete", [patchMergeKey]: idOf(item) }));
   const items = [...changed, ...removed];
+
   const sameOrder =
     modified.length === live.length &&
     modified.every((item, at) => jsonEqual(idOf(item), idOf(live[at])));

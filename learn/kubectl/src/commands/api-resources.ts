@@ -47,6 +47,7 @@ export const apiResources = command({
     const format = flags.output.toLowerCase();
     if (!FORMATS.includes(format)) throw noPrinter(flags.output, FORMATS.slice(1));
     if (!sortBy) throw new CommandError("--sort-by accepts only name or kind");
+
     const all = await kinds.all();
     // A kind that is served in several versions is only shown in the first, the preferred version.
     const preferred = all.filter(
@@ -60,6 +61,7 @@ export const apiResources = command({
         flags.categories.every((category) => categories.includes(category)),
       )
       .sort((a, b) => compare(sortBy(a), sortBy(b)) || compare(a.resource, b.resource));
+
     if (["json", "yaml", "kyaml"].includes(format)) {
       const resources = shown.map(resourceOf);
       const fullList = { kind: "APIResourceList", apiVersion: "v1", groupVersion: "", resources };
@@ -70,6 +72,7 @@ export const apiResources = command({
       );
     }
     if (format === "name") return shown.forEach((kind) => void print(`${groupResource(kind)}\n`));
+
     const wide = format === "wide";
     const head = [
       "NAME",
@@ -89,6 +92,7 @@ export const apiResources = command({
       ],
       ...(wide ? [kind.verbs.join(","), kind.categories.join(",")] : []),
     ]);
+
     print(
       alignColumns(
         [...(flags["no-headers"] ? [] : [head]), ...rows]

@@ -34,6 +34,7 @@ export const attach = command({
   async run(call) {
     const { args, env, flags, path, print, printErr } = call;
     check(call);
+
     const found = await namedObject(call, args.join("/"));
     const [pod] = await findPods(call, found, flags["pod-running-timeout"], "attach to");
     const { metadata, status, spec } = pod;
@@ -41,6 +42,7 @@ export const attach = command({
       throw new CommandError(
         `cannot attach a container in a completed pod; current phase is ${status.phase}`,
       );
+
     const name = containerNamed(() =>
       resolveContainer(pod, flags.container, flags.quiet ? () => {} : printErr),
     );
@@ -52,12 +54,14 @@ export const attach = command({
       ...(spec.ephemeralContainers ?? []),
     ];
     const hasTerminal = all.find((container) => container.name === name)?.tty ?? false;
+
     if (flags.tty && !hasTerminal && !flags.quiet)
       printErr(`error: Unable to use a TTY - container ${name} did not allocate one\n`);
     const useTty = flags.stdin && hasTerminal && env.terminal !== undefined;
     if (flags.stdin && hasTerminal && !useTty && !flags.quiet)
       printErr("Unable to use a TTY - input is not a terminal or the right kind of file\n");
     if (!flags.quiet) printErr(WARNING);
+
     await runRemote(call, {
       path: `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/attach`,
       query: { container: name, tty: useTty || undefined },
@@ -66,6 +70,7 @@ export const attach = command({
       detachKeys: parseDetachKeys(flags["detach-keys"]),
     });
     if (!useTty || flags.quiet) return;
+
     const again = `'${path} ${metadata.name} -c ${name} -n ${metadata.namespace} -i -t'`;
     const ended = "the ephemeral container will not be restarted but may be reattached using";
     print(

@@ -50,6 +50,7 @@ export const autoscale = command({
     const targets = await findTargets(call, call.args);
     if (targets.found.length + targets.errors.length === 0)
       throw new CommandError("no objects passed to autoscale");
+
     await forEach(targets, async (found) => {
       const { kind } = found;
       if (!kind.subresources.includes("scale")) {
@@ -58,8 +59,10 @@ export const autoscale = command({
           `cannot autoscale a ${kind.kind}: could not find scale subresource for ${resource} in discovery information`,
         );
       }
+
       const generated = autoscalerFor(call, found, metrics);
       if (flags["dry-run"] === "client") return report(generated, "created");
+
       const body = flags["save-config"] ? lastApplied(generated) : generated;
       const path = `/apis/autoscaling/v2/namespaces/${namespace}/horizontalpodautoscalers`;
       // If this fails, upstream falls back to autoscaling/v1, and then often only reports "empty

@@ -102,6 +102,7 @@ async function runIn(
     throw new CommandError(
       `cannot exec into a container in a completed pod; current phase is ${phase}`,
     );
+
   const container = resolveContainer(pod, flags.container, streams.printErr);
   const encoder = new TextEncoder();
   const print = (chunk: string | Uint8Array) =>
@@ -112,6 +113,7 @@ async function runIn(
     printErr: streams.printErr,
     ...(streams.stdin && { stdin: streams.stdin }),
   };
+
   await runRemote(
     { env: streamEnv, server },
     {

@@ -52,6 +52,7 @@ export const remove = command({
         await server.requestText(flags.raw, { method: "DELETE", body: body?.text }),
       );
     }
+
     const { found, errors } = await targets(call);
     const deleted: { found: ResourceInfo; uid: string | undefined }[] = [];
     for (const each of found) {
@@ -70,6 +71,7 @@ export const remove = command({
       }
     }
     throwAll(errors);
+
     if (found.length === 0) return call.print("No resources found\n");
     if (!flags.wait || flags["dry-run"] !== "none") return;
     await waitForDeletion(call, deleted, flags.timeout).catch((error) => {

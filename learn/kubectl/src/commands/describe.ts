@@ -34,6 +34,7 @@ export const describe = command({
       throw new CommandError(
         'You must specify the type of resource to describe. Use "kubectl api-resources" for a complete list of supported resources.',
       );
+
     const options = {
       allNamespaces: flags["all-namespaces"],
       selector: flags.selector,
@@ -43,6 +44,7 @@ export const describe = command({
     const onlyMissing =
       targets.errors.length > 0 && targets.errors.every((error) => isNotFound(error));
     if (targets.found.length === 0 && onlyMissing) return byPrefix(call, targets);
+
     // With several objects, events are only shown with an explicit --show-events.
     const several = targets.errors.length > 0 || targets.found.length > 1;
     await show(
@@ -51,6 +53,7 @@ export const describe = command({
       [...targets.errors],
       flags["show-events"] && (call.given("show-events") || !several),
     );
+
     if (targets.found.length > 0 || targets.errors.length > 0) return;
     call.printErr(
       flags["all-namespaces"]

@@ -37,6 +37,7 @@ export const diff = command({
     if (args.length > 0) throw usageError(path, `Unexpected args: [${args.join(" ")}]`);
     const { found, errors } = await readFiles(env, kinds, flags, context);
     throwAll(errors);
+
     const dir = Math.floor(env.random.next() * 1e10);
     let differs = false;
     for (const each of found) {
@@ -47,6 +48,7 @@ export const diff = command({
       const [before, after] = textsOf(live, await applied(call, each, live));
       const changes = unifiedDiff(before, after);
       if (changes === "") continue;
+
       differs = true;
       const name = `${getApiVersion(each.kind).replace("/", ".")}.${each.kind.kind}.${each.namespace ?? ""}.${each.name}`;
       const old = `/tmp/LIVE-${dir}/${name}`;
@@ -57,6 +59,7 @@ export const diff = command({
         .replace("Z", "000000 +0000");
       print(`diff -u -N ${old} ${now}\n--- ${old}\t${time}\n+++ ${now}\t${time}\n${changes}`);
     }
+
     if (differs) throw new PlainError("", 1);
   },
 });
@@ -104,6 +107,7 @@ function textsOf(live: KubeObject | undefined, merged: KubeObject): [string, str
     const [before = {}, after = {}] = both.map((object) =>
       isObject(object?.data) ? object.data : undefined,
     );
+
     const hidden = (
       side: Record<string, unknown>,
       other: Record<string, unknown>,
@@ -115,8 +119,10 @@ function textsOf(live: KubeObject | undefined, merged: KubeObject): [string, str
           key in other && other[key] !== value ? `*** (${suffix})` : "***",
         ]),
       );
+
     if (both[0]?.data) both[0] = { ...both[0], data: hidden(before, after, "before") };
     if (both[1]?.data) both[1] = { ...both[1], data: hidden(after, before, "after") };
   }
+
   return both.map((object) => (object ? yamlText(object) : "")) as [string, string];
 }

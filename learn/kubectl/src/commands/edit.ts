@@ -90,10 +90,12 @@ async function save(
   } catch (error) {
     return `# The edited file had a syntax error: ${formatError(error).replaceAll("\n", "\n# ")}\n#\n`;
   }
+
   const identity = ({ apiVersion, kind, metadata }: KubeObject) =>
     [apiVersion, kind, metadata?.name].join();
   if (identity(desired) !== identity(object))
     throw await abortEdit(call, edited, "At least one of apiVersion, kind and name was changed");
+
   const report = await resultPrinter(call);
   try {
     const patch = differences({ ...found, object }, desired);
@@ -119,6 +121,7 @@ async function save(
         .join("");
       return `# ${what} was not valid${lines === "" ? "" : ":"}\n${lines}#\n`;
     }
+
     const path = await saveCopy(call, edited);
     if (isNotFound(error)) {
       call.printErr(`error: ${what} could not be found on the server\n`);

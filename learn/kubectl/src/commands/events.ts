@@ -40,6 +40,7 @@ export const events = command({
     const types = flags.types.map((type) => type.toLowerCase());
     if (types.some((type) => type !== "normal" && type !== "warning"))
       throw new CommandError("valid --types are Normal or Warning");
+
     const isSelected = ({ type = "" }: Event) =>
       types.length === 0 || types.includes(type.toLowerCase());
     const requested: Events = {
@@ -49,11 +50,13 @@ export const events = command({
       selection,
     };
     const show = await printerFor(call);
+
     if (flags.watch) {
       for await (const { type, object } of watch<Event>(server, requested, {}))
         if (type !== "DELETED" && isSelected(object)) print(show([object], object));
       return;
     }
+
     const found: Event[] = [];
     for await (const { items } of readPages<{ metadata?: object; items?: Event[] }>(
       server,
@@ -62,6 +65,7 @@ export const events = command({
     ))
       found.push(...(items ?? []));
     const shown = found.filter(isSelected).toSorted((a, b) => timeOf(a) - timeOf(b));
+
     if (shown.length === 0)
       return printErr(
         allNamespaces ? "No events found.\n" : `No events found in ${namespace} namespace.\n`,
@@ -115,6 +119,7 @@ async function printerFor({
   let head = flags["no-headers"]
     ? ""
     : `${allNamespaces ? "NAMESPACE\t" : ""}LAST SEEN\tTYPE\tREASON\tOBJECT\tMESSAGE\n`;
+
   return (events) => {
     const ago = (time: string | null | undefined) => since(time, env.clock.now());
     const rows = events.map((event) => {
@@ -127,6 +132,7 @@ async function printerFor({
       ].map(escapeTerminal);
       return `${[...(allNamespaces ? [metadata.namespace] : []), lastSeen(event, ago), ...cells].join("\t")}\n`;
     });
+
     const text = head + rows.join("");
     head = "";
     return writer.align(text);

@@ -33,6 +33,7 @@ export const exec = command({
       throw new CommandError("pod, type/name or --filename must be specified");
     if (argv.length === 0)
       throw new CommandError("you must specify at least one command for the container");
+
     const found = await namedObject(call, name);
     const [pod] = await findPods(call, found, flags["pod-running-timeout"], "attach to");
     const { metadata, status } = pod;
@@ -40,6 +41,7 @@ export const exec = command({
       throw new CommandError(
         `cannot exec into a container in a completed pod; current phase is ${status.phase}`,
       );
+
     const container = resolveContainer(
       pod,
       flags.container,

@@ -35,6 +35,7 @@ export const explain = command({
     if (resource === undefined)
       throw new CommandError(`You must specify the type of resource to explain. ${SEE}\n`);
     if (args.length > 1) throw new CommandError("We accept only this format: explain RESOURCE\n");
+
     const { kind, path } = await find(kinds, resource).catch((error) => {
       throw error instanceof CommandError ? new PlainError(error.message) : error;
     });
@@ -51,6 +52,7 @@ export const explain = command({
       });
     if (!FORMATS.includes(flags.output))
       throw new CommandError(`unrecognized format: ${flags.output}`);
+
     const schema = Object.values(document.components?.schemas ?? {}).find((each) =>
       each["x-kubernetes-group-version-kind"]?.some(
         (one) => one.group === group && one.version === version && one.kind === kind.kind,
@@ -59,6 +61,7 @@ export const explain = command({
     const gvk = `map[group:${group} kind:${kind.kind} version:${version}]`;
     if (!schema) throw new CommandError(`GVK ${gvk} not found in OpenAPI schema`);
     const missing = () => new CommandError(`field ${JSON.stringify(path.at(-1))} does not exist`);
+
     if (flags.output === "plaintext-openapiv2") {
       const names = {
         recursive: flags.recursive,
@@ -69,6 +72,7 @@ export const explain = command({
       if (text === undefined) throw missing();
       return print(text);
     }
+
     print(
       `${group === "" ? "" : `GROUP:      ${group}\n`}KIND:       ${kind.kind}\nVERSION:    ${version}\n\n`,
     );

@@ -132,6 +132,7 @@ function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObj
   const exposable = EXPOSABLE[kind.kind];
   if (!exposable)
     throw new CommandError(`cannot expose a ${kind.kind}${kind.group && `.${kind.group}`}`);
+
   const selector = flags.selector === "" ? exposable.selector(object) : parseLabels(flags.selector);
   const declared = (exposable.containers(object["spec"]) ?? []).flatMap(
     ({ ports = [] }) => ports ?? [],
@@ -142,6 +143,7 @@ function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObj
       : flags.port.split(",");
   if (numbers.length === 0 && flags["cluster-ip"] !== "None")
     throw new CommandError("couldn't find port via --port flag or introspection");
+
   const labels = flags.labels === "" ? object.metadata.labels : parseLabels(flags.labels);
   const spec = {
     ports: numbers.flatMap((number, at) =>
@@ -158,6 +160,7 @@ function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObj
       ? { loadBalancerIP: flags["load-balancer-ip"] }
       : {}),
   };
+
   const metadata = {
     name: flags.name || name.slice(0, MAX_NAME_LENGTH),
     ...(labels && Object.keys(labels).length > 0 ? { labels } : {}),

@@ -62,6 +62,7 @@ function check(call: GetCall): void {
     if (flags.output !== "") throw new CommandError("--raw and --output are mutually exclusive");
     return;
   }
+
   if (args.length === 0 && !hasFileArguments(flags) && !watching) {
     call.printErr(
       'You must specify the type of resource to get. Use "kubectl api-resources" for a complete list of supported resources.\n\n',
@@ -71,6 +72,7 @@ function check(call: GetCall): void {
       'Required resource not specified.\nUse "kubectl explain <resource>" for a detailed description of that resource (e.g. kubectl explain pods).',
     );
   }
+
   if (flags["show-labels"] && flags.output !== "" && flags.output !== "wide")
     throw new CommandError(`--show-labels option cannot be used with ${flags.output} printer`);
   if (flags["output-watch-events"] && !watching)

@@ -70,6 +70,7 @@ async function podsFor(call: LogsCall): Promise<readonly Pod[]> {
   check(call);
   if (args.length === 2 && given("container"))
     throw new CommandError("only one of -c or an inline [CONTAINER] arg is allowed");
+
   const [name] = args;
   if (flags.selector !== "" || name === undefined) {
     const requested = await select(kinds, readArguments(["pods"]), {
@@ -81,6 +82,7 @@ async function podsFor(call: LogsCall): Promise<readonly Pod[]> {
     if (found.length === 0) call.printErr(`No resources found in ${namespace} namespace.\n`);
     return found.map(({ object }) => object as Pod);
   }
+
   const object = await namedObject(call, name).catch((error) =>
     Promise.reject(inNamespace(error, namespace)),
   );

@@ -52,6 +52,7 @@ async function forward(
   ports: readonly PortPair[],
 ): Promise<void> {
   const open: Forwarding[] = [];
+
   const finished = new Promise<void>((resolve, reject) => {
     const lost = () => reject(new CommandError("lost connection to pod"));
     for (const { local, remote } of ports) {
@@ -70,9 +71,11 @@ async function forward(
         printErr(`Unable to listen on port ${local}: ${(error as Error).message}\n`);
       }
     }
+
     env.signal.addEventListener("abort", () => resolve());
     if (env.signal.aborted) resolve();
   });
+
   try {
     const shown = ports.map(({ local, remote }) => `{${local} ${remote}}`).join(" ");
     if (open.length === 0)

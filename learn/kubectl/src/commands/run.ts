@@ -177,11 +177,13 @@ async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promis
   const requested = await selectionOf(call, metadata.name);
   const path = `/api/v1/namespaces/${namespace}/pods/${metadata.name}`;
   const phaseOf = (object: KubeObject | undefined) => (object as Pod | undefined)?.status?.phase;
+
   const started = await until(call, requested, flags["pod-running-timeout"], (object) => {
     const phase = phaseOf(object);
     return phase === "Running" || phase === "Succeeded" || phase === "Failed" ? phase : undefined;
   });
   if (!started) throw new CommandError("timed out waiting for the condition");
+
   if (started !== "Running")
     for await (const chunk of (await server.open(`${path}/log`, { accept: "*/*" })).body)
       env.print(chunk);
@@ -192,6 +194,7 @@ async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promis
     await runRemote(call, { path: `${path}/attach`, query, command: [], stdin: flags.stdin });
   }
   if (flags["leave-stdin-open"] || flags.restart === "Always") return;
+
   const terminated = await until(call, requested, flags["pod-running-timeout"], (object) => {
     const phase = phaseOf(object);
     return phase === "Succeeded" || (phase === "Failed" && flags.restart === "Never")
@@ -199,6 +202,7 @@ async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promis
       : undefined;
   });
   if (!terminated) throw new CommandError("timed out waiting for the condition");
+
   const {
     exitCode = 0,
     reason = "",

@@ -57,6 +57,7 @@ export const scale = command({
       );
     if (flags["current-replicas"] < -1)
       throw new CommandError("The --current-replicas must specify an integer of -1 or greater");
+
     const { found, errors } = await findTargets(call, call.args, {
       selectAllByDefault: flags.all,
       selector: flags.selector,
@@ -67,6 +68,7 @@ export const scale = command({
       throwAll(errors);
       throw new CommandError("no objects passed to scale");
     }
+
     const report = await resultPrinter(call);
     for (const each of found) {
       const replicas = flags["dry-run"] === "client" ? flags.replicas : await scaleOne(call, each);
@@ -89,6 +91,7 @@ async function scaleOne(call: ScaleCall, found: ResourceInfo): Promise<number> {
   const query = flags["dry-run"] === "server" ? { dryRun: "All" } : {};
   const leftMs = deadline(env, RETRY_MS);
   const conditional = flags["current-replicas"] !== -1 || flags["resource-version"] !== "";
+
   for (;;) {
     try {
       const body = conditional
@@ -101,6 +104,7 @@ async function scaleOne(call: ScaleCall, found: ResourceInfo): Promise<number> {
         query,
         ...type,
       });
+
       if (flags.timeout > 0 && flags["dry-run"] === "none") await waitForReplicas(call, path);
       return response.spec?.replicas ?? 0;
     } catch (error) {

@@ -85,10 +85,12 @@ const node = command({
   async run(call) {
     const { args, flags } = call;
     check(call, "node [NAME | -l label]");
+
     const query = { labelSelector: flags.selector };
     const metrics = await read<Stored<NodeMetrics>>(call, `${API}/nodes`, args[0], query);
     if (metrics.length === 0) throw new CommandError("metrics not available yet");
     const nodes = await read<Stored<Node>>(call, "/api/v1/nodes", args[0], query);
+
     const rows = sorted(
       metrics.map(({ metadata, usage }) => ({ names: [metadata.name], usage })),
       flags["sort-by"],
@@ -99,12 +101,14 @@ const node = command({
         `${Math.floor((quantityMilliValue(usage[resource]) / quantityMilliValue(available[resource])) * 100)}%`;
       return [...names, cpu(usage), utilization("cpu"), memory(usage), utilization("memory")];
     });
+
     const measured = new Set(metrics.map(({ metadata }) => metadata.name));
     const missing = nodes.filter(({ metadata }) => !measured.has(metadata.name));
     const unknown = missing.map(({ metadata }) => [
       metadata.name,
       ...Array<string>(4).fill("<unknown>"),
     ]);
+
     printRows(
       call,
       ["NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)"],
@@ -135,6 +139,7 @@ const pod = command({
     const within = allNamespaces ? "" : `/namespaces/${namespace}`;
     const query = { labelSelector: flags.selector, fieldSelector: flags["field-selector"] };
     const metrics = await read<Stored<PodMetrics>>(call, `${API}${within}/pods`, args[0], query);
+
     if (metrics.length === 0) {
       checkAge(
         await read<Stored<Pod>>(call, `/api/v1${within}/pods`, undefined, query),
@@ -144,6 +149,7 @@ const pod = command({
         allNamespaces ? "No resources found\n" : `No resources found in ${namespace} namespace.\n`,
       );
     }
+
     const lines = metrics.flatMap(({ metadata, containers }): Row[] => {
       const names = [...(allNamespaces ? [metadata.namespace!] : []), metadata.name];
       if (flags.containers)
@@ -162,6 +168,7 @@ const pod = command({
       cpu(usage),
       memory(usage),
     ]);
+
     if (flags.sum) {
       const empty = Array<string>(head.length - 2).fill("");
       const total = sumOf(lines.map(({ usage }) => usage));

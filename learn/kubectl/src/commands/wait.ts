@@ -52,9 +52,11 @@ export const wait = command({
       /^(create|delete)$/i.test(text) ? text.toLowerCase() : parseWaitCondition(text),
     );
     if (requested.length === 0) throw new CommandError("unrecognized condition: []");
+
     const report = await resultPrinter({ ...call, flags: { ...flags, "dry-run": "none" } });
     const leftMs = deadline(env, flags.timeout < 0 ? WEEK_MS : flags.timeout || 1);
     if (requested.includes("create")) await waitForCreation(call, leftMs);
+
     const { found, errors } = await targets(call);
     const otherErrors = requested.includes("delete")
       ? errors.filter((error) => !isNotFound(error))
@@ -69,6 +71,7 @@ export const wait = command({
               : await waitForCondition(call, each, condition as Test, leftMs); // only tests are left
         report(object, "condition met");
       }
+
     throwAll(otherErrors);
     if (found.length === 0 && !requested.includes("delete"))
       throw new CommandError("no matching resources found");

@@ -56,6 +56,7 @@ export const cronJob = describer<CronJob>({
     names(out, object);
     out.labels("Labels", metadata.labels);
     out.annotations("Annotations", metadata.annotations);
+
     out.line(0, "Schedule:", spec?.schedule);
     out.line(0, "Concurrency Policy:", spec?.concurrencyPolicy);
     out.line(0, "Suspend:", yesNoUnset(spec?.suspend));
@@ -68,6 +69,7 @@ export const cronJob = describer<CronJob>({
       "Starting Deadline Seconds:",
       deadlineSeconds === undefined ? "<unset>" : `${deadlineSeconds}s`,
     );
+
     const template = spec?.jobTemplate?.spec;
     out.line(0, "Selector:", template?.selector ? selectorText(template.selector) : "<unset>");
     out.line(0, "Parallelism:", orUnset(template?.parallelism));
@@ -75,6 +77,7 @@ export const cronJob = describer<CronJob>({
     if (template?.activeDeadlineSeconds !== undefined)
       out.line(0, "Active Deadline Seconds:", `${template.activeDeadlineSeconds}s`);
     describePodTemplate(out, template?.template);
+
     out.line(
       0,
       "Last Schedule Time:",

@@ -150,6 +150,7 @@ function environment(out: Description, container: Container, pod: Pod | undefine
       `Optional: ${ref?.optional ?? false}`,
     );
   }
+
   out.line(2, ...(env.length === 0 ? ["Environment:", "<none>"] : ["Environment:"]));
   for (const { name, value = "", valueFrom } of env) {
     if (!valueFrom) {
@@ -157,6 +158,7 @@ function environment(out: Description, container: Container, pod: Pod | undefine
         out.line(3, at === 0 ? `${name}:` : "", line);
       continue;
     }
+
     const { fieldRef, resourceFieldRef, secretKeyRef, configMapKeyRef } = valueFrom;
     if (fieldRef)
       out.line(

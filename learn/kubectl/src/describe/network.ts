@@ -58,6 +58,7 @@ export const service = describer<Service>({
     out.maybe(0, "External IPs:", spec?.externalIPs?.join(","));
     out.maybe(0, "Desired LoadBalancer IP:", spec?.loadBalancerIP);
     out.maybe(0, "External Name:", spec?.externalName);
+
     const addresses = status?.loadBalancer?.ingress ?? [];
     out.maybe(
       0,
@@ -66,6 +67,7 @@ export const service = describer<Service>({
         .map(({ ip, ipMode, hostname }) => (ip ? ip + (ipMode ? ` (${ipMode})` : "") : hostname))
         .join(", "),
     );
+
     const slices = await slicesOf(read, metadata.namespace, metadata.name);
     for (const { name = "", port, protocol, targetPort, appProtocol, nodePort } of spec?.ports ??
       []) {
@@ -75,6 +77,7 @@ export const service = describer<Service>({
       if (nodePort) out.line(0, "NodePort:", orUnset(name), `${nodePort}/${protocol}`);
       out.line(0, "Endpoints:", endpointsText(slices, name));
     }
+
     out.line(0, "Session Affinity:", spec?.sessionAffinity);
     out.maybe(0, "External Traffic Policy:", spec?.externalTrafficPolicy);
     out.maybe(0, "Internal Traffic Policy:", spec?.internalTrafficPolicy);
@@ -167,6 +170,7 @@ export const ingress = describer<Ingress>({
       ? await backendText(read, metadata.namespace, spec.defaultBackend)
       : "<default>";
     out.line(0, "Default backend:", fallback);
+
     if (spec?.tls?.length) {
       out.line(0, "TLS:");
       for (const { secretName, hosts = [] } of spec.tls)
@@ -177,6 +181,7 @@ export const ingress = describer<Ingress>({
             : `SNI routes ${hosts.join(",")}`,
         );
     }
+
     out.line(0, "Rules:");
     out.line(1, "Host", "Path", "Backends");
     out.line(1, "----", "----", "--------");
@@ -187,6 +192,7 @@ export const ingress = describer<Ingress>({
         out.line(2, "", `${path} `, await backendText(read, metadata.namespace, backend));
     }
     if (rules.length === 0) out.line(1, "*", "*", fallback);
+
     out.annotations("Annotations", metadata.annotations);
   },
 });
@@ -219,12 +225,14 @@ export const networkPolicy = describer<NetworkPolicy>({
     );
     out.labels("Labels", metadata.labels);
     out.annotations("Annotations", metadata.annotations);
+
     out.line(0, "Spec:");
     const pods = selectorText(spec?.podSelector);
     out.line(
       1,
       `PodSelector:     ${pods === "<none>" ? "<none> (Allowing the specific traffic to all pods in this namespace)" : pods}`,
     );
+
     const types = spec?.policyTypes ?? [];
     if (types.includes("Ingress")) {
       out.line(1, "Allowing ingress traffic:");

@@ -27,6 +27,7 @@ export const node = describer<Stored<Node>>({
     out.labels("Labels", metadata.labels);
     out.annotations("Annotations", metadata.annotations);
     out.line(0, "CreationTimestamp:", longTime(metadata.creationTimestamp));
+
     const taints = (spec?.taints ?? []).toSorted((a, b) =>
       `${a.effect},${a.key}` < `${b.effect},${b.key}` ? -1 : 1,
     );
@@ -38,6 +39,7 @@ export const node = describer<Stored<Node>>({
       ),
     );
     out.line(0, "Unschedulable:", spec?.unschedulable ?? false);
+
     await lease(out, read, metadata.name);
     conditions(out, status?.conditions ?? []);
     out.line(0, "Addresses:");
@@ -50,11 +52,13 @@ export const node = describer<Stored<Node>>({
       out.line(0, `${title}:`);
       for (const name of Object.keys(list).sort()) out.line(1, `${name}:`, list[name]);
     }
+
     out.line(0, "System Info:");
     for (const [title, value] of systemInfo(status?.nodeInfo)) out.line(1, `${title}:`, value);
     out.maybe(0, "PodCIDR:", spec?.podCIDR);
     out.maybe(0, "PodCIDRs:", spec?.podCIDRs?.join(","));
     out.maybe(0, "ProviderID:", spec?.providerID);
+
     const fieldSelector = `spec.nodeName=${metadata.name},status.phase!=Succeeded,status.phase!=Failed`;
     const pods = await read.list<Pod>("/api/v1/pods", { fieldSelector });
     usage(out, pods, status?.allocatable ?? status?.capacity ?? {});
@@ -113,6 +117,7 @@ function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList
     const all = amountOf(allocatable[name]);
     return `${quantity ?? "0"} (${all === 0 ? 0 : Math.trunc((amountOf(quantity) / all) * 100)}%)`;
   };
+
   out.line(0, "Non-terminated Pods:", `(${pods.length} in total)`);
   out.line(
     1,
@@ -136,6 +141,7 @@ function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList
     "-------------",
     "---",
   );
+
   let requests: ResourceList = {};
   let limits: ResourceList = {};
   for (const { metadata, spec } of pods) {
@@ -143,6 +149,7 @@ function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList
     const limit = podLimits(spec);
     requests = addResourceLists(requests, request);
     limits = addResourceLists(limits, limit);
+
     const cells = ["cpu", "memory"].flatMap((name) => [
       utilization(name, request[name]),
       utilization(name, limit[name]),
@@ -156,10 +163,12 @@ function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList
       out.since(metadata.creationTimestamp),
     );
   }
+
   out.line(0, "Allocated resources:");
   out.line(1, "(Total limits may be over 100 percent, i.e., overcommitted.)");
   out.line(1, "Resource", "Requests", "Limits");
   out.line(1, "--------", "--------", "------");
+
   const names = Object.keys(allocatable).sort();
   const hugePages = names.filter((name) => name.startsWith("hugepages-"));
   for (const name of ["cpu", "memory", "ephemeral-storage", ...hugePages])

@@ -15,6 +15,7 @@ export const pod = describer<Pod>({
     for (const { ip } of status?.podIPs ?? []) out.line(1, "IP:", ip);
     out.maybe(0, "Controlled By:", formatController(object));
     out.maybe(0, "NominatedNodeName:", status?.nominatedNodeName);
+
     if (spec?.resources) {
       out.line(0, "Resources:");
       describeResources(out, spec.resources, 1);
@@ -33,6 +34,7 @@ export const pod = describer<Pod>({
         statuses: status?.ephemeralContainerStatuses,
         pod: object,
       });
+
     conditions(out, object);
     describeVolumes(out, spec?.volumes);
     out.line(0, "QoS Class:", status?.qosClass ?? podQosClass(spec));

@@ -46,6 +46,7 @@ export const autoscaler = describer<HorizontalPodAutoscaler>({
       describeMetric(out, metric, status?.currentMetrics?.[at]);
     out.line(0, "Min replicas:", orUnset(spec?.minReplicas));
     out.line(0, "Max replicas:", spec?.maxReplicas);
+
     if (spec?.behavior) {
       out.line(0, "Behavior:");
       for (const [title, rules] of [
@@ -63,12 +64,14 @@ export const autoscaler = describer<HorizontalPodAutoscaler>({
           out.line(3, `- Type: ${type}`, `Value: ${value}`, `Period: ${periodSeconds} seconds`);
       }
     }
+
     out.line(
       0,
       `${kind} pods:`,
       `${status?.currentReplicas ?? 0} current / ${status?.desiredReplicas ?? 0} desired`,
     );
     if (!status?.conditions?.length) return;
+
     out.line(0, "Conditions:");
     out.line(1, "Type", "Status", "Reason", "Message");
     out.line(1, "----", "------", "------", "-------");
@@ -95,6 +98,7 @@ function describeMetric(out: Description, metric: any, known: any): void {
   const { averageValue, value, averageUtilization } = source.target;
   const average = `${current?.averageValue ?? "<unknown>"} / ${averageValue}`;
   const total = `${current?.value ?? "<unknown>"} / ${value}`;
+
   if (metric.resource || metric.containerResource) {
     const where = metric.containerResource
       ? ` of container ${JSON.stringify(source.container)}`
@@ -111,6 +115,7 @@ function describeMetric(out: Description, metric: any, known: any): void {
       `${now} / ${averageUtilization === undefined ? "<auto>" : `${averageUtilization}%`}`,
     );
   }
+
   const name = JSON.stringify(source.metric.name);
   if (metric.pods) return out.line(1, `${name} on pods:`, average);
   const target = metric.object

@@ -39,11 +39,13 @@ export const persistentVolume = describer<PersistentVolume>({
         ? `Terminating (lasts ${out.since(metadata.deletionTimestamp)})`
         : status?.phase,
     );
+
     out.line(0, "Claim:", spec?.claimRef ? `${spec.claimRef.namespace}/${spec.claimRef.name}` : "");
     out.line(0, "Reclaim Policy:", spec?.persistentVolumeReclaimPolicy);
     out.line(0, "Access Modes:", modesText(spec?.accessModes));
     out.maybe(0, "VolumeMode:", spec?.volumeMode);
     out.line(0, "Capacity:", spec?.capacity?.["storage"] ?? "0");
+
     const terms = spec?.nodeAffinity?.required?.nodeSelectorTerms;
     out.line(0, "Node Affinity:", ...(spec?.nodeAffinity ? [""] : ["<none>"]));
     if (spec?.nodeAffinity) {
@@ -58,6 +60,7 @@ export const persistentVolume = describer<PersistentVolume>({
           "    ",
         );
     }
+
     out.line(0, "Message:", status?.message);
     out.line(0, "Source:");
     describeSource(out, spec ?? {});
@@ -84,12 +87,14 @@ export const persistentVolumeClaim = describer<PersistentVolumeClaim>({
     out.line(0, "Capacity:", spec?.volumeName ? (status?.capacity?.["storage"] ?? "0") : "");
     out.line(0, "Access Modes:", spec?.volumeName ? modesText(status?.accessModes) : "");
     out.maybe(0, "VolumeMode:", spec?.volumeMode);
+
     if (spec?.dataSource) {
       out.line(0, "DataSource:");
       out.maybe(1, "APIGroup:", spec.dataSource.apiGroup);
       out.line(1, "Kind:", spec.dataSource.kind);
       out.line(1, "Name:", spec.dataSource.name);
     }
+
     const pods = await read.list<Stored<Pod>>(`/api/v1/namespaces/${metadata.namespace}/pods`);
     const users = pods.filter((pod) =>
       pod.spec?.volumes?.some(
@@ -98,6 +103,7 @@ export const persistentVolumeClaim = describer<PersistentVolumeClaim>({
     );
     out.values("Used By", users.map((pod) => pod.metadata.name).sort());
     if (!status?.conditions?.length) return;
+
     out.line(0, "Conditions:");
     out.line(1, "Type", "Status", "LastProbeTime", "LastTransitionTime", "Reason", "Message");
     out.line(1, "----", "------", "-----------------", "------------------", "------", "-------");

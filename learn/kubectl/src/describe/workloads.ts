@@ -24,6 +24,7 @@ export const deployment = describer<Deployment>({
     out.labels("Labels", metadata.labels);
     out.annotations("Annotations", metadata.annotations);
     out.line(0, "Selector:", selectorText(spec?.selector));
+
     const {
       updatedReplicas = 0,
       replicas = 0,
@@ -44,8 +45,10 @@ export const deployment = describer<Deployment>({
         "RollingUpdateStrategy:",
         `${rolling.maxUnavailable} max unavailable, ${rolling.maxSurge} max surge`,
       );
+
     describePodTemplate(out, spec?.template);
     describeConditions(out, status?.conditions);
+
     const { old, newest } = await findReplicaSets(read, object);
     if (old.length === 0 && !newest) return;
     const shown = (sets: readonly ReplicaSet[]) =>

@@ -34,6 +34,7 @@ export async function readValues(
   )
     throw new CommandError("from-env-file cannot be combined with from-file or from-literal");
   const values = new Map<string, Uint8Array>();
+
   const add = (key: string, value: Uint8Array) => {
     check(key, values);
     values.set(key, value);
@@ -43,6 +44,7 @@ export async function readValues(
     if (!bytes) throw new CommandError(`error reading ${path}: no such file or directory`);
     return bytes;
   };
+
   for (const source of flags["from-file"]) {
     const [key, path] = fileSource(source);
     const names = await files.list(path);
@@ -55,6 +57,7 @@ export async function readValues(
         if (bytes) add(name, bytes);
       }
   }
+
   for (const source of flags["from-literal"]) add(...literalSource(source));
   for (const path of flags["from-env-file"])
     for (const line of new TextDecoder().decode(await read(path)).split("\n")) {
@@ -63,6 +66,7 @@ export async function readValues(
       const [key = "", ...value] = text.split("=");
       add(key, new TextEncoder().encode(value.join("=")));
     }
+
   return values;
 }
 

@@ -23,6 +23,7 @@ export function parseFlags(flags: Flags, tokens: readonly string[]): Parsed {
   const given = new Set<string>();
   const warnings: string[] = [];
   const args: string[] = [];
+
   const set = (name: string, flag: Flag, value: string) => {
     try {
       values[name] = flag.parse(value, given.has(name) ? values[name] : undefined);
@@ -40,6 +41,7 @@ export function parseFlags(flags: Flags, tokens: readonly string[]): Parsed {
     if (flag.deprecated !== undefined)
       warnings.push(`Flag --${name} has been deprecated, ${flag.deprecated}\n`);
   };
+
   for (let at = 0, token = tokens[0]; token !== undefined; token = tokens[++at]) {
     if (token === "--")
       return {
@@ -53,12 +55,14 @@ export function parseFlags(flags: Flags, tokens: readonly string[]): Parsed {
       args.push(token);
       continue;
     }
+
     const read = token.startsWith("--") ? longFlag : shortFlags;
     for (const { name, flag, value } of read(flags, token, tokens[at + 1])) {
       if (value.taken) at++;
       set(name, flag, value.text);
     }
   }
+
   return { values, given, args, dash: -1, warnings };
 }
 

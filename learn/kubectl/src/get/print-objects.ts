@@ -19,12 +19,14 @@ export async function printObjects(
     chunk: flags["sort-by"] ? 0 : flags["chunk-size"],
     subresource: flags.subresource,
   });
+
   const errors = flags["ignore-not-found"]
     ? read.errors.filter((error) => !isNotFound(error))
     : read.errors;
   const single = requested.length === 1 && requested[0]?.type === "one";
   if (single) throwAll(errors);
   if (read.found.length === 0 && flags["ignore-not-found"]) return throwAll(errors);
+
   const objects = read.found.map(({ object }) => object);
   const items =
     flags["sort-by"] && objects.length > 0

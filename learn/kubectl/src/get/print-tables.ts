@@ -125,6 +125,7 @@ export function asTable({ env }: GetCall, kind: Kind, response: unknown): KindTa
     return { kind, table: response as unknown as Table }; // the server's own type
   const { items } = response as { items?: KubeObject[] };
   const objects = items ? items.map((item) => ofList(kind, item).object) : [response as KubeObject];
+
   const columnDefinitions = [
     { name: "Name", type: "string", format: "name" },
     { name: "Age", type: "string" },
@@ -136,6 +137,7 @@ export function asTable({ env }: GetCall, kind: Kind, response: unknown): KindTa
     ],
     object,
   }));
+
   return {
     kind,
     table: {

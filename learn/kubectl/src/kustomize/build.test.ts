@@ -58,6 +58,7 @@ patches:
   patch: '[{op: add, path: /spec/paused, value: true}]'
 `;
   const { text } = await built({ ...BASE, "over/kustomization.yaml": overlay });
+
   assert.equal(
     text,
     `apiVersion: v1

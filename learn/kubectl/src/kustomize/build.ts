@@ -112,12 +112,14 @@ class Target {
         all.push(one);
       }
     }
+
     const common = kustomization.generatorOptions ?? {};
     const deps = { env: this.env, at: (path: string) => this.resolveInRoot(path) };
     for (const one of kustomization.configMapGenerator ?? [])
       addGenerated(all, await generate("ConfigMap", one, common, deps), one.behavior);
     for (const one of kustomization.secretGenerator ?? [])
       addGenerated(all, await generate("Secret", one, common, deps), one.behavior);
+
     let now = all;
     for (const path of kustomization.components ?? []) {
       const component = this.subTarget(path);
@@ -140,6 +142,7 @@ class Target {
       images = [],
       replicas = [],
     } = kustomization;
+
     let all = given;
     for (const entry of kustomization.patchesStrategicMerge ?? []) {
       const bytes = entry.includes("\n")
@@ -148,6 +151,7 @@ class Target {
       all = applyPatch(all, bytes ? new TextDecoder().decode(bytes) : entry, {}, entry);
     }
     for (const patch of kustomization.patches ?? []) all = await this.patch(all, patch);
+
     if (namespace) for (const one of all) setNamespace(one, namespace);
     for (const one of all) {
       addAffixes(one, kustomization);
@@ -155,6 +159,7 @@ class Target {
       if (commonLabels) addLabels(one, { pairs: commonLabels, includeSelectors: true });
       if (commonAnnotations) addAnnotations(one, commonAnnotations);
     }
+
     for (const patch of kustomization.patchesJson6902 ?? []) all = await this.patch(all, patch);
     for (const one of replicas) setReplicas(all, one);
     for (const image of images) for (const { object } of all) setImage(object, image);
@@ -188,6 +193,7 @@ class Target {
       throw new CommandError(
         `accumulating resources from '${path}': this kubectl only reads files and directories, not remote resources`,
       );
+
     const { env, dir } = this;
     const fullPath = normalized(path.startsWith("/") ? path : `${dir}/${path}`);
     if (await env.files.list(fullPath)) {
@@ -207,6 +213,7 @@ class Target {
         );
       return target.build(kustomization, []);
     }
+
     const text = await this.text(path).catch(async (error) => {
       throw notLoaded(
         `accumulating resources from '${path}': ${formatError(error)}`,
@@ -214,6 +221,7 @@ class Target {
         (await env.files.read(fullPath)) ? "file" : "nothing",
       );
     });
+
     return readDocuments(text, path).flatMap((tree) => {
       if (!isObject(tree))
         throw new CommandError(

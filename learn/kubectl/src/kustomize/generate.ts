@@ -34,10 +34,12 @@ export async function generate(
   deps: { env: Environment; at(path: string): string },
 ): Promise<Resource> {
   if (!name) throw new CommandError("a configmap must have a name");
+
   const check = (key: string, taken: ReadonlyMap<string, Uint8Array>) => {
     if (taken.has(key))
       throw new CommandError(`configmap ${name} illegally repeats the key \`${key}\``);
   };
+
   const values = new Map<string, Uint8Array>();
   const sources = [
     {
@@ -56,6 +58,7 @@ export async function generate(
       check(key, values);
       values.set(key, value);
     }
+
   const labels = { ...common.labels, ...options.labels };
   const annotations = { ...common.annotations, ...options.annotations };
   const metadata = {
@@ -73,6 +76,7 @@ export async function generate(
     ...(kind === "Secret" && { type }),
   };
   addValues(object, values);
+
   const resource = new Resource(object);
   resource.needsHash = !(options.disableNameSuffixHash ?? common.disableNameSuffixHash);
   return resource;
@@ -124,6 +128,7 @@ export function addGenerated(
     resources.push(added);
     return;
   }
+
   if (!old)
     throw new CommandError(
       `merging from generator: id ${added.id} does not exist; cannot merge or replace`,
@@ -131,6 +136,7 @@ export function addGenerated(
   const before = old.object as WithData;
   const now = added.object as WithData;
   const isMerged = behavior === "merge";
+
   for (const field of ["data", "binaryData"] as const) {
     const values = { ...(isMerged && before[field]), ...now[field] };
     if (Object.keys(values).length > 0) before[field] = values;

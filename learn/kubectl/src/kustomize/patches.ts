@@ -33,6 +33,7 @@ export function applyPatch(
     throw new CommandError(
       `Multiple Strategic-Merge Patches in one \`patches\` entry is not allowed to set \`patches.target\` field: ${source}`,
     );
+
   let left = [...resources];
   for (const tree of trees) {
     if (!isObject(tree)) throw new CommandError(`unable to parse SM or JSON patch from ${source}`);
@@ -46,6 +47,7 @@ export function applyPatch(
       );
     left = left.filter((one) => !matched.includes(one) || change(one, patch, options));
   }
+
   return left;
 }
 

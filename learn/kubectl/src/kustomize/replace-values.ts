@@ -65,6 +65,7 @@ function sourceValue(
     throw new CommandError(
       `multiple matches for selector ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`,
     );
+
   const path = source.fieldPath || DEFAULT_PATH;
   const [field] = findFields(found[0].object, partsOf(path), false);
   const value = field?.parent[field.key];
@@ -72,6 +73,7 @@ function sourceValue(
     throw new CommandError(
       `fieldPath \`${path}\` is missing for replacement source ${textOf(source)}`,
     );
+
   const { delimiter, index = 0 } = source.options ?? {};
   if (!delimiter) return value;
   const part = String(value).split(delimiter)[index];

@@ -76,10 +76,12 @@ export async function readTexts(
     if (recursive) throw new CommandError("the -k flag can't be used with -f or -R");
     return [{ source: kustomize, text: (await build(env, kustomize)).map(yamlText).join("---\n") }];
   }
+
   const read = async (path: string): Promise<Text[] | undefined> => {
     const bytes = await files.read(path);
     return bytes && [{ source: path, text: new TextDecoder().decode(bytes) }];
   };
+
   const readDirectory = async (path: string): Promise<Text[] | undefined> => {
     const names = await files.list(path);
     if (!names) return undefined;
@@ -95,6 +97,7 @@ export async function readTexts(
     }
     return texts;
   };
+
   const texts: Text[] = [];
   if (filename.filter((path) => path === "-").length > 1)
     throw new CommandError("standard input cannot be used for multiple arguments");
@@ -103,6 +106,7 @@ export async function readTexts(
       throw new CommandError(
         `unable to read URL ${JSON.stringify(path)}: this kubectl can't download files`,
       );
+
     const found =
       path === "-"
         ? [{ source: "STDIN", text: await input() }]

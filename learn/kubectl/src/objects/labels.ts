@@ -72,6 +72,7 @@ export async function changeMetadata(
   });
   if (!targets.single && flags["resource-version"] !== "")
     throw new CommandError("--resource-version may only be used with a single resource");
+
   const report = await resultPrinter(call);
   await forEach(targets, async (found) => {
     const before = found.object.metadata[field] ?? {};
@@ -81,12 +82,14 @@ export async function changeMetadata(
     });
     if (taken.length > 0 && !flags.overwrite) throw conflictError(taken);
     if (flags.list) return list(call, found, targets.single, field);
+
     const object = changed(found.object, field, pairs);
     const added = Object.keys(pairs.set).filter((key) => before[key] !== pairs.set[key]).length;
     const removed = pairs.remove.filter((key) => before[key] !== undefined);
     if (field === "labels")
       for (const key of pairs.remove)
         if (!removed.includes(key)) call.print(`label ${JSON.stringify(key)} not found.\n`);
+
     if (flags["dry-run"] !== "client" && (field === "annotations" || added + removed.length > 0)) {
       // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
       const patch: Record<string, any> = createMergePatch(found.object, object);

@@ -43,11 +43,13 @@ export async function runRemote(
     { ...query, stdin: stdin || undefined, stdout: true, stderr: true },
     PROTOCOLS,
   );
+
   const stop = () => channel.close();
   env.signal.addEventListener("abort", stop);
   const release = stdin && query["tty"] ? env.terminal?.enterRawMode() : undefined;
   const keys = release && detachKeys ? untilDetached(env.stdin, detachKeys, stop) : env.stdin;
   if (stdin) void sendInput(keys, channel);
+
   let result: Status | undefined;
   try {
     for await (const message of channel.messages) {

@@ -27,6 +27,7 @@ const VERB = /%([-+# 0]*)(?:\[(\d+)\])?(\*|\d+)?(?:\.(\*|\d*))?(?:\[(\d+)\])?(.)
 export function printf(format: string, ...values: unknown[]): string {
   let next = 0;
   let isReordered = false;
+
   const star = (text: string | undefined): number | undefined => {
     if (text !== "*") return text === undefined ? undefined : Number(text);
     return Number(toGoNumber(values[next++])?.value ?? 0);
@@ -36,6 +37,7 @@ export function printf(format: string, ...values: unknown[]): string {
     next = Number(position) - 1;
     isReordered = true;
   };
+
   const text = format.replace(
     VERB,
     (
@@ -51,10 +53,12 @@ export function printf(format: string, ...values: unknown[]): string {
       const widthValue = star(width) ?? 0;
       const precisionValue = star(precision);
       jump(second);
+
       if (letter === undefined) return "%!(NOVERB)";
       if (letter === "%") return "%";
       if (next < 0 || next >= values.length)
         return isReordered ? `%!${letter}(BADINDEX)` : `%!${letter}(MISSING)`;
+
       const isLeft = flags.includes("-") || widthValue < 0;
       return formatted(
         values[next++],
@@ -68,6 +72,7 @@ export function printf(format: string, ...values: unknown[]): string {
       );
     },
   );
+
   if (isReordered || next >= values.length) return text;
   const extra = values
     .slice(next)

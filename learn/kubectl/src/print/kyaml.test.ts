@@ -10,6 +10,7 @@ test("KYAML quotes all strings and keeps the lines of multi-line strings", () =>
     names: ["a"],
     none: {},
   };
+
   assert.equal(
     kyamlText(object),
     `---

@@ -34,6 +34,7 @@ function ofDeployment({ metadata, spec, status }: Deployment, revision: number):
     )
   )
     throw new CommandError(`deployment ${name} exceeded its progress deadline`);
+
   const {
     updatedReplicas: updated = 0,
     replicas = 0,
@@ -79,6 +80,7 @@ function ofStatefulSet({ metadata, spec, status }: StatefulSet): RolloutStatus {
   const observed = status?.observedGeneration ?? 0;
   if (observed === 0 || (metadata.generation ?? 0) > observed)
     return waiting("Waiting for statefulset spec update to be observed...\n");
+
   const {
     readyReplicas: ready = 0,
     updatedReplicas: updated = 0,
@@ -86,6 +88,7 @@ function ofStatefulSet({ metadata, spec, status }: StatefulSet): RolloutStatus {
   } = status ?? {};
   const expected = spec.replicas ?? 1; // the API's default
   if (ready < expected) return waiting(`Waiting for ${expected - ready} pods to be ready...\n`);
+
   const rolling = spec?.updateStrategy?.rollingUpdate;
   if (rolling) {
     const { partition } = rolling;

@@ -93,6 +93,7 @@ export class Kinds {
 
 function findNamed(kinds: readonly Kind[], text: string): Kind | undefined {
   const [name = "", ...rest] = text.split(".");
+
   const matches = (kind: Kind): boolean => {
     const lower = name.toLowerCase();
     return (
@@ -102,6 +103,7 @@ function findNamed(kinds: readonly Kind[], text: string): Kind | undefined {
       kind.kind.toLowerCase() === lower
     );
   };
+
   // Names of resources win over short names, as there are few short names and they may be those of
   // a custom kind.
   const exact = (kind: Kind) =>
@@ -110,6 +112,7 @@ function findNamed(kinds: readonly Kind[], text: string): Kind | undefined {
     const found = kinds.filter((kind) => matches(kind) && predicate(kind));
     return found.find(exact) ?? found[0];
   };
+
   if (!isNonEmpty(rest)) return among(() => true);
   const version = rest[0];
   const group = rest.slice(1).join(".");

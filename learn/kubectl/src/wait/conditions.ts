@@ -60,6 +60,7 @@ function pathTest(text: string): Test {
     throw new CommandError(
       "jsonpath wait has to have a value after equal sign, like --for=jsonpath='{.status.readyReplicas}'=3",
     );
+
   const path = parseTemplate(relaxedPath(parts[0]));
   return (object) => {
     const results = findAll(path, object);
@@ -69,6 +70,7 @@ function pathTest(text: string): Test {
       throw new CommandError("given jsonpath expression matches more than one list");
     if (values.length > 1)
       throw new CommandError("given jsonpath expression matches more than one value");
+
     if (requested === undefined) return true;
     if (typeof values[0] === "object" && values[0] !== null)
       throw new CommandError("jsonpath leads to a nested object or list which is not supported");

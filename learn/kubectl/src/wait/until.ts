@@ -23,6 +23,7 @@ export async function until<T>(
 ): Promise<T | undefined> {
   const leftMs = deadline(env, timeoutMs);
   const selection = { fieldSelector: `metadata.name=${name}` };
+
   while (leftMs() > 0) {
     const list = await server.request<{
       metadata: { resourceVersion: string };
@@ -33,6 +34,7 @@ export async function until<T>(
     const [existing] = list.items ?? [];
     const first = test(existing && ofList(kind, existing).object);
     if (first !== undefined) return first;
+
     const stop = new AbortController();
     const { resourceVersion } = list.metadata;
     const events = watch<KubeObject>(
@@ -57,6 +59,7 @@ export async function until<T>(
     } finally {
       stop.abort();
     }
+
     await sleep(env.clock, REWATCH_DELAY_MS, env.signal);
   }
   return undefined;

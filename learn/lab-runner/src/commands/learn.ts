@@ -40,6 +40,7 @@ export const check: Command = async ({ labEnv, screen, input, signal }) => {
   const { config } = labEnv;
   const steps = found.lab.spec.steps.length;
   const before = replay(found.lab, journal.read());
+
   if (config.watch && before.step < steps) {
     const finished = await watch(
       { labEnv, screen, input: config.terminal ? input : undefined, signal },
@@ -48,6 +49,7 @@ export const check: Command = async ({ labEnv, screen, input, signal }) => {
     );
     return finished ? 0 : 1;
   }
+
   const { missing, unobserved, load } = await checkOnce(labEnv, found, journal);
   const run = replay(found.lab, journal.read());
   if (config.json) {
@@ -57,8 +59,10 @@ export const check: Command = async ({ labEnv, screen, input, signal }) => {
     );
     return run.step === steps ? 0 : 1;
   }
+
   printProgress(labEnv, screen, found, before, run);
   if (run.step === steps) return 0;
+
   for (const kind of new Set(missing.map((each) => each.kind))) {
     // The state is unknown if the cluster could not be observed.
     const text =
@@ -145,6 +149,7 @@ export const answer: Command = async ({ labEnv, screen }) => {
   const { found, journal } = open(labEnv);
   const run = replay(found.lab, journal.read());
   const { predict = [], ask = [] } = found.lab.spec.steps[run.step] ?? {};
+
   const submitted: { question: Question; value: string }[] = [];
   for (const argument of labEnv.config.args) {
     const [, name = argument, value = ""] = /^(\w+)=(.*)$/s.exec(argument) ?? [];
@@ -159,10 +164,12 @@ export const answer: Command = async ({ labEnv, screen }) => {
     journal.append([{ atMs: labEnv.deps.clock.now(), type: "answered", question: name, value }]);
     if (ask.includes(question)) submitted.push({ question, value });
   }
+
   if (submitted.length === 0) {
     screen.printMarkdown(screen.messages.predicted);
     return 0;
   }
+
   const later = await waitForCorrectAnswers(
     labEnv,
     found,
@@ -178,6 +185,7 @@ export const answer: Command = async ({ labEnv, screen }) => {
     ({ question, value, actual }) => actual !== undefined && !isCorrect(value, actual, question),
   );
   const isGraded = graded.every(({ actual }) => actual !== undefined);
+
   screen.printMarkdown(
     wrong.length > 0
       ? screen.messages.wrong

@@ -34,6 +34,7 @@ export const verify: Command = async ({ labEnv, screen }) => {
     }
     throw new LabError(`${path} is not a lab results file`);
   });
+
   const reports = verifyResults(files, allLabs(labEnv));
   const drills = verifyDrills(files);
   const { reportHead, drillReportHead, outcome, verdict, limits } = screen.messages;
@@ -48,6 +49,7 @@ export const verify: Command = async ({ labEnv, screen }) => {
       String(minutes),
       verdict[problem ?? "good"],
     ]);
+
     const drillRows = drills.map((report) => [
       report.student,
       report.drill,
@@ -58,9 +60,11 @@ export const verify: Command = async ({ labEnv, screen }) => {
       ...[report.points, report.hints, report.minutes].map(String),
       verdict[report.problem ?? "good"],
     ]);
+
     if (rows.length > 0) screen.raw(`${table([reportHead, ...rows])}\n`);
     if (drillRows.length > 0) screen.raw(`${table([drillReportHead, ...drillRows])}\n`);
     screen.printMarkdown(limits);
   }
+
   return [...reports, ...drills].some(({ problem }) => problem !== undefined) ? 1 : 0;
 };

@@ -11,6 +11,7 @@ export const test: Command = async ({ labEnv, screen, signal }) => {
   const dirs = args.length > 0 ? args.map((query) => findLab(labs, query)) : labDirs(labs);
   const { clock } = labEnv.deps;
   const archive = fileArchive(join(labEnv.dir, "tests"));
+
   let failed = 0;
   for (const dir of dirs) {
     const found = loadLab(dir, language);
@@ -20,6 +21,7 @@ export const test: Command = async ({ labEnv, screen, signal }) => {
       (error: Error) => error.message,
     );
     load.stop();
+
     const busy =
       problem && load.summary().isBusy
         ? `inconclusive, since the host was busy (${loadText(load.summary())}): `
@@ -31,5 +33,6 @@ export const test: Command = async ({ labEnv, screen, signal }) => {
     if (problem) failed++;
     if (signal.aborted) break;
   }
+
   return failed > 0 ? 1 : 0;
 };

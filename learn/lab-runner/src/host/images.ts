@@ -111,6 +111,7 @@ async function buildScriptImage(
   const { dir, scripts, env } = deps;
   const root = join(dir, image.name);
   await writeScriptImage(root, image, env["PATH"] ?? "");
+
   for (const VERSION of image.tags) {
     const name = `lab/${image.name}:${VERSION}`;
     if (runtime === "docker") {
@@ -122,6 +123,7 @@ async function buildScriptImage(
       ]
         .map((change) => `--change '${change}'`)
         .join(" ");
+
       await mustRun(
         `docker import ${name}`,
         `tar -C '${root}' --numeric-owner --owner=0 --group=0 -c . | docker import ${changes} - ${name}`,
@@ -144,6 +146,7 @@ async function buildDockercoinsImages(runtime: string, deps: ImageDeps): Promise
   // can't back another image.
   const out = join(dir, "dockercoins");
   const variables = `NODE_BINARY=${shellQuote(process.execPath)} OUT=${shellQuote(out)}`;
+
   notify("DockerCoins …\n");
   await mustRun(
     buildScript,
@@ -151,6 +154,7 @@ async function buildDockercoinsImages(runtime: string, deps: ImageDeps): Promise
     scripts,
   );
   if (runtime === "docker") return;
+
   for (const name of DOCKERCOINS) {
     const cmd =
       name === "redis"

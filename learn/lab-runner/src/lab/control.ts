@@ -42,6 +42,7 @@ const UNCHANGED = -1;
 /** @param channel to flotillad, or to the playground's control server */
 export function createControlClient(channel: Channel): Control {
   const options = { timeoutMs: TIMEOUT_MS };
+
   return {
     status: () => channel.call(ControlService.status, {}, options),
     leader: async (component) =>
@@ -49,6 +50,7 @@ export function createControlClient(channel: Channel): Control {
     async faults() {
       const { faults } = await channel.call(ControlService.listFaults, {}, options);
       const kinds = faults.flatMap(({ fault }) => fault?.kind ?? []);
+
       return {
         cuts: kinds.flatMap((kind) =>
           kind.$case === "network" && kind.value.lossPermille === 1000 ? kind.value.flows : [],

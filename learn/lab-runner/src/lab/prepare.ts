@@ -61,15 +61,18 @@ async function prepare(
   if (labEnv.hasDrill?.()) throw new LabError((messages) => messages.drillRunning);
   await checkSize(labEnv, found);
   await tearDownCurrent(labEnv, true);
+
   const { config, failoverShortcuts } = await control.status();
   const flagsBefore = config?.flags ?? [];
   const namespace = getNamespace(name);
   if ((await removeNamespace(labEnv, namespace, true)) === "foreign")
     throw new LabError((messages) => messages.namespaceTaken(namespace));
+
   const values = valuesFor(name, spec, student);
   const scripts = labEnv.scripts(namespace, values);
   await labEnv.makeImages(spec.images, scripts, notify);
   await createNamespace(labEnv, namespace);
+
   const id = uuid(deps.random);
   const journal = new Journal(archive, archive.pathFor(`${name}-${id}`), labEnv.key);
   journal.append([
@@ -83,6 +86,7 @@ async function prepare(
       failoverShortcuts,
     },
   ]);
+
   const namespacesBefore = await labEnv.namespaces();
   const current: ActiveLab = {
     dir: found.dir,
@@ -91,6 +95,7 @@ async function prepare(
     flagsBefore,
   };
   labEnv.setCurrent({ ...current, preparing: labEnv.self });
+
   // If anything fails or is interrupted from here on, `lab stop` can still undo it.
   await labEnv.useNamespaces(
     Object.fromEntries(Object.keys(namespacesBefore).map((file) => [file, namespace])),

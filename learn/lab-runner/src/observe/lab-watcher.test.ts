@@ -38,13 +38,16 @@ test("an unresponsive source is reported until it responds", async () => {
     namespace: "lab-leads",
     values: {},
   };
+
   const labWatcher = new LabWatcher(deps, LAB, () => {});
   assert.deepEqual(labWatcher.unobserved, ["pods"]);
+
   labWatcher.follow(LAB.spec.steps[0]!);
   assert.equal(labWatcher.hasStarted, false);
   await clock.advanceAsync(100);
   assert.deepEqual(labWatcher.unobserved, ["etcdLeader: flotillad ended meanwhile"]);
   assert.ok(labWatcher.hasStarted, "a failed poll also counts as an observation");
+
   respond = async () => "cp2_5";
   await clock.advanceAsync(100);
   assert.deepEqual([labWatcher.unobserved, labWatcher.observation().etcdLeader], [[], "cp2"]);

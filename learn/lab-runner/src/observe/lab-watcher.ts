@@ -85,12 +85,14 @@ export class LabWatcher {
     this.observed = {};
     this.failures.clear();
     this.hasCommand = step.command !== undefined;
+
     const { signal } = this.step;
     const { clock, control } = this.deps;
     const uses = (variable: string) =>
       [...step.record.flatMap(({ value, when }) => [value, when]), step.done].some((e) =>
         e?.uses(variable),
       );
+
     const poll = (what: string, periodMs: number, read: () => Promise<Partial<Observation>>) => {
       this.failures.set(what, NO_RESPONSE);
       void repeat(
@@ -107,6 +109,7 @@ export class LabWatcher {
         signal,
       );
     };
+
     const nodeOf = (identity: string) => beforeFirst(identity, "_");
     if (uses("etcdLeader") || uses("term")) {
       poll("etcdLeader", ETCD_POLL_MS, async () => {
@@ -131,6 +134,7 @@ export class LabWatcher {
         output: (await this.deps.scripts.run(command, signal)).output.trim(),
       }));
     }
+
     this.probes = new Map(
       step.probes.map((probe) => [
         probe.name,

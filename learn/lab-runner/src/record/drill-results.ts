@@ -56,6 +56,7 @@ function reportOf(
       minutes: 0,
       problem: "changed",
     };
+
   const attempt = replayDrill(entries);
   const { started, progress, hinted } = attempt;
   const report = {
@@ -70,6 +71,7 @@ function reportOf(
     hints: hinted.length,
     minutes: Math.round(computeElapsed(attempt, entries.at(-1)?.atMs ?? started.atMs) / 6000) / 10,
   };
+
   if (started.student !== student) return { ...report, problem: "copied" };
   return isInOrder(entries) ? report : { ...report, problem: "impossible-times" };
 }

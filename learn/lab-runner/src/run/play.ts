@@ -55,6 +55,7 @@ async function runSteps(
   const { clock } = labEnv.deps;
   const tracker = new ProgressTracker(labEnv, lab, journal);
   const scripts = labEnv.scripts(getNamespace(lab.name), tracker.run.values);
+
   try {
     for (const [i, { name, solution, record }] of lab.spec.steps.entries()) {
       const isDone = (run: Run) => run.step > i;
@@ -63,6 +64,7 @@ async function runSteps(
       await waitForFirstPoll(tracker, clock, signal);
       await Promise.race([watching, sleep(clock, IDLE_MS, signal)]);
       if (isDone(tracker.run)) return `step "${name}" was done before its solution`;
+
       const { code, output, errors } = await scripts.run(`${ANSWER}${solution}`, signal);
       journal.append(
         answersIn(output).map(([question, value]) => ({
@@ -72,10 +74,12 @@ async function runSteps(
           value,
         })),
       );
+
       // The step's measurements may still be running when the script exits.
       if (code === 0) await Promise.race([watching, sleep(clock, limitMs, signal)]);
       stepFinished.abort();
       await watching;
+
       if (code !== 0)
         return `the solution of step "${name}" exited with code ${code}: ${(errors || output).trim()}`;
       if (!isDone(tracker.run)) {
@@ -127,6 +131,7 @@ function findTextErrors(
     .flatMap(({ predict }) => predict)
     .find(({ name }) => !graded.includes(name));
   if (ungraded) return `the run doesn't show the truth for the prediction "${ungraded.name}"`;
+
   for (const language of ["en", "es"] as const) {
     const { guide } = labEnv.load(dir, language);
     const text = JSON.stringify(guide);
@@ -135,6 +140,7 @@ function findTextErrors(
       .find((name) => !(name in run.values) && !(name in run.recorded));
     if (unknown)
       return `${language}.md names {{${unknown}}}, which is neither a value nor recorded`;
+
     for (const question of lab.spec.steps.flatMap(({ predict, ask }) => [...predict, ...ask])) {
       const { choices } = parseChoices(
         fill(
@@ -150,5 +156,6 @@ function findTextErrors(
         return `${language}.md: ${right.length} choices of "${question.name}" are right, instead of one`;
     }
   }
+
   return undefined;
 }

@@ -50,6 +50,7 @@ export async function watch(
     const before = shown;
     shown = run;
     const last = lab.spec.steps.length;
+
     for (let step = before?.step ?? run.step; step < run.step; step++) {
       screen.done(found, step, run);
       const summary = load.summary();
@@ -62,6 +63,7 @@ export async function watch(
       screen.finished(run, nextLab(getProgress(labEnv), lab.name));
       return true;
     }
+
     if (before?.step !== run.step) {
       screen.step(found, run);
       if (input) screen.printMarkdown(screen.messages.askHint);
@@ -72,6 +74,7 @@ export async function watch(
     )
       screen.printMarkdown(screen.messages.wrong);
     else if (tries(run) === tries(before)) return false;
+
     const question = input && openQuestion(lab, run, tracker);
     if (question) screen.raw(`${question}> `);
     return false;

@@ -35,11 +35,13 @@ export function apiServerNetwork(
           { cause: error },
         );
       });
+
   return {
     async forward(request, response, { host, port, path, headers: added }) {
       let body = "";
       request.on("data", (chunk) => (body += chunk));
       await new Promise((resolve) => request.on("end", resolve));
+
       const headers = joinedHeaders({ ...forwardedHeaders(request.headers), ...added });
       const result = await send(host, port, {
         method: request.method ?? "GET",
@@ -47,12 +49,14 @@ export function apiServerNetwork(
         headers,
         body,
       });
+
       if (result instanceof NetworkError)
         throw apiError("ServiceUnavailable", `error trying to reach service: ${result.message}`);
       response.writeHead(result.status, { ...result.headers }).end(result.body);
     },
     async healthz(url) {
       const { hostname, port, pathname } = new URL(url);
+
       const pending = send(hostname, Number(port), {
         method: "GET",
         path: pathname,
@@ -65,6 +69,7 @@ export function apiServerNetwork(
         pending,
         () => new NetworkError("context deadline exceeded"),
       );
+
       if (result instanceof NetworkError) return { error: `Get "${url}": ${result.message}` };
       return result.status === 200
         ? { message: result.body }

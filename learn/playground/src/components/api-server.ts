@@ -62,6 +62,7 @@ export interface RunningServer {
 export function apiServer(options: ApiServerOptions): Program {
   const config = configOf(options);
   const { kubelets, pods, address } = options;
+
   return (process) => {
     const { clock, random, log } = process;
     const core = createCore(
@@ -80,6 +81,7 @@ export function apiServer(options: ApiServerOptions): Program {
       },
       config,
     );
+
     const handle = (call: Call) => {
       options.tamper(call);
       return core.handle(call).finally(() => {
@@ -90,6 +92,7 @@ export function apiServer(options: ApiServerOptions): Program {
         );
       });
     };
+
     options.started?.({ process, metrics: core.metrics, handle });
     process.listen([grpcApi({ clock, random, log, metrics: core.metrics }, handle)]);
     // The failure has been logged. Like a real server, this one then returns errors until it is
@@ -109,6 +112,7 @@ function configOf({
   const flag = (name: string) => flagValue(failover, "kube-apiserver", name);
   const { compactionMs, eventTtlSeconds } = retention ?? RETENTION;
   const issuer = "https://kubernetes.default.svc.cluster.local";
+
   return {
     etcd: {
       servers: [...etcdServers],

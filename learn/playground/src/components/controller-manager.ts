@@ -23,12 +23,14 @@ export function controllerManager(
       "node-monitor-grace-period",
     ),
   };
+
   return (process) => {
     const { clock, random, log } = process;
     const client = connect(process, { user: "system:kube-controller-manager", servers });
     const readPath = () => Promise.reject(new Error("the cluster has no metrics"));
     const clientOf = connectAccounts(process, servers);
     const accessOf = (account: string) => ({ client: clientOf(account), readPath });
+
     const { manager } = createControllerManager(
       { clock, random, log, client, readPath, accessOf },
       config,

@@ -36,12 +36,14 @@ export class SimulatedKubeletClient extends KubeletClient {
     const kubelet = this.find(node, "Get", path);
     return new Promise((resolve, reject) => {
       const message = new FakeKubeletResponse();
+
       const lost = () => {
         message.end();
         reject(apiError("InternalError", `Get "https://${node}:10250${path}": EOF`));
       };
       const wire = this.process.wireTo(kubelet.process, lost);
       kubelet.process.exited.addEventListener("abort", lost, { once: true });
+
       const response = new FakeResponse(async ({ status, body }) => {
         wire.toClient(() => {
           message.statusCode = status;
@@ -52,6 +54,7 @@ export class SimulatedKubeletClient extends KubeletClient {
         kubelet.process.exited.removeEventListener("abort", lost);
         wire.toClient(() => message.end());
       });
+
       const disconnect = () => wire.toServer(() => response.destroy());
       signal?.addEventListener("abort", disconnect, { once: true });
       message.once("destroy", disconnect);
@@ -67,6 +70,7 @@ export class SimulatedKubeletClient extends KubeletClient {
     const kubelet = this.find(node, "Post", path);
     // Only the dashboard opens such connections, and its sockets are simulated.
     const client = new WebSocketCommand((socket as unknown as FakeSocket).accept());
+
     const lost = () =>
       client.finish({
         status: "Failure",
@@ -74,6 +78,7 @@ export class SimulatedKubeletClient extends KubeletClient {
       });
     const wire = this.process.wireTo(kubelet.process, lost);
     kubelet.process.exited.addEventListener("abort", lost, { once: true });
+
     const remote: CommandClient = {
       stdout: (data) => {
         wire.toClient(() => client.stdout(data));
@@ -95,6 +100,7 @@ export class SimulatedKubeletClient extends KubeletClient {
       pause: () => client.pause(),
       resume: () => client.resume(),
     };
+
     wire.toServer(() => kubelet.command(path, remote));
   }
 

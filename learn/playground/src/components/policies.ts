@@ -31,11 +31,13 @@ export class PolicyEnforcer {
     const deps = { clock, random, log, client };
     const first = createInformerFactory(deps);
     const policies = first.informer(NetworkPolicies);
+
     const onPolicyAdded = () => {
       if (this.model) return changed();
       const factory = createInformerFactory(deps);
       const pods = factory.informer(Pods);
       const namespaces = factory.informer(Namespaces);
+
       this.model = () => {
         known ??= new PolicyModel({
           policies: policies.lister.list().map(parsePolicy),
@@ -48,10 +50,12 @@ export class PolicyEnforcer {
         informer.subscribe({ add: changed, update: changed, delete: changed });
       factory.start(new AbortController().signal);
     };
+
     let known: PolicyModel | undefined;
     const changed = () => {
       known = undefined;
     };
+
     policies.subscribe({ add: onPolicyAdded, update: changed, delete: changed });
     first.start(new AbortController().signal);
   }

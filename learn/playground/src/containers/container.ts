@@ -216,6 +216,7 @@ export class Container {
       if (!isNonEmpty(found)) throw new NetworkError(`bad address '${name}'`);
       return found;
     };
+
     const connect = <T>(
       host: string,
       port: number,
@@ -224,6 +225,7 @@ export class Container {
       const { network, endpoint } = this.options;
       return network.reach(endpoint, resolve(host)[0], port, use);
     };
+
     return {
       resolve,
       address: this.options.endpoint.address,

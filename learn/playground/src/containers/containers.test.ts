@@ -46,6 +46,7 @@ test("a web server is reachable by pod IP and through its Service, and logs requ
   );
   // Without a readiness probe, a pod is ready a moment before its server listens.
   await run("sleep 1");
+
   assert.match(
     await run("kubectl exec box -- wget -qO- http://web | grep title"),
     /Welcome to nginx!/,
@@ -57,6 +58,7 @@ test("a web server is reachable by pod IP and through its Service, and logs requ
     /nginx/,
   );
   assert.match(await run("kubectl logs -l app=web"), /"GET \/ HTTP\/1.1" 200/);
+
   assert.match(
     await run("kubectl exec box -- nslookup web.default.svc.cluster.local"),
     /Address: 10\.\d+\.\d+\.\d+\n/,
@@ -65,6 +67,7 @@ test("a web server is reachable by pod IP and through its Service, and logs requ
     await run("kubectl exec box -- wget -qO- nobody"),
     "wget: bad address 'nobody'\ncommand terminated with exit code 1\n(1)",
   );
+
   await run("kubectl scale deployment web --replicas=0; sleep 3");
   assert.match(
     await run("kubectl exec box -- wget -qO- web"),
@@ -154,12 +157,14 @@ test("the containers of a pod share a volume, and a ConfigMap becomes files", as
   await run(
     `kubectl apply -f - <<'EOF'\n${JSON.stringify(pod)}\nEOF\nkubectl wait --for=condition=Ready pod/pair --timeout=60s`,
   );
+
   await run("kubectl exec pair -c a -- sh -c 'echo shared > /v/f; echo own > /tmp/f'");
   assert.equal(
     await run("kubectl exec pair -c b -- sh -c 'cat /v/f /c/one; ls /tmp'"),
     "shared\n1",
   );
   assert.match(await run("kubectl exec pair -c b -- touch /c/x"), /Read-only file system/);
+
   await run("kubectl exec pair -c a -- mkdir /v/deep");
   for (const command of [
     "touch /fixed/deep/x",
@@ -220,10 +225,12 @@ test("ports of pods and Services are forwarded to the host", async () => {
     "curl: (7) Failed to connect to localhost port 8080 after N ms: Could not connect to server",
     "(7)",
   ]);
+
   assert.match(
     await run("kubectl port-forward pod/page 8080:81 & sleep 1; curl -s localhost:8080; wait $!"),
     /error: lost connection to pod\n\(1\)$/,
   );
+
   const taken = await run(
     "kubectl port-forward pod/page 9000:80 >log & sleep 1; kubectl port-forward pod/page 9000:80; kill $!",
   );
@@ -326,6 +333,7 @@ test("the control plane's pods have their components' logs, ports, restarts and 
   );
   assert.equal((await run("kubectl get cs")).match(/ Healthy /g)?.length, 5);
   assert.match(await run("kubectl exec -n kube-system etcd-cp1 -- etcdctl member list"), /cp3/);
+
   await run(
     "flotilla pause kube-scheduler@cp1; for n in 1 2 3; do flotilla kill kube-scheduler@cp2; sleep 7; done",
   );
@@ -337,6 +345,7 @@ test("the control plane's pods have their components' logs, ports, restarts and 
     await run("kubectl logs -n kube-system kube-scheduler-cp2 --previous"),
     /ends: killed/,
   );
+
   await run("flotilla resume kube-scheduler@cp1; flotilla kill kubelet@cp3; sleep 10");
   assert.equal(
     (await run(pods)).match(/-cp3 +1\/1 +Running +0 /g)?.length,

@@ -83,6 +83,7 @@ export class NodeContainers implements ContainerBackend {
     const name = config.image?.image ?? "";
     const image = this.images.find(name);
     if (!image) throw new RpcError(Code.NOT_FOUND, `image "${name}" not found`);
+
     const typed = new Queue<string>();
     if (!config.stdin) typed.end();
     const { command, args, envs, tty } = config;
@@ -92,6 +93,7 @@ export class NodeContainers implements ContainerBackend {
         ? [...command, ...args]
         : [...(image.command ?? []), ...(args.length > 0 ? args : (image.args ?? []))];
     const hostname = sandbox.hostname || this.deps.node;
+
     const container = new Container({
       clock: this.clock,
       random: this.random,
@@ -116,6 +118,7 @@ export class NodeContainers implements ContainerBackend {
       first: (one, started) => (tty ? withTerminal : withoutTerminal)(one, argv, typed, started),
     });
     this.all.set(id, { container, typed });
+
     const startError = container.startError(argv[0]);
     if (startError === undefined) void container.run().then(exited);
     return {

@@ -44,6 +44,7 @@ export function inTerminal(
         typed((text) => interactive.type(text));
       });
     });
+
   let running: Process | undefined;
   const input = new LineInput(show, () => running?.send("INT"));
   return container.start(words, { input: new Input(input), output, errors: output }, (process) => {

@@ -39,6 +39,7 @@ export const collectors = (sources: Sources, playground: Playground): Collector<
 
 function processes({ clock, live, nodes, sinceMs }: Sources): Collector<Playground> {
   const known = new Map<string, { pid: number; state: string; startedAt: number }>();
+
   return {
     name: "processes",
     watchedMs: 50,
@@ -50,6 +51,7 @@ function processes({ clock, live, nodes, sinceMs }: Sources): Collector<Playgrou
         const key: Key<"process"> = `process/${node}/${component}`;
         const before = known.get(key);
         const startedAt = before?.pid === pid ? before.startedAt : now;
+
         if (before && before.state !== "exited" && (state === "exited" || before.pid !== pid))
           live.report({ type: "process-exited", at: now, process: key, pid: before.pid });
         if (before && before.pid !== pid)
@@ -62,6 +64,7 @@ function processes({ clock, live, nodes, sinceMs }: Sources): Collector<Playgrou
           ...(nodeComponent.starts > 0 && { startedAt: Math.max(startedAt, sinceMs) }),
         });
       }
+
       for (const { facts, state } of cluster.nodes) {
         const key: Key<"node"> = `node/${facts.name}`;
         const { address: _, ...node } = nodes.get(facts.name) ?? { address: "" };
@@ -78,6 +81,7 @@ function processes({ clock, live, nodes, sinceMs }: Sources): Collector<Playgrou
 /** Collects the status of the etcd members. */
 function members({ clock, live, unknown, sinceMs }: Sources): Collector<Playground> {
   const traces = new RaftTraces(live, sinceMs);
+
   return {
     name: "members",
     watchedMs: 20,
@@ -91,6 +95,7 @@ function members({ clock, live, unknown, sinceMs }: Sources): Collector<Playgrou
           if (before) live.set(key, { ...before, role: "unreachable" });
           continue;
         }
+
         traces.report(name, running.replica.traceAfter(traces.position(name)));
         const { id, role: kind, term, lastIndex: last, committed, applied } = node.status();
         const role: MemberEntry["role"] = kind === "pre-candidate" ? "follower" : kind;
@@ -109,6 +114,7 @@ function members({ clock, live, unknown, sinceMs }: Sources): Collector<Playgrou
         if (before && before.role !== role)
           live.report({ type: "role-changed", at: clock.now(), member: key, role, term });
       }
+
       if ([...cluster.members.values()].some(({ running, isPaused }) => running && !isPaused))
         unknown.delete("etcd");
       else unknown.add("etcd");
@@ -159,6 +165,7 @@ function usage({ nodes }: Sources): Collector<Playground> {
 /** Collects the request rate of each API server. */
 function traffic({ clock, live }: Sources): Collector<Playground> {
   const before = new Map<string, { reads: number; writes: number; errors: number; atMs: number }>();
+
   return {
     name: "traffic",
     watchedMs: 1000,
@@ -172,6 +179,7 @@ function traffic({ clock, live }: Sources): Collector<Playground> {
         const last = before.get(node);
         before.set(node, counts);
         if (!last || counts.reads < last.reads) continue;
+
         const rate = (what: "reads" | "writes" | "errors") =>
           Math.round(((counts[what] - last[what]) * 1000) / (counts.atMs - last.atMs));
         live.set(`traffic/${node}`, {

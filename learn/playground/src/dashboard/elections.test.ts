@@ -27,9 +27,11 @@ async function startMembers(seed: number, fastFailover = false) {
     fastFailover,
   } as const;
   const members = NAMES.map((name) => new SimMember(simulator, network, { ...options, name }));
+
   const live = new LiveTable(() => {});
   const traces = new RaftTraces(live, 0);
   const events: ClusterEvent[] = [];
+
   const pass = async (durationMs: number) => {
     for (let passedMs = 0; passedMs < durationMs; passedMs += POLL_INTERVAL_MS) {
       await simulator.run(POLL_INTERVAL_MS, () => {});
@@ -38,9 +40,11 @@ async function startMembers(seed: number, fastFailover = false) {
       events.push(...(live.take(0)?.events ?? []));
     }
   };
+
   const leader = () =>
     members.find(({ running }) => running?.replica.isLeader) ??
     assert.fail(`seed ${seed}: no leader`);
+
   const kill = (member: SimMember) => {
     events.push({
       type: "acted",
@@ -50,6 +54,7 @@ async function startMembers(seed: number, fastFailover = false) {
     });
     member.stop("killed", false);
   };
+
   const lastElection = () => {
     const election = findElections(events).at(-1) ?? assert.fail(`seed ${seed}: no election`);
     assert.deepEqual(
@@ -59,6 +64,7 @@ async function startMembers(seed: number, fastFailover = false) {
     );
     return { election, steps: electionSteps(election, events) };
   };
+
   for (const member of members) member.start();
   await pass(3000);
   return { network, members, events, pass, leader, kill, lastElection };

@@ -30,18 +30,21 @@ export function routeHandlers(
 ): Record<string, RouteHandler> {
   const { clock, cluster, faults, observation, spec } = playground;
   const { live, recording } = observation;
+
   const nodeOf = (text: string) => {
     const target = findTarget(cluster, live, text);
     const node = target.kind === "node" && cluster.node(target.name);
     if (!node) throw needsRealCluster("Stopping a single component");
     return node;
   };
+
   const api = apiServerOver(playground.http, playground.token);
   const emptyList = async () => [];
   const noSave = async () => "";
   const unsupported = (what: string) => async () => {
     throw needsRealCluster(what);
   };
+
   return {
     ...recordingRoutes({ clock, live, recording, save: noSave, cluster: () => spec.name }),
     ...commandRoutes(

@@ -16,6 +16,7 @@ export function httpTransport(
   server: () => RunningServer | undefined,
 ): HttpTransport & Required<Connection> {
   const httpHandlers = new WeakMap<RunningServer, HttpHandler>();
+
   const httpHandlerOf = (item: RunningServer): HttpHandler => {
     const { clock, random, log } = item.process;
     const httpHandler =
@@ -24,11 +25,13 @@ export function httpTransport(
     httpHandlers.set(item, httpHandler);
     return httpHandler;
   };
+
   return {
     request: (request) =>
       new Promise((resolve, reject) => {
         const item = server();
         if (!item) return reject(new Error("no API server is running"));
+
         const incoming = new FakeRequest(request);
         const response = new FakeResponse(resolve);
         request.signal?.addEventListener("abort", () => {
@@ -48,6 +51,7 @@ export function httpTransport(
       new Promise<Channel>((resolve, reject) => {
         const item = server();
         if (!item) return reject(new Error("no API server is running"));
+
         const upgradeHeaders = {
           upgrade: "websocket",
           "sec-websocket-protocol": protocols.join(", "),
@@ -58,6 +62,7 @@ export function httpTransport(
           headers: { ...headers, ...upgradeHeaders },
         });
         const socket = new FakeSocket(protocols, resolve, reject);
+
         item.process.enter(() => {
           // As above. Only the simulated kubelet client uses the socket itself.
           void httpHandlerOf(item).upgrade(

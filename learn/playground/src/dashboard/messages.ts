@@ -35,6 +35,7 @@ export function serve(
   const emit = (id: number, event: string, text = "") => {
     for (const item of open.get(id) ?? []) if (item.event === event) item.listener(text);
   };
+
   return (message) => {
     const { id } = message as { id: number };
     if (message.kind === "request")
@@ -51,6 +52,7 @@ export function serve(
       const [path = "", query] = message.path.split("?");
       const accept = sockets[path];
       if (!accept) return post({ kind: "closed", id });
+
       const listeners: { event: string; listener: (text: string) => void }[] = [];
       open.set(id, listeners);
       const socket: DashboardSocket = {
@@ -68,6 +70,7 @@ async function handleRequest(
 ): Promise<Omit<Extract<FromWorker, { kind: "answer" }>, "kind" | "id">> {
   const [path = "", query] = target.split("?");
   const [first, ...rest] = path.split("/");
+
   try {
     const handler = handlers[`${method} ${first}`];
     if (!handler) throw new NotFoundError(`there is no ${method} /${path}`);
@@ -76,6 +79,7 @@ async function handleRequest(
       body === undefined ? undefined : JSON.parse(body),
       decodeURIComponent(rest.join("/")),
     );
+
     if (typeof found === "string")
       return { status: 200, headers: contentType("text/plain"), text: found };
     if (found instanceof HtmlPage)

@@ -55,6 +55,7 @@ test("a scenario injects its faults, and a link made from the resulting state re
   await send(first, "POST apply", { text: DEPLOYMENT });
   await until("the fault is active", first, () => entries(first, "fault").size === 1);
   await until("three pods run", first, () => runningPods(first) === 3);
+
   const scenario = await readScenario(await send(first, "POST scenario", { question: "Why?" }));
   assert.equal(scenario.question, "Why?");
   assert.deepEqual(scenario.steps, ["cut worker1 worker2", "stop cp3"]);
@@ -62,6 +63,7 @@ test("a scenario injects its faults, and a link made from the resulting state re
     scenario.objects!.map(({ kind, metadata }) => `${kind}/${metadata.name}`),
     ["Namespace/shop", "Deployment/web"],
   );
+
   const second = open(scenario);
   await until(
     "the same faults are active",

@@ -21,6 +21,7 @@ function setUp() {
   const playground = new Playground(simulator);
   const handlers = new Map<number, (response: Extract<FromWorker, { kind: "answer" }>) => void>();
   let screen = "";
+
   const sockets: Parameters<typeof serve>[0]["sockets"] = {
     stream: (socket) => streamTo(socket, playground.observation, async () => {}),
     terminal: (socket, query) =>
@@ -30,20 +31,24 @@ function setUp() {
     if (message.kind === "answer") handlers.get(message.id)!(message);
     else if (message.kind === "text" && message.id === TERMINAL) screen += message.text;
   });
+
   /** Types into a terminal, and waits until it shows something. */
   const type = async (text: string, shown: RegExp) => {
     screen = "";
     receive({ kind: "typed", id: TERMINAL, text });
     await until(`${text} shows ${shown}`, () => shown.test(screen));
   };
+
   receive({ kind: "open", id: 0, path: "stream" });
   playground.start();
+
   const until = async (what: string, condition: () => boolean, limitMs = 30_000) => {
     for (let waitedMs = 0; !condition(); waitedMs += STEP_MS) {
       assert.ok(waitedMs < limitMs, `${what}: not after ${limitMs} ms`);
       await simulator.run(STEP_MS, () => {});
     }
   };
+
   const request = async (method: string, path: string, body?: unknown) => {
     let response: Extract<FromWorker, { kind: "answer" }> | undefined;
     const request: ToWorker = {
@@ -64,10 +69,12 @@ function setUp() {
           : response!.text,
     };
   };
+
   const entries = <T extends Parameters<typeof listEntries>[1]>(type: T) =>
     [...listEntries(playground.observation.live.table, type)].map(([, entry]) => entry);
   const ready = () =>
     until("all nodes are ready", () => entries("node").filter((node) => node.ready).length === 6);
+
   return {
     playground,
     until,

@@ -94,6 +94,7 @@ export class Playground implements AnyCluster {
     this.lab = () => saved?.lab;
     this.files = new MemoryFiles(saved?.recording);
     this.home = saved ? new FileTree(loadDirectory(saved.home)) : hostFiles(this.token);
+
     this.cluster = new BrowserCluster(
       {
         simulator,
@@ -107,6 +108,7 @@ export class Playground implements AnyCluster {
       },
       size,
     );
+
     // The observer runs outside the nodes, so faults never affect it.
     const process = new SimProcess({
       simulator,
@@ -122,18 +124,21 @@ export class Playground implements AnyCluster {
       log: silentLogger,
     };
     this.clock = clock;
+
     const { servers, members } = this.cluster;
     const controlPlanes = [...members.keys()];
     this.client = connectFromOutside(process, { user: USER, servers }, (index) => {
       const node = controlPlanes[index];
       return node !== undefined && this.isUsable(node);
     });
+
     const isLocked = () => this.drill !== undefined && this.drill.phase !== "finished";
     this.observation = new Observer(
       { ...deps, files: this.files.of, pace, isLocked },
       MAX_RECORDING_BYTES,
     );
     const { live } = this.observation;
+
     this.faults = {
       leases: new FaultLeases({
         ...deps,
@@ -184,6 +189,7 @@ export class Playground implements AnyCluster {
    */
   private serving(node: string, server: RunningServer): void {
     const { live } = this.observation;
+
     const handle: RunningServer["handle"] = async (call) => {
       const startedAt = this.clock.now();
       let code = 500;
@@ -200,6 +206,7 @@ export class Playground implements AnyCluster {
         throw error;
       } finally {
         const { verb, resource, subresource, namespace } = call.info;
+
         const at = this.clock.now();
         if (WRITES.has(verb)) {
           this.userActions++;
@@ -220,6 +227,7 @@ export class Playground implements AnyCluster {
         }
       }
     };
+
     this.servers.set(node, { ...server, handle });
   }
 }

@@ -37,6 +37,7 @@ export function startServiceProxy({ pods, nodes }: BrowserCluster, api: ApiClien
         404,
         `The playground has no Ingress controller. Services are at http://NAME.NAMESPACE.svc.localhost:${SERVICES_PORT}/`,
       );
+
     const { namespace, name, portOrPod } = target;
     const service = await api.get(Services, name, { namespace });
     const ports = tcpPorts(service);
@@ -45,6 +46,7 @@ export function startServiceProxy({ pods, nodes }: BrowserCluster, api: ApiClien
     const address = service.spec?.clusterIP;
     if (!port || !address || address === "None")
       return failure(502, `Service ${namespace}/${name} has no cluster IP or no such TCP port`);
+
     const node = nodes.findLast(({ state }) => state === "running")?.facts;
     if (!node) return failure(502, "No node is running");
     return pods.reach(
@@ -57,6 +59,7 @@ export function startServiceProxy({ pods, nodes }: BrowserCluster, api: ApiClien
       },
     );
   };
+
   pods.listen(OUTSIDE, SERVICES_PORT, {
     http: (request) =>
       forward(request).catch((error: unknown) => {

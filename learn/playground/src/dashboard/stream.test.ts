@@ -22,6 +22,7 @@ test("a slow dashboard gets fewer frames, but misses no changes", async () => {
   const pauses: (() => void)[] = [];
   let emit: (frame: Frame) => void = () => {};
   let isSubscribed = true;
+
   streamTo(
     {
       send: (text) => void frames.push(JSON.parse(text)),
@@ -41,6 +42,7 @@ test("a slow dashboard gets fewer frames, but misses no changes", async () => {
     },
     () => new Promise((resolve) => void pauses.push(resolve)),
   );
+
   const hasRead = async () => {
     listeners.get("read")!();
     await flush();
@@ -49,7 +51,9 @@ test("a slow dashboard gets fewer frames, but misses no changes", async () => {
     for (const end of pauses.splice(0)) end();
     await flush();
   };
+
   assert.equal(frames.length, 1);
+
   emit(change(50, "dead"));
   await timeHasPassed();
   emit(change(100, "running"));
@@ -59,12 +63,14 @@ test("a slow dashboard gets fewer frames, but misses no changes", async () => {
     frames[1]!.events.map(({ at }) => at),
     [50, 100],
   );
+
   emit({ at: 150, entries: { "node/worker2": null }, events: [] });
   await hasRead();
   assert.equal(frames.length, 2, "the page gets time to draw");
   await timeHasPassed();
   const table = frames.reduce(applyFrame, new Map());
   assert.deepEqual([...table], [["node/worker1", node("running")]]);
+
   listeners.get("close")!();
   assert.equal(isSubscribed, false);
 });

@@ -20,6 +20,7 @@ export function openTerminal(
     show(
       "This node is simulated, so you can't log in. On your own computer, `npm start` starts real nodes.\r\n\r\n",
     );
+
   let columns = Number(query.get("columns"));
   const isBarePod = (name: string) =>
     !!live.get(`pod/default/${name}`) && !live.get(`workload/default/Deployment/${name}`);
@@ -34,6 +35,7 @@ export function openTerminal(
     columns: () => columns || DEFAULT_COLUMNS,
     hint: (words) => hintFor(words, isBarePod),
   });
+
   socket.on("typed", (text) => {
     if (text.includes("\r")) playground.userActions++;
     terminal.type(text);

@@ -43,6 +43,7 @@ export function indexedDbStorage(factory: DatabaseFactory, database: string): Ke
   const opening = factory.open(database, 1);
   opening.onupgradeneeded = () => opening.result.createObjectStore(database);
   const opened = resultOf(opening);
+
   const inStore = async <T>(fallback: T, use: (store: ObjectStore) => Promise<T>): Promise<T> => {
     try {
       return await use((await opened).transaction(database, "readwrite").objectStore(database));
@@ -52,6 +53,7 @@ export function indexedDbStorage(factory: DatabaseFactory, database: string): Ke
       return fallback;
     }
   };
+
   return {
     readAll: () =>
       inStore(new Map<string, string>(), async (store) => {

@@ -34,6 +34,7 @@ function openLabs({ playground }: Opened, byte: number) {
     storage: NO_STORAGE,
     randomKey: () => new Uint8Array(32).fill(byte),
   });
+
   const socket = {
     bufferedAmount: 0,
     send(text: string) {
@@ -45,6 +46,7 @@ function openLabs({ playground }: Opened, byte: number) {
     },
   };
   void serveLabs(opened(), socket, "en");
+
   return {
     send: (command: LabCommand) => receive(JSON.stringify(command)),
     /** The lab in progress, once this many steps are done. */

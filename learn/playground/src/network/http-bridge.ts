@@ -18,11 +18,13 @@ export function apiServerBridge(
         signal: closed.signal,
         ...(body !== "" && { body: Buffer.from(body) }),
       });
+
       const read = async (write: (text: string) => void) => {
         const decoder = new TextDecoder();
         for await (const chunk of response.body) write(decoder.decode(chunk, { stream: true }));
       };
       const head = { status: response.status, headers: joinedHeaders(response.headers) };
+
       if (response.status === 200 && STREAMING.test(path))
         return {
           ...head,
@@ -32,6 +34,7 @@ export function apiServerBridge(
             return read(write);
           },
         };
+
       let text = "";
       await read((more) => (text += more));
       return { ...head, body: text };

@@ -122,9 +122,11 @@ export class PodNetwork {
       this.services.endpointOf(client, destination, port) ?? `${destination}:${port}`;
     const found = this.servers.get(endpoint);
     const pod = found?.pod ?? this.endpoints.get(beforeFirst(endpoint, ":"));
+
     if (endpoint !== "none" && !pod) return this.failLater("No route to host");
     if (endpoint !== "none" && !this.services.allows(client, endpoint))
       return this.failLater("Connection timed out");
+
     return new Promise<T>((resolve, reject) => {
       const lost = () => reject(new NetworkError("Connection timed out"));
       const to = podsUrl(pod?.node ?? client.node);
@@ -136,6 +138,7 @@ export class PodNetwork {
         pod?.enter ?? runInline,
       );
       const refuse = () => reject(new NetworkError("Connection refused"));
+
       wire.toServer(async () => {
         if (!found || this.servers.get(endpoint) !== found) return wire.toClient(refuse);
         try {

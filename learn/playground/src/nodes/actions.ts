@@ -34,30 +34,35 @@ export async function act(
   const atMs = clock.now();
   const note = (targets: Key[]) =>
     live.report({ type: "acted", at: atMs, action: NAMES[action].now, targets });
+
   if (text.startsWith("pod/")) {
     const pod = text as Key<"pod">;
     const message = await actOnPod(deps, action, pod);
     note([pod]);
     return { components: [], message, atMs };
   }
+
   const target = findTarget(cluster, live, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   if (target.kind === "node") {
     note([`node/${target.name}`]);
     return { components: [], message: actOnNode(cluster.node(target.name)!, action), atMs };
   }
+
   const { components } = target;
   const processes = components.flatMap(({ node, component }) =>
     listComponents(cluster).filter((one) => one.node === node && one.component === component),
   );
   const dead = components.find(({ state }) => state === "exited");
   if (dead) throw new UsageError(`${dead.name} is not running; retry`);
+
   note(components.map(({ node, component }): Key => `process/${node}/${component}`));
   for (const process of processes) {
     if (action === LifecycleAction.PAUSE) process.pause();
     else if (action === LifecycleAction.RESUME) process.resume();
     else process.kill();
   }
+
   const listed = components.map(({ name, pid }) => `${name} (pid ${pid})`).join(", ");
   return {
     components: components.map((one) => ({ ...one, leader: false })),

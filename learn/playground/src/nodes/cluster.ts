@@ -156,6 +156,7 @@ export class BrowserCluster {
     this.saved = saved;
     this.failover = failover;
     this.network = new SimNetwork(simulator);
+
     const facts = [
       ...named("cp", "control-plane", controlPlanes, 11),
       ...named("worker", "worker", workers, 21),
@@ -167,12 +168,14 @@ export class BrowserCluster {
     this.serviceNetwork = services;
     this.pods = new PodNetwork(this.network, services);
     this.services = new Supervisor(simulator, this.network, "services", services.program);
+
     this.nodes = facts.map(
       (one, at) =>
         new SimulatedNode(one, simulator, this.pods, `10.244.${at}`, (name, client) =>
           services.lookUp(name, client),
         ),
     );
+
     const controlPlaneNodes = this.nodes.filter(({ facts: { role } }) => role === "control-plane");
     this.addEtcd(controlPlaneNodes);
     for (const [at, node] of controlPlaneNodes.entries()) this.addControlPlane(node, at, serving);
@@ -275,6 +278,7 @@ export class BrowserCluster {
     const nodes = this.nodes.map(({ facts }) => facts.name);
     const onViolation = (what: string) => this.simulator.note(`kube-apiserver-${name}`, what);
     const started = (server: RunningServer) => serving(name, server);
+
     this.add(
       node,
       "kube-apiserver",
@@ -291,6 +295,7 @@ export class BrowserCluster {
         failover: this.failover,
       }),
     );
+
     this.add(
       node,
       "kube-controller-manager",
@@ -301,6 +306,7 @@ export class BrowserCluster {
         this.failover,
       ),
     );
+
     this.add(
       node,
       "kube-scheduler",
@@ -323,6 +329,7 @@ export class BrowserCluster {
       nodeStatusFrequencyMs: flagValue(this.failover, "kubelet", "node-status-update-frequency"),
       leaseDurationSeconds: flagValue(this.failover, "kubelet", "node-lease-duration-seconds"),
     };
+
     const listens = (port: KubeletServer) => void this.kubelets.set(address, port);
     const programs = { containers, network: this.pods, listens };
     const member = this.members.get(name);
@@ -336,6 +343,7 @@ export class BrowserCluster {
         etcdUrl: member.url,
         apiServer: restApi,
       });
+
     this.add(
       node,
       "kubelet",

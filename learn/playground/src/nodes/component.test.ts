@@ -21,9 +21,11 @@ for (const seed of [3, 10, 13]) {
     const processes = members.map((member) => etcdComponent(member.name, member, simulator));
     const leader = () =>
       members.findIndex((member) => member.running && member.node?.status().leader === member.id);
+
     await simulator.run(3 * POLL_INTERVAL_MS - 0.01, () => {});
     const killed = leader();
     assert.notEqual(killed, -1);
+
     processes[killed]!.kill();
     await simulator.run(2000, () => {});
     assert.ok(
@@ -31,6 +33,7 @@ for (const seed of [3, 10, 13]) {
       "another member leads before the killed one restarts",
     );
     assert.equal(processes[killed]!.state, "exited");
+
     await simulator.run(3000, () => {});
     assert.deepEqual([processes[killed]!.state, processes[killed]!.starts], ["running", 2]);
     assert.ok(

@@ -58,16 +58,19 @@ export function etcdComponent(
   let isOn = true;
   let starts = 0;
   let restartAtMs = 0;
+
   const start = () => {
     if (!isOn || member.kind !== "down") return;
     starts++;
     member.start();
   };
+
   const poll = () => {
     if (simulator.nowMs >= restartAtMs) start();
     simulator.after(POLL_INTERVAL_MS, poll);
   };
   simulator.after(0, poll);
+
   return {
     node,
     component: "etcd",

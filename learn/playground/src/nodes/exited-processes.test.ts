@@ -19,11 +19,13 @@ test("exited processes leak no memory", async () => {
   });
   const { cluster } = playground;
   await simulator.run(5000, () => {});
+
   const exited = new Map<string, WeakRef<object>>();
   for (const [node, member] of cluster.members) {
     exited.set(`etcd on ${node}`, new WeakRef(member.running!));
     exited.set(`API server on ${node}`, new WeakRef(playground.servers.get(node)!.process));
   }
+
   // One at a time, so that each has been connected to processes that exited before it.
   for (const node of cluster.nodes)
     for (const process of node.components) {
@@ -31,6 +33,7 @@ test("exited processes leak no memory", async () => {
       await simulator.run(1000, () => {});
     }
   await simulator.run(CLEANUP_MS, () => {});
+
   collectGarbage();
   assert.deepEqual(
     [...exited].filter(([, process]) => process.deref()).map(([name]) => name),

@@ -38,6 +38,7 @@ function processFault(
   if (target.kind === "unknown") throw new UsageError(target.why);
   const isPause = state === ProcessFault_State.PAUSED;
   const hits = new Set<string>();
+
   if (target.kind === "node") {
     const node = cluster.node(target.name)!;
     return {
@@ -54,6 +55,7 @@ function processFault(
       },
     };
   }
+
   const targetNames = new Set(target.components.map(({ name }) => name));
   const processes = listComponents(cluster).filter(({ component, node }) =>
     targetNames.has(`${component}-${node}`),

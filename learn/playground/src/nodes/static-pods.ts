@@ -68,6 +68,7 @@ export function controlPlanePods({
     "kube-controller-manager": { port: 10_257, requests: { cpu: "200m" }, path: "/healthz" },
     "kube-scheduler": { port: 10_259, requests: { cpu: "100m" }, path: "/healthz" },
   };
+
   const nowMs = () => simulator.epochMs + simulator.nowMs;
   let lastExitMs = Number.NEGATIVE_INFINITY;
   const manifests = new Map<string, string>();
@@ -75,6 +76,7 @@ export function controlPlanePods({
     const name = component.component;
     const pod = pods[name];
     if (!pod) continue;
+
     const { port, requests, path, tools = [] } = pod;
     const program = standIn(simulator, component, pod, () => (lastExitMs = nowMs()));
     const image = `flotilla/${name}:${TAG}`;
@@ -86,6 +88,7 @@ export function controlPlanePods({
       programs: [program, ...tools],
       isBare: true,
     });
+
     const readiness = {
       httpGet: { host: address, port, path, scheme: "HTTPS" },
       periodSeconds: 5,
@@ -98,6 +101,7 @@ export function controlPlanePods({
       staticPodManifest({ component: name, args: [], readsFiles: false, requests, probes }, image),
     );
   }
+
   return {
     async manifests() {
       await simulator.sleep(Math.max(0, MANIFESTS_AT_MS - simulator.nowMs));
@@ -117,16 +121,19 @@ function standIn(
   /** Earlier lines are in the logs of earlier containers. */
   let loggedUntilMs = 0;
   const isRunning = () => component.state !== "exited";
+
   // A paused process accepts connections, but doesn't respond.
   const healthz: Server = {
     http: () =>
       component.state === "running" ? { status: 200, body: "ok" } : new Promise(() => {}),
   };
+
   return {
     names: [component.component],
     async run(process, api) {
       api.listen(process, port, server ?? healthz);
       while (!isRunning()) await process.sleep(POLL_INTERVAL_MS);
+
       const log = (text: string) => process.errors.write(`${text}\n`);
       for (const { at, text } of simulator.linesOf(logName)) if (at > loggedUntilMs) log(text);
       process.onExit(simulator.follow(logName, log));
@@ -134,6 +141,7 @@ function standIn(
         loggedUntilMs = process.system.clock.now();
         onExit();
       });
+
       process.traps.set("TERM", () => component.kill());
       const { starts } = component;
       while (isRunning() && component.starts === starts) await process.sleep(POLL_INTERVAL_MS);

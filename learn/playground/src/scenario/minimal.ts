@@ -27,6 +27,7 @@ export function minimal(object: KubeObject): KubeObject {
     metadata,
     ...rest
   } = cloneJson(object) as KubeObject & { status?: unknown };
+
   const { name, namespace, labels, annotations } = metadata;
   const userAnnotations = Object.entries(annotations ?? {}).filter(
     ([key]) => !ANNOTATIONS.test(key),
@@ -43,6 +44,7 @@ export function minimal(object: KubeObject): KubeObject {
     ...rest,
   } as KubeObject;
   withoutAssigned(manifest);
+
   const [version, group = ""] = apiVersion!.split("/").reverse();
   const definition = definitions.findKind(group, version!, kind!);
   if (definition) withoutDefaults(manifest, definition.defaults);

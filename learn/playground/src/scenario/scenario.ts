@@ -48,6 +48,7 @@ export async function readScenario(text: string): Promise<Scenario> {
       { cause: error },
     );
   }
+
   if (typeof found !== "object" || found === null)
     throw new UsageError(
       "a scenario must be an object with fields such as question, objects and steps",

@@ -40,6 +40,7 @@ test("slices and copies behave as in Node", () => {
     const copy = Kind.from(part);
     copy[0] = 1;
     const joined = Kind.concat([part, new Uint8Array([9, 8]), copy], 10);
+
     const numbers = [
       bytes.readUInt32BE(0),
       bytes.readUIntBE(1, 6),
@@ -56,6 +57,7 @@ test("slices and copies behave as in Node", () => {
       Kind.isBuffer(part),
       Kind.isBuffer(joined),
     ];
+
     return [
       [...bytes],
       [...part],
@@ -67,6 +69,7 @@ test("slices and copies behave as in Node", () => {
       JSON.stringify(part),
     ];
   };
+
   assert.deepEqual(run(Bytes), run(Buffer));
 });
 

@@ -373,6 +373,7 @@ export async function followTutorial(steps: readonly Step[], user: TutorialUser)
           await user.waitUntil(describe, hasExited);
           break;
         }
+
         await user.waitUntil(describe, hasExited);
         if (shows.test(command.output) && (command.code !== 0) === fails) break;
         assert.ok(mode === "repeat" && attempt < MAX_ATTEMPTS, describe());

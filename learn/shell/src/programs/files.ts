@@ -33,6 +33,7 @@ const ls: Program = {
   run(process) {
     const { given, rest } = parseOptions(process, "1alAdhR");
     const { files } = process.system;
+
     const show = (name: string, entry: File | Directory) => {
       const isDirectory = entry instanceof Directory;
       const size = isDirectory ? 4096 : Buffer.byteLength(entry.text);
@@ -47,6 +48,7 @@ const ls: Program = {
           : `${name}\n`,
       );
     };
+
     const names = rest.length === 0 ? ["."] : rest;
     return each(process, names, (name, path) => {
       const found = files.find(path);
@@ -142,6 +144,7 @@ const find: Program = {
       if (test !== "-type" && test !== "-name") throw new UsageError(`unrecognized: ${test}`);
       tests.set(test, process.args[at + 1] ?? "");
     }
+
     const name = compileGlob(tests.get("-name") ?? "*");
     const walk = (shown: string, entry: File | Directory) => {
       const isDirectory = entry instanceof Directory;
@@ -152,6 +155,7 @@ const find: Program = {
         for (const [name, inner] of entry.entries)
           walk(`${shown.replace(/\/$/, "")}/${name}`, inner);
     };
+
     return each(process, names.length === 0 ? ["."] : names, (name, path) => {
       const found = process.system.files.find(path);
       if (!found) throw missing(name);

@@ -27,6 +27,7 @@ export function kubectlProgram({
   serve,
 }: KubectlDeps): Program {
   const cache = new Map<string, unknown>();
+
   return {
     names: ["kubectl", "k"],
     run(process) {
@@ -85,6 +86,7 @@ async function* keysOf({ input }: Process): AsyncGenerator<Uint8Array> {
 
 function filesOf(process: Process): Files {
   const { files } = process.system;
+
   return {
     async read(name) {
       try {

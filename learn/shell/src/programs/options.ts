@@ -23,12 +23,14 @@ export function parseOptions({ args }: Pick<Process, "args">, known: string): Op
   const values: [letter: string, value: string][] = [];
   const all = (letter: string) => values.filter(([of]) => of === letter).map(([, value]) => value);
   const rest: string[] = [];
+
   for (let at = 0, arg = args[0]; arg !== undefined; arg = args[++at]) {
     if (arg === "--") return { given, all, rest: [...rest, ...args.slice(at + 1)] };
     if (!/^-./.test(arg)) {
       rest.push(arg);
       continue;
     }
+
     for (let letters = arg.slice(1); letters !== ""; ) {
       const letter = letters.charAt(0);
       const index = known.indexOf(letter);
@@ -38,6 +40,7 @@ export function parseOptions({ args }: Pick<Process, "args">, known: string): Op
         given.set(letter, "");
         continue;
       }
+
       const value = letters === "" ? args[++at] : letters;
       if (value === undefined) throw new UsageError(`option requires an argument: ${letter}`);
       given.set(letter, value);
@@ -45,5 +48,6 @@ export function parseOptions({ args }: Pick<Process, "args">, known: string): Op
       letters = "";
     }
   }
+
   return { given, all, rest };
 }

@@ -26,17 +26,20 @@ interface Substitution {
 function editsOf(script: string, extended: boolean): Edit[] {
   const edits: Edit[] = [];
   let rest = script;
+
   const take = (pattern: RegExp): string[] | undefined => {
     const found = pattern.exec(rest);
     if (!found) return undefined;
     rest = rest.slice(found[0].length);
     return found;
   };
+
   const address = (): Address | undefined => {
     const [, number, pattern] = take(/^(?:(\d+|\$)|\/((?:\\.|[^/\\])*)\/)/) ?? [];
     if (pattern !== undefined) return parsePattern(pattern, extended);
     return number === undefined || number === "$" ? (number as "$" | undefined) : Number(number);
   };
+
   while (take(/^[\s;]+/) || rest !== "") {
     if (rest === "") break;
     const from = address();
@@ -45,11 +48,13 @@ function editsOf(script: string, extended: boolean): Edit[] {
     const [, kind] = take(/^\s*([sdpq])/) ?? [];
     if (kind !== "s" && kind !== "d" && kind !== "p" && kind !== "q")
       throw new UsageError(`unsupported command ${rest[0]}`);
+
     const edit = { from, to, isInverted };
     if (kind !== "s") {
       edits.push({ ...edit, kind });
       continue;
     }
+
     const delimiter = rest.charAt(0);
     if (delimiter === "" || delimiter === "\\") throw new UsageError("unmatched '/'");
     const escaped = delimiter.replace(/\W/g, "\\$&");
@@ -58,6 +63,7 @@ function editsOf(script: string, extended: boolean): Edit[] {
       take(new RegExp(`^${escaped}${part}${part}([gpI]*)`)) ?? [];
     if (pattern === undefined || replacement === undefined || flags === undefined)
       throw new UsageError("unmatched '/'");
+
     const options = `${flags.includes("g") ? "g" : ""}${flags.includes("I") ? "i" : ""}`;
     const plain = pattern.replaceAll(`\\${delimiter}`, () => delimiter);
     edits.push({
@@ -68,6 +74,7 @@ function editsOf(script: string, extended: boolean): Edit[] {
       prints: flags.includes("p"),
     });
   }
+
   return edits;
 }
 
@@ -87,10 +94,12 @@ function edited(text: string, edits: readonly Edit[], isQuiet: boolean): string 
   const lines = text === "" ? [] : text.replace(/\n$/, "").split("\n");
   const inside = new Set<Edit>();
   let output = "";
+
   for (const [at, original] of lines.entries()) {
     let line = original;
     let isDeleted = false;
     let isLast = false;
+
     for (const edit of edits) {
       const { from, to, kind } = edit;
       const isEnd = at === lines.length - 1;
@@ -104,15 +113,18 @@ function edited(text: string, edits: readonly Edit[], isQuiet: boolean): string 
       }
       if (edit.isInverted) applies = !applies;
       if (!applies) continue;
+
       if (kind === "d") isDeleted = true;
       if (isDeleted) break;
       if (kind === "q") isLast = true;
       if (kind === "p") output += `${line}\n`;
       if (kind !== "s") continue;
+
       const isFound = line.search(edit.pattern) >= 0;
       line = replaced(line, edit);
       if (isFound && edit.prints) output += `${line}\n`;
     }
+
     if (!isDeleted && !isQuiet) output += `${line}\n`;
     if (isLast) break;
   }

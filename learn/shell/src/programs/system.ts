@@ -88,6 +88,7 @@ const date: Program = {
   run(process) {
     const { given, rest } = parseOptions(process, "uIR");
     const now = new Date(process.system.clock.now());
+
     const named = (part: "weekday" | "month", length: "short" | "long") =>
       now.toLocaleString("en", { [part]: length, timeZone: "UTC" });
     const two = (number: number) => String(number).padStart(2, "0");
@@ -111,6 +112,7 @@ const date: Program = {
       z: () => "+0000",
       "%": () => "%",
     };
+
     const standard = given.has("I") ? "+%F" : "+%a %b %e %T %Z %Y";
     const format = rest.find((word) => word.startsWith("+")) ?? standard;
     process.output.write(

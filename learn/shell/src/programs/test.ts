@@ -16,6 +16,7 @@ const COMPARE: Record<string, (a: string, b: string) => boolean> = {
 
 function check(process: Process, operator: string, value: string): boolean {
   const found = () => process.system.files.find(process.path(value));
+
   switch (operator) {
     case "-n":
       return value !== "";
@@ -47,6 +48,7 @@ export const test: Program = {
   run(process) {
     const words = [...process.args];
     if (process.words[0] === "[" && words.pop() !== "]") throw new UsageError("missing ]");
+
     const parseUnary = (): boolean => {
       if (words[0] === "!" && words.length > 1) {
         words.shift();
@@ -58,6 +60,7 @@ export const test: Program = {
         words.shift();
         return result;
       }
+
       const compare = COMPARE[words[1] ?? ""];
       const [first = "", second = "", third = ""] = words;
       if (compare) {
@@ -70,6 +73,7 @@ export const test: Program = {
       }
       return (words.shift() ?? "") !== "";
     };
+
     const parseAnd = (): boolean => {
       let result = parseUnary();
       while (words[0] === "-a") {
@@ -78,6 +82,7 @@ export const test: Program = {
       }
       return result;
     };
+
     const parseOr = (): boolean => {
       let result = parseAnd();
       while (words[0] === "-o") {
@@ -86,6 +91,7 @@ export const test: Program = {
       }
       return result;
     };
+
     return parseOr() ? 0 : 1;
   },
 };

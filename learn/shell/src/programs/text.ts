@@ -174,6 +174,7 @@ const grep: Program = {
       ? (roots.length > 0 ? roots : ["."]).flatMap((name) => filesBelow(process, name))
       : roots;
     if (first === undefined) throw new UsageError("usage: grep [-EFivcnoqswxlm] PATTERN [FILE]...");
+
     const isFixed = given.has("F") || process.words[0] === "fgrep";
     const isExtended = given.has("E") || process.words[0] === "egrep";
     const sourceOf = (text: string) =>
@@ -186,9 +187,11 @@ const grep: Program = {
         ? `^(?:${inner})$`
         : inner;
     const pattern = new RegExp(source, given.has("i") ? "gi" : "g");
+
     const max = Number(given.get("m") ?? Number.POSITIVE_INFINITY);
     const before = Number(given.get("B") ?? 0);
     const after = Number(given.get("A") ?? 0);
+
     let found = 0;
     for (const name of names.length === 0 ? ["-"] : names) {
       const prefix = (names.length > 1 || given.has("H")) && !given.has("h") ? `${name}:` : "";
@@ -220,6 +223,7 @@ async function search(
   const recent: string[] = [];
   let count = 0;
   let more = 0;
+
   for (let at = 1; count < max || more > 0; at++) {
     const line = file
       ? file.shift()
@@ -227,6 +231,7 @@ async function search(
     if (line === undefined) break;
     const matches = line.match(pattern);
     const isSelected = (matches !== null) !== given.has("v") && count < max;
+
     const show = (text: string) => {
       if (!isQuiet) process.output.write(`${prefix}${given.has("n") ? `${at}:` : ""}${text}\n`);
     };
@@ -241,6 +246,7 @@ async function search(
       show(line);
     } else if (before > 0 && recent.push(line) > before) recent.shift();
   }
+
   if (given.has("c")) process.output.write(`${prefix}${count}\n`);
   return count;
 }

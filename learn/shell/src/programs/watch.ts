@@ -26,6 +26,7 @@ export const watch: Program = {
       (arg, at) => !arg.startsWith("-") && !/^-[dt]*n$/.test(args[at - 1] ?? ""),
     );
     if (commandAt < 0) throw new UsageError("usage: watch [-dt] [-n SECONDS] COMMAND");
+
     const { given } = parseOptions({ args: args.slice(0, commandAt) }, "dtn:");
     const requestedSeconds = Number(given.get("n") ?? 2);
     if (Number.isNaN(requestedSeconds)) throw new UsageError(`invalid number '${given.get("n")}'`);
@@ -34,6 +35,7 @@ export const watch: Program = {
       INTERVAL_SECONDS.max,
     );
     const command = args.slice(commandAt).join(" ");
+
     let previous: string | undefined;
     for (;;) {
       let text = "";
@@ -43,6 +45,7 @@ export const watch: Program = {
           process.child(["sh", "-c", command], { input: Input.of(""), output, errors: output }),
         ),
       );
+
       const time = new Date(system.clock.now()).toISOString().slice(0, 19).replace("T", " ");
       const title = given.has("t")
         ? ""
@@ -52,6 +55,7 @@ export const watch: Program = {
           title +
           (given.has("d") && previous !== undefined ? highlighted(text, previous) : text),
       );
+
       previous = text;
       await process.sleep(intervalSeconds * 1000);
     }

@@ -34,6 +34,7 @@ const OPERATIONS: Record<string, (a: number, b: number) => number | boolean> = {
 export function compute(text: string, value: (name: string) => string | undefined): number {
   const tokens = text.match(/\d+|[A-Za-z_]\w*|\|\||&&|[=!<>]=|\S/g) ?? [];
   let at = 0;
+
   const parseUnary = (): number => {
     const token = tokens[at++];
     if (token === "-") return -parseUnary();
@@ -44,11 +45,13 @@ export function compute(text: string, value: (name: string) => string | undefine
       if (tokens[at++] !== ")") throw new ScriptError("arithmetic syntax error");
       return inner;
     }
+
     if (token === undefined || !/^\w/.test(token)) throw new ScriptError("arithmetic syntax error");
     const number = Number(/^\d/.test(token) ? token : value(token) || 0);
     if (!Number.isInteger(number)) throw new ScriptError("arithmetic syntax error");
     return number;
   };
+
   const parseBinary = (depth: number): number => {
     const operators = LEVELS[depth];
     if (!operators) return parseUnary();
@@ -66,6 +69,7 @@ export function compute(text: string, value: (name: string) => string | undefine
     }
     return left;
   };
+
   if (tokens.length === 0) return 0;
   const result = parseBinary(0);
   if (at < tokens.length) throw new ScriptError("arithmetic syntax error");

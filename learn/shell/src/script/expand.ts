@@ -98,17 +98,20 @@ async function piecesOfPart(part: Part, values: Values): Promise<Piece[]> {
       ...(at > 0 ? (["break"] as const) : []),
       { text, quoted, splits: false },
     ]);
+
   const known = values.get(part.name);
   const { operator, other } = part;
   if (operator === "length") return value(String((known ?? "").length));
   if (/^[#%]/.test(operator))
     return value(trimmed(known ?? "", await expandPattern(other, values), operator));
+
   const isSet = known !== undefined && (!operator.startsWith(":") || known !== "");
   const kind = operator.at(-1);
   // Quotes around the whole expansion also apply to the word after the operator.
   const alternative = quoted ? other.map((each) => ({ ...each, quoted })) : other;
   if (kind === "+") return isSet ? piecesOf(alternative, values) : [];
   if (isSet || kind === undefined) return known === undefined ? [] : value(known);
+
   if (kind === "?")
     throw new ScriptError(
       `${part.name}: ${(await expandOne(other, values)) || "parameter not set"}`,

@@ -29,6 +29,7 @@ export function takeOptions(
 ): { others: string; rest?: readonly string[] } {
   let others = "";
   let at = 0;
+
   for (
     let arg = args[at];
     arg !== undefined && /^[-+]./.test(arg) && arg !== "--";
@@ -41,6 +42,7 @@ export function takeOptions(
         others += letter;
         continue;
       }
+
       const text = letter === "o" ? `o ${args[at++] ?? ""}` : letter;
       const option = OPTIONS.find((one) => text === `o ${one}` || text === LETTERS[one]);
       if (!option) throw new ScriptError(`illegal option ${sign}${text}`);
@@ -48,6 +50,7 @@ export function takeOptions(
       else options.delete(option);
     }
   }
+
   return at < args.length
     ? { others, rest: args.slice(args[at] === "--" ? at + 1 : at) }
     : { others };

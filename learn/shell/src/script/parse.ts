@@ -161,6 +161,7 @@ class Parser {
     if (this.takeWord("{"))
       return { kind: "group", subshell: false, body: this.bodyUntil("}"), redirects };
     if (this.takeWord("if")) return this.condition();
+
     const loop = (["while", "until"] as const).find((word) => this.takeWord(word));
     if (loop) {
       const test = this.bodyUntil("do");
@@ -174,6 +175,7 @@ class Parser {
     }
     if (this.takeWord("for")) return this.forLoop();
     if (this.takeWord("case")) return this.caseOf();
+
     const definition = reader.match(FUNCTION);
     if (definition) {
       this.skipNewlines();
@@ -184,6 +186,7 @@ class Parser {
         redirects,
       };
     }
+
     if (!reader.take("(")) return undefined;
     const body = this.script();
     if (!reader.take(")")) throw this.unexpected();
@@ -270,11 +273,13 @@ class Parser {
     const { reader } = this;
     const found = reader.match(REDIRECT);
     if (found === undefined) return false;
+
     const operator = found.replace(/^\d+/, "");
     const number = found.slice(0, -operator.length);
     this.skipBlanks();
     const target = reader.word();
     if (!target) throw this.unexpected();
+
     const from = number ? Number(number) : operator.startsWith("<") ? 0 : 1;
     if (operator.startsWith("<<")) {
       const end = target.map((part) => (part.kind === "text" ? part.text : "")).join("");

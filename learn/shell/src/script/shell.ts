@@ -193,6 +193,7 @@ export class Shell implements Session, Values {
     isTested: boolean,
   ): Promise<number> {
     if (hasLength(commands, 1)) return this.runCommand(commands[0], streams, isTested);
+
     let { input } = streams;
     let stopWriter = () => {};
     const results: Promise<number>[] = [];
@@ -203,6 +204,7 @@ export class Shell implements Session, Values {
       const stop = new AbortController();
       const stageStreams = { ...streams, input, output };
       const stopBefore = stopWriter;
+
       const result = this.fork(
         stageStreams,
         (shell) => shell.runCommand(command, stageStreams, isTested),
@@ -218,6 +220,7 @@ export class Shell implements Session, Values {
       stopWriter = () => stop.abort();
       input = new Input(pipe);
     }
+
     const codes = await Promise.all(results);
     return (this.options.has("pipefail") && codes.findLast((code) => code !== 0)) || codes.at(-1)!;
   }
@@ -293,6 +296,7 @@ export class Shell implements Session, Values {
 
   private async runPlain(command: Command, streams: Streams, isTested: boolean): Promise<number> {
     this.streams = streams;
+
     switch (command.kind) {
       case "simple":
         return this.runSimple(command, streams, isTested);
@@ -414,6 +418,7 @@ export class Shell implements Session, Values {
     const { system, dir } = this.process;
     const name = words[0]!;
     const program = system.program(name) ?? this.scriptFile(name);
+
     const printHint = () => {
       const hint = system.hint?.(words);
       if (hint !== undefined) streams.errors.write(`hint: ${hint}\n`);
@@ -423,17 +428,20 @@ export class Shell implements Session, Values {
       printHint();
       return NOT_FOUND;
     }
+
     const variables = new Map<string, string>();
     for (const variable of this.exported) {
       const value = this.variables.get(variable);
       if (value !== undefined) variables.set(variable, value);
     }
     for (const [variable, value] of more) variables.set(variable, value);
+
     if (isExec) {
       Object.assign(this.process, { ...streamsOf(streams), words, variables });
       this.process.traps.clear();
       return program.run(this.process);
     }
+
     const child = new Process({ ...streamsOf(streams), system, words, variables, dir });
     const code = await this.runChild(child, true, () => program.run(child));
     if (code !== 0 && !child.signal.aborted) printHint();

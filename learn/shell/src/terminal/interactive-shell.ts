@@ -78,12 +78,14 @@ export class InteractiveShell {
   private async run(text: string): Promise<void> {
     const { shell, show, onExit } = this.options;
     let isAtLineStart = true;
+
     const tracked = (output: Output): Output => ({
       write(more) {
         if (more !== "") isAtLineStart = more.endsWith("\n") || more.endsWith(CLEAR_SCREEN);
         output.write(more);
       },
     });
+
     const foreground = new LineInput(tracked({ write: show }).write, () => shell.interrupt());
     this.foreground = foreground;
     const { process } = shell;
@@ -99,6 +101,7 @@ export class InteractiveShell {
     } finally {
       this.foreground = undefined;
     }
+
     // As in zsh, the prompt gets its own line after output such as that of `-o jsonpath`.
     if (!isAtLineStart) show("\r\n");
     this.begin();

@@ -260,6 +260,7 @@ for (const [name, managedFields, expected] of RESETS) {
         ...(managedFields === undefined ? {} : { managedFields }),
       },
     };
+
     trackManagedFields(deployments, object, old, { manager: "me", nowMs: NOW });
     assert.deepEqual(
       object.metadata.managedFields?.map(({ manager }: any) => manager).sort(),

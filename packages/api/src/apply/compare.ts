@@ -57,6 +57,7 @@ function differ(shape: Shape, before: unknown, after: unknown): Difference {
   if (before === after) return undefined;
   if (before !== undefined && after !== undefined && changesObjectKind(shape, before, after))
     return differInKind(shape, before, after);
+
   const atomic = isAtomic(shape, before ?? after) || isAtomic(shape, after ?? before);
   // Empty lists and objects have no children to compare. But an added or removed object still has
   // the fields that Go serializes as null, and one sent by a client may have fields behind a
@@ -75,6 +76,7 @@ function differ(shape: Shape, before: unknown, after: unknown): Difference {
     const hasUnstored = () => atomic && (hasUnstoredInList(after) || hasSentDisabledFields(after));
     return jsonEqual(before, after) && !hasUnstored() ? undefined : { modified: {} };
   }
+
   const lists = Array.isArray(before) || Array.isArray(after);
   const children = lists
     ? differInItems(shape, before, after)
@@ -122,15 +124,18 @@ class ChildDifferences {
 
 function differInMembers(shape: Shape, before: unknown, after: unknown): Difference {
   const children = new ChildDifferences();
+
   const visit = (name: string) => {
     const member = memberShape(shape, name);
     const difference =
       member && differ(member, getMember(shape, before, name), getMember(shape, after, name));
     if (difference) children.add(`f:${name}`, difference);
   };
+
   if (isObject(after)) for (const name of Object.keys(after)) visit(name);
   for (const name of sentNullBytes(after) ?? [])
     if (isObject(before) && before[name] === "") children.add(`f:${name}`, { modified: {} });
+
   const unused = isObject(after) ? sentDisabledFields(after) : undefined;
   const isSent = (name: string) =>
     isObject(after) && (after[name] !== undefined || unused?.[name] !== undefined);
@@ -145,6 +150,7 @@ function differInMembers(shape: Shape, before: unknown, after: unknown): Differe
         );
     }
   }
+
   // If only one of the objects exists, the fields that are null in it differ, too.
   const only = isObject(before) ? (isObject(after) ? undefined : before) : after;
   if (isObject(only))

@@ -13,6 +13,7 @@ export interface FieldConflict {
 export function conflictError(conflicts: readonly FieldConflict[]): ApiError {
   let count = 0;
   let chars = 0;
+
   const byManager = conflicts
     .map(({ entry, fields }) => {
       const paths: string[] = [];
@@ -27,6 +28,7 @@ export function conflictError(conflicts: readonly FieldConflict[]): ApiError {
     })
     .filter(({ paths }) => paths.length > 0)
     .sort((a, b) => (a.key < b.key ? -1 : 1));
+
   const causes: StatusCause[] = byManager.flatMap(({ managerName, paths }) =>
     paths.map((field) => ({
       reason: "FieldManagerConflict",
@@ -34,6 +36,7 @@ export function conflictError(conflicts: readonly FieldConflict[]): ApiError {
       field,
     })),
   );
+
   const s = count > 1 ? "s" : "";
   const texts = byManager.map(
     ({ managerName, paths }) =>

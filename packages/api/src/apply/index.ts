@@ -128,6 +128,7 @@ export function startApply(
   if (live !== undefined && listManagers(live).length === 0) checkOwnable(def, live, true);
   const configuration = readConfiguration(def, live, tree);
   if (live !== undefined) checkOwnable(def, live);
+
   const shape = kindShape(def);
   const id = managerId(def, "Apply", request.manager, request.subresource);
   const stored = withAtomicNulls(shape, withoutManagers(live ?? emptyObject(def))) as KubeObject;
@@ -136,6 +137,7 @@ export function startApply(
   const last = before.find((entry) => isSame(entry, id));
   const given = within(def, request.subresource, collectFieldPaths(shape, configuration));
   const merged = mergeApplied(shape, stored, configuration) as KubeObject;
+
   return {
     def,
     live,
@@ -164,6 +166,7 @@ export function finishApply(
   const compared = compare(shape, stored, merged);
   const added = withoutUnsetNulls(shape, compared.added, merged);
   const changes = changesWithin(def, request.subresource, { ...compared, added });
+
   const conflicts = inEachVersion(def, conflictsOf, others, changes, otherVersions);
   if (conflicts.length > 0 && !request.force) {
     const allowed =
@@ -174,17 +177,20 @@ export function finishApply(
     });
     if (left.length > 0) throw conflictError(left);
   }
+
   // Reordering a list is a change, even though no field value differs.
   const sameFields = [compared.added, compared.modified, compared.removed].every(isEmptySet);
   const unchanged =
     jsonEqual(stored, merged) ||
     (sameFields &&
       jsonEqual(withoutUnset(def, stored as KubeObject), withoutUnset(def, merged as KubeObject)));
+
   const reject = (problem: string) => notConvertible(def, configuration, problem);
   const result = cloneJson(merged);
   orderRaw(def, result, deeplySorted);
   const { object } = decodeTree(def, result, undefined, { converted: true, reject });
   object.metadata ??= {};
+
   const entries = withManager(
     inEachVersion(def, disown, others, changes, otherVersions),
     id,
@@ -198,6 +204,7 @@ export function finishApply(
     entries.map((entry) => (isSame(entry, id) ? at(entry, time) : entry)),
   );
   if (request.manager === "kubectl") updateLastApplied(object, configuration);
+
   if (request.fieldValidation === "Strict" && duplicates.length > 0) {
     throw apiError(
       "BadRequest",

@@ -46,17 +46,20 @@ const asList = (value: unknown): unknown[] => (Array.isArray(value) ? value : []
 function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[] {
   const liveElements = live.map((item) => itemElement(shape, item));
   const elements = applied.map((item) => itemElement(shape, item));
+
   const first = new Map<string, unknown>();
   const duplicated = new Set<string>();
   for (const [index, element] of liveElements.entries()) {
     if (first.has(element)) duplicated.add(element);
     else first.set(element, live[index]);
   }
+
   const requested = new Set(elements);
   const merged: unknown[] = [];
   const done = new Set<string>();
   const shared = elements.filter((element) => first.has(element));
   let nextShared = 0;
+
   /** Live items with duplicate keys can't be merged, so the applied item replaces them all. */
   const take = (element: string, index: number) => {
     done.add(element);
@@ -69,6 +72,7 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
       ),
     );
   };
+
   let l = 0;
   let a = 0;
   while (l < live.length || a < applied.length) {
@@ -86,8 +90,10 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
       if (later || element === elements[a] || done.has(element)) l++;
       if (later) continue;
     }
+
     const next = elements[a];
     if (next !== undefined) take(next, a++);
   }
+
   return merged;
 }

@@ -37,6 +37,7 @@ function apply(live: KubeObject | undefined, { manager, labels, containers }: Ap
       },
     },
   };
+
   const body = new TextEncoder().encode(JSON.stringify(object));
   return applyServerSide(deployments, live, {
     body,
@@ -91,6 +92,7 @@ test("after any sequence of applies, exactly those fields exist that a manager o
       const labels = new Model();
       const containers = new Model();
       let live: KubeObject | undefined;
+
       for (const one of history) {
         live = apply(live, one);
         labels.apply(one.manager, one.labels);
@@ -98,6 +100,7 @@ test("after any sequence of applies, exactly those fields exist that a manager o
           one.manager,
           Object.fromEntries(one.containers.map((name) => [name, "i"])),
         );
+
         assert.deepEqual({ ...live.metadata.labels }, labels.object);
         const names = (live as any).spec.template.spec.containers.map(
           ({ name }: { name: string }) => name,

@@ -25,6 +25,7 @@ export function readConfiguration(
     const type = String(apiVersion).includes("/") ? apiVersion : `/${apiVersion}`;
     throw apiError("BadRequest", `invalid object type: ${type}, Kind=${kind}`);
   }
+
   const { metadata } = tree;
   if (
     isObject(metadata) &&
@@ -32,11 +33,13 @@ export function readConfiguration(
     metadata["managedFields"] !== null
   )
     throw apiError("BadRequest", "metadata.managedFields must be nil");
+
   const problems = findProblems(kindShape(def), tree);
   if (problems.length > 0)
     throw errorWithoutReason(
       `failed to create typed patch object (${nameOf(def, tree)}): ${problemText(problems)}`,
     );
+
   if (live !== undefined) {
     const { namespace = "", name = "" } = live.metadata;
     const given = (isObject(metadata) ? metadata : {}) as KubeObject["metadata"];

@@ -48,10 +48,12 @@ export function writeScale(def: ResourceDefinition, object: KubeObject, changed:
   const owners = listManagers(changed).filter(({ fieldsV1 }) =>
     hasPath(fieldsV1, elements(IN_SCALE)),
   );
+
   const kept: ManagerEntry[] = listManagers(object).flatMap((entry) => {
     if (def.versions && !def.versions.find(entry.apiVersion)) return [];
     const owned = ownedPath(def, entry);
     if (!owned) return [entry];
+
     const at = owners.findIndex((owner) => isSame(owner, entry));
     if (at >= 0) {
       owners.splice(at, 1);
@@ -60,6 +62,7 @@ export function writeScale(def: ResourceDefinition, object: KubeObject, changed:
     const fieldsV1 = difference(entry.fieldsV1, setOf(owned));
     return isEmptySet(fieldsV1) ? [] : [{ ...entry, fieldsV1 }];
   });
+
   const apiVersion = groupVersion(def.group, def.version);
   const moved = owners.map(({ time: _, ...owner }) => ({
     ...owner,

@@ -57,6 +57,7 @@ test("pruning keeps what the schema knows or preserves; defaults fill what is mi
       inner: { kind: "K", metadata: { name: "b", no: 1 } },
     },
   };
+
   const { unknown } = pruneObject(schema, object);
   assert.deepEqual(unknown, [
     "metadata.wrong",
@@ -65,6 +66,7 @@ test("pruning keeps what the schema knows or preserves; defaults fill what is mi
     "spec.list[0].z",
     "spec.inner.metadata.no",
   ]);
+
   defaultObject(schema, object);
   assert.deepEqual(object.spec, {
     a: "A",
@@ -86,6 +88,7 @@ test("printer columns read JSONPaths", () => {
       m: { p: "1", q: "2" },
     },
   };
+
   for (const [path, ...expected] of [
     [".spec.list[0].n", "x"],
     [".spec.list[-1].n", "y"],
@@ -115,6 +118,7 @@ const TEXT = { type: "string" };
 
 test("non-structural schemas are rejected", () => {
   const at = "spec.validation.openAPIV3Schema";
+
   for (const [schema, ...expected] of [
     [{}, `${at}.type: Required value: must not be empty at the root`],
     [{ type: "string" }, `${at}.type: Invalid value: "string": must be object at the root`],
@@ -213,6 +217,7 @@ test("list and map types must fit the schemas of the items", () => {
     required: ["k"],
     ...more,
   });
+
   for (const [schema, ...expected] of [
     [{ type: "array", items: item(), [list]: "map", [keys]: ["k"] }],
     [{ type: "array", items: text, [list]: "set" }],
@@ -342,6 +347,7 @@ test("no schema or object causes an unexpected error, and pruning and defaulting
         metadata: { name: "a" },
         spec,
       } as KubeObject;
+
       try {
         def!.custom!.conform(object);
       } catch (error) {
@@ -349,6 +355,7 @@ test("no schema or object causes an unexpected error, and pruning and defaulting
         return;
       }
       def!.defaults(object);
+
       const once = structuredClone(object);
       def!.strategy.validateCreate!(object, new fieldErrors.FieldErrors());
       assert.deepEqual(object, once, "validation changes nothing");

@@ -132,6 +132,7 @@ function customDefinition(
     names.kind,
     spec.scope === "Namespaced",
   );
+
   const definition = defineResource(type, {
     singular: names.singular ?? names.kind.toLowerCase(),
     shortNames: names.shortNames ?? [],
@@ -156,6 +157,7 @@ function customDefinition(
     strategy: strategyOf(lazy, hasStatus),
     selectableFields: selectableFields(version),
   });
+
   return {
     ...definition,
     schema: `${spec.group}/${version.name}.${names.kind}`,

@@ -46,6 +46,7 @@ export function validateKeywords(
     additionalProperties,
     "x-kubernetes-preserve-unknown-fields": preserve,
   } = schema;
+
   supported(schema, path, context, errors);
   if (schema["uniqueItems"])
     errors.forbidden(
@@ -61,6 +62,7 @@ export function validateKeywords(
       `${path}.additionalProperties`,
       "additionalProperties and properties are mutual exclusive",
     );
+
   for (const [inner, name, where] of subschemas(schema, context))
     validateKeywords(inner, `${path}.${name}`, where, errors);
   if (preserve === false)
@@ -69,6 +71,7 @@ export function validateKeywords(
       false,
       "must be true or undefined",
     );
+
   validateListTypes(schema, path, errors);
   validateRules(schema, path, errors);
 }
@@ -110,6 +113,7 @@ function* subschemas(
     Object.entries((schema[key] ?? {}) as Record<string, JsonSchema | null>).map(
       ([name, part]) => [name, part ?? {}] as const,
     );
+
   if (isObject(additionalProperties)) {
     const noDefault = "inside additionalProperties applying to object metadata";
     yield [
@@ -127,6 +131,7 @@ function* subschemas(
       isMetadata ? { isRoot: false, inMetadata: true, noDefault } : nested,
     ];
   }
+
   if (isObject(schema["not"])) yield [schema["not"], "not", nested];
   for (const key of ["allOf", "oneOf", "anyOf"])
     for (const [index, part] of entries(key)) yield [part, `${key}[${index}]`, nested];

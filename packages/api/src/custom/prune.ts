@@ -90,9 +90,11 @@ class Pruner implements ConformResult {
   ): void {
     if (this.path.length > MAX_DEPTH) throw new DecodeError("exceeded max depth");
     const keeps = preserved || schema?.preserve === true;
+
     for (const name of Object.keys(tree)) {
       this.keys++;
       if (isResource && TYPE_FIELDS.has(name)) continue;
+
       this.path.push(name);
       const member = schema && getMember(schema, name);
       if (

@@ -22,6 +22,7 @@ test("ratcheting allows unchanged invalid values, but no new ones", () => {
   };
   const spec = { type: "object", properties };
   const [definition] = customDefinitions(createCrd({ type: "object", properties: { spec } }), deps);
+
   const thing = (fields: object) =>
     ({
       apiVersion: "example.com/v1",
@@ -29,11 +30,13 @@ test("ratcheting allows unchanged invalid values, but no new ones", () => {
       metadata: { name: "x" },
       spec: fields,
     }) as KubeObject;
+
   const update = (old: object, next: object): string[] => {
     const errors = new FieldErrors();
     definition!.strategy.validateUpdate!(thing(next), thing(old), errors, {} as never);
     return texts(errors);
   };
+
   assert.deepEqual(update({ n: 2 ** 40, name: "long" }, { n: 2 ** 40, name: "long", more: 1 }), []);
   assert.deepEqual(update({ n: 2 ** 40 }, { n: 2 ** 41 }), [
     '<nil>: Invalid value: "": Checked value must be of type integer with format int32 in spec.n',
@@ -41,6 +44,7 @@ test("ratcheting allows unchanged invalid values, but no new ones", () => {
   assert.deepEqual(update({ n: 1, name: "long" }, { n: 1, name: "longer" }), [
     "spec.name: Too long: may not be more than 3 bytes",
   ]);
+
   const a = { name: "a", title: "long" };
   assert.deepEqual(
     update(

@@ -61,6 +61,7 @@ export function findFrom(
   const program = compiled.re2().prog as Program;
   let threads: Thread[] = [];
   let best: Match | undefined;
+
   for (let at = from; at <= runes.length; at++) {
     meter?.work(program.numInst() >> 3);
     const seen = new Uint8Array(program.numInst());
@@ -76,11 +77,13 @@ export function findFrom(
         seen,
         current,
       );
+
     if (current.length === 0) {
       if (best) return best;
       threads = [];
       continue;
     }
+
     meter?.charge(1 + Math.ceil(current.length / 4));
     threads = [];
     for (const { pc, start, captures } of current) {
@@ -95,6 +98,7 @@ export function findFrom(
     }
     if (best && threads.length === 0) return best;
   }
+
   return best;
 }
 
@@ -124,10 +128,12 @@ function addThreads(
   out: Thread[],
 ): void {
   const stack = [first];
+
   for (let thread = stack.pop(); thread; thread = stack.pop()) {
     const { pc, start, captures } = thread;
     if (seen[pc]) continue;
     seen[pc] = 1;
+
     const instruction = program.getInst(pc);
     switch (instruction.op) {
       case ALT:

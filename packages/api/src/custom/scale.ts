@@ -17,6 +17,7 @@ export function scaleView(paths: ScalePaths): ScaleView {
   const spec = simplePath(paths.specReplicasPath);
   const status = simplePath(paths.statusReplicasPath);
   const selector = paths.labelSelectorPath ? simplePath(paths.labelSelectorPath) : undefined;
+
   return {
     path: spec,
     get(obj: KubeObject): KubeObject {

@@ -18,6 +18,7 @@ test("selectable fields must be strings, integers or booleans, and at most eight
     b: { type: "array", items: { type: "string" } },
     m: { type: "object", additionalProperties: { type: "string" } },
   };
+
   const problems = (...paths: string[]): string[] => {
     const errors = new FieldErrors();
     validateCrdSchemas(
@@ -26,6 +27,7 @@ test("selectable fields must be strings, integers or booleans, and at most eight
     );
     return texts(errors);
   };
+
   assert.deepEqual(problems(".spec.a", ".spec.m.key"), []);
   assert.deepEqual(problems(".spec.b", ".spec.c", "spec.a", ".spec.a", ".spec.a"), [
     'spec.selectableFields[0].jsonPath: Invalid value: ".spec.b": must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.',
@@ -33,6 +35,7 @@ test("selectable fields must be strings, integers or booleans, and at most eight
     'spec.selectableFields[2].jsonPath: Invalid value: "spec.a": is an invalid path: expected [ or . but got: spec',
     'spec.selectableFields[4].jsonPath: Duplicate value: ".spec.a"',
   ]);
+
   const nine = Array.from({ length: 9 }, (_, index) => `.spec.m.k${index}`);
   assert.deepEqual(problems(...nine), [
     "spec.selectableFields: Too many: 9: must have at most 8 items",

@@ -33,12 +33,14 @@ export function createStorageView(
   const stored = spec.versions.find(({ storage }) => storage)!.name;
   const apiVersion = `${spec.group}/${version}`;
   const storedVersion = `${spec.group}/${stored}`;
+
   /** Changes the object in place. */
   const prunedAs = (obj: KubeObject, targetVersion: string): KubeObject => {
     obj.apiVersion = targetVersion;
     pruneObject(schemaOf(targetVersion)!, obj);
     return obj;
   };
+
   const refresh = (obj: KubeObject): KubeObject => {
     const copy = cloneJson(obj);
     const schema = schemaOf(obj.apiVersion);
@@ -47,6 +49,7 @@ export function createStorageView(
     defaultObject(schema, copy);
     return copy;
   };
+
   const pruning =
     (call: Convert): Convert =>
     async (objects, to) => {
@@ -55,6 +58,7 @@ export function createStorageView(
         obj === objects[index] ? obj : prunedAs(cloneJson(obj), `${spec.group}/${to}`),
       );
     };
+
   return {
     group: spec.group,
     resource: spec.names.plural,

@@ -81,6 +81,7 @@ export function validateStructural(schema: JsonSchema, path: string, errors: Fie
 function definitions(schema: JsonSchema, level: Level, path: string, errors: FieldErrors): void {
   const { type = "", items, additionalProperties } = schema;
   const properties: Record<string, JsonSchema> = schema["properties"] ?? {};
+
   if (type === "array" && items === undefined)
     errors.required(`${path}.items`, "must be specified");
   if (isObject(items)) definitions(items, "item", `${path}.items`, errors);
@@ -90,6 +91,7 @@ function definitions(schema: JsonSchema, level: Level, path: string, errors: Fie
     errors.forbidden(`${path}.additionalProperties`, "must not be used at the root");
   if (isObject(additionalProperties))
     definitions(additionalProperties, "field", `${path}.additionalProperties`, errors);
+
   values(
     schema,
     isIntAndString(schema["anyOf"]),
@@ -97,6 +99,7 @@ function definitions(schema: JsonSchema, level: Level, path: string, errors: Fie
     path,
     errors,
   );
+
   if (level === "root" && type !== "" && type !== "object")
     errors.invalid(`${path}.type`, type, "must be object at the root");
   if (schema[EMBEDDED]) embedded(schema, path, errors);

@@ -50,6 +50,7 @@ export function buildStructural(source: JsonSchema): Structural {
         ]),
       )
     : NONE;
+
   const { additionalProperties } = source;
   const additional = isObject(additionalProperties)
     ? buildStructural(additionalProperties)
@@ -60,6 +61,7 @@ export function buildStructural(source: JsonSchema): Structural {
     ...(typeof additional === "object" ? [additional] : []),
     ...(items ? [items] : []),
   ];
+
   return {
     type: source["type"] ?? "",
     properties,

@@ -81,6 +81,7 @@ function validateKeys(
       internalItems(items),
       "must only have a single schema if x-kubernetes-list-type is map",
     );
+
   const { type, properties = {} } = items as JsonSchema;
   if (type !== "object")
     return errors.invalid(
@@ -88,6 +89,7 @@ function validateKeys(
       type ?? "",
       "must be object if parent array's x-kubernetes-list-type is map",
     );
+
   const repeated = repeatedIndexes(keys);
   for (const [index, key] of keys.entries()) {
     const inner = Object.hasOwn(properties, key) ? properties[key].type : undefined;

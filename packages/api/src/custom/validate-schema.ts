@@ -69,6 +69,7 @@ export function validateParts({ at, parts, hasStatus }: CheckedPart, errors: Fie
   const { schema, subresources, additionalPrinterColumns = [], selectableFields = [] } = parts;
   const root = schema?.openAPIV3Schema as JsonSchema | undefined;
   if (root) validateRoot(root, schemaPath(at), hasStatus, errors);
+
   const scale = subresources?.scale;
   if (scale) {
     replicasPath(
@@ -92,9 +93,11 @@ export function validateParts({ at, parts, hasStatus }: CheckedPart, errors: Fie
         errors,
       );
   }
+
   for (const [index, column] of additionalPrinterColumns.entries())
     validateColumn(column, `${at}.additionalPrinterColumns[${index}]`, errors);
   if (selectableFields.length === 0) return;
+
   const field = `${at}.selectableFields`;
   const problem = root && unsupportedSchemaError(root);
   if (problem) errors.invalid(`${at}.schema.openAPIV3Schema`, "", problem);

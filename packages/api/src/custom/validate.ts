@@ -160,16 +160,19 @@ function validateType(
     : schema["type"]
       ? [schema["type"]]
       : [];
+
   const reject = (expected: string, actual: string) =>
     errors.typeInvalid(
       path,
       actual,
       `${path} in body must be of type ${expected}: ${JSON.stringify(actual)}`,
     );
+
   if (value === null) {
     if (allowedTypes.length > 0 && !schema["nullable"]) reject(allowedTypes.join(), "null");
     return;
   }
+
   const isValidType =
     allowedTypes.includes(type) || (type === "integer" && allowedTypes.includes("number"));
   if (isValidType || (allowedTypes.length === 0 && format === "")) return;
@@ -217,6 +220,7 @@ function validateString(
 function validateNumber(schema: JsonSchema, value: Int64, path: string, errors: FieldErrors): void {
   const { type = "", exclusiveMaximum, exclusiveMinimum } = schema;
   const format = numberFormat(type, schema["format"]);
+
   const fits = (what: string, number: Int64): boolean => {
     if (schema["x-kubernetes-int-or-string"] || isInRange(type, format, number)) return true;
     const formatted = format ? `with format ${format}` : "(default format)";
@@ -226,9 +230,11 @@ function validateNumber(schema: JsonSchema, value: Int64, path: string, errors: 
   // A bound that doesn't fit the type, such as 1.5 for an integer, rejects every value.
   const limit = (what: string, given: Int64 | undefined) =>
     given === undefined || !fits(what, given) ? given : limitOf(given, value);
+
   fits("Checked", value);
   const multipleOf = limit("MultipleOf", schema["multipleOf"]);
   if (multipleOf !== undefined) validateMultiple(value, multipleOf, path, errors);
+
   const minimum = limit("Minimum boundary", schema["minimum"]);
   if (minimum !== undefined && (exclusiveMinimum ? value <= minimum : value < minimum)) {
     errors.invalid(
@@ -237,6 +243,7 @@ function validateNumber(schema: JsonSchema, value: Int64, path: string, errors: 
       `${path} in body should be greater than ${exclusiveMinimum ? "" : "or equal to "}${minimum}`,
     );
   }
+
   const maximum = limit("Maximum boundary", schema["maximum"]);
   if (maximum !== undefined && (exclusiveMaximum ? value >= maximum : value > maximum)) {
     errors.invalid(
@@ -350,12 +357,14 @@ function validateLogic(
   const tryPart = (part: JsonSchema) => attempt(part, value, undefined, path);
   const reject = (problem: string) =>
     run.errors.invalid("<nil>", "", `${JSON.stringify(path)} must ${problem}`);
+
   if (anyOf?.length) {
     const attempts = (anyOf as JsonSchema[]).map(tryPart);
     const valid = attempts.find(isValid);
     if (!valid) reject("validate at least one schema (anyOf)");
     run.take(valid ?? closest(attempts));
   }
+
   if (oneOf?.length) {
     const attempts = (oneOf as JsonSchema[]).map(tryPart);
     const valid = attempts.filter(isValid);
@@ -364,12 +373,14 @@ function validateLogic(
     if (valid.length !== 1) reject(`validate one and only one schema (oneOf). ${found}`);
     if (valid.length <= 1) run.take(valid[0] ?? closest(attempts));
   }
+
   if (allOf?.length) {
     const attempts = (allOf as JsonSchema[]).map(tryPart);
     for (const one of attempts) run.take(one);
     if (!attempts.every(isValid))
       reject(`validate all the schemas (allOf)${attempts.some(isValid) ? "" : ". None validated"}`);
   }
+
   if (not && isValid(tryPart(not))) reject("not validate the schema (not)");
 }
 

@@ -107,11 +107,13 @@ export function fieldProblems(text: string, unknown: readonly string[]): string[
   const found = new Set<string>();
   const chars = { compared: 0, reported: 0 };
   let unknownDepth = Number.POSITIVE_INFINITY;
+
   const isUnknown = (path: string): boolean => {
     if (!unknownLengths.has(path.length) || chars.compared >= MAX_MESSAGES_CHARS) return false;
     chars.compared += path.length;
     return unknownPaths.has(path);
   };
+
   visitMembers(text, (path, repeated, depth) => {
     if (found.size >= MAX_PROBLEMS || depth > unknownDepth) return;
     unknownDepth = Number.POSITIVE_INFINITY;
@@ -123,6 +125,7 @@ export function fieldProblems(text: string, unknown: readonly string[]): string[
       found.add(`duplicate field "${path}"`);
     }
   });
+
   // Paths that were truncated or not compared go last.
   for (const path of unknown) if (found.size < MAX_PROBLEMS) found.add(`unknown field "${path}"`);
   return [...found];
@@ -141,6 +144,7 @@ function visitMembers(
 ): void {
   const stack: Frame[] = [];
   let key = "";
+
   for (let at = 0; at < text.length; at++) {
     const char = text.charAt(at);
     const top = stack.at(-1);

@@ -140,11 +140,13 @@ export class YamlTree {
   private mapping(depth: number): Record<string, unknown> {
     const map: Record<string, unknown> = {};
     const merged: unknown[] = [];
+
     while (this.hasMore()) {
       const keyEvent = this.events[this.next]!;
       const key = this.node(depth);
       const valueEvent = this.events[this.next]!;
       const value = this.node(depth);
+
       if (
         key === "<<" &&
         keyEvent.type === EVENT_ID.SCALAR &&
@@ -155,6 +157,7 @@ export class YamlTree {
       }
       if (typeof key === "object" && key !== null)
         throw new DecodeError("invalid map key: it is a map or a list");
+
       const name = String(key ?? "");
       if (Object.hasOwn(map, name) && this.duplicates.length < MAX_PROBLEMS)
         this.duplicates.push({
@@ -163,6 +166,7 @@ export class YamlTree {
         });
       setMember(map, name, value);
     }
+
     if (merged.length > 0) for (const source of merged.flat()) this.merge(map, source);
     return map;
   }

@@ -68,9 +68,11 @@ function matches(a: readonly string[], b: readonly string[]): Match[] {
     if (known) known.push(index);
     else positions.set(line, [index]);
   }
+
   const popularThreshold = Math.floor(b.length / 100) + 1;
   if (b.length >= LONG_LINES)
     for (const [line, all] of positions) if (all.length > popularThreshold) positions.delete(line);
+
   const found: Match[] = [];
   const candidates = a.map((line) => positions.get(line));
   const stepsBefore = [0];
@@ -79,6 +81,7 @@ function matches(a: readonly string[], b: readonly string[]): Match[] {
     total += 1 + (each?.length ?? 0);
     stepsBefore.push(total);
   }
+
   let steps = 0;
   const search = (aStart: number, aEnd: number, bStart: number, bEnd: number) => {
     steps += stepsBefore[aEnd]! - stepsBefore[aStart]!;
@@ -89,6 +92,7 @@ function matches(a: readonly string[], b: readonly string[]): Match[] {
     found.push(match);
     search(match.at + match.size, aEnd, match.to + match.size, bEnd);
   };
+
   search(0, a.length, 0, b.length);
   return [...found, { at: a.length, to: b.length, size: 0 }];
 }
@@ -147,11 +151,13 @@ function ranges(found: readonly Match[], aLength: number, bLength: number): Rang
 function hunks(all: readonly Range[]): Range[][] {
   const found: Range[][] = [];
   let hunk: Range[] = [];
+
   for (const [index, range] of all.entries()) {
     const { equal, a, b } = range;
     const isFirst = index === 0;
     const isLast = index === all.length - 1;
     const size = a[1] - a[0];
+
     const head: Range = {
       equal,
       a: [a[0], Math.min(a[1], a[0] + CONTEXT)],
@@ -162,6 +168,7 @@ function hunks(all: readonly Range[]): Range[][] {
       a: [Math.max(a[0], a[1] - CONTEXT), a[1]],
       b: [Math.max(b[0], b[1] - CONTEXT), b[1]],
     };
+
     if (!equal) hunk.push(range);
     else if (isFirst && isLast) return [];
     else if (isFirst) hunk.push(tail);
@@ -171,5 +178,6 @@ function hunks(all: readonly Range[]): Range[][] {
       hunk = [tail];
     } else hunk.push(range);
   }
+
   return hunk.some(({ equal }) => !equal) ? [...found, hunk] : found;
 }

@@ -35,12 +35,14 @@ for (const { resource: full, kind, verbs, ...fact } of facts) {
       resource,
     );
     assert.ok(def, "is not served");
+
     if (subresource !== undefined) {
       const sub = def.subresources.find(({ name }) => name === subresource);
       assert.deepEqual([sub?.kind, [...(sub?.verbs ?? [])].sort()], [kind, verbs]);
       if (fact.groupVersion) assert.equal(`${sub!.group}/${sub!.version}`, fact.groupVersion);
       return;
     }
+
     const { shortNames = [], categories = [], columns } = fact;
     assert.deepEqual(
       [def.kind, def.namespaced, def.shortNames, def.categories, [...def.verbs].sort()],

@@ -144,6 +144,7 @@ export function listOperations(def: ResourceDefinition): Operation[] {
   const root = def.group === "" ? `/api/${def.version}` : `/apis/${def.group}/${def.version}`;
   const collection = `${root}/${def.namespaced ? "namespaces/{namespace}/" : ""}${def.resource}`;
   const operations: Operation[] = [];
+
   const add = (
     path: string,
     shape: Shape,
@@ -163,6 +164,7 @@ export function listOperations(def: ResourceDefinition): Operation[] {
       gvk: rest.gvk ?? groupVersionKind(def),
     });
   };
+
   for (const verb of def.verbs) {
     const shape = SHAPES[verb];
     if (!shape) continue;

@@ -61,11 +61,13 @@ export function addSchema(
 ): void {
   const name = openApiName(full);
   if (schemas.has(name)) return;
+
   const type = getStruct(full);
   const schema: Schema = { type: "object" };
   schemas.set(name, schema);
   const description = describe(full);
   if (description) schema["description"] = description;
+
   const properties: Record<string, Schema> = {};
   const required: string[] = [];
   for (const field of type.fields.values()) {
@@ -76,10 +78,12 @@ export function addSchema(
     properties[field.json] = fieldSchema(field, prefix, isRedundant ? undefined : text);
     if (!field.optional && field.json !== "metadata" && field.json !== "status")
       required.push(field.json);
+
     if (field.ref !== undefined) addSchema(field.ref, prefix, schemas, describe);
     const named = field.scalar && NAMED[field.scalar];
     if (named) schemas.set(named.name, named.schema);
   }
+
   if (Object.keys(properties).length > 0) schema["properties"] = properties;
   if (required.length > 0) schema["required"] = required;
   if (type.atomic) schema["x-kubernetes-map-type"] = "atomic";

@@ -48,6 +48,7 @@ test("parts of a custom resource's schema that v2 can't express are left out", (
       { properties: { metadata: { allOf: [{ $ref: "#/components/schemas/M" }] } } },
     ],
   ];
+
   for (const [what, schema, v2] of table)
     assert.deepEqual(rootForV2(schema as Record<string, unknown>), v2, what);
 });

@@ -35,6 +35,7 @@ export async function openApiV2(kinds: readonly ResourceDefinition[]): Promise<S
 function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
   const paths: Record<string, Json> = {};
   const referV2: Refer = (type) => schemaToV2(refer(type));
+
   for (const operation of listOperations(def)) {
     const item = (paths[operation.path] ??= {
       parameters: [
@@ -57,6 +58,7 @@ function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
       "x-kubernetes-group-version-kind": operation.gvk,
     };
   }
+
   return paths;
 }
 

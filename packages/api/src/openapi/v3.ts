@@ -106,12 +106,14 @@ export class Components {
     const meta = this.named("meta/v1.ObjectMeta");
     const gvk = groupVersionKind(def);
     const properties = openApi["properties"] as Record<string, Schema>;
+
     this.custom.add(name);
     this.schemas.set(name, {
       ...openApi,
       properties: { ...properties, metadata: { description: METADATA_TEXT, allOf: [meta] } },
       "x-kubernetes-group-version-kind": [gvk],
     });
+
     this.schemas.set(`${name}List`, {
       type: "object",
       description: `${def.listKind} is a list of ${def.kind}`,
@@ -124,6 +126,7 @@ export class Components {
       },
       "x-kubernetes-group-version-kind": [{ ...gvk, kind: def.listKind }],
     });
+
     return (type) => {
       if (type === "object") return { $ref: PREFIX + name };
       if (type === "list") return { $ref: `${PREFIX}${name}List` };

@@ -113,6 +113,7 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
       let taken: unknown = get(target, `error in ${op} for path: '${from}'`) ?? null;
       if (op === "copy") taken = copyOf(taken, cost);
       else remove(target, cost, `error in move for path: '${target.key}'`);
+
       const missingPathMessage = `${op} operation does not apply: doc is missing destination path: ${path}`;
       return add(
         doc,

@@ -175,6 +175,7 @@ test("a patch computed from two objects turns one into the other, as a merge pat
       noNullPrototype: true,
     }),
   }));
+
   fc.assert(
     fc.property(json.object, json.object, (from, to) => {
       assert.deepEqual(applyMergePatch(from, createMergePatch(from, to)), to);
@@ -330,6 +331,7 @@ test("an error about a malformed result shows the object as Go writes it", () =>
     }
     return "accepted";
   };
+
   // Upstream reads only the objects that a patch reaches into maps, whose members are sorted. All
   // others keep the order of the struct.
   const start =
@@ -349,6 +351,7 @@ test("an error about a malformed result shows the object as Go writes it", () =>
       String.raw`\"metadata\":{\"finalizers\":`,
     ),
   );
+
   // What the patch itself contains is shown as the client sent it, with sorted members after a
   // merge.
   const container = { name: "c", image: "i", ports: {} };

@@ -42,6 +42,7 @@ function mergeObject(type: StructType | undefined, live: Obj, patch: Obj, cost: 
   if (directive === "replace") return withoutDirectives(patch);
   if (directive === "delete") return {};
   if (directive !== undefined) throw unknownDirective(directive, patch);
+
   const result: Obj = { ...live };
   retainKeys(result, patch);
   for (const [key, value] of Object.entries(patch)) {
@@ -50,6 +51,7 @@ function mergeObject(type: StructType | undefined, live: Obj, patch: Obj, cost: 
       deletePrimitives(result, key.slice(DELETE_PRIMITIVES.length), value);
     else mergeMember(type, result, key, value, patch[ORDER + key], cost);
   }
+
   for (const key of Object.keys(patch)) {
     const name = key.startsWith(ORDER) ? key.slice(ORDER.length) : undefined;
     if (name !== undefined && patch[name] === undefined && Array.isArray(result[name])) {
@@ -61,6 +63,7 @@ function mergeObject(type: StructType | undefined, live: Obj, patch: Obj, cost: 
       );
     }
   }
+
   return result;
 }
 
@@ -150,6 +153,7 @@ function mergeList(
     throw errorWithoutReason(
       `list element types are not identical: ${goFormat([live.map((item) => asShown(field, item)), patch])}`,
     );
+
   const mergeKey = field.patchMergeKey;
   if (mergeKey === undefined || field.ref === undefined) {
     const different = [
@@ -157,21 +161,25 @@ function mergeList(
     ];
     return inOrder(different, checkedOrder(patch, order, undefined), live, undefined);
   }
+
   const items = patch as Obj[];
   const replaces = items.some((item) => item[DIRECTIVE] === "replace");
   if (replaces) return items.filter((item) => item[DIRECTIVE] !== "replace").map(withoutDirectives);
+
   const type = findStruct(field.ref);
   for (const item of items) {
     if (item[mergeKey] === undefined) throw withoutKey(item, mergeKey);
     if (item[DIRECTIVE] === "merge")
       throw errorWithoutReason("merging lists cannot yet be specified in the patch");
   }
+
   // Items are deleted first, wherever the patch names them.
   const deleted = new Set(
     items.filter((item) => item[DIRECTIVE] === "delete").map((item) => idOf(item, mergeKey)),
   );
   const named = items.filter((item) => item[DIRECTIVE] !== "delete");
   const result = (live as Obj[]).filter((item) => !deleted.has(idOf(item, mergeKey)));
+
   const indexes = firstIndexes(result, mergeKey);
   const merged = new Set<number>();
   for (const item of named) {
@@ -184,6 +192,7 @@ function mergeList(
     merged.add(at);
     result[at] = mergeObject(type, result[at] ?? {}, item, cost);
   }
+
   const keyless = (live as Obj[]).find((item) => item[mergeKey] === undefined);
   if (keyless) throw withoutKey(keyless, mergeKey);
   return inOrder(result, checkedOrder(named, order, mergeKey), live, mergeKey);

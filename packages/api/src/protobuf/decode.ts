@@ -138,6 +138,7 @@ function readElement(
   budget.charge(1);
   if (field.ref !== undefined)
     return decodeMessage(getStruct(field.ref), reader.bytes(), budget, depth + 1);
+
   switch (field.scalar) {
     case "string":
       return reader.text();

@@ -148,6 +148,7 @@ test("a claim is in the scope of its requested and current classes", () => {
     spec: { volumeAttributesClassName: "gold" },
     status: { currentVolumeAttributesClassName: "silver" },
   };
+
   const matches = (operator: string, values: string[], object: object = claim) => {
     const matchExpressions = [{ scopeName: "VolumeAttributesClass", operator, values }];
     const quota = {
@@ -159,6 +160,7 @@ test("a claim is in the scope of its requested and current classes", () => {
       quotaResources(quota as unknown as ResourceQuota, claims, object as KubeObject) !== undefined
     );
   };
+
   assert.deepEqual(
     [
       matches("In", ["gold"]),
@@ -168,6 +170,7 @@ test("a claim is in the scope of its requested and current classes", () => {
     ],
     [true, true, false, true],
   );
+
   const plain = { metadata: {}, spec: {} };
   assert.deepEqual(
     [
@@ -237,6 +240,7 @@ test("usage never exceeds the hard limit, and a refund restores the old usage", 
 test("devices requested as an extended resource are counted once, and a forged second claim is counted in full", () => {
   const GPU = "example.com/gpu";
   const pod = { metadata: { name: "p", uid: "1" }, spec: containers([{ [GPU]: "2" }]) } as Pod;
+
   const claimOf = (name: string) => ({
     metadata: {
       name,
@@ -251,6 +255,7 @@ test("devices requested as an extended resource are counted once, and a forged s
     pod: () => pod,
     claims: () => claims,
   };
+
   const used = claims.map(
     (claim) =>
       quotaUsage({ group: "resource.k8s.io", resource: "resourceclaims" }, claim, 0, devices)[
@@ -278,8 +283,10 @@ test("a pod that is being resized uses the maximum of its desired, allocated and
     const usage = quotaUsage(PODS, { metadata: {}, spec, status }, 0, NO_DEVICES);
     return [usage["requests.cpu"], usage["limits.cpu"]];
   };
+
   assert.deepEqual(used(main(cpu("1", "1")), { containerStatuses: statuses }), ["3", "4"]);
   assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: statuses }), ["5", "6"]);
+
   const conditions = [{ type: "PodResizePending", status: "True", reason: "Infeasible" }];
   assert.deepEqual(used(main(cpu("5", "6")), { containerStatuses: statuses, conditions }), [
     "3",
@@ -289,6 +296,7 @@ test("a pod that is being resized uses the maximum of its desired, allocated and
     "5",
     "6",
   ]);
+
   assert.deepEqual(used(init({ restartPolicy: "Always" }), { initContainerStatuses: statuses }), [
     "3",
     "4",

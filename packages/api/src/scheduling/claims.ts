@@ -30,6 +30,7 @@ export interface PodClaims {
 export function findClaims(pod: Pod, catalog: VolumeCatalog): PodClaims | string {
   const claims: PodClaims = { bound: [], waiting: [] };
   let immediate = false;
+
   for (const { name, ephemeral } of listClaimNames(pod)) {
     const claim = catalog.claim(pod.metadata.namespace!, name);
     if (!claim) {
@@ -41,6 +42,7 @@ export function findClaims(pod: Pod, catalog: VolumeCatalog): PodClaims | string
       return `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec?.volumeName ?? ""}"`;
     }
     if (claim.metadata.deletionTimestamp) return `persistentvolumeclaim "${name}" is being deleted`;
+
     if (
       ephemeral &&
       !(claim.metadata.ownerReferences ?? []).some(
@@ -50,11 +52,13 @@ export function findClaims(pod: Pod, catalog: VolumeCatalog): PodClaims | string
       const { namespace } = pod.metadata;
       return `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`;
     }
+
     if (isBound(claim)) claims.bound.push(claim);
     else if (!claim.spec?.volumeName && waitsForFirstConsumer(claim, catalog))
       claims.waiting.push(claim);
     else immediate = true;
   }
+
   return immediate ? "pod has unbound immediate PersistentVolumeClaims" : claims;
 }
 

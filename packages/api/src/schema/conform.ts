@@ -79,10 +79,12 @@ class Walk implements ConformResult {
 
   struct(type: StructType, tree: Tree): void {
     if (this.path.length > MAX_DEPTH) throw new DecodeError("exceeded max depth");
+
     for (const key of Object.keys(tree)) {
       this.keys++;
       const field = type.fields.get(key);
       this.path.push(key);
+
       if (!field) {
         this.countKeys(tree[key]);
         if (this.unknown.length < MAX_PROBLEMS) this.unknown.push(pathText(this.path));
@@ -93,14 +95,17 @@ class Walk implements ConformResult {
         this.fields.push(key);
         const value = this.value(type, field, tree[key]);
         this.fields.length = depth;
+
         if (value === undefined || field.featureDisabled) {
           if (value !== undefined) recordDisabledField(tree, key, value);
           else if (isSentEmpty(field, tree[key])) recordEmpty(tree, key, tree[key]);
           delete tree[key];
         } else tree[key] = value;
       }
+
       this.path.pop();
     }
+
     fillAlways(type, tree);
   }
 
@@ -178,11 +183,13 @@ class Walk implements ConformResult {
       this.struct(getStruct(field.ref), value);
       return value;
     }
+
     // An error in a bytes field doesn't replace an earlier one, so skip the check.
     if (field.scalar === "bytes" && this.mismatched) return undefined;
     if (field.scalar === "bytes" && Array.isArray(value)) return this.bytes(type, value);
     if (field.scalar === "raw" || field.scalar === "json" || field.scalar === "fields")
       this.countKeys(value);
+
     try {
       const truncate =
         this.converted &&
@@ -192,6 +199,7 @@ class Walk implements ConformResult {
         field.scalar!,
         truncate ? Number(BigInt.asIntN(32, BigInt(value as number))) : value,
       );
+
       if (checked === MISMATCH) {
         if (field.scalar === "schemaOrBool")
           throw new DecodeError("boolean or JSON schema expected");
@@ -205,6 +213,7 @@ class Walk implements ConformResult {
         if (hasCustomUnmarshaler(field)) throw error();
         return this.recordError(error);
       }
+
       if (isSchemaUnion(field.scalar)) this.union(type, field, checked);
       return checked;
     } catch (error) {

@@ -186,6 +186,7 @@ function toField([json, type, proto, extra = {}]: Raw): Field {
   const list = rest.startsWith("[]");
   const base = list ? rest.slice(2) : rest;
   const isStruct = base.includes(".");
+
   return {
     json,
     container: map ? (list ? "map-of-lists" : "map") : list ? "list" : "one",

@@ -75,6 +75,7 @@ export function validateLabelSelector(
 ): void {
   if (!selector) return;
   validateLabels(selector.matchLabels, `${field}.matchLabels`, errors);
+
   (selector.matchExpressions ?? []).forEach((expression, index) => {
     const at = `${field}.matchExpressions[${index}]`;
     const values = expression.values ?? [];
@@ -89,6 +90,7 @@ export function validateLabelSelector(
         `${at}.values`,
         "may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
       );
+
     errors.invalidEach(
       `${at}.key`,
       expression.key ?? "",

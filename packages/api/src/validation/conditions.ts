@@ -38,9 +38,11 @@ export function validateConditions(
       message = "",
     } = condition;
     const at = `${field}[${index}]`;
+
     if (seen.has(type)) errors.duplicate(`${at}.type`, type);
     seen.add(type);
     errors.invalidEach(`${at}.type`, type, qualifiedNameErrors(type));
+
     if (!STATUSES.includes(status)) errors.notSupported(`${at}.status`, status, STATUSES);
     if (observedGeneration < 0)
       errors.invalid(
@@ -49,6 +51,7 @@ export function validateConditions(
         "must be greater than or equal to zero",
       );
     if (lastTransitionTime === undefined) errors.required(`${at}.lastTransitionTime`);
+
     if (reason === "") errors.required(`${at}.reason`);
     else if (!REASON.test(reason)) errors.invalid(`${at}.reason`, reason, REASON_RULE);
     if (byteLength(reason) > MAX_REASON_BYTES) errors.tooLong(`${at}.reason`, MAX_REASON_BYTES);

@@ -144,9 +144,11 @@ export function findVolumeFor<V extends PersistentVolume>(
       attributesClassOf(volume) === attributesClassOf(claim) &&
       offersAccess(volume, claim),
   );
+
   const reserved = usable.find((volume) => isReservedFor(volume, claim));
   if (reserved) return node && !isReachableFrom(reserved, node) ? undefined : reserved;
   if (waits && !node) return undefined;
+
   const free = usable.filter(
     (volume) =>
       !volume.spec?.claimRef &&

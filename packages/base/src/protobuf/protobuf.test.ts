@@ -28,6 +28,7 @@ for (const [name, allocate] of Object.entries(allocators)) {
     ];
     const ids = ["0", "1", "9007199254740993", "-9223372036854775808", "9223372036854775807", "-5"];
     const texts = ["", "a", "é😀", "\ufeffmark", "x".repeat(64), "x".repeat(300), "é".repeat(70)];
+
     const w = writer();
     for (const value of numbers) w.varint(value);
     for (const value of ids) w.decimal(value);
@@ -36,6 +37,7 @@ for (const [name, allocate] of Object.entries(allocators)) {
       .sized(Uint8Array.of(1, 0, 255))
       .varint(3)
       .raw(Uint8Array.of(0x61, 0xff, 0));
+
     const r = new Reader(w.finish());
     const got = [
       numbers.map(() => r.int()),

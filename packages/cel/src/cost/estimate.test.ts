@@ -128,6 +128,7 @@ test("evaluating the largest object that the types allow costs at most about as 
     any: word(200),
     free: "y",
   };
+
   for (const [expression] of COSTS) {
     const { program, cost: estimated } = compileWithCost(
       expression,
@@ -140,6 +141,7 @@ test("evaluating the largest object that the types allow costs at most about as 
     } catch (error) {
       assert.equal((error as Error).name, "EvaluationError", expression);
     }
+
     const charged = 1e6 - budget.left;
     assert.ok(
       charged <= 1.5 * estimated + 5,
@@ -189,6 +191,7 @@ test("any input quickly gets a finite cost or is rejected", () => {
     "]",
     ",",
   );
+
   fc.assert(
     fc.property(
       fc.oneof(
@@ -211,6 +214,7 @@ test("any input quickly gets a finite cost or is rejected", () => {
     ),
     { numRuns: 2000 },
   );
+
   const deep = `${"self.numbers.all(x, ".repeat(60)}true${")".repeat(60)}`;
   assert.equal(cost(deep), MAX);
   assert.ok(cost(Array.from({ length: 900 }, () => "self.name").join(" + ")) < MAX);

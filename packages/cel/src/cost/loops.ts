@@ -40,21 +40,25 @@ const SHAPES: Record<Macro, Shape> = {
 export function estimateLoop(estimator: Estimator, node: Comprehension): Estimate {
   const range = estimator.estimate(node.range);
   const variables = variablesOf(estimator, node, range);
+
   return estimator.within(variables, () => {
     const test = node.test ? estimator.estimate(node.test).cost : 0;
     const body = estimator.estimate(node.body);
     const { start, iteration, result, makes } = SHAPES[node.macro];
+
     // filter appends its variable, and reading the variable costs 1 more.
     const perIteration = plus(
       plus(test, body.cost),
       node.macro === "filter" ? iteration + 1 : iteration,
     );
     const cost = plus(plus(range.cost, start + result), times(range.size.max, perIteration));
+
     if (makes === "bool") return estimator.newValue(node, cost, ONE);
     if (node.macro === "sortBy") {
       const sorting = comparesAll(range, body.type);
       return estimator.newValue(node, plus(plus(cost, BIND_COST), sorting.cost), sorting.size);
     }
+
     const item = node.macro === "filter" ? getVariableSize(variables[node.first]!) : body.size;
     return estimator.newValue(
       node,

@@ -47,10 +47,12 @@ export function createAuthFilter(
     authorizedTTLMs: TTL_MS,
     unauthorizedTTLMs: TTL_MS,
   });
+
   const failed = (error: Error) => {
     log.warn("delegated authentication or authorization failed", { error: error.message });
     return undefined;
   };
+
   return async (request, path) => {
     const user = await authenticate(request).catch(failed);
     if (!user) return rejection("Unauthorized", "Unauthorized");

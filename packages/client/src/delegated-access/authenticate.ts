@@ -39,6 +39,7 @@ export function createAuthenticator(
   config: AuthenticationConfig,
 ): (request: IncomingMessage) => Promise<User | undefined> {
   const reviews = new ResponseCache<User | undefined>(clock, () => config.webhook.cacheTTLMs);
+
   const review = async (client: ApiClient, token: string): Promise<User | undefined> => {
     const request = {
       apiVersion: "authentication.k8s.io/v1",
@@ -51,9 +52,11 @@ export function createAuthenticator(
     const { username: name, uid, groups = [], extra } = status.user;
     return { name, uid, groups, extra };
   };
+
   return async (request) => {
     const known = certificateUser(request.socket as TLSSocket);
     if (known) return known;
+
     const token = /^bearer +(.+)$/i.exec(request.headers.authorization ?? "")?.[1];
     if (token && client && config.webhook.enabled) {
       const user = await reviews.get(createHash("sha256").update(token).digest("base64"), () =>
@@ -61,6 +64,7 @@ export function createAuthenticator(
       );
       if (user) return user;
     }
+
     return config.anonymous && !token && !badCertificate(request.socket as TLSSocket)
       ? ANONYMOUS
       : undefined;

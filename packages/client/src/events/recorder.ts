@@ -123,6 +123,7 @@ export function createEventRecorder(
         // Another process has chosen the same name in the same millisecond. The next one is
         // different.
         if (isApiError(error) && error.reason === "AlreadyExists") continue;
+
         // The server rejected the event, so a retry is pointless. This happens in a terminating
         // namespace, for example.
         if (isApiError(error) && error.code < 500 && error.reason !== "TooManyRequests") {
@@ -132,6 +133,7 @@ export function createEventRecorder(
         await sleep(clock, RETRY_MS);
       }
     }
+
     log.warn("unable to write event, retry limit exceeded", { reason: pending.reason });
   };
 

@@ -29,6 +29,7 @@ function customDefinitionOf({
   const key = `${group}/${version}/${resource}`;
   const known = custom.get(key);
   if (known) return known;
+
   const openAPIV3Schema = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
   const subresources = {
     status: {},
@@ -45,12 +46,14 @@ function customDefinitionOf({
       ],
     },
   };
+
   const deps = {
     rules: () => undefined,
     converter: () => async (objects: readonly never[]) => objects,
   };
   const [definition] = customDefinitions(crd as Parameters<typeof customDefinitions>[0], deps);
   assert(definition, "the CustomResourceDefinition has one version");
+
   custom.set(key, definition);
   return definition;
 }

@@ -125,6 +125,7 @@ test("a filtered watch turns changes into ADDED and DELETED", async () => {
   const api = new FakeApiClient(new FakeClock());
   const stop = new AbortController();
   api.seed(Pods, pod("a"));
+
   const seen: string[] = [];
   const done = (async () => {
     for await (const e of api.watch(Pods, {
@@ -136,6 +137,7 @@ test("a filtered watch turns changes into ADDED and DELETED", async () => {
     }
   })();
   await Promise.resolve();
+
   await api.createSubresource(
     Pods,
     "a",
@@ -145,5 +147,6 @@ test("a filtered watch turns changes into ADDED and DELETED", async () => {
   );
   await api.delete(Pods, "a", { namespace: "default", gracePeriodSeconds: 0 });
   await done;
+
   assert.deepEqual(seen, ["ADDED a", "DELETED a"]);
 });

@@ -151,16 +151,19 @@ export class FakeApiClient implements ApiClient {
     options: WatchOptions = {},
   ): AsyncGenerator<WatchEvent<T>> {
     this.calls.record({ verb: "watch", resource: type.resource, namespace: options.namespace });
+
     const fresh = !options.resourceVersion || options.resourceVersion === "0";
     const from = fresh ? this.version : Number(options.resourceVersion);
     // Keys of the objects that this watch has reported. If one stops matching the filter, the watch
     // reports it as DELETED.
     const shown = new Set(this.select(type, options).map((o) => objectKey(o.metadata)));
     const matches = createMatcher(type, options);
+
     const events = this.collection(type).hub.watch(from, options.signal);
     if (fresh)
       for (const object of this.select(type, options))
         yield { type: "ADDED", object: object as Stored<T> };
+
     for await (const event of events) {
       if (event.type === "BOOKMARK") continue;
       const key = objectKey(event.object.metadata);
@@ -258,6 +261,7 @@ export class FakeApiClient implements ApiClient {
     options: WriteOptions = {},
   ): Promise<R> {
     const { namespace } = options;
+
     const { response } = this.calls.record({
       verb: "create",
       resource: type.resource,
@@ -267,6 +271,7 @@ export class FakeApiClient implements ApiClient {
       body,
     });
     if (response) return response as R;
+
     const old = this.mustFind(type, name, namespace);
     if (subresource === "binding") {
       const pod = old as Pod;
@@ -283,6 +288,7 @@ export class FakeApiClient implements ApiClient {
     else if (subresource === "token")
       return { status: { token: `token-of-${namespace}-${name}` } } as R;
     else throw apiError("NotFound", `${type.resource}/${subresource} not found`);
+
     return body as R;
   }
 

@@ -18,6 +18,7 @@ import { createGrpcClient } from "./api-client.ts";
 /** Starts a server that handles calls with `respond` and records their verbs. */
 async function serve(t: TestContext, respond: (verb: string, request: any) => unknown) {
   const seen: string[] = [];
+
   const unary = (verb: string) => (call: any, done: any) => {
     seen.push(verb);
     try {
@@ -30,6 +31,7 @@ async function serve(t: TestContext, respond: (verb: string, request: any) => un
       done({ code: (error as any).grpc ?? status.INTERNAL, details: "x", metadata });
     }
   };
+
   const server = new Server();
   const verbs = Object.fromEntries(
     ["get", "create", "update", "patch", "delete", "deleteCollection"].map((v) => [v, unary(v)]),
@@ -41,6 +43,7 @@ async function serve(t: TestContext, respond: (verb: string, request: any) => un
       remainingItemCount: 0,
       items: [encode({ metadata: { name: "a" } })],
     });
+
   const watch = (call: any) => {
     call.write({
       events: [
@@ -53,6 +56,7 @@ async function serve(t: TestContext, respond: (verb: string, request: any) => un
     });
     call.end();
   };
+
   server.addService(ApiService, { ...verbs, list, watch } as UntypedServiceImplementation);
   const port = await new Promise<number>((resolve, reject) =>
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (e, p) =>
@@ -160,17 +164,20 @@ test("metrics report each attempt as the equivalent REST request, and each call'
       throw Object.assign(apiError("NotFound", "no such pod"), { grpc: status.NOT_FOUND });
     return {};
   });
+
   const seen: string[] = [];
   const nameOf = (host: string) => (host === live.address ? "live" : "dead");
   const client = connect(t, [dead.address, live.address], {
     attempted: (method, host, code) => seen.push(`${method} ${nameOf(host)} ${code}`),
     finished: (method, host) => seen.push(`${method} ${nameOf(host)} finished`),
   });
+
   await client.create(Pods, { metadata: { name: "a", namespace: "default" } } as Pod);
   await assert.rejects(client.get(Pods, "b", { namespace: "default" }), /no such pod/);
   await assert.rejects(async () => {
     for await (const event of client.watch(Pods)) assert.ok(event.type);
   }, /too old/);
+
   assert.deepEqual(seen, [
     "POST dead undefined",
     "POST live 201",

@@ -46,14 +46,17 @@ export async function callUnary<Q, R>(
   const attempts = servers.size * 2;
   const caller = await getCallerMetadata(deps);
   const httpMethod = HTTP_METHODS.get(method) ?? "GET";
+
   const startedMs = clock.monotonic();
   let host = servers.address(servers.index);
   let last = "";
+
   try {
     for (let attempt = 1; attempt <= attempts; attempt++) {
       const index = servers.index;
       host = servers.address(index);
       if (signal?.aborted) throw apiError("Timeout", "the request was cancelled");
+
       try {
         const channel = await servers.ready();
         const reply = await channel.call(method, request, {
@@ -72,10 +75,12 @@ export async function callUnary<Q, R>(
         servers.failed(index, last);
         if (!unsent && (!idempotent || attempt === attempts)) throw fromRpcError(error as RpcError);
       }
+
       // The next server is tried at once. Only after a full round over all servers do we wait.
       if (attempt % servers.size === 0 && attempt < attempts)
         await sleep(clock, backoff.next("call"), signal);
     }
+
     throw apiError("ServiceUnavailable", `no API server is available: ${last}`);
   } finally {
     metrics?.finished(httpMethod, host, (clock.monotonic() - startedMs) / 1000);

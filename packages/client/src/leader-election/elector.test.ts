@@ -10,6 +10,7 @@ function setup() {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const log: string[] = [];
+
   const candidate = (identity: string, ended = () => Promise.resolve()) => {
     const stop = new AbortController();
     const times = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
@@ -31,6 +32,7 @@ function setup() {
     });
     return { elector, stop, done };
   };
+
   return { clock, api, log, candidate };
 }
 

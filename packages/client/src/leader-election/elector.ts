@@ -98,11 +98,13 @@ export class LeaderElector {
   ): Promise<"lost" | "stopped"> {
     const { log, clock, random } = this.deps;
     const { retryPeriodMs, renewDeadlineMs, leaseDurationMs } = this.config;
+
     while (!(await this.tryAcquireOrRenew(renewDeadlineMs, signal))) {
       await sleep(clock, jitter(random, retryPeriodMs, RETRY_JITTER), signal);
       if (signal.aborted) return this.release();
     }
     if (signal.aborted) return this.release();
+
     log.info("successfully acquired lease", {
       lease: `${this.config.namespace}/${this.config.name}`,
     });
@@ -111,10 +113,13 @@ export class LeaderElector {
     const stop = () => term.abort();
     signal.addEventListener("abort", stop, { once: true });
     const finished = Promise.resolve(lead(term.signal)).then(() => true);
+
     await this.renewLoop(signal);
+
     this.leading = false;
     signal.removeEventListener("abort", stop);
     term.abort();
+
     if (signal.aborted) {
       const leftMs = Math.min(
         renewDeadlineMs * SHUTDOWN_FRACTION,
@@ -124,6 +129,7 @@ export class LeaderElector {
       log.warn("shutdown timed out, not releasing the lease");
       return "stopped";
     }
+
     log.error("leader election lost", { lease: `${this.config.namespace}/${this.config.name}` });
     return "lost";
   }
@@ -166,6 +172,7 @@ export class LeaderElector {
   private async write(signal: AbortSignal): Promise<boolean> {
     const { client, clock, log } = this.deps;
     const { namespace, name, identity, leaseDurationMs } = this.config;
+
     try {
       let before = this.lease;
       // While we hold the lease, the result of our last write is its newest state, so we renew
@@ -182,6 +189,7 @@ export class LeaderElector {
           if (decide(this.observed, identity, clock.monotonic()) === "wait") return false;
         }
       }
+
       const sentMs = clock.monotonic();
       const create = () =>
         client.create(Leases, heldLease(undefined, this.config, clock.now()), { signal });
@@ -193,12 +201,14 @@ export class LeaderElector {
           .catch(ignoreNotFound));
       const written = updated ?? (await create());
       if (signal.aborted) return false;
+
       this.writeInDoubt = false;
       this.lease = written;
       this.renewedMs = sentMs;
     } catch (error) {
       return !signal.aborted && this.failed(error);
     }
+
     this.observed = observe(this.lease, this.observed, leaseDurationMs, clock.monotonic());
     log.debug("lease renewed", { lease: `${namespace}/${name}` });
     return true;

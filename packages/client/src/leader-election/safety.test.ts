@@ -55,6 +55,7 @@ function setup(random: Random) {
   let faults: NetworkConditions = { delayMs: 0, loss: 0 };
   let stop: AbortController;
   let serial = 0;
+
   /** Runs one process after another. Each exits when it loses the lease or is stopped. */
   const candidate = async (name: string, times: typeof TIMES) => {
     for (;;) {
@@ -64,6 +65,7 @@ function setup(random: Random) {
       const elector = new LeaderElector({ client, clock, random, log: silentLogger }, config);
       const abortController = new AbortController();
       stop = abortController;
+
       await elector.run(abortController.signal, async (signal) => {
         leaders.add(identity);
         await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
@@ -76,6 +78,7 @@ function setup(random: Random) {
       await sleep(clock, 1_000 * random.next());
     }
   };
+
   const change = () => {
     if (random.next() < 0.3) stop.abort();
     faults =
@@ -83,9 +86,11 @@ function setup(random: Random) {
         ? { delayMs: 0, loss: 0 }
         : { delayMs: 30_000 * random.next(), loss: random.next() ** 2 };
   };
+
   const stopFaults = () => {
     faults = { delayMs: 10, loss: 0 };
   };
+
   return { clock, api, leaders, candidate, change, stopFaults };
 }
 

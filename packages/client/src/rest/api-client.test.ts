@@ -21,6 +21,7 @@ function setup(respond: (request: HttpRequest) => { status?: number; body: strin
     },
     close() {},
   };
+
   const config = {
     server: "https://x",
     grpcServers: [],
@@ -47,8 +48,10 @@ test("each call sends the corresponding request of the REST API", async () => {
   } = setup(() => ({
     body: ['{"metadata":{"resourceVersion":"3"},', '"items":[{"metadata":{"name":"a"}}]}'],
   }));
+
   const list = await client.list(Pods, { namespace: "ns", labelSelector: "a=b,c!=d", limit: 5 });
   assert.deepEqual([list.resourceVersion, list.items[0]!.kind], ["3", "Pod"]);
+
   await client.get(Nodes, "n1", { namespace: "ignored" });
   await client.create(Deployments, { metadata: { name: "d", namespace: "ns" } } as Deployment);
   await client.updateStatus(Deployments, {
@@ -66,6 +69,7 @@ test("each call sends the corresponding request of the REST API", async () => {
     gracePeriodSeconds: 0,
     preconditions: { uid: "u" },
   });
+
   assert.deepEqual(requests, [
     "GET /api/v1/namespaces/ns/pods?labelSelector=a%3Db%2Cc%21%3Dd&limit=5",
     "GET /api/v1/nodes/n1",

@@ -95,6 +95,7 @@ export async function open(
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
     ...(traceparent === undefined ? undefined : { traceparent }),
   };
+
   const { metrics } = deps;
   let response: HttpResponse;
   try {
@@ -110,8 +111,10 @@ export async function open(
     metrics?.recorder.attempted(call.method, metrics.host, undefined);
     throw apiError("ServiceUnavailable", (error as Error).message);
   }
+
   metrics?.recorder.attempted(call.method, metrics.host, response.status);
   if (response.status >= 200 && response.status < 300) return response;
+
   if (response.status === 401) deps.tokens.invalidate();
   // If the connection breaks during the body, the status code still tells what went wrong.
   throw failure(response.status, await readAll(response).catch(() => Buffer.alloc(0)));

@@ -22,6 +22,7 @@ const IDLE_MS = 30_000;
 export function createNodeHttp(server: string, tls: TlsConfig, socketPath?: string): HttpTransport {
   const base = new URL(server);
   const secure = base.protocol === "https:";
+
   const common = {
     keepAlive: true,
     keepAliveMsecs: KEEP_ALIVE_MS,
@@ -31,6 +32,7 @@ export function createNodeHttp(server: string, tls: TlsConfig, socketPath?: stri
   const agent = secure
     ? new https.Agent({ ...common, ...tlsOptions(tls) })
     : new http.Agent(common);
+
   // The agent would parse the certificates and check the key for each connection, also for those
   // that are refused.
   let secureContext: SecureContext | undefined;
@@ -42,6 +44,7 @@ export function createNodeHttp(server: string, tls: TlsConfig, socketPath?: stri
     const withContext = { ...options, secureContext };
     return https.request(withContext, onResponse);
   };
+
   return {
     request: (request) =>
       send(base, secure ? requestTls : http.request, { agent, socketPath }, request),
@@ -90,6 +93,7 @@ function send(
       (response) =>
         resolve({ status: response.statusCode ?? 0, headers: response.headers, body: response }),
     );
+
     outgoing.on("timeout", () =>
       outgoing.destroy(new Error(`no response within ${request.timeoutMs} ms`)),
     );

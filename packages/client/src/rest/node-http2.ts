@@ -16,6 +16,7 @@ export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
   const base = new URL(server);
   if (base.protocol !== "https:")
     throw new Error(`the API server must use HTTPS, but its address is ${server}`);
+
   const options = {
     secureContext: createSecureContext({ ca: tls.ca, cert: tls.cert, key: tls.key }),
     rejectUnauthorized: !tls.insecureSkipVerify,
@@ -23,6 +24,7 @@ export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
   };
   const prefix = base.pathname.replace(/\/$/, "");
   const connections = new Set<{ session: ClientHttp2Session; streams: number }>();
+
   const available = () => {
     for (const each of connections)
       if (each.streams < MAX_STREAMS && !each.session.closed && !each.session.destroyed)
@@ -33,6 +35,7 @@ export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
     connections.add(added);
     return added;
   };
+
   return {
     async request(request) {
       const connection = available();
@@ -45,6 +48,7 @@ export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
         endStream: !request.body,
         signal: request.signal,
       });
+
       connection.streams++;
       stream.on("close", () => connection.streams--);
       return exchange(stream, request);

@@ -21,9 +21,11 @@ export async function* restWatch<T>(
   // If the caller stops the iteration early, the HTTP request must end too, even without a signal
   // from the caller.
   const abortController = new AbortController();
+
   const abort = () => abortController.abort();
   signal?.addEventListener("abort", abort, { once: true });
   if (signal?.aborted) abortController.abort();
+
   try {
     const response = await open(
       deps,

@@ -16,6 +16,7 @@ function setup() {
   const owner = new FakeApiClient(clock);
   const server = { down: false, status: 200 };
   let issued = 0;
+
   owner.react("create", "serviceaccounts", ({ subresource, name, namespace }) => {
     if (subresource !== "token") return undefined;
     if (server.down) throw apiError("ServiceUnavailable", "no API server is available");
@@ -24,6 +25,7 @@ function setup() {
     const expirationTimestamp = new Date(clock.now() + 3_600_000).toISOString();
     return { status: { token: `${name}-${++issued}`, expirationTimestamp } };
   });
+
   const seen: string[] = [];
   const http = {
     request: async ({ headers }: HttpRequest) => {
@@ -41,6 +43,7 @@ function setup() {
     userAgent: "manager",
   };
   const accounts = createAccountClients(deps, config, "kube-system", owner);
+
   const call = (name: string) => {
     const { client } = accounts.of(name);
     return () => client.deleteCollection(ConfigMaps, { namespace: "ns" }).catch(() => {});

@@ -145,6 +145,7 @@ export async function applyAddons(
     .catch(undefinedIfNotFound);
   const written: Record<string, string> = { ...record?.data };
   const kept: string[] = [];
+
   const write = async ([type, object]: Addon) => {
     const key = keyOf(object);
     const last = written[key] === undefined ? undefined : (readJson(written[key]) as KubeObject);
@@ -153,6 +154,7 @@ export async function applyAddons(
     else written[key] = JSON.stringify(object);
   };
   for (const group of addonsOf(config)) await Promise.all(group.map(write));
+
   const overwrite = (map: ConfigMap) =>
     putObject(client, clock, ConfigMaps as ResourceType<KubeObject>, map as KubeObject);
   // These ConfigMaps describe the cluster. They are always overwritten, so that they stay accurate.

@@ -52,6 +52,7 @@ export const autoscalerAccount = { metadata };
 export function autoscaler({ nodesDir, installDirs, image, spec }: AddonConfig): Deployment {
   const credentials = join(dirname(nodesDir), "cloud/autoscaler");
   const { volumes, volumeMounts } = hostPathMounts([...installDirs, credentials]);
+
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",

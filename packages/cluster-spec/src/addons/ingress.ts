@@ -78,6 +78,7 @@ export const ingressService: Service = {
  */
 export function ingressDeployment(config: AddonConfig): Deployment {
   const { volumes, volumeMounts } = addonMounts(config.spec, config.installDirs);
+
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",

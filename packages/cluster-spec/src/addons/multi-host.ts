@@ -112,6 +112,7 @@ export function podNetwork(
   const access = accountAccess("pod-network", installDirs, key);
   const encryption = key.map(() => "--encryption-key-file=/var/lib/pod-network/key");
   const cni = { name: "cni", path: "/etc/cni/net.d" };
+
   return networkDaemon(
     "pod-network",
     {

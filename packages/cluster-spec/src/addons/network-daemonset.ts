@@ -15,6 +15,7 @@ export const nodeName = {
  */
 export function networkDaemon(name: string, pod: object, container: Container): DaemonSet {
   const labels = { "k8s-app": name };
+
   return {
     apiVersion: "apps/v1",
     kind: "DaemonSet",

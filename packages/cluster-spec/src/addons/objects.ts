@@ -54,6 +54,7 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
   const heap = Object.entries(largeClusterEnv("kube-proxy", getNodeCount(config.spec)) ?? {}).map(
     ([name, value]) => ({ name, value }),
   );
+
   return networkDaemon("kube-proxy", access.pod, {
     name: "kube-proxy",
     image: config.image("kube-proxy"),
@@ -96,6 +97,7 @@ export const dnsHostDirs = ({ spec, installDirs, nodesDir }: AddonConfig): strin
 export function dnsDeployment(config: AddonConfig): Deployment {
   const { multiHost } = config.spec;
   const { volumes, volumeMounts } = addonMounts(config.spec, dnsHostDirs(config));
+
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",

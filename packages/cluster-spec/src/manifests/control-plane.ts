@@ -98,6 +98,7 @@ function metricsAddress({ multiHost, network }: ClusterSpec): string {
 function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, "etcd", name);
   const initial = listControlPlanes(spec).map((m) => `${m.name}=https://${m.address}:2380`);
+
   return {
     component: "etcd",
     readsFiles: false,
@@ -146,6 +147,7 @@ function apiserver(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): Stati
   );
   const address = nodeAddress(spec, node);
   const probe = (path: string) => ({ host: address, port: 6443, path, scheme: "HTTPS" as const });
+
   return {
     component: "kube-apiserver",
     readsFiles: true,
@@ -215,6 +217,7 @@ function scheduler(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): Stat
 function manager(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): StaticPod {
   const kubeconfig = join(layout.kubernetes, "controller-manager.conf");
   const pki = (name: string) => join(layout.pki, name);
+
   return {
     component: "kube-controller-manager",
     readsFiles: true,

@@ -33,6 +33,7 @@ export function staticPodManifest(
   volumes: readonly HostPathVolume[] = [],
 ): string {
   const volumeMounts = volumes.map(({ name, hostPath }) => ({ name, mountPath: hostPath.path }));
+
   return stringify(
     {
       apiVersion: "v1",

@@ -11,6 +11,7 @@ test("container edits are applied once per spec file and device", async (t) => {
   t.after(() => rmSync(root, { recursive: true, force: true }));
   const dirs = ["etc", "run"].map((name) => join(root, name));
   for (const dir of dirs) mkdirSync(dir);
+
   writeFileSync(
     join(dirs[0]!, "toy.yaml"),
     `cdiVersion: "0.6.0"
@@ -26,6 +27,7 @@ devices:
 `,
   );
   writeFileSync(join(dirs[1]!, "broken.json"), "{");
+
   const inject = (...names: string[]) => {
     const envs = [{ key: "LEVEL", value: "high" }];
     return withCdiDevices(
@@ -33,6 +35,7 @@ devices:
       dirs,
     );
   };
+
   const config = await inject("example.com/toy=a", "example.com/toy=b");
   assert.deepEqual(
     config.envs.map(({ key, value }) => `${key}=${value}`),
@@ -51,6 +54,7 @@ devices:
     [["/opt/toy", "/toy", true]],
   );
   assert.deepEqual(config.CDIDevices, []);
+
   await assert.rejects(
     inject("example.com/toy=z"),
     /CDI device injection: unresolvable CDI devices example.com\/toy=z/,

@@ -18,9 +18,11 @@ export async function withCdiDevices(
   dirs: readonly string[],
 ): Promise<ContainerConfig> {
   if (config.CDIDevices.length === 0) return config;
+
   const names = config.CDIDevices.map(({ name }) => name);
   const edits = await editsFor(names, dirs);
   for (const edit of edits) rejectUnsupported(edit, names);
+
   const given = new Set(config.envs.map(({ key }) => key));
   const envs = edits
     .flatMap(({ env = [] }) => env.map(variable))
@@ -35,6 +37,7 @@ export async function withCdiDevices(
       Mount.create({ hostPath, containerPath, readonly: options.includes("ro") }),
     ),
   );
+
   return {
     ...config,
     CDIDevices: [],

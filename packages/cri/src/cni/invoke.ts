@@ -26,6 +26,7 @@ export function executableRunner(path: string, binDirs: string[]): PluginRunner 
         .join(";"),
       CNI_PATH: binDirs.join(":"),
     };
+
     const output = await run([path], {
       env,
       input: JSON.stringify(conf),
@@ -35,6 +36,7 @@ export function executableRunner(path: string, binDirs: string[]): PluginRunner 
       throw new Error(
         `plugin type="${conf.type}" failed (${command.toLowerCase()}): ${failure(output.stdout, output.stderr)}`,
       );
+
     const text = output.stdout.toString().trim();
     return text === "" ? undefined : (JSON.parse(text) as CniResult);
   };

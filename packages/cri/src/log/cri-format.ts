@@ -30,11 +30,13 @@ export function toCriLines(
   const full = Buffer.from(`${prefix} F `);
   const partial = Buffer.from(`${prefix} P `);
   const newline = Buffer.from("\n");
+
   // Output is mostly short lines. A single replacement for all of them takes a tenth of the time of
   // copying them one by one.
   let at = endOfShortLines(raw);
   const short = raw.toString("latin1", 0, Math.max(0, at - 1)).replaceAll("\n", `\n${prefix} F `);
   const parts: Buffer[] = at === 0 ? [] : [full, Buffer.from(short, "latin1"), newline];
+
   while (at < raw.length) {
     const end = raw.indexOf(NEWLINE, at);
     const length = (end < 0 ? raw.length : end) - at;
@@ -49,6 +51,7 @@ export function toCriLines(
       at = raw.length;
     } else break;
   }
+
   return { text: Buffer.concat(parts), consumed: at };
 }
 

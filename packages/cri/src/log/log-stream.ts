@@ -60,6 +60,7 @@ export async function streamFrom(
 ): Promise<void> {
   let file = await source.open();
   deps.start?.();
+
   try {
     const output = new Output(options, deps);
     const end = await endOfLines(file);
@@ -69,11 +70,13 @@ export async function streamFrom(
       await copy(file, position, output, signal, end);
       return await output.end();
     }
+
     while (!signal.aborted && !output.full) {
       const running = await deps.running();
       position = await copy(file, position, output, signal);
       if (output.full) break;
       if (running) await source.changed(file, position, signal);
+
       const rotated = await source.replaced(file);
       // The container's state was checked before the file was read. So if it has exited, everything
       // has been copied.
@@ -85,6 +88,7 @@ export async function streamFrom(
         position = 0;
       } else if ((await file.stat()).size < position) position = 0; // the file was truncated
     }
+
     await output.end();
   } finally {
     await file.close();

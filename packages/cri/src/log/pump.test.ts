@@ -138,15 +138,18 @@ test("the disk space of copied output is freed, and later output is still follow
     release,
     Buffer.alloc(SMALL),
   );
+
   write("stdout", `${"x".repeat(9_999)}\n`.repeat(1_000));
   const allocatedBytes = () => statSync(join(dir, "raw/stdout")).blocks * 512;
   const before = allocatedBytes();
+
   p.pump(true);
   await Promise.all(released);
   assert.ok(
     before > 9_000_000 && allocatedBytes() < 1_000_000,
     `${before} bytes before, ${allocatedBytes()} after`,
   );
+
   write("stdout", "next\n");
   p.pump();
   p.close();

@@ -25,17 +25,20 @@ export function streamEvents(
 ): void {
   const sending = new Mutex();
   let closed = false;
+
   const fail = (error: Error) => {
     if (closed) return;
     closed = true;
     unsubscribe();
     replies.fail(new RpcError(Code.UNAVAILABLE, error.message));
   };
+
   const send = async (event: ContainerEvent, atMs: number) => {
     if (closed) return;
     if (replies.call.writable) replies.send(await describe(runtime, event, atMs));
     else fail(new Error("the client reads the events too slowly"));
   };
+
   const unsubscribe = runtime.watch({
     onEvent(event) {
       if (sending.pending >= MAX_QUEUED)
@@ -45,6 +48,7 @@ export function streamEvents(
     },
     lost: fail,
   });
+
   replies.call.onClose = () => {
     closed = true;
     unsubscribe();

@@ -91,6 +91,7 @@ test("an image comes from the named handler, otherwise from the default one, unl
 test("a pull is aborted when the client cancels the call", async () => {
   const dir = mkdtempSync(join(tmpdir(), "cri-"));
   const address = `unix://${dir}/cri.sock`;
+
   const started = Promise.withResolvers<void>();
   const ended = Promise.withResolvers<void>();
   const pullImage: Backend["pullImage"] = (_image, _auth, signal) => {
@@ -98,6 +99,7 @@ test("a pull is aborted when the client cancels the call", async () => {
     started.resolve();
     return ended.promise.then(() => "");
   };
+
   const runtime = multiplex([{ ...fake("process", []), pullImage }], "process");
   const clock = new FakeClock();
   const server = await startServer({
@@ -105,13 +107,16 @@ test("a pull is aborted when the client cancels the call", async () => {
     services: criServices(runtime, {} as StreamingServer, { clock, log: silentLogger }),
   });
   const channel = new Channel(address, { clock });
+
   const client = new AbortController();
   const request = PullImageRequest.create({ image: ImageSpec.create({ image: "web:1" }) });
   const pull = channel.call(ImageServiceService.pullImage, request, { signal: client.signal });
   await started.promise;
+
   client.abort();
   await assert.rejects(pull);
   await ended.promise;
+
   channel.close();
   await server.stop();
   rmSync(dir, { recursive: true });
@@ -135,6 +140,7 @@ test("containers are filtered by id prefix, state, sandbox and labels", () => {
     state: ContainerState.CONTAINER_RUNNING,
     labels: { a: "1" },
   });
+
   for (const [part, matches] of [
     [{}, true],
     [{ id: "ab" }, true],
@@ -151,6 +157,7 @@ test("containers are filtered by id prefix, state, sandbox and labels", () => {
       JSON.stringify(part),
     );
   }
+
   const sandbox = PodSandbox.create({ id: "s1", state: PodSandboxState.SANDBOX_NOTREADY });
   assert.equal(matchesSandbox(sandbox, undefined), true);
   assert.equal(

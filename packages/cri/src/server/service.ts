@@ -217,6 +217,7 @@ function streams(r: { tty: boolean; stdin: boolean; stdout: boolean; stderr: boo
 
 function imageService(runtime: Runtime, log: Logger): Handlers<typeof ImageServiceService> {
   const on = <Req, Res>(name: string, handle: Handle<Req, Res>) => unary(name, log, handle);
+
   return {
     listImages: on("ListImages", async (r) => ({
       images: await runtime.listImages(r.filter?.image?.image ?? ""),

@@ -53,6 +53,7 @@ async function forwardByChannels(channels: Channels, target: PortForwardTarget):
     closed = true;
     for (const connection of connections.values()) connection.destroy();
   });
+
   const open = async (port: number, index: number): Promise<void> => {
     for (const channel of [2 * index, 2 * index + 1])
       channels.send(channel, Buffer.of(port & 0xff, port >> 8));
@@ -64,7 +65,9 @@ async function forwardByChannels(channels: Channels, target: PortForwardTarget):
     if (closed) return void connection.destroy();
     connections.set(2 * index, connection);
   };
+
   await Promise.all(target.ports.map(open));
+
   channels.onMessage((first, data) => {
     const channel = first === CLOSE ? data[0] : first;
     const connection = channel === undefined ? undefined : connections.get(channel);
@@ -76,6 +79,7 @@ async function forwardByChannels(channels: Channels, target: PortForwardTarget):
     }
   });
   channels.resume();
+
   await Promise.all(
     [...connections].map(([channel, connection]) => pump(channels, channel, connection)),
   );

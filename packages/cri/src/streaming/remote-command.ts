@@ -20,6 +20,7 @@ export async function serveSession(
     closed = true;
     session?.abandon();
   });
+
   try {
     session = await open();
   } catch (error) {
@@ -27,17 +28,20 @@ export async function serveSession(
     return;
   }
   if (closed) return session.abandon();
+
   const { stdin, stdout, stderr, resize, done } = session;
   const output = Promise.all([
     pump(stdout, client, (data) => client.stdout(data)),
     pump(stderr, client, (data) => client.stderr(data)),
   ]);
+
   if (stdin) {
     client.onStdin((data) => writeWithBackpressure(client, stdin, data));
     client.onStdinEnd(() => stdin.end());
   }
   client.onResize(({ width, height }) => resize(width, height));
   client.resume();
+
   const outcome = await done.then(exitStatus, (error: Error) => internalError(error.message));
   await output;
   client.finish(outcome);

@@ -41,22 +41,26 @@ export async function createStreamingServer(
   const http = createServer((_request, response) =>
     response.writeHead(400).end("an upgrade to SPDY or WebSocket is expected here\n"),
   );
+
   const take = (request: IncomingMessage): StreamRequest | undefined => {
     const token = request.url?.split("?")[0]?.split("/").at(-1) ?? "";
     const entry = requestCache.get(token);
     requestCache.delete(token);
     return entry && entry.expiresMs > deps.clock.monotonic() ? entry.streamRequest : undefined;
   };
+
   const connections = new ConnectionLimiter(http);
   http.on("upgrade", (request, socket, head) => {
     // Node removes its own listener at an upgrade. Without one, a client that resets the connection
     // would terminate the process.
     socket.on("error", () => socket.destroy());
+
     const streamRequest = take(request);
     if (!streamRequest) {
       socket.end("HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
       return;
     }
+
     connections.markAuthenticated(request.socket);
     sockets.add(socket);
     socket.on("close", () => sockets.delete(socket));
@@ -66,11 +70,13 @@ export async function createStreamingServer(
       socket.destroy();
     });
   });
+
   const [host, port] = splitAddress(address);
   await new Promise<void>((resolve, reject) =>
     http.once("error", reject).listen(port, host, resolve),
   );
   const { port: bound } = http.address() as AddressInfo;
+
   return {
     register(streamRequest) {
       const now = deps.clock.monotonic();

@@ -74,6 +74,7 @@ export async function startRuntime(
   removeLeakedCgroups();
   const dir = mkdtempSync(join(tmpdir(), "flotilla-cri-"));
   const socket = join(dir, "cri.sock");
+
   mkdirSync(join(dir, "cni"));
   const ipam = {
     type: "host-local",
@@ -91,9 +92,11 @@ export async function startRuntime(
       plugins: [bridge, portmap, { type: "loopback" }],
     }),
   );
+
   const rootfs = await busyboxRoot(join(dir, "busybox"));
   await addImage(join(dir, "images"), { name: "busybox", rootfs, cmd: ["sh"] });
   await addImage(join(dir, "images"), { name: "host:v1", rootfs: "/" });
+
   const argv = [
     ...(options.isolated
       ? ["unshare", "--net", "sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
@@ -124,10 +127,12 @@ export async function startRuntime(
       ...(options.args ?? []),
     ],
   ];
+
   let child: ChildProcess;
   const channelOptions = { "grpc.max_reconnect_backoff_ms": 100 };
   const runtime = grpcJsClient(cri.RuntimeServiceService, `unix://${socket}`, channelOptions);
   const images = grpcJsClient(cri.ImageServiceService, `unix://${socket}`, channelOptions);
+
   const start = async () => {
     child = spawn(argv[0]!, argv.slice(1), { stdio: ["ignore", "ignore", "inherit"] });
     for (const client of [runtime, images]) {
@@ -138,12 +143,14 @@ export async function startRuntime(
       );
     }
   };
+
   const kill = (signal: NodeJS.Signals) =>
     new Promise<void>((resolve) => {
       if (child.exitCode !== null || child.signalCode) return resolve();
       child.once("exit", () => resolve());
       child.kill(signal);
     });
+
   const caller = (client: object) => (method: string, overrides: object) => {
     const request = (cri as any)[`${method[0]!.toUpperCase()}${method.slice(1)}Request`].create(
       overrides,
@@ -154,6 +161,7 @@ export async function startRuntime(
       ),
     );
   };
+
   await start();
   const call = caller(runtime);
   return {

@@ -107,12 +107,14 @@ export class ClientAliases implements SourceAddresses {
   private async apply(aliases: ReadonlyMap<string, string | undefined>): Promise<void> {
     const { clock, log, nft, makeLocal } = this.deps;
     this.writtenMs = clock.monotonic();
+
     const clients = [...aliases].flatMap(([client, alias]) =>
       alias && !this.inRanges(client) ? [[alias, client] as const] : [],
     );
     const families = new Set(
       [...(this.config.ranges ?? []), ...clients.map(([alias]) => alias)].map(getIpFamily),
     );
+
     try {
       for (const family of families) await makeLocal(ALIASES[family]);
       const translation = {

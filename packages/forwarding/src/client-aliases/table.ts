@@ -28,6 +28,7 @@ export function buildTableScript(
   const elements = clients
     .filter(([alias]) => getIpFamily(alias) === family)
     .map(([alias, client]) => `${alias} : ${client}`);
+
   const rules = [
     `${ip} saddr != ${ALIASES[family]} accept`,
     ...exceptions[family].map((condition) => `${condition} masquerade`),
@@ -40,6 +41,7 @@ export function buildTableScript(
     `snat to ${ip} saddr map @clients`,
     "masquerade",
   ];
+
   return `table ${ip} ${TABLE} {
 }
 delete table ${ip} ${TABLE}

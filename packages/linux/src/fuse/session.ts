@@ -77,9 +77,11 @@ export function serveFuse(
   { clock, log }: { clock: Clock; log: Logger },
 ): Promise<void> {
   const dispatcher = new Dispatcher(fileSystem, log);
+
   const argv = BigUint64Array.of(strdup(name), 0n);
   const argvCopy = strdup(" ".repeat(argv.byteLength));
   copyTo(argvCopy, Buffer.from(argv.buffer));
+
   const callbacks = dispatcher.register();
   const session = fuse.sessionNew(
     BigUint64Array.of(1n, argvCopy, 0n),
@@ -88,6 +90,7 @@ export function serveFuse(
     null,
   ); // struct fuse_args
   if (!session) throw new Error("libfuse could not create a session");
+
   const fd = openSync(DEVICE, constants.O_RDWR | constants.O_NONBLOCK);
   // With this form of a mount point, libfuse leaves mounting to its caller, and needs no
   // fusermount3.
@@ -100,6 +103,7 @@ export function serveFuse(
     flags,
     `fd=${fd},rootmode=40000,user_id=0,group_id=0,allow_other,default_permissions`,
   );
+
   return receiveRequests(session, fd, dispatcher, clock);
 }
 

@@ -26,6 +26,7 @@ class KilledError extends Error {}
 export async function killedAt(step: number, work: () => Promise<unknown>): Promise<boolean> {
   let changes = 0;
   const originals = new Map<object, Record<string, unknown>>();
+
   const replace = (target: any, names: readonly string[]) => {
     originals.set(target, Object.fromEntries(names.map((name) => [name, target[name]])));
     for (const name of names) {
@@ -39,6 +40,7 @@ export async function killedAt(step: number, work: () => Promise<unknown>): Prom
       };
     }
   };
+
   const { readdirSync, unlinkSync, lstatSync } = fs;
   const removeFirst = (path: string): void => {
     const stats = lstatSync(path, { throwIfNoEntry: false });
@@ -48,9 +50,11 @@ export async function killedAt(step: number, work: () => Promise<unknown>): Prom
     if (lstatSync(join(path, first)).isDirectory()) removeFirst(join(path, first));
     else unlinkSync(join(path, first));
   };
+
   replace(fs, SYNC);
   replace(fs.promises, ASYNC);
   syncBuiltinESMExports();
+
   try {
     await work();
   } catch (error) {

@@ -35,18 +35,21 @@ function manifestHeaders(manifest: string): Record<string, string> {
 export async function startRegistry(port = 0): Promise<TestRegistry> {
   const manifests = new Map<string, string>();
   const blobs = new Map<string, Buffer | { path: string }>();
+
   const server = createServer((request, response) => {
     const { authorization = "" } = request.headers;
     registry.requests.push(
       `${request.method} ${request.url}${authorization ? ` ${authorization}` : ""}`,
     );
     if (registry.misbehave(request, response)) return;
+
     const url = new URL(request.url!, `http://${registry.host}`);
     const basic = `Basic ${Buffer.from(registry.login.user).toString("base64")}`;
     if (url.pathname === "/token") {
       const known = authorization === basic;
       return void response.writeHead(known ? 200 : 401).end(JSON.stringify({ token: TOKEN }));
     }
+
     const requested = { none: "", basic, token: `Bearer ${TOKEN}` }[registry.login.kind];
     if (requested && authorization !== requested) {
       const challenge =
@@ -58,6 +61,7 @@ export async function startRegistry(port = 0): Promise<TestRegistry> {
         .writeHead(401, { "www-authenticate": challenge })
         .end(JSON.stringify(body));
     }
+
     // Docker probes this first
     if (url.pathname === "/v2/") return void response.writeHead(200).end("{}");
     const [, name, kind, reference] =
@@ -65,6 +69,7 @@ export async function startRegistry(port = 0): Promise<TestRegistry> {
     const found =
       kind === "manifests" ? manifests.get(`${name}:${reference}`) : blobs.get(reference ?? "");
     if (found === undefined) return void response.writeHead(404).end("{}");
+
     const from = Number(/^bytes=(\d+)-$/.exec(request.headers.range ?? "")?.[1] ?? 0);
     const bytes =
       typeof found === "string"
@@ -76,6 +81,7 @@ export async function startRegistry(port = 0): Promise<TestRegistry> {
       "content-length": bytes - from,
       ...(typeof found === "string" ? manifestHeaders(found) : {}),
     });
+
     if (request.method === "HEAD") return void response.end();
     if (typeof found === "string") return void response.end(found);
     if (Buffer.isBuffer(found)) return void response.end(found.subarray(from));
@@ -83,6 +89,7 @@ export async function startRegistry(port = 0): Promise<TestRegistry> {
       .on("error", () => response.destroy())
       .pipe(response);
   });
+
   await new Promise<void>((resolve, reject) =>
     server.once("error", reject).listen(port, "127.0.0.1", resolve),
   );

@@ -62,6 +62,7 @@ class SimCluster {
     this.random = seededRandom(options.seed);
     this.network = new SimNetwork(this.random);
     this.network.faults = LOSSY;
+
     const size = options.members ?? (this.random.next() < 0.7 ? 3 : 5);
     const voters = Array.from({ length: size }, (_, i) => i + 1);
     const first: SnapshotMeta = {
@@ -69,6 +70,7 @@ class SimCluster {
       term: 1,
       conf: { voters, outgoing: [], learners: [], learnersNext: [] },
     };
+
     const memberOptions = {
       random: this.random,
       rules: options.rules ?? {},
@@ -80,6 +82,7 @@ class SimCluster {
       send: (m: Message) => this.network.send(m.from, m.to, m),
       read: (m: SimMember, id: number, index: number) => this.checkRead(m, id, index),
     };
+
     // With membership changes there are two spare nodes, which are not members at first.
     const ids = options.membershipChanges ? [...voters, size + 1, size + 2] : voters;
     this.members = ids.map((id) => {
@@ -88,6 +91,7 @@ class SimCluster {
         : { index: 0, term: 0, conf: { voters: [], outgoing: [], learners: [], learnersNext: [] } };
       return new SimMember(id, origin, memberOptions, hooks);
     });
+
     for (const m of this.members) {
       m.disk.maxSyncSteps = 4;
       m.start();
@@ -216,6 +220,7 @@ class SimCluster {
     this.network.heal();
     this.network.faults = QUIET;
     for (const m of this.members) if (!m.up) m.start();
+
     const before = this.checker.acknowledged;
     for (let step = 0; step < HEAL_STEPS; step++) {
       this.now = this.options.steps + step;
@@ -228,6 +233,7 @@ class SimCluster {
       }
       this.step(step);
     }
+
     if (this.checker.acknowledged <= before)
       throw new ViolationError("liveness: the healed cluster commits nothing");
     const leader = this.members.find(
@@ -237,6 +243,7 @@ class SimCluster {
       throw new ViolationError(
         "liveness: the healed cluster has no leader that applied everything",
       );
+
     for (const m of this.members) {
       if (!leader.node!.conf.voters.includes(m.id)) continue;
       if (m.applied !== leader.applied || m.state.join() !== leader.state.join()) {

@@ -65,6 +65,7 @@ export class SimMember {
     let hardState: HardState | undefined;
     let snapshot: Snapshot = { meta: this.first, state: [] };
     let entries: Entry[] = [];
+
     for (const write of this.disk.contents()) {
       if (write.hardState) hardState = write.hardState;
       if (write.snapshot) {
@@ -77,6 +78,7 @@ export class SimMember {
         entries = [...entries.filter((old) => old.index < e.index), e];
       }
     }
+
     this.state = [...snapshot.state];
     this.applied = snapshot.meta.index;
     this.conf = snapshot.meta.conf;

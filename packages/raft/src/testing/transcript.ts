@@ -35,6 +35,7 @@ export class TranscriptCluster {
     this.out = [];
     const { name, args, options } = command;
     const [id = 0, second = 0] = args.map(Number);
+
     switch (name) {
       case "cluster":
         this.options = {

@@ -198,12 +198,14 @@ export class Channel {
   ): OpenStream {
     const { connection } = this.connected();
     const { timeoutMs, signal } = options;
+
     const cached = this.headOf(method.path, options);
     const head =
       traceparent === undefined
         ? cached
         : { path: cached.path, metadata: { ...cached.metadata, traceparent } };
     if (timeoutMs === undefined && !signal) return connection.call(head, events);
+
     const activityCount = connection.activityCount;
     let deadlineError: RpcError | undefined;
     const stream = connection.call(head, {
@@ -214,6 +216,7 @@ export class Channel {
         events.onClose(deadlineError ?? error);
       },
     });
+
     const abort = () => stream.cancel();
     const expire = () => {
       deadlineError = new RpcError(Code.DEADLINE_EXCEEDED, `no response within ${timeoutMs} ms`);
@@ -227,6 +230,7 @@ export class Channel {
     };
     const timer =
       timeoutMs === undefined ? undefined : this.options.clock.setTimeout(expire, timeoutMs);
+
     signal?.addEventListener("abort", abort, { once: true });
     if (signal?.aborted) abort();
     return stream;

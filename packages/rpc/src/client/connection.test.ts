@@ -36,6 +36,7 @@ interface Fixture {
 async function withServer(scenario: (fixture: Fixture) => Promise<void>): Promise<void> {
   let socket: Socket | undefined;
   const frames: Frame[] = [];
+
   const server = createServer((accepted) => {
     socket = accepted.on("error", () => {}).setNoDelay(true);
     let missing = PREFACE.length;
@@ -47,12 +48,14 @@ async function withServer(scenario: (fixture: Fixture) => Promise<void>): Promis
       missing -= Math.min(missing, chunk.length);
     });
   });
+
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as { port: number };
   const connection = new Http2Connection(`http://127.0.0.1:${port}`, undefined, {
     onShutdown() {},
   });
   const until = (what: () => unknown) => eventually(`${what}`, what);
+
   try {
     await until(() => socket);
     await scenario({
@@ -133,12 +136,14 @@ test("a response is decoded identically regardless of chunking, padding and fram
         encodeHeaders({ "grpc-status": "0" }),
       ),
     ]);
+
     const call = sendRequest(connection);
     for (const byte of response) {
       send(Buffer.of(byte));
       await new Promise((resolve) => setImmediate(resolve));
     }
     await until(() => call.closed.length > 0);
+
     const headers = [
       { ":status": "200", "content-type": "application/grpc" },
       { "grpc-status": "0" },
@@ -195,12 +200,14 @@ test("requests queue at the concurrent stream limit, and a reset or canceled cal
       0,
       Buffer.from("12345678").toString("hex"),
     ]);
+
     const calls = [sendRequest(connection), sendRequest(connection), sendRequest(connection)];
     calls[1]!.stream.cancel();
     await until(() => frames.some(([type]) => type === FRAME.headers));
     send(numberFrame(FRAME.reset, 1, ERROR.refused));
     await until(() => calls[0]!.closed.length > 0);
     assert.match(calls[0]!.closed[0]!.message, /reset the stream with code 7/);
+
     await until(() => frames.some(([, , stream]) => stream === 3));
     calls[2]!.stream.cancel();
     await until(() => frames.some(([type]) => type === FRAME.reset));
@@ -208,6 +215,7 @@ test("requests queue at the concurrent stream limit, and a reset or canceled cal
       frames.filter(([type]) => type === FRAME.headers).map(([, , stream]) => stream),
       [1, 3],
     );
+
     // In-flight frames for the canceled stream are ignored.
     send(
       encodeFrame(FRAME.headers, FLAG.endHeaders, 3, STATUS_200),

@@ -19,6 +19,7 @@ export async function* toAsyncGenerator<R>(
   let waiting: R[] = [];
   let outcome: { error: RpcError | undefined } | undefined;
   let wake = () => {};
+
   const stream = start({
     onMessage(response) {
       if (waiting.push(response) > MAX_BUFFERED) stream.pause();
@@ -29,6 +30,7 @@ export async function* toAsyncGenerator<R>(
       wake();
     },
   });
+
   try {
     for (;;) {
       const batch = waiting;

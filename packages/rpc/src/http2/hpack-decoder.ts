@@ -78,6 +78,7 @@ export class HpackDecoder {
     let pure = true;
     let bytes = 0;
     let left = this.limits.maxHeaders ?? Number.POSITIVE_INFINITY;
+
     reader.begin(block);
     while (!reader.done) {
       const first = reader.next;
@@ -96,13 +97,16 @@ export class HpackDecoder {
         if (indexed) this.add(entry);
         pure &&= !indexed;
       }
+
       const [name, value] = entry;
       bytes += sizeOf(entry);
       if (bytes > this.limits.maxHeadersBytes) throwMalformed("the headers are too large");
       if (--left < 0) throwMalformed("too many headers");
+
       const before = headers[name];
       headers[name] = before === undefined ? value : `${before}, ${value}`;
     }
+
     return { headers, pure };
   }
 

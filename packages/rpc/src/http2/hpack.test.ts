@@ -172,6 +172,7 @@ test("the output of Node's encoder is decoded, including Huffman codes", async (
     ),
   );
   const seen: Record<string, string>[] = [];
+
   const server = createServer((socket) => {
     const decoder = new HpackDecoder({ maxTableBytes: 0, maxHeadersBytes: MAX_HEADERS_BYTES });
     const frames = new FrameReader(1 << 20, (type, flags, _stream, payload) => {
@@ -188,16 +189,19 @@ test("the output of Node's encoder is decoded, including Huffman codes", async (
       frames.read(bytes);
     });
   });
+
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as { port: number };
   const client = connect(`http://127.0.0.1:${port}`);
   client.on("error", () => {});
   await new Promise((resolve) => client.once("remoteSettings", resolve));
+
   for (const value of values)
     client.request({ ":path": "/x", "x-value": value }).on("error", () => {});
   await until(() => seen.length >= values.length);
   client.destroy();
   server.close();
+
   assert.deepEqual(
     seen.map((headers) => headers["x-value"]),
     values,
@@ -211,6 +215,7 @@ test("Node's decoder understands our encoder's output", async () => {
   );
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as { port: number };
+
   const value = "v".repeat(300);
   const block = encodeHeaders({
     ":method": "POST",
@@ -227,6 +232,7 @@ test("Node's decoder understands our encoder's output", async () => {
       encodeFrame(FRAME.headers, FLAG.endHeaders, 1, block),
     ]),
   );
+
   const headers = await got;
   assert.deepEqual([headers[":path"], headers["x-long"]], ["/p", value]);
   socket.destroy();

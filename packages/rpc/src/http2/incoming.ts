@@ -85,6 +85,7 @@ export class Incoming {
     if (this.stopped) return;
     this.frames++;
     this.blocks.check(type, stream);
+
     switch (type) {
       case FRAME.data:
         return this.handler.data(

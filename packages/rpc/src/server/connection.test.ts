@@ -101,6 +101,7 @@ test("headers arrive as they were sent: with every character, repeated and chang
       seen = call.headers;
       call.reply(request);
     });
+
     const all = String.fromCharCode(
       ...Array.from({ length: 255 }, (_, i) => i + 1).filter((c) => c >= 0x20 && c !== 0x7f),
     ).trim();
@@ -108,6 +109,7 @@ test("headers arrive as they were sent: with every character, repeated and chang
     // character among them.
     const mixed = [...all].map((c) => `${"0".repeat(64)}${c}`).join("");
     const random = seededRandom(3);
+
     for (const value of [
       all,
       mixed,
@@ -132,18 +134,21 @@ test("errors keep their code and message, before or after a response message", a
       call.send(Buffer.from("first"));
       call.onMessage = () => call.fail(new RpcError(Code.ABORTED, "enough"));
     });
+
     for (let i = 0; i < 3; i++)
       await assert.rejects(echo(session, "x"), {
         code: Code.NOT_FOUND,
         message: "no: grün".repeat(30),
       });
     await assert.rejects(unary(session, "/t/none", Buffer.alloc(1)), { code: Code.UNIMPLEMENTED });
+
     const got: string[] = [];
     const ended = new Promise<Error | undefined>((resolve) => {
       const call = startCall(session, "/t/stream", {}, (m) => got.push(String(m)), resolve);
       call.write(frame(Buffer.from("x")));
     });
     assert.deepEqual([((await ended) as RpcError).message, got], ["enough", ["first"]]);
+
     await assert.rejects(unary(session, "/t/echo", Buffer.alloc(5 << 20)), {
       code: Code.RESOURCE_EXHAUSTED,
     });

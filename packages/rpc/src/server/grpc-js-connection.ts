@@ -37,6 +37,7 @@ export class GrpcJsServerConnection implements Session {
   ) {
     this.socket = socket;
     this.markAuthenticated = onAuthenticated;
+
     this.server = new library.Server({
       "grpc.enable_channelz": 0,
       "grpc.max_concurrent_streams": MAX_STREAMS,
@@ -46,6 +47,7 @@ export class GrpcJsServerConnection implements Session {
         "grpc.keepalive_timeout_ms": keepaliveMs,
       }),
     });
+
     const handle = (stream: Stream) => {
       const call = new GrpcJsCallStream(library, stream, this);
       router.handle(call);
@@ -58,6 +60,7 @@ export class GrpcJsServerConnection implements Session {
     // requests.
     for (const path of router.stats.keys())
       this.server.register(path, handle, passThrough, passThrough, "bidi");
+
     // The listener has already done the TLS handshake.
     this.server
       .createConnectionInjector(library.ServerCredentials.createInsecure())

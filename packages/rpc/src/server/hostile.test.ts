@@ -42,12 +42,14 @@ async function serve(
     calls.running++;
     call.onClose(() => calls.running--);
   });
+
   const listener = new Listener(
     router,
     { request: (_request, response) => void response.end() },
     undefined,
   );
   await listener.listen(0, "127.0.0.1");
+
   const sockets: Socket[] = [];
   try {
     await scenario(() => {
@@ -140,6 +142,7 @@ test("rapidly reset calls leak nothing (CVE-2023-44487)", () =>
     const RESETS = 20_000;
     const attacker = dial();
     attacker.send(PREFACE, settingsFrame([]));
+
     // The headers are sent in full once and then by their table index, so that as many calls as
     // possible fit into few bytes.
     const path = literal(LITERAL.indexed, ":path", "/t/wait");
@@ -149,9 +152,11 @@ test("rapidly reset calls leak nothing (CVE-2023-44487)", () =>
       numberFrame(FRAME.reset, id, ERROR.cancel),
     ];
     for (let i = 0; i < RESETS; i++) attacker.send(...call(2 * i + 1));
+
     const last = 2 * RESETS + 1;
     attacker.send(headers(last), data(last, "still here"));
     await attacker.until(() => responses(attacker).length > 0);
+
     assert.deepEqual(
       [responses(attacker), calls.running, calls.handled],
       [["still here"], 0, RESETS + 1],

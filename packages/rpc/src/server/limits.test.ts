@@ -41,6 +41,7 @@ function connect(router: Router) {
   const reader = new FrameReader(1 << 20, (type, _flags, stream, payload) =>
     receivedFrames.push({ type, stream, payload: Buffer.from(payload) }),
   );
+
   /** While the client doesn't read, this holds the server's unfinished write. */
   const client = { reads: true, resume: () => {} };
   const socket = new Duplex({
@@ -52,18 +53,22 @@ function connect(router: Router) {
     },
   });
   Object.assign(socket, { destroySoon: () => socket.end() });
+
   const connection = new Connection(socket as Socket, (stream) => router.handle(stream), {
     smallWindows: router.authenticates,
   });
   connection.receive(Buffer.from(PREFACE));
+
   const send = async (frames: Buffer[]) => {
     connection.receive(Buffer.concat(frames));
     await nextTurn();
   };
+
   const streamsWith = (expected: number) =>
     receivedFrames
       .filter(({ type, stream }) => type === expected && stream !== 0)
       .map(({ stream }) => stream);
+
   return { socket, client, connection, receivedFrames, send, streamsWith };
 }
 

@@ -210,6 +210,7 @@ export class Router {
   private runStream(handler: StreamCallHandler, stats: CallStats, stream: CallStream): void {
     const call = new StreamCall(stream, stats);
     stats.started++;
+
     const guarded = (run: () => void) => {
       try {
         run();
@@ -217,6 +218,7 @@ export class Router {
         call.fail(error);
       }
     };
+
     const reader = new RequestReader(
       this.limits,
       stream,
@@ -227,6 +229,7 @@ export class Router {
         call.onMessage(message);
       },
     );
+
     stream.onData = (chunk) => reader.push(chunk);
     stream.onEnd = () => guarded(() => call.onEnd());
     stream.onDrain = () => guarded(() => call.onDrain());
@@ -235,6 +238,7 @@ export class Router {
       if (!stream.ended) call.recordEnd(Code.CANCELLED);
       call.onClose();
     };
+
     guarded(() => handler(call));
   }
 }

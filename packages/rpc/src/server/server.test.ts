@@ -157,6 +157,7 @@ for (const transport of ["grpc-js", "builtin"] as const) {
           throw new RpcError(Code.UNAUTHENTICATED, "unauthorized");
         return "jane";
       };
+
       const services = [bind(KVService, { range: count })];
       const guarded = await startServer({
         address: "127.0.0.1:0",
@@ -170,10 +171,12 @@ for (const transport of ["grpc-js", "builtin"] as const) {
         channel.call(KVService.range, RangeRequest.create({ key: Buffer.alloc(bytes) }), {
           authorization,
         });
+
       await assert.rejects(send(1 << 20, "bad"), { code: Code.UNAUTHENTICATED });
       await assert.rejects(send(3 << 20, "good"), { code: Code.RESOURCE_EXHAUSTED });
       await send(1 << 20, "good");
       assert.deepEqual(sizes, [1 << 20]);
+
       channel.close();
       await guarded.stop();
     });
@@ -186,22 +189,26 @@ for (const transport of ["grpc-js", "builtin"] as const) {
         started.resolve();
         return canceled.promise.then(() => RangeResponse.create());
       };
+
       const waiting = await startServer({
         address: "127.0.0.1:0",
         services: [bind(KVService, { range: wait })],
         transport,
       });
       const channel = new Channel(`http://127.0.0.1:${waiting.port}`, { clock: realClock });
+
       const truncated = { ...KVService.range, requestSerialize: () => Buffer.from([0x0a, 0x05]) };
       await assert.rejects(channel.call(truncated, RangeRequest.create()), {
         code: Code.INVALID_ARGUMENT,
       });
+
       const abort = new AbortController();
       const call = channel.call(KVService.range, RangeRequest.create(), { signal: abort.signal });
       await started.promise;
       abort.abort();
       await assert.rejects(call, { code: Code.CANCELLED });
       await canceled.promise;
+
       channel.close();
       await waiting.stop();
     });

@@ -67,6 +67,7 @@ export async function startServer({
     transport,
     keepalive,
   });
+
   const path = /^unix:(?:\/\/)?(.*)$/.exec(address)?.[1];
   const colon = address.lastIndexOf(":");
   const listening =
@@ -79,6 +80,7 @@ export async function startServer({
   await listening.catch((error) => {
     throw new Error(`listen on ${address}: ${error.message}`, { cause: error });
   });
+
   return {
     port: listener.port,
     async stop(graceMs = 0) {

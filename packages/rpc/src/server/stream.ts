@@ -127,8 +127,10 @@ export class Stream implements CallStream, Receiver {
       return this.end();
     }
     if (this.closed || this.ended) return;
+
     this.opened = true;
     this.ended = true;
+
     const head = connection.responses.opening();
     const tail = connection.responses.ok();
     const out = Buffer.allocUnsafe(3 * HEADER_BYTES + head.length + length + tail.length);
@@ -145,6 +147,7 @@ export class Stream implements CallStream, Receiver {
       id,
     );
     out.set(tail, at);
+
     this.creditBytes -= length;
     connection.windowBytes -= length;
     connection.push(out);
@@ -175,17 +178,20 @@ export class Stream implements CallStream, Receiver {
       if (first.length > 0 && allowed <= 0) return connection.blocked(this);
       const length = Math.min(first.length, allowed);
       const chunk = length === first.length ? first : first.subarray(0, length);
+
       if (length <= MAX_COPIED_BYTES) connection.push(encodeFrame(FRAME.data, 0, this.id, chunk));
       else {
         connection.push(frameHeader(FRAME.data, 0, this.id, length));
         connection.push(chunk);
       }
+
       this.creditBytes -= length;
       this.waitingBytes -= length;
       connection.windowBytes -= length;
       if (length === first.length) queue.shift();
       else queue[0] = first.subarray(length);
     }
+
     if (!this.ended) return;
     const { status } = this;
     const trailers = status ? connection.responses.failed(status) : connection.responses.ok();

@@ -27,6 +27,7 @@ export function startCall(
     te: "trailers",
     ...headers,
   });
+
   const deframer = new Deframer(MAX_MESSAGE_BYTES);
   let outcome: { error: Error | undefined } | undefined;
   const read = (trailers: Record<string, unknown>) => {
@@ -38,6 +39,7 @@ export function startCall(
     );
     outcome = { error: code === "0" ? undefined : error };
   };
+
   stream.on("response", read);
   stream.on("trailers", read);
   stream.on("data", (chunk: Buffer) => deframer.push(chunk, message));

@@ -26,9 +26,11 @@ export async function relayCommand(
       resolve();
     });
   });
+
   const open = (name: string) => kubelet.open(new Map([["streamtype", name]]));
   const outcome = collect(await open("error"));
   if (requested.stdin) forwardStdin(client, kubelet, await open("stdin"));
+
   const output: Promise<void>[] = [];
   for (const name of ["stdout", "stderr"] as const) {
     if (!requested[name]) continue;
@@ -39,6 +41,7 @@ export async function relayCommand(
     output.push(new Promise((resolve) => stream.onEnd(resolve)));
   }
   client.onDrain(() => kubelet.release(client));
+
   if (requested.tty) {
     const resize = await open("resize");
     client.onResize(({ width, height }) =>
@@ -46,6 +49,7 @@ export async function relayCommand(
     );
   }
   client.resume();
+
   const status = await Promise.race([
     Promise.all([outcome, ...output]).then(([text]) => statusOf(text)),
     ended.then(() => LOST),

@@ -30,6 +30,7 @@ export function acceptSpdyCommand(
 ): Promise<CommandClient> {
   const protocol = negotiateProtocol(request, COMMAND_PROTOCOLS, "channel.k8s.io");
   switchToSpdy(socket, protocol);
+
   const { tty, ...streams } = expected;
   const names = [
     "error",
@@ -37,6 +38,7 @@ export function acceptSpdyCommand(
       ([name, requested]) => (requested ? [name] : []),
     ),
   ];
+
   return new Promise((resolve, reject) => {
     const opened = new Map<string, SpdyStream>();
     const timer = clock.setTimeout(() => {
@@ -47,6 +49,7 @@ export function acceptSpdyCommand(
       timer.cancel();
       reject(new Error("the client disconnected before opening its streams"));
     });
+
     const connection = new SpdyConnection(socket, head, (stream) => {
       const name = stream.headers.get("streamtype") ?? "";
       // Data on an unexpected stream is dropped.

@@ -70,17 +70,20 @@ test("a stream is opened, acknowledged, and carries data in chunks of any size",
     frame(1, 0, Buffer.from("hello")),
     frame(1, 1, Buffer.alloc(0)),
   ]);
+
   const response: Buffer[] = [];
   client.on("data", (chunk: Buffer) => response.push(chunk));
   for (const byte of bytes) client.write(Buffer.from([byte]));
   const stream = await opened;
   assert.equal(stream.headers.get("streamtype"), "stdin");
+
   let text = "";
   await new Promise<void>((resolve) => {
     stream.onData((data) => (text += data));
     stream.onEnd(resolve);
   });
   assert.equal(text, "hello");
+
   stream.write(Buffer.from("world"));
   stream.end();
   await new Promise(setImmediate);

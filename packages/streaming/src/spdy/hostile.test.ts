@@ -63,6 +63,7 @@ test("arbitrary frames in arbitrary chunks are accepted or close the connection,
       .map(([id, flags, payload]) => frame(id, flags, Buffer.from(payload))),
     fc.uint8Array({ maxLength: 30 }).map((bytes) => Buffer.from(bytes)),
   );
+
   const property = fc.asyncProperty(
     fc.array(anyFrame, { maxLength: 12 }),
     fc.integer({ min: 1, max: 64 }),

@@ -40,6 +40,7 @@ export async function passUpgrade(
       join(socket, other);
       resolve();
     });
+
     outgoing.on("response", (response: IncomingMessage) => {
       // Node has removed the body's chunked encoding. Without it the end of the connection marks
       // the end of the body.
@@ -53,8 +54,10 @@ export async function passUpgrade(
       pipeline(response, socket).catch(() => {});
       resolve();
     });
+
     outgoing.on("error", reject);
   });
+
   outgoing.end();
   await responded;
 }

@@ -31,6 +31,7 @@ export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission 
   const mutating = plugins.filter((plugin) => plugin.mutate);
   const prechecking = plugins.filter((plugin) => plugin.precheck);
   const validating = plugins.filter((plugin) => plugin.validate);
+
   const mutateOnce = async (
     attributes: AdmissionAttributes,
     object: KubeObject,
@@ -42,11 +43,13 @@ export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission 
       if (pending) await pending;
     }
   };
+
   return {
     async mutate(attributes, object, old) {
       const rounds = new MutationRounds();
       const managers = object.metadata?.managedFields;
       const scoped = { ...attributes, rounds };
+
       await mutateOnce(scoped, object, old);
       if (rounds.again) {
         rounds.round = 1;
@@ -54,6 +57,7 @@ export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission 
         checkNamespace(attributes, object);
         restoreManagers(attributes, object, managers);
       }
+
       for (const plugin of prechecking) {
         const pending = plugin.precheck?.(attributes, object, old);
         if (pending) await pending;

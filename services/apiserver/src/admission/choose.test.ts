@@ -43,6 +43,7 @@ test("upstream's default plugins run in upstream's order", () => {
     "ValidatingAdmissionWebhook",
     "ResourceQuota",
   ]);
+
   assert.ok(chosen(["NodeRestriction", "ClusterTrustBundleAttest"]).includes("NodeRestriction"));
   assert.ok(!chosen([], ["ServiceAccount", "PodNodeSelector"]).includes("ServiceAccount"));
 });

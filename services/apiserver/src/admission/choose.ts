@@ -34,6 +34,7 @@ export function enabledPlugins(
   disable: readonly string[],
 ): AdmissionPlugin[] {
   const all = PLUGINS.map(({ create, byDefault }) => ({ plugin: create(deps), byDefault }));
+
   const names = new Set(
     [...all.map(({ plugin }) => plugin.name), NOOP_PLUGIN].filter(
       (name) => !ALWAYS_ENABLED.has(name),
@@ -41,6 +42,7 @@ export function enabledPlugins(
   );
   const missing = new Set(UNIMPLEMENTED.filter((name) => !names.has(name)));
   const known = new Set([...names, ...missing]);
+
   const errors = [
     ...enable
       .filter((name) => missing.has(name))
@@ -54,6 +56,7 @@ export function enabledPlugins(
       `[${both.join(" ")}] in enable-admission-plugins and disable-admission-plugins overlapped`,
     );
   if (errors.length > 0) throw new FlagError(aggregate(errors));
+
   return all
     .filter(
       ({ plugin, byDefault }) =>

@@ -86,6 +86,7 @@ export class Aggregator {
       update: (api) => this.changed(api.metadata.name, api),
       delete: ({ metadata }) => this.forget(metadata.name),
     });
+
     const availability = new Reconciler(ctx, {
       name: "apiservice-availability",
       workers: WORKERS,
@@ -102,6 +103,7 @@ export class Aggregator {
     availability.watch(cachedChanges(store, "endpointslices"), ({ metadata }) =>
       this.apiServicesUsing(metadata.namespace, metadata.labels?.["kubernetes.io/service-name"]),
     );
+
     availability.start(signal);
     startLocalServices(ctx, signal);
   }
@@ -117,11 +119,13 @@ export class Aggregator {
   route(call: Call): Reply | undefined {
     if (this.byName.size === 0) return undefined;
     if (call.info.path === "") return this.rejectGrpc(call.info);
+
     const [, root, group, version] = call.info.path.split("/");
     const remote =
       root === "apis" && group && version ? this.byName.get(`${version}.${group}`) : undefined;
     if (!remote) return undefined;
     if (!remote.available) throw apiError("ServiceUnavailable", "service unavailable");
+
     // The extension server would resolve a name that contains a slash to a different path than the
     // one authorized here.
     if (
@@ -130,6 +134,7 @@ export class Aggregator {
       )
     )
       throw noSuchPath();
+
     const mark = call.uri.indexOf("?");
     const path = `${call.info.path}${mark < 0 ? "" : call.uri.slice(mark)}`;
     const to = () => this.client.destination(remote.api, path, identityHeaders(call.user));

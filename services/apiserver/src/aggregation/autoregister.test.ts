@@ -21,6 +21,7 @@ test("each locally served version gets an APIService, and user-created ones are 
   };
   store.seed("apiservices", theirs);
   store.failWrites(3);
+
   startLocalServices(ctx, stop.signal);
   const names = (group: string) =>
     cachedObjects(store, "apiservices")
@@ -36,6 +37,7 @@ test("each locally served version gets an APIService, and user-created ones are 
     undefined,
     "left to an addon",
   );
+
   store.seed("customresourcedefinitions", crd("v1", "v2"));
   await run(1_000);
   assert.deepEqual(names(".example.com"), [
@@ -43,6 +45,7 @@ test("each locally served version gets an APIService, and user-created ones are 
     "v1.theirs.example.com",
     "v2.example.com",
   ]);
+
   store.seed("customresourcedefinitions", crd("v2"));
   // A deleted APIService is only recreated if it belongs to a custom resource.
   for (const name of ["v2.example.com", "v1.apps"]) store.unseed("apiservices", name);

@@ -50,6 +50,7 @@ export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal
         created.add(name);
         return;
       }
+
       const custom = cachedObjects(store, "customresourcedefinitions")
         .filter(isEstablished)
         .flatMap(servedVersions);

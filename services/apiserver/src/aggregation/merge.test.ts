@@ -39,6 +39,7 @@ test("groups and versions are sorted by priority, then by name", () => {
     kind: "APIGroupList",
     groups: [document("b.example.com", "v1"), document("apps", "v1")],
   };
+
   const merged = mergeGroupList(
     local,
     [remote("a.example.com", "v1"), remote("b.example.com", "v9"), remote("b.example.com", "v2")],
@@ -51,6 +52,7 @@ test("groups and versions are sorted by priority, then by name", () => {
     ),
     ["apps v1", "a.example.com v1", "b.example.com v9,v2,v1"],
   );
+
   const unavailable = { ...remote("c.example.com", "v1", false), resources: undefined };
   assert.equal(
     mergeGroup(undefined, "c.example.com", [unavailable], priorities)!["preferredVersion"].version,
@@ -74,6 +76,7 @@ test("aggregated discovery lists remote resources with their subresources, inclu
       },
     ],
   };
+
   const [, item] = mergeAggregated(local, [remote("a.example.com", "v1", false)], priorities)[
     "items"
   ];
@@ -121,6 +124,7 @@ test("availability has upstream's order of checks, and its messages", () => {
       ports: [{ name: "https", port: 8443 }],
       endpoints: [{ addresses: ["10.0.0.1"], conditions: { ready } }],
     }) as never;
+
   for (const [found, slices, expected] of [
     [undefined, [], 'ServiceNotFound: service/s in "n" is not present'],
     [
@@ -140,6 +144,7 @@ test("availability has upstream's order of checks, and its messages", () => {
     const verdict = checkServiceEndpoints(api, found, slices);
     assert.equal(verdict ? `${verdict.reason}: ${verdict.message}` : "ask", expected);
   }
+
   assert.equal(AVAILABLE.status, "True");
   assert.match(
     discoveryFailed("https://x", "no").message,

@@ -131,6 +131,7 @@ export function mergeAggregated(
       { ...item, versions: [...item["versions"]] },
     ]),
   );
+
   for (const { group, version, available, resources } of remotes) {
     const item = groups.get(group) ?? { metadata: { name: group }, versions: [] };
     groups.set(group, item);
@@ -142,6 +143,7 @@ export function mergeAggregated(
       resources: aggregatedResources(group, version, resources ?? []),
     });
   }
+
   const items = sortedGroups(groups, priorities).map(([group, item]) => {
     const order = sortedVersions(
       group,
@@ -155,6 +157,7 @@ export function mergeAggregated(
       ),
     };
   });
+
   return { ...local, items };
 }
 
@@ -168,6 +171,7 @@ function aggregatedResources(
     version: resource.version ?? version,
     kind: resource.kind,
   });
+
   return resources
     .filter(({ name }) => !name.includes("/"))
     .map((resource) => {
@@ -178,6 +182,7 @@ function aggregatedResources(
           responseKind: kindOf(sub),
           verbs: sub.verbs,
         }));
+
       return {
         resource: resource.name,
         responseKind: kindOf(resource),

@@ -88,6 +88,7 @@ export class RemoteClient {
     };
     const { host, port, headers, tls } = this.destination(api, path, identity);
     const url = `https://${host.includes(":") ? `[${host}]` : host}:${port}${path}`;
+
     return new Promise((resolve, reject) => {
       const fail = (why: string) => reject(new RemoteError(url, why));
       const outgoing = request(
@@ -95,12 +96,14 @@ export class RemoteClient {
         (response) => {
           const chunks: Buffer[] = [];
           let size = 0;
+
           response.on("data", (chunk: Buffer) => {
             size += chunk.length;
             if (size > MAX_RESPONSE_BYTES) outgoing.destroy(new Error("the response is too large"));
             else chunks.push(chunk);
           });
           response.on("error", (error) => fail(error.message));
+
           response.on("end", () => {
             const { statusCode = 0 } = response;
             if (statusCode < 200 || statusCode > 299)
@@ -124,6 +127,7 @@ export class RemoteClient {
           });
         },
       );
+
       outgoing.on("error", (error) =>
         fail(
           `Get "${url}": ${error.name === "TimeoutError" ? "context deadline exceeded" : error.message}`,

@@ -62,6 +62,7 @@ test("the first rule that matches decides", () => {
     },
     { level: "Metadata", userGroups: ["audited"] },
   ]);
+
   const table: [string, string, string][] = [
     ["system:kube-proxy", "/api/v1/services?watch=1", "None"],
     ["jane", "/api/v1/services?watch=1", "None"],
@@ -73,6 +74,7 @@ test("the first rule that matches decides", () => {
     ["jane", "/api/v1/namespaces/a/pods/x", "None"],
     ["jane", "/apis/apps/v1/deployments", "RequestResponse"],
   ];
+
   for (const [user, target, level] of table) {
     const { info } = callOf("GET", target);
     assert.equal(policy.decide({ name: user, groups: [] }, info).level, level, `${user} ${target}`);
@@ -132,6 +134,7 @@ test("the level decides how much is recorded, and omitStages at which stages", a
     await call.body();
     return CREATED;
   };
+
   const all = await eventsOf([{ level: "RequestResponse" }], call(), create);
   assert.deepEqual(
     all.map(({ stage }) => stage),
@@ -146,6 +149,7 @@ test("the level decides how much is recorded, and omitStages at which stages", a
     uid: "u1",
     apiVersion: "v1",
   });
+
   const [metadata] = await eventsOf(
     [{ level: "Metadata", omitStages: ["RequestReceived"] }],
     call(),
@@ -155,11 +159,13 @@ test("the level decides how much is recorded, and omitStages at which stages", a
     [metadata!.stage, metadata!.requestObject, metadata!.responseObject],
     ["ResponseComplete", undefined, undefined],
   );
+
   const stripped = await eventsOf([{ level: "RequestResponse" }], call(), CREATED, {
     omitManagedFields: true,
     omitStages: ["RequestReceived"],
   });
   assert.deepEqual(stripped[0]!.responseObject, { metadata: { name: "x", uid: "u1" } });
+
   const refused = await eventsOf(
     [{ level: "Metadata", omitStages: ["RequestReceived"] }],
     call(),

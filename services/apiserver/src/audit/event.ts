@@ -56,6 +56,7 @@ export function buildEvent(
   const bodies = level === "Request" || level === "RequestResponse";
   const strip = omitManagedFields ? withoutManagedFields : (value: unknown) => value;
   const responseObject = level === "RequestResponse" && outcome ? responseOf(outcome) : undefined;
+
   return {
     kind: "Event",
     apiVersion: "audit.k8s.io/v1",

@@ -89,8 +89,10 @@ function ruleOf(
     throw new Error(
       `${field}.level: Unsupported value: ${JSON.stringify(level ?? "")}: supported values: ${quoted(LEVELS)}`,
     );
+
   const strings = (name: string) => stringsOf(`${field}.${name}`, rule[name]);
   const nonResourceURLs = strings("nonResourceURLs");
+
   const resources = listOf(`${field}.resources`, rule["resources"]).map((one, i) => {
     const at = `${field}.resources[${i}]`;
     const { group = "", resources: names, resourceNames } = (one ?? {}) as Record<string, unknown>;
@@ -105,6 +107,7 @@ function ruleOf(
       );
     return entry;
   });
+
   const namespaces = strings("namespaces");
   if (nonResourceURLs.length > 0 && (resources.length > 0 || namespaces.length > 0))
     throw new Error(
@@ -116,6 +119,7 @@ function ruleOf(
         `${field}.nonResourceURLs: Invalid value: ${JSON.stringify(url)}: must begin with '/' and may end with '*'`,
       );
   }
+
   return {
     level,
     users: strings("users"),

@@ -20,6 +20,7 @@ export function fit(
   const batches: AuditEvent[][] = [];
   let tooLong = 0;
   let sizeBytes = 0;
+
   for (const event of events) {
     let fitting = event;
     let bytes = lengthOf(event);
@@ -32,6 +33,7 @@ export function fit(
       tooLong++;
       continue;
     }
+
     let batch = batches.at(-1);
     if (!batch || sizeBytes + bytes > batchMaxBytes) {
       batch = [];
@@ -41,6 +43,7 @@ export function fit(
     sizeBytes += bytes;
     batch.push(fitting);
   }
+
   return { batches, tooLong };
 }
 

@@ -76,6 +76,7 @@ export function createAuthenticator(
     }
     return undefined;
   };
+
   return {
     token,
     async authenticate(call) {
@@ -83,6 +84,7 @@ export function createAuthenticator(
       if (frontProxy && (frontProxies.length === 0 || frontProxies.includes(frontProxy.commonName)))
         return withAuthenticatedGroup(frontProxy.user);
       if (certificate) return userOf(certificate);
+
       if (bearerToken !== undefined) {
         const found = await token(bearerToken, call);
         if (found) return found.user;

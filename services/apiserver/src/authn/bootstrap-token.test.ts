@@ -8,6 +8,7 @@ const base64 = (text: string) => Buffer.from(text).toString("base64");
 
 test("a bootstrap token is only accepted if all fields of its Secret are valid", async () => {
   const clock = new FakeClock();
+
   const tokenOf = (more: Record<string, string>) => {
     const fields = {
       "token-id": "abcdef",
@@ -26,6 +27,7 @@ test("a bootstrap token is only accepted if all fields of its Secret are valid",
     });
     return bootstrapTokenAuthenticator(store, clock)("abcdef.0123456789abcdef");
   };
+
   assert.deepEqual(await tokenOf({}), {
     name: "system:bootstrap:abcdef",
     groups: ["system:bootstrappers"],
@@ -35,6 +37,7 @@ test("a bootstrap token is only accepted if all fields of its Secret are valid",
     "system:bootstrappers",
     groups,
   ]);
+
   assert.equal(await tokenOf({ "auth-extra-groups": `${groups},system:masters` }), undefined);
   assert.equal(await tokenOf({ "token-secret": "ä".repeat(16) }), undefined);
   assert.equal(await tokenOf({ expiration: "2024-12-31T00:00:00Z" }), undefined);

@@ -42,6 +42,7 @@ export function createAuthentication(
   }: { store: EtcdStore; metrics: Registry; legacyTokens: { note(secret: Secret): void } },
 ): Authentication {
   const { clock, random } = deps;
+
   const { audiences, issuers } = config.serviceAccounts;
   const used = (secret: Secret) => legacyTokens.note(secret);
   const tokens = new ServiceAccountTokens(
@@ -49,6 +50,7 @@ export function createAuthentication(
     config.serviceAccounts,
   );
   const jwtAuthenticator = new JwtAuthenticator(deps, config.authentication, issuers);
+
   const authenticator = createAuthenticator(
     [
       ...(config.tokenFile === undefined
@@ -66,6 +68,7 @@ export function createAuthentication(
       frontProxies: config.aggregation.requestHeader.allowedNames,
     },
   );
+
   return {
     authenticator,
     tokens,

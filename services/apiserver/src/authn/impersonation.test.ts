@@ -141,6 +141,7 @@ test("in the constrained modes, extra fields need a domain and a value", () => {
     listAs(parts, { user: "eve", extra: { [key]: [""] } }) as string,
     /empty string value in extra is not allowed/,
   );
+
   const original = [
     "impersonate users/eve",
     "impersonate authentication.k8s.io/userextras/scopes/all",

@@ -63,6 +63,7 @@ export function unionAuthorizer(modes: readonly Authorizer[]): Authorizer {
     rulesFor(user, namespace) {
       const rules = modes.flatMap((mode) => mode.rulesFor(user, namespace));
       if (!user.groups.includes(PRIVILEGED_GROUP)) return rules;
+
       // The rules of the role cluster-admin are omitted, since it is bound to this group and allows
       // the same once more.
       return [

@@ -96,11 +96,13 @@ test("a decision names the binding that allows a request, or the missing roles t
     roleRef: reader,
     subjects: [{ kind: "ServiceAccount", name: "bot" }],
   });
+
   const authorizer = new RbacAuthorizer(store as never);
   const reason = (name: string, namespace: string) =>
     authorizer.authorize(
       buildCheckAttributes({ name, groups: [] }, "get", { resource: "pods", namespace, name: "x" }),
     ).reason;
+
   assert.equal(
     reason("system:serviceaccount:ns:bot", "ns"),
     'RBAC: allowed by RoleBinding "b/ns" of ClusterRole "reader" to ServiceAccount "bot/ns"',

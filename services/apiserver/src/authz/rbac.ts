@@ -129,6 +129,7 @@ export class RbacAuthorizer implements Authorizer {
         role.rules ?? [],
       ]),
     );
+
     for (const binding of cachedObjects(this.store, "clusterrolebindings")) {
       addGrants(index.cluster, binding, clusterRoles.get(binding.roleRef.name));
     }
@@ -141,6 +142,7 @@ export class RbacAuthorizer implements Authorizer {
       if (!local) index.byNamespace.set(namespace, (local = new Map()));
       addGrants(local, binding, rules as PolicyRule[] | undefined);
     }
+
     return index;
   }
 }

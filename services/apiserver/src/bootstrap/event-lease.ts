@@ -24,17 +24,20 @@ export function eventHook(
   const lifetimeSeconds = Math.ceil(ttlSeconds + shareMs / 1_000);
   let shared: { lease: Promise<string>; grantedMs: number } | undefined;
   const granted: { id: string; endMs: number }[] = [];
+
   const report = (error: unknown) => {
     // Usually the lease has expired already.
     if (!(error instanceof RpcError && error.code === Code.NOT_FOUND))
       log.warn("failed to revoke a lease of events", { error });
   };
+
   const revokeExpired = (nowMs: number) => {
     while (granted[0] && granted[0].endMs < nowMs) {
       store.revokeLease(granted[0].id).catch(report);
       granted.shift();
     }
   };
+
   return {
     lease: () => {
       const now = clock.monotonic();

@@ -55,6 +55,7 @@ export class KubernetesService {
     const { ctx } = this;
     await this.ensureService();
     await this.refresh();
+
     const endpoints = new Reconciler(ctx, {
       name: "kubernetes-endpoints",
       reconcile: async () => {
@@ -65,6 +66,7 @@ export class KubernetesService {
     });
     endpoints.watch(cachedEvents(ctx.store, "masterleases"), () => NAME);
     endpoints.start(signal);
+
     const refreshMs = Math.round(this.advertised.leaseTtlSeconds * 1000 * REFRESH_FRACTION);
     this.loops = [
       endpoints,

@@ -83,6 +83,7 @@ export class LegacyTokenUse {
  */
 export function startLegacyTokenTracking(ctx: SyncedServerContext, signal: AbortSignal): void {
   const definition = ctx.definitions.get("", "v1", "configmaps");
+
   const controller = new Reconciler(ctx, {
     name: "legacy_token_tracking_controller",
     reconcile: async () => {
@@ -97,6 +98,7 @@ export function startLegacyTokenTracking(ctx: SyncedServerContext, signal: Abort
         })
       )
         return;
+
       await modifyStored(ctx, definition, NAMESPACE, NAME, (current) => {
         const known = (current as ConfigMap).data;
         return DAY.test(known?.["since"] ?? "")
@@ -105,6 +107,7 @@ export function startLegacyTokenTracking(ctx: SyncedServerContext, signal: Abort
       });
     },
   });
+
   controller.watch(
     cachedChanges(ctx.store, "configmaps", { namespace: NAMESPACE, name: NAME }),
     () => NAME,

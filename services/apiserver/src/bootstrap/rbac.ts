@@ -76,6 +76,7 @@ async function ensureBinding(ctx: ServerContext, binding: BootstrapBinding): Pro
   const resource = binding.namespace ? "rolebindings" : "clusterrolebindings";
   const definition = ctx.definitions.get(GROUP, "v1", resource);
   const roleKind = binding.namespace && binding.localRole ? "Role" : "ClusterRole";
+
   const subjects = binding.subjects.map((subject) => ({
     ...subject,
     ...(subject.kind === "ServiceAccount" ? {} : { apiGroup: GROUP }),
@@ -87,7 +88,9 @@ async function ensureBinding(ctx: ServerContext, binding: BootstrapBinding): Pro
     roleRef: { apiGroup: GROUP, kind: roleKind, name: binding.role },
     ...(subjects.length > 0 ? { subjects } : {}),
   };
+
   if (await ensure(ctx, definition, binding.namespace ?? "", object)) return;
+
   await modifyStored(ctx, definition, binding.namespace ?? "", binding.name, (current) => {
     if (current.metadata.annotations?.[AUTO_UPDATE] === "false") return undefined;
     const existing = (current["subjects"] ?? []) as {

@@ -23,6 +23,7 @@ const VERSION = `${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`;
 export async function upgradeStored(ctx: SyncedServerContext): Promise<void> {
   const marker = await ctx.store.read(KEY);
   if (marker?.object["version"] === VERSION) return;
+
   for (const definition of ctx.definitions.all()) {
     // A kind can have several versions, but only the one that is stored is upgraded. Custom
     // resources depend on their definitions, so they are skipped.
@@ -41,6 +42,7 @@ export async function upgradeStored(ctx: SyncedServerContext): Promise<void> {
       }
     });
   }
+
   await ctx.store.swap(
     KEY,
     marker?.revision ?? 0,

@@ -63,11 +63,13 @@ export class Documents {
 
   async serve(call: Call): Promise<Reply> {
     if (call.info.verb !== "get" && call.info.verb !== "head") throw methodNotAllowed();
+
     // Without the lookbehind, many slashes in the middle would take quadratic time.
     const path = call.info.path.replace(/(?<!\/)\/+$/, "") || "/";
     const { checks } = this.sources;
     if (/^\/(healthz|livez|readyz)(\/|$)/.test(path))
       return healthReply(path, checks, call.query, this.health);
+
     if (path === "/metrics") {
       const { metrics } = this.sources;
       // As in Go's handler, this parameter filters metrics by name.
@@ -80,6 +82,7 @@ export class Documents {
         : await metrics.metrics();
       return { type: "document", code: 200, contentType: metrics.contentType, body };
     }
+
     if (path === "/metrics/slis")
       return {
         type: "document",
@@ -87,6 +90,7 @@ export class Documents {
         contentType: this.sources.metrics.contentType,
         body: await this.health.text(),
       };
+
     const page = this.sources.zPages.page(path, call.accept, this.paths());
     if (page)
       return {
@@ -95,6 +99,7 @@ export class Documents {
         contentType: page.type ?? "text/plain; charset=utf-8",
         body: page.body,
       };
+
     return this.conditional(call, await this.cachedDocument(call, path));
   }
 
@@ -142,13 +147,16 @@ export class Documents {
     const { definitions, aggregator } = this.sources;
     const { remotes, priorities } = aggregator;
     const parts = path.split("/").slice(1);
+
     if ((path === "/api" || path === "/apis") && flavor === "aggregated") {
       const body = aggregatedDiscovery(definitions, parts[0] as "api" | "apis");
       const merged = path === "/api" ? body : mergeAggregated(body, remotes, priorities);
       return json(merged, `${JSON_TYPE};g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList`);
     }
+
     if (path === "/" || path === "/index.html") return indented({ paths: this.paths() });
     if (path === "/version") return indented(versionDocument());
+
     if (path === "/api") return json(legacyVersions(definitions, this.sources.serverAddress));
     if (path === "/apis")
       return json(mergeGroupList(legacyGroupList(definitions), remotes, priorities));
@@ -158,6 +166,7 @@ export class Documents {
       return json(mergeGroup(legacyGroup(definitions, parts[1]), parts[1], remotes, priorities));
     if (parts[0] === "apis" && hasLength(parts, 3))
       return json(legacyResourceList(definitions, parts[1], parts[2], storageHash));
+
     if (path === "/openapi/v3")
       return json(mergeOpenApiIndex(openApiV3Index(definitions), await this.remoteIndex()));
     if (path.startsWith("/openapi/v3/api/") && parts[3] !== undefined)
@@ -171,6 +180,7 @@ export class Documents {
       );
     }
     if (path === "/openapi/v2") return this.swagger(flavor);
+
     if (path === "/.well-known/openid-configuration")
       return cacheForAnHour(json(this.sources.issuer.configuration));
     if (path === "/openid/v1/jwks")

@@ -19,6 +19,7 @@ export function healthChecks(
     },
     { name, on: ["livez"], check: () => (hooks.isLive(hook) ? undefined : "not finished") },
   ];
+
   return [
     { name: "ping", on: ALL, check: () => undefined },
     // Upstream's check detects a blocked log. Here, that would block the whole process, including

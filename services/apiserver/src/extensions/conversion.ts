@@ -35,15 +35,18 @@ export function webhookConverter(
       (one) => one === "v1" || one === "v1beta1",
     ) ?? "v1";
   const apiVersion = `apiextensions.k8s.io/${reviewVersion}`;
+
   return async (objects, version) => {
     const desired = `${group}/${version}`;
     const toConvert = objects.filter((object) => object.apiVersion !== desired);
     if (!isNonEmpty(toConvert)) return objects;
+
     const error = (what: string) =>
       errorWithoutReason(
         `conversion webhook for ${toConvert[0].apiVersion}, Kind=${names.kind} ${what}`,
       );
     if (!target) throw error("failed: no webhook is configured");
+
     const uid = uuid(random);
     const request = { uid, desiredAPIVersion: desired, objects: toConvert };
     let converted: unknown[];
@@ -58,12 +61,14 @@ export function webhookConverter(
     }
     if (converted.length !== toConvert.length)
       throw error(`returned ${converted.length} objects, expected ${toConvert.length}`);
+
     let next = 0;
     return objects.map((before) => {
       if (before.apiVersion === desired) return before;
       const after = converted[next] as KubeObject;
       const problem = problemOf(before, after, desired, next++);
       if (problem) throw error(`returned invalid ${problem}`);
+
       // A webhook may change only labels and annotations in metadata.
       const { labels, annotations } = after.metadata;
       const { labels: _, annotations: __, ...metadata } = before.metadata;
@@ -116,12 +121,14 @@ function problemOf(
     return `${at}: invalid groupVersion (expected ${desired}, received ${after.apiVersion ?? ""})`;
   if (after.kind !== before.kind)
     return `${at}: invalid kind (expected ${before.kind}, received ${after.kind ?? ""})`;
+
   for (const field of ["name", "namespace", "uid"] as const) {
     const was = before.metadata[field] ?? "";
     const is = after.metadata?.[field] ?? "";
     if (was !== is) return `object: must have the same ${IDENTITY[field]}: ${was} != ${is}`;
   }
   if (!isObject(after.metadata)) return "metadata: missing metadata in converted object";
+
   const errors = new FieldErrors();
   for (const field of ["labels", "annotations"] as const) {
     const stringMap = after.metadata[field] ?? {};

@@ -60,6 +60,7 @@ test("a deleted CRD remains until its instances are deleted, and is then removed
   const { store, ctx, run, stop, served } = fixture();
   store.seed(CRDS, crd("foos", "Foo"));
   await run(1_000);
+
   const instance = { kind: "Foo", apiVersion: "example.com/v1" };
   const withFinalizer = {
     ...instance,
@@ -70,11 +71,13 @@ test("a deleted CRD remains until its instances are deleted, and is then removed
     { ...instance, metadata: { name: "free", namespace: "a" } },
     withFinalizer,
   );
+
   const name = "foos.example.com";
   store.failWrites(2);
   const { status } = cachedObject(store, CRDS, "", name)!;
   store.seed(CRDS, { ...crd("foos", "Foo", { deletionTimestamp: NOW }), status });
   await run(10_000);
+
   assert.ok(!served("foos")!.advertisedVerbs!.includes("create"));
   assert.throws(
     () =>
@@ -96,6 +99,7 @@ test("a deleted CRD remains until its instances are deleted, and is then removed
     cachedObject(store, CRDS, "", name)!.status!.conditions!.at(-1)!.reason,
     "InstanceDeletionInProgress",
   );
+
   store.unseed("example.com.foos", "held", "a");
   await run(10_000);
   assert.equal(cachedObject(store, CRDS, "", name), undefined);

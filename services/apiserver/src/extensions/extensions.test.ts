@@ -36,6 +36,7 @@ test("rules see their value and its old value, and fail with the message that th
     "x-kubernetes-list-type": "map",
     "x-kubernetes-list-map-keys": ["k"],
   };
+
   for (const [schema, value, old, expected] of [
     [{ ...range, ...rules({ rule: "self.min <= self.max" }) }, { min: 1, max: 2 }, undefined, ""],
     [

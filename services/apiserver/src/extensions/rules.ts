@@ -262,6 +262,7 @@ class Run {
     isOuterSame = () => false,
   ): void {
     if (this.budgetExceeded || self === undefined || self === null) return;
+
     const { source } = node.schema;
     // Values are only compared if a rule fails, and then only once.
     let same: boolean | undefined;
@@ -270,10 +271,12 @@ class Run {
       old === undefined
         ? isOuterSame
         : () => (same ??= canRatchet && isUnchanged(source, self, old));
+
     // An old value of null counts as none.
     for (const rule of node.rules)
       if (!this.budgetExceeded)
         this.rule(node.schema, rule, { self, old: old ?? undefined, path, isSame });
+
     if (Array.isArray(self)) {
       if (!node.items) return;
       const oldItem = oldItems(source, old);
@@ -328,6 +331,7 @@ class Run {
     const { rule, message, fieldPath, comparesOld } = compiled;
     const errors = !comparesOld && visit.isSame() ? this.tolerated : this.errors;
     const field = fieldAt(visit.path + fieldPath);
+
     let text = "";
     try {
       text = String(message?.evaluate(bindings, { budget: this.budget }) ?? "").trim();
@@ -344,6 +348,7 @@ class Run {
         );
       }
     }
+
     const isUsable = text !== "" && !text.includes("\n") && text.length <= 5 * 1024;
     reject(
       rule,

@@ -75,6 +75,7 @@ test("a rule that may become too expensive is rejected, and the error contains t
       { words: list({ ...text, maxLength: 63 }, more) },
       rules("self.words.all(a, self.words.all(b, a == b))"),
     );
+
   for (const [spec, ...expected] of [
     [twice({ maxItems: 100 })],
     [
@@ -207,11 +208,13 @@ test("rules must return a bool and message expressions a string", () => {
     [{ rule: "!oldSelf.hasValue() || self == oldSelf.value()", optionalOldSelf: true }],
   ] as [object, ...string[]][])
     assert.deepEqual(problems(spec(rule)), expected, JSON.stringify(rule));
+
   assert.equal(
     problems(spec({ rule: "self.a", messageExpression: "1" })).length,
     1,
     "the message of a wrong rule isn't checked",
   );
+
   for (const [rule, field, expected] of [
     [{ rule: "self.a" }, "rule", "cel expression must evaluate to a bool"],
     [

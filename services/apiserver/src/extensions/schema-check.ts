@@ -40,6 +40,7 @@ export function withRuleChecks(definition: ResourceDefinition): ResourceDefiniti
     definition.resource !== "customresourcedefinitions"
   )
     return definition;
+
   const { strategy } = definition;
   return {
     ...definition,
@@ -68,12 +69,15 @@ function checkCrd(
   errors: FieldErrors,
 ): void {
   const invalidFields = errors.list.slice(0, MAX_MESSAGES).map(({ field }) => field);
+
   const before = old ? schemaPaths(old).map(({ schema }) => schema) : [];
   const found = new FieldErrors();
   const budget = newBudget();
+
   for (const { path, schema } of schemaPaths(crd)) {
     if (!isStructural(schema)) continue;
     const structural = buildStructural(schema);
+
     const known = found.list.length;
     checkDefaults({ ...structural, embedded: true }, path, found, budget);
     // As in upstream, the rules themselves are only checked if all defaults pass them.
@@ -85,6 +89,7 @@ function checkCrd(
       if (at >= 0) errors.append([...found.list.splice(known), ...errors.list.splice(at)]);
       continue;
     }
+
     const check = new RuleChecks(found, invalidFields);
     // A schema that was accepted before stays allowed, even if its cost is estimated higher today.
     const unchanged = before.some((one) => jsonEqual(one, schema));
@@ -96,6 +101,7 @@ function checkCrd(
     });
     check.cost.report(path, found);
   }
+
   // Errors beyond the limit of a response don't need sorting.
   if (errors.list.length + found.list.length > MAX_MESSAGES) return errors.append(found.list);
   for (const error of found.list)
@@ -218,11 +224,13 @@ class RuleChecks {
   ): void {
     const errors = this.errors;
     if (errors.isFull) return; // the definition is rejected already
+
     const found = this.compiled(rule, `${at}.rule`, "", () => compileCheck(schema, rule, root));
     if (found) {
       const cost = found.cost * (occurrences ?? occurrencesMax(schema));
       this.charge(`${at}.rule`, "estimated rule cost", cost, unchanged);
     }
+
     // As in upstream, a rule's message expression is only checked if the rule itself is valid.
     const message =
       found &&
@@ -236,6 +244,7 @@ class RuleChecks {
         message.cost,
         unchanged,
       );
+
     if (!found || !usesOldSelf(found.program)) {
       if (rule.optionalOldSelf !== undefined)
         errors.invalid(

@@ -57,10 +57,12 @@ export class ServedKinds {
 
   serve(crd: Stored<CustomResourceDefinition>): void {
     if (!isEstablished(crd)) return;
+
     const name = crd.metadata.name;
     const source = [crd.spec, crd.status?.acceptedNames, isTerminating(crd)];
     const before = this.served.get(name);
     if (before && jsonEqual(before.source, source)) return;
+
     const { log, random } = this.ctx;
     try {
       const deps: CustomDeps = {
@@ -73,6 +75,7 @@ export class ServedKinds {
         served: version.storage,
       }));
       const [stored] = customDefinitions({ ...crd, spec: { ...crd.spec, versions } }, deps);
+
       // Custom resources can't add kinds to a built-in version of a
       // group, since upstream's aggregator prefers the built-in version.
       const servable = built.filter(({ group, version }) => !this.isBuiltin(group, version));
@@ -81,6 +84,7 @@ export class ServedKinds {
       const definitions = (isTerminating(crd) ? servable.map(withoutCreate) : servable).map(
         (each) => retirement.of(each),
       );
+
       this.withdraw(crd);
       for (const definition of definitions) this.ctx.definitions.add(definition);
       this.served.set(name, { source, definitions, stored, retirement });

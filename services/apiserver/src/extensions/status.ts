@@ -36,8 +36,10 @@ export function nextStatus(
 ): Status | undefined {
   const before = crd.status ?? ({} as Status);
   const { names, conflict } = acceptedNames(crd, others);
+
   let conditions = (before.conditions ?? []) as Condition[];
   const set = (condition: Condition) => (conditions = withCondition(conditions, condition, nowMs));
+
   set(
     conflict ?? {
       type: "NamesAccepted",
@@ -63,8 +65,10 @@ export function nextStatus(
           },
     );
   }
+
   const approval = approvalCondition(crd);
   if (approval) set(approval);
+
   const status = {
     ...before,
     acceptedNames: names,
@@ -115,23 +119,28 @@ function acceptedNames(
   const requested = crd.spec.names;
   const previous = (crd.status?.acceptedNames ?? {}) as Partial<Names>;
   const taken = takenNames(others);
+
   let conflict: Condition | undefined;
   const reject = (reason: string, message: string) =>
     (conflict = { type: "NamesAccepted", status: "False", reason, message });
+
   const one = (name: "plural" | "singular", reason: string): string => {
     const value = requested[name] ?? "";
     if (value === "" || !taken.resources.has(value)) return value;
     reject(reason, `${JSON.stringify(value)} is already in use`);
     return previous[name] ?? "";
   };
+
   const kind = (name: "kind" | "listKind", reason: string): string => {
     const value = requested[name] ?? "";
     if (value === "" || !taken.kinds.has(value)) return value;
     reject(reason, `${JSON.stringify(value)} is already in use`);
     return previous[name] ?? "";
   };
+
   const plural = one("plural", "PluralConflict");
   const singular = one("singular", "SingularConflict");
+
   const inUse = (requested.shortNames ?? []).filter((name) => taken.resources.has(name));
   if (inUse.length > 0)
     reject(
@@ -139,6 +148,7 @@ function acceptedNames(
       aggregate(inUse.map((name) => `${JSON.stringify(name)} is already in use`)),
     );
   const shortNames = inUse.length > 0 ? previous.shortNames : requested.shortNames;
+
   const kindName = kind("kind", "KindConflict");
   const listKind = kind("listKind", "ListKindConflict");
   const names = {

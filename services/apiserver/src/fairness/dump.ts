@@ -38,6 +38,7 @@ function priorityLevels({ levels, exempt }: Levels): Rows {
   const header = ["ActiveQueues", "IsIdle", "IsQuiescing", "WaitingRequests", "ExecutingRequests"];
   const counted = (level: PriorityLevel, ...reasons: Rejection[]) =>
     reasons.reduce((sum, reason) => sum + (level.rejected.get(reason) ?? 0), 0);
+
   return [
     [
       "PriorityLevelName",
@@ -84,9 +85,11 @@ function queues({ levels, exempt }: Levels): Rows {
     "MaxSeatsSum",
     "TotalWorkSum",
   ];
+
   const rows: Rows = [["PriorityLevelName", "Index", ...names]];
   const none = (name: string) => [name, ...Array<string>(names.length + 1).fill(NONE)];
   for (const name of exempt.keys()) rows.push(none(name));
+
   for (const level of levels.values()) {
     const count = Math.min(level.limits.queuing?.queues ?? 0, MAX_QUEUES_LISTED);
     const indexes = new Set([
@@ -94,6 +97,7 @@ function queues({ levels, exempt }: Levels): Rows {
       ...[...level.queues.keys()].sort((a, b) => a - b),
     ]);
     if (indexes.size === 0) rows.push(none(level.name));
+
     for (const index of indexes) {
       const { waiting, running, seatsRunning, nextStart } = level.queues.get(index) ?? {
         waiting: [],
@@ -117,6 +121,7 @@ function queues({ levels, exempt }: Levels): Rows {
       ]);
     }
   }
+
   return rows;
 }
 
@@ -140,6 +145,7 @@ function requests({ levels }: Levels, details: boolean): Rows {
     "Resource",
     "SubResource",
   ];
+
   const rows: Rows = [[...header, ...(details ? more : [])]];
   for (const level of levels.values()) {
     for (const { index, waiting } of level.queues.values()) {

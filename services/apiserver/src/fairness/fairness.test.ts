@@ -265,6 +265,7 @@ test("if one user floods a level, the requests of another user still wait only b
   const { clock, fairness, store } = setup(4);
   store.seed("prioritylevelconfigurations", levelOf("mine", queueing(64, 2, 10)));
   store.seed("flowschemas", schemaOf("all", "mine"));
+
   const waits: number[] = [];
   const serve = (user: string, note?: (ms: number) => void) => {
     const sentMs = clock.monotonic();
@@ -276,6 +277,7 @@ test("if one user floods a level, the requests of another user still wait only b
       })
       .catch(() => REPLY);
   };
+
   let stop = false;
   // 40 connections of the same user. Each sends its next request as soon as the previous one
   // completes.
@@ -289,9 +291,11 @@ test("if one user floods a level, the requests of another user still wait only b
     void serve("calm", (ms) => waits.push(ms));
     await clock.advanceAsync(30);
   }
+
   stop = true;
   await clock.advanceAsync(200);
   await Promise.all(flood);
+
   const worst = Math.max(...waits);
   assert.equal(waits.length, 10, "calm is always served");
   assert.ok(worst <= 20, `calm waits ${worst} ms at most, a request takes 10 ms`);
@@ -302,11 +306,13 @@ test("the debug endpoints list levels, queues and waiting requests", async () =>
   const { fairness, store } = setup(10);
   store.seed("prioritylevelconfigurations", levelOf("mine", queueing(2)));
   store.seed("flowschemas", schemaOf("all", "mine"));
+
   const blocking = new BlockingRequests(fairness);
   for (let i = 0; i < 12; i++) blocking.send("jane");
   blocking.send("admin", callOf("admin", undefined, ["system:masters"]));
   await nextTick();
   const running = count(blocking.started, "jane");
+
   const page = (name: string, query = "") => {
     const path = `/debug/api_priority_and_fairness/${name}`;
     const reply = dumpPage(fairness, callOf("x", path, [], query));
@@ -317,6 +323,7 @@ test("the debug endpoints list levels, queues and waiting requests", async () =>
           .map((line) => line.split(/,\s*/))
       : undefined;
   };
+
   const levels = page("dump_priority_levels")!;
   assert.deepEqual(levels[0]!.slice(0, 5), [
     "PriorityLevelName",
@@ -338,9 +345,11 @@ test("the debug endpoints list levels, queues and waiting requests", async () =>
     "0",
   ]);
   assert.deepEqual(line("exempt").slice(1), ["0", "false", "false", "0", "1", "1", "0", "0", "0"]);
+
   const queues = page("dump_queues")!.filter(([name]) => name === "mine");
   assert.equal(queues.length, 2);
   assert.deepEqual(queues.map(([, , pending]) => Number(pending)).sort(), [0, 12 - running]);
+
   const [, first] = page("dump_requests", "includeRequestDetails=1")!;
   assert.deepEqual(
     [first![0], first![1], first![4], first![7], first![8]],

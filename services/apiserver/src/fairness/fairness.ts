@@ -150,12 +150,14 @@ export class FlowController {
   ): Promise<Done> {
     const { signal, stats } = call;
     const queuedMs = this.deps.clock.monotonic();
+
     return new Promise((resolve, reject) => {
       const stopWaiting = () => {
         timer.cancel();
         signal.removeEventListener("abort", onAbort);
         if (stats) stats.waitedMs += this.deps.clock.monotonic() - queuedMs;
       };
+
       const rejectWaiting = (reason: Rejection) => {
         if (!level.leave(waiting)) return;
         stopWaiting();
@@ -166,10 +168,12 @@ export class FlowController {
         () => rejectWaiting("time-out"),
         this.config.waitMaxMs,
       );
+
       const start = (done: Done) => {
         stopWaiting();
         resolve(done);
       };
+
       const waiting: Waiting = {
         seats,
         queue,
@@ -247,6 +251,7 @@ export class FlowController {
     const schemas = withMandatory(storedSchemas, MANDATORY_SCHEMAS);
     const limited = all.filter(({ spec }) => spec.type === "Limited");
     const shares = limited.reduce((sum, { spec }) => sum + sharesOf(spec), 0);
+
     for (const level of this.levels.values()) level.quiescing = true;
     for (const { metadata, spec } of limited) {
       const limits = limitsOf(
@@ -257,6 +262,7 @@ export class FlowController {
       if (known) known.configure(limits);
       else this.levels.set(metadata.name, new PriorityLevel(metadata.name, limits));
     }
+
     for (const [name, level] of this.levels) {
       // A level whose configuration was deleted drains its requests, but no longer has reserved
       // seats.
@@ -269,12 +275,14 @@ export class FlowController {
         };
       if (level.quiescing && level.idle) this.levels.delete(name);
     }
+
     const exempt = new Set(
       all.filter(({ spec }) => spec.type === "Exempt").map(({ metadata }) => metadata.name),
     );
     for (const name of this.exempt.keys()) if (!exempt.has(name)) this.exempt.delete(name);
     for (const name of exempt)
       if (!this.exempt.has(name)) this.exempt.set(name, { running: 0, dispatched: 0 });
+
     const order = (a: FlowSchema, b: FlowSchema) =>
       a.spec.matchingPrecedence - b.spec.matchingPrecedence ||
       (a.metadata.name < b.metadata.name ? -1 : 1);
@@ -288,6 +296,7 @@ export class FlowController {
         .sort(order),
       uids: new Map(all.map(({ metadata }) => [metadata.name, metadata.uid ?? ""])),
     };
+
     this.dispatch();
   }
 }

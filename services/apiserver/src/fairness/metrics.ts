@@ -5,6 +5,7 @@ import type { FlowController } from "./fairness.ts";
 export function registerFairnessMetrics(registry: Registry, fairness: FlowController): void {
   const registers = [registry];
   const labelNames = ["priority_level"];
+
   const gauge = (
     name: string,
     help: string,
@@ -21,6 +22,7 @@ export function registerFairnessMetrics(registry: Registry, fairness: FlowContro
           this.set({ priority_level }, value(level));
       },
     });
+
   gauge(
     "apiserver_flowcontrol_current_inqueue_requests",
     "Requests waiting in the queues.",
@@ -41,6 +43,7 @@ export function registerFairnessMetrics(registry: Registry, fairness: FlowContro
     "Nominal number of seats of each priority level.",
     (level) => level.limits.nominal,
   );
+
   new Counter({
     name: "apiserver_flowcontrol_dispatched_requests_total",
     help: "Requests that were dispatched.",
@@ -52,6 +55,7 @@ export function registerFairnessMetrics(registry: Registry, fairness: FlowContro
         this.inc({ priority_level }, level.dispatched);
     },
   });
+
   new Counter({
     name: "apiserver_flowcontrol_rejected_requests_total",
     help: "Requests that were rejected.",

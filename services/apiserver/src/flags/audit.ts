@@ -195,6 +195,7 @@ function delivery(flags: ParsedFlags, plugin: "log" | "webhook", concurrencyMax:
     throw new FlagError(
       `invalid audit ${plugin} mode ${mode}, allowed modes are "${AUDIT_MODES.join(",")}"`,
     );
+
   const positive = (value: number, what: string) => {
     if (mode === "batch" && value <= 0)
       throw new FlagError(
@@ -202,6 +203,7 @@ function delivery(flags: ParsedFlags, plugin: "log" | "webhook", concurrencyMax:
       );
     return value;
   };
+
   const throttled = flags[`audit-${plugin}-batch-throttle-enable`];
   return {
     mode,

@@ -75,13 +75,16 @@ async function oidcSettings(flags: ParsedFlags): Promise<AuthenticationSettings[
     throw new FlagError(
       "oidc-issuer-url and oidc-client-id must be specified together when any oidc-* flags are set",
     );
+
   const algorithms = flags["oidc-signing-algs"] ?? ["RS256"];
   const unknown = algorithms.find((name) => !ALGORITHMS.some((known) => known === name));
   if (unknown !== undefined) throw new FlagError(`oidc: unsupported signing alg: "${unknown}"`);
+
   const ca = flags["oidc-ca-file"];
   const claim = flags["oidc-username-claim"] ?? "sub";
   const groups = flags["oidc-groups-claim"];
   const required = Object.entries(flags["oidc-required-claim"] ?? {});
+
   const jwt = {
     issuer: {
       url,

@@ -39,6 +39,7 @@ export function createGrpcCall(
   const abort = new AbortController();
   const info = infoOf(verb, ref);
   const { headers, session } = grpc;
+
   const call: Call = {
     info,
     query: searchParams(query),

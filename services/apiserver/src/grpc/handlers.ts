@@ -35,6 +35,7 @@ export function createHandlers(
       const { call, ended } = createGrpcCall(deps, grpc, request.ref, toRest(request));
       grpc.onClose(ended);
       const done = metrics.begin(call.info, call);
+
       return handler(call).then(
         (reply) => {
           done(reply.type === "object" ? reply.code : 200);
@@ -47,6 +48,7 @@ export function createHandlers(
       );
     };
   };
+
   return {
     get: unary(
       (q: GetRequest) => ({ verb: "get", query: { resourceVersion: q.resourceVersion } }),
@@ -89,6 +91,7 @@ export function createHandlers(
       });
       replies.call.onClose = ended;
       const done = metrics.begin(call.info, call);
+
       return handler(call).then(
         (reply) => {
           if (reply.type === "watch")

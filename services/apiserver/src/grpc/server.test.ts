@@ -43,12 +43,14 @@ before(async () => {
     { cert: "", key: "", ca: "" },
     { ...pair, ca: ca.cert },
   );
+
   const handler = async (call: Call) => {
     calls.push(call);
     throw Object.assign(new Error("no"), {
       status: { kind: "Status", code: 404, reason: "NotFound", message: "no" },
     });
   };
+
   server = await startGrpc(
     { ...deps, metrics: new RequestMetrics(systemClock, () => true) },
     "127.0.0.1:0",

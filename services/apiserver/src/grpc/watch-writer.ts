@@ -25,16 +25,19 @@ export function writeWatch(
 ): void {
   let events: WatchEvent[] = [];
   let closed = false;
+
   const flush = () => {
     if (events.length === 0 || closed) return;
     const batch = events;
     events = [];
     replies.send({ events: batch });
   };
+
   const push = (type: string, object: Buffer) => {
     events.push({ type, object });
     if (events.length >= MAX_EVENTS) flush();
   };
+
   const sink: WatchSink = {
     event: (type, entry) => push(type, entry.json),
     bookmark(revision, initial) {
@@ -59,6 +62,7 @@ export function writeWatch(
       return replies.call.waitingBytes > MAX_UNSENT_BYTES;
     },
   };
+
   const stop = source.start(sink);
   const close = () => {
     closed = true;

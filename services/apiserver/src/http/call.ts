@@ -61,6 +61,7 @@ class HttpCall implements Call {
     { clock, random, connections }: CallDeps,
   ) {
     const { headers } = request;
+
     // The path isn't normalized: if ".." were resolved here, authorization would see another path
     // than the one requested.
     const queryAt = target.indexOf("?");
@@ -71,6 +72,7 @@ class HttpCall implements Call {
       queryAt < 0 ? target : target.slice(0, queryAt),
       this.query,
     );
+
     this.credentials = readCredentials(
       getCertificateCredentials(request.socket as TLSSocket),
       request,
@@ -80,8 +82,10 @@ class HttpCall implements Call {
     this.ifNoneMatch = headers["if-none-match"];
     this.nowMs = clock.now();
     this.userAgent = String(headers["user-agent"] ?? "");
+
     let body: Promise<Uint8Array> | undefined;
     this.body = () => (body ??= readBody(request));
+
     this.auditId = auditIdOf(headers["audit-id"], random);
     this.uri = target;
     this.request = request;

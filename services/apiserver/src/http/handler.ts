@@ -82,13 +82,17 @@ export class HttpHandler {
   async request(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { clock, log, metrics } = this.deps;
     this.latest[request.httpVersionMajor] = response;
+
     const disconnection = new Disconnection();
     response.on("close", () => disconnection.signalDisconnect());
     response.on("error", () => {});
+
     const call = createHttpCall(request, disconnection, this.deps);
     if (!call) return badRequest(request, response);
     this.maybeGoAway(request, response);
+
     const done = metrics.begin(call.info, call);
+
     const requestedMs = parseDuration(call.query.get("timeout") ?? "");
     const limitMs =
       requestedMs !== undefined && requestedMs > 0
@@ -98,6 +102,7 @@ export class HttpHandler {
       ? undefined
       : clock.setTimeout(() => this.timeOut(request, response, call, disconnection), limitMs);
     if (timer) this.running++;
+
     try {
       if (timer && requestedMs === undefined) rejectInvalidTimeout(call);
       const reply = await this.handler(call);
@@ -156,6 +161,7 @@ export class HttpHandler {
           includeObject: call.query.get("includeObject"),
           nowMs: call.nowMs,
         };
+
         const { contentType, body } = await render(reply, options);
         return send(
           request,
@@ -189,6 +195,7 @@ export class HttpHandler {
     const disconnection = new Disconnection();
     socket.on("close", () => disconnection.signalDisconnect());
     socket.on("error", () => disconnection.signalDisconnect());
+
     try {
       const call = createHttpCall(request, disconnection, this.deps);
       if (!call) throw apiError("BadRequest", "malformed request target");

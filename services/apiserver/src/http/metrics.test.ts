@@ -29,22 +29,26 @@ test("unknown subresources don't increase label cardinality", async () => {
 test("requests are counted with upstream's metric names and labels", async () => {
   const clock = new FakeClock();
   const metrics = new RequestMetrics(clock, ({ resource }) => resource === "pods");
+
   const send = (method: string, path: string, code: number, tookMs = 10) => {
     const [pathname, query] = path.split("?") as [string, string?];
     const done = metrics.begin(parseRequestInfo(method, pathname, new URLSearchParams(query)));
     clock.advance(tookMs);
     done(code);
   };
+
   send("GET", "/api/v1/namespaces/a/pods/x", 200);
   send("GET", "/api/v1/namespaces/b/pods/y", 200, 300);
   send("POST", "/api/v1/namespaces/a/pods", 201);
   for (let i = 0; i < 100; i++) send("GET", `/api/v1/made-up-${i}`, 404);
   send("GET", "/version", 200);
+
   const open = metrics.begin(
     parseRequestInfo("GET", "/api/v1/pods", new URLSearchParams("watch=1")),
   );
   const text = await metrics.registry.metrics();
   open(200);
+
   const line = (start: string) => text.split("\n").filter((one) => one.startsWith(start));
   const pods = 'dry_run="",group="",version="v1",resource="pods",subresource=""';
   assert.deepEqual(line("apiserver_request_total{"), [
@@ -53,6 +57,7 @@ test("requests are counted with upstream's metric names and labels", async () =>
     'apiserver_request_total{verb="LIST",dry_run="",group="",version="",resource="",subresource="",scope="",component="apiserver",code="404"} 100',
     'apiserver_request_total{verb="GET",dry_run="",group="",version="",resource="",subresource="",scope="",component="apiserver",code="200"} 1',
   ]);
+
   const bucket = (le: string) =>
     line(
       `apiserver_request_duration_seconds_bucket{verb="GET",${pods},scope="resource",component="apiserver",le="${le}"}`,
@@ -103,6 +108,7 @@ test("the SLI excludes waits, dry runs and throttled requests, and certificates 
     fingerprint: "",
     notAfterMs: 5_000_000,
   };
+
   const send = (search: string, code: number, stats: RequestStats) => {
     const query = new URLSearchParams(search);
     const done = metrics.begin(parseRequestInfo("POST", "/api/v1/nodes", query), {
@@ -114,9 +120,11 @@ test("the SLI excludes waits, dry runs and throttled requests, and certificates 
     clock.advance(3000);
     done(code);
   };
+
   send("", 201, { waitedMs: 2500, isThrottled: false });
   send("dryRun=All", 201, { waitedMs: 0, isThrottled: false });
   send("", 429, { waitedMs: 3000, isThrottled: true });
+
   const lines = (await metrics.registry.metrics()).split("\n");
   const labels =
     'verb="POST",group="",version="v1",resource="nodes",subresource="",scope="cluster",component="apiserver"';

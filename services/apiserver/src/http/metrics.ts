@@ -88,6 +88,7 @@ export class RequestMetrics {
   constructor(clock: Clock, isServed: (info: RequestInfo) => boolean) {
     this.clock = clock;
     this.isServed = isServed;
+
     this.expose(
       "apiserver_request_total",
       "counter",
@@ -112,6 +113,7 @@ export class RequestMetrics {
       "Requests that the server has ended to protect itself.",
       () => this.all((one) => one.terminations()),
     );
+
     this.expose(
       "apiserver_longrunning_requests",
       "gauge",

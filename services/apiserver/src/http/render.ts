@@ -105,6 +105,7 @@ function objectOf(
     reply.type === "list"
       ? reply.entries.map((entry) => entry.object)
       : [reply.object as KubeObject];
+
   if (definition && options.format.as === "table")
     return buildTable(
       definition,
@@ -112,6 +113,7 @@ function objectOf(
       options,
       reply.type === "list" ? reply.metadata : undefined,
     );
+
   if (definition && options.format.as !== "object") {
     const partials = objects.map((object) =>
       partialObject(definition, object, options.format.version),
@@ -125,6 +127,7 @@ function objectOf(
       items: partials.length > 0 ? partials : null,
     };
   }
+
   if (reply.type === "object") return reply.object;
   const items = objects.map((object) => itemOf(reply.definition, object));
   return {
@@ -166,12 +169,14 @@ function listJson(
 ): Buffer {
   // Lists of custom resources always have this field, as upstream's.
   const listMeta = def.custom ? { continue: "", ...metadata } : metadata;
+
   const head = JSON.stringify({
     kind: def.listKind,
     apiVersion: getApiVersion(def),
     metadata: listMeta,
   });
   const start = Buffer.from(`${head.slice(0, -1)},"items":[`);
+
   // This server writes kind and apiVersion first, so they can be cut off without parsing the
   // object.
   const opening = Buffer.from(
@@ -181,6 +186,7 @@ function listJson(
     if (startsWith(entry.json, opening)) return entry.json;
     return Buffer.concat([opening, Buffer.from(jsonText(itemOf(def, entry.object))).subarray(1)]);
   });
+
   // Each item is copied once, directly to its final offset. It gets a new opening brace, and all
   // but the first get a comma.
   const size = texts.reduce(
@@ -189,6 +195,7 @@ function listJson(
   );
   const body = Buffer.allocUnsafe(size);
   let at = start.copy(body);
+
   for (const text of texts) {
     if (at > start.length) body[at++] = COMMA;
     body[at++] = BRACE;

@@ -62,6 +62,7 @@ export async function startHttp(
     maxHeaderSize: MAX_HEADER_BYTES,
     settings: { maxConcurrentStreams: 250, maxHeaderListSize: MAX_HEADER_BYTES },
   } as SecureServerOptions);
+
   certificates.onRenewed((renewed) =>
     server.setSecureContext(secureContextOptions(renewed, config.requestHeader)),
   );
@@ -70,9 +71,11 @@ export async function startHttp(
     config,
     handler,
   );
+
   // An error in one request must not crash the server.
   const logRequestError = (error: Error) => log.error("request lost", { error });
   const logRejected = rejectionLog(clock, log);
+
   const sockets = new Set<Duplex>();
   server.on("secureConnection", (socket) => {
     sockets.add(socket);
@@ -83,6 +86,7 @@ export async function startHttp(
     socket.on("close", () => sockets.delete(socket));
     socket.on("error", () => {});
   });
+
   server.on("request", (request, response) => {
     httpHandler
       // Node's HTTP/2 requests and responses implement the HTTP/1 methods, but their types don't
@@ -94,16 +98,19 @@ export async function startHttp(
     httpHandler.upgrade(request, socket, head).catch(logRequestError),
   );
   keepIdleConnections(server);
+
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
     server.listen(config.port, config.host, resolve);
   });
   const { port } = server.address() as { port: number };
+
   return {
     port,
     async stop() {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       httpHandler.drain();
+
       for (
         const deadlineMs = clock.monotonic() + MAX_DRAIN_MS;
         httpHandler.busy && clock.monotonic() < deadlineMs;

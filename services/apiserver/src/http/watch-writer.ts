@@ -61,14 +61,17 @@ export function writeWatch(
   // Clients take the watch as established when the headers arrive, so send them before the first
   // event.
   response.flushHeaders();
+
   return new Promise((resolve) => {
     const sink = new ResponseSink(response, def, options);
     const stop = source.start(sink);
+
     const closeWatch = () => {
       stop();
       sink.end();
     };
     open.add(closeWatch);
+
     response.on("error", () => {});
     response.on("close", () => {
       open.delete(closeWatch);

@@ -128,8 +128,10 @@ describe("LimitRanger, ResourceQuota, PodSecurity and admission policies in a ru
         },
       ],
     };
+
     const policies = `${CONFIGURATIONS}/validatingadmissionpolicies`;
     assert.equal((await admin.post(policies, { metadata: { name: "few" }, spec })).status, 201);
+
     const binding = {
       policyName: "few",
       validationActions: ["Deny"],
@@ -146,6 +148,7 @@ describe("LimitRanger, ResourceQuota, PodSecurity and admission policies in a ru
       201,
     );
     await admin.post(`${path}/configmaps`, configMap("limits", { data: { max: "3" } }));
+
     const template = {
       metadata: { labels: { a: "b" } },
       spec: { containers: [{ name: "c", image: "i" }] },
@@ -155,6 +158,7 @@ describe("LimitRanger, ResourceQuota, PodSecurity and admission policies in a ru
       spec: { replicas, selector: { matchLabels: { a: "b" } }, template },
     });
     const deployments = "/apis/apps/v1/namespaces/policed/deployments";
+
     const refused = await eventually(
       () => admin.post(`${deployments}?dryRun=All`, deployment(4)),
       ({ json }) => json.message?.includes("at most"),
@@ -166,6 +170,7 @@ describe("LimitRanger, ResourceQuota, PodSecurity and admission policies in a ru
     assert.deepEqual([refused.status, refused.json.reason], [422, "Invalid"]);
     assert.equal((await admin.post(deployments, deployment(3))).status, 201);
     assert.equal((await admin.merge(`${deployments}/d`, { spec: { replicas: 9 } })).status, 422);
+
     const wrong = await admin.post(policies, {
       metadata: { name: "wrong" },
       spec: { ...spec, validations: [{ expression: "object." }] },

@@ -120,6 +120,7 @@ test("every replica forwards requests to the extension server with the user's id
    */
   const proxiedRequests = () =>
     server.received.filter(({ path }) => path !== "/apis/widgets.example.com/v1");
+
   await admin.post(
     API_SERVICES,
     apiService({ namespace: "default", name: "widgets", port: server.port }),
@@ -129,6 +130,7 @@ test("every replica forwards requests to the extension server with the user's id
     await run("get", "--raw", "/apis/widgets.example.com"),
     /"groupVersion":"widgets.example.com\/v1"/,
   );
+
   const created = await harness.kubectl(kubectl(), ["create", "-f", "-"], {
     stdin: JSON.stringify({
       apiVersion: "widgets.example.com/v1",
@@ -139,6 +141,7 @@ test("every replica forwards requests to the extension server with the user's id
   });
   assert.equal(created.stdout.trim() || created.stderr, "widget.widgets.example.com/w1 created");
   assert.match(await run("get", "wi", "-o", "name"), /widget.widgets.example.com\/w1/);
+
   await available("True Passed", 1);
   const { json } = await admin.request(
     "/apis/widgets.example.com/v1/namespaces/default/widgets/w1",
@@ -157,6 +160,7 @@ test("every replica forwards requests to the extension server with the user's id
     [user, groups, extra, certificate],
     ["jane", "system:masters, dev, system:authenticated", "a", "front-proxy-client"],
   );
+
   // The extension server must get exactly the path that was authorized here.
   const before = proxiedRequests().length;
   assert.equal(
@@ -170,6 +174,7 @@ test("every replica forwards requests to the extension server with the user's id
     proxiedRequests().at(-1)!.path,
     "/apis/widgets.example.com/v1/namespaces/default/widgets/w1",
   );
+
   const refused = await Caller.named(harness, "nobody").request(
     "/apis/widgets.example.com/v1/namespaces/default/widgets",
   );
@@ -197,6 +202,7 @@ test("watches and upgrades are forwarded", { timeout: TIMEOUT_MS }, async () => 
     ...issueAdmin(harness.cas, { nowMs: Date.now(), random: systemRandom }),
   };
   const options = { ...tls, host: "127.0.0.1", port: harness.port(0), agent: false as const };
+
   const event = await new Promise<string>((resolve, reject) => {
     const outgoing = request(
       { ...options, path: "/apis/widgets.example.com/v1/widgets?watch=true" },
@@ -210,6 +216,7 @@ test("watches and upgrades are forwarded", { timeout: TIMEOUT_MS }, async () => 
     outgoing.on("error", reject).end();
   });
   assert.match(event, /"type":"ADDED"/);
+
   const echoed = await new Promise<string>((resolve, reject) => {
     const headers = { connection: "Upgrade", upgrade: "echo" };
     const outgoing = request({

@@ -210,7 +210,9 @@ test("the target of an autoscaler in v1 is one of its metrics in v2", async () =
     scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" },
     maxReplicas: 5,
   };
+
   await v1.apply("a", { spec: { ...spec, minReplicas: 2, targetCPUUtilizationPercentage: 50 } });
+
   const metrics = [
     {
       type: "Resource",
@@ -221,6 +223,7 @@ test("the target of an autoscaler in v1 is one of its metrics in v2", async () =
     (await v2.apply("b", { spec: { metrics } })).json.message,
     /conflict with "a": .spec.targetCPUUtilizationPercentage$/,
   );
+
   await v2.merge("b", { spec: { metrics } });
   assert.deepEqual((await v1.apply("a", { spec })).json.spec, {
     ...spec,

@@ -68,6 +68,7 @@ export class AuditReceiver {
       env,
     );
     this.server!.setSecureContext({ cert: serving.cert, key: serving.key, ca: cas.ca.cert });
+
     const data = (text: string) => Buffer.from(text).toString("base64");
     const cluster = {
       server: `https://127.0.0.1:${this.port}/audit`,
@@ -83,6 +84,7 @@ export class AuditReceiver {
       users: [{ name: "audit", user }],
       contexts: [context],
     };
+
     writeFileSync(
       this.kubeconfig,
       JSON.stringify({ kind: "Config", "current-context": "audit", ...config }),

@@ -55,14 +55,17 @@ function setup(flags: (dir: string) => string[]) {
     },
   });
   const receiver = new AuditReceiver(harness.dir);
+
   before(async () => {
     await receiver.start();
     await harness.start(1);
   });
+
   after(() => {
     harness.stop();
     receiver.stop();
   });
+
   const counter = async (name: string) => {
     const { text } = await Caller.admin(harness).request("/metrics");
     return Number(new RegExp(`^${name} (\\d+)$`, "m").exec(text)?.[1] ?? 0);
@@ -96,6 +99,7 @@ describe("audit events to a webhook, in batches", () => {
       stringData: { a: "1" },
     });
     await admin.merge(`${PATH}/made`, { data: { a: "2" } });
+
     const created = await eventOf("made");
     assert.deepEqual(
       [created.stage, created.verb, created.requestObject.data],
@@ -103,11 +107,13 @@ describe("audit events to a webhook, in batches", () => {
     );
     assert.ok(created.responseObject.metadata.uid);
     assert.equal(created.responseObject.metadata.managedFields, undefined);
+
     const hidden = await eventOf("hidden");
     assert.deepEqual(
       [hidden.level, hidden.requestObject, hidden.responseObject],
       ["Metadata", undefined, undefined],
     );
+
     await eventually("the patch's event", () => eventsOf("made").length === 2);
     const [, patched] = eventsOf("made");
     assert.deepEqual(
@@ -134,6 +140,7 @@ describe("audit events to a webhook, in batches", () => {
   test("the body of a proxied request reaches the other server, whatever is recorded", async () => {
     const server = createServer((request, response) => request.pipe(response));
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+
     try {
       const pods = "/api/v1/namespaces/default/pods";
       await admin.post("/api/v1/namespaces/default/serviceaccounts", {
@@ -147,6 +154,7 @@ describe("audit events to a webhook, in batches", () => {
       await admin.merge(`${pods}/p/status`, {
         status: { podIP: "127.0.0.1", podIPs: [{ ip: "127.0.0.1" }] },
       });
+
       const reply = await admin.request(`${pods}/p:${port}/proxy/x`, {
         method: "POST",
         body: "hello",

@@ -66,6 +66,7 @@ export class Caller {
         : typeof body === "string" || Buffer.isBuffer(body)
           ? body
           : JSON.stringify(body);
+
     return new Promise((resolve, reject) => {
       const request = httpsRequest(
         {
@@ -100,6 +101,7 @@ export class Caller {
           });
         },
       );
+
       request.on("error", reject);
       request.end(bytes);
     });

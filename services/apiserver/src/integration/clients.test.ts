@@ -95,6 +95,7 @@ found = dynamic.DynamicClient(client.ApiClient()).resources.get(api_version="app
 print(found.name, found.verbs)
 core.delete_namespaced_config_map("py", "default")
 `;
+
     const { status, stdout, stderr } = spawnSync(python!, ["-c", script], {
       encoding: "utf8",
       timeout: 60_000,

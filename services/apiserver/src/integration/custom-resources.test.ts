@@ -74,6 +74,7 @@ test("kubectl reads, explains and changes custom resources like any other kind",
     await run("get", "crontab", "a", "-o", "jsonpath={.spec.image} {.metadata.generation}"),
     "busybox 1",
   );
+
   assert.match(
     await run("explain", "crontabs.spec.cronSpec"),
     /FIELD: cronSpec <string>\s+DESCRIPTION:\s+When to run, in five fields\./,
@@ -82,6 +83,7 @@ test("kubectl reads, explains and changes custom resources like any other kind",
     await run("api-resources", "--api-group=stable.example.com"),
     /crontabs +ct +stable\.example\.com\/v1 +true +CronTab/,
   );
+
   assert.equal(
     await apply(cronTab("a", { replicas: 3 })),
     "crontab.stable.example.com/a configured",
@@ -91,6 +93,7 @@ test("kubectl reads, explains and changes custom resources like any other kind",
   });
   assert.equal(diff.code, 1);
   assert.match(diff.stdout, /^- {2}replicas: 3\n\+ {2}replicas: 4$/m);
+
   assert.equal(
     await run("patch", "ct", "a", "--type=merge", "-p", '{"spec":{"max":5}}'),
     "crontab.stable.example.com/a patched",
@@ -106,6 +109,7 @@ test("kubectl reads, explains and changes custom resources like any other kind",
     ),
     "5 5 4",
   );
+
   assert.match(
     await run("get", "ct", "--field-selector=spec.image=busybox", "-o", "name"),
     /crontab.stable.example.com\/a/,
@@ -136,6 +140,7 @@ test("invalid objects are rejected with upstream's messages", async () => {
     "<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation";
   const noScale =
     ".spec.replicas: Invalid value: 0: .spec.replicas accessor error: x is of the type string, expected int64";
+
   for (const [spec, expected] of [
     [
       { cronSpec: "* *" },
@@ -167,6 +172,7 @@ test("invalid objects are rejected with upstream's messages", async () => {
     assert.equal(status, 422, JSON.stringify(spec));
     assert.equal(json.message, `CronTab.stable.example.com "bad" is invalid: ${expected}`);
   }
+
   const changed = await admin.merge(`${CRONTABS}/a`, { spec: { image: "other" } });
   assert.equal(
     changed.json.message,
@@ -251,6 +257,7 @@ test("definitions with invalid schemas or rules are rejected", async () => {
     },
     "x-kubernetes-validations": [{ rule: "self.c > 1" }],
   } as never;
+
   const problems = async () => {
     const { status, json } = await admin.post(CRDS, wrong);
     assert.equal(status, 422);
@@ -258,10 +265,12 @@ test("definitions with invalid schemas or rules are rejected", async () => {
       ({ field, message }: Record<string, string>) => `${field}: ${message}`,
     );
   };
+
   const at = "spec.validation.openAPIV3Schema.properties[spec]";
   assert.deepEqual(await problems(), [
     `${at}.properties[a].type: Required value: must not be empty for specified object fields`,
   ]);
+
   // Rules are checked only if the schema has no other errors.
   Object.assign(wrong.spec.versions[0]!.schema.openAPIV3Schema.properties.spec.properties, {
     a: { type: "string" },
@@ -347,8 +356,10 @@ test("controllers handle custom resources: deleting an owner or a namespace dele
   );
   const map = { metadata: { name: "owned", ownerReferences } };
   await admin.post("/api/v1/namespaces/default/configmaps", map);
+
   await admin.post("/api/v1/namespaces", { metadata: { name: "short" } });
   await admin.post("/apis/stable.example.com/v1/namespaces/short/crontabs", cronTab("inside", {}));
+
   assert.equal((await admin.delete(`${CRONTABS}/owner`)).status, 200);
   await eventually("the dependents are deleted", async () => {
     const replies = await Promise.all([
@@ -357,6 +368,7 @@ test("controllers handle custom resources: deleting an owner or a namespace dele
     ]);
     return replies.every(({ status }) => status === 404);
   });
+
   await admin.delete("/api/v1/namespaces/short");
   await eventually(
     "the namespace is deleted",
@@ -380,10 +392,12 @@ test("deleting the definition deletes its instances, and a finalizer delays both
     const { json } = await admin.request(CRONTABS);
     return json.items?.length === 1 && json.items[0].metadata.deletionTimestamp;
   });
+
   const { json } = await admin.request(`${CRDS}/crontabs.stable.example.com`);
   assert.deepEqual(json.metadata.finalizers, ["customresourcecleanup.apiextensions.k8s.io"]);
   assert.equal(json.status.conditions.at(-1).type, "Terminating");
   assert.equal((await admin.post(CRONTABS, cronTab("late", {}))).status, 403);
+
   await admin.merge(`${CRONTABS}/held`, { metadata: { finalizers: null } });
   assert.equal(
     (await gone).stdout.trim(),
@@ -394,6 +408,7 @@ test("deleting the definition deletes its instances, and a finalizer delays both
       `replica ${replica} stops serving it`,
       async () => (await admin.request(CRONTABS, { replica })).status === 404,
     );
+
   await apply(crd("stable.example.com"));
   await eventually("served again", async () => (await admin.request(CRONTABS)).status === 200);
   assert.equal((await admin.request(CRONTABS)).json.items.length, 0);
@@ -415,11 +430,13 @@ test("a definition can't replace kinds in a built-in version of a group", async 
     name: `locks.${group}`,
     annotations: { "api-approved.kubernetes.io": "https://example.com/1" },
   };
+
   const created = await admin.post(CRDS, {
     metadata,
     spec: { group, scope: "Namespaced", names, versions },
   });
   assert.equal(created.status, 201, created.text);
+
   const pathOf = (version: string, resource: string) =>
     `/apis/${group}/${version}/namespaces/default/${resource}`;
   await eventually(
@@ -430,6 +447,7 @@ test("a definition can't replace kinds in a built-in version of a group", async 
   const lease = (name: string) =>
     admin.post(pathOf("v1", "leases"), { metadata: { name }, spec: { holderIdentity: "a" } });
   assert.equal((await lease("before")).status, 201);
+
   assert.equal((await admin.delete(`${CRDS}/locks.${group}`)).status, 200);
   await eventually(
     "it is gone",

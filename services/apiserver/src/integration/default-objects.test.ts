@@ -53,6 +53,7 @@ describe("default objects and kinds", () => {
         async () => (await admin.request("/apis/metrics.k8s.io/v1beta1/nodes")).status === expected,
       );
     await replies(200);
+
     const api = {
       apiVersion: "apiregistration.k8s.io/v1",
       kind: "APIService",
@@ -71,6 +72,7 @@ describe("default objects and kinds", () => {
       `apiservice.apiregistration.k8s.io/${name} created`,
     );
     await replies(503);
+
     await run("", "delete", "apiservice", name);
     await replies(200);
   });
@@ -93,8 +95,10 @@ describe("default objects and kinds", () => {
         })),
       },
     };
+
     await admin.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition);
     await until("/apis/serving.example.com/v1/services", () => true);
+
     const metadata = { name: "shop", finalizers: ["resources-finalizer.argocd.argoproj.io"] };
     const object = { apiVersion: "serving.example.com/v1", kind: "Service", metadata, spec: {} };
     const created = await run(JSON.stringify(object), "create", "-n", "default", "-f", "-");
@@ -103,6 +107,7 @@ describe("default objects and kinds", () => {
       created,
       /Warning: metadata.finalizers: "resources-finalizer.argocd.argoproj.io": prefer a domain-qualified finalizer name/,
     );
+
     const { json } = await admin.request(
       "/apis/serving.example.com/v1/namespaces/default/services/shop",
     );

@@ -89,6 +89,7 @@ describe("expressions in a running server", () => {
       "spec.validation.openAPIV3Schema.properties[spec].x-kubernetes-validations[0].rule";
     const hint =
       "(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
+
     assert.equal(
       await apply(crd("lists", words({}))),
       [
@@ -102,6 +103,7 @@ describe("expressions in a running server", () => {
       await apply(crd("lists", words({ maxLength: 63 }))),
       "customresourcedefinition.apiextensions.k8s.io/lists.cel.example.com created",
     );
+
     const path = "/apis/cel.example.com/v1/namespaces/default/lists";
     const list = (name: string, ...all: string[]) => ({
       apiVersion: "cel.example.com/v1",
@@ -165,12 +167,14 @@ describe("expressions in a running server", () => {
       await apply(policy("typed", { validations })),
       "validatingadmissionpolicy.admissionregistration.k8s.io/typed created",
     );
+
     const url = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies/typed";
     const observed = (generation: number) =>
       eventually("the policy's status is set", async () => {
         const { status } = (await admin.request(url)).json;
         return status?.observedGeneration === generation && status;
       });
+
     const problem = (kind: string) =>
       `apps/v1, Kind=${kind}: ERROR: <input>:1:7: undefined field 'replicas'\n | object.replicas > 1\n | ......^\n`;
     assert.deepEqual((await observed(1)).typeChecking, {
@@ -181,6 +185,7 @@ describe("expressions in a running server", () => {
         },
       ],
     });
+
     const { stdout } = await harness.kubectl(kubectl(), [
       "describe",
       "validatingadmissionpolicy",
@@ -190,6 +195,7 @@ describe("expressions in a running server", () => {
       stdout,
       /Status:\n +Observed Generation: +1\n +Type Checking:\n +Expression Warnings:\n +Field Ref: +spec\.validations\[0\]\.expression\n +Warning: +apps\/v1, Kind=Deployment: ERROR/,
     );
+
     assert.equal(
       await apply(policy("typed", { validations: [{ expression: "object.spec.replicas > 1" }] })),
       "validatingadmissionpolicy.admissionregistration.k8s.io/typed configured",

@@ -39,6 +39,7 @@ export class ExtensionServer {
       requestCert: true,
       rejectUnauthorized: true,
     });
+
     this.server.on("request", (request, response) => {
       const url = new URL(request.url!, "https://x");
       const certificate = (request.socket as TLSSocket).getPeerCertificate().subject?.CN;
@@ -52,6 +53,7 @@ export class ExtensionServer {
         extra: header("x-remote-extra-scopes"),
         certificate: String(certificate),
       });
+
       const chunks: Buffer[] = [];
       request.on("data", (chunk: Buffer) => chunks.push(chunk));
       request.on("end", () => {
@@ -62,6 +64,7 @@ export class ExtensionServer {
             response.write(`${JSON.stringify({ type: "ADDED", object: withTypeMeta(widget) })}\n`);
           return;
         }
+
         const body = chunks.length > 0 ? JSON.parse(Buffer.concat(chunks).toString()) : undefined;
         const reply = this.respond(request.method!, url.pathname, body);
         response.writeHead(reply ? 200 : 404, { "content-type": "application/json" });
@@ -79,6 +82,7 @@ export class ExtensionServer {
         );
       });
     });
+
     this.server.on("upgrade", (request, socket) => {
       socket.write(
         "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n",
@@ -86,6 +90,7 @@ export class ExtensionServer {
       socket.write(`hello ${request.headers["x-remote-user"]}`);
       socket.pipe(socket);
     });
+
     await new Promise<void>((resolve) => this.server.listen(0, "127.0.0.1", resolve));
   }
 
@@ -117,6 +122,7 @@ export class ExtensionServer {
         resources: [resource],
       };
     }
+
     if (path === "/openapi/v3")
       return {
         paths: {
@@ -128,6 +134,7 @@ export class ExtensionServer {
       const { components, ...rest } = openApi();
       return { ...rest, swagger: "2.0", definitions: components.schemas };
     }
+
     const [, namespace = "", name = ""] =
       new RegExp(`^${root}/(?:namespaces/([^/]+)/)?widgets(?:/([^/]+))?$`).exec(path) ?? [];
     if (!path.startsWith(`${root}/`)) return undefined;
@@ -139,6 +146,7 @@ export class ExtensionServer {
       });
       return withTypeMeta(this.widgets.get(key)!);
     }
+
     const matching = [...this.widgets].filter(
       ([, { metadata }]) =>
         (namespace === "" || metadata.namespace === namespace) &&
@@ -178,6 +186,7 @@ function openApi() {
     "x-kubernetes-group-version-kind": gvk,
     responses: {},
   };
+
   return {
     openapi: "3.0.0",
     info: { title: "widgets", version: "v1" },

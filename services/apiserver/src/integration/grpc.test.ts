@@ -286,6 +286,7 @@ describe("one API over two transports", () => {
         insecureSkipTLSVerify: true,
       },
     });
+
     const reply = () =>
       client.list(widgets).then(
         () => assert.fail("answered"),
@@ -294,6 +295,7 @@ describe("one API over two transports", () => {
     let error = await reply();
     // The API server picks up a new APIService asynchronously.
     while (isApiError(error, "NotFound")) error = await reply();
+
     assert.equal(
       error.message,
       "widgets.example.com/v1 is served by an extension API server, which is only reachable over REST",

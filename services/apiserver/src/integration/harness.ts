@@ -250,6 +250,7 @@ export class Harness {
       env,
     );
     const frontProxyClient = issueFrontProxy(cas, env);
+
     write("ca.crt", cas.ca.cert);
     write("apiserver.crt", apiserver.cert);
     write("apiserver.key", apiserver.key);
@@ -258,6 +259,7 @@ export class Harness {
     write("front-proxy-client.key", frontProxyClient.key);
     write("sa.pub", cas.serviceAccount.publicPem);
     write("sa.key", cas.serviceAccount.privatePem);
+
     const admin = issueAdmin(cas, env);
     const jane = issue(
       cas.ca,

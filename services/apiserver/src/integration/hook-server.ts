@@ -20,6 +20,7 @@ export class HookServer {
       { subject: { commonName: "webhook" }, usages: ["server"], altNames },
       env,
     );
+
     this.server = createServer({ cert: pair.cert, key: pair.key }, (request, response) => {
       const chunks: Buffer[] = [];
       request.on("data", (chunk: Buffer) => chunks.push(chunk));
@@ -29,6 +30,7 @@ export class HookServer {
         this.received.push({ path, request: review.request });
         const reply = await this.handlers.get(path)?.(review.request);
         if (!reply) return void response.writeHead(404).end();
+
         const { apiVersion, kind } = review;
         response.setHeader("content-type", "application/json");
         response.end(
@@ -36,6 +38,7 @@ export class HookServer {
         );
       });
     });
+
     await new Promise<void>((resolve) => this.server.listen(0, "127.0.0.1", resolve));
   }
 

@@ -71,6 +71,7 @@ const version = (name: string, storage: boolean) => ({
 before(async () => {
   grpcPort = await freePort();
   await harness.start(1);
+
   const file = (name: string) => readFileSync(join(harness.dir, name), "utf8");
   const deps = { clock: systemClock, random: systemRandom, log: silentLogger, readFile: file };
   const tls = { ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") };
@@ -85,6 +86,7 @@ before(async () => {
     userAgent: "test",
   });
   admin = Caller.admin(harness);
+
   await hooks.start(harness);
   hooks.handlers.set("/convert", ({ objects, desiredAPIVersion }) => ({
     result: { status: "Success" },
@@ -96,6 +98,7 @@ before(async () => {
   hooks.handlers.set("/copy", ({ object }) =>
     patch({ op: "add", path: "/spec/hooked", value: object.spec.count }),
   );
+
   const webhook = {
     clientConfig: hooks.clientConfig(harness, "/convert"),
     conversionReviewVersions: ["v1"],
@@ -113,6 +116,7 @@ before(async () => {
   };
   const created = await admin.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", crd);
   assert.equal(created.status, 201, created.text);
+
   const rule = {
     operations: ["CREATE", "UPDATE"],
     apiGroups: [GROUP],
@@ -129,6 +133,7 @@ before(async () => {
     metadata: { name: "copy" },
     webhooks: [copies],
   });
+
   await eventually(
     "the kind is served",
     async () => (await admin.request(meters("", "v2"))).status === 200,
@@ -253,6 +258,7 @@ test("every read path preserves all digits", async () => {
     `{"status":{"seen":${MAX - 1n}}}`,
   );
   assert.equal(status.status.seen, MAX - 1n);
+
   const accept = async (type: string, from = path) =>
     (await admin.request(from, { headers: { accept: type } })).text;
   assert.match(await accept("application/json", meters()), new RegExp(`"count":${MAX}\\b`));
@@ -261,6 +267,7 @@ test("every read path preserves all digits", async () => {
     await accept("application/json;as=Table;v=v1;g=meta.k8s.io"),
     new RegExp(`"cells":\\["r",${MAX}\\]`),
   );
+
   const watched = await admin.request(
     `${meters()}?watch=true&timeoutSeconds=1&fieldSelector=metadata.name%3Dr`,
   );
@@ -269,6 +276,7 @@ test("every read path preserves all digits", async () => {
     ((await client.get(Meters, "r", { namespace: "default" }))["spec"] as any).count,
     MAX,
   );
+
   for (const kubectl of Harness.kubectls().slice(-1)) {
     for (const format of ["yaml", "json"]) {
       const { stdout } = await harness.kubectl(kubectl, ["get", "meter", "r", "-o", format]);
@@ -319,6 +327,7 @@ test("fields of built-in kinds keep their numbers in JSON, protobuf and strategi
       jobTemplate: { spec: { template } },
     },
   });
+
   const protobuf = "application/vnd.kubernetes.protobuf";
   const bodies: [string, string | Buffer][] = [
     ["application/json", JSON.stringify(job("j"))],
@@ -340,6 +349,7 @@ test("fields of built-in kinds keep their numbers in JSON, protobuf and strategi
       [MAX, MAX],
     );
   }
+
   const body = `{"spec":{"startingDeadlineSeconds":${MAX - 1n}}}`;
   const patched = await sendJson(
     `${path}/j`,
@@ -348,6 +358,7 @@ test("fields of built-in kinds keep their numbers in JSON, protobuf and strategi
     body,
   );
   assert.equal(patched.spec.startingDeadlineSeconds, MAX - 1n);
+
   const tooLarge = await admin.request(`${path}/j`, {
     method: "PATCH",
     body: `{"spec":{"startingDeadlineSeconds":${MAX + 1n}}}`,

@@ -31,6 +31,7 @@ describe("kubectl on every kind", () => {
         .every((line) => line.endsWith(" created")),
       created,
     );
+
     // The server itself sets this condition, which reports whether the schema's priority level
     // exists. All other fields are as they were written.
     await run("wait", "--for=condition=Dangling=False", "flowschema/batch", "--timeout=5m");
@@ -43,6 +44,7 @@ describe("kubectl on every kind", () => {
       .replace(/ {2,}/g, "  ");
     if (process.env["GOLDEN"] === "write") writeFileSync(GOLDEN, tables);
     assert.equal(tables, readFileSync(GOLDEN, "utf8"));
+
     const described = await run("describe", "-f", MANIFEST);
     for (const name of [
       "volume",
@@ -75,6 +77,7 @@ describe("kubectl on every kind", () => {
       ),
       "autoscaling/v1:70",
     );
+
     const metric = "{.apiVersion}:{.spec.metrics[0].resource.target.averageUtilization}";
     assert.equal(
       await run(

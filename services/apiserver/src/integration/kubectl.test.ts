@@ -88,12 +88,14 @@ function suite(store: "ours" | "etcd"): void {
         "get deployment d",
         /NAME +READY +UP-TO-DATE +AVAILABLE +AGE\nd +0\/2 +0 +0 +\d+s/,
       );
+
       await check(binary, "scale deployment d --replicas=5", "deployment.apps/d scaled");
       await check(
         binary,
         "get deployment d --subresource=scale",
         /NAME +DESIRED +AVAILABLE +AGE\nd +5 +0 +\d+s/,
       );
+
       await check(
         binary,
         "set image deployment/d nginx=nginx:2",
@@ -101,6 +103,7 @@ function suite(store: "ours" | "etcd"): void {
       );
       await check(binary, "label deployment d x=y", "deployment.apps/d labeled");
       await check(binary, "get deployment -l x=y -o jsonpath={.items[*].spec.replicas}", "5");
+
       await check(binary, "delete deployment d", /deployment.apps "d" deleted/);
       await check(
         binary,
@@ -144,6 +147,7 @@ function suite(store: "ours" | "etcd"): void {
           stdin: typo,
         },
       );
+
       await check(
         binary,
         "-n nowhere create configmap c",
@@ -160,6 +164,7 @@ function suite(store: "ours" | "etcd"): void {
         "delete namespace default",
         'Error from server (Forbidden): namespaces "default" is forbidden: this namespace may not be deleted',
       );
+
       await check(
         binary,
         "create service nodeport n --tcp=80 --node-port=80",
@@ -197,6 +202,7 @@ function suite(store: "ours" | "etcd"): void {
     );
     await check(latest, "auth can-i list configmaps", "yes", { user: "jane" });
     await check(latest, "auth can-i list secrets", /^no/, { user: "jane" });
+
     await check(
       latest,
       "create clusterrole rbac --verb=create --resource=roles,rolebindings",
@@ -211,6 +217,7 @@ function suite(store: "ours" | "etcd"): void {
         user: "jane",
       },
     );
+
     await check(latest, "delete rolebinding jane", /deleted/);
     await check(latest, "auth can-i list configmaps", /^no/, { user: "jane" });
   });
@@ -231,6 +238,7 @@ function suite(store: "ours" | "etcd"): void {
       },
     );
     assert.equal(stdout, "system:serviceaccount:default:bob");
+
     await check(latest, "delete serviceaccount bob", /deleted/);
     const gone = await harness.kubectl(
       latest,
@@ -261,6 +269,7 @@ function suite(store: "ours" | "etcd"): void {
       "get configmaps --chunk-size=2 -o name",
       "configmap/page-0\nconfigmap/page-1\nconfigmap/page-2\nconfigmap/page-3\nconfigmap/page-4",
     );
+
     const firstPage = await check(
       latest,
       "get --raw /api/v1/namespaces/default/configmaps?limit=2",
@@ -269,6 +278,7 @@ function suite(store: "ours" | "etcd"): void {
     const { metadata } = JSON.parse(firstPage) as {
       metadata: { continue: string; resourceVersion: string };
     };
+
     await check(latest, "delete configmap page-3", /deleted/);
     const second = await check(
       latest,

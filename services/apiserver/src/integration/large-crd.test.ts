@@ -59,6 +59,7 @@ test("a CustomResourceDefinition of 1.4 MB can be created and applied, as JSON a
   const crd = crdOf(
     buildMap(240, () => ({ type: "object", description, properties: buildMap(20, field) })),
   );
+
   const apply = {
     method: "PATCH",
     uri: `${CRDS}/as.example.org?fieldManager=test`,
@@ -67,6 +68,7 @@ test("a CustomResourceDefinition of 1.4 MB can be created and applied, as JSON a
   const json = JSON.stringify(crd);
   const yaml = yamlOf(crd);
   assert.ok(json.length > 1_400_000);
+
   for (const request of [
     { method: "POST", uri: CRDS, body: json },
     { method: "POST", uri: CRDS, contentType: MEDIA.yaml, body: yaml },

@@ -136,6 +136,7 @@ export function malformedRequest(random: Random): Malformed {
       "application/vnd.kubernetes.protobuf",
     ]),
   };
+
   const path = pick(random, PATHS);
   switch (randomInt(random, 4)) {
     case 0:

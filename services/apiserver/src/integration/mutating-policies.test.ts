@@ -75,6 +75,7 @@ describe("mutating policies in a running server", { skip: !KUBECTL && "no kubect
     await apply(
       ...policy("sidecar", { matchConditions, mutations: sidecar('restartPolicy: "Always"') }),
     );
+
     assert.equal(await run("plain"), "pod/plain created");
     assert.equal(
       await run("meshed", " --annotations=inject-sidecar=enabled"),
@@ -85,6 +86,7 @@ describe("mutating policies in a running server", { skip: !KUBECTL && "no kubect
       await read("meshed", ".spec.initContainers[*]['name','restartPolicy','imagePullPolicy']"),
       "proxy Always IfNotPresent",
     );
+
     assert.match(
       await kubectl("get mutatingadmissionpolicies"),
       /^NAME +MUTATIONS +PARAMKIND +AGE\nsidecar +1 +<unset> /,
@@ -93,6 +95,7 @@ describe("mutating policies in a running server", { skip: !KUBECTL && "no kubect
       await kubectl("get mutatingadmissionpolicybindings"),
       /^NAME +POLICYNAME +PARAMREF +AGE\nsidecar-binding +sidecar +<unset> /,
     );
+
     // Lists such as args have no keys, so they could only be replaced as a whole. Policies aren't
     // allowed to do that.
     await apply(...policy("sidecar", { matchConditions, mutations: sidecar('args: ["proxy"]') }));

@@ -78,6 +78,7 @@ describe("an API server in operation", () => {
       [list.status, list.body.reason, list.body.message],
       [406, "NotAcceptable", problem],
     );
+
     assert.equal(
       (await rest.call("GET", PATH, undefined, as("PartialObjectMetadataList"))).status,
       200,
@@ -93,6 +94,7 @@ describe("an API server in operation", () => {
       ).status,
       406,
     );
+
     assert.equal((await rest.call("HEAD", PATH)).status, 405);
     assert.equal((await rest.call("HEAD", "/healthz")).status, 200);
   });
@@ -125,6 +127,7 @@ describe("an API server in operation", () => {
     const nobody = await rest.call("GET", `${PATH}/a`, undefined, {
       headers: { authorization: "Bearer wrong" },
     });
+
     const byId = (id: unknown) => audited().find(({ auditID }) => auditID === id);
     const create = byId(created.headers["audit-id"]);
     assert.equal(create.level, "RequestResponse");
@@ -132,11 +135,13 @@ describe("an API server in operation", () => {
     assert.equal(create.responseObject.metadata.uid, created.body.metadata.uid);
     assert.equal(create.user.username, "kubernetes-admin");
     assert.deepEqual(create.annotations["authorization.k8s.io/decision"], "allow");
+
     const forbidden = byId(refused.headers["audit-id"]);
     assert.deepEqual(
       [forbidden.user.username, forbidden.responseStatus.code, forbidden.requestObject],
       ["jane", 403, undefined],
     );
+
     assert.equal(impersonated.headers["audit-id"], "my-own");
     assert.equal(byId("my-own").impersonatedUser.username, "jane");
     assert.equal(nobody.status, 200, "a certificate takes precedence over a token");
@@ -263,6 +268,7 @@ describe("an API server in operation", () => {
       cert: readFileSync(file("ca.crt"), "utf8"),
       key: readFileSync(file("ca.key"), "utf8"),
     };
+
     const fingerprint = () =>
       new Promise<string>((resolve, reject) => {
         const socket = connect(
@@ -274,6 +280,7 @@ describe("an API server in operation", () => {
         );
         socket.on("error", reject);
       });
+
     const before = await fingerprint();
     const env = { nowMs: Date.now(), random: systemRandom };
     const names = {
@@ -284,6 +291,7 @@ describe("an API server in operation", () => {
     const renewed = issue(issuer, names, env);
     writeFileSync(file("apiserver.crt"), renewed.cert);
     writeFileSync(file("apiserver.key"), renewed.key);
+
     await eventually(
       "the renewed certificate is served",
       async () => (await fingerprint()) !== before,

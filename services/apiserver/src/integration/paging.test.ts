@@ -96,6 +96,7 @@ describe(`paging while others write (SEED=${seed})`, () => {
     });
     const old = created.metadata.resourceVersion;
     await rest.call("PUT", `${PATH}/rv`, { metadata: { name: "rv" }, data: { n: "1" } });
+
     const listed = async (query: string) => {
       const { status, body } = await rest.call(
         "GET",
@@ -105,6 +106,7 @@ describe(`paging while others write (SEED=${seed})`, () => {
       );
       return status === 200 ? body.items[0]?.data.n : `${status} ${body.reason}`;
     };
+
     const table: [string, unknown][] = [
       ["", "1"],
       [`resourceVersion=${old}`, "1"],
@@ -127,6 +129,7 @@ describe(`paging while others write (SEED=${seed})`, () => {
     // Nothing in this list changes, so the caches still know its objects after the compaction.
     const unchanged = (await rest.call("GET", "/api/v1/namespaces?limit=1")).body;
     await rest.call("POST", PATH, { metadata: { name: "zz-later" } });
+
     const { body } = await rest.call("GET", `${PATH}?resourceVersion=0`);
     const compacted = spawnSync(
       "etcdctl",
@@ -136,6 +139,7 @@ describe(`paging while others write (SEED=${seed})`, () => {
       },
     );
     assert.equal(compacted.status, 0, String(compacted.stderr));
+
     const expired = await rest.call("GET", `${PATH}?limit=10&continue=${first.metadata.continue}`);
     assert.deepEqual([expired.status, expired.body.reason], [410, "Expired"]);
     const old = await rest.call(
@@ -143,15 +147,18 @@ describe(`paging while others write (SEED=${seed})`, () => {
       `/api/v1/namespaces?limit=1&continue=${unchanged.metadata.continue}`,
     );
     assert.deepEqual([old.status, old.body.reason], [410, "Expired"]);
+
     const newer = await rest.call(
       "GET",
       `/api/v1/namespaces?limit=1&continue=${old.body.metadata.continue}`,
     );
     assert.notEqual(newer.body.metadata.resourceVersion, unchanged.metadata.resourceVersion);
     assert.equal(newer.body.metadata.remainingItemCount, unchanged.metadata.remainingItemCount - 1);
+
     const rest_ = await rest.call("GET", `${PATH}?continue=${expired.body.metadata.continue}`);
     const names = [...first.items, ...rest_.body.items].map(({ metadata }) => metadata.name);
     assert.ok(names.includes("zz-later") && new Set(names).size === names.length);
+
     const exact = await rest.call(
       "GET",
       `${PATH}?resourceVersion=${first.metadata.resourceVersion}&resourceVersionMatch=Exact`,
@@ -160,6 +167,7 @@ describe(`paging while others write (SEED=${seed})`, () => {
       [exact.status, exact.body.message],
       [410, "The resourceVersion for the provided list is too old."],
     );
+
     await harness.restart(0);
     const { events } = await rest.watch(
       `${PATH}?watch=1&resourceVersion=1`,

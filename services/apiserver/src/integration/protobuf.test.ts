@@ -37,6 +37,7 @@ describe("protobuf replies", () => {
     const { clusters, users } = JSON.parse(readFileSync(join(harness.dir, "kubeconfig"), "utf8"));
     const admin = users.find(({ name }: { name: string }) => name === "admin").user;
     const pem = (text: string) => Buffer.from(text, "base64");
+
     return new Promise((resolve, reject) => {
       const options = {
         ca: pem(clusters[0].cluster["certificate-authority-data"]),
@@ -62,6 +63,7 @@ describe("protobuf replies", () => {
         response.on("end", done);
         response.on("error", () => {});
       });
+
       sent.on("error", reject);
       sent.end();
     });

@@ -48,6 +48,7 @@ describe("a front proxy in front of the API server", () => {
       extra: { scopes: ["view"] },
     };
     assert.deepEqual(await whoami(new Caller(harness, proxy), JANE), expected);
+
     const session = connect(`https://127.0.0.1:${harness.port(0)}`, {
       ca: harness.cas.ca.cert,
       ...proxy,
@@ -128,13 +129,16 @@ describe("a front proxy in front of the API server", () => {
       "requestheader-username-headers",
     ]);
     assert.equal(json.data["requestheader-allowed-names"], '["front-proxy-client"]');
+
     const waitForData = (predicate: (data: Record<string, string>) => boolean) =>
       eventually("it is repaired", async () => {
         const { data } = (await admin.request(CONFIG)).json as { data?: Record<string, string> };
         return data && predicate(data) && data;
       });
+
     await admin.delete(CONFIG);
     assert.deepEqual(await waitForData(() => true), json.data);
+
     const other = createCa("another-replica", env()).cert;
     const changed = {
       "client-ca-file": other,

@@ -49,6 +49,7 @@ describe("hostile requests", () => {
     const credentials = asAdmin
       ? issueAdmin(harness.cas, { nowMs: Date.now(), random: systemRandom })
       : {};
+
     return new Promise((resolve, reject) => {
       const socket = connect({
         host: "127.0.0.1",
@@ -68,6 +69,7 @@ describe("hostile requests", () => {
         () => keepSending !== "" && socket.writable && socket.write(keepSending),
         100,
       );
+
       socket.on("data", (chunk) => (got += chunk.toString()));
       socket.on("close", done);
       socket.on("error", (error: NodeJS.ErrnoException) =>
@@ -111,6 +113,7 @@ describe("hostile requests", () => {
       "/openapi/../api/v1/secrets",
       "/apis/../api/v1/secrets",
     ];
+
     for (const target of targets) {
       const reply = await raw(get(target));
       assert.ok(
@@ -122,9 +125,11 @@ describe("hostile requests", () => {
       const mine = await raw(get(target), { admin: true });
       assert.ok([200, 301, 400, 404].includes(statusOf(mine)), `${target}: ${mine.slice(0, 200)}`);
     }
+
     for (const target of ["\0", "/api/\0", "*", "http://evil/api/v1/secrets", "x", ""]) {
       assert.doesNotMatch(await raw(get(target)), /"kind":"Secret/, JSON.stringify(target));
     }
+
     // The server rejects after one megabyte. A client that is still writing may find the connection
     // closed before it reads the response.
     assert.ok([0, 431].includes(statusOf(await raw(get(`/${"x".repeat(2_000_000)}`)))));
@@ -134,6 +139,7 @@ describe("hostile requests", () => {
     assert.ok(
       [0, 431].includes(statusOf(await raw(`GET / HTTP/1.1\r\nHost: x\r\n${headers}\r\n`))),
     );
+
     const smuggled =
       "POST /version HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\nGET /x";
     assert.equal(statusOf(await raw(smuggled)), 400);
@@ -153,6 +159,7 @@ describe("hostile requests", () => {
       String(output.status),
     );
     if (output.json) assert.equal(output.json.reason, "RequestEntityTooLarge");
+
     const chunk = `${(1 << 16).toString(16)}\r\n${"x".repeat(1 << 16)}\r\n`;
     const head = `POST ${path} HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n`;
     // The client may find the connection closed before it has read the response.
@@ -161,6 +168,7 @@ describe("hostile requests", () => {
     );
     assert.equal(statusOf(endless), 413);
     assert.match(endless, /Request entity too large: limit is 3145728/);
+
     // The server never decompresses request bodies, so a zip bomb is harmless.
     const bomb = gzipSync(Buffer.alloc(200 * 1024 * 1024, "a"));
     const compressed = await admin.request(path, {
@@ -193,6 +201,7 @@ describe("hostile requests", () => {
       .join("\n")}\nkind: ConfigMap\napiVersion: v1\nmetadata: {name: x}\n`;
     const deep = (open: string, close: string, depth = 200_000) =>
       open.repeat(depth) + close.repeat(depth);
+
     const table: [string, string, string, string][] = [
       ["POST", path, "application/yaml", laughs],
       [
@@ -248,6 +257,7 @@ describe("hostile requests", () => {
       ],
       ["GET", `${path}?labelSelector=${encodeURIComponent("(".repeat(5_000))}`, "", ""],
     ];
+
     for (const [method, target, contentType, body] of table) {
       const beforeSeconds = cpuTimeSeconds();
       const { status } = await admin.request(target, {
@@ -269,11 +279,13 @@ describe("hostile requests", () => {
       Number(
         /^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${harness.pid(0)}/status`, "utf8"))![1],
       ) * 1024;
+
     const agent = new Agent({ keepAlive: true, maxSockets: PARALLEL });
     const random = seededRandom(SEED);
     const before = memory();
     const statuses = new Map<number, number>();
     let left = REQUESTS;
+
     const worker = async () => {
       while (left-- > 0) {
         const request = malformedRequest(random);
@@ -288,8 +300,10 @@ describe("hostile requests", () => {
         statuses.set(status, (statuses.get(status) ?? 0) + 1);
       }
     };
+
     await Promise.all(Array.from({ length: PARALLEL }, worker));
     agent.destroy();
+
     assert.ok((statuses.get(400) ?? 0) > REQUESTS / 10, JSON.stringify([...statuses]));
     assert.equal((await admin.request("/readyz")).status, 200);
     assert.equal(

@@ -47,6 +47,7 @@ describe("attacks on the API server by users who have some permissions", () => {
         roleRef,
       }),
     );
+
     const tenant = Caller.named(harness, "tenant");
     assert.equal((await tenant.request("/api/v1/namespaces/own/secrets")).status, 200);
     await expectRejection(403, tenant.request(SECRETS));
@@ -57,12 +58,14 @@ describe("attacks on the API server by users who have some permissions", () => {
     );
     await expectRejection(403, tenant.request("/api/v1/watch/secrets"));
     await expectRejection(403, tenant.request("/api/v1/nodes"));
+
     const smuggled = { metadata: { name: "x", namespace: "victim" }, data: {} };
     await expectRejection(
       400,
       tenant.post("/api/v1/namespaces/own/configmaps", smuggled),
       /does not match the namespace/,
     );
+
     const local = {
       spec: {
         user: "tenant",
@@ -84,14 +87,17 @@ describe("attacks on the API server by users who have some permissions", () => {
       resources: ["secrets"],
       resourceNames: ["t"],
     });
+
     assert.equal((await one.request(`${SECRETS}/t`)).status, 200);
     await expectRejection(403, one.request(`${SECRETS}/s`));
     await expectRejection(403, one.request(SECRETS));
+
     const list = await expectSuccess(one.request(`${SECRETS}?fieldSelector=metadata.name%3Dt`));
     assert.deepEqual(
       list.json.items.map(({ metadata }: { metadata: { name: string } }) => metadata.name),
       ["t"],
     );
+
     for (const selector of [
       "metadata.name!=t",
       "metadata.name=t,metadata.name!=t",
@@ -102,6 +108,7 @@ describe("attacks on the API server by users who have some permissions", () => {
       assert.ok(got.status === 403 || got.json.items?.length === 0, `${selector}: ${got.text}`);
     }
     await expectRejection(403, one.delete(`${SECRETS}?fieldSelector=metadata.name%3Dt`));
+
     const watched = await expectSuccess(
       one.request(`/api/v1/watch/namespaces/victim/secrets/t?timeoutSeconds=1`),
     );
@@ -150,6 +157,7 @@ describe("attacks on the API server by users who have some permissions", () => {
         },
       },
     };
+
     const rule = (...resources: string[]) => ({
       verbs: ["update"],
       apiGroups: ["resource.k8s.io"],
@@ -161,6 +169,7 @@ describe("attacks on the API server by users who have some permissions", () => {
       driver.put(`${claims}/gpu/status`, allocated),
       /resourceclaims\/binding/,
     );
+
     const scheduler = await userWith(
       "scheduler",
       rule("resourceclaims/status", "resourceclaims/binding"),
@@ -178,6 +187,7 @@ describe("attacks on the API server by users who have some permissions", () => {
         "clusterrolebindings",
       ),
     ];
+
     const mallory = await userWith("mallory", ...rules);
     const more = /attempting to grant RBAC permissions not currently held/;
     const secrets = [{ verbs: ["get"], apiGroups: [""], resources: ["secrets"] }];
@@ -187,6 +197,7 @@ describe("attacks on the API server by users who have some permissions", () => {
       name,
       apiGroup: "rbac.authorization.k8s.io",
     });
+
     await expectRejection(
       403,
       mallory.post(`${RBAC}/clusterroles`, { metadata: { name: "m1" }, rules: secrets }),
@@ -206,6 +217,7 @@ describe("attacks on the API server by users who have some permissions", () => {
         more,
       );
     }
+
     await expectSuccess(
       mallory.post(`${RBAC}/clusterroles`, { metadata: { name: "m2" }, rules: [] }),
     );
@@ -216,6 +228,7 @@ describe("attacks on the API server by users who have some permissions", () => {
         roleRef: roleRefTo("m2"),
       }),
     );
+
     const aggregationRule = {
       clusterRoleSelectors: [
         { matchLabels: { "rbac.authorization.k8s.io/aggregate-to-admin": "true" } },
@@ -232,6 +245,7 @@ describe("attacks on the API server by users who have some permissions", () => {
       }),
       all,
     );
+
     const labels = { "rbac.authorization.k8s.io/aggregate-to-view": "true" };
     await expectRejection(
       403,
@@ -239,6 +253,7 @@ describe("attacks on the API server by users who have some permissions", () => {
       more,
     );
     await expectRejection(403, mallory.request(`${SECRETS}/s`));
+
     const binder = await userWith("binder", ...rules, {
       ...rbac(["bind"], "clusterroles"),
       resourceNames: ["view"],
@@ -269,6 +284,7 @@ describe("attacks on the API server by users who have some permissions", () => {
       eve.request(SECRETS, as({ "impersonate-user": "kubernetes-admin" })),
       /cannot impersonate-on:user-info:list resource "secrets"/,
     );
+
     const actor = await userWith("actor", {
       verbs: ["impersonate"],
       apiGroups: [""],
@@ -291,6 +307,7 @@ describe("attacks on the API server by users who have some permissions", () => {
       actor.request(SECRETS, as({ "impersonate-user": "eve" })),
       /User "eve" cannot list/,
     );
+
     await expectRejection(
       403,
       actor.request(
@@ -317,6 +334,7 @@ describe("attacks on the API server by users who have some permissions", () => {
       ),
       /impersonate-on:serviceaccount/,
     );
+
     await expectRejection(
       400,
       admin.request(SECRETS, as({ "impersonate-group": "system:masters" })),
@@ -328,12 +346,14 @@ describe("attacks on the API server by users who have some permissions", () => {
     const node = Caller.named(harness, "system:node:w1", "system:nodes");
     await expectSuccess(node.post("/api/v1/nodes", { metadata: { name: "w1" } }));
     await expectRejection(403, node.post("/api/v1/nodes", { metadata: { name: "w2" } }));
+
     for (const name of ["mine", "theirs"])
       await expectSuccess(admin.post(SECRETS, { metadata: { name } }));
     const claims = "/api/v1/namespaces/victim/persistentvolumeclaims";
     const storage = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "2Gi" } } };
     for (const name of ["mine", "theirs"])
       await expectSuccess(admin.post(claims, { metadata: { name }, spec: storage }));
+
     const pod = (name: string, nodeName: string, secretName: string) => ({
       metadata: { name },
       spec: {
@@ -347,6 +367,7 @@ describe("attacks on the API server by users who have some permissions", () => {
     });
     await expectSuccess(admin.post("/api/v1/namespaces/victim/pods", pod("here", "w1", "mine")));
     await expectSuccess(admin.post("/api/v1/namespaces/victim/pods", pod("there", "w2", "theirs")));
+
     assert.equal((await node.request(`${SECRETS}/mine`)).status, 200);
     await expectRejection(
       403,
@@ -355,6 +376,7 @@ describe("attacks on the API server by users who have some permissions", () => {
     );
     await expectRejection(403, node.request(SECRETS));
     await expectRejection(403, node.put(`${SECRETS}/mine`, { metadata: { name: "mine" } }));
+
     const pending = [{ type: "FileSystemResizePending", status: "True" }];
     await expectSuccess(
       admin.merge(`${claims}/mine/status`, {
@@ -374,6 +396,7 @@ describe("attacks on the API server by users who have some permissions", () => {
       }),
     );
     assert.deepEqual(expanded.json.status, { phase: "Bound", capacity: { storage: "2Gi" } });
+
     await expectRejection(
       403,
       node.merge(`${claims}/mine/status`, { status: { phase: "Lost" } }),
@@ -384,9 +407,11 @@ describe("attacks on the API server by users who have some permissions", () => {
       node.merge(`${claims}/theirs/status`, { status: { capacity: { storage: "2Gi" } } }),
       /no relationship found/,
     );
+
     const mirror = pod("mirror", "w1", "theirs");
     Object.assign(mirror.metadata, { annotations: { "kubernetes.io/config.mirror": "x" } });
     await expectRejection(403, node.post("/api/v1/namespaces/victim/pods", mirror));
+
     await expectRejection(
       403,
       node.merge("/api/v1/namespaces/victim/pods/there/status", { status: { phase: "Failed" } }),
@@ -398,6 +423,7 @@ describe("attacks on the API server by users who have some permissions", () => {
         metadata: { labels: { "node-restriction.kubernetes.io/x": "1" } },
       }),
     );
+
     const token = (name: string) => ({
       spec: { boundObjectRef: { kind: "Pod", apiVersion: "v1", name, uid: uids.get(name) } },
     });
@@ -412,6 +438,7 @@ describe("attacks on the API server by users who have some permissions", () => {
     await expectSuccess(node.post(tokens, token("here")));
     await expectRejection(403, node.post(tokens, token("there")));
     await expectRejection(403, node.post(tokens, { spec: {} }));
+
     await expectRejection(
       403,
       node.request("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler"),

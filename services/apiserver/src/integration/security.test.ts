@@ -55,6 +55,7 @@ describe("attacks on the API server with wrong credentials", () => {
       401,
       new Caller(harness, issue(otherCa, masters, env())).request(SECRETS),
     );
+
     const { ca } = harness.cas;
     const past = { ...env(), nowMs: Date.now() - 10 * 86_400_000 };
     await expectRejection(
@@ -67,6 +68,7 @@ describe("attacks on the API server with wrong credentials", () => {
       401,
       new Caller(harness, issue(ca, { ...masters, usages: ["server"] }, env())).request(SECRETS),
     );
+
     assert.equal(
       (await new Caller(harness, issue(ca, masters, env())).request(SECRETS)).status,
       200,
@@ -80,6 +82,7 @@ describe("attacks on the API server with wrong credentials", () => {
     const path = "/api/v1/namespaces/own/serviceaccounts/bot/token";
     const good = (await expectSuccess(admin.post(path, { spec: {} }))).json.status.token as string;
     await expectRejection(403, withToken(good).request(SECRETS), /system:serviceaccount:own:bot/);
+
     const [head, body, signature] = good.split(".") as [string, string, string];
     const claims = JSON.parse(Buffer.from(body, "base64url").toString());
     const header = JSON.parse(Buffer.from(head, "base64url").toString());
@@ -91,6 +94,7 @@ describe("attacks on the API server with wrong credentials", () => {
         : pem;
       return `${text}.${createSign("SHA256").update(text).sign(dsa).toString("base64url")}`;
     };
+
     const other = issue(
       createCa("x", env()),
       { subject: { commonName: "x" }, usages: ["client"] },
@@ -117,6 +121,7 @@ describe("attacks on the API server with wrong credentials", () => {
     };
     if (header.alg.startsWith("ES") === other.key.includes("EC"))
       table["signed with another key"] = sign(claims, other.key);
+
     assert.equal(
       (await withToken(sign(claims)).request(SECRETS)).status,
       403,
@@ -125,6 +130,7 @@ describe("attacks on the API server with wrong credentials", () => {
     for (const [what, token] of Object.entries(table)) {
       assert.equal((await withToken(token).request(SECRETS)).status, 401, what);
     }
+
     await expectSuccess(admin.delete("/api/v1/namespaces/own/serviceaccounts/bot"));
     await expectRejection(401, withToken(good).request(SECRETS));
   });
@@ -139,6 +145,7 @@ describe("attacks on the API server with wrong credentials", () => {
     );
     const { token } = json.status;
     await expectRejection(403, withToken(token).request(SECRETS));
+
     const review = async (expected: object) =>
       (
         await expectSuccess(
@@ -150,6 +157,7 @@ describe("attacks on the API server with wrong credentials", () => {
     assert.deepEqual((await review({ audiences: ["vault", "bank"] })).audiences, ["vault"]);
     assert.equal((await review({ audiences: ["bank"] })).authenticated, undefined);
     assert.equal((await review({})).user.username, "system:serviceaccount:own:default");
+
     const robot = { token: "static-token" };
     assert.equal((await review({ ...robot })).user.username, "robot");
     assert.equal(
@@ -157,6 +165,7 @@ describe("attacks on the API server with wrong credentials", () => {
       undefined,
       "a static token is for the API alone",
     );
+
     await expectSuccess(admin.delete(`${own}/secrets/bound`));
     await expectRejection(401, withToken(token).request(SECRETS));
   });

@@ -45,6 +45,7 @@ describe("kube-controller-manager", {
       { subject: { commonName: "system:kube-controller-manager" }, usages: ["client"] },
       env,
     );
+
     const config = {
       apiVersion: "v1",
       kind: "Config",
@@ -70,6 +71,7 @@ describe("kube-controller-manager", {
       contexts: [{ name: "c", context: { cluster: "c", user: "c" } }],
     };
     writeFileSync(file("upstream.conf"), JSON.stringify(config));
+
     const log = openSync(file("upstream.log"), "a");
     const flags = [
       `--kubeconfig=${file("upstream.conf")}`,
@@ -103,6 +105,7 @@ describe("kube-controller-manager", {
     await waitFor("the default service account", () =>
       found("/api/v1/namespaces/n/serviceaccounts/default"),
     );
+
     const labels = { app: "d" };
     const spec = {
       replicas: 2,
@@ -117,8 +120,10 @@ describe("kube-controller-manager", {
     const pods = async () =>
       (await rest.call("GET", "/api/v1/namespaces/n/pods")).body.items.length;
     await waitFor("two pods", async () => (await pods()) === 2);
+
     assert.equal((await rest.call("DELETE", `${deployments}/d`)).status, 200);
     await waitFor("no pod", async () => (await pods()) === 0);
+
     await rest.call("POST", "/api/v1/namespaces/n/configmaps", { metadata: { name: "left" } });
     await rest.call("DELETE", "/api/v1/namespaces/n");
     await waitFor("no namespace", async () => !(await found("/api/v1/namespaces/n")));

@@ -85,6 +85,7 @@ for (const store of ["ours", "etcd"] as const) {
           configMap("old", { n: String(n) }, n === 2 ? {} : { app: "x" }),
         );
       await harness.restart(1);
+
       const { events } = await rest.watch(
         `${PATH}?watch=1&resourceVersion=${at}`,
         (got) => got.length >= 3,
@@ -94,6 +95,7 @@ for (const store of ["ours", "etcd"] as const) {
         events.map(({ type, object }) => `${type} ${object.data.n}`),
         ["MODIFIED 1", "MODIFIED 2", "MODIFIED 3"],
       );
+
       const selected = await rest.watch(
         `${PATH}?watch=1&resourceVersion=${at}&labelSelector=app%3Dx`,
         (got) => got.length >= 3,
@@ -104,6 +106,7 @@ for (const store of ["ours", "etcd"] as const) {
         // If an object no longer matches, DELETED contains its last version that matched.
         ["MODIFIED 1", "DELETED 1", "ADDED 3"],
       );
+
       const list = await rest.call(
         "GET",
         `${PATH}?resourceVersion=${at}&resourceVersionMatch=Exact`,

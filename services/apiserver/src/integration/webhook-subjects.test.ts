@@ -51,6 +51,7 @@ describe("admission webhook requests and responses", () => {
     admin = Caller.admin(harness);
     await createNamespace(admin, "ns");
     reset();
+
     // This policy would reject all reviews if policies applied to them.
     const matchConstraints = {
       resourceRules: [{ ...ALL, apiGroups: ["authorization.k8s.io", "authentication.k8s.io"] }],
@@ -61,6 +62,7 @@ describe("admission webhook requests and responses", () => {
     await configure("validatingadmissionpolicybindings", {
       spec: { policyName: "all", validationActions: ["Deny"] },
     });
+
     const matchConditions = [
       { name: "admin", expression: "request.userInfo.username == 'kubernetes-admin'" },
     ];
@@ -76,6 +78,7 @@ describe("admission webhook requests and responses", () => {
       await configure(`${kind}webhookconfigurations`, {
         webhooks: [{ ...hook, clientConfig: hooks.clientConfig(harness, `/${kind}`) }],
       });
+
     await eventually(
       () => admin.post(`${NS}/configmaps?dryRun=All`, configMap("c")),
       () => !!seenBy("/mutating") && !!seenBy("/validating"),
@@ -167,6 +170,7 @@ describe("admission webhook requests and responses", () => {
   test("the audit log names the webhook that changed an object, and has its patch only where it has bodies", async () => {
     const operation = { op: "add", path: "/metadata/labels", value: { a: "b" } };
     patching(operation);
+
     const annotationsOf = async (resource: string) => {
       const id = String(
         (await admin.post(`${NS}/${resource}`, { metadata: { name: "audited" } })).headers[
@@ -183,6 +187,7 @@ describe("admission webhook requests and responses", () => {
         JSON.parse(annotations[`${kind}.webhook.admission.k8s.io/round_0_index_0`] ?? "null"),
       );
     };
+
     const names = { configuration: "all", webhook: "a.example.com" };
     assert.deepEqual(await annotationsOf("configmaps"), [
       { ...names, mutated: true },

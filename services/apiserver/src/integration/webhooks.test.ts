@@ -236,6 +236,7 @@ describe("admission webhooks of a running server", () => {
     hooks.handlers.set("/add", ({ object }: Review) =>
       object.data.added ? { allowed: true } : patch({ op: "add", path: "/data/added", value: "1" }),
     );
+
     const hook = (name: string, path: string, more: object = {}) => ({
       name,
       clientConfig: hooks.clientConfig(harness, path),
@@ -248,6 +249,7 @@ describe("admission webhooks of a running server", () => {
       hook("a.example.com", "/count", { reinvocationPolicy: "IfNeeded" }),
       hook("b.example.com", "/add"),
     );
+
     const created = await eventually(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("c")),
       ({ json }) => json.data?.added !== undefined,
@@ -265,6 +267,7 @@ describe("admission webhooks of a running server", () => {
     const deployments = path.replace("/api/v1/", "/apis/apps/v1/").concat("/deployments");
     const spec = { replicas: 1, selector: { matchLabels: { a: "b" } }, template };
     assert.equal((await admin.post(deployments, { metadata: { name: "d" }, spec })).status, 201);
+
     hooks.handlers.set("/cap", ({ object }: Review) =>
       object.spec.replicas > 5
         ? patch({ op: "replace", path: "/spec/replicas", value: 5 })
@@ -274,6 +277,7 @@ describe("admission webhooks of a running server", () => {
       allowed: object.spec.replicas !== 3,
       status: { message: "three is one too many" },
     }));
+
     const rules = [
       {
         operations: ["*"],
@@ -294,6 +298,7 @@ describe("admission webhooks of a running server", () => {
       rules,
       ...only("scaled"),
     });
+
     const scaled = await eventually(
       () => admin.merge(`${deployments}/d/scale`, { spec: { replicas: 9 } }),
       ({ json }) => json.spec?.replicas === 5 && hooks.received.some(({ path }) => path === "/odd"),
@@ -303,6 +308,7 @@ describe("admission webhooks of a running server", () => {
     assert.deepEqual((await admin.request(`${deployments}/d`)).json.spec.selector, {
       matchLabels: { a: "b" },
     });
+
     const { kind, resource, subResource, object, oldObject } = hooks.received.findLast(
       ({ path }) => path === "/odd",
     )!.request;
@@ -312,11 +318,13 @@ describe("admission webhooks of a running server", () => {
       [object.kind, object.apiVersion, object.spec.replicas, oldObject.kind],
       ["Scale", "autoscaling/v1", 5, "Scale"],
     );
+
     const refused = await admin.merge(`${deployments}/d/scale`, { spec: { replicas: 3 } });
     assert.equal(
       refused.json.message,
       'admission webhook "odd.example.com" denied the request: three is one too many',
     );
+
     await remove("mutating", "cap");
     await remove("validating", "odd");
   });

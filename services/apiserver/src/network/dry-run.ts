@@ -29,6 +29,7 @@ export function dryRunReservations({ families, addresses, ports }: Free): Reserv
    * number after it.
    */
   let highest: number | undefined;
+
   /**
    * A placeholder record. A dry run writes none, but must still detect duplicates within the
    * Service.
@@ -38,6 +39,7 @@ export function dryRunReservations({ families, addresses, ports }: Free): Reserv
     revision: 0,
     value: undefined,
   });
+
   return {
     families,
     addresses: {

@@ -87,6 +87,7 @@ export function initIpFamilies(
   errors: FieldErrors,
 ): void {
   if (!needsClusterIp(spec)) return;
+
   const before = old && needsClusterIp(old) ? old : undefined;
   // Services that prefer both families don't change by themselves when the cluster gets a second
   // one.
@@ -96,6 +97,7 @@ export function initIpFamilies(
     jsonEqual(familyFields(spec), familyFields(before))
   )
     return;
+
   const anyFamily = hasNoSelector(spec);
   spec.ipFamilyPolicy ??=
     before?.ipFamilyPolicy ?? (anyFamily ? "RequireDualStack" : "SingleStack");
@@ -103,6 +105,7 @@ export function initIpFamilies(
   else if (before) requireSecondary(spec, before, errors);
   inferFamilies(spec, configured, errors);
   if (!errors.empty) return;
+
   const { ipFamilies = [], ipFamilyPolicy } = spec;
   if (!anyFamily) {
     if (ipFamilyPolicy === "RequireDualStack" && configured.length < 2)
@@ -116,6 +119,7 @@ export function initIpFamilies(
         errors.invalid(`spec.ipFamilies[${index}]`, family, "not configured on this cluster");
     });
   }
+
   const first = (ipFamilies[0] as IpFamily | undefined) ?? configured[0]!;
   const wantsBoth = ipFamilyPolicy !== "SingleStack" && (anyFamily || configured.length === 2);
   if (ipFamilies.length < 2)

@@ -28,21 +28,25 @@ function setUp(...ranges: object[]) {
   const clock = new FakeClock();
   const deps = { store, clock, random: seededRandom(3), log: silentLogger };
   const addresses = new ServiceAddresses(deps);
+
   const taken = () =>
     cachedObjects(store, "ipaddresses").map(
       ({ metadata, spec }) => `${metadata.name} ${spec?.parentRef?.name}`,
     );
+
   /** Advances the clock, and lets pending storage requests finish. */
   const advance = async (timeMs: number) => {
     await clock.advanceAsync(timeMs);
     for (let i = 0; i < 5; i++) await new Promise(setImmediate);
   };
+
   /**
    * Writes an allocation record, as the server does together with the Service. Returns false on a
    * conflict.
    */
   const write = async ({ key, revision, value }: AuxiliaryWrite) =>
     (await (value ? store.swap(key, revision, value) : store.remove(key, revision))).ok;
+
   const nodePorts = new Allocator(store, seededRandom(3), numberRecords("node-ports"), {
     first: 30_000,
     last: 30_100,

@@ -42,6 +42,7 @@ function fixture(families = IPV4) {
   });
   const store = memory as unknown as EtcdStore;
   const random = seededRandom(1);
+
   const hook = serviceHook({
     families,
     addresses: new ServiceAddresses({ store, random, clock: new FakeClock() }),
@@ -51,6 +52,7 @@ function fixture(families = IPV4) {
       reserved: 86,
     }),
   });
+
   const owned = () =>
     ["ipaddresses", "allocations"].flatMap((resource) =>
       Array.from(store.cache(resource).scan(resourcePrefix(resource)), ({ key }) =>
@@ -61,6 +63,7 @@ function fixture(families = IPV4) {
   const keyOf = ({ metadata }: KubeObject) =>
     resourcePrefix("services", metadata.namespace) + metadata.name;
   const stored = (object: KubeObject) => store.cache("services").get(keyOf(object));
+
   /**
    * Creates or updates the Service. Returns it as it is stored, or undefined if it couldn't be
    * created because it exists.
@@ -74,6 +77,7 @@ function fixture(families = IPV4) {
     );
     return result.ok ? result.entry.object : undefined;
   };
+
   const remove = (object: KubeObject) =>
     removeObject(ctx, definition, stored(object)!, stored(object)!.object);
   return { hook, owned, memory, write, remove };
@@ -152,6 +156,7 @@ async function changes(
   applyDefaults(dual, createService);
   beforeCreate(dual, createService, context);
   let object = (await write(createService))!;
+
   const families = ({ spec }: Service) =>
     [
       spec!.ipFamilyPolicy,
@@ -159,6 +164,7 @@ async function changes(
       ...spec!.clusterIPs!.map((ip) => (ip.includes(":") ? 6 : 4)),
     ].join(" ");
   const seen = [families(object as Service)];
+
   for (const update of updates) {
     const next = cloneJson(object);
     update((next as Service).spec!);
@@ -291,6 +297,7 @@ test("a dry run returns the fields that a Service would have, and reserves nothi
   const { hook, owned, write } = fixture(BOTH);
   await write(service(WANTED));
   const before = owned();
+
   const shown = async (spec: Service["spec"]) => {
     const object = service(spec);
     applyDefaults(definition, object);
@@ -302,6 +309,7 @@ test("a dry run returns the fields that a Service would have, and reserves nothi
     const { clusterIPs, ipFamilies, ports } = (object as Service).spec!;
     return [clusterIPs, ipFamilies, ports!.flatMap(({ nodePort }) => nodePort ?? [])];
   };
+
   assert.deepEqual(await shown({}), [["10.96.0.0"], ["IPv4"], []]);
   assert.deepEqual(await shown({ ipFamilyPolicy: "RequireDualStack" }), [
     ["10.96.0.0", "fd00:10:96::"],
@@ -313,11 +321,13 @@ test("a dry run returns the fields that a Service would have, and reserves nothi
     ["IPv4"],
     [32_769, 32_770],
   ]);
+
   const partly = {
     type: "NodePort",
     ports: [{ port: 80, nodePort: 30_500 }, { port: 81 }],
   } as Service["spec"];
   assert.deepEqual(await shown(partly), [["10.96.0.0"], ["IPv4"], [30_500, 30_501]]);
+
   assert.match(
     String(await shown({ clusterIP: "9.9.9.9" })),
     /the provided network does not match the current range/,
@@ -327,6 +337,7 @@ test("a dry run returns the fields that a Service would have, and reserves nothi
     /provided port is already allocated/,
   );
   assert.deepEqual(owned(), before);
+
   // Only a real write requires the port to be in range.
   const outside = { type: "NodePort", ports: [{ port: 80, nodePort: 80 }] } as Service["spec"];
   assert.deepEqual(await shown(outside), [["10.96.0.0"], ["IPv4"], [80]]);

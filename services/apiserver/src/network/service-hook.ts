@@ -53,6 +53,7 @@ export function serviceHook(network: ServiceNetwork): StoreHook {
       [],
     );
   };
+
   return {
     async beforeWrite(object, old) {
       const claims: AuxiliaryWrite[] = [];
@@ -216,6 +217,7 @@ async function allocatePorts(
   const allocated = new Set(
     hasPorts(old?.spec?.type) ? old?.spec?.ports?.map(({ nodePort }) => nodePort) : [],
   );
+
   const ports = service.spec.ports ?? [];
   const seen = new Set<string>();
   const firstNodePorts = new Map(
@@ -224,21 +226,25 @@ async function allocatePorts(
       .reverse()
       .map(({ port, nodePort }) => [port, nodePort]),
   );
+
   for (const [index, port] of ports.entries()) {
     // A new Service has the same node port for all protocols of a port, such as TCP and UDP of a
     // DNS server.
     const same = old ? undefined : firstNodePorts.get(port.port);
     if (!port.nodePort && same && needsNodePorts(service.spec)) port.nodePort = same;
+
     const key = `${port.protocol} ${port.nodePort}`;
     if (old && port.nodePort && seen.has(key))
       throw errorWithoutReason(`duplicate nodePort: {${key}}`);
     seen.add(key);
     if (port.nodePort ? allocated.has(port.nodePort) : !needsNodePorts(service.spec)) continue;
+
     const reject = (why: string) => {
       const errors = new FieldErrors();
       errors.invalid(`spec.ports[${index}].nodePort`, port.nodePort, why);
       return invalidError("", "Service", nameOf(service), errors);
     };
+
     port.nodePort = await allocatePort(
       network,
       ownerOf(service as KubeObject),

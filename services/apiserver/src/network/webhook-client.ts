@@ -91,6 +91,7 @@ export class WebhookClient {
     const url = new URL(displayText);
     const fail = (kind: Failure, why: string) =>
       new WebhookError(kind, `failed to call webhook: Post "${displayText}": ${why}`);
+
     let address: Address;
     try {
       address = target.service
@@ -99,6 +100,7 @@ export class WebhookClient {
     } catch (error) {
       throw fail("connection", (error as Error).message);
     }
+
     const { status, text } = await this.exchange({
       target,
       url,
@@ -110,6 +112,7 @@ export class WebhookClient {
     });
     if (status < 200 || status > 299)
       throw new WebhookError("response", `failed to call webhook: ${rejection(status, text)}`);
+
     try {
       return readJson(text);
     } catch (cause) {
@@ -127,6 +130,7 @@ export class WebhookClient {
 
   private exchange(exchange: Exchange, isRetry = false): Promise<{ status: number; text: string }> {
     const { target, url, address, body, timeoutMs, signal, fail } = exchange;
+
     return new Promise((resolve, reject) => {
       const request = httpsRequest({
         agent: this.agentOf(target, url.hostname),
@@ -147,6 +151,7 @@ export class WebhookClient {
       });
       const traceparent = this.tracer?.traceparent();
       if (traceparent) request.setHeader("traceparent", traceparent);
+
       let settled = false;
       const finish = (settle: () => void) => {
         // After an abort, the request emits another error, which is ignored.
@@ -156,16 +161,19 @@ export class WebhookClient {
         signal?.removeEventListener("abort", abort);
         settle();
       };
+
       const stop = (error: WebhookError) => {
         finish(() => reject(error));
         request.destroy();
       };
       const abort = () => stop(fail("timeout", "context canceled"));
+
       const timer = this.clock.setTimeout(
         () => stop(fail("timeout", "context deadline exceeded")),
         timeoutMs,
       );
       signal?.addEventListener("abort", abort, { once: true });
+
       request.on("error", (error: NodeJS.ErrnoException) => {
         // The webhook closed an idle connection just as it was reused, so the request is retried
         // once.
@@ -176,9 +184,11 @@ export class WebhookClient {
             : reject(fail("connection", explain(error, address))),
         );
       });
+
       request.on("response", (response) => {
         const chunks: Buffer[] = [];
         let size = 0;
+
         response.on("data", (chunk: Buffer) => {
           size += chunk.length;
           if (size > MAX_RESPONSE_BYTES)
@@ -192,6 +202,7 @@ export class WebhookClient {
           ),
         );
       });
+
       request.end(body);
     });
   }

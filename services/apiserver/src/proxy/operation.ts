@@ -47,6 +47,7 @@ function proxyOperation(locate: Locate, forward: Forward): Operation {
     const { prefix, rest } = splitProxyPath(call.info.path);
     // Browsers read a redirect to "//host/…" as another host, so such paths are rejected.
     if (prefix.startsWith("//")) throw noSuchPath();
+
     const query = call.query.size === 0 ? "" : `?${call.query}`;
     const target = parseProxyName(call.info.name);
     const location = await locate(ctx, call, target);
@@ -59,6 +60,7 @@ function proxyOperation(locate: Locate, forward: Forward): Operation {
       headers: { "x-forwarded-uri": prefix + rest },
       rewriteLink: linkRewriter(prefix, `${location.host}:${location.port}`),
     };
+
     return {
       type: "proxy",
       async serve(request, response) {

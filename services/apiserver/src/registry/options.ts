@@ -45,6 +45,7 @@ export function writeOptions(call: Call, apply = false): WriteOptions {
   const manager = query.get("fieldManager") ?? "";
   const force = query.get("force");
   const dryRun = query.getAll("dryRun");
+
   // Most requests have none of these options, so there is nothing to check.
   if (dryRun.length > 0 || validation !== "" || manager !== "" || force !== null || apply) {
     const errors = new FieldErrors();
@@ -58,6 +59,7 @@ export function writeOptions(call: Call, apply = false): WriteOptions {
     }
     if (!errors.empty) throw invalidOptions(KINDS[info.verb] ?? "DeleteOptions", errors);
   }
+
   return {
     dryRun: dryRun.length > 0,
     manager: manager || managerOf(call.userAgent),

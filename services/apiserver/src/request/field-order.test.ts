@@ -17,6 +17,7 @@ test("errors are sorted by list, item and field, and those about other fields st
     "spec.y",
   ];
   for (const field of fields) errors.required(field);
+
   sortByField(errors, ORDER);
   assert.deepEqual(
     errors.list.map(({ field }) => field),

@@ -57,15 +57,18 @@ export function parseRequestInfo(
     name: "",
     rest: "",
   };
+
   const parts = path.split("/").filter((part) => part !== "");
   const root = parts[0] === "api" ? 1 : parts[0] === "apis" ? 2 : 0;
   const group = root === 2 ? parts[1] : "";
   const version = parts[root];
   if (root === 0 || group === undefined || version === undefined || parts.length < root + 2)
     return info;
+
   info.isResource = true;
   info.group = decode(group);
   info.version = decode(version);
+
   let segments = parts.slice(root + 1).map(decode);
   // The deprecated form /api/v1/watch/pods means ?watch=true.
   const watchPrefix = segments[0] === "watch" && segments.length > 1;
@@ -75,6 +78,7 @@ export function parseRequestInfo(
     if (segments[2] !== undefined && !NAMESPACE_SUBRESOURCES.has(segments[2]))
       segments = segments.slice(2);
   }
+
   info.resource = segments[0] ?? "";
   info.name = segments[1] ?? "";
   info.subresource = segments[2] ?? "";

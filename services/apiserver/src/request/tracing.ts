@@ -45,6 +45,7 @@ export async function traceRequest(
       "audit-id": call.auditId,
     },
   });
+
   try {
     const reply = await tracer.activate(span, () => next(call));
     if (reply.type === "object" || reply.type === "document")

@@ -139,6 +139,7 @@ export function selectorProblems({
   resourceAttributes: { fieldSelector, labelSelector } = {},
 }: AccessSpec): string {
   const isSet = (operator = "") => operator === "In" || operator === "NotIn";
+
   const problem = (
     name: string,
     { rawSelector = "", requirements = [] }: Selector,
@@ -150,12 +151,14 @@ export function selectorProblems({
       `spec.resourceAttributes.${name} ${known.length > 0 ? "partially " : ""}ignored due to parse error`,
     ];
   };
+
   const fields = (fieldSelector?.requirements ?? []).filter(
     ({ operator, values }) => isSet(operator) && values?.length === 1,
   );
   const labels = (labelSelector?.requirements ?? []).filter(
     ({ operator = "" }) => isSet(operator) || /^(Exists|DoesNotExist)$/.test(operator),
   );
+
   return [
     ...problem(
       "fieldSelector",

@@ -42,6 +42,7 @@ export async function bindPod(
   // As in upstream, a UID is only a precondition in a request to the subresource.
   if (call.info.subresource === "") removeSystemFields(binding.metadata);
   trackSender(ctx, call, def, BINDING, binding, options);
+
   const node = await admitUnstored(
     ctx,
     call,
@@ -53,12 +54,15 @@ export async function bindPod(
       return nodeOf(binding);
     },
   );
+
   const { name = "" } = binding.metadata;
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
+
   const pods = ctx.definitions.get("", "v1", "pods");
   const { namespace } = call.info;
   // A real write would find out whether the cache is stale.
   if (options.dryRun) await ctx.store.waitUntilFresh();
+
   await modifyStored(ctx, pods, namespace, name, (current) => {
     const unmet = unmetPrecondition(binding, current);
     if (unmet)
@@ -68,6 +72,7 @@ export async function bindPod(
         upstreamKey(pods, getStorageKey(pods, namespace, name), options.dryRun),
         unmet,
       );
+
     const pod = current as unknown as Pod; // this resource has only pods
     const problem = bindingProblem(pod);
     if (problem) throw conflict({ group: "", resource: "pods/binding" }, name, problem);
@@ -75,6 +80,7 @@ export async function bindPod(
       ? undefined
       : (boundPod(pod, binding, node, ctx.clock.now()) as KubeObject);
   });
+
   return success;
 }
 

@@ -46,12 +46,14 @@ export function computeEvictionCost(
     disruptionsAllowed = 0,
     disruptedPods = {},
   } = status ?? {};
+
   const canEvictUnhealthy =
     spec?.unhealthyPodEvictionPolicy === "AlwaysAllow" ||
     (desiredHealthy > 0 && currentHealthy >= desiredHealthy);
   if (!isPodReady(pod) && canEvictUnhealthy) return { kind: "free" };
   if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0))
     throw beingProcessed(budgetName);
+
   const name = `The disruption budget ${metadata.name}`;
   if (disruptionsAllowed < 0) {
     const why = "pdb disruptions allowed is negative";
@@ -71,10 +73,12 @@ export function computeEvictionCost(
       `${name} does not allow evicting pods currently: too many pending evictions not confirmed by PDB controller`,
     );
   }
+
   // There is no Retry-After header, since clients would then wait silently instead of telling the
   // user.
   if (disruptionsAllowed === 0)
     throw withCause(apiError("TooManyRequests", VIOLATES_BUDGET), `${name} ${whyNone(budget)}`);
+
   const spent = {
     ...status,
     disruptionsAllowed: disruptionsAllowed - 1,

@@ -61,6 +61,7 @@ function httpsHealthz(url: string): Promise<Health> {
         response.on("data", (text: string) => {
           body = (body + text).slice(0, MAX_BODY_CHARS);
         });
+
         response.on("end", () => {
           const { statusCode = 0 } = response;
           const healthy = statusCode >= 200 && statusCode < 400;
@@ -73,6 +74,7 @@ function httpsHealthz(url: string): Promise<Health> {
         response.on("error", (error) => resolve({ error: error.message }));
       },
     );
+
     request.on("timeout", () => request.destroy(new Error("context deadline exceeded")));
     request.on("error", (error) =>
       resolve({ error: `Get ${JSON.stringify(url)}: ${reason(error)}` }),

@@ -84,6 +84,7 @@ test("an admission policy may change the command and its options", async () => {
       jsonPatch: { expression: "[JSONPatch{op: 'add', path: '/command/0', value: 'nice'}]" },
     },
   ];
+
   const store = new MemoryStore()
     .seed("mutatingadmissionpolicies", {
       metadata: { name: "p" },
@@ -93,6 +94,7 @@ test("an admission policy may change the command and its options", async () => {
       metadata: { name: "b" },
       spec: { policyName: "p" },
     });
+
   assert.equal(
     await exec(["create"], "POST", "stdin=true&stdout=1&command=ls", store),
     "stdout=true&command=nice&command=ls",
@@ -118,6 +120,7 @@ test("an admission policy may reject a request to a proxy because of its path", 
     definitions,
     authorizer: alwaysAllow,
   });
+
   const get = (path: string, plugins = [plugin]) => {
     const ctx = { admission: createAdmission(plugins) } as unknown as ServerContext;
     const query = new URLSearchParams();
@@ -129,12 +132,14 @@ test("an admission policy may reject a request to a proxy because of its path", 
       definitions.get("", "v1", "nodes"),
     );
   };
+
   assert.equal(await get("/metrics"), "forwarded");
   assert.equal(await get("/%6detrics"), "forwarded");
   await assert.rejects(
     get("/run/ns/web/app"),
     /denied request: failed expression: object.path == '\/metrics'/,
   );
+
   const redirecting = {
     name: "Redirecting",
     mutate: (_: unknown, object: object) => void Object.assign(object, { path: "/healthz" }),

@@ -17,6 +17,7 @@ function fixture(budget: object, status: object) {
     spec: { terminationGracePeriodSeconds: 0, containers: [{ name: "c", image: "i" }] },
     status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
   });
+
   store.seed("pods", ...NAMES.map(pod));
   store.seed("poddisruptionbudgets", {
     apiVersion: "policy/v1",
@@ -25,6 +26,7 @@ function fixture(budget: object, status: object) {
     spec: { selector: { matchLabels: { app: "web" } }, ...budget },
     status: { observedGeneration: 1, ...status },
   });
+
   const pods = ctx.definitions.get("", "v1", "pods");
   const evict = async (name: string, query = "") => {
     const body = JSON.stringify({ apiVersion: "policy/v1", kind: "Eviction", metadata: { name } });
@@ -50,6 +52,7 @@ function fixture(budget: object, status: object) {
       (error: ApiError) => `${error.status.code} ${error.status.details?.causes?.[0]?.message}`,
     );
   };
+
   const left = () =>
     [...store.cache("pods").scan(resourcePrefix("pods"))].filter(
       ({ object }) => !object.metadata.deletionTimestamp,

@@ -54,11 +54,13 @@ export async function evictPod(
   const eviction = decodeSubresource(call, pods, EVICTION, await call.body(), write);
   if (eviction.metadata.name !== name)
     throw apiError("BadRequest", "name in URL does not match name in Eviction object");
+
   const dryRun = write.dryRun || (optionsOf(eviction, name).dryRun ?? []).length > 0;
   // NodeRestriction has to see the pod, to know whether a kubelet may evict it.
   await getEntry(ctx, pods, namespace, name);
   removeSystemFields(eviction.metadata);
   eviction.apiVersion = "policy/v1";
+
   // Admission may change the options.
   const options = await admitUnstored(
     ctx,
@@ -67,6 +69,7 @@ export async function evictPod(
     eviction,
     () => optionsOf(eviction, name),
   );
+
   const admitted = { ...ctx, admission: NO_ADMISSION };
   for (let attempt = 0; attempt < MAX_CONFLICT_RETRIES; attempt++) {
     const pod = (await getEntry(ctx, pods, namespace, name)).object as Pod;
@@ -74,6 +77,7 @@ export async function evictPod(
     const requestedVersion = options.preconditions?.resourceVersion;
     const version =
       requestedVersion ?? (permit === "unchanged" ? pod.metadata.resourceVersion : undefined);
+
     try {
       const preconditions = {
         ...options.preconditions,
@@ -97,6 +101,7 @@ export async function evictPod(
       await ctx.store.waitUntilFresh();
     }
   }
+
   throw conflict(pods, name, MODIFIED);
 }
 

@@ -57,6 +57,7 @@ async function send(
         }),
       ),
   } as unknown as Call;
+
   try {
     const reply = await operations.get(`authorization.k8s.io/${resource}:create`)!(
       ctx,
@@ -112,6 +113,7 @@ test("malformed selectors and metadata are rejected", async () => {
       labelSelector: {},
     },
   };
+
   const causes = (await send("selfsubjectaccessreviews", spec, undefined, {
     name: "x",
   })) as string[];
@@ -126,6 +128,7 @@ test("malformed selectors and metadata are rejected", async () => {
     `${at}.fieldSelector.requirements[0].values: Required value: must be specified when \`operator\` is 'In' or 'NotIn'`,
     `${at}.labelSelector.requirements: Required value: when ${at}.labelSelector is specified, requirements or rawSelector is required`,
   ]);
+
   const local = {
     user: "jane",
     resourceAttributes: { namespace: "ns", verb: "get", resource: "pods" },

@@ -58,6 +58,7 @@ export function reviews(
         if (!errors.empty) throw invalidError(AUTHORIZATION, "", "", errors);
       },
     );
+
   const caller = (call: Call) => call.user;
   const named = (_call: Call, { user = "", groups = [], uid, extra }: AccessSpec): User => ({
     name: user,
@@ -65,6 +66,7 @@ export function reviews(
     ...(uid ? { uid } : {}),
     ...(extra ? { extra } : {}),
   });
+
   return [
     [`${AUTHORIZATION}/selfsubjectaccessreviews:create`, access(caller, checkTarget)],
     [`${AUTHORIZATION}/subjectaccessreviews:create`, access(named, checkSubjectAndTarget)],

@@ -36,6 +36,7 @@ export async function findBinding(
   reference: BoundObjectReference,
 ): Promise<Binding> {
   const { kind = "", apiVersion = "", name = "", uid } = reference;
+
   // Only the group counts. References without one are about the core group, whatever version they
   // name.
   const groupVersion = apiVersion.includes("/") ? apiVersion : `/${apiVersion}`;
@@ -47,6 +48,7 @@ export async function findBinding(
       `cannot bind token to object of type ${groupVersion}, Kind=${kind}`,
     );
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
+
   const def = ctx.definitions.get("", "v1", resource);
   const target = (await getEntry(ctx, def, def.namespaced ? namespace : "", name)).object;
   const targetRef = { name, uid: target.metadata.uid };
@@ -56,6 +58,7 @@ export async function findBinding(
       : resource === "nodes"
         ? { node: targetRef }
         : podBinding(ctx, account, target as Pod, targetRef);
+
   if (uid && uid !== targetRef.uid) {
     const problem = `the UID in the bound object reference (${uid}) does not match the UID in record`;
     throw conflict(

@@ -27,9 +27,11 @@ async function request(spec: object, lifetimes: Partial<Lifetimes> = {}, metadat
     metadata: { name: "web", namespace: "ns", uid: "p1" },
     spec: { serviceAccountName: "default", nodeName: "w1" },
   });
+
   const issued: TokenSpec[] = [];
   const issue = async (requested: TokenSpec) => ({ token: "t", id: `${issued.push(requested)}` });
   const tokens = { audiences: ["api", "https://api"], issue } as unknown as ServiceAccountTokens;
+
   const body = { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest", metadata, spec };
   const call = {
     info: { verb: "create", namespace: "ns", name: "default", subresource: "token" },
@@ -46,6 +48,7 @@ async function request(spec: object, lifetimes: Partial<Lifetimes> = {}, metadat
     extendExpiration: true,
     ...lifetimes,
   });
+
   try {
     const { object } = (await operation(ctx, call, accounts)) as Reply & { object: object };
     const { expirationSeconds, warnAfterSeconds, node } = issued[0]!;

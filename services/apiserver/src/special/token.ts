@@ -64,6 +64,7 @@ export function tokenRequest(
       ...(request["spec"] as Spec | undefined),
     };
     trackSender(ctx, call, def, TOKEN_REQUEST, request, options);
+
     const nowMs = ctx.clock.now();
     const spec = await admitUnstored(
       ctx,
@@ -80,16 +81,19 @@ export function tokenRequest(
         );
       },
     );
+
     const { audiences, expirationSeconds: requested } = spec;
     const binding = spec.boundObjectRef
       ? await findBinding(ctx, namespace, name, spec.boundObjectRef)
       : {};
+
     const seconds =
       maxExpirationSeconds > 0 ? Math.min(requested, maxExpirationSeconds) : requested;
     if (seconds < requested)
       call.warnings.push(
         `requested expiration of ${requested} seconds shortened to ${seconds} seconds`,
       );
+
     const forApi = audiences.every((audience) => tokens.audiences.includes(audience));
     const extended =
       extendExpiration && binding.pod !== undefined && seconds === EXTENDED_SECONDS && forApi;
@@ -102,6 +106,7 @@ export function tokenRequest(
       ...binding,
     });
     call.annotations["authentication.kubernetes.io/issued-credential-id"] = `JTI=${id}`;
+
     const object = {
       kind: "TokenRequest",
       apiVersion: `${GROUP}/v1`,

@@ -101,11 +101,13 @@ export class EtcdStore {
     this.log = log;
     this.transformer = transformer;
     if (transformer) transformer.onReplaced = () => this.retryUnreadable();
+
     this.pacer = new FlushPacer(clock, FLUSH_PERIOD_MS, () => {
       for (const flush of this.pendingFlushes) flush();
       this.pendingFlushes.clear();
     });
     this.maxHistory = config.maxHistory;
+
     this.client = new EtcdClient(clock, log, config);
     this.feed = new Feed(this.client, clock, log, {
       load: (revision, values) => this.load(revision, values),
@@ -317,6 +319,7 @@ export class EtcdStore {
       { key, revision, value: sealed, lease },
       ...auxiliaryWrites.map((one) => this.sealed(one)),
     ]);
+
     const { response, attempts } = await this.measured(
       revision === 0 ? "create" : "update",
       key,
@@ -327,6 +330,7 @@ export class EtcdStore {
         ok: true,
         entry: this.writtenEntry(key, value, getRevision(response), lease, revision === 0),
       };
+
     const kv = getCurrentValue(response);
     const current = kv && this.entryOf(kv);
     if (attempts > 1 && kv && current) {

@@ -14,6 +14,7 @@ const ETCD_SECONDS = [
  */
 export function registerStorageMetrics(registry: Registry, store: EtcdStore): void {
   const registers = [registry];
+
   const gauge = (name: string, help: string, value: (resource: string) => number) =>
     new Gauge({
       name,
@@ -25,6 +26,7 @@ export function registerStorageMetrics(registry: Registry, store: EtcdStore): vo
         for (const resource of store.resources.keys()) this.set({ resource }, value(resource));
       },
     });
+
   gauge(
     "apiserver_storage_objects",
     "Number of stored objects by resource.",
@@ -35,6 +37,7 @@ export function registerStorageMetrics(registry: Registry, store: EtcdStore): vo
     "Watches that are open, by resource.",
     (resource) => store.cache(resource).watchers,
   );
+
   new Counter({
     name: "apiserver_storage_list_total",
     help: "Number of lists that were read from etcd and not from the cache, by resource.",
@@ -57,6 +60,7 @@ export function registerEtcdMetrics(
   definitions: Pick<Definitions, "all">,
 ): void {
   const common = { labelNames: ["group", "operation", "resource"], registers: [registry] };
+
   const help = "Latency of requests to etcd in seconds, including retries.";
   const duration = new Histogram({
     name: "etcd_request_duration_seconds",
@@ -74,6 +78,7 @@ export function registerEtcdMetrics(
     help: "Requests to etcd that have failed.",
     ...common,
   });
+
   const resources = new Map<string, { group: string; resource: string }>();
   store.onRequest = (operation, stored, seconds, failed) => {
     let found = resources.get(stored);
@@ -83,6 +88,7 @@ export function registerEtcdMetrics(
         ?.storage ?? { group: "", resource: stored };
       resources.set(stored, found);
     }
+
     const labels = { group: found.group, operation, resource: found.resource };
     duration.observe(labels, seconds);
     requests.inc(labels);

@@ -34,6 +34,7 @@ function fixture() {
     { servers: ["http://unused:1"], tls: {} },
     transformer,
   );
+
   const value = (name: string, revision: number, sealedBy = transformer): KeyValue => {
     const plain = Buffer.from(
       JSON.stringify({ kind: "Secret", apiVersion: "v1", metadata: { name, namespace: "ns" } }),
@@ -46,6 +47,7 @@ function fixture() {
       createRevision: 1,
     });
   };
+
   const cache = store.cache("secrets");
   const seen: string[] = [];
   const load = (revision: number, ...values: KeyValue[]) => store["load"](revision, values);
@@ -54,6 +56,7 @@ function fixture() {
       seen.push(`${type} ${entry.name} ${entry.revision}`),
     );
   const names = () => Array.from(cache.readable(SECRETS), ({ name }) => name).join(" ");
+
   return { transformer, store, value, cache, seen, load, follow, names };
 }
 
@@ -106,11 +109,13 @@ test("a value that isn't JSON affects only its own object, even if a watch finds
         modRevision: revision,
       }),
     );
+
   const seen: string[] = [];
   for (let i = 0; i < 2; i++) pods.subscribe(0, ({ entry }) => seen.push(entry.name));
   put("cut", '{"metadata":{"name":"cut"', 2);
   put("bad", '{"metadata":{"name":"bad"},,}', 3);
   put("good", '{"metadata":{"name":"good"}}', 4);
+
   assert.deepEqual(seen, ["good", "good"]);
   assert.throws(
     () => pods.get(`${storageResource}bad`),

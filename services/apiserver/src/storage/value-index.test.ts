@@ -15,6 +15,7 @@ test("a label index lookup finds the same objects as a full scan, after any chan
   const random = seededRandom(1);
   const pick = (count: number) => Math.floor(random.next() * count);
   const cache = new WatchCache(0);
+
   for (let revision = 1; revision < 2_000; revision++) {
     const key = `/pods/${pick(2)}/${pick(30)}`;
     if (pick(3) === 0) cache.remove(key, revision);
@@ -27,6 +28,7 @@ test("a label index lookup finds the same objects as a full scan, after any chan
         ),
       );
     if (pick(5) > 0) continue;
+
     const prefix = `/pods/${pick(2)}/`;
     const label = pick(2) === 0 ? "app" : `label-${pick(12)}`;
     const value = String(pick(3));

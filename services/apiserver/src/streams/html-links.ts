@@ -94,6 +94,7 @@ export class HtmlLinks extends Transform {
     const text = this.waiting;
     let out = "";
     let at = 0;
+
     while (at < text.length) {
       const next =
         this.rawText === undefined ? text.indexOf("<", at) : indexOfEnd(text, this.rawText, at);
@@ -107,14 +108,17 @@ export class HtmlLinks extends Transform {
         at = keep;
         break;
       }
+
       out += text.slice(at, next);
       at = next;
       this.rawText = undefined;
+
       const end = this.markupEnd(text, at);
       if (end === undefined && !all && text.length - at < MAX_TAG_BYTES) break;
       out += end?.written ?? "<";
       at = end?.at ?? at + 1;
     }
+
     this.waiting = text.slice(at);
     return Buffer.from(out, "latin1");
   }

@@ -42,6 +42,7 @@ export function toKubeletLogOptions({
   query,
 }: Pick<Call, "info" | "query">): URLSearchParams {
   const errors = new FieldErrors();
+
   const number = (field: string, min: 0 | 1) => {
     const value = readInteger(query, field);
     if (value !== undefined && value < min)
@@ -52,12 +53,14 @@ export function toKubeletLogOptions({
       );
     return value;
   };
+
   const sinceTime = query.get("sinceTime") ?? "";
   if (sinceTime !== "" && Number.isNaN(Date.parse(sinceTime)))
     throw apiError(
       "BadRequest",
       `parsing time ${JSON.stringify(sinceTime)} as "2006-01-02T15:04:05Z07:00": cannot parse it`,
     );
+
   const numbers = {
     tailLines: number("tailLines", 0),
     limitBytes: number("limitBytes", 1),
@@ -65,11 +68,13 @@ export function toKubeletLogOptions({
   };
   if (numbers.sinceSeconds !== undefined && sinceTime !== "")
     errors.forbidden("", "at most one of `sinceTime` or `sinceSeconds` may be specified");
+
   const stream = query.get("stream") || "All";
   if (!STREAMS.includes(stream)) errors.notSupported("stream", stream, STREAMS);
   else if (stream !== "All" && numbers.tailLines !== undefined)
     errors.forbidden("", "`tailLines` and specific `stream` are mutually exclusive for now");
   if (!errors.empty) throw invalidError("", "PodLogOptions", info.name, errors);
+
   const options = new URLSearchParams();
   for (const name of ["follow", "previous", "timestamps"])
     if (flag(query, name)) options.set(name, "true");

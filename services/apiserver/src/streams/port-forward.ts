@@ -41,6 +41,7 @@ export function portForwardOperation(kubelets: KubeletClient): Operation {
         "BadRequest",
         `unable to forward port because pod is not running. Current status=${pod.status?.phase}`,
       );
+
     const path = `/portForward/${encodeURIComponent(call.info.namespace)}/${encodeURIComponent(call.info.name)}`;
     return {
       type: "upgrade",
@@ -54,6 +55,7 @@ export function portForwardOperation(kubelets: KubeletClient): Operation {
           if (kubelet.head.length > 0) kubelet.socket.unshift(kubelet.head);
           return join(await acceptTunnel(request, socket, head), kubelet.socket);
         }
+
         // The channels of a WebSocket have no port numbers, so the kubelet gets the ports in the
         // query.
         const isWebSocket = request.headers.upgrade?.toLowerCase() === "websocket";

@@ -21,11 +21,13 @@ function setUp() {
     }) as unknown as IncomingMessage;
   };
   const collector = new UsageCollector(clock, silentLogger, { request });
+
   /** Streams need event loop iterations, which the fake clock doesn't provide. */
   const advance = async (timeMs: number) => {
     await clock.advanceAsync(timeMs);
     for (let turn = 0; turn < 5; turn++) await new Promise((resolve) => setImmediate(resolve));
   };
+
   /**
    * Reads the usage while the clock advances. Returns which scrape was used, and how long the read
    * took.
@@ -40,6 +42,7 @@ function setUp() {
     for (await advance(0); tookMs === undefined; ) await advance(500);
     return [await reading, tookMs];
   };
+
   return { advance, kubelet, read };
 }
 

@@ -98,6 +98,7 @@ export class UsageCollector {
       () => timeout.abort(new Error("context deadline exceeded")),
       SCRAPE_TIMEOUT_MS,
     );
+
     try {
       const response = await this.kubelets.request(node, {
         method: "GET",
@@ -106,6 +107,7 @@ export class UsageCollector {
       });
       if (response.statusCode !== 200)
         throw new Error(`the kubelet returned ${response.statusCode}: ${await readText(response)}`);
+
       const chunks: Buffer[] = [];
       for await (const chunk of response) chunks.push(chunk);
       const usage = {

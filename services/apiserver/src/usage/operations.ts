@@ -35,6 +35,7 @@ export function usageOperations(collector: UsageCollector): [string, Operation][
       return known ? [nodeUsage(node, known)] : [];
     });
   };
+
   const pods: Measure = async (ctx, filter) => {
     const running = (objects(ctx, "pods", filter) as Pod[]).filter(
       ({ spec, status }) => spec?.nodeName && status?.phase === "Running",
@@ -46,6 +47,7 @@ export function usageOperations(collector: UsageCollector): [string, Operation][
       ),
     );
     const containers = new Map([...usage].map(([node, known]) => [node, byPod(known)]));
+
     return running.flatMap((pod) => {
       const { name, namespace } = pod.metadata;
       const node = pod.spec.nodeName;
@@ -56,6 +58,7 @@ export function usageOperations(collector: UsageCollector): [string, Operation][
       return measured ? [measured] : [];
     });
   };
+
   return [
     ["metrics.k8s.io/nodes:list", list(nodes, "nodes")],
     ["metrics.k8s.io/nodes:get", get(nodes, "nodes")],

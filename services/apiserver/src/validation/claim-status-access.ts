@@ -24,6 +24,7 @@ export function checkStatusAccess(
 ): void {
   if (!writer || !verb) return; // the API server's own write
   const user: User = { groups: [], ...writer, name: writer.username };
+
   /** Returns why the user may not use a subresource, or undefined if it may. */
   const rejection = (
     verb: string,
@@ -37,6 +38,7 @@ export function checkStatusAccess(
     const decision = authorize(attributes);
     return decision.allowed ? undefined : accessDenied(user, attributes, decision.reason).message;
   };
+
   if (
     !jsonEqual(status.allocation, old.allocation) ||
     !jsonEqual(status.reservedFor ?? [], old.reservedFor ?? [])
@@ -50,6 +52,7 @@ export function checkStatusAccess(
       );
   }
   if (!status.allocation) return; // releasing the devices removes what the drivers reported
+
   const verbs = [
     ...(isOnClaimNode(user, status) ? [`associated-node:${verb}`] : []),
     `arbitrary-node:${verb}`,
@@ -59,6 +62,7 @@ export function checkStatusAccess(
       rejection(one, { subresource: "driver", namespace, name: driver }),
     );
     if (rejections.includes(undefined)) continue;
+
     const needed = `resource="resourceclaims/driver", verb="[${verbs.join(" ")}]" permission`;
     errors.forbidden(
       "status.devices",

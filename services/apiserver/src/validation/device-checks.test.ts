@@ -34,6 +34,7 @@ function rejection(where: string, exactly: object, requests = 1): string {
       },
     },
   };
+
   applyDefaults(definition, object);
   try {
     beforeCreate(definition, object, {

@@ -44,6 +44,7 @@ export function withDeviceChecks(
   deps: DeviceDeps,
 ): ResourceDefinition {
   if (definition.group !== "resource.k8s.io") return definition;
+
   const isAdminIn = (namespace = "") =>
     deps.namespaceOf(namespace)?.metadata.labels?.[ADMIN_ACCESS] === "true";
   const check = (object: KubeObject, errors: FieldErrors, isNew: boolean): void => {
@@ -54,6 +55,7 @@ export function withDeviceChecks(
     checkSpec(definition.kind, spec, errors, denied, isAdmin);
     errors.append([...denied.list, ...errors.list.splice(0)]);
   };
+
   const { strategy, subresources } = definition;
   const statusChecks: UpdateStrategy["validateUpdate"] = (
     claim: ResourceClaim,
@@ -64,6 +66,7 @@ export function withDeviceChecks(
     checkAdminResults(claim, old, () => isAdminIn(claim.metadata.namespace), errors);
     checkStatusAccess(deps.authorize, claim, old, errors, context);
   };
+
   return {
     ...definition,
     subresources: subresources.map((one) => ({

@@ -33,17 +33,20 @@ export async function createReply(
     output: `${JSON.stringify(value)}\n`,
     exitCode,
   });
+
   let cniVersion = "1.0.0";
   try {
     if (env["CNI_COMMAND"] === "VERSION") return reply({ cniVersion, supportedVersions: VERSIONS });
     const conf = JSON.parse(input) as Conf;
     cniVersion = conf.cniVersion;
+
     const network = createPodNetwork({
       confDir: conf.confDir,
       binDirs: conf.binDirs,
       builtin: builtinPlugins,
     });
     const attachment = attachmentOf(env, conf.runtimeConfig ?? {});
+
     switch (env["CNI_COMMAND"]) {
       case "ADD":
         return reply({ ...(await network.attach(attachment)), cniVersion });

@@ -37,6 +37,7 @@ test("an invocation runs the network's plugins and returns their result", async 
     `#!/bin/sh\ncat > ${dir}/input\necho "$CNI_COMMAND $CNI_NETNS $CNI_ARGS" > ${dir}/call\necho '${result}'\n`,
   );
   chmodSync(join(dir, "probe"), 0o755);
+
   const { output, exitCode } = await createReply({ ...env, CNI_COMMAND: "ADD" }, input);
   assert.deepEqual(
     [JSON.parse(output), exitCode],

@@ -62,10 +62,12 @@ async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerCo
   const info = await docker.info().catch((error: Error) => {
     throw criErrors.failed("cannot connect to the Docker daemon", error.message);
   });
+
   const pauseImageId = ensurePauseImage(docker, config.pauseImage);
   pauseImageId.catch((error) =>
     deps.log.error("could not build the pause image", { image: config.pauseImage, error }),
   );
+
   // The last label distinguishes the containers of several runtimes that were started without --labels.
   const labels = { ...config.labels, "flotilla.cri.root": config.rootDir };
   return {
@@ -106,6 +108,7 @@ function runtimeInfo({ docker, dockerEndpoint, network, version, enforcesLimits 
         .catch((error: Error) => error);
       const down = pong instanceof Error ? pong.message : undefined;
       const problem = await network.problem();
+
       return [
         condition(
           "RuntimeReady",
@@ -127,6 +130,7 @@ function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }:
   const inSandbox = async (id: string) =>
     (await containers.list(undefined)).filter((c) => c.podSandboxId === id);
   const withUid = async (id: string) => ({ id, uid: (await sandboxes.criData(id)).metadata.uid });
+
   return {
     ownsSandbox: (id) => exists(sandboxes.criData(id)),
     async runSandbox(sandbox) {
@@ -150,6 +154,7 @@ function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }:
           lists.afterChange("container", c.id, containers.remove(c.id)),
         ),
       );
+
       // A sandbox that no longer exists has nothing left to remove.
       const owner = await withUid(id).catch(undefinedIfNotFound);
       await sandboxes.stop(id);
@@ -165,6 +170,7 @@ function sandboxCalls({ context: { lists }, sandboxes, containers, podCgroups }:
 
 function containerCalls({ context, containers }: BackendDeps) {
   const { lists } = context;
+
   return {
     ownsContainer: (id) => exists(containers.inspect(id)),
     createContainer: (sandboxId, container, sandbox) =>
@@ -180,6 +186,7 @@ function containerCalls({ context, containers }: BackendDeps) {
     async containerStats(id) {
       const { status } = await containers.status(id, false);
       if (!status) throw criErrors.containerNotFound(id);
+
       const stats = await readStats(context, status);
       return {
         ...stats,

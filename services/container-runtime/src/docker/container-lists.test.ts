@@ -87,13 +87,16 @@ async function withContainers(...ids: string[]) {
     },
     getEvents: async () => events,
   };
+
   const lists = new ContainerLists(daemon as unknown as Docker, new FakeClock(), {});
   const get = async () =>
     Object.fromEntries((await lists.get("container")).map(({ Id, State }) => [Id, State]));
+
   await get(); // opens the event stream
   await settled();
   await get();
   queried.length = 0;
+
   /** Delays responses until the returned function is called. */
   const hold = () => {
     const held: (() => void)[] = [];
@@ -103,6 +106,7 @@ async function withContainers(...ids: string[]) {
       for (const response of held) response();
     };
   };
+
   return { states, queried, lists, get, events, hold };
 }
 

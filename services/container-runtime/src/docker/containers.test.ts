@@ -35,6 +35,7 @@ function setUp(t: TestContext) {
     otherContainer: containerLabels(OTHER_NODE, SANDBOX, CONFIG),
     otherSandbox: sandboxLabels(OTHER_NODE, CONFIG),
   };
+
   const daemon = { down: false, changes: [] as string[] };
   const getContainer = (id: string) => {
     const record = (call: string) => async () => void daemon.changes.push(`${call} ${id}`);
@@ -53,6 +54,7 @@ function setUp(t: TestContext) {
     };
     return { inspect, stop: record("stop"), kill: record("kill"), remove: record("remove") };
   };
+
   /** Returns the components of a freshly started runtime. */
   const start = () => {
     const docker = { getContainer, getEvents: async () => events } as never;
@@ -73,6 +75,7 @@ function setUp(t: TestContext) {
       sandboxes: new Sandboxes(context, files),
     };
   };
+
   /**
    * Returns the exit reason of this node's container. `duringCall` runs while the runtime waits for
    * late events.
@@ -85,6 +88,7 @@ function setUp(t: TestContext) {
     clock.advance(1_000);
     return (await response).status!.reason;
   };
+
   const sendOom = () =>
     void events.write(
       `${JSON.stringify({ Action: "oom", Actor: { ID: "own", Attributes: labels["own"] } })}\n`,

@@ -87,9 +87,11 @@ export class Containers {
     sandbox: PodSandboxConfig,
   ): Promise<string> {
     if (!config.metadata || !sandbox.metadata) throw criErrors.missing("config.metadata");
+
     const requested = config.image?.image ?? "";
     const imageId = await this.images.idOf(requested);
     if (!imageId) throw criErrors.imageNotFound(requested);
+
     const data = buildContainerData(
       { ...config, metadata: config.metadata },
       sandbox,
@@ -105,6 +107,7 @@ export class Containers {
       { id: sandboxId, uid: sandbox.metadata.uid },
       sandbox.linux?.resources,
     );
+
     const created = await this.volumes.make(config.mounts, (mounts, volumeImages) => {
       const labels = containerLabels(this.context.labels, sandboxId, {
         ...data,
@@ -120,6 +123,7 @@ export class Containers {
       );
       return this.createUnique(name, withPrivileges(request, this.context.privileges));
     });
+
     this.linkLog(created.id, data.logPath);
     return created.id;
   }
@@ -321,12 +325,14 @@ function toStatus(c: ContainerInspectInfo, oomKilled: boolean): ContainerStatus 
   const data = getCriData<ContainerData>(c.Config.Labels);
   const state = criState(c.State.Status);
   const exited = state === ContainerState.CONTAINER_EXITED;
+
   // Docker reports a container that failed to start as "created" with an error, but the kubelet
   // expects "exited".
   const failed = state === ContainerState.CONTAINER_CREATED && c.State.ExitCode !== 0;
   const finishedMs = Date.parse(c.State.FinishedAt);
   // For a very short-lived container, Docker may report a start time after the finish time.
   const startedMs = Date.parse(c.State.StartedAt);
+
   return {
     id: c.Id,
     metadata: data.metadata,

@@ -76,6 +76,7 @@ test("containers of a pod share its address, loopback and DNS, and log_path lead
     args: ["echo out; echo err >&2; while :; do echo hi | nc -l -p 8080; done"],
   });
   const other = await p.run({ ...image, command: ["sleep"], args: ["1000"] });
+
   assert.equal(
     await eventually("the other container responds", () =>
       sh(other, "nc -w 1 127.0.0.1 8080 < /dev/null"),
@@ -87,6 +88,7 @@ test("containers of a pod share its address, loopback and DNS, and log_path lead
     "search default.svc.cluster.local\nnameserver 10.96.0.10\noptions ndots:5",
   );
   assert.equal(await sh(other, "hostname; echo $FROM_IMAGE"), `${p.config.hostname}\nyes`);
+
   const { status } = await runtime.call("podSandboxStatus", { podSandboxId: p.id });
   assert.match(status.network.ip, /^10\.251\.3\./);
   // The node can reach the pod. Nothing listens on port 9, and only the pod itself can refuse the
@@ -96,6 +98,7 @@ test("containers of a pod share its address, loopback and DNS, and log_path lead
     connect(9, status.network.ip).once("error", resolve).once("connect", resolve),
   );
   assert.equal((answer as NodeJS.ErrnoException)?.code, "ECONNREFUSED");
+
   const log = logLines(p);
   assert.deepEqual(log.map((l) => `${l.stream} ${l.log}`).sort(), ["stderr err\n", "stdout out\n"]);
 });
@@ -180,6 +183,7 @@ test("a restarted runtime finds all pods through the daemon and can stop them", 
     annotations: { a: "b" },
   });
   const before = await runtime.call("podSandboxStatus", { podSandboxId: p.id, verbose: true });
+
   await runtime.restart();
   assert.deepEqual(
     await runtime.call("podSandboxStatus", { podSandboxId: p.id, verbose: true }),
@@ -193,11 +197,14 @@ test("a restarted runtime finds all pods through the daemon and can stop them", 
     [id],
   );
   assert.deepEqual(containers[0].annotations, { a: "b" });
+
   await runtime.call("stopContainer", { containerId: id, timeout: 1 });
   assert.equal((await getContainerStatus(runtime, id)).exitCode, 137);
+
   for (let i = 0; i < 2; i++) await runtime.call("stopPodSandbox", { podSandboxId: p.id });
   const { status } = await runtime.call("podSandboxStatus", { podSandboxId: p.id });
   assert.equal(status.state, PodSandboxState.SANDBOX_NOTREADY);
+
   for (let i = 0; i < 2; i++) await runtime.call("removePodSandbox", { podSandboxId: p.id });
   assert.ok(!existsSync(join(runtime.dir, "root/docker", p.id)));
 });
@@ -356,12 +363,14 @@ test("images have a status and can be listed and removed, and a failing pull rep
   const listed = (await runtime.image("listImages", { filter: { image: { image: IMAGE } } }))
     .images;
   assert.ok(listed.some((i: { id: string }) => i.id === found.id));
+
   const started = performance.now();
   await assert.rejects(
     runtime.image("pullImage", { image: { image: "localhost:1/none:1" } }),
     /Error response from daemon: /,
   );
   assert.ok(performance.now() - started < 60_000);
+
   docker("tag", IMAGE, `${IMAGE}-again`);
   await runtime.image("removeImage", { image: { image: `${IMAGE}-again` } });
   assert.equal(

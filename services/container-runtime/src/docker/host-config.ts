@@ -44,6 +44,7 @@ export function containerRequest(
   podsCgroup: string | undefined,
 ): ContainerCreateOptions {
   const security = config.linux?.securityContext;
+
   return {
     Image: imageId,
     Labels: labels,
@@ -137,6 +138,7 @@ function securityOf(s: LinuxContainerSecurityContext | undefined): HostConfig {
       "Docker adds the image's groups to a container's: it has no SupplementalGroupsPolicy Strict",
     );
   }
+
   const options: string[] = [];
   if (s.noNewPrivs) options.push("no-new-privileges");
   if (s.seccomp?.profileType === SecurityProfile_ProfileType.Unconfined)
@@ -148,6 +150,7 @@ function securityOf(s: LinuxContainerSecurityContext | undefined): HostConfig {
     options.push("apparmor=unconfined");
   if (s.apparmor?.profileType === SecurityProfile_ProfileType.Localhost)
     options.push(`apparmor=${s.apparmor.localhostRef}`);
+
   return {
     Privileged: s.privileged || undefined,
     ReadonlyRootfs: s.readonlyRootfs || undefined,

@@ -61,11 +61,13 @@ test("images are mounted as volumes, and their files are removed with the last c
     imageSubPath,
     image: { image: DATA },
   });
+
   const pod = await runPod(runtime, podConfig(runtime, {}, true), "docker");
   const containerId = await pod.run({
     ...busybox,
     mounts: [mount("/whole"), mount("/etc/one", "a/one")],
   });
+
   const script = "ls -A /whole; cat /etc/one; touch /whole/new";
   const { stdout, stderr } = await runtime.call("execSync", {
     containerId,
@@ -77,6 +79,7 @@ test("images are mounted as volumes, and their files are removed with the last c
     /^Dockerfile\na\n1touch: \/whole\/new: Read-only file system\n$/,
   );
   await assert.rejects(pod.run({ ...busybox, mounts: [mount("/x", "b")] }), /the image has no b/);
+
   const copies = () => readdirSync(join(runtime.dir, "root/docker-images")).length;
   assert.equal(copies(), 1);
   await runtime.call("removePodSandbox", { podSandboxId: pod.id });

@@ -14,6 +14,7 @@ test("the daemon gets the credentials of the pod, or else those of docker login"
   const dockerConfigFile = join(directory, "config.json");
   const auth = Buffer.from("me:a:b").toString("base64");
   writeFileSync(dockerConfigFile, JSON.stringify({ auths: { "private.example": { auth } } }));
+
   const sent: unknown[] = [];
   const pull = async (
     _name: string,
@@ -29,6 +30,7 @@ test("the daemon gets the credentials of the pod, or else those of docker login"
     pulls: { dockerConfigFile },
   } as unknown as DockerContext;
   const images = createImages(context);
+
   for (const [name, given] of [
     ["private.example/web:1", undefined],
     ["private.example/web:1", AuthConfig.create({ username: "pod", password: "c" })],

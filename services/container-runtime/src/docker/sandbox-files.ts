@@ -25,6 +25,7 @@ export interface NetworkState {
 export function createSandboxFiles(rootDir: string) {
   // The process handler has its own directories next to this one.
   const directory = (id: string) => join(rootDir, "docker", id);
+
   return {
     saveNetwork(id: string, state: NetworkState): void {
       mkdirSync(directory(id), { recursive: true });

@@ -58,6 +58,7 @@ export class Sandboxes {
 
   async run(config: PodSandboxConfig): Promise<string> {
     if (!config.metadata) throw criErrors.missing("config.metadata");
+
     const options = config.linux?.securityContext?.namespaceOptions;
     const namespaces = {
       network: options?.network ?? 0,
@@ -66,6 +67,7 @@ export class Sandboxes {
     };
     const hostNetwork = namespaces.network === NamespaceMode.NODE;
     const { metadata, labels, annotations } = config;
+
     const id = await this.create(config, {
       metadata,
       labels,
@@ -74,6 +76,7 @@ export class Sandboxes {
       namespaces,
       createdMs: this.context.clock.now(),
     });
+
     this.unfinished.add(id);
     try {
       await daemon("failed to start the sandbox", this.inDocker(id).start());

@@ -140,6 +140,7 @@ export async function execSync(
   timeoutSeconds: number,
 ): Promise<ExecSyncResponse> {
   const options = { stdin: false, stdout: true, stderr: true, tty: false };
+
   let timedOut = false;
   let end = () => {};
   const expire = () => {
@@ -150,20 +151,24 @@ export async function execSync(
   // immediately.
   const timer =
     timeoutSeconds > 0 ? context.clock.setTimeout(expire, timeoutSeconds * 1000) : undefined;
+
   const { exec, source } = await startExec(context, id, command, options).catch((error) => {
     timer?.cancel();
     throw error;
   });
   const { stdout, stderr } = outputs(source, options);
   const collected = [collect(stdout), collect(stderr)] as const;
+
   end = () => {
     void killExec(context, exec);
     source.destroy();
   };
   if (timedOut) end();
+
   await ended(source);
   timer?.cancel();
   if (timedOut) throw criErrors.timeout(`command ${JSON.stringify(command)}`, timeoutSeconds);
+
   const [out, err] = await Promise.all(collected);
   return { stdout: out, stderr: err, exitCode: (await exec.inspect()).ExitCode ?? 0 };
 }
@@ -209,6 +214,7 @@ export async function attachSession(
     }),
   )) as Duplex;
   source.on("error", () => {});
+
   // Docker also attaches to an exited container, and that stream would never end. After this error
   // kubectl prints the logs instead.
   const { State } = await daemon("attach failed", container.inspect());
@@ -216,6 +222,7 @@ export async function attachSession(
     source.destroy();
     throw criErrors.wrongState(id, State.Status, "running");
   }
+
   return {
     ...outputs(source, options),
     stdin: options.stdin ? inputOf(context, source, options.stdinOnce) : undefined,

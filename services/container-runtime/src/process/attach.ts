@@ -25,8 +25,10 @@ export async function attachSession(
   const record = requireContainer(context, id);
   const { main, relay } = containers.processes(record);
   const dir = context.containerStore.path(record.id);
+
   let abandoned = false;
   const ended = () => abandoned || containers.refresh(record).phase.kind !== "running";
+
   const followers: Promise<void>[] = [];
   const follow = (name: string) => {
     const out = new PassThrough();
@@ -35,6 +37,7 @@ export async function attachSession(
   };
   const stdout = options.stdout ? follow("stdout") : undefined;
   const stderr = options.stderr && !record.config.tty ? follow("stderr") : undefined;
+
   const stdin =
     options.stdin && existsSync(`${dir}/stdin`)
       ? createWriteStream(`${dir}/stdin`, { flags: "a" })
@@ -44,6 +47,7 @@ export async function attachSession(
     if (record.config.stdinOnce && !relay) closeStdin(record.id);
     else context.clock.setTimeout(() => (abandoned = true), LAST_OUTPUT_MS);
   });
+
   const done = Promise.all(followers.length > 0 ? followers : [waitForExit(context, ended)]).then(
     () => (record.phase.kind === "exited" ? record.phase.exit_code : 0),
   );

@@ -83,9 +83,11 @@ export function createProcessBackend(deps: ProcessDeps, config: ProcessConfig): 
     sandboxes: createSandboxes(context),
     containers: new Containers(context),
   };
+
   // Exiting containers check this file to see whether their output is being read, which
   // `Containers` has started to do (see launch-script.ts).
   writeFileSync(join(config.rootDir, "pid"), `${process.pid}\n`);
+
   return {
     ...runtimeInfo(context),
     ...sandboxCalls(backend),
@@ -150,6 +152,7 @@ function runtimeInfo({ network, cgroups }: ProcessContext) {
 function sandboxCalls({ context, sandboxes, containers }: BackendDeps) {
   const inSandbox = (id: string) =>
     [...context.containers.values()].filter((c) => c.sandboxId === id);
+
   const toSandbox = (s: SandboxState): PodSandbox => ({
     id: s.id,
     metadata: s.config.metadata,
@@ -159,12 +162,14 @@ function sandboxCalls({ context, sandboxes, containers }: BackendDeps) {
     annotations: s.config.annotations,
     runtimeHandler: "process",
   });
+
   const stopSandbox = async (id: string) => {
     const sandbox = findSandbox(context, id);
     if (!sandbox) return;
     await Promise.all(inSandbox(sandbox.id).map((c) => containers.kill(c)));
     await sandboxes.stop(id);
   };
+
   return {
     ownsSandbox: async (id) => findSandbox(context, id) !== undefined,
     runSandbox: (sandbox) => sandboxes.run(sandbox),
@@ -180,6 +185,7 @@ function sandboxCalls({ context, sandboxes, containers }: BackendDeps) {
       const sandbox = requireSandbox(context, id);
       const [ip = "", ...more] = sandbox.ips;
       const options = sandbox.config.linux?.securityContext?.namespaceOptions;
+
       return {
         status: {
           ...toSandbox(sandbox),

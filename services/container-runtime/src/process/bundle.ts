@@ -83,14 +83,17 @@ export const getNullDevice = (dir: string): string =>
  */
 export function mountBundle(plan: BundlePlan): void {
   const descriptors: number[] = [];
+
   const keep = (descriptor: number) => {
     descriptors.push(descriptor);
     return descriptor;
   };
+
   try {
     const users = plan.namespaces.find(({ kind }) => kind === "user");
     const userNamespace = users && keep(openSync(users.path, "r"));
     const clone = (volume: Volume) => keep(cloneVolume(volume, userNamespace));
+
     // A volume with bidirectional propagation is cloned while this namespace's mounts are still
     // peers of the node's.
     const shared = plan.volumes.map((volume) =>
@@ -98,6 +101,7 @@ export function mountBundle(plan: BundlePlan): void {
     );
     mount("", "/", "", MS.REC | MS.SLAVE);
     mountRoot(plan, userNamespace);
+
     const bundle = getBundlePath(plan.dir);
     for (const [i, volume] of plan.volumes.entries()) {
       attachTree(
@@ -108,6 +112,7 @@ export function mountBundle(plan: BundlePlan): void {
     // crun may be in the node's PID namespace, where the pod's pause process can't be seen.
     for (const { kind, path } of plan.namespaces)
       mount(path, mountPoint(join(bundle, BUNDLE.namespace(kind)), true), "", MS.BIND);
+
     makeDevices(bundle, plan.inUserNamespace);
     finishBundle(bundle, plan.spec);
   } finally {
@@ -191,8 +196,10 @@ function mountRoot(
       : [];
   for (const { source, target } of binds)
     describeFailure(`mount ${source}`, () => bindMount(source, target, { recursive: true }));
+
   const bundle = mountBundleDirectory(dir);
   let layers = 0;
+
   const forPod = (layer: string) => {
     if (userNamespace === undefined) return layer;
     const target = mountPoint(`${bundle}/layer-${layers++}`, false);
@@ -201,8 +208,10 @@ function mountRoot(
     );
     return target;
   };
+
   for (const { lower, at } of overlays)
     describeFailure("mount the image of a volume", () => mountOverlay(at, lower.map(forPod)));
+
   const rootfs = mountPoint(join(bundle, BUNDLE.rootfs), false);
   if (overlay) {
     const layer = mountPoint(`${dir}/layer`, false);
@@ -213,9 +222,11 @@ function mountRoot(
     };
     chmodSync(writable.upper, 0o755);
     if (ids) chownSync(writable.upper, ids.first, ids.first);
+
     const lower = tree.map(forPod);
     describeFailure("mount the image", () => mountOverlay(rootfs, lower, writable));
   } else bindMount(`${dir}/root`, rootfs, { recursive: true });
+
   for (const directory of directories) {
     const first = describeFailure(`create ${directory}`, () =>
       mkdirSync(rootfs + directory, { recursive: true }),

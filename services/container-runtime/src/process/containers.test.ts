@@ -104,6 +104,7 @@ test("a container gets SIGTERM, then SIGKILL after the timeout, and none of its 
   );
   await runtime.call("stopContainer", { containerId: handlesSigterm, timeout: 10 });
   assert.equal((await getContainerStatus(runtime, handlesSigterm)).exitCode, 3);
+
   const marker = join(runtime.dir, "child-pid");
   const ignoresSigterm = await pod.run({
     ...image,
@@ -117,6 +118,7 @@ test("a container gets SIGTERM, then SIGKILL after the timeout, and none of its 
     "the child is there",
     async () => existsSync(marker) && readFileSync(marker, "utf8").trim(),
   );
+
   await runtime.call("stopContainer", { containerId: ignoresSigterm, timeout: 1 });
   assert.equal((await getContainerStatus(runtime, ignoresSigterm)).exitCode, 137);
   await eventually(

@@ -68,12 +68,15 @@ export class Containers {
     if (!isReady(context, sandbox))
       throw criErrors.failed(`sandbox "${sandbox.id}"`, "it is not ready");
     if (!config.metadata) throw criErrors.missing("config.metadata");
+
     const requested = config.image?.image || "";
     const image = await context.images.find(requested);
     if (!image) throw criErrors.imageNotFound(requested);
+
     const id = newId(context.random);
     // This directory marks the image's layers as in use, so they aren't removed.
     mkdirSync(context.containerStore.path(id));
+
     let volumeImages: ContainerRecord["volumeImages"];
     let admitted: ContainerConfig;
     try {
@@ -91,6 +94,7 @@ export class Containers {
       context.images.release(id);
       throw error;
     }
+
     const logDir = sandboxConfig.logDirectory || sandbox.config.logDirectory;
     ensureCgroups(context, sandbox);
     const record: ContainerRecord = {
@@ -105,6 +109,7 @@ export class Containers {
       cgroups: context.cgroups.create(id, config.linux?.resources, sandbox.cgroups),
     };
     context.cgroups.killAsGroup(record.cgroups);
+
     context.containerStore.save(record);
     context.containers.set(id, record);
     context.events.emit("created", id, record.sandboxId);
@@ -116,6 +121,7 @@ export class Containers {
     const record = requireContainer(context, id);
     if (record.phase.kind !== "created")
       throw criErrors.wrongState(id, record.phase.kind, "created");
+
     const startedMs = context.clock.now();
     let started: ContainerProcesses | undefined;
     try {
@@ -134,10 +140,12 @@ export class Containers {
       exits.notStarted(record, startedMs, (error as Error).message);
       throw error;
     }
+
     // This creates the log, so that a container that never prints has an empty one.
     logs.follow(record, false);
     context.events.emit("started", id, record.sandboxId);
     exits.refresh(record);
+
     if (
       record.config.linux?.securityContext?.namespaceOptions?.pid === NamespaceMode.NODE &&
       started.crun

@@ -77,22 +77,28 @@ async function startCommand(
   const record = requireContainer(context, id);
   const { main, crun } = containers.processes(record);
   if (!isNonEmpty(command)) throw criErrors.missing("cmd");
+
   const sandbox = requireSandbox(context, record.sandboxId);
   context.hostAccess?.checkEntry(sandbox.config, record);
+
   const process = planProcess(context, record, sandbox, command, options.tty ?? false);
   const { env, cwd } = process;
   const dir = realpathSync(context.containerStore.path(record.id));
+
   // The executable may have been installed after the container started.
   const tree = [`${dir}/layer/upper`, `${dir}/root`, ...getRootfsLayers(record.image)];
   const mounted = ["/dev", ...record.config.mounts.map(({ containerPath }) => containerPath)];
   checkExecutable(tree, command[0], env, cwd, mounted);
+
   const name = `exec-${newId(context.random).slice(0, 32)}`;
   const streams = openStreams(options, toNodeId(getIdRange(sandbox.config), process.user.uid));
   const plan = { id: record.id, dir, name, process, limits: getLimits(record), main };
+
   const closeStreams = () => {
     for (const stream of [streams.stdin, streams.stdout, streams.stderr]) stream?.destroy();
   };
   const cleanUp = () => rmSync(`${dir}/${name}`, { force: true });
+
   try {
     const started =
       crun && !isNodeRoot(process)
@@ -132,6 +138,7 @@ async function byCrun(
   writeFileSync(`${dir}/${name}`, JSON.stringify(processSpec(process)));
   const socketName = process.terminal ? `${name}.console` : undefined;
   const consoleSocket = socketName && new ConsoleSocket(`${dir}/${socketName}`);
+
   try {
     const script = [
       ...applyLimits(plan.limits),
@@ -140,12 +147,14 @@ async function byCrun(
         ...execCommand(context, plan.id, name, socketName),
       ]),
     ];
+
     const nullDevice = openSync(`/proc/${crun.pid}/root${getNullDevice(dir)}`, "r+");
     const [input, output, errors] = streams.descriptors;
     // With a terminal, crun only writes its own errors.
     const stdio = (consoleSocket ? [undefined, output, output] : [input, output, errors]).map(
       (fd) => fd ?? nullDevice,
     );
+
     const child = spawn("/bin/sh", ["-c", script.join("\n")], {
       detached: true,
       env: HELPER_ENV,
@@ -153,8 +162,10 @@ async function byCrun(
       stdio,
     });
     closeSync(nullDevice);
+
     const exited = exitOf(child);
     exited.catch(() => {}); // `done` reports it
+
     const master = consoleSocket
       ? await receiveTerminal(context.clock, consoleSocket, child)
       : undefined;
@@ -162,12 +173,14 @@ async function byCrun(
       master === undefined
         ? undefined
         : identify(startRelay(master, input ?? "ignore", output ?? "ignore").pid);
+
     const done = exited.then(async (code) => {
       const timer = relay && context.clock.setTimeout(() => killRelay(relay), LAST_OUTPUT_MS);
       await streams.ended;
       timer?.cancel();
       return code;
     });
+
     return {
       streams,
       done,
@@ -206,16 +219,19 @@ function byNsenter(
     ...enter(main.pid, ["mnt", "uts", "ipc", "net", "pid"], cwd),
     ...process.args,
   ];
+
   // The script is a file, so that `ps` doesn't show the environment.
   writeFileSync(`${dir}/${name}`, [...applyLimits(limits), execLine(argv)].join("\n"));
   const shell: NonEmpty<string> = ["/bin/sh", `${dir}/${name}`];
   const [executable, ...args] = process.terminal ? inTerminal(shell) : shell;
+
   const child = spawn(executable, args, {
     detached: true,
     env: HELPER_ENV,
     cwd: "/",
     stdio: streams.descriptors.map((fd) => fd ?? "ignore"),
   });
+
   return {
     streams,
     done: Promise.all([exitOf(child), streams.ended]).then(([code]) => code),

@@ -38,6 +38,7 @@ export class ExitMonitor {
   refresh(record: ContainerRecord): ContainerRecord {
     const { phase } = record;
     if (phase.kind !== "running") return record;
+
     // Check the processes before reading the exit code. The wrapper writes the code just before it
     // exits, so a dead wrapper implies the code is there.
     const alive = isAlive(phase.main) || isAlive(phase.wrapper);
@@ -52,6 +53,7 @@ export class ExitMonitor {
       });
       return record;
     }
+
     if (alive && !exit) {
       // In the node's PID namespace, crun inherits the processes that the command leaves behind,
       // and waits for them.
@@ -60,12 +62,14 @@ export class ExitMonitor {
       }
       return record;
     }
+
     if (exit && isAlive(phase.relay) && this.context.clock.now() - exit.atMs < LAST_OUTPUT_MS) {
       // The relay copies the terminal's last output, and exits when no process has the terminal
       // open any more.
       this.killLeftovers(record);
       return record;
     }
+
     signal(phase.main, "SIGKILL"); // it outlives a crun that was killed
     killRelay(phase.relay);
     this.finish(record, phase.startedMs, exit);

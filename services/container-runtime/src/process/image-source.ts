@@ -94,9 +94,11 @@ export class ProcessImages {
   ): Promise<StoredImage> {
     const registered = await findImage(this.imageDir, image);
     if (registered) return registered;
+
     await this.collect();
     const { registriesFile, dockerConfigFile } = this.settings;
     const config = { registriesFile, dockerConfigFile, arch: process.arch };
+
     try {
       const deps = { ...this.deps, dial: untilAborted(this.dial, signal) };
       const pulled = await pullImage(this.store, deps, config, image, credentialsOf(auth));

@@ -48,6 +48,7 @@ test("images are mounted as volumes, as a whole or in part, and their files stay
   const image = { image: `${registry.host}/data:1` };
   const { imageRef } = await runtime.image("pullImage", { image });
   registry.close();
+
   const mount = (containerPath: string, imageSubPath = "") => ({
     containerPath,
     imageSubPath,
@@ -58,6 +59,7 @@ test("images are mounted as volumes, as a whole or in part, and their files stay
     ...busybox,
     mounts: [mount("/whole"), mount("/part", "a"), mount("/etc/two", "a/two")],
   });
+
   await runtime.image("removeImage", { image });
   assert.equal(
     await sh(id, "ls /whole/a /part; cat /etc/two; touch /part/new"),
@@ -75,11 +77,13 @@ test("where overlayfs can't be used, each container gets a copy of its image", {
     subnet: "10.251.6.0/24",
     args,
   });
+
   try {
     const pod = await runPod(other, podConfig(other, {}, true));
     const command = (script: string) => ({ ...busybox, command: ["sh", "-c", script] });
     const first = await pod.run(command("echo one > /mark; cat /mark; exit 3"));
     assert.equal((await waitForExit(other, first)).exitCode, 3);
+
     const readonly = { linux: { securityContext: { readonlyRootfs: true } } };
     assert.equal(
       (

@@ -73,10 +73,12 @@ export function planVolumes(
   nodev: boolean,
 ): Volume[] {
   for (const path of ["/proc", "/sys", "/dev"]) rejectSymlink(tree, path);
+
   const depthOf = (mount: PlannedMount) => resolveIn(tree, mount.containerPath).split("/").length;
   const ordered = mounts
     .map((mount) => ({ mount, depth: depthOf(mount) }))
     .sort((a, b) => a.depth - b.depth);
+
   const planned: Volume[] = [];
   for (const { mount } of ordered) {
     // As in Docker and containerd, a hostPath that doesn't exist is created as an empty directory.
@@ -87,6 +89,7 @@ export function planVolumes(
         `mount ${mount.containerPath}`,
         `stat ${mount.hostPath}: no such file or directory`,
       );
+
     // What an outer volume covers doesn't count. crun follows the volume's own links, within the
     // container's root.
     const at = resolveIn(tree, mount.containerPath, (path) =>
@@ -100,6 +103,7 @@ export function planVolumes(
       );
     }
     if (mount.propagation === MountPropagation.PROPAGATION_BIDIRECTIONAL) requireShared(mount);
+
     planned.push({
       at,
       source: mount.hostPath,
@@ -119,6 +123,7 @@ export function planVolumes(
       propagation: mount.propagation,
     });
   }
+
   return planned;
 }
 

@@ -49,6 +49,7 @@ test("a container with hostPID sees the processes of all pods on its node, and n
     command: ["sleep", "3456"],
     linux: { securityContext: { namespaceOptions: { network: NODE, pid: NODE } } },
   });
+
   // A shell takes a moment to exec its command.
   const list = await eventually("all four processes are listed", async () => {
     const { stdout } = await runtime.call("execSync", {
@@ -63,6 +64,7 @@ test("a container with hostPID sees the processes of all pods on its node, and n
     return isComplete && /^\s*1 sleep 4321$/m.test(text) && text;
   });
   assert.doesNotMatch(list, /node/);
+
   // Host tools find a container by the PID that the runtime reports.
   for (const [id, seconds] of [
     [other, 1234],

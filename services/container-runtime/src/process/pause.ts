@@ -39,11 +39,13 @@ export async function startPause(
   onExiting = () => {},
 ): Promise<ProcessId> {
   validateSysctls(config.linux?.sysctls ?? {});
+
   mkdirSync(context.sandboxStore.path(id), { recursive: true });
   const dir = realpathSync(context.sandboxStore.path(id));
   const binary = installPause(context.rootDir);
   const ids = getIdRange(config);
   const spec = pauseSpec({ node: context.node, config, ids, binary });
+
   // The pod's PID namespace is nested in the node's.
   const isNested = sharesPids(config) && context.pidNamespace !== "";
   const run = detachedRunCommand(context, id, dir);
@@ -60,6 +62,7 @@ export async function startPause(
       timeout: START_TIMEOUT_MS,
     }),
   }));
+
   const errors = text(crun.stderr).catch(() => ""); // it is destroyed below
   try {
     const [code] = await once(crun, "exit");
@@ -67,9 +70,11 @@ export async function startPause(
       throw notStarted(
         code === null ? "crun was killed" : withoutTimestamps((await errors).trim()),
       );
+
     const pid = readFileSync(`${dir}/${PID_FILE}`, "utf8").trim();
     const pause = identify(isNested ? findNested(pid, rootDevice) : Number(pid));
     if (!isAlive(pause)) throw notStarted("the pause process exited");
+
     (crun.stdout as Socket).on("close", onExiting).resume().unref();
     return pause;
   } finally {

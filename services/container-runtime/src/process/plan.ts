@@ -70,17 +70,20 @@ export function planContainer(
   const dir = realpathSync(context.containerStore.path(record.id));
   const args = resolveArgv(image, config);
   const process = planProcess(context, record, sandbox, args, config.tty);
+
   const plain = isPlain(record, isHostNetwork(sandbox));
   const mounted = plain ? [] : config.mounts.map(({ containerPath }) => containerPath);
   const { env, cwd } = process;
   checkExecutable(getRootfsLayers(image), args[0], env, cwd, mounted);
   if (plain) return { dir, process, bundle: undefined };
+
   rejectUnsupported(config);
   const ids = getIdRange(sandbox.config);
   if (ids && !overlay)
     throw criErrors.unsupported(
       "pods with their own user namespace need overlayfs, which doesn't work here",
     );
+
   const tree = getRootfsLayers(image);
   const { mounts, overlays } = planImageVolumes(
     dir,
@@ -91,6 +94,7 @@ export function planContainer(
   const declared = imageVolumes.map((path) => declaredMount(tree, dir, path));
   const volumes = planVolumes(tree, [...mounts, ...declared], needsNodev({ ...process, ids }));
   const directories = [...imageVolumes, ...missingWorkdir(tree, cwd, volumes)];
+
   const namespaces = namespacesToJoin(context, sandbox, process.security);
   const spec = containerSpec({
     ...process,
@@ -102,6 +106,7 @@ export function planContainer(
     seccompFile: readSeccompFile(process.security),
   });
   const { inUserNamespace } = context.node;
+
   return {
     dir,
     process,
@@ -160,6 +165,7 @@ function mountsOf(
 ): PlannedMount[] {
   const checked = checkedPaths(config);
   const own = config.mounts.map((mount) => ({ ...mount, noSymlinks: checked.has(mount.hostPath) }));
+
   const isTaken = (path: string) =>
     own.some(
       ({ containerPath }) =>
@@ -167,6 +173,7 @@ function mountsOf(
     );
   const hasNodeIpc = config.linux?.securityContext?.namespaceOptions?.ipc === NamespaceMode.NODE;
   const readonly = config.linux?.securityContext?.readonlyRootfs ?? false;
+
   const defaults = [
     ...devicesOf(config),
     ...["resolv.conf", "hostname"]
@@ -181,6 +188,7 @@ function mountsOf(
       hostPath: hasNodeIpc ? "/dev/shm" : getShmDirectory(context, sandbox),
     },
   ];
+
   const missing = defaults.filter(({ containerPath }) => !isTaken(containerPath));
   return [...own, ...missing.map((mount) => Mount.create(mount))];
 }

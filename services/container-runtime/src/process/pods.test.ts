@@ -96,6 +96,7 @@ function innerTests(rootless: boolean): void {
       command: ["sh", "-c", "while :; do echo from-pod | nc -l -p 8080; done"],
     });
     const other = await pod.run({ ...busybox, command: ["sleep", "1000"] });
+
     const answer = await eventually(
       "the sidecar responds",
       async () => (await sh(other, "nc -w 1 127.0.0.1 8080 < /dev/null")).out,
@@ -107,6 +108,7 @@ function innerTests(rootless: boolean): void {
       (await sh(other, "cat /etc/resolv.conf")).out,
       "search svc.cluster.local\nnameserver 10.96.0.10\noptions ndots:5",
     );
+
     const processes = (await sh(other, "ps -o pid,args")).out;
     assert.match(processes, /^\s*1 sleep 1000$/m);
     assert.ok(!processes.includes("nc -l"), processes);
@@ -146,6 +148,7 @@ function innerTests(rootless: boolean): void {
       ...busybox,
       command: ["sleep", "1000"],
     });
+
     const gateway = SUBNET.replace("0/24", "1");
     const fromHere = (address: string) =>
       spawnSync("/bin/busybox", ["nc", "-w", "1", address, "8180"], {
@@ -157,6 +160,7 @@ function innerTests(rootless: boolean): void {
       "it responds to another pod",
       async () => (await sh(peer, `nc -w 1 ${gateway} 8180 < /dev/null`)).out === "found",
     );
+
     await runtime.call("stopPodSandbox", { podSandboxId: pod.id });
     assert.doesNotMatch(
       execFileSync("iptables", ["-t", "nat", "-S"], { encoding: "utf8" }),
@@ -282,24 +286,29 @@ function innerTests(rootless: boolean): void {
       WorkingDir: "/made/for/it",
       Volumes: { "/conf": {}, "/empty": {} },
     };
+
     const registry = await startRegistry();
     registry.push("team/app:1", createTestImage([await createLayer(...lower), upper], config));
     const image = { image: `${registry.host}/team/app:1` };
+
     registry.login = { kind: "token", user: "me:pa:ss" };
     await assert.rejects(runtime.image("pullImage", { image }), /failed to authorize/);
     await runtime.image("pullImage", { image, auth: { username: "me", password: "pa:ss" } });
     registry.close();
+
     const pod = await runPod(runtime, podConfig(runtime));
     const id = await pod.run({ image });
     const log = join(pod.config.logDirectory, "c1/0.log");
     const text = () => readFileSync(log, "utf8").replace(/^\S+ \w+ F /gm, "");
     await eventually("its output", async () => existsSync(log) && /\nnew\n$/.test(text()));
+
     assert.match(
       text(),
       rootless ? /^uid=0/ : /^uid=1000\(web\) gid=33\(www\) groups=33\(www\),44\(more\)\n/,
     );
     assert.match(text(), /\n\/made\/for\/it\n\/home\/web b\n/);
     assert.doesNotMatch(text(), /gone|old|deep/);
+
     // The image's volumes start with its files, and are writable in a read-only root.
     const securityContext = { readonlyRootfs: true, runAsUser: { value: 0 } };
     const readonly = await pod.run({
@@ -316,6 +325,7 @@ function innerTests(rootless: boolean): void {
       ).out,
       "b\na\nnew",
     );
+
     // An image can be removed while a container uses it. Its files stay until the container is
     // removed.
     await runtime.image("removeImage", { image });
@@ -327,6 +337,7 @@ function innerTests(rootless: boolean): void {
     const volume = join(runtime.dir, "vol");
     mkdirSync(volume, { recursive: true });
     writeFileSync(join(volume, "f"), "from volume");
+
     const pod = await runPod(runtime, podConfig(runtime));
     const mounts = [
       { containerPath: "/data/deep", hostPath: volume },
@@ -343,6 +354,7 @@ function innerTests(rootless: boolean): void {
       mounts,
       linux: { securityContext: security },
     });
+
     assert.equal(
       (await sh(id, "pwd; cat deep/f '/etc/one file'")).out,
       "/data\nfrom volumefrom volume",
@@ -367,6 +379,7 @@ function innerTests(rootless: boolean): void {
       seccomp: { profileType: 0 as const },
       noNewPrivs: true,
     };
+
     const pod = await runPod(runtime, podConfig(runtime));
     const script = "grep -E 'CapEff|CapBnd|Seccomp:|NoNewPrivs' /proc/self/status; sleep 1000";
     const id = await pod.run({
@@ -374,6 +387,7 @@ function innerTests(rootless: boolean): void {
       command: ["sh", "-c", script],
       linux: { securityContext },
     });
+
     const log = join(pod.config.logDirectory, "c1/0.log");
     await eventually(
       "its capabilities are logged",
@@ -392,6 +406,7 @@ function innerTests(rootless: boolean): void {
       own,
       "kubectl exec",
     );
+
     assert.equal(
       (await sh(id, "head -c 4 /proc/kcore | wc -c; ls /proc/acpi 2>/dev/null | wc -l")).out,
       "0\n0",
@@ -399,6 +414,7 @@ function innerTests(rootless: boolean): void {
     for (const path of ["/proc/sys/kernel/domainname", "/sys/kernel/mm/ksm/run"]) {
       assert.match((await sh(id, `echo 1 > ${path}`)).err, /Read-only file system/, path);
     }
+
     // Neither the old root nor another device can be reached.
     assert.equal((await sh(id, "ls /proc/1/root/")).out, (await sh(id, "ls /")).out);
     assert.match(
@@ -413,6 +429,7 @@ function innerTests(rootless: boolean): void {
     const profile = join(runtime.dir, "profile.json");
     const syscalls = [{ names: ["mkdir", "mkdirat"], action: "SCMP_ACT_ERRNO", errnoRet: 28 }];
     writeFileSync(profile, JSON.stringify({ defaultAction: "SCMP_ACT_ALLOW", syscalls }));
+
     const pod = await runPod(runtime, podConfig(runtime));
     const with_ = (localhostRef: string) => ({
       linux: { securityContext: { seccomp: { profileType: 2 as const, localhostRef } } },
@@ -423,6 +440,7 @@ function innerTests(rootless: boolean): void {
       pod.run({ ...busybox, command: ["sleep", "1"], ...with_("/no.json") }),
       /cannot load seccomp profile "\/no.json"/,
     );
+
     writeFileSync(join(runtime.dir, "busybox/bin/broken"), "neither a script nor a program", {
       mode: 0o755,
     });

@@ -17,6 +17,7 @@ import { type SandboxState, StateStore } from "./state.ts";
 test("a sandbox left half-created by a killed runtime is removed", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "sandboxes-"));
   t.after(() => rmSync(dir, { recursive: true }));
+
   const pause = spawn("sleep", ["60"], { stdio: "ignore" });
   const exited = once(pause, "exit");
   const config = PodSandboxConfig.create({
@@ -33,6 +34,7 @@ test("a sandbox left half-created by a killed runtime is removed", async (t) => 
     networked: true,
     unfinished: true,
   };
+
   const sandboxStore = new StateStore<SandboxState>(dir);
   sandboxStore.save(half);
   const disconnected: string[] = [];
@@ -43,6 +45,7 @@ test("a sandbox left half-created by a killed runtime is removed", async (t) => 
     cgroups: { remove: () => true },
     network: { remove: async ({ containerId }: Attachment) => void disconnected.push(containerId) },
   } as unknown as ProcessContext;
+
   createSandboxes(context);
   assert.equal(context.sandboxes.size, 0);
   await exited;

@@ -52,6 +52,7 @@ export function createSandboxes(context: ProcessContext) {
     async run(config: PodSandboxConfig): Promise<string> {
       if (!config.metadata) throw criErrors.missing("config.metadata");
       context.hostAccess?.checkSandbox(config);
+
       const id = newId(context.random);
       const sandbox: SandboxState = {
         id,
@@ -63,6 +64,7 @@ export function createSandboxes(context: ProcessContext) {
         stopped: false,
         networked: false,
       };
+
       try {
         if (!isHostNetwork(sandbox)) {
           sandbox.pause = await startPause(context, sandbox, () => watchPause(sandbox));
@@ -72,6 +74,7 @@ export function createSandboxes(context: ProcessContext) {
         }
         ensureCgroups(context, sandbox);
         context.sandboxStore.save(sandbox);
+
         const resolv = resolvConf(config.dnsConfig);
         if (resolv !== undefined)
           writeFileSync(context.sandboxStore.path(id, "resolv.conf"), resolv);
@@ -80,6 +83,7 @@ export function createSandboxes(context: ProcessContext) {
         await rollBack(context, sandbox);
         throw error;
       }
+
       context.sandboxes.set(id, sandbox);
       context.events.emit("created", id, id);
       context.events.emit("started", id, id);

@@ -26,6 +26,7 @@ test("a mount in a volume with Bidirectional propagation appears on the node, an
     isolated: false,
     subnet: "10.251.13.0/24",
   });
+
   try {
     const mounts = [
       {
@@ -41,8 +42,10 @@ test("a mount in a volume with Bidirectional propagation appears on the node, an
         mounts,
         linux: { securityContext: { privileged: true } },
       });
+
     const pod = await runPod(runtime, podConfig(runtime, {}, true));
     await assert.rejects(run(pod, "true"), /is mounted on ".*" but it is not a shared mount/);
+
     execFileSync("mount", ["--bind", volume, volume]);
     execFileSync("mount", ["--make-shared", volume]);
     const writer = await run(
@@ -51,6 +54,7 @@ test("a mount in a volume with Bidirectional propagation appears on the node, an
     );
     assert.equal((await waitForExit(runtime, writer)).exitCode, 5);
     assert.equal(readFileSync(join(volume, "inner/file"), "utf8"), "hello\n");
+
     const readonly = [{ containerPath: "/data", hostPath: volume, readonly: true }];
     const reader = await pod.run({
       image: { image: "busybox" },
@@ -66,6 +70,7 @@ test("a mount in a volume with Bidirectional propagation appears on the node, an
       4,
       "what is mounted inside of a read-only volume is visible, and read-only, too",
     );
+
     const other = await run(pod, "grep -q hello /data/inner/file && umount /data/inner && exit 6");
     assert.equal((await waitForExit(runtime, other)).exitCode, 6);
     assert.deepEqual(readdirSync(join(volume, "inner")), []);

@@ -46,25 +46,30 @@ export async function startProcesses(
   const overlay = await prepareRoot(context, record);
   const sandbox = requireSandbox(context, record.sandboxId);
   if (!isPlain(record, isHostNetwork(sandbox))) await ensurePause(context, sandbox);
+
   const plan = planContainer(context, record, sandbox, overlay);
   const { dir, bundle } = plan;
   const { user, terminal } = plan.process;
   record.user = { uid: user.uid, gid: user.gid, supplementalGroups: user.groups };
+
   const uid = toNodeId(bundle?.ids, user.uid);
   if (bundle) {
     makePipes([`${dir}/stdout`, `${dir}/stderr`].map(getPipePath), uid);
     events.onPipes();
   }
   const stdin = record.config.stdin ? openStdin(record.id, dir, uid) : undefined;
+
   let consoleSocket: ConsoleSocket | undefined;
   try {
     if (bundle && terminal) consoleSocket = new ConsoleSocket(`${dir}/${CONSOLE_SOCKET}`);
     const monitor = startMonitor(context, record, plan, stdin);
     monitor.on("exit", events.onExit);
+
     const wrapper = identify(monitor.pid);
     const child = await readReport(context.clock, monitor.stdio[3] as Readable, monitor);
     const main = bundle ? await waitForCrun(context, child, dir) : child;
     await waitForExec(context.clock, main, dir);
+
     const relay =
       consoleSocket &&
       connectTerminal(consoleSocket, dir, record.config.stdin).on("exit", events.onExit);
@@ -105,12 +110,14 @@ function startMonitor(
     command: bundle ? runCommand(context, record.id, dir, terminal) : plainCommand(plan.process),
   });
   for (const [name, text] of Object.entries(scripts)) writeFileSync(`${dir}/${name}`, text);
+
   const opened: number[] = [];
   const open = (path: string, flags: string) => {
     const descriptor = openSync(path, flags, 0o640);
     opened.push(descriptor);
     return descriptor;
   };
+
   const start = (input: number | "ignore", outputs: number[]) => {
     const monitor = spawn(argv[0], argv.slice(1), {
       detached: true, // starts a new session, so that the container survives the runtime
@@ -121,6 +128,7 @@ function startMonitor(
     monitor.unref();
     return monitor;
   };
+
   try {
     const outputs = [`${dir}/stdout`, `${dir}/stderr`].map((path) =>
       bundle ? open(getPipePath(path), "r+") : open(path, "a"),

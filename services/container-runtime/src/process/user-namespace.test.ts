@@ -78,6 +78,7 @@ function innerTests(): void {
     const volume = join(runtime.dir, "volume");
     mkdirSync(volume);
     writeFileSync(join(volume, "before"), "x");
+
     const mounts = [
       { containerPath: "/data", hostPath: volume, uidMappings: ids, gidMappings: ids },
     ];
@@ -89,6 +90,7 @@ function innerTests(): void {
       command: ["sh", "-c", script],
       linux: { securityContext: { namespaceOptions } },
     });
+
     assert.match(await sh(container, "cat /proc/self/uid_map"), new RegExp(`^0 +${FIRST} +65536$`));
     await sh(container, "until test -e /data/after; do sleep 0.1; done");
     assert.equal(
@@ -100,6 +102,7 @@ function innerTests(): void {
       0,
       "on the node, the volume keeps the UIDs that the pod has used",
     );
+
     const { info } = await runtime.call("containerStatus", {
       containerId: container,
       verbose: true,

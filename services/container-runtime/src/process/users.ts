@@ -24,10 +24,12 @@ export function resolveUser(
     ? String(context.runAsUser.value)
     : context?.runAsUsername || imageUser || "0";
   const [name = "0", group] = chosen.split(":");
+
   const entry = find(linesOf(layers, "/etc/passwd"), name);
   const uid = idOf(/^\d+$/.test(name) ? name : entry?.[2]);
   if (uid === undefined)
     throw criErrors.invalid(`unable to find user ${name}: no matching entries in passwd file`);
+
   const groups = linesOf(layers, "/etc/group");
   const gid = context?.runAsGroup
     ? context.runAsGroup.value
@@ -36,6 +38,7 @@ export function resolveUser(
       : idOf(/^\d+$/.test(group) ? group : find(groups, group)?.[2]);
   if (gid === undefined)
     throw criErrors.invalid(`unable to find group ${group}: no matching entries in group file`);
+
   // With the policy Strict, groups from the image's /etc/group are ignored (KEP-3619).
   const isStrict = context?.supplementalGroupsPolicy === SupplementalGroupsPolicy.Strict;
   const member =
@@ -45,6 +48,7 @@ export function resolveUser(
   const more = member
     .map((fields) => idOf(fields[2]))
     .filter((id) => id !== undefined && id !== gid) as number[];
+
   return {
     uid,
     gid,

@@ -39,6 +39,7 @@ async function setUp() {
     status: { phase: "Bound" },
   });
   await c.run();
+
   return {
     ...c,
     async pod(name: string, nodeName: string) {
@@ -203,8 +204,10 @@ test("the claim of an ephemeral volume is only attached if it belongs to the pod
     volumes: [{ name: "d", ephemeral: {} }],
   };
   const [pod] = w.api.seed(Pods, { metadata: { name: "a", namespace: "n" }, spec });
+
   await w.run();
   assert.deepEqual(w.attachments(), []);
+
   const ownerReferences = [
     { apiVersion: "v1", kind: "Pod", name: "a", uid: pod!.metadata.uid, controller: true },
   ];

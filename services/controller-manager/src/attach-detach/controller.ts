@@ -46,10 +46,12 @@ export function startAttachDetachController(
     name: "attach_detach",
     reconcile: async () => {
       if (!sources.isUsed()) return;
+
       const view = sources.view();
       const needed = desiredStateOfWorld(view);
       sources.noteUnneeded(view, needed);
       const actions = planAttachments(view, needed, (name) => sources.unneededForMs(name));
+
       for (const [node, names] of planNodeStatuses(view, actions)) {
         const volumesAttached = names.map((name) => ({ name, devicePath: "" }));
         await tolerateNotFound(
@@ -61,7 +63,9 @@ export function startAttachDetachController(
           ),
         );
       }
+
       for (const action of actions) await execute(action, view);
+
       for (const desired of overdue.find(view, needed)) {
         const { volume, driver, handle } = desired;
         recordOnPods(
@@ -72,6 +76,7 @@ export function startAttachDetachController(
           ),
         );
       }
+
       const isWaiting =
         sources.hasUnneeded || overdue.isWaiting || actions.some(({ kind }) => kind !== "detach");
       return {

@@ -63,6 +63,7 @@ const attachmentName = (handle: string, driver: string, node: string): string =>
 /** Returns the desired state of the world: the attachments that the existing pods need, by name. */
 export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAttach> {
   const desiredVolumes = new Map<string, VolumeToAttach>();
+
   for (const pod of view.pods) {
     const node = pod.spec?.nodeName;
     if (!node || isPodTerminal(pod)) continue;
@@ -74,6 +75,7 @@ export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAtta
           : undefined;
       const csi = volume?.spec?.csi;
       if (!volume || !csi || view.driver(csi.driver)?.spec?.attachRequired === false) continue;
+
       const name = attachmentName(csi.volumeHandle, csi.driver, node);
       const known = desiredVolumes.get(name);
       if (known) known.pods.push(pod);
@@ -88,6 +90,7 @@ export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAtta
         });
     }
   }
+
   return desiredVolumes;
 }
 
@@ -123,6 +126,7 @@ export function planAttachments(
     if (!isMountedByNode(attachment, view, unneededMs(name)))
       actions.push({ kind: "detach", attachment });
   }
+
   const existing = new Map<string, VolumeAttachment>(
     view.attachments.map((attachment) => [attachment.metadata.name, attachment]),
   );
@@ -132,6 +136,7 @@ export function planAttachments(
       actions.push({ kind: "wait" });
       continue;
     }
+
     const conflict = conflictOf(desired, [...existing.values()], view);
     if (conflict !== undefined) {
       actions.push({ kind: "multi-attach", desired, message: conflict });
@@ -141,6 +146,7 @@ export function planAttachments(
       actions.push({ kind: "no-driver", desired });
       continue;
     }
+
     const { name, driver: attacher, node: nodeName, volume: persistentVolumeName } = desired;
     const attachment: VolumeAttachment = {
       metadata: { name },
@@ -149,6 +155,7 @@ export function planAttachments(
     existing.set(name, attachment);
     actions.push({ kind: "attach", desired, attachment });
   }
+
   return actions;
 }
 

@@ -20,6 +20,7 @@ const MAX_BACKOFF_MS = 60_000;
 export function startCsrApprovingController(context: Needs<"client" | "informers">): void {
   const { client, clock, informers, log } = context;
   const requests = informers.informer(CertificateSigningRequests);
+
   const controller = startReconciler(context, [requests], {
     name: "certificatesigningrequest_approving",
     reconcile: async (name) => {
@@ -30,8 +31,10 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
         hasCondition(request, "Approved", "Denied", "Failed")
       )
         return;
+
       const permissions = permissionsFor(request, decodeRequest(request));
       if (permissions.length === 0) return;
+
       for (const permission of permissions) {
         const { status } = await client.create(
           SubjectAccessReviews,
@@ -45,10 +48,12 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
         );
         return;
       }
+
       log.debug("CSR not auto-approved: the SubjectAccessReview was denied", { request: name });
       return { requeueAfterMs: backoffMs(request, clock.now()) };
     },
   });
+
   controller.watch(requests, selfKey);
 }
 

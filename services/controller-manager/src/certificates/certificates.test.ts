@@ -45,6 +45,7 @@ function start(one: Case, bindings: readonly string[]) {
   const c = startControllers([startCsrApprovingController, startCsrSigningController], {
     clusterSigning,
   });
+
   const reviews: SubjectAccessReview["spec"][] = [];
   c.api.react("create", "subjectaccessreviews", ({ body }: { body?: SubjectAccessReview }) => {
     const { groups = [], resourceAttributes } = body!.spec;
@@ -58,6 +59,7 @@ function start(one: Case, bindings: readonly string[]) {
       },
     };
   });
+
   c.api.seed(Nodes, {
     metadata: { name: "w1" },
     status: { addresses: [{ type: "InternalIP", address: "10.0.0.7" }] },
@@ -80,6 +82,7 @@ function start(one: Case, bindings: readonly string[]) {
     spec,
     status: { conditions },
   } as CertificateSigningRequest);
+
   return {
     ...c,
     issuer: ca,
@@ -162,6 +165,7 @@ test("requests are approved and signed only for permitted names and usages", asy
       "",
     ],
   ];
+
   for (const [name, one, expected] of cases) assert.equal(await outcome(one), expected, name);
 });
 
@@ -186,6 +190,7 @@ test("a request is approved when its requester gets the permission later, and is
     bindings,
   );
   await c.run(600_000);
+
   const target = {
     verb: "create",
     group: "certificates.k8s.io",
@@ -200,6 +205,7 @@ test("a request is approved when its requester gets the permission later, and is
   assert.deepEqual(c.reviews.slice(0, 2), [review("selfnodeclient"), review("nodeclient")]);
   assert.ok(c.reviews.length < 40, `${c.reviews.length} reviews`);
   assert.equal(c.status()?.conditions?.[0], undefined);
+
   bindings.push(...BINDINGS);
   await c.run(70_000);
   c.stop.abort();
@@ -253,6 +259,7 @@ test("approval isn't enough: each signer only signs what it is for", async () =>
       "O=dev CN=ann",
     ],
   ];
+
   for (const [one, expected] of cases) {
     const found = await outcome({
       ...one,
@@ -270,6 +277,7 @@ test("a certificate has only the key usages that its request asks for", async ()
     [["key encipherment", "digital signature"], "05a0"],
     [[], undefined],
   ];
+
   for (const [requested, expected] of cases) {
     const c = start(
       {
@@ -282,6 +290,7 @@ test("a certificate has only the key usages that its request asks for", async ()
     );
     await c.run(3_000);
     c.stop.abort();
+
     const hex = new X509Certificate(Buffer.from(c.status()!.certificate!, "base64")).raw.toString(
       "hex",
     );

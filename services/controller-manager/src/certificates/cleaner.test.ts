@@ -14,6 +14,7 @@ test("issued and denied requests are deleted after an hour, others after a day, 
   const time = rfc3339(nowMs);
   const certificateOf = (ageMs: number) =>
     btoa(createCa("ca", { nowMs: nowMs - ageMs, random: seededRandom(3) }).cert);
+
   const request = (
     name: string,
     types: string[],
@@ -26,6 +27,7 @@ test("issued and denied requests are deleted after an hour, others after a day, 
       certificate,
     },
   });
+
   c.api.seed(
     CertificateSigningRequests,
     request("approved", ["Approved"]),
@@ -36,14 +38,18 @@ test("issued and denied requests are deleted after an hour, others after a day, 
     request("pending", []),
   );
   const names = () => c.api.all(CertificateSigningRequests).map(({ metadata }) => metadata.name);
+
   // The first round begins at the start, so the requests have to exist by then.
   const cleaner = startControllers([startCsrCleaner], {}, c);
   await c.run();
   assert.deepEqual(names(), ["approved", "denied", "failed", "issued", "pending"]);
+
   await c.run(3 * HOUR_MS);
   assert.deepEqual(names(), ["approved", "pending"]);
+
   await c.run(24 * HOUR_MS);
   assert.deepEqual(names(), []);
+
   cleaner.stop.abort();
   c.stop.abort();
 });

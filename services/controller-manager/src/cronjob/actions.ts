@@ -33,14 +33,17 @@ export class CronJobActions {
   ): Promise<void> {
     const active = replace ? (cronJob.status?.active ?? []) : [];
     for (const reference of active) await this.remove(cronJob, reference);
+
     const { active: _, ...kept } = cronJob.status ?? {};
     const status = replace ? kept : (cronJob.status ?? {});
+
     let created: Job;
     try {
       created = await this.client.create(Jobs, desired);
     } catch (error) {
       if (isNamespaceTerminating(error)) return;
       if (isAlreadyExists(error)) return this.adopt(cronJob, status, desired, dueMs);
+
       this.recorder.event(
         cronJob,
         "Warning",
@@ -49,6 +52,7 @@ export class CronJobActions {
       );
       throw error;
     }
+
     this.recorder.event(
       cronJob,
       "Normal",

@@ -29,6 +29,7 @@ export function startCronJobController(
       const { name, namespace } = splitKey(key);
       const cached = cronJobs.lister.get(name, namespace);
       if (!cached) return undefined;
+
       let cronJob = mutationCache.latest(cached);
       const children = sources.jobsOf(cronJob);
       const { status, events } = reviewJobs(
@@ -38,12 +39,15 @@ export function startCronJobController(
       );
       cronJob = await actions.write(cronJob, status);
       record(recorder, cronJob, events);
+
       if (cronJob.metadata.deletionTimestamp) return undefined;
       await actions.cleanUp(cronJob, planCleanup(cronJob, children));
       if (cronJob.spec.suspend) return undefined;
+
       const parsed = parseSchedule(cronJob);
       record(recorder, cronJob, parsed.events);
       if (!parsed.schedule) return undefined;
+
       const plan = planStart(
         cronJob,
         status,
@@ -60,6 +64,7 @@ export function startCronJobController(
           plan.replace,
         );
       }
+
       return plan.nextMs === undefined
         ? undefined
         : { requeueAfterMs: plan.nextMs + NEXT_SCHEDULE_DELTA_MS - clock.now() };

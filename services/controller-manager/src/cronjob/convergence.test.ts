@@ -18,6 +18,7 @@ const MINUTE_MS = 60_000;
 function setUp(random: Random) {
   const c = startControllers([startCronJobController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
+
   const concurrencyPolicy = pick("Allow", "Forbid", "Replace");
   const limits = { successfulJobsHistoryLimit: pick(0, 1, 3), failedJobsHistoryLimit: pick(0, 1) };
   const jobTemplate = {
@@ -27,17 +28,20 @@ function setUp(random: Random) {
   };
   const spec = { schedule: "* * * * *", concurrencyPolicy, ...limits, jobTemplate };
   c.api.seed(CronJobs, { metadata: { name: "tick", namespace: "default" }, spec } as CronJob);
+
   const created: string[] = [];
   c.api.react("create", "jobs", ({ name }) => void created.push(name!));
   const tick = () => c.api.all(CronJobs)[0]!;
   const running = () =>
     c.api.all(Jobs).filter((job) => !job.status?.conditions && !job.metadata.deletionTimestamp);
   const rejections: (() => void)[] = [];
+
   const condition = async (type: "Complete" | "Failed") => {
     const [job] = running();
     if (job)
       await c.api.updateStatus(Jobs, { ...job, status: finishedStatus(type, c.clock.now()) });
   };
+
   const steps: Record<string, () => unknown> = {
     complete: () => condition("Complete"),
     fail: () => condition("Failed"),
@@ -66,6 +70,7 @@ function setUp(random: Random) {
     dropWatches: () => c.api.disconnectWatches(),
     wait: () => c.run(pick(1, 3) * MINUTE_MS),
   };
+
   const suspend = async (value: boolean) => {
     await c.api.update(CronJobs, {
       ...tick(),
@@ -73,6 +78,7 @@ function setUp(random: Random) {
       spec: { ...tick().spec!, suspend: value },
     });
   };
+
   const step = async () => {
     await Promise.resolve(steps[pick(...Object.keys(steps))]!()).catch((error) => {
       if (!isApiError(error)) throw error;
@@ -80,6 +86,7 @@ function setUp(random: Random) {
     await c.run(pick(1_000, 20_000));
   };
   const stopFaults = () => rejections.forEach((stop) => void stop());
+
   return {
     ...c,
     concurrencyPolicy,
@@ -102,14 +109,17 @@ for (let seed = 1; seed <= 8; seed++) {
       if (w.concurrencyPolicy !== "Allow")
         assert.ok(w.running().length <= 1, `${w.running().length} jobs at once`);
     }
+
     w.stopFaults();
     await w.suspend(false);
     await w.run(2 * MINUTE_MS);
+
     const before = w.created.length;
     for (let i = 0; i < 5; i++) {
       while (w.running().length > 0) await w.end("Complete");
       await w.run(MINUTE_MS);
     }
+
     assert.ok(w.created.length - before >= 5);
     assert.deepEqual(
       w

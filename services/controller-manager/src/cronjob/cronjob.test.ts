@@ -23,21 +23,26 @@ async function setUp(spec: object) {
     metadata: { name: "tick", namespace: "default" },
     spec: { ...defaults, ...spec },
   } as CronJob;
+
   // A stored CronJob may have a time zone that the server no longer knows and wouldn't accept any
   // more.
   c.api.seed(CronJobs, cronJob);
   await c.run(1_000);
+
   const tick = () => c.api.all(CronJobs)[0]!;
   const running = () => c.api.all(Jobs).filter((job) => !job.status?.conditions);
+
   const finish = async (job: Job, type: "Complete" | "Failed" = "Complete") => {
     await c.api.updateStatus(Jobs, { ...job, status: finishedStatus(type, c.clock.now()) });
     await c.run(1_000);
   };
+
   const reasons = () => c.api.all(Events).map(({ reason }) => reason);
   const edit = async (change: object) => {
     await c.api.update(CronJobs, { ...tick(), spec: { ...tick().spec!, ...change } });
     await c.run(1_000);
   };
+
   return { ...c, tick, running, finish, reasons, edit };
 }
 
@@ -49,6 +54,7 @@ test("each minute gets one job, named after the minute, and the oldest jobs are 
     assert.equal(w.running().length, 1);
     await w.finish(w.running()[0]!);
   }
+
   const [job] = w.api.all(Jobs);
   const dueMs = Date.parse(
     job!.metadata.annotations!["batch.kubernetes.io/cronjob-scheduled-timestamp"]!,
@@ -56,6 +62,7 @@ test("each minute gets one job, named after the minute, and the oldest jobs are 
   assert.equal(dueMs % MINUTE_MS, 0);
   assert.equal(job!.metadata.name, `tick-${dueMs / MINUTE_MS}`);
   assert.deepEqual(job!.metadata.labels, { app: "tick" });
+
   assert.equal(w.api.all(Jobs).length, 2);
   assert.ok(w.tick().status!.lastSuccessfulTime && w.tick().status!.lastScheduleTime);
   assert.equal(w.tick().status!.active, undefined);

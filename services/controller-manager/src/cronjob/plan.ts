@@ -24,6 +24,7 @@ export function reviewJobs(
   const events: PendingEvent[] = [];
   const before = cronJob.status ?? {};
   const listed = new Set((before.active ?? []).map(({ uid }) => uid));
+
   const finished = new Map<string | undefined, "Complete" | "Failed">();
   for (const job of jobs) {
     const { name, uid } = job.metadata;
@@ -43,6 +44,7 @@ export function reviewJobs(
       });
     }
   }
+
   const active = (before.active ?? []).filter(({ uid, name }) => {
     if (missing.has(uid))
       events.push({
@@ -52,6 +54,7 @@ export function reviewJobs(
       });
     return !missing.has(uid) && !finished.has(uid);
   });
+
   const successes = jobs
     .filter((job) => finished.get(job.metadata.uid) === "Complete")
     .map(({ status }) => status?.completionTime);
@@ -59,6 +62,7 @@ export function reviewJobs(
     .filter((time) => time !== undefined)
     .sort()
     .at(-1);
+
   const { active: _, ...rest } = before;
   return {
     events,
@@ -91,6 +95,7 @@ export function planStart(
   nowMs: number,
 ): StartPlan {
   const { startingDeadlineSeconds: deadlineSeconds, concurrencyPolicy } = cronJob.spec;
+
   const lastMs = Math.max(
     sinceMs,
     Date.parse(status.lastScheduleTime ?? cronJob.metadata.creationTimestamp),
@@ -100,6 +105,7 @@ export function planStart(
       ? lastMs
       : Math.max(lastMs, nowMs - Number(deadlineSeconds) * 1000);
   const { dueMs, tooMany } = schedule.latest(earliestMs, nowMs);
+
   const nextMs = schedule.nextMs(dueMs ?? lastMs);
   const later = nextMs === undefined || nextMs > nowMs ? nextMs : schedule.nextMs(nowMs);
   const plan = {
@@ -108,6 +114,7 @@ export function planStart(
     ...(later === undefined ? {} : { nextMs: later }),
   };
   if (dueMs === undefined) return plan;
+
   const warn = (reason: string, message: string) =>
     plan.events.push({ type: "Warning", reason, message });
   if (tooMany)
@@ -115,6 +122,7 @@ export function planStart(
       "TooManyMissedTimes",
       "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew",
     );
+
   const name = jobName(cronJob, dueMs);
   const isCreated = (status.active ?? []).some((each) => each.name === name);
   const isRunning = (status.active ?? []).length > 0;
@@ -125,6 +133,7 @@ export function planStart(
     plan.events.push({ type: "Normal", reason: "JobAlreadyActive", message });
     return plan;
   }
+
   return { ...plan, dueMs, replace: isRunning && concurrencyPolicy === "Replace" };
 }
 

@@ -46,6 +46,7 @@ export function startDaemonSetController(
         podControl.forget(key);
         return undefined;
       }
+
       const isCurrent = podControl.isCurrent(key);
       const owned = await claim(
         context,
@@ -55,6 +56,7 @@ export function startDaemonSetController(
         Pods,
         ownedOrOrphaned(pods.lister, set.metadata),
       );
+
       const { hash, alike } = await history.sync(set, owned);
       const plan = planDaemonSet({
         set,
@@ -64,10 +66,12 @@ export function startDaemonSetController(
         pods: owned,
         nowMs: clock.now(),
       });
+
       const { error, waitMs } = isCurrent ? await syncNodes(key, set, hash, plan) : {};
       if (!semanticEqual(plan.status, set.status))
         await client.updateStatus(DaemonSets, { ...set, status: plan.status });
       if (error) throw error;
+
       const availableMs = nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now());
       const next = Math.min(
         waitMs ?? Number.POSITIVE_INFINITY,

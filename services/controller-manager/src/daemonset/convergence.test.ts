@@ -27,6 +27,7 @@ import { targetNode } from "./template.ts";
 function setUp(random: Random) {
   const c = startControllers([startDaemonSetController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
+
   const labels = { app: "d" };
   const rollingUpdate = pick(
     { maxUnavailable: 1 },
@@ -44,6 +45,7 @@ function setUp(random: Random) {
     metadata: { name: "d", namespace: "default" },
     spec: spec("good-0"),
   } as DaemonSet);
+
   const change = (image: string) => {
     const [set] = c.api.all(DaemonSets);
     const metadata = { ...set!.metadata, resourceVersion: undefined };
@@ -54,6 +56,7 @@ function setUp(random: Random) {
   const any = () => pick(...c.api.all(Pods));
   const taint = (name: string, taints: object[]) =>
     c.api.patch(Nodes, name, { type: "merge", body: { spec: { taints } } });
+
   const steps: Record<string, () => unknown> = {
     image: () => change(`${pick("good", "good", "bad")}-${randomInt(random, 4)}`),
     serve: () => serve(c.api, c.clock, works, nodeOf),
@@ -84,6 +87,7 @@ function setUp(random: Random) {
     },
     wait: () => c.run(pick(100, 5_000)),
   };
+
   const step = async () => {
     // The rejected calls are meant for the controllers, but the simulated users and kubelets get
     // them, too.
@@ -92,6 +96,7 @@ function setUp(random: Random) {
     });
     await c.run(500);
   };
+
   const perNode = () =>
     Map.groupBy(
       c.api.all(Pods).filter((pod) => !isPodTerminating(pod)),
@@ -117,12 +122,14 @@ for (let seed = 1; seed <= 12; seed++) {
       for (const [node, pods] of w.perNode())
         assert.ok(pods.length <= w.maxPods, `${pods.length} pods on ${node}`);
     }
+
     for (let i = 0; i < 5; i++) await w.taint("n1", []).catch(() => {});
     for (let i = 0; i < 5; i++) await w.change("good-final").catch(() => {});
     for (let i = 0; i < 40; i++) {
       await w.serve().catch(() => {});
       await w.run(5_000);
     }
+
     const nodes = w.api.all(Nodes).map((node) => node.metadata.name!);
     const [set] = w.api.all(DaemonSets);
     const { desiredNumberScheduled, updatedNumberScheduled, numberAvailable } = set!.status!;
@@ -130,6 +137,7 @@ for (let seed = 1; seed <= 12; seed++) {
       [desiredNumberScheduled, updatedNumberScheduled, numberAvailable],
       Array(3).fill(nodes.length),
     );
+
     const found = [...w.perNode()].map(([node, pods]) => [
       node,
       ...pods.map((pod) => pod.spec!.containers[0]!.image),

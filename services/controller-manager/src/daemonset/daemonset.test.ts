@@ -71,9 +71,11 @@ test("each matching node gets one pod: selector, taints, new and removed nodes",
   );
   const spec = set("a").spec!;
   spec.template.spec!.nodeSelector = { disk: "ssd" };
+
   await c.api.create(DaemonSets, { ...set("a"), spec });
   await c.run();
   assert.equal(c.placement(), "n1:a n4:a");
+
   await c.ready();
   const status = c.api.all(DaemonSets)[0]!.status!;
   assert.deepEqual(
@@ -85,9 +87,11 @@ test("each matching node gets one pod: selector, taints, new and removed nodes",
     ],
     [2, 2, 2, 2],
   );
+
   await c.api.create(Nodes, node("n5"));
   await c.run();
   assert.equal(c.placement(), "n1:a n4:a n5:a");
+
   await c.api.patch(Nodes, "n1", {
     type: "merge",
     body: { spec: { taints: [{ key: "x", effect: "NoExecute" }] } },
@@ -126,6 +130,7 @@ test("with maxSurge the new pod is created first, and with OnDelete nothing is r
   await c.run();
   await c.ready();
   await c.run(2_000);
+
   await c.change((s) => ({ ...s, spec: set("b", { updateStrategy }).spec }));
   assert.equal(c.placement(), "n1:a n1:b");
   const { numberReady, updatedNumberScheduled = 0 } = c.api.all(DaemonSets)[0]!.status!;
@@ -134,11 +139,14 @@ test("with maxSurge the new pod is created first, and with OnDelete nothing is r
     [1, 0],
     "the old pod counts as long as it is there",
   );
+
   await c.ready();
   assert.equal(c.placement(), "n1:b");
+
   await c.change((s) => ({ ...s, spec: set("c", { updateStrategy: { type: "OnDelete" } }).spec }));
   await c.ready();
   assert.equal(c.placement(), "n1:b");
+
   await c.api.delete(Pods, c.api.all(Pods)[0]!.metadata.name!, { namespace: "default" });
   await c.run();
   assert.equal(c.placement(), "n1:c");
@@ -181,6 +189,7 @@ test("a template that is used again becomes the newest revision, and pods of ano
     labels: { ...labels, ...hash },
     ownerReferences: [owner],
   };
+
   c.api.seed<any>(ControllerRevisions, {
     metadata: { ...metadata, name: "d-5f6d7c8b9" },
     data: { spec: { template: { $patch: "replace", ...template } } },
@@ -190,12 +199,14 @@ test("a template that is used again becomes the newest revision, and pods of ano
     metadata: { ...metadata, name: "d-x" },
     spec: { ...template.spec, nodeName: "n1" },
   });
+
   await c.run();
   await c.ready();
   assert.deepEqual(
     c.api.all(Pods).map((p) => p.metadata.name),
     ["d-x"],
   );
+
   await c.change((s) => ({ ...s, spec: set("b").spec }));
   await c.change((s) => ({ ...s, spec: set("a").spec }));
   const revisions = c.api

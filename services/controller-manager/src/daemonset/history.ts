@@ -38,17 +38,21 @@ export function planHistory(
   pods: Pod[],
 ): HistoryPlan {
   const { template } = set.spec;
+
   const ordered = [...revisions].sort(byRevision);
   const current = ordered.findLast((r) => holdsTemplate(r, template));
   const old = ordered.filter((r) => r !== current);
   const next = nextRevision(old);
+
   const running = new Set(pods.map(getHashLabel));
   const surplus = old.length - (set.spec?.revisionHistoryLimit ?? LIMIT);
   const unused = old.filter((r) => !running.has(getHashLabel(r)));
+
   // The hash is read from the revision, not computed, since another controller may have created the
   // revision.
   const hash = (current && getHashLabel(current)) ?? computeHash(set);
   const plan = { hash, delete: surplus > 0 ? unused.slice(0, surplus) : [] };
+
   if (!current) {
     return {
       ...plan,

@@ -62,9 +62,11 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
     (pod) => !(pod.metadata.deletionTimestamp && isPodTerminal(pod)),
   );
   const onNode = Map.groupBy(existing.sort(byRank), (pod) => targetNode(pod) ?? "");
+
   const plan: Omit<DaemonSetPlan, "status"> = { create: [], delete: [], succeeded: [], failed: [] };
   const nodePods: NodePods[] = [];
   let misscheduled = 0;
+
   for (const node of nodes) {
     const name = node.metadata.name;
     const pods = onNode.get(name) ?? [];
@@ -80,6 +82,7 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
       plan,
     );
   }
+
   // Delete pods that were never scheduled and whose node is gone, because nothing else would delete
   // them.
   const known = new Set<string | undefined>(nodes.map((n) => n.metadata.name));
@@ -88,9 +91,11 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
       (p) => !p.spec?.nodeName && !p.metadata.deletionTimestamp && !known.has(targetNode(p)),
     ),
   );
+
   if (plan.create.length + plan.delete.length === 0) rollingUpdate(view, nodePods, plan);
   if (set.metadata.deletionTimestamp !== undefined)
     Object.assign(plan, { create: [], delete: [], succeeded: [], failed: [] });
+
   const expected = nodePods.filter(({ shouldRun }) => shouldRun);
   return { ...plan, status: statusOf(view, expected, misscheduled) };
 }
@@ -132,6 +137,7 @@ function rollingUpdate(
 ): void {
   const { set, nowMs } = view;
   if (!isRolling(set)) return;
+
   const available = (pod: Pod) => isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, nowMs);
   const expected = nodePods.filter(({ shouldRun }) => shouldRun);
   const split = nodePods.map(({ pods, ...rest }): UpdatePair => {
@@ -143,6 +149,7 @@ function rollingUpdate(
       stale: alive.find((p) => !isCurrent(p, view) && !isPodTerminal(p)),
     };
   });
+
   if (isSurging(set)) {
     surge(
       split,
@@ -153,6 +160,7 @@ function rollingUpdate(
     plan.delete.push(...withoutReplacement(split, available, expected.length));
     return;
   }
+
   const max = Math.max(
     1,
     scaledValue((rolling(set)?.maxUnavailable ?? 1) as string, expected.length, "up"),
@@ -169,6 +177,7 @@ function rollingUpdate(
       }
     } else if (!fresh || !available(fresh)) unavailable++;
   }
+
   plan.delete.push(...candidates.slice(0, Math.max(0, max - unavailable)));
 }
 

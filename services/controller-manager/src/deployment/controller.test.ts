@@ -30,6 +30,7 @@ function deployment(image: string, replicas: number, overrides: object = {}): De
 
 function cluster() {
   const c = startControllers([startDeploymentController, startReplicaSetController]);
+
   const setReady = async (ready: (pod: Pod) => boolean) => {
     for (const pod of c.api.all(Pods).filter((p) => !p.metadata.deletionTimestamp)) {
       const conditions = [
@@ -43,6 +44,7 @@ function cluster() {
     }
     await c.run();
   };
+
   const sizes = () =>
     c.api
       .all(ReplicaSets)
@@ -50,6 +52,7 @@ function cluster() {
       .sort()
       .join(" ");
   const web = () => c.api.all(Deployments)[0]!;
+
   const setImage = async (image: string) => {
     await c.api.update(Deployments, {
       ...web(),
@@ -57,12 +60,14 @@ function cluster() {
     });
     await c.run();
   };
+
   const condition = (type: string) => web().status?.conditions?.find((x) => x.type === type);
   const messages = () =>
     c.api
       .all(Events)
       .filter((e) => e.reason === "ScalingReplicaSet")
       .map((e) => e.message!.replace(/web-\w+/, "web"));
+
   return { ...c, setReady, sizes, web, setImage, condition, messages };
 }
 
@@ -92,6 +97,7 @@ test("terminating pods are counted separately from the replicas", async () => {
   const c = cluster();
   await c.api.create(Deployments, deployment("a", 2));
   await c.run();
+
   const counts = () =>
     [c.api.all(ReplicaSets)[0]!.status!, c.web().status!].map((s) => [
       s.replicas ?? 0,
@@ -101,6 +107,7 @@ test("terminating pods are counted separately from the replicas", async () => {
     [2, 0],
     [2, 0],
   ]);
+
   await c.setReady(() => true);
   const [pod] = c.api.all(Pods);
   await c.api.patch(
@@ -213,6 +220,7 @@ test("Recreate deletes all old pods before it creates the first new one", async 
       { namespace: "default" },
     );
   await c.setReady(() => true);
+
   await c.api.update(Deployments, {
     ...c.web(),
     spec: deployment("b", 2, { strategy: { type: "Recreate" } }).spec,
@@ -220,6 +228,7 @@ test("Recreate deletes all old pods before it creates the first new one", async 
   await c.run();
   assert.equal(c.sizes(), "a:0");
   assert.equal(c.api.all(Pods).length, 2, "still terminating");
+
   for (const pod of c.api.all(Pods))
     await c.api.delete(Pods, pod.metadata.name!, { namespace: "default", gracePeriodSeconds: 0 });
   await c.run();

@@ -36,6 +36,7 @@ export function startDeploymentController(
       const { name, namespace } = splitKey(key);
       const deployment = deployments.lister.get(name, namespace);
       if (!deployment) return;
+
       if (selectsEverything(deployment)) {
         recorder.event(
           deployment,
@@ -45,6 +46,7 @@ export function startDeploymentController(
         );
         return;
       }
+
       const candidates = ownedOrOrphaned(sets.lister, deployment.metadata);
       const owned = await claim(
         context,
@@ -54,6 +56,7 @@ export function startDeploymentController(
         ReplicaSets,
         candidates,
       );
+
       const plan = planDeployment({
         deployment,
         sets: owned,
@@ -61,6 +64,7 @@ export function startDeploymentController(
         nowMs: clock.now(),
       });
       await executePlan({ client, clock, recorder }, deployment, plan);
+
       return plan.requeueAfterMs === undefined
         ? undefined
         : { requeueAfterMs: plan.requeueAfterMs };

@@ -114,11 +114,13 @@ for (let seed = 1; seed <= 12; seed++) {
       // largest surge, which doubles it.
       assert.ok(w.alive().length <= Math.max(7, w.bound()) * 2, `${w.alive().length} pods`);
     }
+
     await w.change("good-final", 6);
     for (let i = 0; i < 30; i++) {
       await w.markReady().catch(() => {});
       await w.run(2_000);
     }
+
     const { status } = w.web();
     assert.deepEqual(
       [

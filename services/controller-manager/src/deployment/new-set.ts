@@ -43,6 +43,7 @@ function buildSet(rollout: Rollout, revision: bigint): ReplicaSet {
   const hash = templateHash(deployment.spec.template, deployment.status?.collisionCount ?? 0);
   const template = withHash(deployment, hash);
   const selector = { ...deployment.spec.selector };
+
   return {
     apiVersion: getApiVersion(ReplicaSets),
     kind: ReplicaSets.kind,

@@ -35,11 +35,13 @@ export function calculateStatus(rollout: Rollout, conditions: Conditions): Deplo
         reason: "MinimumReplicasUnavailable",
         message: "Deployment does not have minimum availability.",
       };
+
   const next = withCondition(
     conditions,
     { type: "Available", lastUpdateTime: rfc3339(nowMs), ...availability },
     nowMs,
   );
+
   const counts = omitEmpty({
     observedGeneration: deployment.metadata.generation,
     replicas: sum(allSets, (s) => s.status?.replicas ?? 0),
@@ -82,9 +84,11 @@ export function syncRolloutStatus(rollout: Rollout, status: DeploymentStatus): D
   const wasComplete =
     (status.replicas ?? 0) === (status.updatedReplicas ?? 0) &&
     current?.reason === NEW_SET_AVAILABLE;
+
   const subject = rollout.newSet
     ? `ReplicaSet "${rollout.newSet.metadata.name}"`
     : `Deployment "${deployment.metadata.name}"`;
+
   const set = (value: "True" | "False", reason: string, what: string) => {
     const time = rfc3339(nowMs);
     const condition = {
@@ -96,6 +100,7 @@ export function syncRolloutStatus(rollout: Rollout, status: DeploymentStatus): D
     };
     conditions = withCondition(conditions, condition, nowMs);
   };
+
   if (!hasDeadline(deployment)) conditions = withoutCondition(conditions, "Progressing");
   else if (!wasComplete) {
     if (isComplete(rollout, status)) set("True", NEW_SET_AVAILABLE, "has successfully progressed");
@@ -111,6 +116,7 @@ export function syncRolloutStatus(rollout: Rollout, status: DeploymentStatus): D
         );
     } else if (isTimedOut(rollout, status)) set("False", TIMED_OUT, "has timed out progressing");
   }
+
   return {
     ...status,
     conditions: withReplicaFailure(rollout, conditions) as DeploymentStatus["conditions"],

@@ -133,6 +133,7 @@ async function converges(random: Random): Promise<void> {
     ]),
   );
   const c = cluster(tolerations);
+
   const everTainted = new Set<string>();
   let tainted = new Set<string>();
   for (let step = 0; step < 6; step++) {
@@ -143,6 +144,7 @@ async function converges(random: Random): Promise<void> {
     await c.run(pick(10, 1_000, 10_000));
   }
   await c.run(400_000);
+
   const left = c.remaining().split(" ");
   for (const name of NAMES) {
     const forever = tolerations[name]!.some((one) => !("tolerationSeconds" in one));

@@ -23,6 +23,7 @@ const SIZE = 5;
 function setUp(random: Random) {
   const c = startControllers([startDisruptionController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
+
   const spec = pick<object>(
     { minAvailable: 3 },
     { minAvailable: "60%" },
@@ -37,6 +38,7 @@ function setUp(random: Random) {
     metadata: { name: "db", namespace: "default" },
     spec: { selector: { matchLabels: labels }, ...spec },
   } as any);
+
   const ownerReferences = [
     { apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid: "db", controller: true },
   ];
@@ -49,8 +51,10 @@ function setUp(random: Random) {
     } as any);
   };
   for (let i = 0; i < SIZE; i++) create(i);
+
   const ready = () =>
     c.api.all(Pods).filter((pod) => isPodReady(pod) && !pod.metadata.deletionTimestamp);
+
   /**
    * Evicts a pod like the API server (pods/eviction). The pod is deleted at once, or not at all if
    * the simulated caller crashes.
@@ -63,6 +67,7 @@ function setUp(random: Random) {
       observedGeneration = 0,
     } = budget.status ?? {};
     if (disruptionsAllowed <= 0 || observedGeneration < budget.metadata.generation!) return;
+
     const status = {
       ...budget.status!,
       disruptionsAllowed: disruptionsAllowed - 1,
@@ -72,6 +77,7 @@ function setUp(random: Random) {
     if (pick(true, true, false))
       await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
   };
+
   const steps = [
     async () => {
       for (const pod of ready()) await evict(pod);
@@ -83,6 +89,7 @@ function setUp(random: Random) {
     () => c.api.disconnectWatches(),
     () => c.run(pick(100, 130_000)),
   ];
+
   return { ...c, ready, create, step: () => pick(...steps)() };
 }
 

@@ -57,6 +57,7 @@ async function setUp(
     metadata: meta("db"),
     spec: { replicas, selector: { matchLabels: labels } },
   } as any);
+
   for (let i = 0; i < replicas; i++) {
     const status = {
       phase: "Running",
@@ -69,6 +70,7 @@ async function setUp(
     spec: { selector: { matchLabels: labels }, ...spec },
   } as any);
   await c.run(500);
+
   const budget = () => c.api.all(PodDisruptionBudgets)[0]!;
   const counts = () => {
     const { expectedPods, desiredHealthy, currentHealthy, disruptionsAllowed } = budget().status!;

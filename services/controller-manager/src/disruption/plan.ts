@@ -49,6 +49,7 @@ export function planBudget(
       ? 0
       : pods.length;
   const desiredHealthy = desired(budget, expectedPods);
+
   const { disruptedPods = {}, conditions } = budget.status ?? {};
   const active = pods.filter((pod) => !isPodTerminating(pod));
   const leftMs = (pod: Stored<Pod>) =>
@@ -56,6 +57,7 @@ export function planBudget(
   const awaited = active.filter((pod) => leftMs(pod) > 0);
   const notDeleted = active.filter((pod) => leftMs(pod) <= 0);
   const currentHealthy = active.filter((pod) => isPodReady(pod) && !awaited.includes(pod)).length;
+
   // A budget without matching pods must not allow the eviction of the first pods that appear.
   const disruptionsAllowed = expectedPods > 0 ? Math.max(0, currentHealthy - desiredHealthy) : 0;
   const status = {
@@ -73,6 +75,7 @@ export function planBudget(
       : {}),
     ...(conditions ? { conditions } : {}),
   } as BudgetStatus;
+
   return {
     status: withDisruptionAllowed(status, nowMs),
     notDeleted,

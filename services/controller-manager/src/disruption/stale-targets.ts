@@ -19,6 +19,7 @@ const STALE_MS = 120_000;
  */
 export function startStaleTargets(context: Needs<"client">, pods: Informer<Pod>): void {
   const { client, clock } = context;
+
   const controller = startReconciler(context, [pods], {
     name: "stale_pod_disruption",
     reconcile: async (key) => {
@@ -26,8 +27,10 @@ export function startStaleTargets(context: Needs<"client">, pods: Informer<Pod>)
       const pod = pods.lister.get(name, namespace);
       const sinceMs = pod && targetSinceMs(pod);
       if (sinceMs === undefined) return undefined;
+
       const leftMs = sinceMs + STALE_MS - clock.now();
       if (leftMs > 0) return { requeueAfterMs: leftMs };
+
       assert(pod?.status?.conditions, "a pod with a DisruptionTarget condition has a status");
       const observedGeneration = pod.metadata.generation;
       const conditions = pod.status.conditions.map((each) =>
@@ -45,6 +48,7 @@ export function startStaleTargets(context: Needs<"client">, pods: Informer<Pod>)
       return undefined;
     },
   });
+
   controller.watch(pods, (pod) => (targetSinceMs(pod) === undefined ? undefined : selfKey(pod)));
 }
 

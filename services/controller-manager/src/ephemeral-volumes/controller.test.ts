@@ -20,6 +20,7 @@ test("each ephemeral volume gets a claim owned by its pod, and an event reports 
   c.api.seed(PersistentVolumeClaims, { metadata: { name: "p-b", namespace }, spec });
   const [{ metadata }] = c.api.seed(Pods, pod) as [Pod];
   await c.run();
+
   const claims = () =>
     c.api
       .all(PersistentVolumeClaims)
@@ -32,6 +33,7 @@ test("each ephemeral volume gets a claim owned by its pod, and an event reports 
   const why =
     "ephemeral volume b: PVC default/p-b was not created for pod default/p (pod is not owner)";
   assert.deepEqual([event?.reason, event?.message], ["FailedBinding", why]);
+
   await c.api.delete(PersistentVolumeClaims, "p-b", { namespace });
   await c.run(60_000);
   assert.deepEqual(

@@ -21,12 +21,14 @@ export function startEphemeralVolumeController(
   const pods = informers.informer(Pods);
   const claims = informers.informer(PersistentVolumeClaims);
   const recorder = context.recorder("ephemeral_volume");
+
   const controller = startReconciler(context, [pods, claims], {
     name: "ephemeral_volume",
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const pod = pods.lister.get(name, namespace);
       if (!pod || pod.metadata.deletionTimestamp || isPodTerminal(pod)) return;
+
       const find = (claim: string) => claims.lister.get(claim, namespace);
       for (const volume of pod.spec?.volumes ?? []) {
         try {
@@ -48,6 +50,7 @@ export function startEphemeralVolumeController(
       }
     },
   });
+
   controller.watch(pods, (pod) =>
     pod.spec?.volumes?.some(({ ephemeral }) => ephemeral) ? selfKey(pod) : undefined,
   );

@@ -23,6 +23,7 @@ export async function executeAction(
   action: Exclude<CollectorAction, { kind: "collect" }>,
 ): Promise<void> {
   const { type, name, namespace, uid } = item;
+
   switch (action.kind) {
     case "none":
       return;

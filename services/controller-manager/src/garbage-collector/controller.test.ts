@@ -28,6 +28,7 @@ async function tree(start = startGarbageCollector) {
     [ReplicaSets, workload],
     [Pods, podSpec],
   ]);
+
   const seed = (type: ResourceType<any>, name: string, ownerReferences: object[] = []) => {
     const spec = specs.get(type);
     return c.api.seed<any>(type, {
@@ -35,6 +36,7 @@ async function tree(start = startGarbageCollector) {
       ...(spec ? { spec } : {}),
     })[0]!;
   };
+
   const deployment = seed(Deployments, "d");
   const set = seed(ReplicaSets, "rs", [controllerRef(Deployments, deployment)]);
   const pod = seed(Pods, "p", [controllerRef(ReplicaSets, set)]);
@@ -43,10 +45,12 @@ async function tree(start = startGarbageCollector) {
     { ...controllerRef(Deployments, deployment), controller: false },
   ]);
   await c.run();
+
   const left = () =>
     [Deployments, ReplicaSets, Pods, ConfigMaps]
       .flatMap((t) => c.api.all<any>(t).map((o: KubeObject) => o.metadata.name))
       .join(" ");
+
   const remove = async (
     type: ResourceType<any>,
     name: string,
@@ -55,6 +59,7 @@ async function tree(start = startGarbageCollector) {
     await c.api.delete(type, name, { namespace: "default", propagationPolicy });
     await c.run();
   };
+
   return { ...c, left, remove, set, pod, shared };
 }
 
@@ -160,6 +165,7 @@ test("custom resources can own objects and be owned as long as their definition 
   };
   c.api.seed<any>(CustomResourceDefinitions, widgetDefinition);
   await c.run();
+
   const owner = c.api.seed<any>(Widgets, { metadata: { name: "owner", namespace: "default" } })[0]!;
   const refs = [controllerRef(Widgets, owner)];
   c.api.seed<any>(Widgets, {
@@ -170,6 +176,7 @@ test("custom resources can own objects and be owned as long as their definition 
   });
   await c.run();
   assert.equal(c.left(), "d rs p shared below");
+
   await c.remove(Widgets, "owner", "Background");
   assert.equal(c.left(), "d rs p shared");
   assert.deepEqual(c.api.all<any>(Widgets), []);
@@ -215,6 +222,7 @@ test("objects of extension servers can own objects and be owned, even while thei
     },
     status: available("True"),
   });
+
   const seed = (type: ResourceType<any>, name: string, ...owners: KubeObject[]) => {
     const ownerReferences = owners.map((owner) => controllerRef(Flunders, owner));
     return c.api.seed<any>(type, { metadata: { name, namespace: "default", ownerReferences } })[0]!;
@@ -225,15 +233,18 @@ test("objects of extension servers can own objects and be owned, even while thei
   seed(ConfigMaps, "below", owner);
   seed(ConfigMaps, "beside", kept);
   await c.run();
+
   await c.remove(Flunders, "owner", "Background");
   assert.equal(c.left(), "d rs p shared beside");
   assert.deepEqual(
     c.api.all(Flunders).map(({ metadata }) => metadata.name),
     ["kept"],
   );
+
   await c.api.updateStatus<any>(APIServices, { ...service, status: available("False") });
   await c.run(60_000);
   assert.equal(c.left(), "d rs p shared beside");
+
   await c.api.updateStatus<any>(APIServices, {
     ...service,
     metadata: { name: service.metadata.name },
@@ -275,6 +286,7 @@ for (const [size, policy] of [
       },
     });
     await c.run();
+
     await c.remove(ConfigMaps, "circle0", policy);
     await c.run(2_000);
     assert.equal(c.left(), "d rs p shared");

@@ -44,6 +44,7 @@ export function planItem(
       ? { kind: "orphanDependents", dependents }
       : { kind: "removeFinalizer", finalizer: ORPHAN };
   }
+
   if (waitsForDependents(item)) {
     const blocking = dependents.filter((d) => isBlockedBy(d, item));
     if (blocking.length === 0) return { kind: "removeFinalizer", finalizer: FOREGROUND };
@@ -53,6 +54,7 @@ export function planItem(
     return { kind: "collect", dependents: dependents.filter((d) => !waitsForDependents(d)) };
   }
   if (item.deleting || owners.length === 0) return { kind: "none" };
+
   const of = (state: OwnerState) => owners.filter((o) => o.state === state).map((o) => o.ref.uid);
   const solid = of("solid");
   const absent = of("absent");
@@ -61,6 +63,7 @@ export function planItem(
     const uids = [...absent, ...waiting];
     return uids.length > 0 ? { kind: "removeOwners", uids } : { kind: "none" };
   }
+
   // The owner is being deleted in the foreground, so the whole tree below it must be deleted first.
   if (waiting.length > 0 && dependents.length > 0) return { kind: "delete", policy: "Foreground" };
   if (item.finalizers.includes(ORPHAN)) return { kind: "delete", policy: "Orphan" };

@@ -41,11 +41,13 @@ function setup(prepare: (api: FakeApiClient) => void = () => {}) {
     (context) => prepare(context.client as FakeApiClient),
     startGarbageCollector,
   ]);
+
   // The real server has no path to a namespaced object without its namespace.
   c.api.react("get", "*", ({ resource, namespace }) => {
     if (namespace === undefined && !["persistentvolumes", "nodes"].includes(resource))
       throw apiError("NotFound", "no such path");
   });
+
   const seed = (
     type: ResourceType<any>,
     name: string,
@@ -61,6 +63,7 @@ function setup(prepare: (api: FakeApiClient) => void = () => {}) {
     c.api
       .all(Events)
       .map(({ reason, message, involvedObject: { name } }) => `${name}: ${reason}: ${message}`);
+
   return { ...c, seed, left, warnings };
 }
 

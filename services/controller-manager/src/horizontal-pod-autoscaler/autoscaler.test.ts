@@ -28,6 +28,7 @@ async function setUp(spec: object, replicas = 2) {
   };
   const containers = [{ name: "a", image: "i", resources: { requests: { cpu: "100m" } } }];
   const web = () => c.api.all(Deployments)[0]!;
+
   /** Acts as the Deployment's controller and the kubelets. */
   const follow = async () => {
     const size = web().spec!.replicas!;
@@ -42,6 +43,7 @@ async function setUp(spec: object, replicas = 2) {
       await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
     await c.api.updateStatus(Deployments, { ...web(), status: { replicas: size } } as Deployment);
   };
+
   c.extensionServer.read = (path) => {
     const [where] = path.split("?");
     if (results.has(where!)) return results.get(where!);
@@ -59,6 +61,7 @@ async function setUp(spec: object, replicas = 2) {
       })),
     };
   };
+
   c.api.seed(Deployments, {
     metadata: { name: "web", namespace: "default" },
     spec: {
@@ -68,6 +71,7 @@ async function setUp(spec: object, replicas = 2) {
     },
   } as any);
   await follow();
+
   const metrics = [
     {
       type: "Resource",
@@ -80,12 +84,14 @@ async function setUp(spec: object, replicas = 2) {
     spec: { scaleTargetRef, minReplicas: 1, maxReplicas: 10, metrics, ...spec },
   };
   c.api.seed(HorizontalPodAutoscalers, autoscaler as HorizontalPodAutoscaler);
+
   const reconcile = async (times = 1) => {
     for (let i = 0; i < times; i++) {
       await c.run(15_000);
       await follow();
     }
   };
+
   const hpa = () => c.api.all(HorizontalPodAutoscalers)[0]!;
   const conditions = () =>
     (hpa().status?.conditions ?? []).map(
@@ -96,6 +102,7 @@ async function setUp(spec: object, replicas = 2) {
   const use = (next: string) => {
     cpu = next;
   };
+
   return { ...c, reconcile, hpa, conditions, events, size, use, responses: results };
 }
 
@@ -114,6 +121,7 @@ test("the target scales up with the load immediately, and scales down after five
       resource: { name: "cpu", current: { averageUtilization: 50, averageValue: "50m" } },
     },
   ]);
+
   w.use("100m");
   await w.reconcile();
   assert.equal(w.size(), 4);
@@ -124,10 +132,12 @@ test("the target scales up with the load immediately, and scales down after five
         "SuccessfulRescale: New size: 4; reason: cpu resource utilization (percentage of request) above target",
       ),
   );
+
   w.use("10m");
   await w.reconcile(15);
   assert.equal(w.size(), 4);
   assert.ok(w.conditions().includes("AbleToScale=True ScaleDownStabilized"));
+
   await w.reconcile(10);
   assert.equal(w.size(), 1);
   assert.ok(w.events().some((event) => event.endsWith("reason: All metrics below target")));
@@ -157,6 +167,7 @@ test("without metrics the replica count is unchanged, and a condition gives the 
   w.use("");
   await w.reconcile();
   assert.equal(w.size(), 2);
+
   const why =
     "failed to get cpu utilization: unable to get metrics for resource cpu: unable to fetch metrics from resource metrics API: the server could not find the requested resource";
   const condition = w.hpa().status!.conditions!.find(({ type }) => type === "ScalingActive");
@@ -200,6 +211,7 @@ test("each metric type has its own error message", async () => {
       "failed to get queue external metric value: failed to get external metric queue: ",
     ],
   ];
+
   for (const [metric, start] of kinds) {
     const w = await setUp({ metrics: [metric] });
     w.use("");
@@ -220,6 +232,7 @@ test("a container's metric is named as such, and memory is shown in binary units
     averageValue: "1Mi",
   });
   memory.stop.abort();
+
   const share = { type: "Utilization", averageUtilization: 10 };
   const cpu = await setUp({
     metrics: [
@@ -267,6 +280,7 @@ test("for pods, object and external metrics, the one that needs most replicas de
       external: { ...metric("queue"), target: { type: "AverageValue", averageValue: "30" } },
     },
   ];
+
   const w = await setUp({ metrics });
   const pods = ["web-0", "web-1"].map((name) => ({
     describedObject: { name },
@@ -285,6 +299,7 @@ test("for pods, object and external metrics, the one that needs most replicas de
       { value: "30", ...at },
     ],
   });
+
   await w.reconcile();
   assert.equal(w.size(), 3);
   const current = w.hpa().status!.currentMetrics!;
@@ -307,6 +322,7 @@ test("a single container's usage as an absolute amount, with its own tolerance",
     stabilizationWindowSeconds: 0,
     tolerance,
   });
+
   const tolerant = await setUp({
     metrics,
     behavior: { scaleUp: rules("0.3"), scaleDown: rules("0.3") },
@@ -317,6 +333,7 @@ test("a single container's usage as an absolute amount, with its own tolerance",
     averageValue: "50m",
   });
   tolerant.stop.abort();
+
   const eager = await setUp({
     metrics,
     behavior: { scaleUp: rules("0.05"), scaleDown: rules("0.05") },

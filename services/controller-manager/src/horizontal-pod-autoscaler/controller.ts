@@ -37,6 +37,7 @@ export function startAutoscalerController(
         sources.forget(key);
         return undefined;
       }
+
       const autoscaler = mutationCache.latest(cached);
       const nowMs = clock.now();
       const read = await sources.read(autoscaler, nowMs);
@@ -48,8 +49,10 @@ export function startAutoscalerController(
         nowMs,
       });
       if (plan.resize) plan = planResized(plan, plan.resize, await resize(plan.resize), nowMs);
+
       if (plan.history) histories.set(key, plan.history);
       record(recorder, autoscaler, plan.events);
+
       if (!semanticEqual(plan.status, autoscaler.status)) {
         mutationCache.mutation(
           await client.updateStatus(HorizontalPodAutoscalers, {

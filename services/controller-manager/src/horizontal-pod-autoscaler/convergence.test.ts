@@ -20,6 +20,7 @@ for (let seed = 1; seed <= 25; seed++) {
   test(`an autoscaler changes the size within its limits, seed ${seed}`, () => {
     const random = seededRandom(seed);
     const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
+
     const min = pick(1, 3);
     const max = pick(10, 40);
     const step = pick(1, 2, 5);
@@ -33,20 +34,24 @@ for (let seed = 1; seed <= 25; seed++) {
     const behavior = pick(true, false)
       ? ({ scaleUp: rules(0), scaleDown: rules(windowSeconds) } as NormalizationInput["behavior"])
       : undefined;
+
     let history: History = { proposals: [], added: [], removed: [] };
     let current = pick(min, max);
     const sizes = [current];
+
     const reconcile = (nowMs: number, proposed: number) => {
       const { replicas } = normalizeDesiredReplicas(
         { current, proposed, min, max, behavior, downWindowMs: 300_000, nowMs },
         history,
       );
       assert.ok(replicas >= min && replicas <= max, `${replicas} is not between ${min} and ${max}`);
+
       // Policies count from the size one minute ago, so returning to that size is always allowed.
       const start = sizes.at(-4) ?? sizes[0]!;
       const delta = replicas > current ? replicas - start : start - replicas;
       if (behavior && replicas !== current)
         assert.ok(delta <= step, `from ${start} to ${replicas} by ${step} a minute`);
+
       const window = history.proposals.filter(
         ({ atMs }) => atMs > nowMs - (behavior ? windowSeconds : 300) * 1000,
       );
@@ -55,6 +60,7 @@ for (let seed = 1; seed <= 25; seed++) {
           window.every((each) => replicas >= Math.min(each.replicas, max)),
           "shrunk too soon",
         );
+
       const change = replicas - current;
       history = {
         proposals: appendToHistory(history.proposals, proposed, nowMs),
@@ -64,6 +70,7 @@ for (let seed = 1; seed <= 25; seed++) {
       current = replicas;
       sizes.push(current);
     };
+
     let nowMs = 1_000_000;
     for (let i = 0; i < 200; i++, nowMs += SYNC_MS) reconcile(nowMs, randomInt(random, 50) + 1);
     for (let i = 0; i < 400; i++, nowMs += SYNC_MS) reconcile(nowMs, 6);

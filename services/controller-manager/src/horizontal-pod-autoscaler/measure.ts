@@ -88,6 +88,7 @@ export async function measure(
       const { message } = error as Error;
       throw new MetricError(reason, message, `${prefix}${message}`, { cause: error });
     });
+
   switch (metric.type) {
     case "Resource":
       return wrapError(
@@ -117,6 +118,7 @@ export async function measure(
         metricTarget?.averageValue === undefined
           ? ""
           : `failed to get ${metric.object?.metric.name} object metric: `;
+
       return wrapError(
         "FailedGetObjectMetric",
         `failed to get object metric value: ${more}`,
@@ -131,6 +133,7 @@ export async function measure(
           ? `external metric ${identifier.name}`
           : `${identifier.name} external metric`;
       const prefix = `failed to get ${identifier.name} external metric value: failed to get ${more}: `;
+
       return wrapError(
         "FailedGetExternalMetric",
         prefix,
@@ -153,12 +156,14 @@ async function resource(
   assert(spec, VALIDATED);
   const { name, target: metricTarget } = spec;
   const container = containerResource?.container;
+
   const shown = (milli: number) => quantity(milli, name === "memory" ? "BinarySI" : "DecimalSI");
   const { pods, readiness, nowMs, specReplicas, tolerance } = target;
   const status = (current: NonNullable<MetricStatus["resource"]>["current"]): MetricStatus =>
     container === undefined
       ? { type, resource: { name, current } }
       : { type, containerResource: { name, container, current } };
+
   try {
     const values = await source
       .resource(name, target.namespace, target.selector, container)
@@ -169,6 +174,7 @@ async function resource(
       });
     const groups = groupPods(pods, values, name, readiness, nowMs);
     const counted = new Map([...groups.counted].map(([pod, { value }]) => [pod, value]));
+
     if (metricTarget.averageValue !== undefined) {
       const desired = quantityMilliValue(metricTarget.averageValue);
       const replicas = proposeFromPods(
@@ -185,11 +191,13 @@ async function resource(
         status: status({ averageValue: shown(computeAverage(counted)) }),
       };
     }
+
     const { averageUtilization } = metricTarget;
     assert(
       averageUtilization !== undefined,
       "validation requires averageValue or averageUtilization",
     );
+
     const requests = getRequests(pods, name, container);
     const ratioOf = (some: ReadonlyMap<string, number>) =>
       computeUtilization(some, requests).percent / averageUtilization;
@@ -198,6 +206,7 @@ async function resource(
     const assumed = (pod: string) =>
       Math.trunc((requests.get(pod)! * Math.max(100, averageUtilization)) / 100);
     const replicas = proposeFromPods(specReplicas, pods, groups, tolerance, ratioOf, assumed);
+
     const { percent, average } = computeUtilization(counted, requests);
     const current = { averageUtilization: percent, averageValue: shown(average) };
     const what = container === undefined ? "resource" : "container resource";
@@ -228,6 +237,7 @@ async function podsMetric(
         cause: error,
       });
     });
+
   const groups = groupPods(target.pods, values, undefined, target.readiness, target.nowMs);
   const desired = quantityMilliValue(metricTarget.averageValue);
   const ratioOf = (some: ReadonlyMap<string, number>) => computeAverage(some) / desired;
@@ -239,6 +249,7 @@ async function podsMetric(
     ratioOf,
     () => desired,
   );
+
   const average = computeAverage(
     new Map([...groups.counted].map(([pod, { value }]) => [pod, value])),
   );
@@ -273,6 +284,7 @@ async function objectMetric(
     throw new Error(
       "invalid object metric source: neither a value target nor an average value target was set",
     );
+
   const total = await Promise.resolve()
     .then(() =>
       source.object(
@@ -290,6 +302,7 @@ async function objectMetric(
         { cause: error },
       );
     });
+
   const { replicas, current } = fromTotal(total, metricTarget, target);
   const shown =
     metricTarget.averageValue === undefined

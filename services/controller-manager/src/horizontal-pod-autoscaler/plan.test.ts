@@ -143,6 +143,7 @@ test("the result of a resize is in the status and in the history", () => {
       message: "New size: 5; reason: cpu above target",
     },
   ]);
+
   const failed = planResized(plan, plan.resize!, "forbidden", NOW_MS);
   assert.deepEqual(
     [failed.status.desiredReplicas, failed.status.lastScaleTime, failed.history!.added],

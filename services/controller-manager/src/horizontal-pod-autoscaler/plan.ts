@@ -77,14 +77,17 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
     draft.setCondition("AbleToScale", false, { reason: "FailedGetScale", message });
     return planOf(draft, view.history);
   }
+
   const message = "the HPA controller was able to get the target's current scale";
   draft.setCondition("AbleToScale", true, { reason: "SucceededGetScale", message });
+
   const current = getSize(target);
   const history = view.history ?? {
     proposals: [{ atMs: nowMs, replicas: current }],
     added: [],
     removed: [],
   };
+
   const bySize = planByReplicaCount(autoscaler, current);
   if (bySize?.kind === "disabled") {
     const why = "scaling is disabled since the replica count of the target is zero";
@@ -99,9 +102,11 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
       reason: bySize.reason,
       statuses: [],
     });
+
   assert(readings, "metrics are read unless the replica count alone decides");
   const recommendation = computeReplicasForMetrics(draft, readings, current);
   if (!recommendation) return planOf(draft, history);
+
   const { downWindowMs } = view;
   const { minReplicas: min = 1, maxReplicas: max, behavior } = autoscaler.spec;
   const { replicas: proposed, name, statuses } = recommendation;
@@ -110,8 +115,10 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
     history,
   );
   const next = { ...history, proposals: appendToHistory(history.proposals, proposed, nowMs) };
+
   draft.setCondition("AbleToScale", true, able);
   draft.setCondition("ScalingLimited", limited.status === "True", limited);
+
   if (replicas !== current) {
     const reason = proposed > current ? `${name} above target` : "All metrics below target";
     return planOf(draft, next, { target, replicas, reason, statuses });
@@ -144,6 +151,7 @@ export function planResized(
   const { target, replicas, reason, statuses } = resize;
   const current = getSize(target);
   const draft = new StatusBuilder(status, nowMs);
+
   if (failure !== undefined) {
     const message = `the HPA controller was unable to update the target scale: ${failure}`;
     draft.warn("FailedRescale", `New size: ${replicas}; reason: ${reason}; error: ${failure}`);
@@ -151,9 +159,11 @@ export function planResized(
     draft.setReplicas(current, undefined, statuses);
     return { status: draft.status, events: [...events, ...draft.events], history };
   }
+
   const message = `the HPA controller was able to update the target scale to ${replicas}`;
   draft.setCondition("AbleToScale", true, { reason: "SucceededRescale", message });
   draft.setReplicas(current, replicas, statuses);
+
   const [direction, change] =
     replicas > current
       ? (["added", replicas - current] as const)

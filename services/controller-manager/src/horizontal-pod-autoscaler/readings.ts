@@ -28,6 +28,7 @@ export function computeReplicasForMetrics(
     draft.warn("FailedComputeMetricsReplicas", message);
     return undefined;
   };
+
   switch (readings.kind) {
     case "no-selector":
       draft.warn("SelectorRequired", "selector is required");
@@ -62,6 +63,7 @@ function highestRecommendation(
 ): Recommendation | undefined {
   const failures = metrics.filter((each) => each instanceof MetricError);
   for (const { reason, message } of failures) draft.warn(reason, message);
+
   // kubectl finds a metric's status by its position in the list.
   const statuses = metrics.map((each) =>
     each instanceof MetricError ? ({ type: "" } as MetricStatus) : each.status,
@@ -70,6 +72,7 @@ function highestRecommendation(
     metrics.filter((each): each is MetricResult => !(each instanceof MetricError)),
   );
   const [first] = failures;
+
   if (!recommendation || (first && recommendation.replicas < current)) {
     assert(first, "a metric without a result has failed");
     const { reason, message, summary } = first;
@@ -82,6 +85,7 @@ function highestRecommendation(
       statuses,
     );
   }
+
   const message = `the HPA was able to successfully calculate a replica count from ${recommendation.name}`;
   draft.setCondition("ScalingActive", true, { reason: "ValidMetricFound", message });
   return { ...recommendation, statuses };

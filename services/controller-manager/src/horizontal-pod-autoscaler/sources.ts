@@ -79,10 +79,12 @@ export class AutoscalerSources {
     if (selector === "") return { kind: "no-selector" };
     const problem = problemOf(selector);
     if (problem !== undefined) return { kind: "invalid-selector", problem };
+
     const matcher = parseLabelSelector(selector);
     const pods = this.pods.lister
       .list({ namespace })
       .filter((pod) => matcher.matches(pod.metadata.labels));
+
     this.selectors.set(key, selector);
     const overlapping = [...this.selectors].filter(([other, text]) => {
       const otherSelector = parseLabelSelector(text);
@@ -93,6 +95,7 @@ export class AutoscalerSources {
     });
     if (overlapping.length > 1)
       return { kind: "ambiguous", selector, autoscalers: overlapping.map(([other]) => other) };
+
     const target: Measured = {
       namespace,
       selector,
@@ -107,6 +110,7 @@ export class AutoscalerSources {
       nowMs,
       resourceOf: (apiVersion, kind) => this.resourceOf(apiVersion, kind),
     };
+
     const metrics = (autoscaler.spec.metrics ?? []).map((metric) =>
       measure(metric, target, this.metrics).catch(asReading),
     );

@@ -14,12 +14,14 @@ test("the proxy runs while an Ingress needs it", async () => {
     metadata: { name: "ingress", namespace: "kube-system", annotations },
     spec: { replicas: 0, selector: { matchLabels: labels }, template },
   });
+
   const ingress = (name: string, ingressClassName: string) =>
     c.api.seed(Ingresses, {
       metadata: { name, namespace: "default" },
       spec: { ingressClassName },
     } as Ingress);
   const replicas = () => c.api.all(Deployments)[0]!.spec!.replicas;
+
   c.api.seed(IngressClasses, {
     metadata: { name: "traefik" },
     spec: { controller: "traefik.io/ingress-controller" },
@@ -27,14 +29,17 @@ test("the proxy runs while an Ingress needs it", async () => {
   ingress("theirs", "traefik");
   await c.run();
   assert.equal(replicas(), 0);
+
   ingress("ours", "nginx");
   await c.run();
   assert.equal(replicas(), 1);
+
   await c.api.delete(Ingresses, "ours", { namespace: "default" });
   await c.run(50_000);
   assert.equal(replicas(), 1);
   await c.run(20_000);
   assert.equal(replicas(), 0);
+
   assert.deepEqual(
     c.api.all(Events).map(({ message }) => message),
     [

@@ -62,19 +62,23 @@ export function startIngressActivation(context: Needs<"client" | "informers" | "
     reconcile: async () => {
       const deployment = deployments.lister.get(NAME, NAMESPACE);
       if (!deployment) return;
+
       const consumer = findConsumer();
       if (consumer) unusedSinceMs = undefined;
       else unusedSinceMs ??= clock.monotonic();
+
       const step = planActivation(
         deployment,
         unusedSinceMs === undefined ? undefined : clock.monotonic() - unusedSinceMs,
       );
       if (step.kind === "none") return;
       if (step.kind === "wait") return { requeueAfterMs: step.restMs };
+
       await client.update(Deployments, {
         ...deployment,
         spec: { ...deployment.spec, replicas: step.replicas },
       });
+
       const { kind, metadata } = consumer ?? { metadata: {} };
       const why = consumer
         ? `${kind} ${metadata.namespace}/${metadata.name} needs it`

@@ -54,6 +54,7 @@ export function startJobController(
         return undefined;
       }
       if (isManagedElsewhere(job)) return undefined;
+
       const current = podControl.isCurrent(key);
       const candidates = ownedOrOrphaned(pods.lister, job.metadata);
       const claimed = await claim(
@@ -71,14 +72,17 @@ export function startJobController(
         progress.streakOf(key),
         clock.now(),
       );
+
       const changes = await changePods(work, key, view, current);
       const complete = await progress.record(key, view, work, changes);
       if (!complete) controller.queue.add(key);
+
       const leftMs = deadlineLeftMs(view);
       // The backoff after an error may extend past the Job's deadline.
       if (changes.error && leftMs !== undefined && leftMs > 0)
         controller.queue.addAfter(key, leftMs);
       if (changes.error) throw changes.error;
+
       const waits = [changes.waitMs, leftMs].filter((waitMs) => waitMs !== undefined);
       return waits.length === 0
         ? undefined

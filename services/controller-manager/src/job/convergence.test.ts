@@ -19,6 +19,7 @@ import { isTracked } from "./pods.ts";
 async function setUp(random: Random) {
   const c = startControllers([startJobController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
+
   const completionMode = pick("Indexed", "NonIndexed");
   const completions = pick(3, 6, 12);
   const parallelism = pick(1, 3, 5);
@@ -32,10 +33,12 @@ async function setUp(random: Random) {
       podReplacementPolicy: pick("Failed", "TerminatingOrFailed"),
     }),
   );
+
   /** Every pod that has finished on its own, and its result. The Job's status must match this. */
   const finished = new Map<string, { succeeded: boolean; index: string | undefined }>();
   const rejections: (() => void)[] = [];
   let hadTwoManagers = false;
+
   const job = () => c.api.all(Jobs)[0]!;
   const alive = () =>
     c.api
@@ -45,6 +48,7 @@ async function setUp(random: Random) {
           !pod.metadata.deletionTimestamp &&
           !["Succeeded", "Failed"].includes(pod.status?.phase ?? ""),
       );
+
   const end = async (exitCode: number) => {
     // A pod whose finalizer was removed before its deletion doesn't count, whatever its result.
     const counted = alive().filter(isTracked);
@@ -53,6 +57,7 @@ async function setUp(random: Random) {
     await terminatePod(c, pod, exitCode);
     finished.set(pod.metadata.uid!, { succeeded: exitCode === 0, index: pod.spec.hostname });
   };
+
   const steps: Record<string, () => unknown> = {
     succeed: () => end(0),
     fail: () => end(1),
@@ -94,6 +99,7 @@ async function setUp(random: Random) {
     drop: () => c.api.disconnectWatches(),
     wait: () => c.run(pick(100, 5_000, 61_000)),
   };
+
   const change = async (spec: object) => {
     await c.api.update(Jobs, {
       ...job(),
@@ -101,6 +107,7 @@ async function setUp(random: Random) {
       spec: { ...job().spec, ...spec },
     } as Job);
   };
+
   const step = async () => {
     // The injected errors are meant for the controller, but the simulated users and kubelets get
     // them, too.
@@ -109,6 +116,7 @@ async function setUp(random: Random) {
     });
     await c.run(pick(50, 500));
   };
+
   /** If two managers both notice a missing pod, each creates one. */
   const maxPods = () => (hadTwoManagers ? 2 * parallelism : parallelism);
   const stopFaults = () => rejections.forEach((stop) => void stop());
@@ -123,6 +131,7 @@ for (let seed = 1; seed <= 12; seed++) {
       await w.step();
       assert.ok(w.alive().length <= w.maxPods(), `${w.alive().length} pods`);
     }
+
     w.stopFaults();
     await w.run(5_000);
     const isComplete = () => w.job().status?.conditions?.some(({ type }) => type === "Complete");
@@ -132,6 +141,7 @@ for (let seed = 1; seed <= 12; seed++) {
       await w.end(0);
     }
     await w.run(5_000);
+
     const { status } = w.job();
     const all = [...w.ended.values()];
     assert.ok(isComplete(), JSON.stringify(status));

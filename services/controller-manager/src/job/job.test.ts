@@ -11,6 +11,7 @@ async function setUp(spec: object) {
   const c = startControllers([startJobController]);
   await c.api.create(Jobs, newJob(spec));
   await c.run(500);
+
   const job = () => c.api.all(Jobs)[0]!;
   const alive = () =>
     c.api
@@ -20,6 +21,7 @@ async function setUp(spec: object) {
           !pod.metadata.deletionTimestamp &&
           !["Succeeded", "Failed"].includes(pod.status?.phase ?? ""),
       );
+
   const end = async (
     exitCode: number,
     pick: (pod: Pod) => boolean = () => true,
@@ -28,6 +30,7 @@ async function setUp(spec: object) {
     await terminatePod(c, alive().find(pick)!, exitCode, over);
     await c.run(1_000);
   };
+
   const conditions = () =>
     (job().status?.conditions ?? []).map((each) => `${each.type}=${each.status} ${each.reason}`);
   const events = () =>
@@ -39,6 +42,7 @@ async function setUp(spec: object) {
     await c.run(1_000);
   };
   const index = (n: number) => (pod: Pod) => pod.spec.hostname === `work-${n}`;
+
   return { ...c, job, alive, end, conditions, events, edit, index };
 }
 
@@ -144,10 +148,12 @@ test("a pod failure policy can ignore a failure or fail the job immediately", as
     backoffLimit: 0,
     podFailurePolicy: { rules },
   });
+
   await w.end(137, undefined, { conditions: [{ type: "DisruptionTarget", status: "True" }] });
   assert.equal(w.job().status?.failed ?? 0, 0);
   await w.run(10_000);
   assert.equal(w.alive().length, 2);
+
   await w.end(42);
   assert.deepEqual(w.conditions(), [
     "FailureTarget=True PodFailurePolicy",

@@ -33,6 +33,7 @@ export async function changePods(
   const { job, nowMs } = view;
   const status = job.status ?? {};
   const counts = { active: view.active.length, ready: view.ready, terminating: view.terminating };
+
   const outcome = earlyOutcome(view);
   if (outcome) {
     const { deleted, error } = await work.remove(key, job, view.active, "counted");
@@ -45,6 +46,7 @@ export async function changePods(
       outcome: allDeleted ? outcome : undefined,
     };
   }
+
   if (!current || job.metadata.deletionTimestamp) {
     // New pods appear in the cache one after the other. The status keeps its old count until all of
     // them have arrived.
@@ -56,9 +58,11 @@ export async function changePods(
       outcome: current ? isDone(view, counts.active) : undefined,
     };
   }
+
   const plan = planPods(view);
   const { deleted, error: deleteError } = await work.remove(key, job, plan.remove, "forgotten");
   const { created: createdCount, error = deleteError } = await work.create(key, view, plan.create);
+
   const left = without(counts, deleted);
   const active = left.active + createdCount;
   const done = isDone(view, active);

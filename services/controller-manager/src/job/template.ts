@@ -23,9 +23,11 @@ export function buildJobPod(view: JobView, index: number | undefined): Pod {
   const { job } = view;
   const { metadata = {}, spec } = job.spec.template;
   const finalizers = [...new Set([...(metadata.finalizers ?? []), TRACKING_FINALIZER])];
+
   const make = (template: PodTemplateSpec) =>
     podFromTemplate(template, job.metadata, controllerRef(Jobs, job));
   if (index === undefined || !spec) return make({ metadata: { ...metadata, finalizers }, spec });
+
   const name = job.metadata.name;
   const pod = make({
     metadata: {
@@ -47,6 +49,7 @@ export function buildJobPod(view: JobView, index: number | undefined): Pod {
         : {}),
     },
   });
+
   const suffix = `-${index}-`;
   pod.metadata.generateName = name.slice(0, MAX_PREFIX_CHARS - suffix.length) + suffix;
   return pod;

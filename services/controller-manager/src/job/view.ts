@@ -49,9 +49,11 @@ export class JobView {
     this.nowMs = nowMs;
     this.indexed = isIndexed(job);
     this.completions = job.spec?.completions;
+
     this.active = pods.filter(isPodActive);
     this.ready = this.active.filter(isPodReady).length;
     this.terminating = pods.filter(isTerminatingActive).length;
+
     const {
       uncountedTerminatedPods: uncounted,
       succeeded = 0,
@@ -60,11 +62,13 @@ export class JobView {
       failedIndexes,
     } = job.status ?? {};
     const counted = { succeeded: uncounted?.succeeded ?? [], failed: uncounted?.failed ?? [] };
+
     const tracked = pods.filter((pod) => isTracked(pod) && this.hasValidIndex(pod));
     const finished = tracked.filter((pod) => pod.status?.phase === "Succeeded");
     const failures = tracked.filter((pod) => isFailed(pod, job));
     const newlySucceeded = finished.filter((pod) => !counted.succeeded.includes(pod.metadata.uid));
     const newlyFailed = failures.filter((pod) => !counted.failed.includes(pod.metadata.uid));
+
     this.countedIndexes = IndexSet.parse(
       this.indexed ? completedIndexes : "",
       this.completions ?? 0,
@@ -72,6 +76,7 @@ export class JobView {
     this.succeededIndexes = this.indexed
       ? this.countedIndexes.union(this.indexesOf(finished))
       : IndexSet.EMPTY;
+
     this.succeeded = this.indexed
       ? this.succeededIndexes.size
       : succeeded + counted.succeeded.length + newlySucceeded.length;
@@ -80,6 +85,7 @@ export class JobView {
       counted.failed.length +
       newlyFailed.filter((pod) => matchPodFailurePolicy(job, pod).counts).length;
     this.streak = continueStreak(streak, newlySucceeded, newlyFailed);
+
     if (!this.indexed || job.spec?.backoffLimitPerIndex === undefined) return;
     const known = IndexSet.parse(failedIndexes, this.completions ?? 0);
     this.failedIndexes = known.union(

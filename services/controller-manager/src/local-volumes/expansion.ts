@@ -33,15 +33,18 @@ export function planExpansion(
     volume?.metadata.annotations?.[PROVISIONED_BY] !== PROVISIONER
   )
     return undefined;
+
   const storage = storageRequest(claim);
   const isMore = (than: string) => compareQuantity(parseQuantity(storage), parseQuantity(than)) > 0;
   if (!isMore(claim.status.capacity?.["storage"] ?? "0")) return undefined;
+
   const conditions = (claim.status.conditions ?? []).filter(
     ({ type }) => type !== "Resizing" && type !== "FileSystemResizePending",
   );
   const grown = isMore(storageCapacity(volume))
     ? { volume: { ...volume, spec: { ...volume.spec, capacity: { storage } } } }
     : undefined;
+
   if (!volume.metadata.annotations[LOCAL_PATH_FS_TYPE]) {
     return {
       ...grown,
@@ -49,6 +52,7 @@ export function planExpansion(
       needsNode: false,
     };
   }
+
   if (!grown && claim.status.conditions?.some(({ type }) => type === "FileSystemResizePending"))
     return undefined;
   const pending = {

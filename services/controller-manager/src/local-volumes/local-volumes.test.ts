@@ -39,6 +39,7 @@ async function setUp(
   c.api.seed(Nodes, { metadata: { name: "w1", labels: { "kubernetes.io/hostname": "w1" } } });
   c.api.seed(StorageClasses, storageClass(parameters));
   await c.run();
+
   return {
     ...c,
     /** Creates a claim as the scheduler leaves it when a pod needs it. */

@@ -37,7 +37,9 @@ export function startProvisioning(
       const { name, namespace } = splitKey(key);
       const claim = claims.lister.get(name, namespace);
       if (!claim) return;
+
       await expand(claim);
+
       const node = nodes.lister.get(claim.metadata.annotations?.[SELECTED_NODE] ?? "");
       const className = getStorageClass(claim) ?? "";
       const step = planProvision(claim, classes.lister.get(className), node);
@@ -47,6 +49,7 @@ export function startProvisioning(
         recorder.event(claim, "Warning", "ProvisioningFailed", message);
         return;
       }
+
       recorder.event(
         claim,
         "Normal",

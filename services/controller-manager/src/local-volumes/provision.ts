@@ -50,12 +50,14 @@ export function planProvision(
   );
   if (!requested || claim.spec?.volumeName || claim.metadata.deletionTimestamp || !storageClass)
     return { kind: "none" };
+
   const refuse = (why: string): Provision => ({ kind: "refuse", why });
   const { nodePath, helperImage, fsType = "" }: Parameters = storageClass.parameters ?? {};
   if (!nodePath?.startsWith("/") || !helperImage)
     return refuse("the parameters nodePath (an absolute path) and helperImage are required");
   if (fsType !== "" && fsType !== "ext4")
     return refuse(`fsType "${fsType}" is not supported: use ext4`);
+
   if (claim.spec?.selector) return refuse("claim.Spec.Selector is not supported");
   if (claim.spec?.volumeMode === "Block")
     return refuse("block volumes are not supported: a local volume is a directory");
@@ -68,12 +70,14 @@ export function planProvision(
   );
   if (shared)
     return refuse(`${shared} is not supported: only the pods of one node can reach a local volume`);
+
   const selected = claim.metadata.annotations?.[SELECTED_NODE];
   if (!selected)
     return refuse(
       "no node was specified: the StorageClass needs volumeBindingMode WaitForFirstConsumer",
     );
   if (!node) return refuse(`node "${selected}" not found`);
+
   return {
     kind: "create",
     volume: volumeFor(claim, storageClass, node, { nodePath, helperImage, fsType }),
@@ -92,6 +96,7 @@ function volumeFor(
     .replaceAll("$(NODE_NAME)", node.metadata.name)
     .replace(/\/+$/, "");
   const hostname = node.metadata.labels?.["kubernetes.io/hostname"] ?? node.metadata.name;
+
   return {
     metadata: {
       name,

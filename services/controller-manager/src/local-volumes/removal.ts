@@ -42,6 +42,7 @@ export function planRemoval(
       ? { kind: "remove-finalizer" }
       : { kind: "none" };
   if (status?.phase !== "Released" && status?.phase !== "Failed") return { kind: "none" };
+
   const path = spec.hostPath?.path;
   // A user may have edited the volume's path. Only the volume's own directory may ever be deleted.
   if (!path?.startsWith("/") || path.includes("/../") || !path.endsWith(`/${metadata.name}`)) {
@@ -51,9 +52,11 @@ export function planRemoval(
   // would have /etc deleted.
   if (!metadata.name.startsWith("pvc-"))
     return { kind: "failed", why: `${metadata.name} was not created by ${PROVISIONER}` };
+
   if (helper?.status?.phase === "Succeeded") return { kind: "delete-volume" };
   if (helper?.status?.phase === "Failed") return { kind: "failed", why: failureMessage(helper) };
   if (helper) return { kind: "wait" };
+
   const hostname =
     spec.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions?.[0]?.values?.[0];
   const node = nodes.find(

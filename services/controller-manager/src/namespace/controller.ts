@@ -45,6 +45,7 @@ export function startNamespaceController(
     workers: context.config.concurrentSyncs.namespace,
     reconcile: async (name) => {
       if (!namespaces.lister.get(name)?.metadata.deletionTimestamp) return;
+
       // While an extension server is unavailable, its objects in this namespace are unknown, so the
       // namespace can't be finalized.
       const { types, stale } = await discoverExtensionTypes(readPath, apiServices.lister.list(), [
@@ -56,6 +57,7 @@ export function startNamespaceController(
       const namespace = await client.get(Namespaces, name).catch(ignoreNotFound);
       if (!namespace?.metadata.deletionTimestamp) return;
       if ((namespace.spec?.finalizers ?? []).length === 0) return;
+
       const { remaining, failures } = await deleteAllContent(client, name, [
         ...custom.all(),
         ...types,
@@ -63,11 +65,13 @@ export function startNamespaceController(
       const conditions = deletionConditions(namespace, { remaining, failures, stale }, clock.now());
       const current = await writeConditions(client, namespace, conditions);
       if (!current) return;
+
       if (failures.length > 0 || remaining.some((r) => r.count > 0))
         return {
           requeueAfterMs: requeueDelayMs(namespace.metadata.deletionTimestamp, clock.now()),
         };
       if (stale.length > 0) return { requeueAfterMs: DISCOVERY_RETRY_MS };
+
       const finalizers = (current.spec?.finalizers ?? []).filter((f) => f !== FINALIZER);
       await client.update(
         Namespaces,

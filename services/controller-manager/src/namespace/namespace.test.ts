@@ -182,6 +182,7 @@ test("custom resources are deleted with their namespace, even if they are called
   });
   c.api.seed(Whales, { metadata: { name: "w", namespace: "ns" } });
   c.api.seed(Namespaces, terminating());
+
   await c.run(5_000);
   assert.deepEqual(c.api.all(Whales), []);
   assert.deepEqual(c.api.all(Namespaces)[0]?.spec?.finalizers ?? [], []);

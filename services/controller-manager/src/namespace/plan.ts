@@ -31,11 +31,13 @@ function conditionUpdates({ remaining, failures, stale }: Findings): ConditionUp
   const holders = new Map<string, number>();
   for (const { finalizers } of left)
     for (const name of finalizers) holders.set(name, (holders.get(name) ?? 0) + 1);
+
   const instances = (names: Iterable<[string, number]>, verb: string) =>
     [...names]
       .map(([name, count]) => `${name} ${verb} ${count} resource instances`)
       .sort()
       .join(", ");
+
   return [
     {
       type: "NamespaceDeletionDiscoveryFailure",

@@ -66,6 +66,7 @@ function unknown(
 ): StatusCondition[] {
   const old = findCondition(conditions, type);
   if (old?.status === "Unknown") return conditions;
+
   const time = rfc3339(nowMs);
   if (!old) {
     const never = {
@@ -83,6 +84,7 @@ function unknown(
       } as StatusCondition,
     ];
   }
+
   const unresponsive = {
     status: "Unknown",
     reason: "NodeStatusUnknown",

@@ -62,18 +62,22 @@ export function startNodeLifecycleController(
         marks.forget(name);
         return;
       }
+
       const lease = leases.lister.get(name, LEASE_NAMESPACE);
       const time = { nowMs: clock.now(), monotonicMs: clock.monotonic() };
       const plan = evaluateNodeHealth(node, lease, heartbeats.get(name), grace, time);
       heartbeats.set(name, plan.heartbeat);
+
       const current = await updateNode(client, node, plan);
       const posted = findCondition(current.status?.conditions, "Ready") !== undefined;
       if (posted && plan.readiness === "Unknown")
         await marks.mark(name, pods.lister.byIndex("node", name));
       else marks.forget(name);
+
       const eviction = decideEviction(current, plan.readiness, zones, limiter, config);
       const taints = planTaints(current, eviction.taint, clock.now());
       if (taints) await writeTaints(client, current, taints);
+
       // Nothing can happen to a ready node before its grace period ends. Upstream notices that one
       // monitor period later on average.
       const graceLeftMs = plan.heartbeat.seenMs + grace.monitorMs - time.monotonicMs;

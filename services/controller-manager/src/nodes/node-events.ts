@@ -12,7 +12,9 @@ export function recordNodeEvents(recorder: EventRecorder, nodes: Informer<Node>)
       `Node ${name} ${message}`,
     );
   };
+
   const isReady = ({ status }: Node) => isConditionTrue(status?.conditions, "Ready");
+
   nodes.subscribe({
     add: (node) =>
       recordEvent(

@@ -53,10 +53,12 @@ async function cluster() {
     pod("ever", "n1", [{ operator: "Exists" }]),
     pod("other", "n2"),
   );
+
   const renewLease = async (name: string) => {
     const body = { spec: { renewTime: rfc3339Micro(c.clock.now()) } };
     await c.api.patch(Leases, name, { type: "merge", body }, { namespace: "kube-node-lease" });
   };
+
   /** Advances the clock while these nodes renew their leases. */
   const runWithHeartbeats = async (seconds: number, ...alive: string[]) => {
     for (let s = 0; s < seconds; s += 5) {
@@ -64,6 +66,7 @@ async function cluster() {
       await c.run(5_000);
     }
   };
+
   const taints = (name: string) =>
     (c.api.all(Nodes).find((n) => n.metadata.name === name)!.spec!.taints ?? [])
       .map((t) => `${t.key.split("/")[1]}:${t.effect}`)
@@ -79,6 +82,7 @@ async function cluster() {
       .all(Pods)
       .map((p) => `${p.metadata.name}${p.metadata.deletionTimestamp ? "†" : ""}`)
       .join(" ");
+
   return { ...c, runWithHeartbeats, taints, ready, pods };
 }
 
@@ -269,6 +273,7 @@ test("node CIDRs are allocated without overlap", async () => {
     [next(), next(), next(), next()],
     ["10.244.0.0/24", "10.244.2.0/24", "10.244.3.0/24", undefined],
   );
+
   set.release(parseRange("10.244.2.0/24"));
   assert.equal(next(), "10.244.2.0/24");
   assert.deepEqual(
@@ -278,6 +283,7 @@ test("node CIDRs are allocated without overlap", async () => {
     ],
     [true, false],
   );
+
   const c = startControllers([startNodeIpamController], {
     allocateNodeCidrs: true,
     clusterCidrs: ["10.244.0.0/16"],
@@ -329,6 +335,7 @@ test("the pod garbage collector deletes pods on removed nodes, pods that never r
     done("older", "2024-01-01T00:00:00Z"),
     done("newer", "2024-01-02T00:00:00Z"),
   );
+
   await c.run(21_000); // the collector runs every 20 s
   assert.equal(
     c.api
@@ -337,6 +344,7 @@ test("the pod garbage collector deletes pods on removed nodes, pods that never r
       .join(" "),
     "kept lost newer",
   );
+
   await c.run(70_000);
   assert.equal(
     c.api

@@ -36,6 +36,7 @@ test("collected pods are marked Failed unless they are terminal, and only those 
     pod("lost", "removed", { phase: "Running" }),
     pod("crashed", "removed", { phase: "Failed" }),
   );
+
   await c.run(100_000);
   const shown = c.api
     .all(Pods)

@@ -58,6 +58,7 @@ export function planTaints(
 ): Taint[] | undefined {
   const current = (node.spec?.taints ?? []) as Taint[];
   const noSchedule = desiredNoSchedule(node);
+
   const shouldKeep = (t: Taint): boolean => {
     if (t.effect === "NoSchedule" && MANAGED_NO_SCHEDULE.has(t.key))
       return noSchedule.includes(t.key);
@@ -67,6 +68,7 @@ export function planTaints(
   };
   const has = (key: string, effect: string) =>
     current.some((t) => t.key === key && t.effect === effect);
+
   const timeAdded = rfc3339(nowMs);
   const added: Taint[] = noSchedule
     .filter((key) => !has(key, "NoSchedule"))
@@ -78,6 +80,7 @@ export function planTaints(
     timeAdded;
   if (evict && evict !== "keep" && !has(evict, "NoExecute"))
     added.push({ key: evict, effect: "NoExecute", timeAdded: since });
+
   const kept = current.filter(shouldKeep);
   return added.length === 0 && kept.length === current.length ? undefined : [...kept, ...added];
 }

@@ -92,9 +92,11 @@ function planFree(claim: PersistentVolumeClaim, { volumes, classes, pods }: Clai
   const waits = storageClass?.volumeBindingMode === "WaitForFirstConsumer";
   const volume = findVolumeFor(claim, volumes, { waits });
   if (volume) return { kind: "bind", volume };
+
   const defaultClass = className === undefined ? findDefaultStorageClass(classes) : undefined;
   if (defaultClass?.metadata.name)
     return { kind: "assign-class", className: defaultClass.metadata.name };
+
   if (waits && claim.metadata.annotations?.[SELECTED_NODE] === undefined)
     return { kind: "wait", event: waitingForConsumer(pods) };
   if (!className) {
@@ -106,6 +108,7 @@ function planFree(claim: PersistentVolumeClaim, { volumes, classes, pods }: Clai
       ),
     };
   }
+
   if (storageClass) return planProvision(storageClass);
   return {
     kind: "wait",

@@ -56,6 +56,7 @@ async function setUp(objects: {
   await c.run();
   c.api.seed(PersistentVolumeClaims, ...(objects.claims ?? []));
   await c.run();
+
   return {
     ...c,
     claims: () =>
@@ -97,6 +98,7 @@ test("a claim gets the smallest matching volume, and both objects refer to each 
     small: "Available",
     other: "Available",
   });
+
   const [bound] = w.api.all(PersistentVolumeClaims);
   assert.deepEqual(bound!.status, {
     phase: "Bound",
@@ -175,6 +177,7 @@ test("a volume whose claim is deleted is kept, left to its provisioner, or marke
     ],
   });
   assert.deepEqual(w.volumes(), { k: "Bound k", p: "Bound p", d: "Bound d" });
+
   for (const name of ["k", "p", "d"])
     await w.api.delete(PersistentVolumeClaims, name, { namespace: "n" });
   await w.run();
@@ -182,6 +185,7 @@ test("a volume whose claim is deleted is kept, left to its provisioner, or marke
   assert.deepEqual(w.events(), [
     'Warning VolumeFailedDelete error getting deleter volume plugin for volume "d": no deletable volume plugin matched',
   ]);
+
   // A new claim with the same name must not get the volume.
   await w.api.create(PersistentVolumeClaims, claim("k", "1Gi"));
   await w.run();
@@ -261,6 +265,7 @@ test("with WaitForFirstConsumer, the scheduler chooses the node first", async ()
     claims: [claim("a", "1Gi", { storageClassName: "standard" })],
   });
   assert.deepEqual(w.claims(), { a: "Pending" });
+
   const uses = {
     containers: [],
     volumes: [{ name: "d", persistentVolumeClaim: { claimName: "a" } }],
@@ -271,6 +276,7 @@ test("with WaitForFirstConsumer, the scheduler chooses the node first", async ()
     "Normal WaitForFirstConsumer waiting for first consumer to be created before binding",
     "Normal WaitForPodScheduled waiting for pod p to be scheduled",
   ]);
+
   const [found] = w.api.all(PersistentVolumeClaims);
   await w.api.update(PersistentVolumeClaims, {
     ...found!,

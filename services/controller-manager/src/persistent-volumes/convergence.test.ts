@@ -26,6 +26,7 @@ async function simulate(random: Random) {
   const size = () => `${1 + randomInt(random, 5)}Gi`;
   const volumeNames = () => c.api.all(PersistentVolumes).map(({ metadata }) => metadata.name!);
   const claimNames = () => c.api.all(PersistentVolumeClaims).map(({ metadata }) => metadata.name!);
+
   const addVolume = () =>
     c.api.create(PersistentVolumes, {
       metadata: { name: `v${serial++}` },
@@ -40,6 +41,7 @@ async function simulate(random: Random) {
         }),
       },
     } as PersistentVolume);
+
   const addClaim = () =>
     c.api.create(PersistentVolumeClaims, {
       metadata: { name: `c${serial++}`, namespace: "default" },
@@ -50,6 +52,7 @@ async function simulate(random: Random) {
         volumeName: pick(undefined, undefined, undefined, ...volumeNames().slice(-1)),
       },
     } as PersistentVolumeClaim);
+
   const steps = [
     addVolume,
     addVolume,
@@ -73,6 +76,7 @@ async function simulate(random: Random) {
       );
     },
   ];
+
   for (let i = 0; i < 60; i++) {
     await Promise.resolve(pick(...steps)()).catch((error) => {
       if (!isApiError(error)) throw error;
@@ -99,6 +103,7 @@ for (let seed = 1; seed <= 12; seed++) {
         assert.equal(volume?.status?.phase, "Bound");
         continue;
       }
+
       if (claim.spec?.volumeName) continue;
       const free = volumes.filter((v) => v.status?.phase === "Available" && !v.spec?.claimRef);
       const matching = free.filter(
@@ -113,6 +118,7 @@ for (let seed = 1; seed <= 12; seed++) {
         `${name} is Pending although matching volumes are available`,
       );
     }
+
     for (const volume of volumes.filter((v) => v.status?.phase === "Bound")) {
       const owner = claims.find((claim) => claim.metadata.uid === volume.spec?.claimRef?.uid);
       assert.equal(

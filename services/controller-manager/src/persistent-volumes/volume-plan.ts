@@ -82,10 +82,12 @@ function planReclaim(volume: PersistentVolume): VolumeStep {
   const phase = volume.status?.phase;
   // Writing the phase triggers another reconciliation, which continues from there.
   if (phase !== "Released" && phase !== "Failed") return { kind: "phase", phase: "Released" };
+
   const fail = (reason: string, message: string): VolumeStep => ({
     kind: "fail",
     event: warning(reason, message),
   });
+
   switch (volume.spec?.persistentVolumeReclaimPolicy) {
     case "Retain":
       return { kind: "keep" };
@@ -96,6 +98,7 @@ function planReclaim(volume: PersistentVolume): VolumeStep {
       if (provisioner && !provisioner.startsWith("kubernetes.io/")) return { kind: "keep" };
       // A CSI driver also deletes statically provisioned volumes.
       if (!provisioner && volume.spec.csi) return { kind: "keep" };
+
       const { name } = volume.metadata;
       return fail(
         "VolumeFailedDelete",

@@ -23,6 +23,7 @@ test("an aggregated role contains the rules of the roles it selects, through sev
     role("b", "edit", "nodes"),
   );
   await c.run();
+
   const resources = (name: string) =>
     c.api
       .all(ClusterRoles)
@@ -31,10 +32,12 @@ test("an aggregated role contains the rules of the roles it selects, through sev
       .sort()
       .join();
   assert.deepEqual([resources("view"), resources("edit")], ["pods", "nodes,pods"]);
+
   const writes = c.api.writes().length;
   await c.api.create(ClusterRoles, role("c", "view", "pods", "secrets"));
   await c.run();
   assert.deepEqual([resources("view"), resources("edit")], ["pods,secrets", "nodes,pods,secrets"]);
+
   await c.api.delete(ClusterRoles, "a");
   await c.run();
   assert.equal(resources("view"), "pods,secrets");

@@ -72,6 +72,7 @@ export function startReplicaController<
         podControl.forget(key);
         return undefined;
       }
+
       const set = view(object);
       const current = podControl.isCurrent(key);
       const owned = await claim(
@@ -82,11 +83,13 @@ export function startReplicaController<
         Pods,
         ownedOrOrphaned(pods.lister, set.metadata),
       );
+
       const related = relatedPods(set, sets.lister, pods.lister);
       const action: PodAction = current
         ? planPods(set, owned, related, clock.now())
         : { kind: "none" };
       const error = await manageReplicas(podControl, key, set, controllerRef(type, set), action);
+
       const status = kind.status(
         planStatus(
           set,
@@ -98,6 +101,7 @@ export function startReplicaController<
       if (!semanticEqual(status, set.status))
         await client.updateStatus(type, { ...object, status });
       if (error) throw error;
+
       const requeueAfterMs = nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now());
       // More pods may have to be created or deleted than one reconciliation does.
       return {

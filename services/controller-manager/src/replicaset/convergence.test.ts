@@ -194,9 +194,11 @@ for (const [first, kind] of KINDS.entries()) {
         await w.step();
         assert.deepEqual(w.violations, [], `step ${i}`);
       }
+
       w.stopFaults();
       await w.size(0);
       await w.run(5_000);
+
       // The first creation fails, so the others are not attempted. The controller must not wait for
       // those pods.
       w.reject("create", "pods", 1);
@@ -206,6 +208,7 @@ for (const [first, kind] of KINDS.entries()) {
         await w.kubelets();
       }
       await w.run(5_000);
+
       const { replicas, fullyLabeledReplicas, readyReplicas, availableReplicas, conditions } =
         w.set().status;
       assert.deepEqual(

@@ -67,6 +67,7 @@ export function planStatus(
   const active = owned.filter(isPodActive);
   const minReady = set.spec?.minReadySeconds ?? 0;
   const template = set.spec?.template?.metadata?.labels ?? {};
+
   let conditions = (set.status?.conditions ?? []) as StatusCondition[];
   const failed = findCondition(conditions, "ReplicaFailure");
   if (failure && !failed) {
@@ -77,6 +78,7 @@ export function planStatus(
       nowMs,
     );
   } else if (!failure && failed) conditions = withoutCondition(conditions, "ReplicaFailure");
+
   const counts = omitEmpty({
     observedGeneration: set.metadata.generation,
     fullyLabeledReplicas: active.filter((pod) => matchesLabels(template, pod.metadata.labels))

@@ -36,6 +36,7 @@ test("a replication controller keeps its number of pods, adopts matching ones, a
     await serve(c.api, c.clock);
   }
   await c.run();
+
   const status = () => c.api.all(ReplicationControllers)[0]!.status!;
   assert.deepEqual(
     [c.api.all(Pods).length, status().readyReplicas, status().availableReplicas],
@@ -45,6 +46,7 @@ test("a replication controller keeps its number of pods, adopts matching ones, a
     c.api.all(Pods).map((p) => p.metadata.ownerReferences![0]!.kind),
     ["ReplicationController", "ReplicationController"],
   );
+
   const stopRejecting = c.api.react("create", "pods", () => {
     throw apiError("Forbidden", 'pods "old-" is forbidden: exceeded quota');
   });
@@ -59,6 +61,7 @@ test("a replication controller keeps its number of pods, adopts matching ones, a
     [status().conditions![0]!.type, status().conditions![0]!.reason],
     ["ReplicaFailure", "FailedCreate"],
   );
+
   stopRejecting();
   await c.run(60_000);
   assert.deepEqual(status().conditions ?? [], []);
@@ -87,8 +90,10 @@ test("without an owner, the youngest pod is deleted even if older ones share a n
     running("young", "n2", recently),
   );
   await c.run();
+
   await c.api.create(ReplicationControllers, controller(3));
   await c.run();
+
   await c.api.patch(
     ReplicationControllers,
     "old",

@@ -122,6 +122,7 @@ export function planResourceClaim(
   podOf: (name: string) => Pod | undefined,
 ): ResourceClaimStep {
   const { metadata, status } = claim;
+
   const isUser = ({
     apiGroup,
     resource,
@@ -132,9 +133,11 @@ export function planResourceClaim(
     const pod = podOf(name);
     return pod?.metadata.uid === uid && !isDone(pod);
   };
+
   const before = status?.reservedFor ?? [];
   const reservedFor = before.filter(isUser);
   const held = metadata.finalizers?.includes(CLAIM_PROTECTION) === true;
+
   if (
     reservedFor.length < before.length ||
     (held && status?.allocation && before.length === 0 && metadata.deletionTimestamp)
@@ -151,8 +154,10 @@ export function planResourceClaim(
       },
     };
   }
+
   if (held && metadata.deletionTimestamp && !status?.allocation)
     return { kind: "metadata", claim: withoutProtection(claim) };
+
   const owner = getControllerRef(claim);
   const pod = owner && isOfType(owner, Pods) ? podOf(owner.name) : undefined;
   const ownerDone = pod !== undefined && pod.metadata.uid === owner?.uid && isDone(pod);

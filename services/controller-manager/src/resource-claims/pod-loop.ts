@@ -59,12 +59,14 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
       );
       throw new Error(why);
     }
+
     expectations.expectCreations(key, 1);
     try {
       const claim = await client.create(ResourceClaims, claimFrom(template, pod, name));
       return claim.metadata.name;
     } catch (error) {
       expectations.creationObserved(key);
+
       // Upstream's message has the claim's name here, which is still empty.
       const why = `create ResourceClaim : ${(error as Error).message}`;
       recorder.event(

@@ -35,6 +35,7 @@ test("a pod gets its own claim as soon as the template exists, and the claim is 
     c.api.all(Events)[0]!.message!,
     /^PodResourceClaim gpu: resource claim template "one-gpu": .* not found$/,
   );
+
   await c.api.create(ResourceClaimTemplates, template);
   await c.run();
   const [claim] = c.api.all(ResourceClaims);
@@ -43,6 +44,7 @@ test("a pod gets its own claim as soon as the template exists, and the claim is 
     [claim!.metadata.labels, claim!.spec],
     [{ team: "x" }, c.api.all(ResourceClaimTemplates)[0]!.spec.spec],
   );
+
   const [generated] = c.api.all(Pods);
   const owner = {
     apiVersion: "v1",
@@ -55,8 +57,10 @@ test("a pod gets its own claim as soon as the template exists, and the claim is 
   assert.deepEqual(generated!.status?.resourceClaimStatuses, [
     { name: "gpu", resourceClaimName: claim!.metadata.name },
   ]);
+
   await c.run(60_000);
   assert.equal(c.api.all(ResourceClaims).length, 1, "only one");
+
   await c.api.updateStatus(Pods, {
     ...generated!,
     status: { ...generated!.status, phase: "Succeeded" },
@@ -93,11 +97,13 @@ test("the devices of a shared claim are released when its last pod has finished"
     status: { allocation: {}, reservedFor },
   });
   await c.run();
+
   const claim = () => c.api.all(ResourceClaims)[0]!;
   assert.deepEqual(
     [claim().status?.reservedFor?.length, claim().status?.allocation],
     [1, { devices: {} }],
   );
+
   await c.api.delete(Pods, "train", IN);
   await c.run();
   assert.deepEqual(
@@ -123,6 +129,7 @@ test("a claim keeps its finalizer while the scheduler allocates its devices, and
 test("a claim stays reserved for a pod that the controller hasn't seen yet", async () => {
   const c = startControllers([startResourceClaimController]);
   await c.run();
+
   const restore = c.api.react("watch", "pods", () => {
     throw apiError("ServiceUnavailable", "not now");
   });
@@ -136,6 +143,7 @@ test("a claim stays reserved for a pod that the controller hasn't seen yet", asy
   });
   await c.run(5_000);
   assert.deepEqual(c.api.all(ResourceClaims)[0]!.status?.reservedFor, reservedFor);
+
   await c.api.delete(Pods, "train", { ...IN, gracePeriodSeconds: 0 });
   restore();
   c.api.seed(Pods, { ...pod("x"), metadata: { name: "other", ...IN } });
@@ -167,13 +175,16 @@ test("a pod that bypasses the scheduler becomes a consumer of its claim as soon 
   });
   const [claim] = c.api.seed(ResourceClaims, { metadata: { name: "shared", ...IN }, spec: {} });
   await c.run();
+
   const status = () => c.api.all(ResourceClaims)[0]!.status;
   assert.equal(status()?.reservedFor, undefined);
+
   await c.api.updateStatus(ResourceClaims, { ...claim!, status: { allocation: {} } });
   await c.run();
   assert.deepEqual(status()?.reservedFor, [
     { resource: "pods", name: "train", uid: consumer!.metadata.uid },
   ]);
+
   await c.api.updateStatus(Pods, { ...consumer!, status: { phase: "Succeeded" } });
   await c.run();
   assert.deepEqual(status()?.reservedFor ?? [], []);

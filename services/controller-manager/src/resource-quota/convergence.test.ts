@@ -114,6 +114,7 @@ function setUp(random: Random) {
       metadata: { name: `o${createdCount++}`, namespace: "n" },
       spec,
     } as KubeObject;
+
     const { metadata, status } = quota();
     const usage = quotaUsage(type, object, c.clock.now(), {
       deviceClass: () => undefined,
@@ -125,6 +126,7 @@ function setUp(random: Random) {
     );
     const charge = chargeQuota(metadata.name!, status?.hard ?? {}, status?.used ?? {}, delta);
     if (!status?.used || !charge.ok) return;
+
     if (
       !(await call(() =>
         c.api.updateStatus(ResourceQuotas, {
@@ -134,10 +136,12 @@ function setUp(random: Random) {
       ))
     )
       return;
+
     inFlight.add(object);
     await between();
     await c.run(pick(1, 100, 500));
     inFlight.delete(object);
+
     // If the server has crashed in between, the charge remains without an object.
     if (isWritten) await call(() => c.api.create<any>(type, object));
   };

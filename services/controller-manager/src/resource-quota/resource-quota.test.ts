@@ -62,6 +62,7 @@ test("existing objects are counted, except terminal pods", async () => {
       { metadata: { name: "y", namespace: "other" } },
     ],
   );
+
   assert.deepEqual(used(), {
     pods: "2",
     "requests.cpu": "1300m",
@@ -182,6 +183,7 @@ test("a kind that can't be read keeps its count, and the others are still update
     namespaced: true,
   };
   const name = "count/flunders.w.io";
+
   const c = startControllers([startResourceQuotaController]);
   c.extensionServer.read = async () => ({
     resources: [
@@ -204,11 +206,13 @@ test("a kind that can't be read keeps its count, and the others are still update
   c.api.seed(Flunders, { metadata: { name: "a", namespace: "n" } });
   c.api.seed(Pods, pod("a"));
   await c.run();
+
   const before = { hard: { [name]: "5", pods: "1" }, used: { [name]: "3", pods: "0" } };
   c.api.seed(ResourceQuotas, { ...quota(before.hard), status: before });
   const used = () => c.api.all(ResourceQuotas)[0]!.status?.used;
   await c.run();
   assert.deepEqual(used(), { [name]: "3", pods: "1" });
+
   repair();
   await c.run(60_000);
   assert.deepEqual(used(), { [name]: "1", pods: "1" });
@@ -229,13 +233,16 @@ test("custom resources are counted, and deleted ones are subtracted", async () =
     quota({ [name]: "5", pods: "1" }),
   ]);
   assert.deepEqual(used(), { [name]: "0", pods: "0" });
+
   api.seed(CronTabs, ...["a", "b"].map((each) => ({ metadata: { name: each, namespace: "n" } })));
   api.seed(CustomResourceDefinitions, customDefinition("x.io", "CronTab"));
   await run();
   assert.deepEqual(used(), { [name]: "2", pods: "0" });
+
   await api.delete(CronTabs, "a", { namespace: "n" });
   await run(1_500);
   assert.deepEqual(used(), { [name]: "1", pods: "0" });
+
   await deleteDefinition(api, "crontabs.x.io");
   await run(1_500);
   assert.deepEqual(used(), { [name]: "0", pods: "0" });

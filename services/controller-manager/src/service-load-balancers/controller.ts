@@ -51,11 +51,13 @@ export function startServiceLoadBalancerController(
       const { name, namespace } = splitKey(key);
       const service = services.lister.get(name, namespace);
       if (!service) return void allocated.delete(key);
+
       const plan = planLoadBalancer(service, {
         pool,
         taken: takenByOthers(key),
         hasOtherProvider: definitions.lister.get(METALLB) !== undefined,
       });
+
       if (plan.kind === "refuse") {
         const message = `Error syncing load balancer: failed to ensure load balancer: ${plan.why}`;
         recorder.event(service, "Warning", "SyncLoadBalancerFailed", message);
@@ -63,6 +65,7 @@ export function startServiceLoadBalancerController(
         recorder.event(service, "Normal", "EnsuringLoadBalancer", "Ensuring load balancer");
         allocated.set(key, plan.addresses);
         const finalizers = [...new Set([...(service.metadata.finalizers ?? []), FINALIZER])];
+
         // The load balancer terminates connections and opens new ones to the node ports, which is
         // ipMode Proxy.
         await writeStatus(client, service, finalizers, {

@@ -36,6 +36,7 @@ export function planLoadBalancer(
 ): Plan {
   const { metadata, spec = {} } = service;
   const finalized = metadata.finalizers?.includes(FINALIZER) ?? false;
+
   // Services with a class belong to the load balancer that implements it.
   const desired =
     spec.type === "LoadBalancer" &&
@@ -43,8 +44,10 @@ export function planLoadBalancer(
     !metadata.deletionTimestamp &&
     !hasOtherProvider;
   if (!desired) return finalized ? { kind: "release" } : { kind: "nothing" };
+
   const why = problemOf(spec);
   if (why) return { kind: "refuse", why };
+
   const families = spec.ipFamilies ?? ["IPv4"];
   const ranges = families.flatMap((family) =>
     pool.filter((range) => familyOfRange(range) === family),
@@ -56,6 +59,7 @@ export function planLoadBalancer(
       why: `the load balancer only has ${poolFamilies} addresses, and the Service only ${families.join(" and ")}`,
     };
   }
+
   const before = getIngressAddresses(service);
   const requested = spec.loadBalancerIP || undefined;
   if (
@@ -66,6 +70,7 @@ export function planLoadBalancer(
     const reason = taken.has(requested) ? "another Service has it" : `it is not between ${between}`;
     return { kind: "refuse", why: `the address ${requested} is not available: ${reason}` };
   }
+
   const addresses: string[] = [];
   for (const range of ranges) {
     const preferred =
@@ -77,6 +82,7 @@ export function planLoadBalancer(
       return { kind: "refuse", why: `all addresses from ${rangeText(range, "to")} are in use` };
     addresses.push(address);
   }
+
   return addresses.join() === before.join() && finalized
     ? { kind: "nothing" }
     : { kind: "ensure", addresses };

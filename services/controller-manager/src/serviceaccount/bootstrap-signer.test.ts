@@ -19,6 +19,7 @@ test("a signature is the one that kubeadm expects", () => {
 
 test("cluster-info has the signature of each valid token that may sign", async () => {
   const c = startControllers([startBootstrapSigner]);
+
   const token = (id: string, more: Record<string, string> = {}): Secret => {
     const fields = {
       "token-id": id,
@@ -35,6 +36,7 @@ test("cluster-info has the signature of each valid token that may sign", async (
       data,
     };
   };
+
   const expiration = rfc3339(c.clock.now() + 60_000);
   c.api.seed(
     Secrets,
@@ -50,6 +52,7 @@ test("cluster-info has the signature of each valid token that may sign", async (
   );
   const data = { kubeconfig: "config", "jws-kubeconfig-gone": "x" };
   c.api.seed(ConfigMaps, { metadata: { name: "cluster-info", namespace: "kube-public" }, data });
+
   const found = () => c.api.all(ConfigMaps)[0]!.data!;
   await c.run();
   assert.deepEqual(Object.keys(found()).sort(), [
@@ -61,8 +64,10 @@ test("cluster-info has the signature of each valid token that may sign", async (
     found()["jws-kubeconfig-always"],
     detachedSignature("config", { id: "always", secret: "secret-of-always" }),
   );
+
   await c.run(61_000);
   assert.deepEqual(Object.keys(found()).sort(), ["jws-kubeconfig-always", "kubeconfig"]);
+
   await c.api.delete(Secrets, "bootstrap-token-always", { namespace: "kube-system" });
   await c.run();
   assert.deepEqual(found(), { kubeconfig: "config" });

@@ -18,11 +18,13 @@ export function startBootstrapSigner(context: Needs<"client" | "informers">): vo
   const { client, clock, informers } = context;
   const secrets = informers.informer(Secrets);
   const maps = informers.informer(ConfigMaps);
+
   const controller = startReconciler(context, [secrets, maps], {
     name: "bootstrap_signer",
     reconcile: async () => {
       const map = maps.lister.get(NAME, NAMESPACE);
       if (map?.data?.["kubeconfig"] === undefined) return undefined;
+
       const nowMs = clock.now();
       const tokens = secrets.lister
         .list({ namespace: TOKEN_NAMESPACE })
@@ -30,11 +32,13 @@ export function startBootstrapSigner(context: Needs<"client" | "informers">): vo
       const data = signed(map.data, map.data["kubeconfig"], tokens, nowMs);
       if (!jsonEqual(data, map.data))
         await tolerateNotFoundOrConflict(client.update(ConfigMaps, { ...map, data }));
+
       const leftMs = tokens.map((secret) => expiresInMs(secret, nowMs) ?? 0).filter((ms) => ms > 0);
       // The signature of a token disappears when the token expires.
       return leftMs.length > 0 ? { requeueAfterMs: Math.min(...leftMs) } : undefined;
     },
   });
+
   controller.watch(maps, ({ metadata }) =>
     metadata.name === NAME && metadata.namespace === NAMESPACE ? KEY : undefined,
   );

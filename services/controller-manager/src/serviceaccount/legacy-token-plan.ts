@@ -38,10 +38,12 @@ export function planLegacyTokens(
   const plan = { invalidate: [] as Secret[], remove: [] as Secret[] };
   // Uses on the first day may have been missed.
   if (nowMs < Date.parse(trackedSince) + DAY_MS + periodMs) return plan;
+
   const limitMs = nowMs - periodMs;
   for (const secret of secrets) {
     const { metadata } = secret;
     const { [LAST_USED]: lastUsed, [INVALID_SINCE]: invalidSince } = metadata.labels ?? {};
+
     if (
       secret.type !== TYPE ||
       metadata.deletionTimestamp ||
@@ -55,8 +57,10 @@ export function planLegacyTokens(
       isMounted(secret)
     )
       continue;
+
     if (!isDay(invalidSince)) plan.invalidate.push(secret);
     else if (invalidSince < formatDay(limitMs)) plan.remove.push(secret);
   }
+
   return plan;
 }

@@ -33,6 +33,7 @@ async function outcomeOf(
     legacyTokenCleanUpPeriodMs: 10 * DAY_MS,
   });
   const day = (ago: number) => formatDay(c.clock.now() - ago * DAY_MS);
+
   c.api.seed(ConfigMaps, {
     metadata: {
       name: "kube-apiserver-legacy-service-account-token-tracking",
@@ -45,6 +46,7 @@ async function outcomeOf(
     metadata: { name: "bot", namespace: "ns", uid: "u1" },
     secrets,
   } as ServiceAccount);
+
   const annotations = {
     "kubernetes.io/service-account.name": "bot",
     "kubernetes.io/service-account.uid": "u1",
@@ -64,6 +66,7 @@ async function outcomeOf(
       metadata: { name: "p", namespace: "ns" },
       spec: { containers: [], ...pod },
     } as Pod);
+
   await c.run();
   c.stop.abort();
   const [secret] = c.api.all(Secrets);
@@ -119,6 +122,7 @@ test("a token that can't be changed doesn't keep the others from being cleaned u
     metadata: { name: "bot", namespace: "ns" },
     secrets: [{ name: "guarded" }, { name: "invalid" }],
   });
+
   const annotations = { "kubernetes.io/service-account.name": "bot" };
   const token = (name: string, labels: Record<string, string>): Secret => ({
     metadata: { name, namespace: "ns", uid: name, annotations, labels, creationTimestamp: CREATED },
@@ -128,6 +132,7 @@ test("a token that can't be changed doesn't keep the others from being cleaned u
   c.api.react("patch", "secrets", () => {
     throw apiError("Forbidden", "a webhook denied the request");
   });
+
   // The cleaner runs only once a day, so both tokens must exist when it starts.
   const cleaner = startControllers(
     [startLegacyTokenCleaner],

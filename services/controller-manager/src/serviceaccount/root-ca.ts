@@ -15,13 +15,16 @@ export function startRootCaPublisher(context: Needs<"client" | "informers", "roo
   const { client, informers, config } = context;
   const ca = config.rootCaPem;
   if (ca === undefined) return;
+
   const namespaces = informers.informer(Namespaces);
   const maps = informers.informer(ConfigMaps);
+
   const controller = startReconciler(context, [namespaces, maps], {
     name: "root_ca_cert_publisher",
     reconcile: async (name) => {
       const namespace = namespaces.lister.get(name);
       if (!namespace || namespace.metadata.deletionTimestamp) return;
+
       const existing = maps.lister.get(NAME, name);
       const data = { "ca.crt": ca };
       const annotations = { [DESCRIPTION_KEY]: DESCRIPTION };
@@ -48,6 +51,7 @@ export function startRootCaPublisher(context: Needs<"client" | "informers", "roo
       }
     },
   });
+
   controller.watch(namespaces, selfKey);
   controller.watch(
     maps,

@@ -92,6 +92,7 @@ test("token secrets are filled, and deleted together with their account", async 
   };
   c.api.seed(Secrets, { metadata, type: "kubernetes.io/service-account-token" } as Secret);
   await c.run();
+
   const token = Buffer.from(c.api.all(Secrets)[0]!.data!["token"]!, "base64").toString();
   const { payload, protectedHeader } = await jwtVerify(token, publicKey);
   const id = createHash("sha256")
@@ -106,6 +107,7 @@ test("token secrets are filled, and deleted together with their account", async 
     [payload.sub, payload.iss],
     ["system:serviceaccount:ns:bot", "kubernetes/serviceaccount"],
   );
+
   await c.api.delete(ServiceAccounts, "bot", { namespace: "ns" });
   await c.run();
   assert.deepEqual(c.api.all(Secrets), []);
@@ -161,6 +163,7 @@ test("a token secret stays if its account was created again and the controller s
 
 test("bootstrap tokens are deleted when they expire", async () => {
   const c = startControllers([startTokenCleaner]);
+
   const token = (name: string, expiration?: number): Secret => {
     const data: Record<string, string> =
       expiration === undefined
@@ -172,14 +175,17 @@ test("bootstrap tokens are deleted when they expire", async () => {
       data,
     };
   };
+
   c.api.seed(Secrets, token("short", 60_000), token("long", 40 * 86_400_000), token("ever"));
   await c.run(59_000);
   assert.equal(c.api.all(Secrets).length, 3);
+
   await c.run(2_000);
   assert.deepEqual(
     c.api.all(Secrets).map((s) => s.metadata.name),
     ["long", "ever"],
   );
+
   await c.run(41 * 86_400_000);
   assert.deepEqual(
     c.api.all(Secrets).map((s) => s.metadata.name),
@@ -238,6 +244,7 @@ test("a deleted namespace is emptied before it disappears, and its conditions te
   );
   c.api.seed(ConfigMaps, { metadata: { name: "elsewhere", namespace: "other" } });
   await c.run();
+
   const condition = (type: string) =>
     c.api.all(Namespaces)[0]!.status!.conditions!.find((x) => x.type === type)!;
   assert.equal(
@@ -248,6 +255,7 @@ test("a deleted namespace is emptied before it disappears, and its conditions te
     condition("NamespaceFinalizersRemaining").message,
     "Some content in the namespace has finalizers remaining: x/y in 1 resource instances",
   );
+
   await c.api.patch(
     ConfigMaps,
     "held",

@@ -8,6 +8,7 @@ import { expiresInMs, TOKEN_NAMESPACE, TOKEN_TYPE } from "./bootstrap-tokens.ts"
 export function startTokenCleaner(context: Needs<"client" | "informers">): void {
   const { client, clock, informers, log } = context;
   const secrets = informers.informer(Secrets);
+
   const controller = startReconciler(context, [secrets], {
     name: "token_cleaner",
     reconcile: async (key) => {
@@ -16,6 +17,7 @@ export function startTokenCleaner(context: Needs<"client" | "informers">): void 
       const leftMs = secret && expiresInMs(secret, clock.now());
       if (!secret || leftMs === undefined) return undefined;
       if (leftMs > 0) return { requeueAfterMs: leftMs };
+
       log.info("bootstrap token has expired", { secret: key });
       await client
         .delete(Secrets, name, { namespace, preconditions: { uid: secret.metadata.uid } })
@@ -25,6 +27,7 @@ export function startTokenCleaner(context: Needs<"client" | "informers">): void 
       return undefined;
     },
   });
+
   controller.watch(secrets, (secret) =>
     secret.type === TOKEN_TYPE && secret.metadata.namespace === TOKEN_NAMESPACE
       ? selfKey(secret)

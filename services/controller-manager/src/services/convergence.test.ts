@@ -33,6 +33,7 @@ function setUp(random: Random) {
   });
   c.api.seed(Services, { metadata: { name: "web", ...inNamespace }, spec: spec("http") } as any);
   c.api.seed(Nodes, { metadata: { name: "n1" } });
+
   let count = 0;
   const create = () => {
     const ip = `10.0.${count >> 8}.${count & 255}`;
@@ -50,6 +51,7 @@ function setUp(random: Random) {
       status,
     } as any);
   };
+
   const some = (percent: number) => c.api.all(Pods).filter(() => randomInt(random, 100) < percent);
   const steps = [
     () => {
@@ -74,6 +76,7 @@ function setUp(random: Random) {
     },
     () => c.api.disconnectWatches(),
   ];
+
   return { ...c, step: () => pick(...steps)() };
 }
 

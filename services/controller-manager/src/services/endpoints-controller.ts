@@ -25,6 +25,7 @@ export function startEndpointsController(
       const { name, namespace } = splitKey(key);
       const service = services.lister.get(name, namespace);
       const existing = endpoints.lister.get(name, namespace);
+
       if (!service) {
         triggers.forget(key);
         // Endpoints that a user has created without a service stay, unless a service of this name
@@ -34,6 +35,7 @@ export function startEndpointsController(
         return;
       }
       if (!isSelecting(service)) return;
+
       const selected = selectedPods(service, pods);
       const next = planEndpoints(service, selected, existing);
       if (next) {
@@ -44,6 +46,7 @@ export function startEndpointsController(
         if (existing) await client.update(EndpointsResource, next);
         else await client.create(EndpointsResource, next);
       }
+
       triggers.written(key, service, selected);
       return { cooldownMs: cooldownForMs(selected.length) };
     },

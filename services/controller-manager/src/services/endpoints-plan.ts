@@ -58,6 +58,7 @@ function subsetsOf(service: Service, pods: Pod[]): Subset[] {
   const publishAll = service.spec?.publishNotReadyAddresses === true;
   const [family] = getFamilies(service);
   const groups = new Map<string, Required<Subset>>();
+
   for (const pod of pods) {
     const ip = family && getPodAddress(pod, family);
     if (!ip || !hasAddress(pod, publishAll)) continue;
@@ -66,6 +67,7 @@ function subsetsOf(service: Service, pods: Pod[]): Subset[] {
       ...port,
     }));
     if (ports.length === 0 && (service.spec?.ports ?? []).length > 0) continue;
+
     const key = JSON.stringify(ports);
     const group = groups.get(key) ?? { addresses: [], notReadyAddresses: [], ports };
     groups.set(key, group);
@@ -73,6 +75,7 @@ function subsetsOf(service: Service, pods: Pod[]): Subset[] {
       endpointOf(service, pod, ip),
     );
   }
+
   const sorted = [...groups].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => group);
   return sorted.map(({ addresses, notReadyAddresses, ports }) => ({
     ...(addresses.length > 0 ? { addresses: addresses.sort(byIp) } : {}),

@@ -43,12 +43,14 @@ export function startMirroringController(
     name: "endpoint_slice_mirroring",
     reconcile: async (key) => {
       if (!expectations.satisfied(key)) return;
+
       const { name, namespace } = splitKey(key);
       const object = endpoints.lister.get(name, namespace);
       const mirrored = object && isMirrored(object, services.lister.get(name, namespace));
       const existing = slices.lister
         .byIndex("service", key)
         .filter((s) => s.metadata.labels?.[MANAGED_BY] === MIRROR_MANAGER);
+
       const groups = mirrored ? groupsWithinLimit(object) : [];
       const labels = {
         ...object?.metadata.labels,
@@ -61,6 +63,7 @@ export function startMirroringController(
         [LAST_APPLIED]: _applied,
         ...annotations
       } = object?.metadata.annotations ?? {};
+
       const writes = planSlices(groups, existing, {
         generateName: `${name}-`,
         namespace,

@@ -58,6 +58,7 @@ function setup() {
     { metadata: { name: "n1", labels: { "topology.kubernetes.io/zone": "z1" } } },
     { metadata: { name: "n2" } },
   );
+
   const endpoints = () =>
     c.api
       .all(EndpointsResource)
@@ -70,6 +71,7 @@ function setup() {
           ]),
         ),
       );
+
   const slices = () =>
     c.api.all(EndpointSlices).map((s) =>
       (s.endpoints ?? [])
@@ -80,6 +82,7 @@ function setup() {
         .sort()
         .join(" "),
     );
+
   return { ...c, endpoints, slices };
 }
 
@@ -158,12 +161,14 @@ test("a traffic distribution adds hints to ready endpoints, and its removal remo
     pod("b", "10.0.0.2", false),
     pod("c", "10.0.0.3", true, { nodeName: "n2" }),
   );
+
   const hints = async (trafficDistribution?: string) => {
     const current = await c.api.get(Services, "web", { namespace: "default" });
     await c.api.update(Services, { ...current, spec: { ...created!.spec, trafficDistribution } });
     await c.run();
     return c.api.all(EndpointSlices).flatMap((s) => (s.endpoints ?? []).map((e) => e.hints));
   };
+
   const onNode = { forNodes: [{ name: "n1" }] };
   const inZone = { forZones: [{ name: "z1" }] };
   assert.deepEqual(await hints("PreferSameNode"), [
@@ -204,8 +209,10 @@ test("slices are filled up to a hundred endpoints, with as few writes as possibl
   const base = { labels: { a: "b" } };
   const sizes = (writes: { kind: string; slice: EndpointSlice }[]) =>
     writes.map((w) => `${w.kind} ${w.slice.endpoints?.length}`);
+
   const first = planSlices([group(250)], [], base);
   assert.deepEqual(sizes(first), ["create 100", "create 100", "create 50"]);
+
   const existing = first.map((w, i) =>
     asStored({ ...w.slice, metadata: { name: `s${i}`, labels: base.labels } }),
   );
@@ -217,6 +224,7 @@ test("slices are filled up to a hundred endpoints, with as few writes as possibl
     "delete 100",
     "delete 50",
   ]);
+
   const [other] = planSlices(
     [{ ...group(3), ports: [{ name: "", port: 2, protocol: "TCP" }] }],
     existing.slice(0, 1),
@@ -241,15 +249,18 @@ test("endpoints contain the time of their last change", async () => {
     [...c.api.all(EndpointsResource), ...c.api.all(EndpointSlices)].map(
       ({ metadata }) => metadata.annotations?.["endpoints.kubernetes.io/last-change-trigger-time"],
     );
+
   c.api.seed(Services, {
     ...service(),
     metadata: { ...service().metadata, creationTimestamp: at(1) },
   });
   await c.run();
   assert.deepEqual(since(), [at(1), at(1)]);
+
   c.api.seed(Pods, ready("a", 4), ready("b", 3));
   await c.run();
   assert.deepEqual(since(), [at(3), at(3)], "the earliest of what changed");
+
   await c.api.delete(Pods, "a", { namespace: "default", gracePeriodSeconds: 0 });
   await c.run();
   assert.deepEqual(since(), [undefined, undefined], "a pod that is gone has no time");
@@ -397,6 +408,7 @@ test("at most a thousand addresses with the same ports are mirrored, the ready o
   c.api.seed(Services, service({ selector: undefined }));
   c.api.seed(EndpointsResource, { metadata: { name: "web", namespace: "default" }, subsets });
   await c.run();
+
   const mirrored = c.slices().flatMap((slice) => slice.split(" "));
   assert.deepEqual(
     [mirrored.length, mirrored.filter((ip) => ip.endsWith("!"))],

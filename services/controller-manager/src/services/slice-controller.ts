@@ -60,13 +60,16 @@ export function startEndpointSliceController(
       // If the cache does not show the last new slice yet, it would be created twice. Its add event
       // requeues the service.
       if (!isSelecting(service) || !expectations.satisfied(key)) return;
+
       const selected = selectedPods(service, pods);
       const changedAt = triggers.since(key, service, selected);
+
       const stranded = strandedPods(service, selected, nodeOf);
       if (stranded.length > 0) {
         awaitingNodes.add(key);
         recorder.event(service, "Warning", FAILED, strandedMessage(key, stranded));
       } else awaitingNodes.delete(key);
+
       const placed = selected.filter((pod) => !stranded.includes(pod));
       const groups = groupsOfService(service, placed, nodeOf);
       const existing = slices.lister
@@ -76,6 +79,7 @@ export function startEndpointSliceController(
         const annotations = withLastChange(slice.metadata.annotations, changedAt);
         return { kind, slice: { ...slice, metadata: { ...slice.metadata, annotations } } };
       });
+
       await writeSlices(client, allowedFor(service, writes), key, expectations, (write, error) => {
         if (!isTransient(error))
           recorder.event(service, "Warning", FAILED, rejectionMessage(key, write, error));

@@ -136,12 +136,14 @@ export function groupsOfEndpoints(endpoints: Endpoints): EndpointGroup[] {
       name: p.name ?? "",
       protocol: p.protocol ?? "TCP",
     }));
+
     const add = (addresses: typeof subset.addresses, ready: boolean) => {
       for (const { ip, hostname, nodeName, targetRef } of addresses ?? []) {
         const addressType = getIpFamily(ip);
         const key = addressType + JSON.stringify(ports);
         const group = groups.get(key) ?? { addressType, ports, endpoints: [] };
         groups.set(key, group);
+
         const more = {
           ...(hostname ? { hostname } : {}),
           ...(nodeName ? { nodeName } : {}),
@@ -150,8 +152,10 @@ export function groupsOfEndpoints(endpoints: Endpoints): EndpointGroup[] {
         group.endpoints.push({ addresses: [canonical(ip)], conditions: { ready }, ...more });
       }
     };
+
     add(subset.addresses, true);
     add(subset.notReadyAddresses, false);
   }
+
   return [...groups.values()];
 }

@@ -79,6 +79,7 @@ function planGroup(
   base: EndpointSlice["metadata"],
 ): SliceWrite[] {
   const desired = new Map(group.endpoints.map((e) => [identity(e), e]));
+
   const kept = existing.map((slice) => {
     const endpoints: SliceEndpoint[] = [];
     for (const old of slice.endpoints ?? []) {
@@ -92,6 +93,7 @@ function planGroup(
       changed: !semanticEqual(endpoints, slice.endpoints) || !sameLabelsAndAnnotations(slice, base),
     };
   });
+
   const rest = [...desired.values()];
   for (const candidate of [...kept].sort((a, b) => Number(b.changed) - Number(a.changed))) {
     const capacity = ENDPOINTS_PER_SLICE - candidate.endpoints.length;
@@ -99,6 +101,7 @@ function planGroup(
     candidate.endpoints.push(...rest.splice(0, capacity));
     candidate.changed = true;
   }
+
   const writes: SliceWrite[] = [];
   let nonEmpty = kept.some((k) => k.endpoints.length > 0) || rest.length > 0;
   for (const { slice, endpoints, changed } of kept) {
@@ -113,6 +116,7 @@ function planGroup(
         });
     }
   }
+
   do {
     if (rest.length === 0 && (nonEmpty || kept.length > 0)) break;
     const endpoints = rest.splice(0, ENDPOINTS_PER_SLICE);
@@ -127,6 +131,7 @@ function planGroup(
     });
     nonEmpty = true;
   } while (rest.length > 0);
+
   return writes;
 }
 

@@ -34,6 +34,7 @@ export async function claim<O extends Meta, T extends Meta>(
   const matcher = labelSelectorMatcher(selector);
   const claims = planClaims(owner, (labels) => matcher.matches(labels), candidates);
   const { namespace, uid } = owner.metadata;
+
   for (const object of claims.release) {
     const patch = releasePatch(object, uid);
     const body = finalizer
@@ -42,9 +43,11 @@ export async function claim<O extends Meta, T extends Meta>(
     await client.patch(type, object.metadata.name, { type: "strategic", body }, { namespace });
   }
   if (claims.adopt.length === 0) return claims.owned;
+
   const fresh = await client.get(ownerType, owner.metadata.name, { namespace });
   if (fresh.metadata.uid !== uid || fresh.metadata.deletionTimestamp !== undefined)
     return claims.owned;
+
   const adopted: Stored<T>[] = [];
   for (const object of claims.adopt) {
     const patch = adoptPatch(object, controllerRef(ownerType, owner));

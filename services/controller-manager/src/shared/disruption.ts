@@ -10,6 +10,7 @@ export async function markDisrupted(
   why: { reason: string; message: string; phase?: "Failed" },
 ): Promise<void> {
   const now = deps.clock.now();
+
   const old = (pod.status?.conditions ?? []) as StatusCondition[];
   const { phase, ...rest } = why;
   const observedGeneration = pod.metadata.generation;
@@ -20,12 +21,14 @@ export async function markDisrupted(
     observedGeneration,
     lastProbeTime: null,
   };
+
   // A strategic merge patch replaces only the condition with this type.
   const conditions = withCondition(old, condition as StatusCondition, now).filter(
     ({ type }) => type === condition.type,
   );
   const failed = phase && pod.status?.phase !== "Succeeded" ? { phase, observedGeneration } : {};
   const started = pod.status?.startTime ? {} : { startTime: rfc3339(now) };
+
   const { name, namespace, uid } = pod.metadata;
   const patch = {
     type: "strategic" as const,

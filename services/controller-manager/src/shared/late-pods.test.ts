@@ -58,6 +58,7 @@ for (const [type, start] of CONTROLLERS) {
     t.after(() => c.stop.abort());
     api.seed(Nodes, { metadata: { name: "n1" }, spec: {} } as Node);
     await c.run();
+
     const labels = { app: "a" };
     const template = { metadata: { labels }, spec: { containers: [{ name: "c", image: "a" }] } };
     const set = {
@@ -66,6 +67,7 @@ for (const [type, start] of CONTROLLERS) {
     };
     await api.create<unknown>(type, set);
     await c.run();
+
     await api.patch<unknown>(
       type,
       "a",
@@ -74,6 +76,7 @@ for (const [type, start] of CONTROLLERS) {
     );
     await new Promise(setImmediate);
     await c.run();
+
     assert.ok(
       api.actions.some(
         ({ verb, resource }) => verb === "get" && resource === ControllerRevisions.resource,

@@ -9,12 +9,14 @@ test("a write is visible before the cache shows it, and an old copy never replac
   const informer = c.context.informers.informer(Pods);
   informer.start(c.stop.signal);
   const mutationCache = new MutationCache(informer);
+
   const [pod] = c.api.seed(Pods, {
     metadata: { name: "a", namespace: "default", finalizers: ["x/y"] },
     spec: { containers: [{ name: "c", image: "i" }] },
   });
   await c.run();
   const before = informer.lister.get("a", "default")!;
+
   mutationCache.mutation(
     await c.api.patch(
       Pods,
@@ -29,11 +31,13 @@ test("a write is visible before the cache shows it, and an old copy never replac
     "the cache is behind",
   );
   assert.deepEqual(mutationCache.latest(before).metadata.finalizers, undefined);
+
   await c.run();
   assert.deepEqual(
     mutationCache.current([before, pod!]).map(({ metadata }) => metadata.finalizers),
     [undefined, undefined],
   );
+
   await c.api.delete(Pods, "a", { namespace: "default" });
   await c.run();
   assert.deepEqual(mutationCache.current([before]), []);

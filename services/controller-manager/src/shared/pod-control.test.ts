@@ -13,6 +13,7 @@ test("a controller doesn't wait for the deletion of a pod that the cache already
     DaemonSets,
     informers.informer(Pods),
   );
+
   const ownerReferences = [
     { apiVersion: "apps/v1", kind: "DaemonSet", name: "d", uid: "u", controller: true },
   ];
@@ -28,6 +29,7 @@ test("a controller doesn't wait for the deletion of a pod that the cache already
   } as Pod);
   await c.api.delete(Pods, "p", { namespace: "default" });
   await c.run();
+
   await control.remove("default/d", { metadata: { name: "d", namespace: "default" } }, [pod]);
   await c.run();
   assert.ok(control.isCurrent("default/d"));

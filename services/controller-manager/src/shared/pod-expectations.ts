@@ -24,10 +24,12 @@ export function observePods(
       ? objectKey({ namespace: metadata.namespace, name: owner.name })
       : undefined;
   };
+
   const observeDeletion = (pod: Stored<Pod>) => {
     const owner = ownerOf(pod);
     if (owner) expectations.deletionObserved(owner, pod.metadata.uid);
   };
+
   pods.subscribe({
     add: (pod) => {
       const owner = ownerOf(pod);

@@ -46,6 +46,7 @@ function cluster() {
       )
       .sort()
       .join(" ");
+
   /** Runs the simulated kubelets until nothing changes. Returns the intermediate states. */
   const runUntilStable = async (isHealthy?: (pod: Pod) => boolean) => {
     const seen = [show()];
@@ -58,6 +59,7 @@ function cluster() {
     }
     return seen;
   };
+
   const db = () => c.api.all(StatefulSets)[0]!;
   const change = async (image: string, replicas: number, overrides: object = {}) => {
     await c.api.update(StatefulSets, {
@@ -67,6 +69,7 @@ function cluster() {
     await c.run();
   };
   const messages = () => c.api.all(Events).map((e) => e.message);
+
   return { ...c, show, settle: runUntilStable, db, change, messages };
 }
 
@@ -75,6 +78,7 @@ test("pods are created one after the other, with their names, ordinals and claim
   await c.api.create(StatefulSets, statefulSet("a", 3, { volumeClaimTemplates: [claim] }));
   await c.run();
   assert.deepEqual(await c.settle(), ["db-0:a", "db-0:a db-1:a", "db-0:a db-1:a db-2:a"]);
+
   const [, one] = c.api.all(Pods);
   const revision = c.api.all(ControllerRevisions)[0]!.metadata.name;
   assert.deepEqual(one!.metadata.labels, {
@@ -87,6 +91,7 @@ test("pods are created one after the other, with their names, ordinals and claim
   assert.deepEqual(one!.spec!.volumes, [
     { name: "data", persistentVolumeClaim: { claimName: "data-db-1" } },
   ]);
+
   assert.deepEqual(c.messages().slice(0, 2), [
     "Create Claim data-db-0 Pod db-0 in StatefulSet db success",
     "Create Pod db-0 in StatefulSet db successful",
@@ -96,6 +101,7 @@ test("pods are created one after the other, with their names, ordinals and claim
     [status!.readyReplicas, status!.availableReplicas, status!.collisionCount],
     [3, 3, 0],
   );
+
   await c.change("a", 1, { volumeClaimTemplates: [claim] });
   assert.deepEqual(await c.settle(), ["db-0:a db-1:a db-2:a-", "db-0:a db-1:a-", "db-0:a"]);
   assert.equal(c.api.all(PersistentVolumeClaims).length, 3, "claims outlive their pods");
@@ -108,19 +114,23 @@ test("a rolling update goes from the last pod to the first, stops at the partiti
   await c.run();
   await c.settle();
   const first = c.db().status!.currentRevision;
+
   await c.change("b", 3, {
     updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 1 } },
   });
   await c.settle();
   assert.equal(c.show(), "db-0:a db-1:b db-2:b");
   assert.deepEqual([c.db().status!.currentRevision, c.db().status!.updatedReplicas], [first, 2]);
+
   await c.api.delete(Pods, "db-0", { namespace: "default" });
   await c.settle();
   assert.equal(c.show(), "db-0:a db-1:b db-2:b", "below the partition a pod comes back as it was");
+
   await c.change("b", 3);
   await c.settle();
   assert.equal(c.show(), "db-0:b db-1:b db-2:b");
   assert.equal(c.db().status!.currentRevision, c.db().status!.updateRevision);
+
   await c.change("a", 3);
   await c.settle();
   assert.equal(c.show(), "db-0:a db-1:a db-2:a");

@@ -57,12 +57,14 @@ export function startStatefulSetController(
         podControl.forget(key);
         return undefined;
       }
+
       const setRevisions = await ownedRevisions(client, revisions, StatefulSets, set);
       const isCurrent = podControl.isCurrent(key);
       const candidates = ownedOrOrphaned(pods.lister, set.metadata).filter((pod) =>
         isMember(set, pod),
       );
       const owned = await claim(context, StatefulSets, set, set.spec?.selector, Pods, candidates);
+
       const { current, update, collisionCount } = await findRevisions(client, set, setRevisions);
       const claimOf = (claimName: string) => claims.lister.get(claimName, namespace);
       const plan = planStatefulSet({
@@ -73,18 +75,21 @@ export function startStatefulSetController(
         update,
         nowMs: clock.now(),
       });
+
       // If the cache does not show our last step yet, we must not repeat it.
       const error = isCurrent ? await podControl.execute(key, set, plan.phases) : undefined;
       const status = { ...plan.status, collisionCount };
       if (!semanticEqual(status, set.status))
         await client.updateStatus(StatefulSets, { ...set, status });
       if (error) throw error;
+
       await truncateHistory(
         client,
         set,
         setRevisions,
         new Set([current.name, update.name, ...owned.map(getRevision)]),
       );
+
       const waits = [
         nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now()),
         plan.waitsForClaim ? CLAIM_POLL_INTERVAL_MS : undefined,

@@ -123,6 +123,7 @@ function setUp(random: Random) {
     },
     wait: () => c.run(pick(100, 5_000)),
   };
+
   const step = async () => {
     // The injected errors are meant for the controllers, but the simulated users and kubelets get
     // them, too.
@@ -157,6 +158,7 @@ for (let seed = 1; seed <= 16; seed++) {
       await w.step();
       assert.deepEqual(w.violations, [], `step ${i}`);
     }
+
     await w.change("good-final", 4, 0);
     // A broken pod of an old revision blocks an ordered StatefulSet until a user deletes it, as
     // upstream's documentation explains.
@@ -165,6 +167,7 @@ for (let seed = 1; seed <= 16; seed++) {
       await w.serve().catch(() => {});
       await w.run(2_000);
     }
+
     const { status } = w.db();
     assert.deepEqual(
       [
@@ -176,6 +179,7 @@ for (let seed = 1; seed <= 16; seed++) {
       [4, 4, 4, 4],
     );
     assert.equal(status?.currentRevision, status?.updateRevision);
+
     const names = [0, 1, 2, 3].map((i) => `db-${w.start + i}`);
     assert.deepEqual(
       w.api

@@ -67,6 +67,7 @@ export function withIdentity(set: StatefulSet, pod: Pod): Pod {
   const ordinal = parseOrdinal(pod);
   const { name } = pod.metadata;
   assert(name, "a StatefulSet's pod is named after its ordinal");
+
   const templates = set.spec?.volumeClaimTemplates ?? [];
   const volumes = pod.spec?.volumes ?? [];
   const mounted = templates.every((t) =>
@@ -77,6 +78,7 @@ export function withIdentity(set: StatefulSet, pod: Pod): Pod {
     ),
   );
   if (mounted && pod.metadata.labels?.[NAME_LABEL] === name) return pod;
+
   const claims = templates.map((t) => ({
     name: t.metadata!.name!,
     persistentVolumeClaim: { claimName: claimName(t, set, ordinal) },
@@ -84,6 +86,7 @@ export function withIdentity(set: StatefulSet, pod: Pod): Pod {
   const others = volumes.filter((v) => !claims.some((c) => c.name === v.name));
   const labels = { ...pod.metadata.labels, [NAME_LABEL]: name, [INDEX_LABEL]: String(ordinal) };
   const all = [...claims, ...others];
+
   return {
     ...pod,
     metadata: { ...pod.metadata, labels },

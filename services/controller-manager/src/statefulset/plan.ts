@@ -144,6 +144,7 @@ function processReplica(
   // code.
   if (exists && isPodTerminal(pod))
     return { steps: isPodTerminating(pod) ? [] : [{ kind: "delete", pod }], blocked: true };
+
   const missing = buildClaims(set, pod).filter((claim) => !view.claim(claim.metadata.name));
   if (!exists) {
     const existing = buildClaims(set, pod).flatMap(
@@ -159,10 +160,12 @@ function processReplica(
       blocked: true,
     };
   }
+
   const steps: Step[] = [];
   if ((pod.status?.phase ?? "Pending") === "Pending" && missing.length > 0)
     steps.push({ kind: "claims", pod, claims: missing });
   if (ordered && isUnavailable(view, pod)) return { steps, blocked: true };
+
   const corrected = withIdentity(set, pod);
   const ownerSteps = claimOwnerSteps(view, pod);
   // Upstream also writes the pod when its claims get other owners, and so the StatefulSet has an
@@ -224,11 +227,13 @@ function statusOf(view: StatefulSetView): StatefulSetStatus {
     currentReplicas: count((pod) => isAlive(pod) && getRevision(pod) === current.name),
     updatedReplicas: count((pod) => isAlive(pod) && getRevision(pod) === update.name),
   };
+
   const desired = set.spec?.replicas ?? 1;
   const { type = "RollingUpdate" } = set.spec?.updateStrategy ?? {};
   const complete =
     type === "RollingUpdate" &&
     [counts.replicas, counts.readyReplicas, counts.updatedReplicas].every((n) => n === desired);
+
   return {
     replicas: counts.replicas,
     availableReplicas: count((pod) => isAvailable(view, pod)),

@@ -134,6 +134,7 @@ export class StatefulPodControl {
     terminating: string[] = [],
   ): Promise<void> {
     const failures = terminating.map((name) => `pvc ${name} is being deleted`);
+
     for (const claim of claims) {
       const { name } = claim.metadata;
       const of = `Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
@@ -147,6 +148,7 @@ export class StatefulPodControl {
         );
       } catch (error) {
         if (isAlreadyExists(error)) continue;
+
         const why = (error as Error).message;
         this.recorder.event(
           set,
@@ -157,6 +159,7 @@ export class StatefulPodControl {
         failures.push(`failed to create PVC ${name}: ${why}`);
       }
     }
+
     if (failures.length > 0)
       throw new Error(failures.length === 1 ? failures[0] : `[${failures.join(", ")}]`);
   }

@@ -27,12 +27,14 @@ export function startClaimProtection(context: Needs<"client" | "informers">): vo
   const { client, informers } = context;
   const claims = informers.informer(PersistentVolumeClaims);
   const pods = informers.informer(Pods);
+
   const controller = startReconciler(context, [claims, pods], {
     name: "pvc_protection",
     reconcile: async (key) => {
       const [namespace, name] = key.split("/") as [string, string];
       const claim = claims.lister.get(name, namespace);
       if (!claim) return;
+
       const inUse = pods.lister.list({ namespace }).some((pod) => usesClaim(pod, name));
       const finalizers = planFinalizers(claim, CLAIM_FINALIZER, inUse);
       if (!finalizers) return;
@@ -41,6 +43,7 @@ export function startClaimProtection(context: Needs<"client" | "informers">): vo
         const { items } = await client.list(Pods, { namespace });
         if (items.some((pod) => usesClaim(pod, name))) return;
       }
+
       await tolerateNotFound(
         client.update(PersistentVolumeClaims, {
           ...claim,
@@ -49,6 +52,7 @@ export function startClaimProtection(context: Needs<"client" | "informers">): vo
       );
     },
   });
+
   controller.watch(claims, keyIfDeletedOrMissing(CLAIM_FINALIZER));
   controller.watch(
     pods,
@@ -88,6 +92,7 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
   const classes = informers.informer(VolumeAttributesClasses);
   const claims = informers.informer(PersistentVolumeClaims);
   const volumes = informers.informer(PersistentVolumes);
+
   const controller = startReconciler(context, [classes, claims, volumes], {
     name: "volumeattributesclass_protection",
     reconcile: async (name) => {
@@ -97,6 +102,7 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
       );
       const finalizers = found && planFinalizers(found, ATTRIBUTES_FINALIZER, inUse);
       if (!finalizers) return;
+
       await tolerateNotFound(
         client.update(VolumeAttributesClasses, {
           ...found,
@@ -105,6 +111,7 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
       );
     },
   });
+
   controller.watch(classes, keyIfDeletedOrMissing(ATTRIBUTES_FINALIZER));
   const enqueueClasses = (user: PersistentVolumeClaim | PersistentVolume) => {
     for (const name of getAttributesClassNames(user)) controller.queue.add(name);

@@ -146,6 +146,7 @@ test("objects that have lost their protection, as by `kubectl replace`, get it a
     parameters: { speed: "1" },
   });
   await c.run();
+
   const all = [
     ...c.api.all(PersistentVolumeClaims),
     ...c.api.all(PersistentVolumes),

@@ -20,6 +20,7 @@ export function startControllers(
   const random = seededRandom(7);
   const stop = new AbortController();
   const informers = createInformerFactory({ client: api, clock, random, log: silentLogger });
+
   /** Returns responses of extension servers, such as metrics. Tests replace this function. */
   const extensionServer = {
     read: (path: string): unknown => Promise.reject(apiError("NotFound", `nothing at ${path}`)),
@@ -36,11 +37,14 @@ export function startControllers(
     recorder: (component) =>
       createEventRecorder({ client: api, clock, log: silentLogger }, { component }),
   };
+
   for (const one of start) one(context);
   informers.start(stop.signal);
+
   /** Advances the clock by `deltaMs` and runs everything that is due. */
   const run = async (deltaMs = 50) => {
     for (let i = 0; i < 10; i++) await clock.advanceAsync(deltaMs / 10);
   };
+
   return { clock, api, context, extensionServer, run, stop };
 }

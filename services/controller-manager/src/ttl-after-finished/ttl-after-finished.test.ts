@@ -16,6 +16,7 @@ test("finished jobs are deleted after their TTL, while running ones and those wi
     metadata: { labels },
     spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] },
   };
+
   const seed = (name: string, spec: object, status: object) =>
     c.api.seed(Jobs, {
       metadata: { name, namespace: "default" },
@@ -26,6 +27,7 @@ test("finished jobs are deleted after their TTL, while running ones and those wi
   seed("prolonged", { ttlSecondsAfterFinished: 20 }, { conditions });
   seed("running", { ttlSecondsAfterFinished: 0 }, {});
   seed("kept", {}, { conditions });
+
   const names = () =>
     c.api
       .all(Jobs)
@@ -35,6 +37,7 @@ test("finished jobs are deleted after their TTL, while running ones and those wi
   assert.equal(names().length, 4);
   await c.run(2_000);
   assert.deepEqual(names(), ["prolonged", "running", "kept"]);
+
   const body = { spec: { ttlSecondsAfterFinished: 100 } };
   await c.api.patch(Jobs, "prolonged", { type: "merge", body }, { namespace: "default" });
   await c.run(20_000);

@@ -20,11 +20,13 @@ test("each expansion of a claim is reported, and the claim is left to the extern
     status: { phase: "Bound", capacity: { storage: "1Gi" } },
   });
   await c.run();
+
   for (const storage of ["2Gi", "3Gi"]) {
     const body = { spec: { resources: { requests: { storage } } } };
     await c.api.patch(PersistentVolumeClaims, "data", { type: "merge", body }, { namespace: "n" });
     await c.run(5_000);
   }
+
   assert.deepEqual(
     c.api.all(Events).map(({ reason, count }) => [reason, count]),
     [["ExternalExpanding", 2]],

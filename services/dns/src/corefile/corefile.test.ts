@@ -48,6 +48,7 @@ consul.local:53 {  # a stub domain
     cache 30
     forward . 10.150.0.1
 }`);
+
   assert.deepEqual(unsupported, []);
   assert.deepEqual(servers[0]!.kubernetes, { domain: "cluster.local", ttlSeconds: 30, pods: true });
   assert.deepEqual(servers[0]!.forwards[0]!.servers, ["172.30.0.1:53"]);
@@ -57,6 +58,7 @@ consul.local:53 {  # a stub domain
     [true, false, undefined],
   );
   assert.deepEqual(servers[1]!.forwards[0]!.servers, ["10.150.0.1:53"]);
+
   const zoneOf = (name: string) => serverFor(servers, name)!.zones[0];
   assert.deepEqual(["db.consul.local", "consul.local", "xconsul.local", "a.b"].map(zoneOf), [
     "consul.local",
@@ -76,6 +78,7 @@ test("hosts resolves by name, type and address, and only falls through if config
     }
   }
   company.org { hosts company.org { 10.0.0.1 www.company.org } }`);
+
   const lookup = (type: string, name: string, at = 0) =>
     show(answerHosts(servers[at]!.hosts!, { type, name }));
   assert.equal(
@@ -88,6 +91,7 @@ test("hosts resolves by name, type and address, and only falls through if config
   );
   assert.equal(lookup("MX", "db"), "NOERROR");
   assert.match(lookup("PTR", "100.1.0.10.in-addr.arpa")!, /PTR legacy-db\.company\.com.*PTR db$/);
+
   assert.equal(lookup("A", "other.company.com"), undefined);
   assert.equal(lookup("A", "other.company.org", 1), "SERVFAIL");
   assert.equal(lookup("A", "elsewhere.org", 1), undefined);
@@ -179,6 +183,7 @@ _sip._tcp SRV 1 2 5060 www
     readFile: () => zone,
   });
   assert.deepEqual(unsupported, ["record MX in /etc/coredns/example.db"]);
+
   const answer = (type: string, name: string) =>
     answerZoneFile(servers[0]!.files[0]!, { type, name });
   for (const [type, name, expected] of [
@@ -200,6 +205,7 @@ _sip._tcp SRV 1 2 5060 www
   ] as const) {
     assert.equal(show(answer(type, name)), expected);
   }
+
   assert.equal(answer("A", "blog.example.org")!.cnameTarget, "www.example.org");
   assert.deepEqual(
     answer("A", "none.example.org")!.authorities,

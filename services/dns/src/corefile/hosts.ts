@@ -33,6 +33,7 @@ export function readHosts(
     zones: zones.length > 0 ? zones : serverZones,
     fallthrough: undefined,
   };
+
   let reverse = true;
   const entries: string[][] =
     file || block.length === 0 ? entriesOf(readFile(file ?? "/etc/hosts")) : [];
@@ -47,6 +48,7 @@ export function readHosts(
   }
   if (!(hosts.ttlSeconds > 0))
     throw new CorefileError(line, "hosts: ttl must be a positive number");
+
   for (const [ip, ...names] of entries) {
     if (ip === undefined) continue;
     for (const name of names.map(normalize)) {
@@ -68,6 +70,7 @@ export function answerHosts(hosts: Hosts, question: Question): Answer | undefine
   const name = normalize(question.name);
   const ip = addressOfReverse(name);
   if (ip === undefined && !hosts.zones.some((zone) => isWithin(name, zone))) return undefined;
+
   const record = (type: "A" | "AAAA" | "PTR", data: string): Record => ({
     type,
     name: question.name,
@@ -76,6 +79,7 @@ export function answerHosts(hosts: Hosts, question: Question): Answer | undefine
   });
   const addresses = hosts.addresses.get(name);
   const names = ip === undefined ? undefined : hosts.names.get(ip);
+
   const answer = (answers: Record[], rcode: Answer["rcode"] = "NOERROR"): Answer => ({
     rcode,
     authoritative: true,
@@ -83,6 +87,7 @@ export function answerHosts(hosts: Hosts, question: Question): Answer | undefine
     authorities: [],
     additionals: [],
   });
+
   if (names) return answer(question.type === "PTR" ? names.map((data) => record("PTR", data)) : []);
   if (addresses) {
     const type = question.type;
@@ -93,6 +98,7 @@ export function answerHosts(hosts: Hosts, question: Question): Answer | undefine
         .map((data) => record(type, data)),
     );
   }
+
   if (ip !== undefined || hosts.fallthrough?.some((zone) => isWithin(name, zone))) return undefined;
   // NXDOMAIN requires an SOA record, so CoreDNS returns SERVFAIL, too
   return answer([], "SERVFAIL");

@@ -26,11 +26,13 @@ export function readRewrite({ args, block, line }: Directive): Rewrite | undefin
   // In the long form, the rule is in braces, followed by rules for the answer.
   if (words.length === 0 && block[0]) words = [block[0].name, ...block[0].args];
   if (words[0] !== "name") return undefined;
+
   const [kind, from, to] = KINDS.includes(words[1] ?? "")
     ? (words.slice(1) as [string, string, string])
     : ["exact", words[1], words[2]];
   if (from === undefined || to === undefined)
     throw new CorefileError(line, "rewrite name needs what to replace, and by what");
+
   const old = normalize(from);
   const replacement = normalize(to);
   const rules: { [kind: string]: (name: string) => string | undefined } = {
@@ -42,6 +44,7 @@ export function readRewrite({ args, block, line }: Directive): Rewrite | undefin
   };
   const apply = rules[kind];
   if (apply) return { apply, continues };
+
   const pattern = regex(from, line);
   return {
     continues,

@@ -88,6 +88,7 @@ function readServer(
   const [kubernetes] = named("kubernetes");
   const settings = kubernetes && readKubernetes(kubernetes, zones, reportUnsupported);
   const cache = cacheOf(named("cache")[0], settings?.domain, reportUnsupported);
+
   const known = [
     ...BUILT_IN,
     "log",
@@ -101,6 +102,7 @@ function readServer(
     "forward",
   ];
   for (const { name } of directives) if (!known.includes(name)) reportUnsupported(`plugin ${name}`);
+
   return {
     zones,
     plugins: known.filter((name) => named(name).length > 0),
@@ -181,6 +183,7 @@ function readForward(
   const [from, ...to] = args;
   if (from === undefined || to.length === 0)
     throw new CorefileError(line, "forward needs a zone and servers");
+
   const servers = to.flatMap((server) => {
     if (server === "/etc/resolv.conf") return context.systemServers;
     if (server.startsWith("/")) return parseNameServers(context.readFile(server));
@@ -190,6 +193,7 @@ function readForward(
     else return [withPort(server.replace(/^dns:\/\//, ""))];
     return [];
   });
+
   const settings: ForwardSettings = {
     from: normalize(from),
     except: [],

@@ -25,6 +25,7 @@ export function readTemplate({ args, block, line }: Directive, serverZones: stri
     rcode: "NOERROR",
     fallthrough: undefined,
   };
+
   for (const option of block) {
     const [value = ""] = option.args;
     if (option.name === "match")
@@ -37,6 +38,7 @@ export function readTemplate({ args, block, line }: Directive, serverZones: stri
     else
       throw new CorefileError(option.line, `template: "${option.name} ${value}" is not supported`);
   }
+
   if (args.length < 1) throw new CorefileError(line, "template needs a class and a type");
   for (const text of template.answers)
     if (!parseRecord(text.replace(/\{\{.*?\}\}/g, "1")))
@@ -50,6 +52,7 @@ export function answerTemplate(template: Template, question: Question): Answer |
   const zone = template.zones.find((zone) => isWithin(name, zone));
   if (zone === undefined || (template.type !== "ANY" && template.type !== question.type))
     return undefined;
+
   const patterns = template.patterns.length > 0 ? template.patterns : [/.*/];
   const match = patterns.map((pattern) => pattern.exec(`${name}.`)).find(Boolean);
   if (!match) {
@@ -63,6 +66,7 @@ export function answerTemplate(template: Template, question: Question): Answer |
       additionals: [],
     };
   }
+
   const values: { [expression: string]: string } = {
     ".Name": `${name}.`,
     ".Zone": `${zone}.`,
@@ -79,6 +83,7 @@ export function answerTemplate(template: Template, question: Question): Answer |
         ""
       );
     });
+
   const answers = template.answers.flatMap((text) => parseRecord(fill(text)) ?? []);
   return { rcode: template.rcode, authoritative: true, answers, authorities: [], additionals: [] };
 }
@@ -89,6 +94,7 @@ export function parseRecord(text: string): Record | undefined {
     /^(\S+)\s+(?:(\d+)\s+)?(?:IN\s+)?(A|AAAA|CNAME|PTR|NS|TXT|SRV)\s+(.+)$/i.exec(text.trim()) ??
     [];
   if (!name || !type || !rest) return undefined;
+
   const base = { name: name.replace(/\.$/, ""), ttl: Number(ttl) };
   switch (type.toUpperCase()) {
     case "TXT":

@@ -28,6 +28,7 @@ export function readZoneFile(
 ): ZoneFile {
   const [path, ...zoneArgs] = args;
   if (path === undefined) throw new CorefileError(line, "file needs the path of a zone file");
+
   const zones = zoneArgs.length > 0 ? zoneArgs.map(normalize) : serverZones;
   const file: ZoneFile = { zones, records: new Map(), fallthrough: undefined };
   for (const option of block) {
@@ -35,12 +36,14 @@ export function readZoneFile(
       file.fallthrough = option.args.length > 0 ? option.args.map(normalize) : [""];
     else if (option.name !== "reload") reportUnsupported(`file ${option.name}`);
   }
+
   let text: string;
   try {
     text = readFile(path);
   } catch (error) {
     throw new CorefileError(line, `file: ${(error as Error).message}`, { cause: error });
   }
+
   for (const record of recordsOf(text, zones[0] ?? "", (what) =>
     reportUnsupported(`${what} in ${path}`),
   )) {
@@ -67,19 +70,23 @@ function* recordsOf(
   let origin = zone;
   let ttl = DEFAULT_TTL_SECONDS;
   let owner = zone;
+
   const absolute = (name: string) =>
     name === "@" ? origin : name.endsWith(".") ? normalize(name) : normalize(`${name}.${origin}`);
   // A record in parentheses continues on the next lines.
   const plain = text
     .replace(/("[^"\n]*")|;[^\n]*/g, (_, quoted = "") => quoted)
     .replace(/\(([^)]*)\)/g, (_, inner) => inner.replace(/\s+/g, " "));
+
   for (const line of plain.split("\n")) {
     const words = line.match(/"[^"]*"|\S+/g) ?? [];
     const [first] = words;
     if (first === undefined) continue;
+
     if (words[0] === "$ORIGIN") origin = normalize(words[1] ?? "");
     else if (words[0] === "$TTL") ttl = Number(words[1]) || ttl;
     if (words[0]?.startsWith("$")) continue;
+
     if (!/^\s/.test(line)) {
       owner = absolute(first);
       words.shift();
@@ -88,6 +95,7 @@ function* recordsOf(
     for (; /^(\d+|IN)$/i.test(words[0] ?? ""); words.shift())
       recordTtl = Number(words[0]) || recordTtl;
     const type = (words.shift() ?? "").toUpperCase();
+
     if (type === "SOA") {
       const [mname = "", rname = "", ...numbers] = words;
       const [serial = 0, refresh = 0, retry = 0, expire = 0, minimum = 0] = numbers.map(Number);
@@ -103,6 +111,7 @@ function* recordsOf(
       yield { type, name: owner, ttl: recordTtl, data };
       continue;
     }
+
     const at = NAME_AT[type];
     if (at !== undefined && words[at] !== undefined) words[at] = absolute(words[at]);
     const record = parseRecord(`${owner}. ${recordTtl} IN ${type} ${words.join(" ")}`);

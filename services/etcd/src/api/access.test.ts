@@ -60,6 +60,7 @@ test("requests that wait for the verification of a JWT keep their order, and lat
     passwords: undefined as never,
     certAuth: false,
   });
+
   const log: string[] = [];
   const run = (name: string, token: string, canceled = false) => {
     const fail = (error: unknown) => log.push(`${name} ${error}`);
@@ -68,6 +69,7 @@ test("requests that wait for the verification of a JWT keep their order, and lat
     );
   };
   const verified = (token: string) => tokens.verify(token).then(() => setImmediate());
+
   const token = await tokens.issue({ user: "alice", revision: 3 });
   run("first", token);
   run("canceled", token, true);
@@ -75,6 +77,7 @@ test("requests that wait for the verification of a JWT keep their order, and lat
   await verified(token);
   run("third", token);
   assert.deepEqual(log.splice(0), ["first alice", "second alice", "third alice"]);
+
   clock.advance(61_000);
   run("expired", token);
   await verified(token);

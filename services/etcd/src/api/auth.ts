@@ -158,9 +158,11 @@ async function authenticate(
   const { stateMachine } = c.replica;
   const { passwords, tokens } = c.access.options;
   await linearizable(c);
+
   for (;;) {
     const { auth } = stateMachine;
     if (!auth.enabled) throw rpcError("authNotEnabled");
+
     const { revision } = auth;
     const user = auth.findUser(name);
     if (user?.noPassword) throw rpcError("noPasswordUser");
@@ -168,10 +170,12 @@ async function authenticate(
     // exist.
     const hash = user?.hash ?? auth.findUser(ROOT)?.hash ?? "";
     if (!(await passwords.matches(password, hash)) || !user) throw rpcError("authFailed");
+
     if (tokens instanceof JwtTokens) {
       if (stateMachine.auth.revision === revision) return tokens.issue({ user: name, revision });
       continue;
     }
+
     const command: AuthCommand = { op: "authenticate", name, prefix: tokenPrefix(c.random) };
     const result = await proposeAsync(
       c,

@@ -57,10 +57,12 @@ export function serveLease(router: Router, c: ApiContext): void {
     call.open();
     let renewing = 0;
     let ended = false;
+
     // A client that has half-closed the stream still gets the responses to its last keepalives.
     const endWhenDone = () => {
       if (ended && renewing === 0) call.end();
     };
+
     call.onMessage = (bytes) => {
       const { ID } = decode(rpc.LeaseKeepAliveRequest, bytes);
       renewing++;
@@ -80,6 +82,7 @@ export function serveLease(router: Router, c: ApiContext): void {
         (error) => call.fail(error),
       );
     };
+
     call.onEnd = () => {
       ended = true;
       endWhenDone();

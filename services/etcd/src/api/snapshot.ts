@@ -38,6 +38,7 @@ async function stream(
   const { stateMachine } = c.replica;
   const yieldToEventLoop = () =>
     new Promise<void>((resolve) => void c.clock.setTimeout(resolve, 0));
+
   const send = async (blob: Buffer, remainingBytes: number) => {
     call.send(
       encode(rpc.SnapshotResponse, { header: buildResponseHeader(c), remainingBytes, blob }),
@@ -47,11 +48,13 @@ async function stream(
       client.wake = resolve;
     });
   };
+
   // Versions of keys are immutable, and `hold` keeps them from being compacted. So the snapshot
   // stays consistent during later writes.
   const release = stateMachine.store.hold();
   try {
     const buckets = buildBuckets(stateMachine, versionsByRevision(stateMachine.store));
+
     const hash = createHash("sha256");
     let remaining = boltSize(buckets);
     for (const chunk of writeBolt(buckets)) {
@@ -60,6 +63,7 @@ async function stream(
       await send(chunk, remaining);
       if (client.closed) return;
     }
+
     await send(hash.digest(), 0);
     call.end();
   } finally {

@@ -130,6 +130,7 @@ class WatchSession implements WatchSink {
         w.bool(0x18, true).bool(0x20, true).text(0x32, goError(error.code, error.message)),
       );
     };
+
     const { call } = this;
     const caller = {
       headers: call.headers,
@@ -139,6 +140,7 @@ class WatchSession implements WatchSink {
       },
       fail: reject,
     };
+
     try {
       this.c.access.run(caller, (authInfo) => {
         const range = rangeOf(request);
@@ -152,6 +154,7 @@ class WatchSession implements WatchSink {
 
   private create(request: WatchCreateRequest, { key, end }: KeyRange): void {
     const { store, watch } = this.c.replica.stateMachine;
+
     let id = request.watchId;
     if (id === 0) {
       while (this.open.has(this.next)) this.next++;
@@ -164,12 +167,15 @@ class WatchSession implements WatchSink {
           .text(0x32, "mvcc: duplicate watch ID provided on the WatchStream"),
       );
     }
+
     if (end !== undefined && end !== "\0" && key >= end) {
       return this.send(-1, store.revision, (w) =>
         w.bool(0x18, true).bool(0x20, true).text(0x32, "mvcc: watcher range is empty"),
       );
     }
+
     this.send(id, store.revision, (w) => w.bool(0x18, true));
+
     const filters = request.filters as number[];
     const spec = {
       key,
@@ -179,6 +185,7 @@ class WatchSession implements WatchSink {
       noDelete: filters.includes(1),
     };
     const watcher = watch.watch(spec, this);
+
     const open: ActiveWatch = {
       id,
       watcher,

@@ -48,6 +48,7 @@ export function applyAuth(
     tokens?.assign(token, c.name);
     return token;
   }
+
   store.requireAdmin(authInfo);
   switch (c.op) {
     case "enable":

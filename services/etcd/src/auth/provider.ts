@@ -20,6 +20,7 @@ export function parseTokenSpec(text: string): TokenSpec {
   if (kind === "" || kind === "simple") return { kind: "simple" };
   if (kind !== "jwt")
     throw new FlagError(`--auth-token must be "simple" or begin with "jwt", not "${kind}"`);
+
   const options = new Map<string, string>();
   for (const pair of pairs) {
     const at = pair.indexOf("=");
@@ -29,11 +30,14 @@ export function parseTokenSpec(text: string): TokenSpec {
     if (options.has(name)) throw new FlagError(`--auth-token: ${name} is given twice`);
     options.set(name, pair.slice(at + 1));
   }
+
   const method = options.get("sign-method");
   if (!method) throw new FlagError("--auth-token: jwt needs sign-method");
+
   const ttl = options.get("ttl");
   const ttlMs = ttl === undefined ? JWT_TTL_MS : parseDuration(ttl);
   if (!ttlMs || ttlMs < 0) throw new FlagError(`--auth-token: ttl "${ttl}" is not a duration`);
+
   return {
     kind,
     method,

@@ -38,6 +38,7 @@ function outcome(run: () => void): string {
 test("users may do what their permissions allow", () => {
   const store = prepared();
   const alice = { user: "alice", revision: store.revision };
+
   const cases: [AuthInfo, "requireRead" | "requireWrite", KeyRange, string][] = [
     [alice, "requireRead", { key: "a", end: undefined }, "ok"],
     [alice, "requireRead", { key: "a", end: "c" }, "ok"],
@@ -63,6 +64,7 @@ test("users may do what their permissions allow", () => {
     ],
     [root(store), "requireWrite", { key: "\0", end: "\0" }, "ok"],
   ];
+
   for (const [authInfo, what, range, expected] of cases) {
     assert.equal(
       outcome(() => store[what](authInfo, range)),
@@ -78,6 +80,7 @@ test("users may do what their permissions allow", () => {
     outcome(() => store.requireAdmin({ user: "", revision: 0 })),
     "user name is empty",
   );
+
   store.disable();
   assert.equal(
     outcome(() => store.requireWrite({ user: "", revision: 0 }, { key: "x", end: undefined })),
@@ -119,6 +122,7 @@ test("an impossible change has an error message, and changes nothing", () => {
       "permission is not granted to the role",
     ],
   ];
+
   const store = prepared();
   const before = store.export();
   for (const [command, expected] of cases) {

@@ -50,6 +50,7 @@ for (const [method, keys] of Object.entries(KEYS)) {
     assert.equal(tokens.cached(token), undefined);
     assert.deepEqual(await tokens.verify(token), { user: "alice", revision: 9 });
     assert.deepEqual(tokens.cached(token), { user: "alice", revision: 9 });
+
     const [head, , signature] = token.split(".");
     const forged = Buffer.from(
       JSON.stringify({ username: "root", revision: 9, exp: 9e9 }),
@@ -65,6 +66,7 @@ for (const [method, keys] of Object.entries(KEYS)) {
     ]) {
       assert.equal(await tokens.verify(wrong), undefined, wrong);
     }
+
     clock.advance(61_000);
     assert.equal(tokens.cached(token), undefined, "expired");
     assert.equal(await tokens.verify(token), undefined, "expired");

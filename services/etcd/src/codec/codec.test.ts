@@ -29,6 +29,7 @@ test("KV requests that the generated code has written are decoded", () => {
     ignoreValue: false,
     ignoreLease: true,
   });
+
   const range = rpc.RangeRequest.create({
     key,
     rangeEnd: Buffer.from("z"),
@@ -44,10 +45,12 @@ test("KV requests that the generated code has written are decoded", () => {
     [q.key, q.end, q.limit, q.revision, q.sort, q.countOnly, q.minModRevision],
     ["k\0\xff", "z", 5, 9, { target: "mod", descending: true }, true, 2],
   );
+
   const del = rpc.DeleteRangeRequest.encode(
     rpc.DeleteRangeRequest.create({ key, rangeEnd: Buffer.from([0]), prevKv: true }),
   ).finish();
   assert.deepEqual(toDeleteCommand(Buffer.from(del)), { key: "k\0\xff", end: "\0", prevKv: true });
+
   const txn = rpc.TxnRequest.create({
     compare: [
       { key, target: 2, result: 0, targetUnion: { $case: "modRevision", value: 12 } },

@@ -40,6 +40,7 @@ export function decodeRange(r: Reader): RangeRequest {
     serializable: false,
     sortIsValid: true,
   };
+
   let order = 0;
   let target = 0;
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
@@ -58,6 +59,7 @@ export function decodeRange(r: Reader): RangeRequest {
     else if (tag === 0x68) q.maxCreateRevision = r.int();
     else r.skip(tag);
   }
+
   q.sortIsValid = order <= 2 && target < SORT_TARGETS.length;
   const sortTarget = SORT_TARGETS[target] ?? "key";
   // A sort target other than the key sorts in ascending order by default, as in etcd.

@@ -176,6 +176,7 @@ test("messages are cut, dropped, duplicated and delayed, depending on the peer a
       (got) => sorted(got).join() === all.join() && got.join() !== all.join(),
     ],
   ];
+
   for (const [fault, isExpected] of rows)
     assert.ok(isExpected(through(fault)), `${JSON.stringify(fault)}: ${through(fault)}`);
   assert.deepEqual(through({ cut: true, direction: "in" }, "in"), []);

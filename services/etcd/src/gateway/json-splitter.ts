@@ -20,6 +20,7 @@ export class JsonSplitter {
   /** @throws RpcError if an object is too long, or something other than an object begins */
   push(chunk: Uint8Array, onText: (text: string) => void): void {
     this.text += this.decoder.decode(chunk, { stream: true });
+
     while (this.at < this.text.length) {
       const char = this.text.charAt(this.at++);
       if (this.inString) {
@@ -27,6 +28,7 @@ export class JsonSplitter {
         else this.inString = char !== '"';
         continue;
       }
+
       this.inString = char === '"';
       const closing = char === "}" || char === "]";
       if (char === "{" || char === "[") this.depth++;
@@ -37,11 +39,13 @@ export class JsonSplitter {
           Code.INVALID_ARGUMENT,
           `invalid character '${char}' looking for a JSON object`,
         );
+
       const json = this.text.slice(0, this.at);
       this.text = this.text.slice(this.at);
       this.at = 0;
       onText(json);
     }
+
     if (this.text.length > this.maxChars) {
       throw new RpcError(
         Code.RESOURCE_EXHAUSTED,

@@ -200,6 +200,7 @@ test("no acknowledged write is lost when a real file system fills up", {
   const acknowledged: string[] = [];
   const exit = () =>
     within(new Promise<number | null>((resolve) => m!.process!.once("exit", resolve)), 180_000);
+
   try {
     await waitForLeader([client]);
     await single.kill(m!);
@@ -207,6 +208,7 @@ test("no acknowledged write is lost when a real file system fills up", {
     rmSync(dir, { recursive: true });
     mkdirSync(dir);
     mount("-t", "tmpfs", "-o", "size=1m", "tmpfs");
+
     single.run(m!);
     const ended = exit();
     await waitForLeader([client]);
@@ -217,10 +219,12 @@ test("no acknowledged write is lost when a real file system fills up", {
         () => {},
       );
     }
+
     assert.equal(await ended, EXIT_FAILURE);
     assert.ok(acknowledged.length > 50, `${acknowledged.length} writes`);
     const log = readFileSync(join(single.dir, `${m!.name}.log`), "utf8");
     assert.match(log, /no space left on the disk of .*free some space/);
+
     mount("-o", "remount,size=16m", "tmpfs");
     client.close();
     single.run(m!);

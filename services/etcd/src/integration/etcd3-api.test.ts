@@ -40,6 +40,7 @@ test("ranges can be filtered by revision, counted and sorted", async () => {
   const revisions: number[] = [];
   for (const key of ["r/c", "r/a", "r/b"]) revisions.push(await put(kv, key, key));
   const last = await put(kv, "r/c", "again");
+
   const all = { key: b("r/"), rangeEnd: b("r0") };
   assert.deepEqual(getKeys(await range(kv, { ...all, minModRevision: revisions[1] })), [
     "r/a",
@@ -52,10 +53,12 @@ test("ranges can be filtered by revision, counted and sorted", async () => {
     getKeys(await range(kv, { ...all, minCreateRevision: revisions[1], maxModRevision: last - 1 })),
     ["r/a", "r/b"],
   );
+
   const limited = await range(kv, { ...all, minModRevision: revisions[1], limit: 1 });
   assert.deepEqual([getKeys(limited), limited.more, limited.count], [["r/a"], true, 3]);
   const counted = await range(kv, { ...all, countOnly: true, limit: 1 });
   assert.deepEqual([counted.kvs, counted.count], [[], 3]);
+
   assert.deepEqual(
     getKeys(await range(kv, { ...all, sortTarget: 3, sortOrder: 2, keysOnly: true })),
     ["r/c", "r/b", "r/a"],
@@ -65,6 +68,7 @@ test("ranges can be filtered by revision, counted and sorted", async () => {
     ["r/a", "r/b", "r/c"],
     "by version, ascending unless told otherwise",
   );
+
   await assertRejected(range(kv, { ...all, sortOrder: 7 as 0 }), "invalidSortOption");
   await assertRejected(range(kv, { ...all, sortTarget: 9 as 0 }), "invalidSortOption");
 });
@@ -87,12 +91,14 @@ test("a nested transaction is applied together with the outer one", async () => 
   const outer = rpc.TxnRequest.create({
     success: [op("nested/a", "outer"), { request: { $case: "requestTxn", value: inner } }],
   });
+
   const result = await callUnary(kv, kv.txn as Method<rpc.TxnRequest, rpc.TxnResponse>, outer);
   const response = result.responses[1]!.response!;
   assert.ok(
     response.$case === "responseTxn" && response.value.succeeded,
     "compares see the state before the transaction",
   );
+
   const { kvs } = await range(kv, { key: b("nested/"), rangeEnd: b("nested0") });
   assert.deepEqual(
     kvs.map((k) => [k.value.toString(), k.modRevision]),
@@ -107,6 +113,7 @@ test("a lock waits for its predecessor, and leaves the queue when its caller can
   const locks = clients.of(lock.LockService);
   const leases = clients.of(rpc.LeaseService);
   const kv = clients.of(rpc.KVService);
+
   const grant = async () =>
     (
       await callUnary(
@@ -122,6 +129,7 @@ test("a lock waits for its predecessor, and leaves the queue when its caller can
     });
   const release = (key: Buffer) =>
     callUnary(locks, locks.unlock as Method<lock.UnlockRequest, lock.UnlockResponse>, { key });
+
   const one = await grant();
   const two = await grant();
   const three = await grant();
@@ -132,6 +140,7 @@ test("a lock waits for its predecessor, and leaves the queue when its caller can
     first.key,
     "locking again with the same lease returns the same key",
   );
+
   const second = acquire(two);
   await until(
     async () => (await range(kv, { key: b("m/"), rangeEnd: b("m0"), countOnly: true })).count === 2,
@@ -140,13 +149,16 @@ test("a lock waits for its predecessor, and leaves the queue when its caller can
   await until(
     async () => (await range(kv, { key: b("m/"), rangeEnd: b("m0"), countOnly: true })).count === 3,
   );
+
   second.cancel();
   await assert.rejects(second);
   await until(
     async () => (await range(kv, { key: b("m/"), rangeEnd: b("m0"), countOnly: true })).count === 2,
   );
+
   await release(first.key);
   const { key } = await third;
+
   // Revoking the lease releases the lock.
   await callUnary(
     leases,
@@ -154,6 +166,7 @@ test("a lock waits for its predecessor, and leaves the queue when its caller can
     { ID: three },
   );
   assert.equal((await range(kv, { key })).count, 0);
+
   await assertRejected(acquire("123456"), "leaseNotFound");
   const own = await acquire("0");
   assert.equal(
@@ -167,6 +180,7 @@ test("a lock waits for its predecessor, and leaves the queue when its caller can
 test("an election has one leader, which proclaims values and resigns, and observers see all of it", async () => {
   const elections = clients.of(election.ElectionService);
   const leases = clients.of(rpc.LeaseService);
+
   const grant = async () =>
     (
       await callUnary(
@@ -191,16 +205,19 @@ test("an election has one leader, which proclaims values and resigns, and observ
       elections.leader as Method<election.LeaderRequest, election.LeaderResponse>,
       { name: b("e") },
     );
+
   await assert.rejects(leader(), /election: no leader/);
   const received: string[] = [];
   const observer = elections.observe({ name: b("e") });
   observer.on("data", (r: election.LeaderResponse) => received.push(r.kv!.value.toString()));
   observer.on("error", () => {});
+
   const one = await grant();
   const two = await grant();
   const first = (await campaign(one, "alice")).leader!;
   assert.equal((await leader()).kv!.value.toString(), "alice");
   const second = campaign(two, "bob");
+
   const proclaim = (leaderKey: election.LeaderKey, value: string) =>
     callUnary(
       elections,
@@ -216,6 +233,7 @@ test("an election has one leader, which proclaims values and resigns, and observ
       elections.resign as Method<election.ResignRequest, election.ResignResponse>,
       { leader: leaderKey },
     );
+
   await until(() => received.includes("alice"));
   await proclaim(first, "alice says");
   await until(() => received.includes("alice says"));
@@ -225,6 +243,7 @@ test("an election has one leader, which proclaims values and resigns, and observ
     "the same candidate, another value",
   );
   await until(() => received.includes("alice again"));
+
   await resign(first);
   const bob = (await second).leader!;
   await until(() => received.at(-1) === "bob");
@@ -235,6 +254,7 @@ test("an election has one leader, which proclaims values and resigns, and observ
     "bob",
     "a former leader's resign has no effect",
   );
+
   await resign(bob);
   observer.cancel();
   assert.deepEqual(received, ["alice", "alice says", "alice again", "bob"]);

@@ -33,11 +33,13 @@ test("the maintenance methods work: status, hashes, downgrade and alarms", async
   const status = await callUnary(m, m.status as Method<rpc.StatusRequest, rpc.StatusResponse>, {});
   assert.match(status.version, /^3\.5\./);
   assert.equal(status.leader, status.header!.memberId);
+
   const hash = () => callUnary(m, m.hash as Method<rpc.HashRequest, rpc.HashResponse>, {});
   const before = (await hash()).hash;
   assert.equal((await hash()).hash, before);
   await put(kv, "hashed", "x");
   assert.notEqual((await hash()).hash, before);
+
   const downgrade = (action: number, version = "") =>
     callUnary(m, m.downgrade as Method<rpc.DowngradeRequest, rpc.DowngradeResponse>, {
       action: action as 0,
@@ -50,6 +52,7 @@ test("the maintenance methods work: status, hashes, downgrade and alarms", async
   await downgrade(1, "3.4");
   await assertRejected(downgrade(1, "3.4.0"), "downgradeInProcess");
   await downgrade(2);
+
   const alarm = (action: number, type: number) =>
     callUnary(m, m.alarm as Method<rpc.AlarmRequest, rpc.AlarmResponse>, {
       action: action as 0,
@@ -58,6 +61,7 @@ test("the maintenance methods work: status, hashes, downgrade and alarms", async
     });
   await alarm(1, 2);
   await assertRejected(put(kv, "a", "1"), "corrupt");
+
   const health = await fetch(`${cluster.members[0]!.clientUrl}/health`);
   assert.deepEqual(
     [health.status, await health.json()],
@@ -76,12 +80,14 @@ test("the maintenance methods work: status, hashes, downgrade and alarms", async
     (await alarm(0, 0)).alarms.map((a) => a.alarm),
     [2],
   );
+
   await alarm(2, 2);
   await put(kv, "a", "1");
 });
 
 test("metrics count operations under etcd's names", async () => {
   const kv = clients.of(rpc.KVService);
+
   const read = async () => {
     const text = await (await fetch(`${cluster.members[0]!.clientUrl}/metrics`)).text();
     return (name: string) =>
@@ -93,11 +99,13 @@ test("metrics count operations under etcd's names", async () => {
           .at(-1),
       );
   };
+
   const before = await read();
   for (let i = 0; i < 3; i++) await put(kv, "metric", "x");
   await range(kv, { key: b("metric") });
   await assert.rejects(put(kv, "", "x"));
   const now = await read();
+
   const increases: [string, number][] = [
     ["etcd_mvcc_put_total", 3],
     ["etcd_mvcc_range_total", 1],
@@ -154,10 +162,12 @@ test("without a leader, clients that require one fail immediately, and their str
     const stores = isolated.members.map((m) => new EtcdClient(m.clientUrl));
     const leader = await waitForLeader(stores);
     const kept = isolated.members[(leader + 1) % 3]!;
+
     const metadata = new Metadata();
     metadata.set("hasleader", "true");
     const watches = grpcJsClient(rpc.WatchService, new URL(kept.clientUrl).host);
     const kv = grpcJsClient(rpc.KVService, new URL(kept.clientUrl).host);
+
     // A member that starts later than the others may need a moment.
     await until(() =>
       put(kv, "k", "v").then(
@@ -165,6 +175,7 @@ test("without a leader, clients that require one fail immediately, and their str
         () => false,
       ),
     );
+
     const ended = new Promise<ServiceError>((resolve) => {
       const stream = watches.watch(metadata);
       stream.on("error", resolve);
@@ -176,6 +187,7 @@ test("without a leader, clients that require one fail immediately, and their str
         },
       });
     });
+
     for (const m of isolated.members) if (m !== kept) await isolated.kill(m);
     assert.equal((await ended).details, ERRORS.noLeader[1]);
     await assertRejected(

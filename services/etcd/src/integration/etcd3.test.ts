@@ -141,6 +141,7 @@ test("a client's operations continue after the leader has failed", async () => {
   watcher.on("put", (kv) => seen.add(kv.key.toString()));
   const lease = etcd.lease(60);
   await lease.put("over/lease").value("x");
+
   await cluster.kill(cluster.members[leader]!);
   for (let i = 0; i < 20; i++) {
     await until(() =>
@@ -155,6 +156,7 @@ test("a client's operations continue after the leader has failed", async () => {
   }
   await until(() => seen.size === 21);
   assert.equal(await etcd.get("over/lease"), "x");
+
   await watcher.cancel();
   await lease.revoke();
   stores[leader]!.close();
@@ -169,10 +171,12 @@ test("users may do only what their roles allow", async () => {
   await user.addRole(role);
   await etcd.role("root").create();
   await (await etcd.user("root").create("secret")).addRole("root");
+
   const hosts = cluster.members.map((m) => m.clientUrl);
   await etcd.auth.authEnable();
   const root = new Etcd3({ hosts, auth: { username: "root", password: "secret" } });
   const alice = new Etcd3({ hosts, auth: { username: "alice", password: "wonder" } });
+
   try {
     await root.put("secret").value("1");
     await alice.put("app/1").value("x");
@@ -186,6 +190,7 @@ test("users may do only what their roles allow", async () => {
     );
     // One member has issued the token, and all members must accept it.
     for (let i = 0; i < 9; i++) assert.equal(await alice.get("app/1"), "x");
+
     await root
       .role("writer")
       .revoke({ permission: "Readwrite", range: root.range({ prefix: "app/" }) });
@@ -195,6 +200,7 @@ test("users may do only what their roles allow", async () => {
     root.close();
     alice.close();
   }
+
   assert.equal(await etcd.get("app/1"), "x");
 });
 

@@ -119,6 +119,7 @@ test("an invalid request is rejected with a code and a reason, and the member ke
       assert.notEqual(reply.message, "");
     }
   }
+
   assert.equal((await fetch(`${url}/v3/kv/range`)).status, 405);
   const huge = await post(url, "/v3/kv/range", `{"key":"${"A".repeat(4 << 20)}`);
   assert.equal(huge.status, 429);

@@ -20,6 +20,7 @@ export function formatReport(outcomes: readonly HistoryOutcome[]): string {
   const undecided = outcomes.filter((o) => o.undecided !== undefined).length;
   const completed = sum(outcomes.map((o) => o.recorder.operations.filter((x) => x.output).length));
   const unknown = sum(outcomes.map((o) => o.recorder.operations.length)) - completed;
+
   return [
     "# Histories of real members under faults",
     `${outcomes.length} runs, ${completed} operations completed, ${unknown} with an unknown outcome, ` +

@@ -52,10 +52,12 @@ export async function runHistory(options: HistoryOptions): Promise<HistoryOutcom
   const memberClients = urls.map((url) => new EtcdClient(url));
   const violations: string[] = [];
   let nemesis: Nemesis | undefined;
+
   try {
     await waitForLeader(memberClients);
     const recorder = new Recorder();
     nemesis = new Nemesis(cluster, seededRandom(randomInt(random, 2 ** 31)), recorder);
+
     const connect = (attempt: number) => new EtcdClient(urls[attempt % urls.length]!);
     const watchers = urls.slice(0, 3).map(
       (_, first) =>
@@ -69,6 +71,7 @@ export async function runHistory(options: HistoryOptions): Promise<HistoryOutcom
         }),
     );
     const watching = watchers.map((w) => w.run());
+
     const load = Array.from({ length: clients }, (_, i) =>
       new Workload({
         name: `c${i}`,
@@ -80,13 +83,16 @@ export async function runHistory(options: HistoryOptions): Promise<HistoryOutcom
     );
     await nemesis.run(lengthMs, options.faults);
     await Promise.all(load);
+
     await nemesis.heal();
     for (const c of memberClients) c.close();
     recorder.mark("all faults cleared");
+
     const last = await finalWrite(memberClients, recorder);
     recorder.mark("writes succeed");
     await Promise.all(watchers.map((w) => w.waitForRevision(last, RECOVERY_TIMEOUT_MS)));
     await Promise.all(watching);
+
     violations.push(...(await sameState(memberClients)));
     violations.push(...nemesis.unexpected);
     for (const m of cluster.members)

@@ -55,15 +55,18 @@ export async function play(transcript: Transcript, kind: Kind): Promise<string> 
   const spare = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
   const shell = new Shell(cluster, spare);
   const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
+
   try {
     await waitForLeader(clients, TIMEOUT_MS);
     const names = new Names(cluster, spare);
     names.learn(await published(shell, transcript.members));
+
     const out: string[] = [];
     for (let i = 0; i < transcript.lines.length; ) {
       const line = transcript.lines[i++]!;
       out.push(line);
       if (!line.startsWith("$ ")) continue;
+
       const command = [line.slice(2)];
       for (; /^>( |$)/.test(transcript.lines[i] ?? ""); i++) {
         out.push(transcript.lines[i]!);
@@ -71,10 +74,12 @@ export async function play(transcript: Transcript, kind: Kind): Promise<string> 
       }
       const text = names.replace(await shell.run(command.join("\n")));
       if (text) out.push(text);
+
       // Skips the old output, up to the next command or comment.
       while (i < transcript.lines.length && !/^[$#] /.test(transcript.lines[i]!)) i++;
       out.push("");
     }
+
     return out.join("\n");
   } finally {
     for (const c of clients) c.close();
@@ -151,6 +156,7 @@ class Shell {
     const bin = join(cluster.dir, "bin");
     mkdirSync(bin);
     writeFileSync(join(bin, "etcdctl"), SHIM, { mode: 0o755 });
+
     const endpoints = cluster.members.map((m) => new URL(m.clientUrl).host).join(",");
     const names = cluster.members.flatMap((m) => [
       [m.name.toUpperCase(), new URL(m.clientUrl).host],
@@ -159,6 +165,7 @@ class Shell {
     ]);
     for (const [i, address] of spare.entries()) names.push([`SPARE${i}`, address]);
     const etcd = `${process.execPath} ${getProgram("etcd")}`;
+
     this.process = spawn("sh", [], {
       cwd: cluster.dir,
       env: {

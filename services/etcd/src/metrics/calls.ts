@@ -17,20 +17,25 @@ export function callMetrics(
   const latencies: [Sample[0], Histogram][] = [];
   let receivedBytes = 0;
   let sentBytes = 0;
+
   for (const [path, stats] of methods) {
     const [, service = "", method = ""] = path.split("/");
     const labels = { grpc_method: method, grpc_service: service, grpc_type: stats.type };
+
     started.push([labels, stats.started]);
     received.push([labels, stats.received]);
     sent.push([labels, stats.sent]);
     const latency = handling.get(path);
     if (latency) latencies.push([labels, latency]);
+
     receivedBytes += stats.receivedBytes;
     sentBytes += stats.sentBytes;
+
     // As in etcd, every code is listed from the start, with a count of zero.
     for (const [code, name] of CODE_NAMES.entries())
       handled.push([{ grpc_code: name, ...labels }, stats.handled[code]!]);
   }
+
   return [
     counter(
       "etcd_network_client_grpc_received_bytes_total",

@@ -34,6 +34,7 @@ test("its successor is the recently active voter with the longest log", () => {
     conf: { voters: [1, 2, 3], outgoing: [], learners: [4], learnersNext: [] },
     progress: new Map(progress),
   });
+
   const rows: [[number, object][], number | undefined][] = [
     [
       [
@@ -60,6 +61,7 @@ test("its successor is the recently active voter with the longest log", () => {
       undefined,
     ],
   ];
+
   for (const [progress, expected] of rows)
     assert.equal(successor(node(progress) as unknown as LeaderView), expected);
   assert.equal(successor({ ...node([]), progress: undefined } as unknown as LeaderView), undefined);

@@ -20,6 +20,7 @@ test("a removed member that sends nothing learns of its removal", async () => {
   } as unknown as PeerServiceDeps);
   const listener = new Listener(router, { request: (_q, r) => r.end() }, undefined);
   await listener.listen(0, "127.0.0.1");
+
   const notified = { times: 0 };
   const events = { up() {}, down() {}, removed: () => notified.times++ };
   const headers = { [PEER_HEADERS.cluster]: "5", [PEER_HEADERS.member]: "7" };
@@ -30,6 +31,7 @@ test("a removed member that sends nothing learns of its removal", async () => {
     headers,
     events,
   });
+
   try {
     await until(() => peer.isUp);
     service.disconnectRemoved();

@@ -46,32 +46,40 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
   const checkCluster = (headers: Headers) => {
     if (headers[PEER_HEADERS.cluster] !== clusterId) throw rpcError("clusterIdMismatch");
   };
+
   // Maps a connection to the member that has opened its Exchange stream.
   const memberOn = new WeakMap<Session, NodeId>();
   /** The open Exchange streams. */
   const exchanges = new Map<StreamCall, NodeId>();
+
   const checkReachable = ({ session }: { session: Session | undefined }) => {
     const from = session && memberOn.get(session);
     if (from !== undefined && !deps.acceptsFrom(from)) throw rpcError("timeout");
   };
+
   router.streaming(`${PEER_PATH}/Exchange`, (call) => {
     checkCluster(call.headers);
     const from: NodeId = Number(call.headers[PEER_HEADERS.member]);
+
     const rejectIfRemoved = () => {
       if (replica.stateMachine.removed.has(from)) throw rpcError("memberRemoved");
     };
     rejectIfRemoved();
+
     // A member with a different data directory id has lost its disk, and with it its votes and
     // acknowledged entries (Raft paper, figure 2).
     const known = deps.dataIdOf(from);
     const reported = call.headers[PEER_HEADERS.data];
     if (known && reported && reported !== known) throw rpcError("memberReplaced");
+
     if (call.session) memberOn.set(call.session, from);
     call.open();
     exchanges.set(call, from);
     call.onClose = () => exchanges.delete(call);
+
     const urls = call.headers[PEER_HEADERS.urls];
     deps.markActive(from, typeof urls === "string" ? urls.split(",") : []);
+
     call.onMessage = (bytes) => {
       deps.received?.(from, bytes.length);
       // A removed member may not have learned of its removal. Without this error it would keep
@@ -81,14 +89,17 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
     };
     call.onEnd = () => call.end();
   });
+
   router.streaming(`${PEER_PATH}/InstallSnapshot`, (call) => {
     checkCluster(call.headers);
     checkReachable(call);
     deps.receiveSnapshot(call);
   });
+
   router.unary(`${PEER_PATH}/Members`, (_request, call) => {
     call.reply(encodeMembers(clusterId, [...replica.stateMachine.members.values()]));
   });
+
   router.unary(`${PEER_PATH}/ChangeMembers`, (request, call) => {
     checkReachable(call);
     deps.changeMembers(decode(ChangeMembersRequest, request).entry).then(
@@ -96,6 +107,7 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
       (error) => call.fail(error),
     );
   });
+
   const lease = (handler: typeof leaseTimes) => (request: Buffer, call: UnaryCall) => {
     checkReachable(call);
     handler(replica, decode(LeaseRequest, request).id, deps.clock).then(
@@ -106,6 +118,7 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
   };
   router.unary(`${PEER_PATH}/LeaseKeepAlive`, lease(renewLease));
   router.unary(`${PEER_PATH}/LeaseTimeToLive`, lease(leaseTimes));
+
   return {
     disconnectRemoved() {
       for (const [call, from] of exchanges)

@@ -137,9 +137,11 @@ export class RaftTrace {
     const { role, term, vote, leader, lastIndex, committed } = node.status();
     const { elapsedTicks, timeoutTicks } = node.electionTimer;
     const atMs = Math.round(this.clock.now());
+
     const logTerms: number[] = [];
     for (let index = Math.max(1, lastIndex - LOG_TAIL_ENTRIES + 1); index <= lastIndex; index++)
       logTerms.push(node.log.termAt(index) ?? 0);
+
     this.last = {
       sequence: Math.max((last?.sequence ?? 0) + 1, atMs * 1000),
       atMs,
@@ -158,8 +160,10 @@ export class RaftTrace {
       message: undefined,
       ...details,
     };
+
     this.records.push(this.last);
     if (this.records.length > MAX_RECORDS) this.records.shift();
+
     if (leader !== NONE && leader !== last?.leader)
       this.replicationLeft = REPLICATION_PER_VOTER * node.conf.voters.length;
     else if (details.message && this.replicationLeft > 0) this.replicationLeft--;

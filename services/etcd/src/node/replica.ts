@@ -81,10 +81,12 @@ export class Replica {
     this.proposals = new Proposals(this.self, boot);
     this.reads = new Reads(boot);
     this.config = config;
+
     const isUncontested =
       deps.node.term <= BOOTSTRAP_TERM || quorumConnected(this.self, deps.node.conf, () => false);
     if (!config.tickAdvance) this.headStart = "none";
     else this.headStart = isUncontested ? "campaign" : "advance";
+
     deps.peers.events = {
       up: () => {
         this.maybeCampaignEarly();
@@ -376,16 +378,19 @@ export class Replica {
     const { node, deps } = this;
     this.trace.observe();
     this.roles.record(node.role, node.term, deps.clock);
+
     const leads = node.role === "leader";
     if (leads !== this.leads) {
       this.leads = leads;
       if (leads) this.stateMachine.lessor.promote(deps.clock.monotonic(), this.config.electionMs);
       else this.stateMachine.lessor.demote();
     }
+
     if (node.leader === this.leader) return;
     this.leader = node.leader;
     this.deadLeader = NONE;
     this.leaderDisconnected = false;
+
     if (node.leader !== NONE) {
       this.headStart = "none";
       deps.log.info("leader elected", {
@@ -394,6 +399,7 @@ export class Replica {
       });
       this.reads.restart();
     } else deps.log.info("leader lost", { term: node.term });
+
     this.events.leaderChanged(node.leader);
     this.removal.check();
     this.schedule();

@@ -49,6 +49,7 @@ test("a snapshot restores everything, without writes that happened during its ex
   const original = stateMachine(3000);
   const hash = hashKv(original.store, 0);
   const { revision } = original.store;
+
   const chunks = exportSnapshot(original, meta(9), "5");
   const collected: Buffer[] = [];
   for (const chunk of chunks) {
@@ -57,6 +58,7 @@ test("a snapshot restores everything, without writes that happened during its ex
     put(original, op("zzz", "new"));
     original.store.sweep(100);
   }
+
   const importer = read(collected);
   assert.ok(importer.complete);
   const copy = importer.stateMachine;

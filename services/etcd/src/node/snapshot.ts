@@ -54,6 +54,7 @@ export function exportSnapshot(
     downgrade: stateMachine.downgrade,
   };
   const leases = [...stateMachine.lessor.all()].map((l) => [l.id, l.ttlSeconds]);
+
   const release = store.hold();
   const chunks = (function* (): Generator<Buffer> {
     try {
@@ -61,6 +62,7 @@ export function exportSnapshot(
       yield encodeRecord(SNAPSHOT.header, Buffer.from(JSON.stringify(header)));
       if (leases.length > 0)
         yield encodeRecord(SNAPSHOT.leases, Buffer.from(JSON.stringify(leases)));
+
       let count = 0;
       for (let after: string | undefined; ; ) {
         const chunk = store.export(after, revision, CHUNK_BYTES);
@@ -75,6 +77,7 @@ export function exportSnapshot(
       release();
     }
   })();
+
   // Starts the generator, so that `return` runs its `finally` block even if nothing was ever read.
   chunks.next();
   return chunks;

@@ -145,6 +145,7 @@ export class Snapshots {
     const { peers, replica, clusterId } = this.options;
     const connection = peers.connection(message.to);
     if (!connection) throw new Error("not connected");
+
     const { promise, resolve, reject } = deferred<void>();
     // prevents an unhandled rejection, since the promise is awaited only at the end
     promise.catch(() => {});
@@ -159,9 +160,11 @@ export class Snapshots {
         },
       },
     );
+
     const head = new Writer();
     head.message(0x0a, () => writeMessage(head, message));
     call.write(frame(head.finish()), false);
+
     const chunks = exportSnapshot(replica.stateMachine, message.snapshot, clusterId);
     for (const chunk of chunks) {
       if (closed) {
@@ -174,6 +177,7 @@ export class Snapshots {
       await new Promise<void>((written) => call.write(framed, false, written));
       await this.yield();
     }
+
     call.write(Buffer.alloc(0), true);
     await promise;
   }
@@ -191,11 +195,13 @@ export class Snapshots {
       this.options.minTtlSeconds,
       this.options.replica.stateMachine.values,
     );
+
     let work: Promise<void> = Promise.resolve();
     const enqueue = (step: () => Promise<void>) => {
       work = work.then(() => (closed ? undefined : step()));
       work.catch((error) => call.fail(error));
     };
+
     call.onMessage = (bytes) => {
       // The connection reuses the memory of the frame, so the chunk is copied.
       const chunk = Buffer.from(bytes);
@@ -215,12 +221,14 @@ export class Snapshots {
         }
       });
     };
+
     call.onEnd = () =>
       enqueue(async () => {
         if (!message || !file || !importer.complete)
           throw new RpcError(Code.DATA_LOSS, "the snapshot is incomplete");
         await file.commit();
         file = undefined;
+
         const { index } = message.snapshot;
         log.info("snapshot received", { index });
         replica.step([message]);
@@ -230,9 +238,11 @@ export class Snapshots {
           this.received?.stateMachine.store.discard();
           this.received = { index, stateMachine: importer.stateMachine };
         }
+
         call.send(Buffer.alloc(0));
         call.end();
       });
+
     call.onClose = () => {
       closed = true;
       // The last step may still be writing to the file.
@@ -244,6 +254,7 @@ export class Snapshots {
           importer.stateMachine.store.discard();
         return file?.abort();
       };
+
       work
         .then(cleanUp, cleanUp)
         .catch((error) =>

@@ -150,6 +150,7 @@ export class StateMachine {
     const authorizer = this.auth.enabled
       ? new Authorizer(this.auth, this.lessor, authInfo)
       : undefined;
+
     switch (kind) {
       case "put": {
         const op = (decoded as PutOp) ?? toPutCommand(payload);

@@ -46,6 +46,7 @@ export function writeBatch(w: Writer, messages: readonly Message[]): void {
 
 export function writeMessage(w: Writer, m: Message): void {
   w.int(0x08, TYPES.indexOf(m.type)).int(0x10, m.from).int(0x18, m.to).int(0x20, m.term);
+
   switch (m.type) {
     case "vote":
     case "pre-vote":
@@ -163,6 +164,7 @@ export function readMessage(r: Reader, keep = false): Message {
     entries: [],
     snapshot: undefined,
   };
+
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
     if (tag === 0x08) f.type = r.int();
     else if (tag === 0x10) f.from = r.int();
@@ -185,6 +187,7 @@ export function readMessage(r: Reader, keep = false): Message {
 function build(f: Fields): Message {
   const { from, to, term } = f;
   const type = TYPES[f.type];
+
   switch (type) {
     case "vote":
     case "pre-vote":

@@ -42,6 +42,7 @@ test("an acknowledgment that a newer one supersedes is dropped, and nothing else
       [ack(1, 7), ack(1, 5)],
     ],
   ];
+
   for (const [given, expected] of cases) assert.deepEqual(withoutSuperseded(given), expected);
 });
 

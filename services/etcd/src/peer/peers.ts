@@ -30,11 +30,13 @@ export class Peers implements PeerTransport {
   sync(members: Iterable<Member>): void {
     const requested = new Map<NodeId, Member>();
     for (const m of members) if (m.id !== this.options.self) requested.set(m.id, m);
+
     for (const [id, { peer, urls }] of this.peers) {
       if (requested.get(id)?.peerURLs.join() === urls) continue;
       peer.close();
       this.peers.delete(id);
     }
+
     for (const [id, m] of requested) {
       if (this.peers.has(id) || m.peerURLs.length === 0) continue;
       const { self, urls, clusterId, dataId = "", clock, log, tls } = this.options;
@@ -49,6 +51,7 @@ export class Peers implements PeerTransport {
         down: (refused: boolean) => this.events.down(id, refused),
         removed: () => this.events.removed(id),
       };
+
       const peer = new Peer(m.peerURLs, {
         clock,
         log: log.with({ peer: m.name || id }),

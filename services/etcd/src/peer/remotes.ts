@@ -11,6 +11,7 @@ import type { PeerTransport } from "./transport.ts";
 export function withRemotes(inner: PeerTransport, self: NodeId): PeerTransport {
   const remotes = new Map<NodeId, Member>();
   let members: readonly Member[] = [];
+
   return {
     get events() {
       return inner.events;

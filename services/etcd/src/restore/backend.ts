@@ -94,6 +94,7 @@ export function buildBuckets(stateMachine: StateMachine, versions: readonly Vers
       ],
     ],
   ];
+
   const buckets = lists.map(([name, items]) => listed(name, items));
   return [...buckets, keyBucket(versions)].sort((a, b) => (a.name < b.name ? -1 : 1));
 }

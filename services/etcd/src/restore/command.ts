@@ -87,8 +87,10 @@ export async function snapshotCommand(argv: readonly string[], deps: RestoreDeps
       throw new FlagError(
         `unknown command "${verb ?? ""}" for "etcd snapshot": only "restore" is here; etcdctl does the rest`,
       );
+
     const files = rest.filter((arg, i) => !arg.startsWith("-") && !takesNext(rest[i - 1]));
     if (files.length !== 1) throw new FlagError("snapshot restore requires exactly one argument");
+
     const flags = parseFlags(
       FLAGS,
       rest.filter((arg) => arg !== files[0]),
@@ -106,6 +108,7 @@ export async function snapshotCommand(argv: readonly string[], deps: RestoreDeps
       );
       return 0;
     }
+
     deps.print(`Error: ${(error as Error).message}\n`);
     return 1;
   }
@@ -134,6 +137,7 @@ async function restore(
   { disk, log }: RestoreDeps,
 ): Promise<void> {
   const dataDir = f["data-dir"] || `${f.name}.etcd`;
+
   const members = bootstrapMembers(
     parseInitialCluster(f["initial-cluster"]),
     f["initial-cluster-token"],
@@ -146,18 +150,22 @@ async function restore(
       `--initial-cluster has ${f.name}=${self.peerURLs.join()} but missing from --initial-advertise-peer-urls=${f["initial-advertise-peer-urls"].join()}`,
     );
   }
+
   if (disk.list(dataDir).length > 0) throw new Error(`data-dir "${dataDir}" exists`);
   if (f["wal-dir"] && disk.list(f["wal-dir"]).length > 0)
     throw new Error(`wal-dir "${f["wal-dir"]}" exists`);
+
   log.info("restoring snapshot", { path, dataDir });
   const data = readSnapshot(path);
   const stateMachine =
     f["experimental-format"] === "jsonl"
       ? importKeyLines(data, MIN_TTL_SECONDS)
       : importDatabase(databaseIn(data, f["skip-hash-check"]), MIN_TTL_SECONDS);
+
   const { store } = stateMachine;
   store.finishImport(store.revision + f["bump-revision"], store.compacted);
   if (f["mark-compacted"] && store.revision > store.compacted) store.compact(store.revision);
+
   const onFailure = (error: Error) => log.error("the write-ahead log cannot be written", { error });
   const { wal, clusterId } = await bootstrapCluster(
     stateMachine,
@@ -173,6 +181,7 @@ async function restore(
     },
   );
   await wal.close();
+
   log.info("restored snapshot", {
     path,
     dataDir,

@@ -44,6 +44,7 @@ function statusText(files: readonly string[], flags: readonly string[]): string 
   const [file] = files;
   if (file === undefined || files.length > 1)
     throw new Error("snapshot status requires exactly one argument");
+
   const specs = {
     "write-out": {
       type: "string",
@@ -54,8 +55,10 @@ function statusText(files: readonly string[], flags: readonly string[]): string 
   } as const;
   const long = flags.map((flag) => flag.replace(/^-w=/, "--write-out="));
   const format = parseFlags(specs, long)["write-out"];
+
   const status = snapshotStatus(readSnapshot(file));
   if (format === "json") return `${JSON.stringify(status)}\n`;
+
   const row = [
     status.hash.toString(16),
     String(status.revision),

@@ -38,18 +38,22 @@ function importKeys(db: BoltReader, { store, lessor }: StateMachine): void {
     if (name === META_KEYS.scheduled || name === META_KEYS.finished)
       compacted = Math.max(compacted, readRevisionKey(value).main);
   });
+
   let revision = Math.max(1, compacted);
   const alive = new Map<string, VersionFields>();
+
   const importVersion = (v: VersionFields) => store.import(v);
   const flushCompacted = () => {
     for (const v of alive.values()) importVersion(v);
     alive.clear();
   };
+
   let inCompactedRange = true;
   db.forEach(BUCKETS.key, (key, value) => {
     const { main, sub, tombstone } = readRevisionKey(key);
     const v = versionOf(value, main, sub, tombstone);
     revision = Math.max(revision, main);
+
     if (main <= compacted) {
       if (tombstone && main < compacted) alive.delete(v.key);
       else alive.set(v.key, v);
@@ -59,6 +63,7 @@ function importKeys(db: BoltReader, { store, lessor }: StateMachine): void {
     inCompactedRange = false;
     importVersion(v);
   });
+
   if (inCompactedRange) flushCompacted();
   store.finishImport(revision, compacted);
   store.forEach({ key: "", end: "\0" }, 0, (v) => {

@@ -56,6 +56,7 @@ test("a corrupt database is rejected with a clear error, and never read beyond i
       ),
     ]),
   ]);
+
   fc.assert(
     fc.property(
       fc.nat(intact.length - 1),
@@ -74,6 +75,7 @@ test("a corrupt database is rejected with a clear error, and never read beyond i
     ),
     { numRuns: 400 },
   );
+
   assert.throws(() => new BoltReader(Buffer.alloc(8192)), /no valid meta page/);
 });
 
@@ -100,12 +102,14 @@ function withHistory(seed: number): StateMachine {
     isLearner: false,
   });
   m.lessor.grant("-77", 60, 0);
+
   m.auth.addUser("root", "hash", false);
   m.auth.addUser("cert", "", true);
   m.auth.addRole("r");
   m.auth.grantPermission("r", { kind: "write", key: "a", end: "\0" });
   m.auth.grantRole("root", "root");
   m.auth.enable();
+
   for (let i = 0; i < 600; i++) {
     const key = `k${Math.floor(random.next() * 40)}`;
     if (random.next() < 0.2) deleteRange(m, { key, end: undefined, prevKv: false });
@@ -119,6 +123,7 @@ function withHistory(seed: number): StateMachine {
         ignoreLease: false,
       });
   }
+
   m.store.compact(Math.floor(m.store.revision * random.next()) + 1);
   m.store.sweep(Math.floor(random.next() * 400));
   return m;
@@ -136,6 +141,7 @@ test("a store is the same after it was exported as a database and imported: keys
       [m.store.revision, m.store.compacted],
     );
     assert.equal(hashKv(copy.store, 0), hashKv(m.store, 0), `seed ${seed}`);
+
     const all = {
       key: "",
       end: "\0",
@@ -161,6 +167,7 @@ test("a store is the same after it was exported as a database and imported: keys
         ]);
       assert.deepEqual(at(copy), at(m), `seed ${seed} revision ${revision}`);
     }
+
     assert.deepEqual(
       [...copy.lessor.get("-77")!.keys].sort(),
       [...m.lessor.get("-77")!.keys].sort(),

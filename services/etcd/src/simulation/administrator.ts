@@ -133,16 +133,19 @@ export class Administrator {
     const { simulator, members } = this.deps;
     const { id } = victim;
     if (this.changing || !this.isReplaceable(id)) return;
+
     // It matters most if the member has acknowledged entries that another one lacks.
     const committed = victim.node!.log.committed;
     const isNeeded = members.some((m) => m.node && m.node.log.lastIndex < committed);
     if (!isNeeded && simulator.chance(0.9)) return;
+
     this.changing = true;
     simulator.note(victim.name, "loses its disk");
     victim.loseDisk();
     // The worst case: the member may start first, when no peer can tell it that it was already
     // bootstrapped.
     if (simulator.chance(0.5)) for (const m of members) m.stop("power failure of all", true);
+
     const request = rpc.MemberRemoveRequest.encode({ ID: String(id) }).finish();
     for (let removed = false; !removed; ) {
       await simulator.sleep(RETRY_MS);
@@ -151,6 +154,7 @@ export class Administrator {
         (await this.send(via, "Cluster/MemberRemove", request)) !== undefined ||
         via.running?.replica.stateMachine.removed.has(id) === true;
     }
+
     simulator.note("adm", `has removed ${victim.name}, which had lost its disk`);
     victim.retire();
     this.changing = false;

@@ -35,6 +35,7 @@ export function checkLeases(
 ): string | undefined {
   const events = new Map<string, WatchedEvent[]>();
   for (const event of history) events.set(event.key, [...(events.get(event.key) ?? []), event]);
+
   for (const lease of leases) {
     const ends = new Set<number>();
     for (const key of lease.keys) {
@@ -46,11 +47,13 @@ export function checkLeases(
     }
     if (ends.size > 1)
       return `the keys of lease ${lease.id} were deleted one after the other, at ${[...ends].join(" and ")}`;
+
     const [end] = ends;
     if (end === undefined) continue;
     const { revoked } = lease;
     if (revoked?.revision !== undefined && end > revoked.revision)
       return `lease ${lease.id} was revoked, but its keys were still there`;
+
     const endedMs = writtenAtMs(end);
     if (revoked && endedMs >= revoked.requestedMs) continue;
     const lastMs = Math.max(...lease.confirmedMs);
@@ -58,5 +61,6 @@ export function checkLeases(
       return `the keys of lease ${lease.id} were deleted ${Math.round(endedMs - lastMs)} ms after it was renewed for ${lease.ttlSeconds} s`;
     }
   }
+
   return undefined;
 }

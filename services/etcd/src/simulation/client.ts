@@ -98,6 +98,7 @@ export class SimClient {
     const { recording, simulator } = this;
     const input = this.choose();
     const call = recording.tick();
+
     const client = {
       call: (path: string, request: Uint8Array) => callOnce(connection, path, request),
     };
@@ -106,6 +107,7 @@ export class SimClient {
       execute(client, input).catch((): undefined => undefined),
       timeout,
     ]);
+
     recording.operations.push({
       client: this.name,
       call,
@@ -117,6 +119,7 @@ export class SimClient {
       this.name,
       `${input.kind} ${"key" in input ? input.key : input.compare[0]!.key} ${output ? `at ${output.revision}` : "indeterminate"}`,
     );
+
     if (!output) {
       connection.close();
       return;
@@ -204,6 +207,7 @@ export class SimWatcher {
       ...spec,
       responses,
     });
+
     return new Promise((resolve) => {
       const call = connection.call(
         { path: "/etcdserverpb.Watch/Watch", metadata: {} },
@@ -212,6 +216,7 @@ export class SimWatcher {
           onClose: () => resolve(),
         },
       );
+
       const requestProgress = () => {
         if (!connection.usable) return;
         call.write(
@@ -224,7 +229,9 @@ export class SimWatcher {
         );
         simulator.after(simulator.between(...PROGRESS_MS), requestProgress);
       };
+
       simulator.after(simulator.between(...PROGRESS_MS), requestProgress);
+
       const value = rpc.WatchCreateRequest.create({
         key: Buffer.from(spec.key),
         rangeEnd: Buffer.from(spec.end ?? ""),

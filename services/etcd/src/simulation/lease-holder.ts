@@ -93,6 +93,7 @@ export class LeaseHolder {
     const key = `lease ${lease.id} ${lease.keys.length}`;
     const value = this.name;
     lease.keys.push(key);
+
     const request = rpc.PutRequest.encode(
       rpc.PutRequest.create({ key: Buffer.from(key), value: Buffer.from(value), lease: lease.id }),
     ).finish();
@@ -107,6 +108,7 @@ export class LeaseHolder {
       );
       return rpc.PutResponse.decode(response).header!.revision;
     });
+
     const output = revision === undefined ? undefined : { kind: "put" as const, revision };
     recording.operations.push({
       client: this.name,

@@ -73,6 +73,7 @@ export class Lister {
     const { simulator } = this;
     const connection = this.network.connect(this.name, simulator.pick(this.urls()));
     if (!connection) return undefined;
+
     const serializable = simulator.chance(0.5);
     const request = rpc.RangeRequest.create({
       key: Buffer.from(from, "latin1"),
@@ -81,6 +82,7 @@ export class Lister {
       limit: PAGE,
       serializable,
     });
+
     const pending = callOnce(
       connection,
       "/etcdserverpb.KV/Range",
@@ -97,6 +99,7 @@ export class Lister {
     ]);
     connection.close();
     if (!response) return undefined;
+
     const { kvs, more, count, header } = rpc.RangeResponse.decode(response);
     const found = kvs.map((kv) =>
       entry(kv.key.toString("latin1"), kv.value.toString("latin1"), kv.modRevision),

@@ -65,6 +65,7 @@ export class Nemesis {
       simulator.chance(0.5) ? leader : undefined;
     // Short pauses are as likely as long ones.
     const pauseMs = () => PAUSE_MS[0] * (PAUSE_MS[1] / PAUSE_MS[0]) ** simulator.random.next();
+
     return [
       { probability: 0.012, inject: (target) => target.stop("killed", false) },
       { probability: 0.008, inject: (target) => target.stop("power failure", true) },

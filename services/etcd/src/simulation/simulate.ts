@@ -93,9 +93,11 @@ class EtcdSimulation {
     this.network = new SimNetwork(simulator);
     this.rules = (options.bug && INJECTED_BUGS[options.bug].rules) ?? {};
     this.leaseReads = simulator.chance(0.2);
+
     const size = simulator.pick([1, 3, 3, 3, 3, 3, 5]);
     const names = Array.from({ length: size }, (_, i) => `m${i + 1}`);
     for (const name of names) this.add(name, names, "new");
+
     const urls = () => this.members.filter((m) => m.kind !== "removed").map((m) => m.url);
     this.clients = Array.from(
       { length: CLIENTS },
@@ -105,6 +107,7 @@ class EtcdSimulation {
       { length: WATCHERS },
       (_, i) => new SimWatcher(simulator, this.network, `w${i + 1}`, urls, this.recording),
     );
+
     const onViolation = (what: string) => {
       this.violation ??= what;
     };
@@ -114,6 +117,7 @@ class EtcdSimulation {
       (_, i) =>
         new LeaseHolder(simulator, this.network, `l${i + 1}`, urls, this.recording, onViolation),
     );
+
     this.nemesis = new Nemesis({
       simulator,
       network: this.network,
@@ -137,21 +141,26 @@ class EtcdSimulation {
     for (const actor of [...this.clients, ...this.watchers, ...this.holders, this.lister])
       void actor.run();
     await this.advance(700);
+
     this.nemesis.begin();
     await this.advance(this.options.faultsMs ?? FAULTS_MS);
     this.nemesis.end();
+
     simulator.note("-", "no faults from here on");
     this.network.faults = QUIET;
     for (const c of this.clients) c.thinkFactor = 8;
     await this.advance(HEAL_MS);
+
     for (const h of this.holders) h.stop();
     const before = this.completed;
     await this.advance(1500);
     if (this.completed === before)
       throw new ViolationError("liveness: the healed cluster serves no requests");
+
     for (const c of [...this.clients, this.lister]) c.stop();
     await this.advance(QUIESCE_MS);
     this.validate();
+
     const terms = Math.max(...this.members.map((m) => m.node?.term ?? 0));
     const { operations } = this.recording;
     return {
@@ -210,18 +219,21 @@ class EtcdSimulation {
         m.running!.replica.stateMachine.store.revision === this.oracle.revision,
     );
     if (!leader) throw new ViolationError("liveness: no leader");
+
     // Only the leader's member list counts, because a partitioned member may not know that it was
     // removed.
     const names = [...leader.running!.replica.stateMachine.members.values()].map(
       (m) => m.peerURLs[0],
     );
     const first = leader.running!.replica.stateMachine;
+
     // The checks for a lost disk only protect members that have published their URLs and their data
     // directory.
     for (const m of first.members.values()) {
       if (m.clientURLs.length === 0 || !m.dataId)
         throw new ViolationError(`liveness: ${m.peerURLs[0]} has never published its URLs`);
     }
+
     for (const m of this.members) {
       if (!names.includes(m.url)) continue;
       const stateMachine = m.running?.replica.stateMachine;
@@ -238,11 +250,13 @@ class EtcdSimulation {
         throw new ViolationError(`${m.name} and ${leader.name} have different hashes`);
       }
     }
+
     const { history } = this.oracle;
     for (const w of this.watchers)
       if (w.next <= this.oracle.revision)
         throw new ViolationError(`${w.name} has seen nothing from ${w.next} on`);
     for (const watch of this.recording.watches) this.throwIfViolated(checkWatch(watch, history));
+
     const { operations } = this.recording;
     this.throwIfViolated(checkAcknowledged(operations, history));
     this.throwIfViolated(checkPages(this.lister.pages, history));
@@ -250,6 +264,7 @@ class EtcdSimulation {
     this.throwIfViolated(
       checkLeases(leases, history, (revision) => this.oracle.writtenAtMs[revision]!),
     );
+
     const verdict = checkLinearizable(kvModel, resolveIndeterminate(operations, history), 200_000);
     if (verdict.verdict === "violation")
       throw new ViolationError(`not linearizable: ${verdict.message}`);

@@ -76,6 +76,7 @@ function nodeFile(fd: number, syncing: number | undefined, fromBytes: number): D
   let hasZeros = false;
   let closed = false;
   const running = new Set<Promise<void>>();
+
   const use = (operation: () => Promise<void>): Promise<void> => {
     if (closed) return Promise.reject(new Error("EBADF: the file has been closed"));
     const result = operation();
@@ -84,6 +85,7 @@ function nodeFile(fd: number, syncing: number | undefined, fromBytes: number): D
     result.then(done, done);
     return result;
   };
+
   const append = (to: number, data: Buffer, zerosBytes = 0) =>
     new Promise<void>((resolve, reject) => {
       const padded = zerosBytes > 0 ? Buffer.concat([data], data.length + zerosBytes) : data;
@@ -98,6 +100,7 @@ function nodeFile(fd: number, syncing: number | undefined, fromBytes: number): D
       };
       next(0);
     });
+
   return {
     append: (data, zerosBytes) => use(() => append(fd, data, zerosBytes)),
     appendSynced:

@@ -54,12 +54,14 @@ export async function openWal(
   const { disk, dir } = options;
   const all = disk.list(dir).filter(isSegmentName);
   if (all.length === 0) return undefined;
+
   const read = (name: string) =>
     disk.readInBackground?.(joinPath(dir, name)) ?? disk.read(joinPath(dir, name));
   const readFrom = async (first: number) => {
     const segments = await Promise.all(all.slice(first).map(read));
     const state: ReplayState = { entries: [], last: after };
     let goodBytes = 0;
+
     for (const [i, name] of all.entries()) {
       if (i < first) continue;
       if (i > first && parseSequence(name) !== parseSequence(all[i - 1]!) + 1)
@@ -74,6 +76,7 @@ export async function openWal(
     }
     return { state, goodBytes };
   };
+
   // Skips the segments that contain only entries up to the snapshot.
   const first = Math.max(
     0,
@@ -84,6 +87,7 @@ export async function openWal(
   // then in the previous one.
   if (found.goodBytes === 0 && first > 0 && first === all.length - 1)
     found = await readFrom(first - 1);
+
   const { state, goodBytes } = found;
   const lastName = all[all.length - 1]!;
   if (!state.meta) {
@@ -93,6 +97,7 @@ export async function openWal(
     disk.remove(joinPath(dir, lastName));
     return undefined;
   }
+
   const { meta, hardState, entries, last } = state;
   const lost = (hardState?.commit ?? 0) > Math.max(after, last);
   if (lost)
@@ -101,6 +106,7 @@ export async function openWal(
       goodBytes,
       `the log ends at entry ${last}, before the commit ${hardState?.commit},`,
     );
+
   // If the last segment is torn at its very start, it is recreated with the records that every
   // segment begins with.
   const file =

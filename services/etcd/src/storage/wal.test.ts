@@ -116,6 +116,7 @@ test("a log can be read after each of its writes, even if the next entries are a
 test("a write only syncs itself if everything before it is synced already", async () => {
   const disk = memoryDisk();
   const steps: string[] = [];
+
   const open: typeof disk.open = async (path, keepBytes) => {
     const file = await disk.open(path, keepBytes);
     const recording = (step: string) => async (data: Buffer) => {
@@ -129,12 +130,14 @@ test("a write only syncs itself if everything before it is synced already", asyn
       sync: async () => void steps.push("sync"),
     };
   };
+
   const wal = await createWal(
     { ...fresh(), disk: { ...disk, open }, dir: "/wal", meta },
     1,
     undefined,
   );
   steps.length = 0;
+
   for (const [i, sync] of [true, false, true, true].entries())
     await write(wal, { entries: [entry(i + 1)], sync });
   assert.deepEqual(steps, ["appendSynced", "append", "append", "sync", "appendSynced"]);
@@ -335,6 +338,7 @@ test("after a failed write or sync nothing more is acknowledged or written, and 
     [{ full: true, fullAfterBytes: 10 }, "ENOSPC"],
     [{ full: true, fullAfterBytes: 0 }, "ENOSPC"],
   ];
+
   for (const [disk, code] of failures) {
     const faults = new Faults();
     const errors: unknown[] = [];
@@ -345,16 +349,20 @@ test("after a failed write or sync nothing more is acknowledged or written, and 
       disk: faultyDisk(plain.disk, faults, deps),
       onFailure: (e: Error) => void errors.push((e as NodeJS.ErrnoException).code),
     };
+
     const wal = await createWal({ ...options, meta }, 1, undefined);
     await write(wal, { entries: [entry(1)] });
+
     faults.set({ disk: { ...HEALTHY.disk, ...disk } });
     let acknowledged = 0;
     for (let i = 2; i < 5; i++) void write(wal, { entries: [entry(i)] }).then(() => acknowledged++);
     await until(() => errors.length > 0);
+
     faults.clear();
     void write(wal, { entries: [entry(5)] }).then(() => acknowledged++);
     await new Promise((resolve) => setTimeout(resolve, 30));
     assert.deepEqual([acknowledged, errors], [0, [code]]);
+
     await wal.close();
     const { contents } = await reopen(plain);
     assert.equal(contents.entries[0]!.index, 1);

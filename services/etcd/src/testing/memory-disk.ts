@@ -9,6 +9,7 @@ export function memoryDisk(
     sync: async () => {},
     close: async () => {},
   });
+
   return {
     files,
     mkdir() {},

@@ -112,6 +112,7 @@ export class EtcdCluster {
       ...this.flags,
       ...more,
     ];
+
     m.process = spawn(command!, args, {
       stdio: ["ignore", log, log],
       env: { ...process.env, ...ENVIRONMENT },

@@ -55,6 +55,7 @@ export class SimDisk {
   process(enter: Enter = runInline): Disk {
     const generation = ++this.generation;
     const alive = () => generation === this.generation;
+
     const ioDelay = ([from, to]: readonly [number, number]) =>
       new Promise<void>((resolve) => {
         if (alive())
@@ -63,6 +64,7 @@ export class SimDisk {
             () => alive() && enter(resolve),
           );
       });
+
     return {
       mkdir() {},
       list: (path) => this.list(path),
@@ -168,16 +170,19 @@ export class SimDisk {
   ): DiskFile {
     let writing = 0;
     let closed = false;
+
     const mustBeOpen = () => {
       // A real file descriptor may have been reused by now, and the write would corrupt another
       // file.
       if (closed) this.onViolation("a closed file is written");
     };
+
     const append = async (data: Buffer, zerosBytes = 0) => {
       mustBeOpen();
       writing++;
       await ioDelay(WRITE_MS);
       writing--;
+
       const fits = Math.min(data.length, this.freeBytes);
       this.freeBytes -= fits;
       file.chunks.push(copyOf(data.subarray(0, fits)));
@@ -185,6 +190,7 @@ export class SimDisk {
       if (fits < data.length) throw new Error("ENOSPC: no space left on device, write");
       if (zerosBytes > 0) file.zerosEndBytes = file.length + zerosBytes;
     };
+
     /**
      * Syncs the end of the file from `fromBytes` on. If something before it isn't synced, a power
      * failure may still lose both.
@@ -198,6 +204,7 @@ export class SimDisk {
       if (!this.fakeSync) return synced;
       synced.catch(() => {});
     };
+
     return {
       append,
       appendSynced: async (data, zerosBytes) => {

@@ -25,18 +25,22 @@ async function killLeader(seed: number, fastFailover: boolean) {
     fastFailover,
   } as const;
   const members = NAMES.map((name) => new SimMember(simulator, network, { ...options, name }));
+
   const leader = () => members.find((member) => member.running?.replica.isLeader);
   const elapsedMs = async (sinceMs: number, isDone: () => unknown) => {
     while (!isDone() && simulator.nowMs - sinceMs < 20_000) await simulator.run(STEP_MS, () => {});
     return simulator.nowMs - sinceMs;
   };
+
   for (const member of members) member.start();
   const firstElectionMs = await elapsedMs(0, leader);
   await simulator.run(2000, () => {});
+
   leader()?.stop("killed", false);
   const killedMs = simulator.nowMs;
   // By now the followers know that the connection is broken.
   await simulator.run(STEP_MS, () => {});
+
   let write: string | undefined;
   const put = new Writer().latin1(0x0a, "key").finish();
   members
@@ -44,6 +48,7 @@ async function killLeader(seed: number, fastFailover: boolean) {
     ?.running?.replica.propose("put", put, undefined, (result) => {
       write = result instanceof Error ? result.message : "ok";
     });
+
   const electionMs = await elapsedMs(killedMs, leader);
   const writeMs = await elapsedMs(killedMs, () => write);
   return { firstElectionMs, electionMs, writeMs, write };

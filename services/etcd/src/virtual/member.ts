@@ -232,6 +232,7 @@ export class SimMember {
       (this.state.kind === "starting" || this.state.kind === "up") && this.state.clock === clock;
     const onDiskFailure = (error: Error) =>
       alive() && this.stop(`its disk failed: ${error.message}`, false);
+
     const start = await prepareStart(
       config,
       {
@@ -247,6 +248,7 @@ export class SimMember {
       minLeaseTtlSeconds(config),
     );
     if (!alive()) return;
+
     const transport = new SimTransport(network, start, this.url, gate.enter);
     const defer = (fn: () => void) => void simulator.after(0, () => gate.enter(fn));
     const exit = (reason: string, error?: Error) => {
@@ -255,6 +257,7 @@ export class SimMember {
       this.stop(reason, false);
       this.state = { kind: "removed" };
     };
+
     const member = createMember(
       {
         clock,
@@ -280,6 +283,7 @@ export class SimMember {
       start,
     );
     options.injectBug(member);
+
     this.state = { kind: "up", clock, gate, member, transport };
     this.failedStarts = 0;
     network.listen({

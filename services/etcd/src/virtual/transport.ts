@@ -99,9 +99,11 @@ export class SimTransport implements PeerTransport {
         unreachable.add(m.to);
         continue;
       }
+
       const w = new Writer(undefined, undefined, SCRATCH);
       writeBatch(w, [m]);
       const bytes = Buffer.from(w.finish());
+
       const { connection, host } = link;
       const deliver = () => {
         if (!host || this.network.host(link.url) !== host) return;
@@ -114,10 +116,12 @@ export class SimTransport implements PeerTransport {
           );
         });
       };
+
       const transmit = () => this.network.datagram(this.url, link.url, deliver);
       if (link.waiting) link.waiting.push(transmit);
       else transmit();
     }
+
     return [...unreachable];
   }
 
@@ -170,6 +174,7 @@ export class SimTransport implements PeerTransport {
 
   private connected(id: NodeId, link: SimLink, host: Host): void {
     if (link.state !== "connecting" || this.network.host(link.url) !== host) return;
+
     link.state = "up";
     const wire = this.network.wire(
       this.url,
@@ -182,6 +187,7 @@ export class SimTransport implements PeerTransport {
     link.connection = connection;
     link.host = host;
     link.waiting = [];
+
     // Opens the real Exchange call for its handshake. The messages themselves are sent separately,
     // so that they can be reordered.
     connection.call(
@@ -194,6 +200,7 @@ export class SimTransport implements PeerTransport {
         },
       },
     );
+
     // The ping returns after any rejection of the Exchange call, which closes the connection.
     connection.ping(() => {
       if (link.connection !== connection) return;

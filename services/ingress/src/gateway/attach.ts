@@ -58,6 +58,7 @@ export function attach(input: AttachInput): Attachment[] | Unresolved {
   );
   if (named.length === 0)
     return { reason: "NoMatchingParent", message: "the Gateway has no such listener" };
+
   const allowed = named.filter(
     (listener) => routeKinds(listener).kinds.includes(kind) && allowsNamespace(listener, input),
   );
@@ -67,6 +68,7 @@ export function attach(input: AttachInput): Attachment[] | Unresolved {
       message: "no listener allows routes of this kind from this namespace",
     };
   }
+
   const names = route.spec.hostnames?.length ? route.spec.hostnames : [""];
   const attached = allowed
     .map((listener) => ({
@@ -75,6 +77,7 @@ export function attach(input: AttachInput): Attachment[] | Unresolved {
     }))
     .filter(({ hosts }) => hosts.length > 0);
   if (attached.length > 0) return attached;
+
   return {
     reason: "NoMatchingListenerHostname",
     message: "no listener serves one of the hostnames",

@@ -163,6 +163,7 @@ function validateListener(
     routes: new Map(),
     attached: new Set(),
   };
+
   const { protocol, port, tls, hostname } = listener;
   if (protocol !== "HTTP" && protocol !== "HTTPS") {
     state.rejected = {
@@ -170,6 +171,7 @@ function validateListener(
       message: `the protocol ${protocol} is not supported`,
     };
   }
+
   const others = gateway.spec.listeners
     .slice(0, gateway.spec.listeners.indexOf(listener))
     .filter((other) => other.port === port);
@@ -184,15 +186,18 @@ function validateListener(
       message: `another listener uses port ${port} with the same hostname`,
     };
   }
+
   if (routeKinds(listener).hasOthers) {
     state.unresolved = {
       reason: "InvalidRouteKinds",
       message: "only HTTPRoute and GRPCRoute are supported",
     };
   }
+
   if (protocol !== "HTTPS") return state;
   if (tls?.mode === "Passthrough")
     state.rejected = { reason: "UnsupportedValue", message: "TLS can't be passed through" };
+
   for (const {
     group = "",
     kind = "Secret",
@@ -219,6 +224,7 @@ function validateListener(
       else state.certificates.push(found);
     }
   }
+
   if (state.certificates.length === 0)
     state.unresolved ??= { reason: "InvalidCertificateRef", message: "there is no certificate" };
   return state;
@@ -239,19 +245,23 @@ function attachRoute(
   const reportProblem = (found: Unresolved) => {
     problem ??= found;
   };
+
   const resolve = (reference: Parameters<typeof resolveBackend>[0]) => {
     const found = resolveBackend(reference, { kind, namespace }, input.grants, input.sources);
     if (!("reason" in found)) return found;
     reportProblem(found);
     return undefined;
   };
+
   const rules = compileRules(route, kind, resolve, reportProblem);
   return (route.spec.parentRefs ?? []).flatMap((parent) => {
     if ((parent.kind ?? "Gateway") !== "Gateway" || (parent.group ?? GROUP) !== GROUP) return [];
+
     const isParent = ({ metadata }: Gateway) =>
       metadata.name === parent.name && metadata.namespace === (parent.namespace ?? namespace);
     const entry = [...states].find(([gateway]) => isParent(gateway));
     if (!entry) return [];
+
     const [gateway, listeners] = entry;
     const found = attach({
       gateway,
@@ -261,6 +271,7 @@ function attachRoute(
       parent,
       labelsOf: input.labelsOf,
     });
+
     if (Array.isArray(found)) {
       for (const { listener, hosts } of found) {
         const state = listeners.find((one) => one.listener === listener);
@@ -271,6 +282,7 @@ function attachRoute(
           state.routes.set(host, [...(state.routes.get(host) ?? []), ...rules]);
       }
     }
+
     const conditions = [
       condition("Accepted", "Accepted", Array.isArray(found) ? undefined : found),
       condition("ResolvedRefs", "ResolvedRefs", problem),

@@ -18,6 +18,7 @@ test("conditions of routes", () => {
   const good = ["Accepted=True/Accepted", "ResolvedRefs=True/ResolvedRefs"];
   const rejected = (reason: string) => [`Accepted=False/${reason}`, good[1]];
   const unresolved = (reason: string) => [good[0], `ResolvedRefs=False/${reason}`];
+
   assert.deepEqual(conditionsOf(route([to("v1")])), good);
   const gateways = [gateway("gateway", ["a.com"])];
   assert.deepEqual(
@@ -25,6 +26,7 @@ test("conditions of routes", () => {
     rejected("NoMatchingListenerHostname"),
   );
   assert.deepEqual(conditionsOf(route([to("v1")], only("none"))), rejected("NoMatchingParent"));
+
   const outside = {
     ...route([to("v1")], { parentRefs: [{ name: "gateway", namespace: NAMESPACE }] }),
     metadata: { name: "r", namespace: "other" },
@@ -38,8 +40,10 @@ test("conditions of routes", () => {
     conditionsOf(route([{ backendRefs: [{ name: "missing", port: 8080 }] }])),
     unresolved("BackendNotFound"),
   );
+
   const foreign = route([{ backendRefs: [{ name: "v1", namespace: "apps", port: 8080 }] }]);
   assert.deepEqual(conditionsOf(foreign), unresolved("RefNotPermitted"));
+
   const grant = (name: string): ReferenceGrant => ({
     metadata: { name: "g", namespace: "apps" },
     spec: {
@@ -67,6 +71,7 @@ test("conditions of listeners: GatewayInvalidRouteKind, GatewayInvalidTLSConfigu
       ...wrong.map(({ type, reason }) => `${type}/${reason}`),
     ];
   };
+
   assert.deepEqual(validated({}), [1, "HTTPRoute,GRPCRoute"]);
   const kinds = [{ kind: "InvalidRoute" }, { kind: "HTTPRoute" }];
   assert.deepEqual(validated({ allowedRoutes: { kinds } }), [
@@ -75,6 +80,7 @@ test("conditions of listeners: GatewayInvalidRouteKind, GatewayInvalidTLSConfigu
     "ResolvedRefs/InvalidRouteKinds",
     "Programmed/Invalid",
   ]);
+
   const secure = { protocol: "HTTPS", tls: { certificateRefs: [{ name: "missing" }] } };
   assert.deepEqual(validated(secure).slice(2), [
     "ResolvedRefs/InvalidCertificateRef",

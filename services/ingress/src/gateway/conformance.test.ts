@@ -320,6 +320,7 @@ test("HTTPRouteRedirectPath and HTTPRouteRedirectPortAndScheme", () => {
     })!;
     return `${found.rule.redirect!.code} ${redirectTarget(found.rule.redirect!, { ...url, port, path: "/old/lemon" }, found.match)}`;
   };
+
   assert.equal(
     redirect({ path: modifier("ReplacePrefixMatch", "/new") }),
     "302 http://h/new/lemon",
@@ -328,6 +329,7 @@ test("HTTPRouteRedirectPath and HTTPRouteRedirectPortAndScheme", () => {
     redirect({ path: modifier("ReplaceFullPath", "/full"), statusCode: 301 }),
     "301 http://h/full",
   );
+
   const hostname = "example.org";
   assert.equal(redirect({ hostname }), "302 http://example.org/old/lemon");
   assert.equal(redirect({ hostname }, 8080), "302 http://example.org:8080/old/lemon");

@@ -66,6 +66,7 @@ function compileRule(
   reportProblem: ReportProblem,
 ): Rule {
   const { filters = [], backendRefs = [], timeouts } = rule;
+
   const backends = backendRefs.map((reference): Backend => {
     const backendFilters = reference.filters ?? [];
     const other = backendFilters.find(({ type }) => !/HeaderModifier$/.test(type));
@@ -74,6 +75,7 @@ function compileRule(
         reason: "UnsupportedValue",
         message: `the filter ${other.type} is not supported on a backend`,
       });
+
     return {
       weight: reference.weight ?? 1,
       target: other ? undefined : resolve(reference),
@@ -81,15 +83,18 @@ function compileRule(
       responseHeaders: headerChange(backendFilters, "responseHeaderModifier"),
     };
   });
+
   const unknown = filters.find(({ type }) => !FILTERS.has(type));
   if (unknown)
     reportProblem({
       reason: "UnsupportedValue",
       message: `the filter ${unknown.type} is not supported`,
     });
+
   const redirect = filters.find(({ requestRedirect }) => requestRedirect)?.requestRedirect;
   const rewrite = filters.find(({ urlRewrite }) => urlRewrite)?.urlRewrite;
   const cors = filters.find((filter) => filter.cors)?.cors;
+
   return {
     owner,
     logged: true,
@@ -116,6 +121,7 @@ function compileRule(
     mirrors: filters.flatMap(({ requestMirror }) => {
       const target = requestMirror && resolve(requestMirror.backendRef);
       if (!target) return [];
+
       const { percent = 100, fraction } = requestMirror;
       return [
         {

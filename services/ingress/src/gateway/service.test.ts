@@ -21,9 +21,11 @@ test("GatewayInfrastructure: the service gets the Gateway's labels and annotatio
     });
   const plan = (infrastructure: Gateway["spec"]["infrastructure"], existing?: Service) =>
     planService(gateway(infrastructure), proxy, existing, existing ? [existing] : []);
+
   const first = plan({ labels: { team: "a" } })!;
   assert.deepEqual(first.metadata.labels, { team: "a" });
   assert.equal(plan({ labels: { team: "a" } }, first), undefined);
+
   const second = plan({ labels: { team: "b" }, annotations: { note: "x" } }, first)!;
   assert.deepEqual(
     [second.metadata.labels, second.metadata.annotations!["note"]],

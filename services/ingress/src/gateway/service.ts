@@ -45,15 +45,18 @@ export function planService(
   const taken = new Set(
     others.flatMap(({ spec }) => spec?.ports?.map(({ targetPort }) => targetPort) ?? []),
   );
+
   let next = FIRST_POD_PORT;
   const allocatePort = () => {
     while (taken.has(next)) next++;
     taken.add(next);
     return next;
   };
+
   const expected = [...new Set(gateway.spec.listeners.map(({ port }) => port))];
   const before = existing?.spec?.ports ?? [];
   const { labels, annotations } = gateway.spec.infrastructure ?? {};
+
   const has = (current: object | undefined, desired: object = {}) =>
     jsonEqual({ ...current, ...desired }, current ?? {});
   const hasMetadata =
@@ -65,6 +68,7 @@ export function planService(
     before.every(({ port }) => expected.includes(port))
   )
     return undefined;
+
   const ports = expected.map(
     (port) =>
       before.find((one) => one.port === port) ?? {
@@ -73,6 +77,7 @@ export function planService(
         targetPort: allocatePort(),
       },
   );
+
   const key = `${gateway.metadata.namespace}/${gateway.metadata.name}`;
   return {
     ...existing,

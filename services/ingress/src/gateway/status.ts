@@ -40,6 +40,7 @@ export function gatewayStatus(
   const broken = listeners.some(({ conditions }) =>
     conditions.some(({ type, status }) => type === "Accepted" && status === "False"),
   );
+
   const accepted = {
     type: "Accepted",
     status: "True",
@@ -55,6 +56,7 @@ export function gatewayStatus(
     : addresses.length === 0
       ? unassigned
       : undefined;
+
   const managedConditions: DesiredCondition[] = [
     rejected ? { ...accepted, status: "False", ...rejected } : accepted,
     {
@@ -65,6 +67,7 @@ export function gatewayStatus(
       ...missing,
     },
   ];
+
   return {
     addresses: addresses.map(({ ip, hostname }) =>
       ip ? { type: "IPAddress", value: ip } : { type: "Hostname", value: hostname! },
@@ -91,6 +94,7 @@ export function routeStatus(
     parentRef: { group, kind, namespace, name, sectionName, port },
   }: Pick<ParentStatus, "parentRef">) =>
     [group, kind, namespace, name, sectionName, port].join(" ");
+
   const managedConditions = desiredList.map((desired) => {
     const old = before.find(
       (one) => one.controllerName === BUILTIN_GATEWAY_CONTROLLER && key(one) === key(desired),
@@ -105,6 +109,7 @@ export function routeStatus(
       ),
     };
   });
+
   return {
     parents: [
       ...before.filter(({ controllerName }) => controllerName !== BUILTIN_GATEWAY_CONTROLLER),

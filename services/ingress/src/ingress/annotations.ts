@@ -187,6 +187,7 @@ export function readAnnotations(annotations: Readonly<Record<string, string>> = 
 } {
   const settings = defaultSettings();
   const problems: string[] = [];
+
   for (const [name, read] of Object.entries(READERS)) {
     const value = annotations[PREFIX + name];
     if (value === undefined) continue;
@@ -198,6 +199,7 @@ export function readAnnotations(annotations: Readonly<Record<string, string>> = 
       );
     }
   }
+
   for (const key of Object.keys(annotations)) {
     const name = key.startsWith(PREFIX) ? key.slice(PREFIX.length) : undefined;
     if (name === undefined || name in READERS || BUFFER_TUNING.test(name)) continue;
@@ -208,5 +210,6 @@ export function readAnnotations(annotations: Readonly<Record<string, string>> = 
       : "and has no effect";
     problems.push(`annotation ${key} is not supported, ${effect}`);
   }
+
   return { settings, problems };
 }

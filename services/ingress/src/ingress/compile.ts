@@ -125,6 +125,7 @@ function compileCertificates(
 ): HostTable<Certificate> {
   const certificates = new HostTable<Certificate>("one");
   certificates.at("", () => input.fallback);
+
   for (const ingress of ingresses) {
     for (const { hosts, secretName } of ingress.spec?.tls ?? []) {
       const names = hosts?.length
@@ -146,6 +147,7 @@ function compileCertificates(
       for (const name of names) certificates.at(name, () => certificate);
     }
   }
+
   return certificates;
 }
 
@@ -211,10 +213,12 @@ class RuleBuilder {
     this.settings = settings;
     this.sources = sources;
     this.warn = warn;
+
     const { metadata } = ingress;
     const basicAuth = this.basicAuth();
     const { enabled, ...cors } = settings.cors;
     const { rewriteTarget, upstreamHost, forwardedPrefix, denyAll: closed } = settings;
+
     this.common = {
       owner: `Ingress ${metadata.namespace}/${metadata.name}`,
       logged: settings.logged,
@@ -298,6 +302,7 @@ class RuleBuilder {
   private basicAuth(): BasicAuth | undefined {
     const { type, secret: name = "", isMap, realm } = this.settings.auth;
     if (type !== "basic") return undefined;
+
     const key = name.includes("/") ? name : `${this.ingress.metadata.namespace}/${name}`;
     const users = new Map<string, string>();
     const secret = this.sources.secret(key);
@@ -305,6 +310,7 @@ class RuleBuilder {
       this.warn(`secret "${key}" with the users is in another namespace, so nobody can log in`);
       return { realm, users };
     }
+
     const text = secret && !isMap ? decodeSecret(secret, "auth") : undefined;
     if (!secret || (!isMap && text === undefined)) {
       this.warn(
@@ -312,6 +318,7 @@ class RuleBuilder {
       );
       return { realm, users };
     }
+
     const lines =
       text?.split("\n") ??
       Object.keys(secret.data ?? {}).map((user) => `${user}:${decodeSecret(secret, user)}`);

@@ -18,6 +18,7 @@ export function createChecks(clock: Clock): readonly Check[] {
   const passwords = new PasswordChecks();
   const limits = new RateLimits(clock);
   const connections = new ConnectionLimits();
+
   return [
     ({ rule }) => rule.denyAll && { code: rule.denyAll.code, body: rule.denyAll.reason },
     (call) =>

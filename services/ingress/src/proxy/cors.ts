@@ -5,6 +5,7 @@ import { type Call, getHeader, type LocalResponse } from "./call.ts";
 export function handleCors(call: Call): LocalResponse | undefined {
   const { cors } = call.rule;
   if (!cors) return undefined;
+
   const origin = getHeader(call.request, "origin");
   const allowed =
     origin !== undefined && cors.origins.some((pattern) => matchesOrigin(pattern, origin));
@@ -16,11 +17,13 @@ export function handleCors(call: Call): LocalResponse | undefined {
     if (cors.credentials) call.extraHeaders.push("Access-Control-Allow-Credentials", "true");
     if (cors.expose) call.extraHeaders.push("Access-Control-Expose-Headers", cors.expose);
   }
+
   if (
     call.request.method !== "OPTIONS" ||
     getHeader(call.request, "access-control-request-method") === undefined
   )
     return undefined;
+
   if (allowed) {
     const expandWildcard = (desired: string, header: string) =>
       desired === "*" ? (getHeader(call.request, header) ?? "*") : desired;
@@ -32,6 +35,7 @@ export function handleCors(call: Call): LocalResponse | undefined {
     if (headers) call.extraHeaders.push("Access-Control-Allow-Headers", headers);
     call.extraHeaders.push("Access-Control-Max-Age", String(cors.maxAgeSeconds));
   }
+
   return { code: 204 };
 }
 

@@ -28,6 +28,7 @@ export function createExternalAuth(): (
     const { url: requestUrl, request, extraHeaders } = call;
     const original = `${requestUrl.scheme}://${getHeader(request, "host") ?? requestUrl.host}${requestUrl.path}${requestUrl.search}`;
     const url = new URL(expandVariables(auth.url, call, original));
+
     const raw = withoutHeaders(
       request.rawHeaders,
       (name) => isHopByHop(name) || BODY_HEADERS.has(name) || name.startsWith(":"),
@@ -41,6 +42,7 @@ export function createExternalAuth(): (
       ["X-Real-IP", call.client],
       ["X-Forwarded-For", call.client],
     ] as const;
+
     const found = await get(
       url,
       auth.method ?? "GET",
@@ -48,6 +50,7 @@ export function createExternalAuth(): (
       agents,
     );
     if (!found) return { code: 500, body: "the authentication server is not responding" };
+
     const { statusCode = 500, headers } = found;
     if (statusCode >= 200 && statusCode < 300) {
       const given = auth.responseHeaders.flatMap((name) => {
@@ -60,6 +63,7 @@ export function createExternalAuth(): (
       for (const cookie of headers["set-cookie"] ?? []) extraHeaders.push("Set-Cookie", cookie);
       return undefined;
     }
+
     if (statusCode === 401 && auth.signIn) {
       const target = expandVariables(auth.signIn, call, original);
       const redirectParam = /[?&]rd=/.test(target)
@@ -67,6 +71,7 @@ export function createExternalAuth(): (
         : `${target.includes("?") ? "&" : "?"}rd=${encodeURIComponent(original)}`;
       return { code: 302, headers: ["Location", target + redirectParam] };
     }
+
     const challenge = headers["www-authenticate"];
     // Other codes than these two mean that the authentication server has a problem.
     return {

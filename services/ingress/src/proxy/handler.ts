@@ -83,14 +83,17 @@ export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler
     const startMs = clock.monotonic();
     const abortController = new AbortController();
     const call = createCall(entry, request, abortController.signal, random, config);
+
     response.on("close", () => abortController.abort());
     response.on("error", () => abortController.abort());
+
     const result = await dispatch(call, upgrade, abortController)
       .then((found) => withErrorPage(found, call, entry, abortController))
       .catch((error): LocalResponse => {
         log.error("request failed", { error, owner: call.rule.owner });
         return { code: 500 };
       });
+
     const outcome: Outcome = { code: 0, sentBytes: 0, tookMs: 0, nowMs: 0 };
     if ("inbound" in result) {
       const { inbound, target, address, tookMs } = result;
@@ -107,6 +110,7 @@ export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler
       outcome.code = result.code;
       outcome.sentBytes = sendLocalResponse(call, result, response);
     }
+
     outcome.tookMs = clock.monotonic() - startMs;
     outcome.nowMs = clock.now();
     deps.recordRequest(call.rule.owner, outcome.code, outcome.tookMs);
@@ -125,6 +129,7 @@ function createCall(
   const [path = "/", ...query] = (request.url ?? "/").split("?");
   const search = query.length > 0 ? `?${query.join("?")}` : "";
   const host = parseHostHeader(getHeader(request, "host") ?? getHeader(request, ":authority"));
+
   const peer = (request.socket.remoteAddress ?? "").replace(/^::ffff:/, "");
   const before = useForwardedHeaders ? getHeader(request, "x-forwarded-for") : undefined;
   const proto = useForwardedHeaders ? getHeader(request, "x-forwarded-proto") : undefined;
@@ -133,6 +138,7 @@ function createCall(
   );
   const scheme =
     proto === "https" || (proto === undefined && entry.certificates) ? "https" : "http";
+
   const routed = routedPath(path);
   const attributes = {
     method: request.method ?? "GET",
@@ -147,6 +153,7 @@ function createCall(
         ? MISDIRECTED
         : matchRequest(entry, host, attributes);
   const { match, rule } = route ?? missingRoute(entry);
+
   return {
     request,
     match,
@@ -256,8 +263,10 @@ function relay(
     call.backendHeaders,
   );
   const headers = call.extraHeaders.length > 0 ? overridden(changed, call.extraHeaders) : changed;
+
   if (inbound.upgraded && upgrade)
     return spliceSockets(inbound.code, headers, inbound.upgraded, upgrade);
+
   return new Promise((resolve) => {
     const { body } = inbound;
     const { bandwidth } = call.rule;
@@ -265,8 +274,10 @@ function relay(
     response.on("close", () => throttled?.destroy());
     response.on("close", resolve);
     response.on("finish", resolve);
+
     if (inbound.ended) return sendHead(response, inbound.code, headers, true);
     sendHead(response, inbound.code, headers, false);
+
     body.on("data", (chunk: Buffer) => {
       outcome.sentBytes += chunk.length;
     });
@@ -276,6 +287,7 @@ function relay(
       if (trailers.length > 0) response.addTrailers(Object.fromEntries(headerPairs(trailers)));
       response.end();
     });
+
     body.on("error", () => abortResponse(response));
     body.on("close", () => {
       if (!body.readableEnded) abortResponse(response);
@@ -311,9 +323,11 @@ function spliceSockets(
     "",
     "",
   ].join("\r\n");
+
   client.socket.write(head, "latin1");
   if (pod.head.length > 0) client.socket.write(pod.head);
   if (client.head.length > 0) pod.socket.write(client.head);
+
   return new Promise((resolve) => {
     for (const [from, to] of [
       [pod.socket, client.socket] as const,

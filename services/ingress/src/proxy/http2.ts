@@ -86,6 +86,7 @@ function start(
     ":path": outbound.path,
     ":scheme": outbound.protocol === "h2" ? "https" : "http",
   };
+
   const endToEnd = withoutHeaders(outbound.headers, isHopByHop);
   for (const [rawName, value] of headerPairs(endToEnd)) {
     const name = rawName.toLowerCase();
@@ -96,9 +97,11 @@ function start(
         before === undefined ? value : `${before}${name === "cookie" ? "; " : ", "}${value}`;
     }
   }
+
   const stream = session.request(headers, { endStream: body === undefined });
   let trailers: string[] = [];
   let responded = false;
+
   const abort = () => stream.close(NGHTTP2_CANCEL);
   signal.addEventListener("abort", abort, { once: true });
   if (readMs > 0) {
@@ -106,6 +109,7 @@ function start(
       if (stream.readableLength === 0) abort(); // otherwise the client is slow, not the pod
     });
   }
+
   stream.on("trailers", (_headers, _flags, raw: string[]) => {
     trailers = raw;
   });
@@ -119,10 +123,12 @@ function start(
       trailers: () => trailers,
     });
   });
+
   let failure: Error | undefined;
   stream.on("error", (error) => {
     failure = error;
   });
+
   stream.on("close", () => {
     signal.removeEventListener("abort", abort);
     if (responded) return;
@@ -135,5 +141,6 @@ function start(
       }),
     );
   });
+
   body?.pipe(stream);
 }

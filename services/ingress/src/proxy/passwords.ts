@@ -70,18 +70,21 @@ export function md5Crypt(password: string, fullSalt: string, magic: string): str
   const secret = Buffer.from(password);
   const md5 = (...parts: (string | Uint8Array)[]) =>
     parts.reduce((hash, part) => hash.update(part), createHash("md5")).digest();
+
   const inner = md5(secret, salt, secret);
   const parts: (string | Uint8Array)[] = [secret, magic, salt];
   for (let left = secret.length; left > 0; left -= 16)
     parts.push(inner.subarray(0, Math.min(16, left)));
   for (let bits = secret.length; bits > 0; bits >>= 1)
     parts.push(bits & 1 ? Buffer.of(0) : secret.subarray(0, 1));
+
   let sum = md5(...parts);
   for (let round = 0; round < ROUNDS; round++) {
     const odd = round % 2 === 1;
     const middle = [round % 3 ? salt : "", round % 7 ? secret : ""];
     sum = md5(odd ? secret : sum, ...middle, odd ? sum : secret);
   }
+
   // The bytes are written in this order, three at a time as four characters.
   const groups = [0, 1, 2, 3, 4].map(
     (i) =>

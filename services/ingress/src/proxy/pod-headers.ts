@@ -21,6 +21,7 @@ const PROXY_HEADERS = new Set([
 export function podHeaders(call: Call, backend: Backend): HeaderList {
   const { request, url, rule, client } = call;
   const host = getHeader(request, "host") ?? getHeader(request, ":authority") ?? url.host;
+
   const headers = withoutHeaders(
     request.rawHeaders,
     (name) => isHopByHop(name) || PROXY_HEADERS.has(name) || name.startsWith(":"),
@@ -45,8 +46,10 @@ export function podHeaders(call: Call, backend: Backend): HeaderList {
     "X-Scheme",
     url.scheme,
   );
+
   if (hasBody(request) && request.headers["content-length"] === undefined)
     headers.push("Transfer-Encoding", "chunked");
+
   if (!call.authHeaders && !rule.requestHeaders && !backend.requestHeaders) return headers;
   return [call.authHeaders, rule.requestHeaders, backend.requestHeaders].reduce(
     changeHeaders,

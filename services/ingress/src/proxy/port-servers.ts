@@ -91,6 +91,7 @@ export class PortServers {
     const connections = new Connections(this.clock);
     const listening: Listening = { entry, server: undefined!, connections };
     this.open.set(entry.port, listening);
+
     const handle: OnRequest = (request, response) => {
       const { socket } = request;
       connections.requestStarted(socket);
@@ -101,10 +102,12 @@ export class PortServers {
       connections.requestStarted(socket);
       this.upgrade(listening.entry, request, socket, head);
     };
+
     listening.server = entry.certificates
       ? this.secure(listening, handle, upgrade)
       : plain(connections, handle, upgrade);
     new ConnectionLimiter(listening.server, undefined, { maxUnauthenticated: MAX_CONNECTIONS });
+
     await new Promise<void>((resolve) => {
       listening.server.once("error", (error) => {
         this.log.error("cannot listen", { port: entry.port, error });

@@ -40,11 +40,13 @@ export function kernelMode(
         lacksConntrack = true;
       }),
   });
+
   try {
     writeFileSync(ROUTE_LOCALNET, "1");
   } catch (error) {
     log.warn("could not enable localhost NodePorts", { error: (error as Error).message });
   }
+
   const normalize = (range: string) => formatCidr(mustParseCidr(range));
   return {
     forwarder,

@@ -23,6 +23,7 @@ function setUp(protocol: Rule["protocol"] = "TCP") {
     families: () => ["IPv4"],
     networkConfig: () => ({ podRanges: [], serviceRanges: [], bridgedRanges: [] }),
   });
+
   const sync = async (...backends: string[]) => {
     const rule: Rule = {
       key: "a",
@@ -36,6 +37,7 @@ function setUp(protocol: Rule["protocol"] = "TCP") {
     forwarder.sync(new Map([["a", rule]]));
     await clock.advanceAsync(0);
   };
+
   return { clock, scripts, cleared, kernel, forwarder, sync };
 }
 
@@ -78,6 +80,7 @@ test("UDP clients stay on a terminating endpoint while it is serving", async () 
   const { clock, cleared, forwarder } = setUp("UDP");
   const old = "10.244.1.2:53";
   const next = "10.244.1.3:53";
+
   const sync = async (backends: string[], serving: string[]) => {
     forwarder.sync(
       new Map([
@@ -97,9 +100,11 @@ test("UDP clients stay on a terminating endpoint while it is serving", async () 
     );
     await clock.advanceAsync(0);
   };
+
   await sync([old], [old]);
   await sync([next], [old, next]);
   assert.deepEqual([...cleared], []);
+
   await sync([next], [next]);
   assert.deepEqual(cleared, [old]);
 });

@@ -83,18 +83,21 @@ export class KernelForwarder {
     while (this.desired) {
       const { desired: rules, onApplied } = this;
       this.desired = undefined;
+
       const ruleset = render(rules.values(), this.numbers, {
         families: families(),
         ...networkConfig(),
       });
       const script = change(this.applied?.ruleset, ruleset);
       const before = this.written;
+
       try {
         if (script) await nft(script);
         this.applied = { rules, ruleset };
         this.written = rules;
         this.lastUpdatedMs = clock.now();
         onApplied?.();
+
         // Each success counts, since a busy node may always have newer rules pending.
         this.waitingSinceMs = this.desired ? clock.monotonic() : undefined;
         this.numbers.keep(

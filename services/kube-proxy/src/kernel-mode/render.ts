@@ -97,9 +97,11 @@ function setsOf(
     endpoints: new Set<string>(),
     hairpins: new Set<string>(),
   };
+
   for (const rule of rules) {
     const key = keyOf(rule);
     const { backends, internal, affinityMs, sources, preserveSource } = rule;
+
     /**
      * Adds the map elements for these endpoints, and returns the size of the chain that picks among
      * them.
@@ -120,6 +122,7 @@ function setsOf(
         found.choices.add(`${key} . ${first + i} : ${marks[i % marks.length]}`);
       return size;
     };
+
     if (sources) found.restricted.add(`${key} : jump ${sourceChain(rule)}`);
     const snatMark = !preserveSource
       ? MASQUERADE_MARK
@@ -132,9 +135,11 @@ function setsOf(
       found.internalSources.add(
         `${key} : jump inside_${choose(internal.backends, INTERNAL_OFFSET, 0)}`,
       );
+
     if (affinityMs !== undefined && allBackends(rule).length > 0)
       found.sticky.add(`${key} : goto sticky_${secondsOf(affinityMs)}`);
   }
+
   return new Map<string, NftSet>([
     ["services", { type: `${service} : verdict`, elements: found.services }],
     ["insiders", { type: `${service} : verdict`, elements: found.internalSources }],
@@ -181,6 +186,7 @@ function chainsOf(
     network.serviceRanges,
     network.bridgedRanges,
   ].map(of) as [string[], string[], string[]];
+
   const service = `${table} daddr . meta l4proto . th dport`;
   const client = `${table} saddr . ${service}`;
   const forward = `meta l4proto { tcp, udp } dnat ${table} to meta mark map @endpoints`;
@@ -195,6 +201,7 @@ function chainsOf(
     `${condition} meta l4proto tcp reject with tcp reset`,
     `${condition} reject`,
   ];
+
   return [
     ...SIZES.map((size) => chain(`pick_${size}`, pick(size))),
     ...SIZES.map((size) =>

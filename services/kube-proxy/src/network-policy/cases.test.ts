@@ -29,6 +29,7 @@ function inputsOf({ policies, labels = {} }: Step): PolicyInputs {
       ports,
     };
   });
+
   const namespaces = new Map(
     ["x", "y", "z"].map((ns) => [ns, { ns, "kubernetes.io/metadata.name": ns, ...labels[ns] }]),
   );
@@ -52,6 +53,7 @@ for (const [name, steps] of Object.entries(CASES)) {
         NODES.map((node) => [node, compile(inputs, { node, nodes: [], services: [] })]),
       );
       const nodeOf = (ip: string) => compiled.get(model.podAt(ip)!.node)!;
+
       for (const from of NAMES) {
         for (const to of NAMES) {
           if (from === to) continue;
@@ -67,6 +69,7 @@ for (const [name, steps] of Object.entries(CASES)) {
             expectsAllowed(step, from, to),
             what,
           );
+
           const kernel =
             rulesAllow(nodeOf(connection.client), "egress", connection) &&
             rulesAllow(nodeOf(connection.server), "ingress", connection);

@@ -28,6 +28,7 @@ function randomInputs(random: Random): { inputs: PolicyInputs; services: Service
     Array.from({ length: randomInt(random, max + 1) }, make);
   const maybe = <K extends string, V>(key: K, make: () => V) =>
     random.next() < 0.5 ? { [key]: make() } : {};
+
   const selector = () =>
     pick([
       {},
@@ -53,6 +54,7 @@ function randomInputs(random: Random): { inputs: PolicyInputs; services: Service
     ...maybe("port", () => pick<number | string>([80, 81, "web", "other"])),
   });
   const ranged = () => (random.next() < 0.2 ? { port: 80, endPort: 90 } : port());
+
   const policies = some(6, () => {
     const spec = {
       podSelector: selector(),
@@ -71,6 +73,7 @@ function randomInputs(random: Random): { inputs: PolicyInputs; services: Service
       spec,
     } as unknown as NetworkPolicy);
   });
+
   const pods: PodInfo[] = Array.from({ length: 8 }, (_, i) => ({
     namespace: pick(["x", "y"]),
     labels: { k: pick(["1", "2", "3"]) },
@@ -96,10 +99,12 @@ test("the compiled rules agree with the model for random policies", () => {
   for (let seed = 1; seed <= 100; seed++) {
     const { inputs, services } = randomInputs(seededRandom(seed));
     const model = new PolicyModel(inputs);
+
     for (const node of ["n1", "n2"]) {
       const compiled = compile(inputs, { node, nodes: [], services });
       const localIps = inputs.pods.filter((pod) => pod.node === node).map((pod) => pod.ips[0]!);
       const others = [...inputs.pods.map((pod) => pod.ips[0]!), ...OUTSIDE];
+
       for (const local of localIps) {
         for (const remote of others) {
           for (const protocol of PROTOCOLS) {
@@ -145,6 +150,7 @@ function admits(
 
 test("a client is blocked from a Service if and only if all endpoints deny it", () => {
   let refused = 0;
+
   for (let seed = 1; seed <= 100; seed++) {
     const { inputs, services } = randomInputs(seededRandom(seed));
     // Two Services can't share an address and port.
@@ -153,6 +159,7 @@ test("a client is blocked from a Service if and only if all endpoints deny it", 
     );
     const model = new PolicyModel(inputs);
     const compiled = compile(inputs, { node: "n1", nodes: [], services: distinct });
+
     for (const client of [
       ...inputs.pods.filter((pod) => pod.node === "n1").map((pod) => pod.ips[0]!),
       ...OUTSIDE,
@@ -176,6 +183,7 @@ test("a client is blocked from a Service if and only if all endpoints deny it", 
       }
     }
   }
+
   assert.ok(refused > 30, `only ${refused} connections were refused`);
 });
 
@@ -250,6 +258,7 @@ test("a new pod changes only elements of sets", () => {
       ),
       BRIDGES,
     );
+
   const script = change(rules("10.244.1.2", "10.244.1.3"), rules("10.244.1.2", "10.244.1.4"))!;
   assert.match(script, /^(delete|add) element ip flotilla-policy pods_\w+ \{ 10\.244\.1\.3 \}$/m);
   assert.doesNotMatch(script, /chain|10\.244\.1\.2/);

@@ -36,6 +36,7 @@ export function compile(inputs: PolicyInputs, context: NodeContext): Compiled {
   const grants = new Grants(model, inputs.pods);
   const chains = new Map<string, readonly Grant[]>();
   const local = inputs.pods.filter((pod) => pod.node === context.node);
+
   const chainsOf = (direction: Direction): Map<string, string> => {
     const found = new Map<string, string>();
     for (const pod of local) {
@@ -47,6 +48,7 @@ export function compile(inputs: PolicyInputs, context: NodeContext): Compiled {
     }
     return found;
   };
+
   const ingress = chainsOf("ingress");
   const egress = chainsOf("egress");
   const services = compileServices(context.services, {

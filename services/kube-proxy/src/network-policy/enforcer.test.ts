@@ -29,11 +29,13 @@ async function setUp(t: TestContext) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const deps = { clock, random: seededRandom(1), log: silentLogger, client: api };
+
   const scripts: string[] = [];
   const events: string[] = [];
   const broken = { message: "" };
   const stop = new AbortController();
   t.after(() => stop.abort());
+
   const factory = createInformerFactory(deps);
   let informerStarts = 0;
   const enforcer = new Enforcer(
@@ -66,6 +68,7 @@ async function setUp(t: TestContext) {
     "n1",
   );
   t.after(() => enforcer.stop());
+
   api.seed(Namespaces, { metadata: { name: "d" } });
   api.seed(Nodes, {
     metadata: { name: "n1" },
@@ -77,6 +80,7 @@ async function setUp(t: TestContext) {
     status: { podIP: "10.244.1.2" },
   });
   factory.start(stop.signal);
+
   const advance = () => clock.advanceAsync(50);
   return {
     api,

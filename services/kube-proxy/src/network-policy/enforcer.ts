@@ -117,6 +117,7 @@ export class Enforcer {
 
   private policiesChanged(): void {
     const exist = this.deps.policies.lister.list().length > 0;
+
     if (exist && !this.watching) {
       const stop = new AbortController();
       const objects = this.deps.startInformers(stop.signal);
@@ -125,6 +126,7 @@ export class Enforcer {
         this.applied = undefined;
         this.scheduleSync();
       }, RESYNC_MS);
+
       void this.synced().then(() => {
         this.watch(objects.pods, toPodInfo);
         this.watch(objects.namespaces, ({ metadata }) => metadata.labels);
@@ -139,6 +141,7 @@ export class Enforcer {
       this.gate.setEvaluator(undefined);
       this.clear();
     }
+
     this.scheduleSync();
   }
 
@@ -171,6 +174,7 @@ export class Enforcer {
     this.timer = undefined;
     const objects = this.watching?.objects;
     if (!objects || !Object.values(objects).every((informer) => informer.hasSynced())) return;
+
     const { deps, node } = this;
     const startMs = deps.clock.monotonic();
     const inputs = {
@@ -178,6 +182,7 @@ export class Enforcer {
       pods: objects.pods.lister.list().flatMap((pod) => toPodInfo(pod) ?? []),
       namespaces: namespaceLabels(objects.namespaces.lister.list()),
     };
+
     // Hollow nodes report the gateway's address, but connections from there come from outside of
     // the cluster.
     const nodes = objects.nodes.lister
@@ -195,6 +200,7 @@ export class Enforcer {
         (address) => local.has(address) || address.startsWith("127.") || address === "::1",
       ),
     );
+
     const services = this.services.map((rule) => ({
       ...rule,
       backends: allBackends(rule)

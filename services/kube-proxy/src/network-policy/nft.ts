@@ -85,6 +85,7 @@ function setsOf(
   { family, address }: Layer,
 ): Map<string, NftSet> {
   const sets = new Map<string, NftSet>();
+
   /** Adds a set with those elements that begin with an address of this family. */
   const add = (name: string, type: string, elements: Iterable<string>) =>
     sets.set(name, {
@@ -93,6 +94,7 @@ function setsOf(
         [...elements].filter((element) => getIpFamily(beforeFirst(element, " ")) === family),
       ),
     });
+
   const server = `${address} . inet_proto . inet_service`;
   for (const [name, addresses] of grants.addresses) add(name, address, addresses);
   add("nodes", address, nodes);
@@ -102,9 +104,11 @@ function setsOf(
     add(`ingress${suffix}`, `${address} : verdict`, jumps(ingress));
     add(`egress${suffix}`, `${address} : verdict`, jumps(egress));
   }
+
   add("own", `${address} . ${server}`, [...services.hairpin].map(tuple));
   const filtered = [...services.ingress].map(([key, chain]) => `${tuple(key)} : jump ${chain}`);
   add("services", `${server} : verdict`, filtered);
+
   const clients = [...egress].filter(([, chain]) => services.forbidden.has(chain));
   add(
     "service_clients",
@@ -120,12 +124,14 @@ function ipChains({ chains, services }: Compiled, layer: Layer): string {
   const { table } = layer;
   const forward = forwardOf(layer);
   const backward = backwardOf(layer);
+
   const policyChecks = ({ suffix, client, server }: ConnectionExprs) => [
     `${client} vmap @egress${suffix}`,
     `${client} @nodes accept`,
     `${server} vmap @ingress${suffix}`,
   ];
   const to = `${table} daddr . meta l4proto . th dport`;
+
   return [
     chain("spoofed", [
       "type filter hook prerouting priority filter",

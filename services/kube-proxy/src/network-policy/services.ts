@@ -48,24 +48,29 @@ export function compileServices(
     hairpin: new Set(),
   };
   const egressChains = [...new Set(context.egress.values())];
+
   for (const service of services) {
     if (service.backends.length === 0) continue;
     const key = `${service.address} ${service.protocol} ${service.port}`;
+
     const clients = clientsOf(service, context);
     if (clients) {
       const name = `clients_${digest([...clients.keys()].sort().join("\n"))}`;
       filter.ingress.set(key, name);
       filter.clients.set(name, [...clients.values()]);
     }
+
     const denied = egressChains.filter((chain) => !reaches(context, chain, service));
     for (const chain of denied) {
       const set = filter.forbidden.get(chain) ?? new Set();
       filter.forbidden.set(chain, set.add(key));
     }
+
     if (!clients && denied.length === 0) continue;
     for (const { ip } of service.backends)
       if (context.model.podAt(ip)?.node === context.node) filter.hairpin.add(`${ip} ${key}`);
   }
+
   return filter;
 }
 

@@ -10,6 +10,7 @@ function fakeRouting(leftovers: string[] = []) {
   const rules = new Set(leftovers);
   const routes = new Set<string>();
   const seen = { removalDelay: Promise.resolve(), failing: false };
+
   const routing: Routing = {
     log: silentLogger,
     async outside(_, ...lines) {
@@ -43,6 +44,7 @@ function fakeRouting(leftovers: string[] = []) {
       ].join("\n");
     },
   };
+
   return { rules, routes, seen, addresses: new ExternalAddresses(routing) };
 }
 

@@ -81,6 +81,7 @@ export class ExternalAddresses {
   ): Promise<Listening> {
     const { outside, inside, log } = this.routing;
     const rule = `priority ${TABLE} to ${address} ipproto ${protocol.toLowerCase()} dport ${port} lookup ${TABLE}`;
+
     return this.serialized(address, async (state) => {
       if (state.sockets === 0) await inside(address, `route replace local ${address} dev lo`);
       state.sockets += 1;
@@ -96,6 +97,7 @@ export class ExternalAddresses {
         await this.release(address, state);
         throw error;
       }
+
       const open = socket;
       const withdraw = async (current: AddressState) => {
         await outside(address, `rule delete ${rule}`).finally(() => this.release(address, current));

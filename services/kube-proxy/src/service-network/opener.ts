@@ -49,9 +49,11 @@ export class SocketOpener {
 
   private spawnHelper(): ChildProcess {
     const child = this.start();
+
     child.on("message", ({ id, code }: { id: number; code: number }, handle) => {
       const request = this.waiting.get(id);
       if (!request) return;
+
       const { resolve, reject } = request;
       this.waiting.delete(id);
       if (handle) resolve(handle);
@@ -61,8 +63,10 @@ export class SocketOpener {
           Object.assign(new Error(`the socket could not be bound: ${reason}`), { code: reason }),
         );
       }
+
       if (this.waiting.size === 0) this.idle = this.clock.setTimeout(() => child.kill(), IDLE_MS);
     });
+
     child.on("error", () => {}); // `exit` or `close` follows
     child.on("close", () => {
       this.idle?.cancel();
@@ -105,6 +109,7 @@ function serveSockets(): void {
   const { TCP, constants } = binding("tcp_wrap");
   const { UDP } = binding("udp_wrap");
   const { UV_EADDRINUSE } = binding("uv");
+
   process.on(
     "message",
     (request: { id: number; protocol: string; address: string; port: number }) => {
@@ -113,14 +118,17 @@ function serveSockets(): void {
       let code = address.includes(":")
         ? socket.bind6(address, port, 0)
         : socket.bind(address, port, 0);
+
       // libuv defers EADDRINUSE until this handle listens, and kube-proxy's copy would listen on an
       // arbitrary free port.
       const bound = { port: 0 };
       socket.getsockname(bound);
       if (code === 0 && bound.port === 0) code = UV_EADDRINUSE;
+
       if (code === 0) process.send?.({ id, code }, socket, undefined, () => socket.close());
       else process.send?.({ id, code });
     },
   );
+
   process.on("disconnect", () => process.exit());
 }

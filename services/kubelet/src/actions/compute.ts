@@ -136,11 +136,13 @@ function adjust(
     init: [] as Container[],
     containers: [] as Container[],
   };
+
   // Ephemeral containers don't wait for init containers, because they may be needed to debug one
   // that hangs.
   actions.containers.push(...ephemeralContainers(pod).filter((c) => !latest(all, c.name)));
   const initialized = planInit(pod, inSandbox, all, probes, actions);
   if (!initialized) return actions;
+
   let keep = 0;
   for (const container of mainContainers(pod)) {
     const current = latest(inSandbox, container.name);
@@ -151,6 +153,7 @@ function adjust(
         actions.kills.push({ container: current, message: "Container is in unknown state" });
       continue;
     }
+
     const decision = killDecision(pod, container, current, probes);
     if (!decision) keep++;
     else {
@@ -158,6 +161,7 @@ function adjust(
       if (decision.restarts) actions.containers.push(container);
     }
   }
+
   const done = keep === 0 && actions.containers.length === 0 && actions.kills.length === 0;
   const hasSidecar = initContainers(pod).some(
     (c) => isSidecar(c) && latest(inSandbox, c.name)?.state === "running",
@@ -188,6 +192,7 @@ function killDecision(
   probes: ProbeResults,
 ): KillDecision | undefined {
   const { name, livenessProbe, startupProbe } = container;
+
   const decision = (what: string, restarts: boolean, graceSeconds?: unknown): KillDecision => {
     const isInit = initContainers(pod).some((init) => init.name === name);
     const message = isInit
@@ -202,8 +207,10 @@ function killDecision(
       restarts,
     };
   };
+
   if (current.hash !== "" && current.hash !== containerHash(container))
     return decision("definition changed", true);
+
   const failed = (kind: string, probe: typeof livenessProbe) =>
     decision(
       `failed ${kind} probe`,
@@ -230,6 +237,7 @@ function planInit(
   // sidecars are restarted.
   const done = mainContainers(pod).some((c) => latest(inSandbox, c.name) !== undefined);
   const newest = initContainers(pod).findLastIndex((c) => latest(inSandbox, c.name) !== undefined);
+
   for (const [i, container] of initContainers(pod).entries()) {
     const current = latest(inSandbox, container.name);
     if (isSidecar(container)) {
@@ -244,17 +252,21 @@ function planInit(
         if (awaited) return false;
         continue;
       }
+
       actions.init.push(container);
       if (awaited) return false;
       continue;
     }
+
     if (done) continue;
     if (current?.state === "exited" && current.exitCode === 0) continue;
     if (current?.state === "running") return false;
+
     const last = current ?? latest(all, container.name);
     const failed = last?.state === "exited" && last.exitCode !== 0 && current !== undefined;
     if (!failed || restartsAfter(pod, container, last.exitCode)) actions.init.push(container);
     return false;
   }
+
   return true;
 }

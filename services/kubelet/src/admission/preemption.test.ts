@@ -81,11 +81,13 @@ test("a critical pod starts after the pods that it preempted have terminated", a
   ];
   await h.api.create(Pods, makePod("plain", { containers: requesting("1500m") } as never));
   await eventually("plain runs", () => h.pod("plain")?.status?.phase === "Running");
+
   await h.api.create(
     Pods,
     makePod("critical", { priority: CRITICAL, containers: requesting("1") } as never),
   );
   await eventually("critical runs", () => h.pod("critical")?.status?.phase === "Running");
+
   const { phase, reason, message, conditions } = h.pod("plain")!.status!;
   assert.deepEqual(
     [phase, reason, message],

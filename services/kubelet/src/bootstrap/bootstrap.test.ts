@@ -25,6 +25,7 @@ test("bootstrap requests a certificate, waits for it, and writes a kubeconfig th
   };
   const paths = { kubeconfig: join(dir, "kubelet.conf"), certDirectory: join(dir, "pki") };
   const deps = { clock: systemClock, random, log: silentLogger, connect: () => api };
+
   const done = bootstrap(deps, config, paths, "w1", new AbortController().signal);
   const request = await eventually("the request", () => api.all(CertificateSigningRequests)[0]);
   assert.equal(request.spec.signerName, "kubernetes.io/kube-apiserver-client-kubelet");
@@ -33,6 +34,7 @@ test("bootstrap requests a certificate, waits for it, and writes a kubeconfig th
     commonName: "system:node:w1",
     organizations: ["system:nodes"],
   });
+
   const cert = signCsr(ca, csr, { usages: ["client"] }, { nowMs: Date.now(), random });
   const status = { certificate: Buffer.from(cert).toString("base64") };
   await api.patch(
@@ -42,6 +44,7 @@ test("bootstrap requests a certificate, waits for it, and writes a kubeconfig th
     { subresource: "status" },
   );
   await done;
+
   const written = loadKubeconfig(paths.kubeconfig, (path) => readFileSync(path, "utf8"));
   assert.equal(written.server, "https://cp1:6443");
   assert.deepEqual(written.grpcServers, ["cp1:6444"]);

@@ -100,8 +100,10 @@ export async function requestCertificate(
       usages: ["digital signature", "client auth"],
     },
   } as CertificateSigningRequest;
+
   let current = await client.create(CertificateSigningRequests, request);
   deps.log.info("waiting for our certificate to be signed", { csr: current.metadata.name });
+
   while (!signal.aborted) {
     if (current.status?.certificate)
       return Buffer.from(current.status.certificate, "base64").toString("utf8");
@@ -112,6 +114,7 @@ export async function requestCertificate(
       throw new Error(
         `certificate signing request ${current.metadata.name} was denied or failed: ${denied.message ?? denied.reason}`,
       );
+
     await sleep(deps.clock, POLL_MS, signal);
     current = await client.get(CertificateSigningRequests, current.metadata.name);
   }

@@ -17,6 +17,7 @@ const DAY_MS = 24 * HOUR_MS;
 test("the certificate is rotated in the last third of its lifetime, with retries after failures", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "kubelet-renew-"));
   t.after(() => rmSync(directory, { recursive: true }));
+
   const clock = new FakeClock();
   const random = seededRandom(1);
   const ca = createCa("kubernetes", { nowMs: clock.now(), random });
@@ -73,6 +74,7 @@ test("the certificate is rotated in the last third of its lifetime, with retries
 test("a renewal that became due while the host slept begins within a minute", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "kubelet-renew-"));
   t.after(() => rmSync(directory, { recursive: true }));
+
   const clock = new FakeClock();
   const env = { nowMs: clock.now(), random: seededRandom(1) };
   const { csr, key } = createCsr({ commonName: "system:node:w1", organizations: ["system:nodes"] });
@@ -83,6 +85,7 @@ test("a renewal that became due while the host slept begins within a minute", as
     env,
   );
   writeFileSync(certificateFile(directory), `${cert}${key}`);
+
   const api = new FakeApiClient(clock);
   const stop = new AbortController();
   const done = renewCertificate(
@@ -91,6 +94,7 @@ test("a renewal that became due while the host slept begins within a minute", as
     { directory, nodeName: "w1" },
     stop.signal,
   );
+
   // Timers are suspended while the host sleeps, but the wall clock advances.
   t.mock.method(clock, "now", () => env.nowMs + 9.5 * HOUR_MS + clock.monotonic());
   await clock.advanceAsync(60_000);

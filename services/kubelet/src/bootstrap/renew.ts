@@ -27,10 +27,12 @@ export async function renewCertificate(
   const { clock, random, log } = deps;
   const file = certificateFile(directory);
   if (!existsSync(file)) return false;
+
   const { validFrom, validTo } = new X509Certificate(readFileSync(file));
   const fromMs = Date.parse(validFrom);
   const toMs = Date.parse(validTo);
   const dueMs = fromMs + (toMs - fromMs) * (0.7 + 0.2 * random.next());
+
   while (!signal.aborted) {
     const leftMs = dueMs - clock.now();
     if (leftMs <= 0) {
@@ -53,6 +55,7 @@ export async function renewCertificate(
     }
     await sleep(clock, leftMs > 0 ? Math.min(leftMs, POLL_INTERVAL_MS) : RETRY_INTERVAL_MS, signal);
   }
+
   return false;
 }
 

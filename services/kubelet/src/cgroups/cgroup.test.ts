@@ -69,6 +69,7 @@ test("in cgroups v2 all controllers share a unified hierarchy", async () => {
     [`cgroup${path}/cpu.pressure`]: "some avg10=1.50 avg60=0.20 avg300=0.00 total=12345\n",
     [`cgroup${path}/io.stat`]: "8:0 rbytes=1 wbytes=2 rios=3 wios=4 dbytes=0 dios=0\n",
   });
+
   assert.equal(usage?.path, path);
   assert.deepEqual(usage.cpu, {
     userNs: 1e6,
@@ -82,6 +83,7 @@ test("in cgroups v2 all controllers share a unified hierarchy", async () => {
     [50_000, 100_000, undefined],
   );
   assert.deepEqual(usage.faults, { minor: 3, major: 1 });
+
   assert.deepEqual(usage.pressures?.cpu?.some, {
     total: 12_345_000,
     avg10: 1.5,

@@ -130,6 +130,7 @@ async function readV1(files: Files): Promise<Omit<CgroupUsage, "path">> {
     files("blkio", "blkio.throttle.io_serviced"),
     files("blkio", "blkio.throttle.io_service_bytes"),
   ]);
+
   const ticks = (name: string) => times(field(cpuacct, name), 1e9 / USER_HZ);
   return {
     cpu: {
@@ -178,8 +179,10 @@ async function readV2(files: Files): Promise<Omit<CgroupUsage, "path">> {
     files("", "cpu.max"),
     files("", "cpu.weight"),
   ]);
+
   const [quotaUs, periodUs] = quota.split(" ");
   const shares = number(weight);
+
   return {
     cpu: {
       userNs: times(field(cpu, "user_usec"), 1000),

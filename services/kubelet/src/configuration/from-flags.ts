@@ -161,6 +161,7 @@ async function serverSettings(
     certFile && keyFile
       ? { cert: readFile(certFile), key: readFile(keyFile) }
       : await servingCertificate(deps, flags["cert-dir"], nodeName, nodeIPs);
+
   return {
     address: flags.address,
     port: flags.port,

@@ -37,6 +37,7 @@ function thresholds(map: Record<string, string>): string {
 export function flagsOfFile(text: string, path: string): Map<string, string> {
   const flags = new Map<string, string>();
   const problems: string[] = [];
+
   const visit = (value: unknown, field: string): void => {
     const flag = FLAG_OF[field];
     if (flag) {
@@ -62,10 +63,12 @@ export function flagsOfFile(text: string, path: string): Map<string, string> {
       for (const [name, child] of Object.entries(value)) visit(child, `${field}.${name}`);
     } else problems.push(`unknown field "${field}"`);
   };
+
   const document = parseDocument(text, path);
   if (document["kind"] !== "KubeletConfiguration")
     problems.push('kind: must be "KubeletConfiguration"');
   for (const [name, value] of Object.entries(document)) visit(value, name);
+
   if (problems.length > 0)
     throw new FlagError(
       `failed to load kubelet config file, path: ${path}, error: ${problems.join("; ")}`,

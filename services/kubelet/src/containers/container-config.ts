@@ -32,6 +32,7 @@ export function containerConfig(
   const { users } = setting;
   const expanded = (list: readonly string[] | undefined) =>
     (list ?? []).map((text) => expand(text, setting.env));
+
   return cri.ContainerConfig.create({
     metadata: { name: container.name, attempt: setting.restartCount },
     image: { image: setting.imageRef, userSpecifiedImage: container.image ?? "", annotations: {} },

@@ -29,6 +29,7 @@ test("the contents of resolv.conf depend on dnsPolicy", () => {
     ["10.96.0.10"],
   );
   assert.deepEqual(podDns(pod({ dnsPolicy: "Default" }), cluster, host), host);
+
   const none = pod({
     dnsPolicy: "None",
     dnsConfig: { nameservers: ["1.1.1.1"], options: [{ name: "ndots", value: "2" }] },
@@ -38,6 +39,7 @@ test("the contents of resolv.conf depend on dnsPolicy", () => {
     searches: [],
     options: ["ndots:2"],
   });
+
   const messages: string[] = [];
   const crowded = pod({ dnsConfig: { nameservers: ["1.1.1.1", "2.2.2.2", "3.3.3.3"] } });
   assert.deepEqual(podDns(crowded, cluster, host, (message) => messages.push(message)).servers, [

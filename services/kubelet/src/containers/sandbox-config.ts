@@ -32,6 +32,7 @@ export function sandboxConfig(
   setting: SandboxSetting,
 ): cri.PodSandboxConfig {
   const security = pod.spec?.securityContext ?? {};
+
   return cri.PodSandboxConfig.create({
     metadata: {
       name: pod.metadata.name,

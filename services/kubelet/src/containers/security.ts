@@ -49,6 +49,7 @@ export function containerSecurity(
   const gid = containerContext.runAsGroup ?? forPod.runAsGroup;
   if (containerContext.runAsNonRoot ?? forPod.runAsNonRoot)
     requireNonRoot(pod, container, uid, image);
+
   // An image without a user runs as root. containerd needs that set explicitly before it can assign
   // other groups.
   const needsUser =
@@ -56,6 +57,7 @@ export function containerSecurity(
   const user = uid ?? (needsUser ? 0 : undefined);
   const privileged = containerContext.privileged === true;
   const appArmor = containerContext.appArmorProfile ?? forPod.appArmorProfile;
+
   return cri.LinuxContainerSecurityContext.create({
     privileged,
     readonlyRootfs: containerContext.readOnlyRootFilesystem === true,

@@ -13,6 +13,7 @@ export function withCpuQuotaCap(runtime: Runtime, cpus: number): Runtime {
           cpuQuota: Math.min(resources.cpuQuota, Math.floor(cpus * resources.cpuPeriod)),
         }
       : resources;
+
   const capped = <
     T extends { linux?: { resources: cri.LinuxContainerResources | undefined } | undefined },
   >(
@@ -21,6 +22,7 @@ export function withCpuQuotaCap(runtime: Runtime, cpus: number): Runtime {
     config.linux?.resources
       ? { ...config, linux: { ...config.linux, resources: cap(config.linux.resources) } }
       : config;
+
   return {
     ...runtime,
     runPodSandbox: (config, handler, signal) =>

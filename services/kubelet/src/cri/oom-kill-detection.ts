@@ -20,6 +20,7 @@ const MAX_STOPPED = 1_000;
  */
 export function withOomKillDetection(runtime: Runtime, clock: Clock): Runtime {
   const stopped = new Set<string>();
+
   const mayBeOomKilled = ({
     id,
     state,
@@ -32,6 +33,7 @@ export function withOomKillDetection(runtime: Runtime, clock: Clock): Runtime {
     reason !== "OOMKilled" &&
     !stopped.has(id) &&
     clock.now() - ms(finishedAt) < RECENT_MS;
+
   return {
     ...runtime,
     stopContainer(id, timeoutSeconds) {

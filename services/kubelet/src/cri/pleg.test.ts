@@ -16,6 +16,7 @@ async function setUp(hasEvents: boolean) {
   const runtime = new FakeRuntime();
   runtime.hasEvents = hasEvents;
   const podCache = new PodCache(runtime, clock);
+
   const labels = { [LABEL.podUid]: "u" };
   const sandbox = await runtime.runPodSandbox(
     cri.PodSandboxConfig.create({ metadata: { name: "web", uid: "u" }, labels }),
@@ -26,6 +27,7 @@ async function setUp(hasEvents: boolean) {
     cri.ContainerConfig.create({ metadata: { name: "c" }, labels }),
   );
   await runtime.startContainer(id);
+
   const changes: string[] = [];
   let lists = 0;
   const end = new AbortController();
@@ -35,6 +37,7 @@ async function setUp(hasEvents: boolean) {
     () => lists++,
     end.signal,
   );
+
   const pass = async (seconds: number) => {
     const before = lists;
     for (let i = 0; i < seconds * 10; i++) {
@@ -43,10 +46,12 @@ async function setUp(hasEvents: boolean) {
     }
     return lists - before;
   };
+
   const stop = async () => {
     end.abort();
     await done;
   };
+
   await pass(3);
   changes.length = 0;
   return { runtime, changes, id, pass, stop };

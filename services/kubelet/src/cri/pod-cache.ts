@@ -92,6 +92,7 @@ export class PodCache {
       this.runtime.listContainers(),
     ]);
     const groups = group(sandboxes, containers);
+
     const changed: string[] = [];
     for (const [uid, found] of groups) {
       const cached = this.pods.get(uid);
@@ -107,6 +108,7 @@ export class PodCache {
       this.pods.delete(uid);
       changed.push(uid);
     }
+
     this.relistedMs = atMs;
     for (const [uid, emptiedMs] of this.emptied) if (emptiedMs < atMs) this.emptied.delete(uid);
     this.prune(sandboxes, containers);

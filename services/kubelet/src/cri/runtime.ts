@@ -95,6 +95,7 @@ export function connectRuntime(
   const channel = new Channel(endpoint, { clock, tracer });
   const runtime = cri.RuntimeServiceService;
   const images = cri.ImageServiceService;
+
   const call = <Q, R>(method: UnaryMethod<Q, R>, request: Q, timeoutMs = limitMs) =>
     channel.call(method, request, { timeoutMs });
   /** Makes a call without a timeout. */
@@ -106,6 +107,7 @@ export function connectRuntime(
     labelSelector,
     podSandboxId: "",
   });
+
   return {
     version: () => call(runtime.version, { version: "v1" }, 5_000),
     status: () => call(runtime.status, { verbose: false }, 5_000),

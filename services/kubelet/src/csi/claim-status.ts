@@ -30,6 +30,7 @@ export function claimStatusWriter(
       { namespace, subresource: "status" },
     );
   };
+
   return {
     expanded(claim, storage) {
       const conditions = RESIZE_CONDITIONS.map((type) => ({ type, $patch: "delete" }));
@@ -50,6 +51,7 @@ export function claimStatusWriter(
           message,
         },
       ];
+
       return patch(claim, {
         allocatedResourceStatuses: { storage: step },
         ...(isNew && { conditions }),

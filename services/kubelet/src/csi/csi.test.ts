@@ -30,6 +30,7 @@ async function setUp(
   const k = await startHarness({ config: { podCIDRs: ["10.244.3.0/24"], ...config } });
   t.after(() => k.stop());
   await eventually("the node", () => k.node());
+
   k.api.seed(CSIDrivers, {
     metadata: { name: NAME },
     spec: { attachRequired, podInfoOnMount: true, volumeLifecycleModes: ["Persistent"] },
@@ -48,6 +49,7 @@ async function setUp(
       claimRef: { namespace: "default", name: "data", uid: claim!.metadata.uid },
     },
   });
+
   const root = join(k.root, "kubelet");
   const usesIt = (name: string) => makePodWithClaim(name, "data");
   const running = (name: string) =>
@@ -155,6 +157,7 @@ describe("storage drivers", { concurrency: true }, () => {
     };
     const driver = await startCsiDriver(k.kubeletRoot, NAME, { before });
     t.after(() => driver.stop());
+
     await k.api.create(Pods, k.usesIt("a"));
     await k.running("a");
     await k.api.delete(Pods, "a", { namespace: "default" });
@@ -176,6 +179,7 @@ describe("storage drivers", { concurrency: true }, () => {
       kubeletDirectory: "/var/lib/kubelet",
     });
     t.after(() => driver.stop());
+
     await k.api.create(Pods, k.usesIt("a"));
     await k.running("a");
     const volume = `pods/${k.pod("a")!.metadata.uid}/volumes/kubernetes.io~csi/v/mount`;
@@ -199,6 +203,7 @@ describe("storage drivers", { concurrency: true }, () => {
     }));
     const driver = await startCsiDriver(k.kubeletRoot, NAME);
     t.after(() => driver.stop());
+
     await k.api.create(Pods, k.usesIt("a"));
     await k.running("a");
     const { secrets, volumeContext } = driver.requests.find((request) => request.targetPath);
@@ -234,12 +239,15 @@ describe("storage drivers", { concurrency: true }, () => {
     };
     const driver = await startCsiDriver(k.kubeletRoot, NAME, { before });
     t.after(() => driver.stop());
+
     const large = (pod: Pod) => {
       pod.spec!.containers[0]!.resources = { requests: { cpu: "600m" } };
       return pod;
     };
+
     await k.api.create(Pods, large(k.usesIt("a")));
     await k.running("a");
+
     await k.api.patch(
       Pods,
       "a",
@@ -247,6 +255,7 @@ describe("storage drivers", { concurrency: true }, () => {
       { namespace: "default" },
     );
     await eventually("a to fail", () => k.pod("a")?.status?.phase === "Failed");
+
     await k.api.create(Pods, large(makePod("b")));
     await eventually("b to leave Pending", () =>
       ["Running", "Failed"].includes(k.pod("b")?.status?.phase ?? ""),
@@ -355,8 +364,10 @@ describe("storage drivers", { concurrency: true }, () => {
     };
     const driver = await startCsiDriver(k.kubeletRoot, NAME, { expands: true, before });
     t.after(() => driver.stop());
+
     await k.api.create(Pods, k.usesIt("a"));
     await k.running("a");
+
     const status = {
       capacity: { storage: "1Gi" },
       allocatedResourceStatuses: { storage: "NodeResizePending" },
@@ -371,6 +382,7 @@ describe("storage drivers", { concurrency: true }, () => {
       type: "merge",
       body: { spec: { capacity: { storage: "2Gi" } } },
     });
+
     const claim = () => k.api.all(PersistentVolumeClaims)[0]!.status!;
     await eventually(
       "the rejection",

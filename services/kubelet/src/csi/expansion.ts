@@ -101,6 +101,7 @@ export class VolumeExpansion {
    */
   async expand(expander: Expander, { pod, use, claim, mounted }: Expansion): Promise<void> {
     if (!this.isDue(use, claim)) return;
+
     try {
       // Drivers without this capability finish expansions in their controller.
       if (!(await expander.expands())) return;
@@ -121,6 +122,7 @@ export class VolumeExpansion {
       this.deps.event(pod, "Warning", "VolumeResizeFailed", message);
       return;
     }
+
     this.handledSizes.set(keyOf(use), use.size);
     this.failed.delete(keyOf(use));
     const message = `MountVolume.NodeExpandVolume succeeded for volume "${use.name}" ${this.deps.nodeName}`;

@@ -53,6 +53,7 @@ export function csiVolumeSpec(
   block: boolean,
 ): CsiVolumeSpec {
   const source = persistent?.spec?.csi;
+
   if (persistent && source) {
     return {
       name: persistent.metadata.name!,
@@ -72,6 +73,7 @@ export function csiVolumeSpec(
       claim: persistent.spec?.claimRef,
     };
   }
+
   const {
     driver,
     fsType = "",
@@ -79,6 +81,7 @@ export function csiVolumeSpec(
     nodePublishSecretRef,
     readOnly: sourceReadOnly,
   } = volume.csi!;
+
   return {
     name: volume.name,
     driver,

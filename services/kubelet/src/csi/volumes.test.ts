@@ -25,6 +25,7 @@ import { CsiVolumes } from "./volumes.ts";
 function setUp(t: TestContext) {
   const root = mkdtempSync(join(tmpdir(), "kubelet-csi-"));
   t.after(() => rmSync(root, { recursive: true, force: true }));
+
   const attachment: VolumeAttachment = {
     metadata: {},
     status: { attached: true },
@@ -47,12 +48,14 @@ function setUp(t: TestContext) {
       state.modes.push(volumeCapability?.accessMode?.mode),
     unpublish: async ({ volumeId }: { volumeId: string }) => assert.notEqual(volumeId, state.stuck),
   };
+
   const inUse = async (names: readonly string[]) => {
     await state.respond();
     state.listed = names.map((name) => name.split("^")[1]!);
   };
   const start = () => new CsiVolumes({ driver: () => driver, inUse } as never, root, "node");
   const volumes = start();
+
   const mount = (name: string, accessModes = ["ReadWriteOnce"], uid = name) => {
     const pod = { metadata: { uid } } as Pod;
     const volume: PersistentVolume = {
@@ -64,12 +67,14 @@ function setUp(t: TestContext) {
       objects,
     } as never);
   };
+
   /** Makes the API server reject reports while `work` runs, and expects `work` to fail. */
   const offline = async (work: () => Promise<unknown>) => {
     state.respond = () => Promise.reject(new Error("offline"));
     await assert.rejects(work(), /offline/);
     state.respond = nothing;
   };
+
   return { root, state, attachment, volumes, start, mount, offline };
 }
 

@@ -116,14 +116,17 @@ export class CsiVolumes {
       const csiDriver = await sources.objects.csiDriver(use.driver);
       const path = join(this.dir(pod.metadata.uid, use.name), "mount");
       const key = `${pod.metadata.uid}/${use.name}`;
+
       const group = pod.spec?.securityContext?.fsGroup;
       const delegated = group !== undefined && (await driver.setsGroup());
       const result = { path, needsFsGroup: !delegated && needsFsGroup(use, csiDriver) };
+
       const mounted = this.ready.has(key);
       const claim =
         use.claim && (await sources.objects.claim(use.claim.namespace ?? "", use.claim.name ?? ""));
       if (mounted && !csiDriver?.spec?.requiresRepublish && !this.expansion.isDue(use, claim))
         return result;
+
       const staged = !use.inline && (await driver.stages());
       const data: VolumeData = {
         driverName: use.driver,
@@ -138,6 +141,7 @@ export class CsiVolumes {
       );
       const stagingTargetPath = staged ? this.staging(data) : "";
       const at = { volumeId: use.handle, stagingTargetPath, volumeCapability };
+
       const expand = (volumePath: string) =>
         this.expansion.expand(expanderOf(driver, { ...at, volumePath }, use, sources), {
           pod,
@@ -149,6 +153,7 @@ export class CsiVolumes {
         await expand(path);
         return result;
       }
+
       checkMode(use, csiDriver);
       if (
         use.accessModes.includes("ReadWriteOncePod") &&
@@ -157,13 +162,16 @@ export class CsiVolumes {
         throw new Error(
           "volume uses the ReadWriteOncePod access mode and is already in use by another pod",
         );
+
       const needsAttachment = !use.inline && csiDriver?.spec?.attachRequired !== false;
       const publishContext = needsAttachment
         ? await this.attached(pod, use, csiDriver, sources.objects)
         : {};
+
       this.record(pod.metadata.uid, use.name).save(data);
       await this.unused(data).remove();
       await this.reportVolumesInUse();
+
       const common = { ...at, publishContext };
       if (staged) {
         await mkdir(stagingTargetPath, { recursive: true, mode: 0o750 });
@@ -179,6 +187,7 @@ export class CsiVolumes {
         // Some drivers can only expand a file system before a pod uses it.
         if (!use.block && !mounted) await expand(stagingTargetPath);
       }
+
       const tokens = await tokensFor(pod, csiDriver, sources);
       const inSecrets = csiDriver?.spec?.serviceAccountTokenInSecrets === true;
       const podContext = csiDriver?.spec?.podInfoOnMount ? podInfo(pod, use.inline) : {};
@@ -187,6 +196,7 @@ export class CsiVolumes {
         ...(await secretsOf(use.publishSecret, sources)),
         ...(inSecrets ? tokens : {}),
       };
+
       await driver.publish({
         ...common,
         targetPath: path,
@@ -297,11 +307,13 @@ export class CsiVolumes {
         if (isApiError(error, "Forbidden")) return undefined;
         throw error;
       });
+
     // A detach in progress would remove the volume from under the new pod. A new attachment is
     // created afterwards.
     if (attachment?.metadata.deletionTimestamp && !this.record(pod.metadata.uid, use.name).load())
       throw new Error("volume attachment is being deleted");
     if (attachment?.status?.attached) return attachment.status.attachmentMetadata ?? {};
+
     const { message: why, errorCode } = attachment?.status?.attachError ?? {};
     if (
       errorCode === Code.RESOURCE_EXHAUSTED &&
@@ -311,6 +323,7 @@ export class CsiVolumes {
       const message = `Node has reached its volume attachment limit, rejecting pod. unattached volumes=[${use.name}]: ${why}`;
       throw new PodRejectionError("VolumeAttachmentLimitExceeded", message);
     }
+
     throw new Error(
       why
         ? `volume is not attached: ${why}`

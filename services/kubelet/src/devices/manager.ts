@@ -111,6 +111,7 @@ export class DeviceManager {
     }
     if (!isExtendedResource(resourceName))
       throw new Error(`the ResourceName ${JSON.stringify(resourceName)} is invalid`);
+
     const resource: Resource = this.resources.get(resourceName) ?? {
       healthy: new Set(),
       unhealthy: new Set(),
@@ -119,9 +120,11 @@ export class DeviceManager {
     const plugin = new DevicePlugin(this.deps.clock, join(this.dir, endpoint), options);
     Object.assign(resource, { plugin, disconnectedMs: undefined });
     this.resources.set(resourceName, resource);
+
     this.allocations.resources.add(resourceName);
     this.allocations.save();
     this.deps.log.info("device plugin registered", { resource: resourceName, endpoint });
+
     const listed = (devices: Device[]) => {
       if (resource.plugin !== plugin) return;
       resource.healthy = new Set(devices.filter((d) => d.health === HEALTHY).map((d) => d.ID));
@@ -129,9 +132,11 @@ export class DeviceManager {
       resource.topology = new Map(devices.map((d) => [d.ID, d.topology]));
       this.deps.changed();
     };
+
     void plugin.watch(listed).then(() => {
       plugin.close();
       if (resource.plugin !== plugin) return; // a new plugin has replaced this one
+
       this.deps.log.warn("device plugin disconnected", { resource: resourceName });
       const unhealthy = new Set([...resource.unhealthy, ...resource.healthy]);
       Object.assign(resource, {
@@ -243,9 +248,11 @@ export class DeviceManager {
     const uid = pod.metadata.uid;
     const known = this.allocations.of(uid, container.name).find((a) => a.resource === resource);
     if (known) return known.ids;
+
     const { plugin, healthy = new Set<string>() } = this.resources.get(resource) ?? {};
     if (!plugin)
       throw new Error(`no healthy devices present; cannot allocate unhealthy devices ${resource}`);
+
     const first = [...reusable].slice(0, count);
     const used = this.allocations.used(resource);
     const available = [...healthy].filter((id) => !used.has(id)).sort();
@@ -255,6 +262,7 @@ export class DeviceManager {
         `requested number of devices unavailable for ${resource}. Requested: ${needed}, Available: ${available.length}`,
       );
     }
+
     const preferred =
       needed === 0
         ? []
@@ -262,6 +270,7 @@ export class DeviceManager {
             available.includes(id),
           );
     const ids = [...first, ...new Set([...preferred, ...available])].slice(0, count);
+
     this.allocations.add({
       uid,
       container: container.name,

@@ -13,6 +13,7 @@ export function fieldValue(pod: Pod, path: string, addresses: PodAddresses): str
   const subscript = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(path);
   if (subscript?.[2])
     return pod.metadata[subscript[1] as "labels" | "annotations"]?.[subscript[2]] ?? "";
+
   switch (path) {
     case "metadata.name":
       return pod.metadata.name;

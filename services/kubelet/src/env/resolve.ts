@@ -88,11 +88,13 @@ async function valueFrom(
 ): Promise<string | undefined> {
   const from = variable.valueFrom!;
   const namespace = pod.metadata.namespace;
+
   if (from.fieldRef) {
     const value = fieldValue(pod, from.fieldRef.fieldPath, input.addresses);
     if (value === undefined) throw configError(`unsupported fieldPath: ${from.fieldRef.fieldPath}`);
     return value;
   }
+
   if (from.resourceFieldRef) {
     const source = sourceContainer(pod, container, from.resourceFieldRef.containerName);
     const available = availableTo(pod, input.allocatable);
@@ -105,6 +107,7 @@ async function valueFrom(
       throw configError(`unsupported container resource : ${from.resourceFieldRef.resource}`);
     return value;
   }
+
   if (from.configMapKeyRef) {
     const { name = "", key, optional } = from.configMapKeyRef;
     const map = await input.objects.configMap(namespace, name);
@@ -114,6 +117,7 @@ async function valueFrom(
       throw configError(`couldn't find key ${key} in ConfigMap ${namespace}/${name}`);
     return value;
   }
+
   if (from.secretKeyRef) {
     const { name = "", key, optional } = from.secretKeyRef;
     const secret = await input.objects.secret(namespace, name);
@@ -123,6 +127,7 @@ async function valueFrom(
       throw configError(`couldn't find key ${key} in Secret ${namespace}/${name}`);
     return value === undefined ? undefined : decode(value);
   }
+
   if (from.fileKeyRef) {
     const { volumeName, path, key, optional } = from.fileKeyRef;
     const volume = input.volumes.get(volumeName);
@@ -130,6 +135,7 @@ async function valueFrom(
       throw configError(
         `cannot find the volume ${JSON.stringify(volumeName)} referenced by FileKeyRef`,
       );
+
     const value = await input.variableInFile(volume.path, path, key).catch((cause) => {
       throw new StartError("CreateContainerConfigError", "couldn't parse env file", { cause });
     });
@@ -139,6 +145,7 @@ async function valueFrom(
       `environment variable key ${JSON.stringify(key)} not found in file ${JSON.stringify(`${volume.path}/${path}`)}`,
     );
   }
+
   throw configError(
     `environment variable ${variable.name}: this kubelet does not know ${Object.keys(from).join(", ") || "its source"}`,
   );

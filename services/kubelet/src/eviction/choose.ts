@@ -40,6 +40,7 @@ export function overLimit({
       };
     }
   }
+
   const podLevel = podLimits(pod.spec)["ephemeral-storage"];
   if (podLevel !== undefined && sum(disk) + sum(volumes) > quantityValue(podLevel)) {
     return {
@@ -47,6 +48,7 @@ export function overLimit({
       message: `Pod ephemeral local storage usage exceeds the total limit of containers ${podLevel}. `,
     };
   }
+
   for (const { name, resources } of mainContainers(pod)) {
     const limit = resources?.limits?.["ephemeral-storage"];
     if (limit !== undefined && (disk.get(name) ?? 0) > quantityValue(limit)) {
@@ -120,12 +122,14 @@ export function shortageMessage(
   const parts = [
     `The node was low on resource: ${resource}. Threshold quantity: ${minimum}, available: ${text(observed.available)}. `,
   ];
+
   const podLevel = resource === "memory" ? pod.spec?.resources?.requests?.[resource] : undefined;
   if (podLevel !== undefined) {
     parts.push(
       `Pod ${pod.metadata.name} was using ${bytesText(sum(memory))}, request is ${podLevel}, has larger consumption of memory. `,
     );
   }
+
   for (const { name, resources } of [...mainContainers(pod), ...initContainers(pod)]) {
     const amount =
       (resource === "memory"
@@ -136,9 +140,11 @@ export function shortageMessage(
       ).get(name) ?? 0;
     const request = resources?.requests?.[resource];
     if (amount <= quantityValue(request)) continue;
+
     parts.push(
       `Container ${name} was using ${bytesText(amount)}, request is ${request ?? 0}, has larger consumption of ${resource}. `,
     );
   }
+
   return parts.join("");
 }

@@ -156,12 +156,14 @@ test("a pod exceeds its limits for disk space", () => {
   const over = (spec: object, disk: [string, number][], volumes: [string, number][]) =>
     overLimit({ pod: pod(spec), memory: new Map(), disk: new Map(disk), volumes: new Map(volumes) })
       ?.message;
+
   const volume = { volumes: [{ name: "d", emptyDir: { sizeLimit: "10Mi" } }] };
   assert.equal(over(volume, [], [["d", 2 ** 20]]), undefined);
   assert.equal(
     over(volume, [], [["d", 2 ** 25]]),
     'Usage of EmptyDir volume "d" exceeds the limit "10Mi". ',
   );
+
   const limits = { resources: { limits: { "ephemeral-storage": "1Mi" } } };
   const two = {
     containers: [
@@ -231,6 +233,7 @@ test("a pod that writes more than the size limit of its emptyDir is evicted", as
 test("a node with too little memory reports this, evicts one pod and rejects pods without requests", async () => {
   for (const name of ["small", "large"]) await run(name);
   h.runtime.memory.set("small", 10).set("large", 20);
+
   const evicted = await h.kubelet.kubelet.components.eviction.synchronize(memory(50));
   assert.deepEqual(
     evicted.map((p) => p.metadata.name),
@@ -241,16 +244,19 @@ test("a node with too little memory reports this, evicts one pod and rejects pod
     conditions?.find((c) => c.type === "DisruptionTarget")?.reason,
     "TerminationByKubelet",
   );
+
   await eventually(
     "MemoryPressure",
     () => h.node()?.status?.conditions?.find((c) => c.type === "MemoryPressure")?.status === "True",
   );
   await eventually("the event", () => h.events("NodeHasInsufficientMemory")[0]);
+
   await h.api.create(Pods, makePod("late"));
   assert.equal(
     (await ended("late")).message,
     "Pod was rejected: The node had condition: [MemoryPressure]. ",
   );
+
   await h.kubelet.kubelet.components.eviction.synchronize(memory(500));
   await eventually(
     "no MemoryPressure",

@@ -54,12 +54,14 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
       amountOf(name, text),
     ]),
   );
+
   const parse = (text: string, grace: (signal: Signal) => number): Threshold[] => {
     const [name = "", amount] = text.split("<");
     if (amount === undefined)
       throw new Error(
         `invalid eviction threshold syntax ${text}, expected <signal><operator><value>`,
       );
+
     const signal = signalOf(name);
     const least = amountOf(name, amount);
     // "0%" disables a threshold
@@ -67,12 +69,14 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
     const reclaim = reclaims.get(signal);
     return [{ signal, least, graceMs: grace(signal), ...(reclaim ? { reclaim } : {}) }];
   };
+
   const softGrace = (signal: Signal) => {
     const graceMs = graces.get(signal);
     if (graceMs === undefined)
       throw new Error(`grace period must be specified for the soft eviction threshold ${signal}`);
     return graceMs;
   };
+
   return [
     ...flags.hard.flatMap((text) => parse(text, () => 0)),
     ...flags.soft.flatMap((text) => parse(text, softGrace)),

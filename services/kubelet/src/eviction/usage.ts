@@ -88,6 +88,7 @@ export async function diskUsage(
   const disk = new Map<string, number>();
   const logs = podLogDirectory(deps.logDirectory, pod);
   const containers = allContainers(pod).map((c) => c.name);
+
   const volumes = (pod.spec?.volumes ?? []).flatMap((volume) => {
     const plan = planVolume(deps.rootDirectory, pod, volume);
     return plan.kind === "emptyDir" && !plan.memory ? [{ name: volume.name, path: plan.path }] : [];
@@ -97,6 +98,7 @@ export async function diskUsage(
   const logPaths = containers.map((name) => join(logs, name));
   // The logs of Docker's containers are behind symlinks.
   const logSizes = await directorySizes(logPaths, true, unit);
+
   for (const name of containers) {
     const container = observed && latest(observed, name);
     // A container that can't be measured counts as empty, so that an eviction never waits for it.
@@ -106,6 +108,7 @@ export async function diskUsage(
     const written = layer?.writableLayer?.[unit === "bytes" ? "usedBytes" : "inodesUsed"];
     disk.set(name, (logSizes.get(join(logs, name)) ?? 0) + Number(written?.value ?? 0));
   }
+
   return {
     pod,
     memory: new Map(),

@@ -43,8 +43,10 @@ export async function startHollowNodes(
   const { clock, random, log } = deps;
   const { pools, events = "warnings", server: listen = { address: "127.0.0.1", port: 0 } } = config;
   validatePools(pools);
+
   const connections = connect(deps, config.client);
   const server = await startHollowServer(deps, listen);
+
   const stopped = new AbortController();
   const sharedInformers = createInformerFactory({
     clock,
@@ -53,6 +55,7 @@ export async function startHollowNodes(
     client: connections.clientOf("hollow-nodes"),
   });
   sharedInformers.start(stopped.signal);
+
   const fleet = new Fleet({
     clock,
     random,
@@ -64,6 +67,7 @@ export async function startHollowNodes(
     events,
   });
   fleet.apply({ pools });
+
   return {
     apply: (desired) => fleet.apply(desired),
     starting: () => fleet.starting(),

@@ -46,8 +46,10 @@ export function connect(
     });
   });
   const http = pools.length === 0 ? createNodeHttp2(kubeconfig.server, kubeconfig.tls) : undefined;
+
   const tokens = { current: bearerToken(kubeconfig.credentials, deps), invalidate() {} };
   let clients = 0;
+
   return {
     clientOf(node) {
       const impersonate = { user: `system:node:${node}`, group: "system:nodes" };

@@ -19,6 +19,7 @@ async function setUp(t: TestContext) {
   const stopped = new AbortController();
   const sharedInformers = createInformerFactory({ clock, random, log, client });
   sharedInformers.start(stopped.signal);
+
   const server = { address: "127.0.0.1", port: 10250 };
   // With a window of one, a node that kept its place during a fault would block the other.
   const window = new RequestWindow(1);
@@ -36,6 +37,7 @@ async function setUp(t: TestContext) {
     fleet.apply({ pools: [] });
     stopped.abort();
   });
+
   // A pod starts without any timer, in more microtasks than the fake clock waits for.
   const run = async (runMs: number) => {
     for (let leftMs = runMs; leftMs > 0; leftMs -= 250) {
@@ -44,11 +46,14 @@ async function setUp(t: TestContext) {
     }
     await setImmediate();
   };
+
   const apply = async (faults: Partial<DesiredNodes>, runMs: number) => {
     fleet.apply({ pools, ...faults });
     await run(runMs);
   };
+
   await apply({}, 1000);
+
   const addPod = (name: string, nodeName: string, { metadata, spec }: Partial<Pod> = {}) =>
     client.create(Pods, {
       metadata: { name, namespace: "default", ...metadata },

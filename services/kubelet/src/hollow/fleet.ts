@@ -48,6 +48,7 @@ export class Fleet {
    */
   apply({ pools, leaseDurationSeconds = LEASE_DURATION_SECONDS, ...faults }: DesiredNodes): void {
     validatePools(pools);
+
     const before = this.nodes;
     this.nodes = new Map(
       pools
@@ -58,6 +59,7 @@ export class Fleet {
       if (!this.nodes.has(name) || leaseDurationSeconds !== this.leaseDurationSeconds)
         node.powerOff();
     this.leaseDurationSeconds = leaseDurationSeconds;
+
     const [down, paused, partitioned] = [
       new Set(faults.down),
       new Set(faults.paused),

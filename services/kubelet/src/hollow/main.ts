@@ -106,10 +106,13 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
   const { kubeconfig, "control-socket": socket } = flags;
   if (!kubeconfig) throw new Error("--kubeconfig is required");
   const config = loadKubeconfig(kubeconfig, readFile);
+
   const pool = poolOf(flags);
   validatePools([pool]);
+
   const client = createClient({ ...deps, readFile }, config);
   await checkNamesAreFree({ ...deps, client }, pool).finally(() => client.close());
+
   const nodes = await startHollowNodes(
     { ...deps, readFile },
     {
@@ -121,6 +124,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
   );
   const control = socket ? await serveControl(socket, nodes) : undefined;
   deps.log.info("started");
+
   return {
     async stop() {
       await control?.stop();

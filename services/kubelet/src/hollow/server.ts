@@ -33,6 +33,7 @@ export async function startHollowServer(
     { subject, altNames: [address], usages: ["server"] },
     env,
   );
+
   const server = createServer(pair, (_, response) => {
     response
       .writeHead(400, {
@@ -43,9 +44,11 @@ export async function startHollowServer(
       .end(EXPLANATION);
   });
   new ConnectionLimiter(server, clock);
+
   await new Promise<void>((resolve, reject) =>
     server.once("error", reject).listen(port, address, resolve),
   );
+
   return {
     port: (server.address() as AddressInfo).port,
     stop() {

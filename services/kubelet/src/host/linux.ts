@@ -42,6 +42,7 @@ export function createLinuxHost(
   const machineInfo = readMachineInfo(nodeName);
   const resources = readResources(config);
   const faultFs = new FaultFs(rootDirectory, { clock, exec, program: faultfs });
+
   return {
     machineInfo,
     resources,

@@ -18,6 +18,7 @@ function collector(settings: { maxAgeMs?: number } = {}) {
   );
   const used = new Set<string>();
   const events: string[] = [];
+
   const runtime = {
     listImages: async () => [...images.values()],
     listContainers: async () => [...used].map((imageRef) => Container.create({ imageRef })),
@@ -26,6 +27,7 @@ function collector(settings: { maxAgeMs?: number } = {}) {
   };
   const event = (reason: string, message: string) => void events.push(`${reason}: ${message}`);
   const limits = { highPercent: 85, lowPercent: 80, minAgeMs: 120_000, maxAgeMs: 0, ...settings };
+
   return {
     clock,
     images,

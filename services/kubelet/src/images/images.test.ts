@@ -61,8 +61,10 @@ test("a private image on this node can only be used by pods that could pull it t
     new PullRecords(file, { policy, allowlist: ["reg.example/free/*"] });
   const auth = (username: string) => AuthConfig.create({ username });
   const present = new Set(["i1", "i2"]);
+
   records().pulled("i1", "reg.example/app", auth("me"), present);
   records().pulled("i2", "reg.example/open", undefined, present);
+
   const may = (id: string, name: string, user?: string, policy?: VerificationSettings["policy"]) =>
     records(policy).mayUse(id, `reg.example/${name}`, user ? [auth(user)] : []);
   assert.deepEqual(
@@ -80,8 +82,10 @@ test("a private image on this node can only be used by pods that could pull it t
     ],
     [false, true],
   );
+
   records().pulled("i2", "reg.example/open", undefined, undefined);
   assert.equal(may("i1", "app", "you"), false, "records stay if the runtime can't list its images");
+
   records().pulled("i2", "reg.example/open", undefined, new Set(["i2"]));
   assert.equal(
     may("i1", "app", "you"),

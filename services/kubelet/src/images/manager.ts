@@ -63,17 +63,20 @@ export class ImageManager {
       request.emit("Warning", "InspectFailed", message);
       throw new StartError("InvalidImageName", message);
     }
+
     const image = withDefaultTag(name);
     const present = await this.inspect(image, request);
     const policy = request.pullPolicy ?? defaultPullPolicy(name);
     const credentials = pullCredentials(image, request.secrets);
     const isUsable =
       present !== undefined && this.records.mayUse(present.id, repositoryOf(image), credentials);
+
     if (policy === "Never" && !isUsable) {
       const message = `Container image "${name}" is not present with pull policy of Never`;
       request.emit("Warning", "ErrImageNeverPull", message);
       throw new StartError("ErrImageNeverPull", message);
     }
+
     if (isUsable && policy !== "Always") {
       request.emit(
         "Normal",
@@ -106,6 +109,7 @@ export class ImageManager {
       request.emit("Normal", "BackOff", `Back-off pulling image "${name}"`);
       throw new StartError("ImagePullBackOff", message);
     }
+
     request.emit("Normal", "Pulling", `Pulling image "${name}"`);
     const beganMs = clock.monotonic();
     let auth: cri.AuthConfig | undefined;
@@ -121,9 +125,11 @@ export class ImageManager {
       request.emit("Warning", "Failed", `Failed to pull image "${name}": ${runtimeMessage}`);
       throw new StartError(reason, message, { cause: error });
     }
+
     this.backoff.forget(key);
     this.failures.delete(key);
     this.failed.delete(key);
+
     const took = formatDuration(Math.round(clock.monotonic() - beganMs));
     const found = (await this.inspect(image, request)) ?? cri.Image.create({ id: image });
     const present = await this.deps.runtime.listImages().then(
@@ -131,6 +137,7 @@ export class ImageManager {
       (error) => void this.deps.log.warn("could not list images", { error: formatError(error) }),
     );
     this.records.pulled(found.id, repositoryOf(image), auth, present);
+
     request.emit(
       "Normal",
       "Pulled",

@@ -47,6 +47,7 @@ async function renew(
       if (isNotFound(error)) return undefined;
       throw error;
     }));
+
   const node = deps.node();
   const owner = node
     ? [{ apiVersion: "v1", kind: "Node", name, uid: node.metadata.uid! }]
@@ -60,6 +61,7 @@ async function renew(
     namespace: NAMESPACE,
     ...(owner ? { ownerReferences: owner } : {}),
   };
+
   const spec = {
     ...current?.spec,
     holderIdentity: name,

@@ -28,16 +28,19 @@ export function createNodeReport(
 ): () => Promise<NodeReport> {
   let images: NodeReport["images"] = [];
   let listedMs = Number.NEGATIVE_INFINITY;
+
   return async () => {
     const { name, version, supplementalGroupsPolicy, handlers, ...state } = deps.watch.state;
     const { problem, ...rest } = fixed();
     const problems = [...(problem ? [problem] : []), ...state.problems];
     const missing = deps.network.problem();
+
     if (deps.clock.monotonic() - listedMs >= IMAGES_FRESH_MS) {
       // The Ready condition reports a runtime that is down.
       images = await listImages(deps.runtime).catch(() => images);
       listedMs = deps.clock.monotonic();
     }
+
     return {
       ...rest,
       containerRuntimeVersion: `${name}://${version}`,

@@ -77,11 +77,13 @@ export class RuntimeWatch {
 
   private async poll(): Promise<RuntimeState> {
     const { runtime } = this.deps;
+
     try {
       const known = this.state.version !== "0" && this.state.problems.length === 0;
       const version = known ? undefined : await runtime.version();
       const { status, features, runtimeHandlers } = await runtime.status();
       this.respondedMs = this.deps.clock.monotonic();
+
       const problems = (status?.conditions ?? [])
         .filter((c) => !c.status && (c.type === "RuntimeReady" || c.type === "NetworkReady"))
         .map((c) =>
@@ -89,6 +91,7 @@ export class RuntimeWatch {
             ? `container runtime network not ready: NetworkReady=false reason:${c.reason} message:${c.message}`
             : `container runtime status: ${c.type}=false reason:${c.reason} message:${c.message}`,
         );
+
       return {
         problems,
         name: version?.runtimeName ?? this.state.name,

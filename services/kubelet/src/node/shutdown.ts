@@ -21,6 +21,7 @@ export function shutdownSteps(
     priority: Number(priority),
     periodSeconds: Number(period),
   }));
+
   if (
     steps.some(
       ({ priority, periodSeconds }) => !Number.isInteger(priority) || !(periodSeconds >= 0),
@@ -35,10 +36,12 @@ export function shutdownSteps(
       "cannot specify both shutdownGracePeriodByPodPriority and shutdownGracePeriod at the same time",
     );
   }
+
   if (criticalMs > totalMs)
     throw new Error("shutdownGracePeriodCriticalPods must be <= shutdownGracePeriod");
   if ([totalMs, criticalMs].some((ms) => ms > 0 && ms < 1000))
     throw new Error("shutdownGracePeriod must be either zero or otherwise >= 1 sec");
+
   if (totalMs === 0) return steps.sort((a, b) => a.priority - b.priority);
   return [
     { priority: 0, periodSeconds: (totalMs - criticalMs) / 1000 },
@@ -78,9 +81,11 @@ export class NodeShutdownManager {
 
   async run(): Promise<void> {
     if (this.active) return;
+
     this.active = true;
     this.deps.event("NodeShutdown", "Shutdown manager detected shutdown event");
     this.deps.changed();
+
     const { clock, log, workers } = this.deps;
     const all = workers.running().filter(({ pod }) => !isStaticPod(pod));
     for (const step of this.steps) {
@@ -96,6 +101,7 @@ export class NodeShutdownManager {
           disruption: MESSAGE,
         });
       }
+
       const deadlineMs = clock.monotonic() + step.periodSeconds * 1000;
       while (
         inStep.some(({ phase }) => phase.kind === "terminating") &&

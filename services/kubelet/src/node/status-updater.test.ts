@@ -34,10 +34,12 @@ test("a node that was marked unreachable reports Ready at its next status update
     { name: "n1", hostname: "n1", architecture: "amd64", labels: {}, taints: [] },
     true,
   );
+
   const stop = new AbortController();
   const running = agent.run(10_000, stop.signal);
   await clock.advance(1_000);
   assert.equal(readiness(await client.get(Nodes, "n1")), "True");
+
   const body = {
     status: {
       conditions: [{ type: "Ready", status: "Unknown", reason: "NodeStatusUnknown", message: "" }],
@@ -47,8 +49,10 @@ test("a node that was marked unreachable reports Ready at its next status update
     await client.patch(Nodes, "n1", { type: "strategic", body }, { subresource: "status" }),
   );
   assert.equal(readiness(await client.get(Nodes, "n1")), "Unknown");
+
   await clock.advance(10_000);
   assert.equal(readiness(await client.get(Nodes, "n1")), "True");
+
   stop.abort();
   await running;
 });

@@ -122,6 +122,7 @@ export class NodeStatusUpdater {
   private async update(): Promise<void> {
     const { client, clock } = this.deps;
     const report = await this.deps.report();
+
     const starting =
       this.ready === undefined && clock.monotonic() - this.startedMs < STARTUP_GRACE_MS;
     if (
@@ -130,8 +131,10 @@ export class NodeStatusUpdater {
       isConditionTrue(this.node!.status?.conditions, "Ready")
     )
       return;
+
     const status = nodeStatus(this.node!.status, report);
     const due = clock.monotonic() - this.writtenMs >= REPORT_PERIOD_MS;
+
     if (due || statusChanged(this.node!.status, status)) {
       const known = this.node;
       const before = this.node!.status;
@@ -142,6 +145,7 @@ export class NodeStatusUpdater {
         { type: "strategic", body },
         { subresource: "status" },
       );
+
       // The watch may have delivered a later version while the response was in flight.
       const isOutdated =
         this.node !== known &&
@@ -150,6 +154,7 @@ export class NodeStatusUpdater {
       this.recordPressureEvents(before, status);
       this.writtenMs = clock.monotonic();
     }
+
     this.recordReadiness(report.problems.length === 0);
   }
 

@@ -107,11 +107,13 @@ export function nodeStatus(
           report.nowMs,
         ),
   ];
+
   const kubeletTypes = new Set(conditions.map((c) => c.type));
   const { machineInfo } = report;
   // Extended resources that other clients have added to the node stay, and pods can request them.
   const added = Object.entries(before?.capacity ?? {}).filter(([name]) => isExtendedResource(name));
   const capacity = { ...Object.fromEntries(added), ...report.capacity, ...report.devices.capacity };
+
   return {
     addresses: [
       ...report.nodeIPs.map((address) => ({ type: "InternalIP", address })),

@@ -52,6 +52,7 @@ export function createNodePlugins(
   const writer = new CsiNodeWriter(client, nodeName);
   const onRegistered = (name: string, driver: CsiDriver) => writer.onRegistered(name, driver);
   const drivers = new CsiDrivers({ clock, onRegistered, onDeregistered: writer.onDeregistered });
+
   const claims = new DraManager({ client, clock, log, changed: deps.podChanged }, root, nodeName);
   const types = { CSIPlugin: drivers, DRAPlugin: claims };
   const registry = new PluginManager(
@@ -60,6 +61,7 @@ export function createNodePlugins(
     types,
     hostPathMounts,
   );
+
   const csiDriver = (name: string) => client.get(CSIDrivers, name);
   const inUse = async (volumesInUse: readonly string[]) => {
     await client.patch(
@@ -80,6 +82,7 @@ export function createNodePlugins(
     root,
     nodeName,
   );
+
   const unstage = async (signal: AbortSignal) => {
     while (!signal.aborted) {
       await sleep(clock, UNSTAGE_MS, signal);
@@ -88,6 +91,7 @@ export function createNodePlugins(
         .catch((error) => log.warn("unused volumes stay staged", { error: formatError(error) }));
     }
   };
+
   return {
     claims,
     volumes,
@@ -101,6 +105,7 @@ export function createNodePlugins(
         log.debug("CSINode not written", { why });
         await sleep(clock, RETRY_MS, signal);
       }
+
       void syncVolumeLimits(
         { clock, log, drivers: () => drivers.registered, csiDriver, updateLimit: onRegistered },
         signal,

@@ -100,8 +100,10 @@ export class PluginManager {
     const { clock, log } = this.deps;
     const before = this.failed.get(socket);
     if (before && clock.monotonic() < before.retryAtMs) return;
+
     const channel = new Channel(`unix://${socket}`, { clock });
     const limit = { timeoutMs: CALL_TIMEOUT_MS };
+
     try {
       const info = await channel.call(RegistrationService.getInfo, {}, limit);
       const error = await this.register(socket, info).then(() => "", formatError);
@@ -111,6 +113,7 @@ export class PluginManager {
         limit,
       );
       if (error) throw new Error(error);
+
       this.failed.delete(socket);
       log.info("plugin registered", { type: info.type, name: info.name });
     } catch (error) {

@@ -57,6 +57,7 @@ test("a gRPC probe checks the health of its service", async (t) => {
       response.end();
     });
   });
+
   const port = await portOf(t, server);
   assert.equal(await probe({ grpc: { port } }), "ok");
   assert.equal(await probe({ grpc: { port, service: "shop" } }), "ok");
@@ -141,6 +142,7 @@ test("a command that can't be run is tried three times, and one that fails or ta
     );
     return [result?.unknown ? "unknown" : result?.success, attempts];
   };
+
   const broken = new RpcError(Code.UNKNOWN, "can't fork");
   assert.deepEqual(await run(broken, new RpcError(Code.UNAVAILABLE, "no connection")), [true, 3]);
   assert.deepEqual(await run(broken, broken, broken), ["unknown", 3]);

@@ -28,9 +28,11 @@ test("a container that failed its liveness probe isn't probed again while it ter
     changed() {},
     event,
   });
+
   const probe = { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 2 };
   const container = { name: "c", livenessProbe: probe, readinessProbe: probe } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
+
   for (let second = 0; second < 5; second++) {
     clock.advance(1000);
     await new Promise(setImmediate);
@@ -57,11 +59,13 @@ test("a command that can't be run is reported, but doesn't affect the probe resu
     changed() {},
     event,
   });
+
   const container = {
     name: "c",
     livenessProbe: { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 2 },
   } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
+
   for (let second = 0; second < 5; second++) {
     clock.advance(1000);
     await new Promise(setImmediate);
@@ -93,24 +97,29 @@ test("a container is ready as soon as it listens, and only the regular probes be
     probed: ({ success }) => results.push(success),
   });
   t.after(() => probes.close());
+
   const probe = { tcpSocket: { port }, periodSeconds: 10 };
   const container = {
     name: "c",
     startupProbe: { ...probe, failureThreshold: 2 },
     readinessProbe: probe,
   } as Container;
+
   const at = async (ms: number, what: string, check: () => boolean) => {
     clock.advance(ms);
     await eventually(what, check);
   };
+
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "127.0.0.1", clock.now());
   await at(0, "the first probe has failed", () => failures.length === 1);
+
   // Two extra probes fail as well. If they counted, the container would have reached its threshold.
   for (const ms of [100, 200]) {
     clock.advance(ms);
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
   assert.deepEqual([failures.length, probes.startup("id")], [1, undefined]);
+
   const server = createServer().listen(port, "127.0.0.1");
   t.after(() => server.close());
   await once(server, "listening");
@@ -150,6 +159,7 @@ test("a readiness probe waits for its initial delay, even if the startup probe s
     changed() {},
     event() {},
   });
+
   const exec = { command: ["check"] };
   const container = {
     name: "c",
@@ -157,6 +167,7 @@ test("a readiness probe waits for its initial delay, even if the startup probe s
     readinessProbe: { exec, initialDelaySeconds: 30 },
   } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
+
   const after = async (seconds: number) => {
     for (let second = 0; second < seconds; second++) {
       clock.advance(1000);
@@ -164,6 +175,7 @@ test("a readiness probe waits for its initial delay, even if the startup probe s
     }
     return [probes.startup("id"), probes.readiness("id")];
   };
+
   assert.deepEqual(await after(29), [true, false]);
   assert.deepEqual(await after(2), [true, true]);
 });
@@ -187,11 +199,13 @@ test("a failed probe counts even if its timer fires a moment early, as Node's ti
     changed() {},
     event() {},
   });
+
   const container = {
     name: "c",
     livenessProbe: { exec: { command: ["check"] }, periodSeconds: 1, failureThreshold: 1 },
   } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());
+
   for (const ms of [0, 999]) {
     fake.advance(ms);
     await new Promise(setImmediate);

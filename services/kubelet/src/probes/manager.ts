@@ -198,16 +198,19 @@ export class ProbeManager implements ProbeResults {
     isExtra: boolean,
   ): Promise<void> {
     const { periodMs, timeoutMs } = schedule(worker.spec);
+
     const startup = this.result(probed.containerId, "startup");
     const hasStartup = probed.workers.some((w) => w.kind === "startup");
     if (worker.kind !== "startup" && hasStartup && startup !== true)
       return this.arm(probed, worker, Math.min(periodMs, 1000));
     if (worker.kind === "startup" && startup === true) return;
+
     const result = await runWithStarvationRetry(this.deps, timeoutMs, (ms) =>
       runProbe(this.deps.probeClient, worker.spec, probed, ms),
     );
     if (probed.stopped || !probed.workers.includes(worker)) return;
     if (!result) return this.arm(probed, worker, periodMs);
+
     const { pod, container } = probed;
     const name =
       worker.kind === "startup" ? "Startup" : worker.kind === "liveness" ? "Liveness" : "Readiness";
@@ -220,9 +223,11 @@ export class ProbeManager implements ProbeResults {
       );
       return this.arm(probed, worker, periodMs);
     }
+
     const nowMs = this.deps.clock.monotonic();
     if (!result.success && isExtra && nowMs < worker.dueMs)
       return this.armExtra(probed, worker, nowMs);
+
     worker.dueMs = nowMs + periodMs;
     this.deps.probed?.({
       pod: probed.pod,
@@ -230,6 +235,7 @@ export class ProbeManager implements ProbeResults {
       kind: worker.kind,
       success: result.success,
     });
+
     const before = worker.state.result;
     worker.state = step(worker.state, result.success, worker.spec);
     if (!result.success)
@@ -237,6 +243,7 @@ export class ProbeManager implements ProbeResults {
     else if (result.warning)
       this.deps.event(pod, container, "ProbeWarning", `${name} probe warning: ${result.warning}`);
     if (worker.state.result !== before) this.deps.changed(probed.pod.metadata.uid);
+
     // The container is being killed. That may take a while, during which further failures would
     // only be noise.
     if (worker.kind !== "readiness" && worker.state.result === false) return;
@@ -245,6 +252,7 @@ export class ProbeManager implements ProbeResults {
         if (other.kind === "readiness")
           this.arm(probed, other, this.firstDelayMs(probed, other, false));
     }
+
     const isNew = this.deps.clock.now() - probed.startedAtMs < EXTRA_PROBES_MS;
     if (!result.success && isNew && worker.kind !== "liveness" && !worker.spec.exec)
       return this.armExtra(probed, worker, nowMs);

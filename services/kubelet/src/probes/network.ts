@@ -59,11 +59,13 @@ function redirected(from: HttpTarget, { status, location }: HttpResult): HttpTar
 
 function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpResult> {
   const url = `${target.scheme}://${joinHostPort(target.host, target.port)}${target.path}`;
+
   return new Promise((resolve, reject) => {
     const agent = target.scheme === "https" ? secure : (false as const);
     const options = { headers: allHeaders(target), agent, rejectUnauthorized: false, signal };
     const fail = (error: Error) =>
       reject(new Error(`Get "${url}": ${describeRequestError(target, error)}`));
+
     const request = (target.scheme === "https" ? https : http).get(url, options, (response) => {
       const chunks: Buffer[] = [];
       let size = 0;
@@ -73,6 +75,7 @@ function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpResult> {
           body: Buffer.concat(chunks).toString("utf8").slice(0, MAX_BODY_BYTES),
           location: response.headers.location,
         });
+
       response.on("data", (chunk: Buffer) => {
         chunks.push(chunk);
         size += chunk.length;
@@ -84,6 +87,7 @@ function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpResult> {
       response.on("end", result);
       response.on("error", fail);
     });
+
     request.on("error", fail);
   });
 }

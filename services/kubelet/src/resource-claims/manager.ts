@@ -212,11 +212,13 @@ export class DraManager {
     const uid = pod.metadata.uid;
     const known = this.known(pod, name);
     if (known) return known;
+
     const claim = await this.deps.client.get(ResourceClaims, name, { namespace });
     if (!claim.status?.reservedFor?.some((user) => user.uid === uid))
       throw new Error(
         `pod ${describePod(pod)} is not allowed to use ResourceClaim ${name}(${claim.metadata.uid})`,
       );
+
     // Both claims may have the same devices, which the old one's pod still uses.
     const old = [...this.claims.values()].find(
       (one) => one.namespace === namespace && one.name === name && one.uid !== claim.metadata.uid,
@@ -225,11 +227,13 @@ export class DraManager {
       throw new Error(
         `old ResourceClaim with same name ${name} and different UID ${old.uid} still exists (previous pod force-deleted?!)`,
       );
+
     const prepared = this.claims.get(claim.metadata.uid) ?? newClaim(claim);
     // A claim is only recorded once all its drivers are registered. Otherwise the pod couldn't be
     // deleted without them.
     for (const [driver, devices] of Object.entries(prepared.devices))
       if (!devices) this.driver(driver);
+
     prepared.pods.push(uid);
     this.claims.set(prepared.uid, prepared);
     this.save();

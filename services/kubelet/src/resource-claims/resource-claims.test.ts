@@ -23,6 +23,7 @@ async function setUp(t: TestContext, fails?: (call: string) => string) {
   t.after(() => k.stop());
   const driver = await startClaimDriver(join(k.root, "kubelet"), DRIVER, fails);
   t.after(() => driver.stop());
+
   const results = [{ request: "one", driver: DRIVER, pool: "n1", device: "gpu-0" }];
   const reservedFor = ["a", "b"].map((name) => ({ resource: "pods", name, uid: `uid-${name}` }));
   k.api.seed(ResourceClaims, {
@@ -30,6 +31,7 @@ async function setUp(t: TestContext, fails?: (call: string) => string) {
     spec: {},
     status: { allocation: { devices: { results } }, reservedFor },
   });
+
   const pod = (name: string) => {
     const containers = [
       {
@@ -45,6 +47,7 @@ async function setUp(t: TestContext, fails?: (call: string) => string) {
       resourceClaims: [{ name: "device", resourceClaimName: "gpu" }],
     } as never);
   };
+
   return { ...k, driver, pod };
 }
 
@@ -59,6 +62,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
         () => w.api.all(Pods).find((p) => p.metadata.name === name)?.status?.phase === "Running",
       );
     }
+
     const saved = new Checkpoint<{ pods: string[] }[]>(
       join(w.root, "kubelet/dra_manager_state"),
     ).load();
@@ -72,6 +76,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
       [devices("a-main"), devices("a-side")],
       [[{ name: `${DRIVER}/gpu=gpu-0` }], []],
     );
+
     const socket = new Channel(`unix://${join(w.root, "kubelet/pod-resources/kubelet.sock")}`, {
       clock: systemClock,
     });
@@ -90,12 +95,14 @@ describe("DRA resource claims", { concurrency: true }, () => {
       podResources?.containers.map(({ dynamicResources }) => dynamicResources),
       [[{ claimName: "gpu", claimNamespace: "default", claimResources: [known] }], []],
     );
+
     await w.api.delete(Pods, "a", { namespace: "default" });
     await eventually(
       "a to be deleted",
       () => !w.api.all(Pods).some((p) => p.metadata.name === "a"),
     );
     assert.deepEqual(w.driver.calls, ["prepare gpu"]);
+
     await w.api.delete(Pods, "b", { namespace: "default" });
     await eventually("b to be deleted", () => w.api.all(Pods).length === 0);
     assert.deepEqual(w.driver.calls, ["prepare gpu", "unprepare gpu"]);
@@ -166,12 +173,14 @@ describe("DRA resource claims", { concurrency: true }, () => {
       },
     });
     await eventually("the pod to run", () => w.api.all(Pods)[0]?.status?.phase === "Running");
+
     const devices = (name: string) => w.runtime.byName(name)!.config.CDIDevices;
     assert.deepEqual([devices("main"), devices("side")], [[{ name: `${DRIVER}/gpu=gpu-0` }], []]);
     assert.ok(
       w.api.all(Pods)[0]!.status?.extendedResourceClaimStatus,
       "the kubelet's own status leaves this field alone",
     );
+
     const socket = new Channel(`unix://${join(w.root, "kubelet/pod-resources/kubelet.sock")}`, {
       clock: systemClock,
     });

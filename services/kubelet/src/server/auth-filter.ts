@@ -18,6 +18,7 @@ export function createAuthFilter(
 ): AuthFilter {
   const authenticate = createAuthenticator(clock, client, server.authentication);
   const review = createAuthorizer(clock, client, server.authorization);
+
   const authorize = async (
     user: User,
     { verb, subresources }: NodeAttributes,
@@ -34,12 +35,14 @@ export function createAuthFilter(
     }
     return false;
   };
+
   return async (request, path) => {
     const user = await authenticate(request).catch((error) => {
       log.warn("could not authenticate a request", { error: formatError(error) });
       return undefined;
     });
     if (!user) throw new HttpError(401, "Unauthorized");
+
     const attributes = buildNodeAttributes(request.method ?? "GET", path);
     const allowed = await authorize(user, attributes).catch((error) => {
       log.warn("could not authorize a request", { user: user.name, error: formatError(error) });

@@ -91,17 +91,21 @@ export function logContainerId(
       `container ${container} is not valid for pod ${pod.metadata.name}`,
     );
   }
+
   const status = statuses.find((s) => s.name === container);
   if (!status) throw apiError("BadRequest", `${pair} is not available`);
+
   const last = status.lastState?.terminated?.containerID;
   const id = (full: string) => full.slice(full.indexOf("://") + 3);
   if (previous) {
     if (last) return id(last);
     throw apiError("BadRequest", `previous terminated ${pair} not found`);
   }
+
   if (status.state?.running && status.containerID) return id(status.containerID);
   const terminated = status.state?.terminated?.containerID ?? last;
   if (terminated) return id(terminated);
+
   const reason = status.state?.waiting?.reason ?? "ContainerCreating";
   const pulling = reason === "ErrImagePull" || reason === "ImagePullBackOff";
   throw apiError(

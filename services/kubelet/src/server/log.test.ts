@@ -129,6 +129,7 @@ test("no line is lost if a followed log is rotated or truncated", async () => {
   const path = join(dir, "0.log");
   const line = (n: number) => `2025-01-01T00:00:00Z stdout F ${n}\n`;
   writeFileSync(path, line(1) + line(2));
+
   let out = "";
   let running = true;
   const steps: Record<string, () => void> = {
@@ -145,6 +146,7 @@ test("no line is lost if a followed log is rotated or truncated", async () => {
     steps[out]?.();
   };
   const deps = { clock: systemClock, running: async () => running, write };
+
   await streamLog(
     path,
     { follow: true, timestamps: false, tailLines: 1 },
@@ -163,6 +165,7 @@ test("the tail of a big file is found without reading the whole file", async () 
 
 test("the container whose log is requested is found", () => {
   const pod = { metadata: { name: "p" }, spec: { containers: [{ name: "c" }] } } as never;
+
   const id = (status: object, previous = false) => {
     try {
       return logContainerId(pod, [{ name: "c", ...status } as never], "c", previous);
@@ -170,6 +173,7 @@ test("the container whose log is requested is found", () => {
       return (error as Error).message;
     }
   };
+
   const terminated = { terminated: { containerID: "docker://old" } };
   assert.equal(
     id({ state: { running: {} }, containerID: "docker://new", lastState: terminated }),
@@ -183,6 +187,7 @@ test("the container whose log is requested is found", () => {
     id({ state: { waiting: { reason: "CrashLoopBackOff" } }, lastState: terminated }),
     "old",
   );
+
   assert.equal(
     id({ state: { waiting: { reason: "ContainerCreating" } } }),
     'container "c" in pod "p" is waiting to start: ContainerCreating',

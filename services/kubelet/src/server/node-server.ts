@@ -54,6 +54,7 @@ export async function startNodeServer(
     // net/http.
     maxHeaderSize: 1024 * 1024,
   });
+
   const dispatch = createDispatcher(
     deps,
     config,
@@ -65,12 +66,14 @@ export async function startNodeServer(
     (request: IncomingMessage, response: ServerResponse) =>
       void serveRequest(dispatch, request, response),
   );
+
   const upgraded = new Set<Duplex>();
   server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     upgraded.add(socket);
     socket.on("close", () => upgraded.delete(socket));
     void serveUpgrade(dispatch, request, socket, head);
   });
+
   await new Promise<void>((resolve, reject) =>
     server.once("error", reject).listen(Math.max(0, port), address, resolve),
   );

@@ -34,6 +34,7 @@ export async function startPodResources(
       }),
     ),
   });
+
   const resourcesOf = (pod: Pod): PodResources => ({
     name: pod.metadata.name,
     namespace: pod.metadata.namespace,
@@ -42,6 +43,7 @@ export async function startPodResources(
     ),
   });
   const active = () => workers.active().map(({ pod }) => pod);
+
   const service = bind(PodResourcesListerService, {
     list: () => ({ podResources: active().map(resourcesOf) }),
     getAllocatableResources: () => ({ devices: workerDeps.devices.available() }),
@@ -53,6 +55,7 @@ export async function startPodResources(
       return { podResources: resourcesOf(pod) };
     },
   });
+
   const dir = join(root, "pod-resources");
   const socket = join(dir, "kubelet.sock");
   mkdirSync(dir, { recursive: true, mode: 0o750 });

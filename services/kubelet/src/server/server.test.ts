@@ -63,6 +63,7 @@ before(async () => {
     tls,
   };
   h = await startHarness({ config: { server, enableSystemLogQuery: true } });
+
   h.api.react("create", "tokenreviews", ({ body }: { body?: TokenReview }) => {
     const known = body!.spec.token === "prometheus";
     return {
@@ -80,8 +81,10 @@ before(async () => {
       groups!.includes(`may read ${resourceAttributes!.subresource}`);
     return { ...body, status: { allowed } };
   });
+
   await eventually("the node", () => h.node());
   await h.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.3.0/24" } } });
+
   const metadata = { name: "data", namespace: "default", uid: "c" };
   const claimRef = { name: "data", namespace: "default", uid: "c" };
   h.api.seed(PersistentVolumeClaims, {
@@ -93,8 +96,10 @@ before(async () => {
     metadata: { name: "v" },
     spec: { hostPath: { path: h.root }, claimRef },
   });
+
   await h.api.create(Pods, makePodWithClaim("web", "data"));
   await eventually("Running", () => h.pod("web")?.status?.phase === "Running");
+
   const { logPath } = await h.runtime.containerStatus(h.runtime.byName("app")!.id);
   mkdirSync(dirname(logPath), { recursive: true });
   writeFileSync(logPath, "2025-01-01T00:00:00Z stdout F one\n2025-01-01T00:00:01Z stderr F two\n");
@@ -204,6 +209,7 @@ test("queries return the logs of the node's services, if the kubelet allows it",
   );
   writeFileSync(join(h.root, "kubelet.log"), lines.join(""));
   const queryLogs = (query: string) => get(`/logs/?${query}`);
+
   assert.deepEqual(await queryLogs("query=kubelet"), [200, lines.join("")]);
   assert.deepEqual(await queryLogs("query=kubelet&tailLines=1&untilTime=2025-01-01T00:00:03Z"), [
     200,
@@ -214,6 +220,7 @@ test("queries return the logs of the node's services, if the kubelet allows it",
     [200, lines[2]],
   );
   assert.deepEqual(await queryLogs("query=/kubelet.log"), [200, lines.join("")]);
+
   assert.deepEqual(await queryLogs("query=nothing"), [200, "\nlog not found for nothing\n"]);
   assert.deepEqual(await queryLogs("query=/../../etc/passwd"), [
     200,
@@ -237,6 +244,7 @@ test("metrics have the names that dashboards expect", async () => {
       cpu: { usageCoreNanoSeconds: { value: cpuNs } },
       memory: { workingSetBytes: { value: 4096 } },
     });
+
   h.runtime.stats = [stats(1e9)];
   await get("/stats/summary");
   h.runtime.stats = [stats(3e9)];
@@ -248,17 +256,20 @@ test("metrics have the names that dashboards expect", async () => {
     uid: h.pod("web")!.metadata.uid,
   });
   assert.equal(summary.pods[0].containers[0].memory.workingSetBytes, 4096);
+
   const [, resource] = await get("/metrics/resource");
   assert.match(
     resource,
     /^container_cpu_usage_seconds_total\{container="app",namespace="default",pod="web"\} 3 \d+$/m,
   );
   assert.match(resource, /^node_memory_working_set_bytes 4096 \d+$/m);
+
   const [, cadvisor] = await get("/metrics/cadvisor");
   assert.match(
     cadvisor,
     /^container_cpu_usage_seconds_total\{container="app",.*image="app:v1",.*namespace="default",pod="web",cpu="total"\} 3 \d+$/m,
   );
+
   const [, own] = await get("/metrics");
   assert.match(own, /^kubelet_running_pods 1$/m);
   assert.match(own, /^kubelet_pod_start_duration_seconds_count 1$/m);
@@ -307,6 +318,7 @@ test("exec, attach and port-forward are passed on to the runtime, also on the ol
   );
   await new Promise<void>((resolve) => runtime.listen(0, "127.0.0.1", resolve));
   h.runtime.streamUrl = `http://127.0.0.1:${(runtime.address() as AddressInfo).port}/token`;
+
   const { uid } = h.pod("web")!.metadata;
   const paths = [
     "exec/default/web/app?command=cat&input=1",
@@ -325,6 +337,7 @@ test("exec, attach and port-forward are passed on to the runtime, also on the ol
     assert.equal(String(reply), "hello!");
     await once(socket, "close");
   }
+
   const refused = async (path: string): Promise<string> => {
     const socket = new WebSocket(`wss://localhost:${h.kubelet.port}/${path}`, {
       ca: issuer.cert,
@@ -336,6 +349,7 @@ test("exec, attach and port-forward are passed on to the runtime, also on the ol
     for await (const chunk of response) text += chunk;
     return `${response.statusCode} ${text}`;
   };
+
   assert.equal(
     await refused("exec/default/web/nope?command=ls&output=1"),
     '500 container not found ("nope")',
@@ -349,6 +363,7 @@ test("exec, attach and port-forward are passed on to the runtime, also on the ol
     "400 you must specify at least 1 of stdin, stdout, stderr",
   );
   assert.equal(await refused("portForward/default/web"), '400 query parameter "port" is required');
+
   sockets.close();
   runtime.close();
 });

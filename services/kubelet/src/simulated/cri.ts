@@ -30,6 +30,7 @@ const STATUS = cri.StatusResponse.create({
  */
 export function connectRuntime(process: RuntimeCaller, runtime: SimulatedRuntime): Runtime {
   const { deliver } = process;
+
   const call =
     <Args extends unknown[], Result>(handle: (...args: Args) => Result | Promise<Result>) =>
     (...args: Args) =>
@@ -43,6 +44,7 @@ export function connectRuntime(process: RuntimeCaller, runtime: SimulatedRuntime
           }
         }),
       );
+
   const unimplemented = (what: string) =>
     call((): never => {
       throw new RpcError(Code.UNIMPLEMENTED, `the simulated runtime does not support ${what}`);
@@ -50,6 +52,7 @@ export function connectRuntime(process: RuntimeCaller, runtime: SimulatedRuntime
   const { images } = runtime;
   const running = () =>
     [...runtime.containers.values()].filter(({ state }) => state.kind === "running");
+
   return {
     version: call(() =>
       cri.VersionResponse.create({ runtimeName: "simulated", runtimeVersion: "1.0" }),

@@ -212,17 +212,20 @@ export class SimulatedRuntime {
    */
   async startContainer(id: string): Promise<void> {
     await this.time.sleep(this.time.between(...(this.options.latency?.container ?? START_MS)));
+
     const container = this.container(id);
     const { sandbox, config, state } = container;
     if (state.kind !== "created")
       throw new RpcError(Code.UNKNOWN, `container "${id}" is in ${state.kind} state`);
     if (!sandbox.isReady)
       throw new RpcError(Code.UNKNOWN, `sandbox container "${sandbox.id}" is not running`);
+
     const { node, backend, observer } = this.options;
     const task = backend.run(
       { id, sandbox: sandbox.config, config, address: sandbox.address },
       (exit) => this.exit(container, exit),
     );
+
     if (task.startError !== undefined) {
       const message = `failed to create task for container: ${task.startError}`;
       const exit: Exit = { exitCode: NOT_STARTED, reason: "StartError", message };
@@ -236,6 +239,7 @@ export class SimulatedRuntime {
       for (const listener of this.exitListeners) listener(id);
       throw new RpcError(Code.UNKNOWN, message);
     }
+
     container.state = { kind: "running", task, startedAtMs: this.nowMs, exited: deferred() };
     observer?.started(node, sandbox.pod);
   }

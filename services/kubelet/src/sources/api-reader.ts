@@ -19,6 +19,7 @@ export function createApiReader(deps: {
   const classes = deps.informers.informer(RuntimeClasses);
   const objects = new ObjectCache(deps.client, deps.clock);
   const tokens = new TokenManager(deps.client, deps.clock);
+
   return {
     configMap: objects.configMap,
     secret: objects.secret,

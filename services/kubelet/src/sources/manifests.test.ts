@@ -18,6 +18,7 @@ import { ManifestDirectory } from "./manifests.ts";
 async function staticPodNode() {
   const h = await startHarness({ config: { nodeName: "m1" } });
   mkdirSync(join(h.root, "manifests"), { recursive: true });
+
   const write = (file: string, arg: string, name = "web") =>
     writeFileSync(
       join(h.root, "manifests", file),
@@ -31,6 +32,7 @@ async function staticPodNode() {
         },
       }),
     );
+
   const runs = (arg: string, name = "web") =>
     eventually(`${name} to run with ${arg}`, () => {
       const found = [...h.runtime.containers.values()].filter(
@@ -39,6 +41,7 @@ async function staticPodNode() {
       const running = found.filter(({ state }) => state === ContainerState.CONTAINER_RUNNING);
       return running.length === 1 && running[0]!.config.args.join() === arg;
     });
+
   return { h, write, runs };
 }
 
@@ -81,14 +84,17 @@ test("an invalid manifest or a second one for the same pod is reported and doesn
   write("web.yaml", "old");
   write("other.yaml", "a", "other");
   await runs("old");
+
   writeFileSync(join(h.root, "manifests/web.yaml"), "kind: Pod\n  spec: [");
   write("other.yaml", "b", "other");
   write("other.yaml.bak", "a", "other");
   const secret = { name: "needs", image: "app:v1", envFrom: [{ secretRef: { name: "s" } }] };
   const needs = { kind: "Pod", metadata: { name: "needs" }, spec: { containers: [secret] } };
   writeFileSync(join(h.root, "manifests/needs.yaml"), JSON.stringify(needs));
+
   await runs("b", "other");
   await runs("old");
+
   const reported = await eventually("the events", () => {
     const events = h.events("InvalidStaticPodManifest");
     return events.length === 3 ? events : undefined;
@@ -111,6 +117,7 @@ test("an invalid manifest or a second one for the same pod is reported and doesn
 test("static pods stay if their directory or manifest can't be examined, and stop only if it is missing", async (t) => {
   const root = mkdtempSync(join(tmpdir(), "kubelet-manifests-"));
   t.after(() => rmSync(root, { recursive: true }));
+
   const directory = join(root, "manifests");
   const file = join(directory, "web.yaml");
   mkdirSync(directory);
@@ -122,20 +129,24 @@ test("static pods stay if their directory or manifest can't be examined, and sto
       spec: { containers: [{ name: "c", image: "app" }] },
     }),
   );
+
   const manifests = new ManifestDirectory(
     { clock: systemClock, log: silentLogger, onInvalid() {} },
     directory,
     "m1",
   );
   const names = async () => (await manifests.read())?.map((pod) => pod.metadata.name);
+
   // A symlink to itself makes stat fail with ELOOP, even for root.
   const breakPath = (path: string) => {
     rmSync(path, { recursive: true });
     symlinkSync(path, path);
   };
+
   assert.deepEqual(await names(), ["web-m1"]);
   breakPath(file);
   assert.deepEqual(await names(), ["web-m1"]);
+
   breakPath(directory);
   assert.equal(await names(), undefined);
   unlinkSync(directory);

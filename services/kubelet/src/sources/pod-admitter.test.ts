@@ -14,6 +14,7 @@ async function outcome(readNode: () => Promise<Node>): Promise<string[]> {
     metadata: { name: "p", namespace: "default", uid: "u" },
     spec: { containers: [], nodeSelector: { disk: "ssd" } },
   };
+
   const calls: string[] = [];
   const worker = {
     terminate: (_graceSeconds: number, { reason }: { reason: string }) => calls.push(reason),
@@ -37,6 +38,7 @@ async function outcome(readNode: () => Promise<Node>): Promise<string[]> {
     readNode,
   };
   const admitter = new PodAdmitter(deps as unknown as PodAdmitterDeps);
+
   admitter.admit(pod);
   admitter.admit(pod);
   await new Promise(setImmediate);

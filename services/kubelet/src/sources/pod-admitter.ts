@@ -54,15 +54,18 @@ export class PodAdmitter {
       running || pod.metadata.deletionTimestamp || (pod.status?.phase ?? "Pending") !== "Pending";
     // The pod is waiting already. It will start with its newest version.
     if (!decided && this.waiting.has(uid)) return;
+
     const others = [...workers.otherActivePods(pod), ...this.waiting.values()];
     const host = { ...this.deps.host(), ...(node && { node }) };
     let rejection = decided ? undefined : admit(pod, others, host);
+
     let preemption: Promise<unknown> | undefined;
     if (rejection && isCritical(pod)) {
       rejection = admit(pod, others, host, "unlimited");
       if (!rejection) [rejection, preemption] = this.preemptFor(pod, others);
     }
     if (rejection?.reason === "NodeAffinity" && !node) return void this.admitWithFreshNode(pod);
+
     // The first pod with a host port has to wait until the network can forward ports.
     const forwarding =
       !rejection && needsHostPorts([pod]) ? network.update({ hostPorts: true }) : undefined;
@@ -74,6 +77,7 @@ export class PodAdmitter {
       if (rejection) rejectPod(this.deps, pod, rejection);
       return;
     }
+
     this.waiting.set(uid, pod);
     void Promise.all([forwarding, preemption]).then(() => {
       if (this.waiting.get(uid) !== pod) return;

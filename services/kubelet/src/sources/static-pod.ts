@@ -38,6 +38,7 @@ function withDefaults(pod: Pod, file: string, nodeName: string, nowMs: number): 
     .update(`file:${file}`)
     .digest("hex");
   applyAppArmorAnnotations(pod.spec, pod.metadata.annotations ?? {});
+
   return {
     ...pod,
     apiVersion: "v1",

@@ -13,12 +13,14 @@ function setUp(slotCount: number) {
   const slots = localSlots(slotCount);
   const started: string[] = [];
   const ends = new Map<string, () => void>();
+
   const advance = async (ms: number) => {
     for (let left = ms; left > 0; left -= 25) {
       clock.advance(25);
       await turn();
     }
   };
+
   const queue = () => new StartQueue({ clock, random: seededRandom(1), slots }, 120_000);
   /** A kubelet on this host. */
   const kubelet = () => {
@@ -29,10 +31,12 @@ function setUp(slotCount: number) {
         return new Promise<void>((resolve) => ends.set(name, resolve));
       });
   };
+
   const end = async (name: string) => {
     ends.get(name)!();
     await advance(50);
   };
+
   return { clock, queue, started, kubelet, end, advance };
 }
 

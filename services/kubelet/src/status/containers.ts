@@ -98,6 +98,7 @@ function statusOf(
     started: false,
     ...mountsOf(container, current),
   };
+
   if (!current) {
     if (input.restartingAll && list !== "ephemeral") return removedForRestart(status, before);
     // The runtime has no record of the container anymore, so its status is based on the last one.
@@ -108,6 +109,7 @@ function statusOf(
     if (failure) status.state = { waiting: { ...failure } };
     return status;
   }
+
   Object.assign(status, {
     state: stateOf(pod, container, current, input),
     image: current.image || container.image,
@@ -120,6 +122,7 @@ function statusOf(
   });
   if (older) status.lastState = { terminated: terminatedOf(container, older, input) };
   else if (before?.lastState?.terminated) status.lastState = before.lastState;
+
   if (status.state?.running) {
     status.started = input.started(container, current.id);
     status.ready =
@@ -134,6 +137,7 @@ function statusOf(
   ) {
     status.ready = true;
   }
+
   if (current.state !== "running" && willRestart(pod, container, current))
     explainWaiting(status, container.name, input);
   return status;

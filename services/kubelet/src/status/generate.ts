@@ -86,6 +86,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
     input.previous.containerStatuses ?? [],
     "main",
   );
+
   // A pod reaches a terminal phase only after all its containers have exited, including sidecars.
   // Otherwise its replacement would start too early, and the scheduler would reassign resources
   // that are still in use.
@@ -98,6 +99,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
       ? "Failed"
       : podPhase(pod, init, main, input.terminal ?? false);
   const phase = running && isTerminalPhase(outcome) ? (before ?? "Pending") : outcome;
+
   // The pod was rejected before it started, so there are no container statuses.
   if (
     phase === "Failed" &&
@@ -105,6 +107,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
     !input.previous.containerStatuses?.length
   )
     return rejectedStatus(pod, input);
+
   const sandbox = observed.sandboxes.find((s) => s.ready);
   const ips = podIPs(pod, observed, input);
   const why =
@@ -112,6 +115,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
     (input.previous.reason
       ? { reason: input.previous.reason, message: input.previous.message ?? "" }
       : undefined);
+
   const status: PodStatus = {
     ...observedGeneration(pod),
     phase,
@@ -149,6 +153,7 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
       : {}),
     qosClass: podQosClass(pod.spec),
   };
+
   return input.terminal && !running
     ? terminalStatus(pod, status, input.beforeTermination ?? input.previous)
     : status;
@@ -167,6 +172,7 @@ function podLevelResources(
       allocatedResources: spec.resources.requests,
       resources: resize?.appliedTo?.() ?? spec.resources,
     };
+
   const requests = podRequests(spec);
   // If one container has no limit, the pod's cgroup has none. Upstream then keeps reporting the sum
   // from the pod's start, even after a resize.
@@ -179,6 +185,7 @@ function podLevelResources(
     ...podLimits(spec),
     ...Object.fromEntries(before.filter(([name]) => isUnenforced(name))),
   };
+
   const effective = Object.keys(requests).length > 0 ? requests : undefined;
   return {
     ...(effective ? { allocatedResources: effective } : {}),

@@ -65,6 +65,7 @@ test("a status that another client changes during a write is written again", asy
     metadata: { ...POD.metadata, resourceVersion },
     status: status(ready),
   });
+
   const written: string[] = [];
   const patch = async (_type: unknown, _name: string, { body }: { body: Pod }) => {
     written.push(body.status!.conditions![0]!.status);
@@ -85,6 +86,7 @@ test("a status that another client changes during a write is written again", asy
     },
     end.signal,
   );
+
   writer.set(POD, status("True"));
   for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
   end.abort();
@@ -104,6 +106,7 @@ test("a client that keeps changing a pod's status is corrected every ten seconds
     };
     return shown;
   };
+
   let writes = 0;
   const patch = async (_type: unknown, _name: string, { body }: { body: Pod }) => {
     writes++;
@@ -114,6 +117,7 @@ test("a client that keeps changing a pod's status is corrected every ten seconds
     { random: seededRandom(1), clock, log: silentLogger, client, apiPod: () => shown },
     new AbortController().signal,
   );
+
   writer.set(POD, { phase: "Running", conditions: [{ type: "Ready", status: "True" }] });
   for (let second = 0; second < 25; second++) {
     await new Promise(setImmediate);
@@ -131,6 +135,7 @@ test("a write removes the kubelet's stale conditions and IPs, and preserves othe
     podIPs: [{ ip: "10.0.0.1" }],
     conditions: ["PodResizePending", "example.com/fit", "DisruptionTarget"].map(condition),
   };
+
   const bodies: unknown[] = [];
   const patch = async (_type: unknown, _name: string, { body }: { body: Pod }) => {
     bodies.push(body.status);
@@ -142,12 +147,14 @@ test("a write removes the kubelet's stale conditions and IPs, and preserves othe
     { random: seededRandom(1), clock: new FakeClock(), log: silentLogger, client, apiPod },
     new AbortController().signal,
   );
+
   writer.set(POD, {
     phase: "Running",
     podIPs: [{ ip: "10.0.0.2" }],
     conditions: [condition("Ready")],
   });
   await writer.flush("old");
+
   const conditions = [
     { ...condition("Ready"), reason: null, message: null },
     { type: "PodResizePending", $patch: "delete" },

@@ -172,9 +172,11 @@ export class StatusManager {
   private async write(entry: Entry): Promise<void> {
     if (this.delayMs > 0) await sleep(this.deps.clock, this.delayMs);
     const retries = new Backoff(RETRY, this.deps.random);
+
     while (!this.shutdown.aborted && this.entries.get(entry.pod.metadata.uid) === entry) {
       const target = this.deps.apiPod(entry.pod);
       if (!target) return; // the mirror pod doesn't exist yet; `resync` is called when it does
+
       const status = entry.status;
       const base =
         entry.writtenUid === target.metadata.uid ? entry.written! : (target.status ?? {});
@@ -188,6 +190,7 @@ export class StatusManager {
         entry.writtenUid = target.metadata.uid;
         return;
       }
+
       try {
         entry.version = (await this.patch(target, base, status)).metadata.resourceVersion;
         entry.written = status;
@@ -210,6 +213,7 @@ export class StatusManager {
         .filter((key) => !(key in status) && !UNOWNED_FIELDS.has(key))
         .map((key) => [key, null]),
     );
+
     const conditions = kubeletConditions(status, status).map((condition) => ({
       reason: null,
       message: null,
@@ -227,6 +231,7 @@ export class StatusManager {
         ? { hostIPs: [...status.hostIPs, ...deleteDirectives("ip", base.hostIPs, status.hostIPs)] }
         : {}),
     };
+
     const body = {
       metadata: { uid: target.metadata.uid },
       status: { ...removed, ...status, ...lists },

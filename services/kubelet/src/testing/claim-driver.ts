@@ -17,6 +17,7 @@ export async function startClaimDriver(
   instance = "",
 ) {
   const calls: string[] = [];
+
   const handler = (call: string, claims: Claim[], devices: Device[]) => {
     const error = fails(call);
     if (!error) calls.push(...claims.map((claim) => `${call} ${claim.name}`));
@@ -32,11 +33,13 @@ export async function startClaimDriver(
     nodePrepareResources: ({ claims }: { claims: Claim[] }) => handler("prepare", claims, [device]),
     nodeUnprepareResources: ({ claims }: { claims: Claim[] }) => handler("unprepare", claims, []),
   };
+
   const watchers = new Set<ResponseStream<any>>();
   const health = {
     nodeWatchResources: (_request: object, replies: ResponseStream<any>) =>
       void watchers.add(replies),
   };
+
   const dir = join(root, "plugins_registry");
   mkdirSync(dir, { recursive: true });
   const socket = join(dir, `${name}${instance}-reg.sock`);
@@ -53,6 +56,7 @@ export async function startClaimDriver(
       return {};
     },
   };
+
   const server = await startServer({
     address: `unix://${socket}`,
     services: [

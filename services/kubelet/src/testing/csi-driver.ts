@@ -24,6 +24,7 @@ export async function startCsiDriver(root: string, name: string, options: Driver
   const calls: string[] = [];
   const requests: any[] = [];
   const statuses: { pluginRegistered: boolean; error: string }[] = [];
+
   const handler =
     (call: string, reply: (request: any) => object = () => ({})) =>
     (request: any): any => {
@@ -38,9 +39,11 @@ export async function startCsiDriver(root: string, name: string, options: Driver
         throw new RpcError(code, message);
       }
     };
+
   const real = (path: string) =>
     options.kubeletDirectory ? path.replace(options.kubeletDirectory, root) : path;
   const node = nodeCalls(name, options, handler, real);
+
   const dir = join(root, "plugins_registry");
   mkdirSync(dir, { recursive: true });
   const socket = join(dir, `${name}-reg.sock`);
@@ -59,6 +62,7 @@ export async function startCsiDriver(root: string, name: string, options: Driver
       return {};
     }),
   };
+
   const server: RunningServer = await startServer({
     address: `unix://${socket}`,
     services: [bind(NodeService, node), bind(RegistrationService, registration)],
@@ -83,6 +87,7 @@ function nodeCalls(
   real: (path: string) => string,
 ) {
   const capability = (type: number) => ({ type: { $case: "rpc", value: { type } } });
+
   return {
     nodeGetInfo: handler("info", () => ({
       nodeId: `node-of-${name}`,

@@ -17,6 +17,7 @@ export async function startDevicePlugin(
   const list = () => ({
     devices: Object.entries(devices).map(([ID, health]) => ({ ID, health, topology: undefined })),
   });
+
   const handlers = {
     getDevicePluginOptions: () => ({
       preStartRequired: true,
@@ -61,11 +62,13 @@ export async function startDevicePlugin(
       return {};
     },
   };
+
   const endpoint = `${resourceName.replace("/", "-")}.sock`;
   const server: RunningServer = await startServer({
     address: `unix://${join(dir, endpoint)}`,
     services: [bind(DevicePluginService, handlers)],
   });
+
   return {
     calls,
     register(version = "v1beta1"): Promise<void> {

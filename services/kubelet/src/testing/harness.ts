@@ -37,11 +37,13 @@ export async function startHarness(options: HarnessOptions = {}) {
   const runtime = options.runtime ?? new FakeRuntime();
   const api = options.api ?? new FakeApiClient(systemClock);
   const deps = { clock: systemClock, random: seededRandom(7), log: options.log ?? silentLogger };
+
   const commands: string[] = [];
   const recorded = async (command: string, args: string[]) => {
     commands.push([command, ...args].join(" "));
     return "";
   };
+
   const informers = createInformerFactory({ ...deps, client: api });
   const kubelet = await createKubelet(
     {
@@ -53,6 +55,7 @@ export async function startHarness(options: HarnessOptions = {}) {
     },
     { ...config(root), ...options.config },
   );
+
   return {
     root,
     runtime,

@@ -36,10 +36,12 @@ export async function resolveVolume(
   const { persistentVolumeClaim, ephemeral, name } = volume;
   if (!persistentVolumeClaim && !ephemeral)
     return { volume, readOnly: isReadOnly(volume), block: false };
+
   const namespace = pod.metadata.namespace;
   const claimName = persistentVolumeClaim?.claimName ?? `${pod.metadata.name}-${name}`;
   const failed = (why: string) =>
     new Error(`error processing PVC ${namespace}/${claimName}: ${why}`);
+
   const claim = await source.claim(namespace, claimName);
   if (!claim)
     throw failed(
@@ -53,16 +55,19 @@ export async function resolveVolume(
   ) {
     throw failed("not the ephemeral PVC for the pod");
   }
+
   // A deleted claim remains until its pods have terminated, so they can still use it. Without the
   // finalizer, it may disappear at any moment.
   const isProtected = claim.metadata.finalizers?.includes(CLAIM_FINALIZER);
   if (claim.metadata.deletionTimestamp && !isProtected && pod.status?.phase !== "Running")
     throw failed("PVC is being deleted");
   if (claim.status?.phase !== "Bound") throw failed("PVC is not bound");
+
   const persistent = await source.volume(claim.spec?.volumeName ?? "");
   if (!persistent || persistent.spec?.claimRef?.uid !== claim.metadata.uid)
     throw failed(`PV ${claim.spec?.volumeName} is not bound to the claim`);
   checkMode(pod, name, persistent);
+
   const block = persistent.spec?.volumeMode === "Block";
   const backing = { name, ...sourceOf(persistent) } as Volume;
   return {

@@ -91,6 +91,7 @@ export class FaultFs {
       index,
     );
     const target = join(directory, "mount");
+
     const hasDirectory = (await readdir(directory).catch(undefinedIfMissing)) !== undefined;
     const isWanted = await this.isWanted(pod, container, normalize(mount.mountPath));
     if (hasDirectory && countMountsAt(target) > 0) {
@@ -98,6 +99,7 @@ export class FaultFs {
       await this.deps.exec("umount", ["-l", target]);
     }
     if (!isWanted) return undefined;
+
     try {
       requireFewer(MAX_MOUNTS.pod, "a pod", podDirectory(this.root, pod.metadata.uid));
       requireFewer(MAX_MOUNTS.node, "a node", join(this.root, "pods"));
@@ -141,9 +143,11 @@ export class FaultFs {
     const { program } = this.deps;
     if (!program)
       throw new Error("this node has no faultfs; with the Docker runtime, it needs node disks");
+
     await mkdir(join(directory, "mount"), { recursive: true, mode: 0o700 });
     await rm(join(directory, "source"), { force: true });
     await symlink(source, join(directory, "source"));
+
     await using log = await open(join(directory, "log"), "w");
     // The paths are relative, because that of a socket may only have 107 bytes.
     const flags = [
@@ -163,6 +167,7 @@ export class FaultFs {
     );
     await once(child, "spawn");
     child.unref();
+
     let problem = "faultfs exited unexpectedly";
     for await (problem of child.stdout ? createInterface(child.stdout) : []) break;
     child.stdout?.destroy();

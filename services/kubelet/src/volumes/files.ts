@@ -34,6 +34,7 @@ export async function volumeFiles(
 ): Promise<Map<string, FileEntry>> {
   const files = new Map<string, FileEntry>();
   const namespace = pod.metadata.namespace;
+
   if (volume.configMap) {
     const { name = "", items, optional, defaultMode } = volume.configMap;
     await addConfigMap(files, namespace, name, items, optional, defaultMode, sources);
@@ -59,6 +60,7 @@ export async function volumeFiles(
     if (errors.length > 0)
       throw errors.length === 1 ? errors[0] : new Error(`[${errors.map(formatError).join(", ")}]`);
   }
+
   return files;
 }
 

@@ -40,8 +40,10 @@ export async function prepareHostPath(
   provisioned = false,
 ): Promise<void> {
   if (type === "") return;
+
   const found = await stat(path).catch(ignoreErrorCodes("ENOENT", "ENOTDIR"));
   const failed = (what: string) => new Error(`hostPath type check failed: ${path} is not ${what}`);
+
   switch (type) {
     case "DirectoryOrCreate":
       if (!found) {

@@ -92,8 +92,10 @@ export class LinuxMounter implements VolumeMounter {
     const plan = planVolume(this.root, pod, volume);
     if (this.deps.confineVolumesTo)
       requireConfinedVolume(this.deps.confineVolumesTo, pod, resolved, plan);
+
     const fsGroup = pod.spec?.securityContext?.fsGroup;
     const mountOptions = persistent?.spec?.mountOptions ?? [];
+
     switch (plan.kind) {
       case "emptyDir":
         // "memory" or "HugePages" would otherwise silently become a directory on disk.
@@ -107,12 +109,14 @@ export class LinuxMounter implements VolumeMounter {
           fsGroup,
           plan.memory ? memoryDirBytes(pod, plan.sizeLimit, sources.allocatable) : 0,
         );
+
         return plan.path;
       case "hostPath": {
         const path = onHost(this.hostPathMounts, plan.path);
         if (block) return blockDevice(path);
         if (persistent?.metadata.annotations?.[LOCAL_PATH_FS_TYPE])
           return this.imageBacked(pod, path, { ...resolved, persistent }, isMounted);
+
         // Without a type, the runtime would create the directory.
         const wouldCreate =
           (plan.type === "" || plan.type.endsWith("OrCreate")) &&
@@ -124,6 +128,7 @@ export class LinuxMounter implements VolumeMounter {
           plan.type,
           persistent?.metadata.annotations?.[PROVISIONED_BY] !== undefined,
         );
+
         return path;
       }
       case "local":
@@ -209,6 +214,7 @@ export class LinuxMounter implements VolumeMounter {
       sizeBytes: quantityValue(use.size),
       mountOptions: persistent.spec?.mountOptions ?? [],
     };
+
     // An expansion that had to wait for the previous pods to exit comes before the mount.
     if (!mounted) localExpansion?.forget(use);
     const expander = {
@@ -217,6 +223,7 @@ export class LinuxMounter implements VolumeMounter {
       isFinal: () => true,
     };
     await localExpansion?.expand(expander, { pod, use, claim, mounted });
+
     const target = join(
       podDirectory(this.root, pod.metadata.uid),
       "volumes",

@@ -28,6 +28,7 @@ function podWith(
 ) {
   const root = mkdtempSync(join(tmpdir(), "kubelet-local-"));
   t.after(() => rmSync(root, { recursive: true }));
+
   const done: string[] = [];
   const exec: Exec = async (command) => {
     if (command !== "resize2fs") return "ext4";
@@ -46,6 +47,7 @@ function podWith(
     root,
   );
   const manager = new VolumeManager(mounter, () => {});
+
   const use = block
     ? { volumeDevices: [{ name: "d", devicePath: "/d" }] }
     : { volumeMounts: [{ name: "d", mountPath: "/d" }] };
@@ -56,6 +58,7 @@ function podWith(
       volumes: [{ name: "d", persistentVolumeClaim: { claimName: "data", readOnly } }],
     },
   };
+
   return async function sync(storage: string): Promise<string[]> {
     const status = {
       phase: "Bound",
@@ -72,6 +75,7 @@ function podWith(
       claim: async () => ({ metadata: { uid: "c" }, status }),
       volume: async () => ({ metadata: { name: "v" }, spec }),
     };
+
     await manager.mount(pod, { objects } as unknown as VolumeSources);
     return done.splice(0);
   };

@@ -25,12 +25,14 @@ test("a failed volume is reported after the others are set up, so that a retry d
     ],
     volumes: names.map((name) => ({ name, emptyDir: {} })),
   });
+
   // An emptyDir reads no objects.
   const mounted = new VolumeManager(mounter, () => {}).mount(pod, {} as VolumeSources);
   assert.equal(
     await Promise.race([mounted.catch(() => "failed"), setImmediate("waiting")]),
     "waiting",
   );
+
   slow.resolve("/slow");
   await assert.rejects(mounted, /SetUp failed for volume "broken" : no driver/);
 });

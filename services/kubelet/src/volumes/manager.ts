@@ -92,6 +92,7 @@ export class VolumeManager {
   async mount(pod: Pod, sources: VolumeSources): Promise<Map<string, MountedVolume>> {
     await this.mounter.addPod(pod.metadata.uid);
     const volumes = usedVolumes(pod);
+
     const isOnReadOnlyMount = ({ volume }: ResolvedVolume) =>
       this.mounter.isOnReadOnlyMount?.(pod, volume) ?? false;
     const found = await this.resolve(pod, volumes, sources);
@@ -99,6 +100,7 @@ export class VolumeManager {
       ...one,
       readOnly: one.readOnly || isOnReadOnlyMount(one),
     }));
+
     const isMounted = ({ volume }: ResolvedVolume) =>
       this.mounted.get(pod.metadata.uid)?.has(volume.name) ?? false;
     const paths = await allOrFirstError(
@@ -108,6 +110,7 @@ export class VolumeManager {
           .catch((error) => this.failed(pod, one, error)),
       ),
     );
+
     // Block devices are omitted, because a device file doesn't report usage.
     const claims = resolved.flatMap(({ persistent, block }, i) =>
       block ? [] : [{ ...persistent?.spec?.claimRef, path: paths[i]! }],
@@ -116,6 +119,7 @@ export class VolumeManager {
       pod.metadata.uid,
       claims.filter((claim): claim is MountedClaim => claim.name !== undefined),
     );
+
     const mounted = new Map<string, MountedVolume>(
       volumes.map((volume, i) => {
         const one = resolved[i]!;

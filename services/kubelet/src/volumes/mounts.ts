@@ -45,6 +45,7 @@ export async function containerMounts(
 ): Promise<ContainerMounts> {
   const mounts: cri.Mount[] = [];
   const checkedPaths: string[] = [];
+
   for (const mount of container.volumeMounts ?? []) {
     const volume = input.volumes.get(mount.name);
     if (!volume) {
@@ -53,6 +54,7 @@ export async function containerMounts(
         `cannot find volume "${mount.name}" to mount into container "${container.name}"`,
       );
     }
+
     const recursiveReadOnly = isRecursivelyReadOnly(mount, input.hasRecursiveReadOnly ?? false);
     const subPath = getSubPath(mount, input.env);
     const containerPath = absoluteMountPath(mount.mountPath);
@@ -65,6 +67,7 @@ export async function containerMounts(
       });
       continue;
     }
+
     const { path, mustCheck } = subPath
       ? await input.files.subPath(
           pod,
@@ -77,6 +80,7 @@ export async function containerMounts(
       : { path: volume.path, mustCheck: false };
     const faultFs = await input.files.faultFs?.(pod, container, mount, path, mustCheck);
     if (mustCheck && !faultFs) checkedPaths.push(path);
+
     mounts.push({
       ...plainMount(containerPath, faultFs ?? path),
       readonly: mount.readOnly === true || volume.readOnly,
@@ -85,6 +89,7 @@ export async function containerMounts(
         PROPAGATION[mount.mountPropagation ?? "None"] ?? cri.MountPropagation.PROPAGATION_PRIVATE,
     });
   }
+
   if (!mounts.some((m) => m.containerPath === "/etc/hosts")) {
     const path = join(podDirectory(input.root, pod.metadata.uid), "etc-hosts");
     await input.files.write(path, input.hostsFile, 0o644);

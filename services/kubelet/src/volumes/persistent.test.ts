@@ -58,6 +58,7 @@ function mounting(
     commands.push([command, ...args].join(" "));
     return "";
   };
+
   const warnings: string[] = [];
   const warn = (_: Pod, reason: string, message: string) =>
     void warnings.push(`${reason} ${message}`);
@@ -65,6 +66,7 @@ function mounting(
     new LinuxMounter({ clock: new FakeClock(), random: seededRandom(1), exec }, join(dir, "root")),
     warn,
   );
+
   const volume = {
     metadata: { name: "v", annotations },
     spec: { ...spec, claimRef: { uid: "c" } },
@@ -84,6 +86,7 @@ function mounting(
     allocatable: {},
     token: async () => "",
   } as VolumeSources;
+
   return {
     commands,
     warnings,
@@ -194,6 +197,7 @@ test("a raw block volume is a device of the node, and a missing one leads to an 
       containers: [{ name: "c", volumeDevices: [{ name: "d", devicePath: "/dev/x" }] }],
     },
   };
+
   const mount = (path: string) =>
     mounting(claim(), { local: { path }, volumeMode: "Block" }).mount(pod);
   const setUp = 'MapVolume.SetUpDevice failed for volume "v" : path';
@@ -206,6 +210,7 @@ test("a raw block volume is a device of the node, and a missing one leads to an 
     reason,
     message: `${setUp} "${dir}" is not a block device, as volumeMode Block needs one`,
   });
+
   const device = readdirSync("/dev", { withFileTypes: true }).find((entry) =>
     entry.isBlockDevice(),
   );
@@ -213,6 +218,7 @@ test("a raw block volume is a device of the node, and a missing one leads to an 
   symlinkSync(`/dev/${device.name}`, join(dir, "by-id"));
   const volume = await mount(join(dir, "by-id"));
   assert.deepEqual(volume, { path: `/dev/${device.name}`, readOnly: false, block: true });
+
   const devices = containerDevices(pod.spec!.containers[0]!, new Map([["d", volume!]]));
   assert.deepEqual(devices, [
     { containerPath: "/dev/x", hostPath: `/dev/${device.name}`, permissions: "mrw" },
@@ -353,17 +359,20 @@ test("a subPath can't escape its volume, and nothing is created outside of it", 
   symlinkSync("real", join(volume, "inside"));
   symlinkSync("../outside", join(volume, "escape"));
   symlinkSync("/nowhere/at/all", join(volume, "dangling"));
+
   const container: Container = { name: "c" };
   const mount = { name: "d", mountPath: "/d" };
   const prepare = (subPath: string) => prepareSubPath(container, mount, volume, subPath);
   assert.equal(await prepare("new/deep"), join(volume, "new/deep"));
   assert.equal(await prepare("inside/x"), join(volume, "real/x"));
+
   const configError = { message: 'failed to prepare subPath for volumeMount "d" of container "c"' };
   for (const path of ["escape", "escape/new", "dangling", "dangling/new"])
     await assert.rejects(prepare(path), configError, path);
   assert.equal(existsSync(join(dir, "outside/new")), false);
   await assert.rejects(prepare("/etc"), /must not be an absolute path/);
   await assert.rejects(prepare("a/../../x"), /must not contain '\.\.'/);
+
   const expr = { ...mount, subPathExpr: "$(POD)/$(ZONE)" };
   assert.equal(
     getSubPath(
@@ -386,13 +395,16 @@ test("the runtime gets a mount of the subPath, and a symlink that a container ha
   const to = join(dir, "pod/volume-subpaths/d/c/0");
   mkdirSync(join(volume, "sub"), { recursive: true });
   mkdirSync(outside);
+
   const container: Container = { name: "c" };
   const mount = { name: "d", mountPath: "/d" };
   const path = await prepareSubPath(container, mount, volume, "sub");
   const open = () => openSubPath(container, mount, volume, path);
+
   const target = await open();
   renameSync(path, join(volume, "old"));
   symlinkSync(outside, path);
+
   const bound: string[] = [];
   await mountSubPath(
     async (from, at) => void bound.push(`${await realpath(`/proc/self/fd/${from.fd}`)} at ${at}`),
@@ -400,6 +412,7 @@ test("the runtime gets a mount of the subPath, and a symlink that a container ha
     to,
   );
   await target.close();
+
   assert.deepEqual(bound, [`${join(volume, "old")} at ${to}`]);
   assert.ok(statSync(to).isDirectory());
   await assert.rejects(open(), {
@@ -415,6 +428,7 @@ test("volumes in a read-only mount of the node are read-only, and nothing is cre
     "/data",
   ]);
   const { sources } = mounting(undefined, {});
+
   const mountsOf = async (path: string, subPath = "") => {
     const container = { name: "c", volumeMounts: [{ name: "d", mountPath: "/d", subPath }] };
     const pod: Pod = {
@@ -432,9 +446,11 @@ test("volumes in a read-only mount of the node are read-only, and nothing is cre
     });
     return mounts[0];
   };
+
   assert.equal((await mountsOf("/data/sub"))?.readonly, true);
   assert.equal((await mountsOf("/data", "sub"))?.readonly, true);
   assert.equal((await mountsOf("/data/out"))?.readonly, false);
+
   await assert.rejects(mountsOf("/data/new"), /mkdir \/data\/new: read-only file system/);
   await assert.rejects(mountsOf("/data", "new"), /failed to prepare subPath/);
   assert.deepEqual(readdirSync(host), ["sub"]);

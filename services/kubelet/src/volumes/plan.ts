@@ -60,6 +60,7 @@ export function planVolume(
 ): VolumePlan {
   const at = (plugin: string) =>
     join(podDirectory(root, pod.metadata.uid), "volumes", `kubernetes.io~${plugin}`, volume.name);
+
   if (volume.emptyDir) {
     const { medium, sizeLimit } = volume.emptyDir;
     return { kind: "emptyDir", path: at("empty-dir"), memory: medium === "Memory", sizeLimit };
@@ -81,6 +82,7 @@ export function planVolume(
     return { kind: "nfs", path: at("nfs"), server: volume.nfs.server, share: volume.nfs.path };
   if (volume.csi) return { kind: "csi" };
   if (volume.image) return { kind: "image" };
+
   const plugin = Object.keys(volume).find((key) => key !== "name");
   // A volume without any source is an emptyDir.
   return plugin === undefined

@@ -97,6 +97,7 @@ test("a restarted container gets the current version of a subPath, even if a fil
     hostsFile: "",
     files: linuxFiles(root, systemBindMount),
   };
+
   for (const [version, inner] of [
     ["1", ""],
     ["2", ""],

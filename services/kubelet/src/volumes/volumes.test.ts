@@ -66,11 +66,13 @@ test("a projected volume combines tokens, ConfigMaps and fields", async () => {
       ],
     },
   };
+
   const files = await volumeFiles(pod, volume as never, sources);
   assert.deepEqual(
     [...files].map(([path, f]) => `${path}=${f.data} ${f.mode.toString(8)}`),
     ["token=token undefined 3607 600", "ca.crt=CA 600", "namespace=n 600"],
   );
+
   const missing = {
     name: "v",
     projected: { sources: [{ secret: { name: "a" } }, { secret: { name: "b" } }] },
@@ -78,6 +80,7 @@ test("a projected volume combines tokens, ConfigMaps and fields", async () => {
   await assert.rejects(volumeFiles(pod, missing, sources), {
     message: '[secret "a" not found, secret "b" not found]',
   });
+
   const secret = { name: "s", secret: { secretName: "nope" } };
   await assert.rejects(volumeFiles(pod, secret as never, sources), {
     message: 'secret "nope" not found',
@@ -105,6 +108,7 @@ test("a token belongs to the user of the pod's containers if it is known, and no
     name: "v",
     projected: { defaultMode: 0o644, sources: [{ serviceAccountToken: { path: "token" } }] },
   };
+
   for (const [securityContext, users, expected] of [
     [{}, [], "644 undefined"],
     [{ runAsUser: 5 }, [], "600 5"],

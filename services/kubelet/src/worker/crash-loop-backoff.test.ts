@@ -57,6 +57,7 @@ test("a resize resets a container's backoff", async () => {
     { name: "hungry", image: "app:v1", resources: { limits: { memory }, requests: { memory } } },
   ];
   await h.api.create(Pods, makePod("hungry", { containers: containers("16Mi") }));
+
   for (const restarts of [0, 1]) {
     await eventually(
       "the start",
@@ -67,6 +68,7 @@ test("a resize resets a container's backoff", async () => {
   await eventually("the back-off", () =>
     h.events("BackOff").some(({ involvedObject }) => involvedObject.name === "hungry"),
   );
+
   const body = { spec: { containers: containers("64Mi") } };
   await h.api.patch(
     Pods,
@@ -78,6 +80,7 @@ test("a resize resets a container's backoff", async () => {
     "the restart",
     () => statusOf("hungry")!.restartCount === 2 && statusOf("hungry"),
   );
+
   const waitedMs =
     Date.parse(second.state!.running!.startedAt!) -
     Date.parse(second.lastState!.terminated!.finishedAt!);

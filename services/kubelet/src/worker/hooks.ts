@@ -31,6 +31,7 @@ export async function runHook(
     new Error(
       `${what} for Container "${container.name}" in Pod "${describePod(pod)}" failed - error: ${why}`,
     );
+
   if (hook.exec) {
     const command = hook.exec.command ?? [];
     const why = await execute(

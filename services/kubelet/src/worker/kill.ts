@@ -84,6 +84,7 @@ export async function killPod(
   const sidecars = initContainers(pod)
     .filter(isSidecar)
     .map((c) => c.name);
+
   const alive = observed.containers.filter((c) => c.state === "running" || c.state === "unknown");
   const kills = alive
     .filter((c) => !sidecars.includes(c.name))
@@ -97,6 +98,7 @@ export async function killPod(
     );
   }
   await all(kills);
+
   await all(
     observed.sandboxes.map(async (sandbox) => {
       try {

@@ -248,18 +248,22 @@ export class PodWorker {
   private async stop(): Promise<number> {
     const phase = this.phase as Extract<WorkerPhase, { kind: "terminating" }>;
     const uid = this.pod.metadata.uid;
+
     const before = await this.deps.podCache.observe(uid);
     await publish(this.deps, this.allocated, before, this.state, {
       failure: phase.failure,
       terminal: false,
     });
+
     await this.publishDuring(
       killPod(this.deps, this.pod, before, phase.graceSeconds),
       phase.failure,
     );
     this.state.actedMs = this.deps.clock.monotonic();
+
     const after = await this.deps.podCache.observe(uid);
     if (after.containers.some((c) => c.state === "running")) return 100;
+
     this.deps.probes.retain(uid, new Set());
     // This precedes the final status, after which the scheduler may allocate the devices to another
     // pod.
@@ -269,6 +273,7 @@ export class PodWorker {
       terminal: true,
     });
     await this.deps.volumes.remove(uid);
+
     this.phase = { kind: "terminated" };
     this.callbacks.freed();
     return 0;
@@ -287,12 +292,14 @@ export class PodWorker {
     const stopped = new AbortController();
     const stopDone = stopping.finally(() => stopped.abort());
     stopDone.catch(() => {}); // the caller gets this error below
+
     while (!stopped.signal.aborted) {
       this.wakeUp = new AbortController();
       await sleep(clock, syncPeriodMs, this.wakeUp.signal, stopped.signal);
       // Most pods terminate immediately and need no intermediate status.
       await sleep(clock, STATUS_DEBOUNCE_MS, stopped.signal);
       if (stopped.signal.aborted) break;
+
       try {
         const observed = await podCache.observe(this.pod.metadata.uid);
         await publish(this.deps, this.allocated, observed, this.state, {
@@ -306,6 +313,7 @@ export class PodWorker {
         });
       }
     }
+
     await stopDone;
   }
 
@@ -332,6 +340,7 @@ export class PodWorker {
       });
       return 0;
     }
+
     if (
       this.current.signal.aborted &&
       this.phase.kind === "terminating" &&
@@ -339,11 +348,13 @@ export class PodWorker {
     )
       this.failures = 0;
     this.failures++;
+
     if (error instanceof SyncError) {
       this.deps.events.emit(this.pod, "Warning", error.reason, error.message);
       // The network may be ready soon, so the wait doesn't get longer here.
       if (error.reason === "NetworkNotReady") this.failures = 1;
     }
+
     this.deps.log.warn("pod could not be synced", {
       pod: `${this.pod.metadata.namespace}/${this.pod.metadata.name}`,
       error: formatError(error),

@@ -21,6 +21,7 @@ function publisher(spec: object, name: string) {
     status: { current: () => status, set: (_: Pod, next: PodStatus) => (status = next) },
   };
   const syncState = createSyncState();
+
   return (exitCode?: number, end?: { terminal: boolean }) => {
     const state = exitCode === undefined ? "running" : "exited";
     const container = {
@@ -37,6 +38,7 @@ function publisher(spec: object, name: string) {
       sandboxes: [{ id: "s", ready: true, ips: [] }],
       containers: [container],
     } as unknown as ObservedPod;
+
     if (state === "exited") syncState.messages.set("c", "");
     return publish(deps as never, pod, observed, syncState, end);
   };

@@ -71,10 +71,12 @@ export async function publish(
   termination?: { failure?: PodFailure; terminal: boolean },
 ): Promise<PodStatus> {
   const previous = deps.status.current(pod);
+
   syncState.seenMs ??= deps.clock.monotonic();
   if (termination) syncState.beforeTermination ??= previous;
   if (!termination?.terminal) attachProbes(deps, pod, observed, previous);
   await readTerminationMessages(deps, pod, observed, syncState);
+
   const status = generatePodStatus(pod, observed, {
     previous,
     beforeTermination: syncState.beforeTermination,
@@ -89,6 +91,7 @@ export async function publish(
   deps.status.set(pod, status);
   if (status.phase === "Running" && previous.phase !== "Running")
     deps.metrics?.podStarted(deps.clock.monotonic() - syncState.seenMs);
+
   countTerminations(
     deps.metrics,
     status.initContainerStatuses,

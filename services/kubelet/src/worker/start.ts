@@ -57,6 +57,7 @@ export async function startContainer(
 ): Promise<void> {
   const emit = (type: "Normal" | "Warning", reason: string, message: string) =>
     deps.events.emit(pod, type, reason, message, container);
+
   const resumed = await resumeStart(deps, container, observed, context);
   if (resumed) {
     onCreated(resumed.id);
@@ -64,6 +65,7 @@ export async function startContainer(
       await postStart(deps, pod, container, resumed.id, context, emit);
     return;
   }
+
   checkBackoff(
     deps,
     pod,
@@ -71,6 +73,7 @@ export async function startContainer(
     backoffSinceMs(context.beforeKills, container, context.restartedAllMs),
     emit,
   );
+
   const images = { ...context, pod, emit };
   const ensured = deps.images.ensure({
     ...images,
@@ -82,6 +85,7 @@ export async function startContainer(
     throw error;
   });
   const volumes = await withImageVolumes(deps, pod, container, images);
+
   const containerId = await deps.starts.run(
     isCritical(pod) ? "critical" : "finish",
     context.signal,
@@ -89,6 +93,7 @@ export async function startContainer(
       const id = await create(deps, pod, container, observed, { ...context, volumes }, image, emit);
       onCreated(id);
       emit("Normal", "Created", "Container created");
+
       try {
         await context.starts.wait(deps.clock, deps.starts.limitMs, deps.runtime.startContainer(id));
       } catch (error) {
@@ -100,6 +105,7 @@ export async function startContainer(
       return id;
     },
   );
+
   warnOfUnenforcedLimits(pod, container, deps.node.limitsProblem(context.runtimeHandler), emit);
   if (container.lifecycle?.postStart)
     await postStart(deps, pod, container, containerId, context, emit);
@@ -203,6 +209,7 @@ async function buildConfig(
     volumes: context.volumes,
     variableInFile: deps.host.files.variableInFile,
   });
+
   const { hostname, domain } = getHostname(pod, deps.node.name, deps.node.clusterDomain);
   const hosts = hostsFile(pod, context.podIPs, hostname, domain, deps.node.hostsFile());
   const { mounts, checkedPaths } = await containerMounts(pod, container, {
@@ -213,6 +220,7 @@ async function buildConfig(
     files: deps.host.files,
     hasRecursiveReadOnly: deps.node.hasFeature(context.runtimeHandler, "recursiveReadOnlyMounts"),
   });
+
   const log = await terminationLog(
     deps.host.files,
     deps.rootDirectory,
@@ -220,11 +228,13 @@ async function buildConfig(
     container,
     deps.random,
   );
+
   const last = latest(observed, container.name);
   const before = allStatuses(deps.status.current(pod)).find((s) => s.name === container.name);
   const hasRun = before?.containerID ?? before?.lastState?.terminated;
   const reported = hasRun ? before!.restartCount + 1 : 0;
   const restartCount = Math.max(last ? last.restartCount + 1 : 0, reported);
+
   const devices = await deps.devices.prepare(pod, container);
   const config = containerConfig(pod, container, {
     checkedPaths,
@@ -250,6 +260,7 @@ async function buildConfig(
     volumeGroups: volumeGroups(context.volumes),
     node: deps.node,
   });
+
   Object.assign(config.annotations, ...devices.map((d) => d.annotations), {
     [ANNOTATION.terminationLog]: log.hostPath,
   });
@@ -280,6 +291,7 @@ async function postStart(
   emit: Emit,
 ): Promise<void> {
   const podIP = context.podIPs[0] ?? deps.node.hostIPs()[0]!;
+
   try {
     const hook = runHook(
       deps,
@@ -292,6 +304,7 @@ async function postStart(
   } catch (error) {
     if (context.signal.aborted) throw new Error("the pod is terminating", { cause: error });
     emit("Warning", "FailedPostStartHook", "PostStartHook failed");
+
     const now = await deps.podCache.observe(pod.metadata.uid);
     const running = now.containers.find((c) => c.id === id);
     if (running)
@@ -302,6 +315,7 @@ async function postStart(
         Number(pod.spec?.terminationGracePeriodSeconds ?? 30),
         "FailedPostStartHook",
       );
+
     throw new StartError("PostStartHookError", formatError(error), { cause: error });
   }
 }

@@ -153,6 +153,7 @@ async function executeActions(
   let podIPs = observed.sandboxes[0]?.ips ?? [];
   const attempt =
     actions.kind === "recreate" ? actions.attempt : (observed.sandboxes[0]?.attempt ?? 0);
+
   const hostname = sandboxHostname(deps, pod);
   const runtimeHandler = await runtimeHandlerOf(deps, pod);
   if (pod.spec?.hostUsers === false && !deps.node.hasFeature(runtimeHandler, "userNamespaces"))
@@ -167,6 +168,7 @@ async function executeActions(
     users: deps.host.files.userNamespace(pod),
     volumeGroups: volumeGroups(prepared.volumes),
   });
+
   if (actions.kind === "recreate") {
     if (actions.kill) {
       if (actions.create)
@@ -186,6 +188,7 @@ async function executeActions(
       );
     }
     if (!actions.create) return { now: await observeAfter(deps, uid, state), changed: false };
+
     await prepareClaims(deps, pod);
     sandboxId = await createSandbox(deps, pod, state, sandbox, runtimeHandler, prepared.signal);
     const created = await deps.podCache.observe(uid);
@@ -202,6 +205,7 @@ async function executeActions(
     );
     for (const k of actions.kills) deps.probes.remove(k.container.id);
   }
+
   const context: StartContext = {
     ...prepared,
     beforeKills: observed,
@@ -215,9 +219,11 @@ async function executeActions(
     actions.kind === "adjust" && actions.kills.length > 0
       ? await deps.podCache.observe(uid)
       : observed;
+
   const init = actions.kind === "recreate" ? (actions.init ? [actions.init] : []) : actions.init;
   const containers = actions.kind === "recreate" && actions.init ? [] : actions.containers;
   const started = await start(deps, pod, base, state, init, containers, context);
+
   const changed = started > 0 || (actions.kind === "adjust" && actions.kills.length > 0);
   return { now: await observeAfter(deps, uid, state), changed };
 }
@@ -325,12 +331,14 @@ async function start(
   context: StartContext,
 ): Promise<number> {
   let started = 0;
+
   const typeOf = (container: Container) =>
     init.includes(container)
       ? "init_container"
       : mainContainers(pod).includes(container)
         ? "container"
         : "ephemeral_container";
+
   const one = async (container: Container) => {
     try {
       if (
@@ -342,6 +350,7 @@ async function start(
           "the fault pod-failure keeps this container stopped",
         );
       }
+
       await startContainer(deps, pod, container, observed, context, (id) =>
         state.resources.started(container, id),
       );
@@ -350,6 +359,7 @@ async function start(
       started++;
     } catch (error) {
       if (context.signal.aborted) return;
+
       const known =
         error instanceof StartError
           ? error
@@ -360,6 +370,7 @@ async function start(
           known.reason,
           pod.spec?.hostUsers === false,
         );
+
       if (state.failures.get(container.name)?.message !== known.message) {
         deps.log.warn("container not started", {
           pod: describePod(pod),
@@ -372,6 +383,7 @@ async function start(
       recordStartFailure(state, container.name, known);
     }
   };
+
   for (const container of init) await one(container);
   const ordered = containers.some((c) => c.lifecycle?.postStart);
   if (ordered) for (const container of containers) await one(container);

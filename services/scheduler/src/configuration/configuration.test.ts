@@ -48,11 +48,13 @@ test("plugins are enabled, disabled and weighted at one extension point or at al
     ),
     ["NodeName", "NodeResourcesFit"],
   );
+
   const taints = read("profiles: [{plugins: {filter: {disabled: [{name: TaintToleration}]}}}]")
     .profiles[0]!.plugins;
   const { plugin } = taints.find((each) => each.plugin.name === "TaintToleration")!;
   const instance = plugin.begin({ pod: { metadata: {}, spec: { containers: [] } } } as never);
   assert.deepEqual([instance.filter, typeof instance.score], [undefined, "function"]);
+
   assert.equal(
     read("profiles: [{plugins: {postFilter: {disabled: [{name: DefaultPreemption}]}}}]")
       .profiles[0]!.preempts,
@@ -105,6 +107,7 @@ test("fields that would have no effect are rejected, and the error names their p
     "extenders: [{urlPrefix: 'http://a', scoreVerb: p}]",
     /extenders\[0\]\.scoreVerb: Forbidden: unknown field/,
   );
+
   assert.throws(() => readConfiguration("[", DEFAULT_PLUGINS), /it is not YAML/);
   assert.throws(
     () => readConfiguration("kind: Pod", DEFAULT_PLUGINS),

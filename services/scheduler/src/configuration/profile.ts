@@ -44,18 +44,22 @@ export function buildProfile(
   const { plugins = {}, pluginConfig = [], schedulerName } = document;
   const known = [...defaults.map(({ plugin }) => plugin.name), PREEMPTION, ...FIXED_PLUGINS];
   checkNames(plugins, path, known, errors);
+
   const multiPoint = plugins["multiPoint"] ?? {};
   const filter = plugins["filter"] ?? {};
   const score = plugins["score"] ?? {};
   const postFilterSet = plugins["postFilter"] ?? {};
+
   const isOn = (set: PluginSet, name: string, before: boolean) =>
     find(set, name) !== undefined || (before && !has(set.disabled, name));
+
   const configured = defaults.flatMap(({ plugin, weight }) => {
     const { name } = plugin;
     const general = isOn(multiPoint, name, true);
     const filters = isOn(filter, name, general);
     const scores = isOn(score, name, general);
     if (!filters && !scores) return [];
+
     const given = find(score, name)?.weight || find(multiPoint, name)?.weight || weight;
     const configuredPlugin = withArgs(plugin, pluginConfig, `${path}.pluginConfig`);
     const filtering = isOn(postFilterSet, name, true)
@@ -65,6 +69,7 @@ export function buildProfile(
       { plugin: filters ? filtering : scoringOnly(configuredPlugin), weight: scores ? given : 0 },
     ];
   });
+
   for (const [i, { name }] of pluginConfig.entries()) {
     const plugin = defaults.find((each) => each.plugin.name === name)?.plugin;
     if (!plugin) errors.notSupported(`${path}.pluginConfig[${i}].name`, name, known);
@@ -72,6 +77,7 @@ export function buildProfile(
       errors.forbidden(`${path}.pluginConfig[${i}]`, `${name} has no arguments here`);
   }
   if (!errors.empty) throw new ConfigFileError("the scheduler's configuration", errors);
+
   return {
     schedulerName,
     plugins: configured,

@@ -27,6 +27,7 @@ export function readConfiguration(text: string, plugins: WeightedPlugins): Confi
     CONFIGURATION_SCHEMA,
     "the scheduler's configuration",
   );
+
   const errors = new FieldErrors();
   const { podInitialBackoffSeconds: first, podMaxBackoffSeconds: longest } = document;
   if (longest < first)
@@ -35,6 +36,7 @@ export function readConfiguration(text: string, plugins: WeightedPlugins): Confi
       longest,
       "must be greater than or equal to PodInitialBackoffSeconds",
     );
+
   const names = new Set<string>();
   for (const [i, { schedulerName }] of document.profiles.entries()) {
     if (names.has(schedulerName)) errors.duplicate(`profiles[${i}].schedulerName`, schedulerName);
@@ -44,6 +46,7 @@ export function readConfiguration(text: string, plugins: WeightedPlugins): Confi
     errors.invalidOmitValue("extenders", "found multiple extenders implementing bind");
   }
   if (!errors.empty) throw new ConfigFileError("the scheduler's configuration", errors);
+
   const ignored = (document.extenders ?? []).flatMap(({ managedResources = [] }) =>
     managedResources.filter((r) => r.ignoredByScheduler),
   );
@@ -59,6 +62,7 @@ export function readConfiguration(text: string, plugins: WeightedPlugins): Confi
       document.percentageOfNodesToScore ?? 0,
     );
   });
+
   return { document, profiles };
 }
 

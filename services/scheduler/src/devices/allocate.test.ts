@@ -239,6 +239,7 @@ test("the allocation has the node selector for the devices, and the configuratio
   const preferred = claim([exactly("x", { deviceClassName: "big" })], {
     config: [own, { requests: ["other"], ...own }],
   });
+
   const [local] = allocate([preferred], node(), snapshot([slice(FOUR)]))!;
   assert.deepEqual(local!.nodeSelector, {
     nodeSelectorTerms: [
@@ -249,6 +250,7 @@ test("the allocation has the node selector for the devices, and the configuratio
     { source: "FromClass", requests: ["x"], ...(CLASSES["big"] as { config: object[] }).config[0] },
     { source: "FromClaim", ...own },
   ]);
+
   const [shared] = allocate(
     [preferred],
     node("n2"),

@@ -176,10 +176,12 @@ class Search {
     const others = state.taken;
     if (this.isOccupied(state, option, pooled)) return undefined;
     if (error) throw error;
+
     const consumed = computeConsumption(pooled.device, option.capacity?.requests);
     if (consumed === "refused" || !toleratesDevice(option, pooled)) return undefined;
     if (!option.adminAccess && !(usage.hasCapacity(pooled, consumed) && usage.hasCounters(pooled)))
       return undefined;
+
     const next = { request: option.fullName, pooled, option, consumed };
     const constraints = state.claim.spec.devices?.constraints ?? [];
     if (!constraints.every((constraint) => allows(constraint, others, next))) {
@@ -190,6 +192,7 @@ class Search {
         );
       return undefined;
     }
+
     if (!option.adminAccess) usage.take(pooled, consumed);
     others.push(next);
     return () => {

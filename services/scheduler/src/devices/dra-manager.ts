@@ -217,6 +217,7 @@ export class DraManager {
     allocation: Allocation,
   ): Reservation {
     const { client, clock } = this.deps;
+
     const entry: AssumedAllocation = {
       allocation,
       version: Number.POSITIVE_INFINITY,
@@ -225,6 +226,7 @@ export class DraManager {
     let key = `new ${pod.metadata.uid}`;
     this.assumed.set(key, entry);
     const release = () => void this.assumed.delete(key);
+
     return {
       release,
       commit: async (signal) => {
@@ -234,12 +236,14 @@ export class DraManager {
           release();
           key = claim.metadata.uid;
           this.assumed.set(key, entry);
+
           const written = await this.write(pod, claim, allocation);
           await this.patchExtendedClaimStatus(pod, {
             requestMappings,
             resourceClaimName: claim.metadata.name,
           });
           await prepareDevices(this.deps, pod, nodeName, [written], signal);
+
           if (entry.unseenUntilMs !== undefined)
             entry.unseenUntilMs = clock.monotonic() + MAX_UNSEEN_MS;
         } catch (error) {
@@ -302,6 +306,7 @@ export class DraManager {
   ): Promise<Stored<ResourceClaim>> {
     const { client } = this.deps;
     const { name, namespace, uid } = known.metadata;
+
     for (let attempt = 1; ; attempt++) {
       try {
         let claim = attempt === 1 ? known : await client.get(ResourceClaims, name, { namespace });
@@ -311,6 +316,7 @@ export class DraManager {
         // The devices that the decision has counted on may belong to another claim by now.
         if (hasLostDevices(known, claim))
           throw new Error(`resourceclaim "${name}" was deallocated`);
+
         // The finalizer keeps a deleted claim until its devices are released.
         if (!status.allocation && !metadata.finalizers?.includes(CLAIM_PROTECTION)) {
           const finalizers = [...(metadata.finalizers ?? []), CLAIM_PROTECTION];
@@ -319,6 +325,7 @@ export class DraManager {
             metadata: { ...metadata, finalizers },
           });
         }
+
         const user = { resource: "pods", name: pod.metadata.name!, uid: pod.metadata.uid! };
         const reservedFor = [...(status.reservedFor ?? []), user];
         const allocationTimestamp = rfc3339(this.deps.clock.now());
@@ -330,6 +337,7 @@ export class DraManager {
             reservedFor,
           },
         });
+
         const entry = this.assumed.get(uid);
         if (entry)
           entry.version = Math.min(entry.version, Number(written.metadata.resourceVersion));

@@ -45,6 +45,7 @@ test("init containers use the devices of later containers, and share one request
       mappings: mappings.map(({ containerName, requestName }) => `${containerName} ${requestName}`),
     };
   };
+
   assert.deepEqual(
     needsOf({ containers: [container("a", 1), container("b", 2), { name: "c", image: "i" }] }),
     {
@@ -52,6 +53,7 @@ test("init containers use the devices of later containers, and share one request
       mappings: ["a container-0-request-1", "b container-1-request-1"],
     },
   );
+
   const initContainers = [
     container("sidecar", 1, { restartPolicy: "Always" }),
     container("one", 1),
@@ -88,6 +90,7 @@ test("a pod that requests an extended resource gets devices of the class that of
     spec: { driver: "toy.example.com", nodeName: "w2", pool, devices },
   });
   await s.start();
+
   await Promise.all([
     s.pod("a", { containers: [container("c", 2)] }),
     s.pod("b", { containers: [container("c", 1)] }),
@@ -95,12 +98,14 @@ test("a pod that requests an extended resource gets devices of the class that of
   await s.pass(500);
   assert.deepEqual(s.where(), { a: "w2", b: "" });
   assert.match(s.events().join("\n"), /0\/2 nodes are available: 2 cannot allocate all claims/);
+
   const [claim, ...others] = s.api.all(ResourceClaims);
   assert.deepEqual(
     [others.length, claim!.status?.reservedFor?.map(({ name }) => name)],
     [0, ["a"]],
   );
   assert.match(claim!.metadata.name!, /^a-extended-resources-/);
+
   const mapping = { containerName: "c", resourceName: GPU, requestName: "container-0-request-1" };
   const pod = s.api.all(Pods).find(({ metadata }) => metadata.name === "a")!;
   assert.deepEqual(pod.status?.extendedResourceClaimStatus, {
@@ -171,6 +176,7 @@ test("a scoring strategy counts the devices that provide an extended resource", 
     kind: "KubeSchedulerConfiguration",
     profiles,
   });
+
   const s = setUp(t, readConfiguration(text, DEFAULT_PLUGINS));
   s.api.seed(DeviceClasses, gpuClass("gpu"));
   // Without a score for devices, the balance of CPU and memory would favor w1.
@@ -188,6 +194,7 @@ test("a scoring strategy counts the devices that provide an extended resource", 
     });
   }
   await s.start();
+
   for (const [name, count] of [
     ["a", 3],
     ["b", 1],

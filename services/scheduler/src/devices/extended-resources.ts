@@ -116,6 +116,7 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
   const needs: DeviceNeeds = { requests: [], mappings: [] };
   for (const resource of [...classes.keys()].sort()) {
     const containerNeeds = containerNeedsOf(spec, resource);
+
     const requestOf = ({ container, index }: ContainerNeed, count: number): Request => {
       const position = Object.keys(container.resources?.requests ?? {})
         .sort()
@@ -127,16 +128,19 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
       };
       return { name: `container-${index}-request-${position}`, exactly };
     };
+
     const map = ({ container }: ContainerNeed, { name }: Request) =>
       needs.mappings.push({
         containerName: container.name,
         resourceName: resource,
         requestName: name,
       });
+
     const longRunning = containerNeeds
       .filter(({ isShortLived }) => !isShortLived)
       .map((need) => ({ need, request: requestOf(need, need.requested) }));
     for (const { need, request } of longRunning) map(need, request);
+
     const uses: [ContainerNeed, Request | "shared"][] = [];
     let shared: Request | undefined;
     let sharedCount = 0;
@@ -149,18 +153,21 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
         uses.push([need, request]);
         missing -= covering.requested;
       }
+
       if (missing <= 0) continue;
       uses.push([need, "shared"]);
       if (missing <= sharedCount) continue;
       shared = requestOf(need, missing);
       sharedCount = missing;
     }
+
     for (const [need, use] of uses) {
       const request = use === "shared" ? shared : use;
       if (request) map(need, request);
     }
     needs.requests.push(...(shared ? [shared] : []), ...longRunning.map(({ request }) => request));
   }
+
   needs.requests.sort((a, b) => (a.name < b.name ? -1 : 1));
   return needs;
 }

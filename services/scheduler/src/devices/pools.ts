@@ -81,6 +81,7 @@ function poolOf(slices: NonEmpty<ResourceSlice>): Pool {
       };
     }),
   );
+
   const sets = slices.flatMap(({ spec }) => spec.sharedCounters ?? []);
   const counters = new Map(
     sets.flatMap((set) =>
@@ -90,11 +91,13 @@ function poolOf(slices: NonEmpty<ResourceSlice>): Pool {
       ]),
     ),
   );
+
   const uses = devices.flatMap(({ device }) => device.consumesCounters ?? []);
   const exist = uses.every((use) =>
     Object.keys(use.counters ?? {}).every((name) => counters.has(`${use.counterSet}/${name}`)),
   );
   const valid = exist && areDistinct(sets.map(({ name }) => name));
+
   return {
     driver,
     name: pool.name,

@@ -11,6 +11,7 @@ async function waiting(t: TestContext) {
   const s = setUp(t);
   s.node("w1");
   s.node("w2");
+
   s.api.seed(DeviceClasses, { metadata: { name: "gpu" }, spec: {} });
   const conditions = {
     bindingConditions: ["Attached"],
@@ -22,6 +23,7 @@ async function waiting(t: TestContext) {
     metadata: { name: "chassis" },
     spec: { driver, allNodes: true, pool, devices },
   });
+
   const requests = [
     { name: "one", exactly: { deviceClassName: "gpu", allocationMode: "ExactCount", count: 1 } },
   ];
@@ -29,12 +31,14 @@ async function waiting(t: TestContext) {
     metadata: { namespace: "default", name: "gpu" },
     spec: { devices: { requests } },
   });
+
   await s.start();
   await s.pod("train", {
     resourceClaims: [{ name: "gpu", resourceClaimName: "gpu" }],
     ...requesting("1"),
   });
   await s.pass();
+
   const claim = () => s.api.all(ResourceClaims)[0]!;
   const report = async (type: string, reason: string, message: string) => {
     const condition = {
@@ -51,6 +55,7 @@ async function waiting(t: TestContext) {
     await s.api.updateStatus(ResourceClaims, { ...claim(), status });
     await s.pass(1_000);
   };
+
   return { ...s, claim, report };
 }
 

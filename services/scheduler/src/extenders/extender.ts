@@ -62,6 +62,7 @@ export function createExtender(
     nodeCacheCapable
       ? { Pod: pod, Nodes: null, NodeNames: nodes.map(({ name }) => name) }
       : { Pod: pod, Nodes: { items: nodes.map(({ node }) => node) }, NodeNames: null };
+
   const extender: Extender = {
     url: config.urlPrefix,
     ignorable: config.ignorable === true,
@@ -69,6 +70,7 @@ export function createExtender(
       managedResources.length === 0 ||
       managedResources.some(({ name }) => (resources.get(name) ?? 0) > 0),
   };
+
   if (filterVerb) {
     extender.filter = async (pod, nodes) => {
       const result = (await post(filterVerb, args(pod, nodes))) as FilterResult;
@@ -76,6 +78,7 @@ export function createExtender(
       return rejectionsOf(nodes, result);
     };
   }
+
   if (prioritizeVerb) {
     extender.prioritize = async (pod, nodes) => {
       const scores = (await post(prioritizeVerb, args(pod, nodes))) as
@@ -84,6 +87,7 @@ export function createExtender(
       return new Map((scores ?? []).map(({ Host, Score }) => [Host, Score * weight * SCALE]));
     };
   }
+
   if (preemptVerb) {
     extender.preempt = async (pod, candidates) => {
       const victims = (shown: (victim: Pod) => unknown) =>
@@ -99,6 +103,7 @@ export function createExtender(
             NodeNameToMetaVictims: victims(({ metadata }) => ({ UID: metadata.uid })),
           }
         : { NodeNameToVictims: victims((victim) => victim), NodeNameToMetaVictims: null };
+
       const { NodeNameToMetaVictims } = (await post(preemptVerb, { Pod: pod, ...args })) as {
         NodeNameToMetaVictims?: Record<string, MetaVictims> | null;
       };
@@ -107,6 +112,7 @@ export function createExtender(
       );
     };
   }
+
   if (bindVerb) {
     extender.bind = async ({ metadata: { name, namespace, uid } }, nodeName) => {
       const body = { PodName: name, PodNamespace: namespace, PodUID: uid, Node: nodeName };

@@ -104,6 +104,7 @@ test("an extender only gets pods that request its resources, accounts for these 
       },
     },
   );
+
   await s.pod("plain");
   await s.pod("model", {
     containers: [
@@ -132,11 +133,14 @@ test("an extender can remove nodes from a preemption and choose other victims", 
       return { NodeNameToMetaVictims: { w2: { Pods: [{ UID: other.metadata.uid }] } } };
     },
   });
+
   for (const node of ["w1", "w2", "w3"])
     for (const one of ["a", "b"]) await s.pod(`${node}-${one}`, full(node));
   await s.pass();
+
   await s.pod("boss", { ...full(""), nodeName: "", priority: 9 });
   await s.pass();
+
   assert.deepEqual(Object.keys(offered).sort(), ["w1", "w2", "w3"]);
   const terminating = s.api.all(Pods).filter(({ metadata }) => metadata.deletionTimestamp);
   assert.deepEqual(

@@ -20,6 +20,7 @@ function postJson(url: string, body: unknown, timeoutMs: number, tls: Tls): Prom
   const text = JSON.stringify(body);
   const request = url.startsWith("https:") ? secureRequest : plainRequest;
   const headers = { "content-type": "application/json", "content-length": Buffer.byteLength(text) };
+
   return new Promise((resolve, reject) => {
     const call = request(
       url,
@@ -27,6 +28,7 @@ function postJson(url: string, body: unknown, timeoutMs: number, tls: Tls): Prom
       (response) => {
         const chunks: Buffer[] = [];
         let length = 0;
+
         response.on("error", reject);
         response.on("data", (chunk: Buffer) => {
           chunks.push(chunk);
@@ -45,6 +47,7 @@ function postJson(url: string, body: unknown, timeoutMs: number, tls: Tls): Prom
         });
       },
     );
+
     call.on("error", reject);
     call.end(text);
   });

@@ -16,6 +16,7 @@ export async function filterAndScoreWithExtenders(
   log: Logger,
 ): Promise<Plugin> {
   const rejections = new Map<string, Rejection>();
+
   let left = feasible;
   for (const extender of extenders) {
     if (!extender.filter || left.length === 0) continue;
@@ -28,6 +29,7 @@ export async function filterAndScoreWithExtenders(
     }
     left = left.filter(({ name }) => !rejections.has(name));
   }
+
   const scores = new Map<string, number>();
   await Promise.all(
     extenders.map(async (extender) => {
@@ -44,6 +46,7 @@ export async function filterAndScoreWithExtenders(
       }
     }),
   );
+
   const queried = new Set(feasible.map(({ name }) => name));
   return {
     name: "Extenders",

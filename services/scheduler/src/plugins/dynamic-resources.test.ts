@@ -22,6 +22,7 @@ async function withDevice(t: Parameters<typeof setUp>[0], config?: Parameters<ty
     metadata: { name: "w2-gpus" },
     spec: { driver: "toy.example.com", nodeName: "w2", pool, devices: [{ name: "gpu-0" }] },
   });
+
   const claim = (name: string) => {
     const requests = [
       { name: "one", exactly: { deviceClassName: "gpu", allocationMode: "ExactCount", count: 1 } },
@@ -31,6 +32,7 @@ async function withDevice(t: Parameters<typeof setUp>[0], config?: Parameters<ty
       spec: { devices: { requests } },
     });
   };
+
   const stateOf = (name: string) => {
     const { status, metadata } = s.api
       .all(ResourceClaims)
@@ -42,6 +44,7 @@ async function withDevice(t: Parameters<typeof setUp>[0], config?: Parameters<ty
       finalizers: metadata.finalizers,
     };
   };
+
   await s.start();
   return { ...s, claim, stateOf };
 }
@@ -81,6 +84,7 @@ test("the events of a pod whose devices can't be allocated give the reason", asy
   const s = setUp(t);
   s.node("w1");
   await s.start();
+
   const rejectionsOf = () =>
     s
       .events()
@@ -91,6 +95,7 @@ test("the events of a pod whose devices can't be allocated give the reason", asy
   await s.pod("own", uses("shared"));
   await s.pass();
   assert.deepEqual(rejectionsOf(), ['resourceclaim.resource.k8s.io "shared" not found']);
+
   const requests = [{ name: "one", exactly: { deviceClassName: "gpu" } }];
   s.api.seed(ResourceClaims, {
     metadata: { namespace: "default", name: "shared" },
@@ -98,6 +103,7 @@ test("the events of a pod whose devices can't be allocated give the reason", asy
   });
   await s.pass(2_000);
   assert.equal(rejectionsOf().at(-1), "request one: device class gpu does not exist");
+
   s.api.seed(DeviceClasses, { metadata: { name: "gpu" }, spec: {} });
   await s.pass(4_000);
   assert.equal(rejectionsOf().at(-1), "1 cannot allocate all claims");
@@ -125,9 +131,11 @@ test("a selector that fails for a device keeps the pod from all nodes, also from
     metadata: { namespace: "default", name: "picky" },
     spec: { devices: { requests } },
   });
+
   const pod = await s.pod("a", uses("picky"));
   await s.pass();
   assert.deepEqual(s.where(), { a: "" });
+
   const condition = s.api.all(Pods).find(({ metadata }) => metadata.name === pod.metadata.name)
     ?.status?.conditions?.[0];
   assert.equal(condition?.reason, "SchedulerError");
@@ -176,6 +184,7 @@ test("a pod goes to the node that has the first of its alternatives, even if ano
     metadata: { name: "w1-gpus" },
     spec: { driver: "big.example.com", nodeName: "w1", pool, devices: [{ name: "gpu-0" }] },
   });
+
   const firstAvailable = ["big", "gpu"].map((name) => ({
     name,
     deviceClassName: name,
@@ -187,6 +196,7 @@ test("a pod goes to the node that has the first of its alternatives, even if ano
     metadata: { namespace: "default", name: "best" },
     spec: { devices: { requests } },
   });
+
   await s.pod("other", { nodeName: "w1" });
   await s.pass();
   await s.pod("a", uses("best"));
@@ -269,6 +279,7 @@ test("a claim from an earlier attempt for extended resources is deleted if no no
 test("a pod can only use a claim from its template if it owns the claim", async (t) => {
   const s = await withDevice(t);
   s.claim("made");
+
   const pod = await s.pod("a", {
     resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-gpu" }],
   });
@@ -281,6 +292,7 @@ test("a pod can only use a claim from its template if it owns the claim", async 
     s.events()[0]!,
     /ResourceClaim default\/made was not created for Pod default\/a \(Pod is not owner\)/,
   );
+
   const ownerReferences = [
     { apiVersion: "v1", kind: "Pod", name: "a", uid: pod.metadata.uid, controller: true },
   ];

@@ -135,16 +135,19 @@ export const dynamicResources: Plugin = {
     const offered = dra.offered(amounts.requested);
     if (claims.length === 0 && offered.size === 0 && !pod.status?.extendedResourceClaimStatus)
       return {};
+
     /** Claims whose current allocation has kept the pod from a node that would fit otherwise. */
     const unavailableClaims = new Set<Stored<ResourceClaim>>();
     const waiting = claims.filter((claim) => !dra.allocationOf(claim));
     const snapshot = waiting.length > 0 || offered.size > 0 ? dra.snapshot(pod) : undefined;
+
     const choose = (info: NodeInfo): Choice | Rejection => {
       const { node } = info;
       const existing = claims.map((claim) => dra.allocationOf(claim));
       const missing = new Map([...offered].filter(([name]) => !info.allocatable(name)));
       const needs = missing.size > 0 ? deviceNeeds(pod.spec, missing) : undefined;
       const requested = needs ? [...waiting, extendedClaim(pod, needs.requests)] : waiting;
+
       try {
         let fresh: Allocation[] = [];
         if (snapshot) {
@@ -157,12 +160,14 @@ export const dynamicResources: Plugin = {
         );
         for (const claim of elsewhere) unavailableClaims.add(claim);
         if (elsewhere.length > 0) return reject("resourceclaim not available on the node", true);
+
         const allocations = existing.map((allocation) => allocation ?? fresh.shift()!);
         return { allocations, extended: needs && { needs, allocation: fresh.shift()! } };
       } catch (error) {
         throw new FilterError((error as Error).message, { cause: error });
       }
     };
+
     const score = new Map<NodeInfo, number>();
     return {
       filter(node) {
@@ -181,6 +186,7 @@ export const dynamicResources: Plugin = {
       reserve(node) {
         const choice = choose(node);
         if ("reasons" in choice) return undefined;
+
         const { allocations, extended } = choice;
         const extendedReservation = extended
           ? dra.reserveExtended(pod, node.name, extended.needs, extended.allocation)

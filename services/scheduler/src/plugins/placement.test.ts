@@ -18,6 +18,7 @@ for (const kind of ["StatefulSet", "ReplicationController"]) {
     });
     s.api.seed(ReplicationControllers, { metadata, spec: { selector: labels } });
     await s.start();
+
     const ownerReferences = [
       {
         apiVersion: kind === "StatefulSet" ? "apps/v1" : "v1",
@@ -34,6 +35,7 @@ for (const kind of ["StatefulSet", "ReplicationController"]) {
         spec,
       });
     }
+
     await s.pass();
     assert.deepEqual(s.where(), { a: "large", b: "small" });
   });

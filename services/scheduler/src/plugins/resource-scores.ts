@@ -83,6 +83,7 @@ export function createScorer(strategy: ScoringStrategy, cycle: Cycle): (node: No
   const { amounts } = cycle;
   const usageOn = usageLookup(cycle);
   const curve = curveOf(strategy);
+
   // With a shape, upstream leaves resources that score 0 out of the mean, and rounds it.
   const isShaped = strategy.type === "RequestedToCapacityRatio";
   const requesting = (name: string) =>
@@ -92,6 +93,7 @@ export function createScorer(strategy: ScoringStrategy, cycle: Cycle): (node: No
   const counted = strategy.resources
     .map(({ name, weight }) => ({ name, weight, amount: requesting(name) }))
     .filter(({ name, amount }) => isEstimated(name) || amount > 0);
+
   return (node) => {
     let sum = 0;
     let weights = 0;

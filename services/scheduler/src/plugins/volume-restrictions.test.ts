@@ -31,6 +31,7 @@ test("two pods of a node only share a disk if both just read it, and never an EB
     [rbd(["m1"]), rbd(["m1"], { image: "b" }), true],
     [rbd(["m1"], { readOnly: true }), rbd(["m1"], { readOnly: true }), true],
   ];
+
   for (const [first, second, together] of cases) {
     const s = setUp(t);
     s.node("w1");

@@ -28,8 +28,10 @@ export function setUp(
   const informers = createInformerFactory(deps);
   const recorder = (component: string) => createEventRecorder(deps, { component });
   const scheduler = createScheduler({ ...deps, informers, recorder }, config);
+
   const stop = new AbortController();
   t.after(() => stop.abort());
+
   return {
     api,
     clock,

@@ -34,8 +34,10 @@ async function cluster(t: TestContext, volumes: PersistentVolume[] = []) {
     { ...deps, informers, recorder: () => recorder },
     { profiles: [plainProfile("default-scheduler", DEFAULT_PLUGINS)] },
   );
+
   const stop = new AbortController();
   t.after(() => stop.abort());
+
   for (const name of ["w1", "w2"]) {
     const labels = {
       "kubernetes.io/hostname": name,
@@ -47,6 +49,7 @@ async function cluster(t: TestContext, volumes: PersistentVolume[] = []) {
       status: { allocatable: { cpu: "4", memory: "8Gi", pods: "110" } },
     });
   }
+
   const wait = { volumeBindingMode: "WaitForFirstConsumer" };
   api.seed(
     StorageClasses,
@@ -59,9 +62,11 @@ async function cluster(t: TestContext, volumes: PersistentVolume[] = []) {
     },
   );
   api.seed(PersistentVolumes, ...volumes);
+
   informers.start(stop.signal);
   scheduler.lead(stop.signal);
   await clock.advanceAsync(100);
+
   return {
     api,
     clock,
@@ -175,6 +180,7 @@ test("a volume is provisioned for the chosen node, and if that fails the pod is 
   await c.claim("a", "made");
   await c.pod("a", "a");
   await c.clock.advanceAsync(500);
+
   const selected = async () => {
     const { metadata } = await c.api.get(PersistentVolumeClaims, "a", { namespace: "n" });
     return metadata.annotations?.["volume.kubernetes.io/selected-node"];
@@ -182,6 +188,7 @@ test("a volume is provisioned for the chosen node, and if that fails the pod is 
   assert.match((await selected()) ?? "", /^w[12]$/);
   const nominated = () => c.api.all(Pods)[0]!.status?.nominatedNodeName;
   assert.equal(nominated(), await selected(), "others can see where the pod is going");
+
   const claim = await c.api.get(PersistentVolumeClaims, "a", { namespace: "n" });
   await c.api.update(PersistentVolumeClaims, {
     ...claim,
@@ -192,6 +199,7 @@ test("a volume is provisioned for the chosen node, and if that fails the pod is 
     'running PreBind plugin "VolumeBinding": binding volumes: provisioning failed for PVC "a"',
   ]);
   assert.equal(nominated(), undefined);
+
   await c.clock.advanceAsync(5_000);
   const node = (await selected())!;
   await c.api.create(PersistentVolumes, on("v", node, "made"));
@@ -215,11 +223,13 @@ test("a driver's volume limit and its free storage are respected", async (t) => 
     capacity: "10Gi",
   });
   await c.clock.advanceAsync(100);
+
   for (const name of ["a", "b"]) {
     await c.claim(name, "made");
     await c.pod(name, name);
     await c.clock.advanceAsync(100);
   }
+
   const claims = c.api
     .all(PersistentVolumeClaims)
     .map(({ metadata }) => metadata.annotations?.["volume.kubernetes.io/selected-node"]);

@@ -31,6 +31,7 @@ spec:
   schedule: "@yearly"
   jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [${CONTAINER}'date']}]}}}}
 `);
+
     await cluster.kubectl("create", "job", "now", "--from=cronjob/yearly");
     await cluster.fastKubectl(
       "wait",
@@ -40,10 +41,12 @@ spec:
       "--timeout=5m",
     );
     await cluster.fastKubectl("wait", "--for=condition=Failed", "job/bad", "--timeout=5m");
+
     const logs = await cluster.kubectl("logs", "-l", "job-name=parts");
     assert.deepEqual(logs.trim().split("\n").sort(), ["part 0 of parts-0", "part 1 of parts-1"]);
     const { status } = await cluster.json("get", "job", "bad");
     assert.deepEqual([status.failed, status.conditions.at(-1).reason], [1, "BackoffLimitExceeded"]);
+
     await cluster.fastKubectl(
       "delete",
       "cronjob/yearly",
@@ -64,6 +67,7 @@ spec:
     metadata: {labels: {app: kept}}
     spec: {terminationGracePeriodSeconds: 1, containers: [${CONTAINER}'sleep 3600']}]}
 `);
+
     await cluster.kubectl(
       "autoscale",
       "deployment",
@@ -80,6 +84,7 @@ spec:
       "--min-available=2",
     );
     await cluster.becomes("pdb/kept", ".status.currentHealthy", 2);
+
     const { items } = await cluster.json("get", "pods", "-l", "app=kept");
     const { name } = items[0].metadata;
     const evict = () =>
@@ -99,6 +104,7 @@ spec:
       (await evict()).stderr,
       /Cannot evict pod as it would violate the pod's disruption budget/,
     );
+
     await cluster.kubectl(
       "patch",
       "pdb",

@@ -17,6 +17,7 @@ export function changesSuite(cluster: TestCluster): void {
     await cluster.kubectl("config", "set-context", "--current", "--namespace=kube-public");
     const unknown = await cluster.tryFlotilla(["up", "--scheduler-flag", "nonsense=1"]);
     assert.match(unknown.stderr, /kube-scheduler rejected these flags .*unknown flag: --nonsense/);
+
     const missing = await cluster.tryFlotilla([
       "up",
       "--apiserver-flag",
@@ -26,6 +27,7 @@ export function changesSuite(cluster: TestCluster): void {
       missing.stderr,
       /kube-apiserver rejected these flags .*open \/no\/such\/file: no such file or directory/,
     );
+
     const file = join(cluster.home, "encryption.yaml");
     writeFileSync(file, "kind: Nonsense\n");
     const impossible = await cluster.tryFlotilla([
@@ -34,8 +36,10 @@ export function changesSuite(cluster: TestCluster): void {
       `encryption-provider-config=${file}`,
     ]);
     assert.match(impossible.stderr, /kube-apiserver on cp1 keeps crashing: .* rolled back/);
+
     await cluster.flotilla(["up", "--scheduler-flag", "v=1"]);
     await shows("kube-scheduler", "--v=1");
+
     const namespace = await cluster.kubectl(
       "config",
       "view",

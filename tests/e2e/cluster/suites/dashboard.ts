@@ -67,9 +67,11 @@ export function dashboardSuite(cluster: TestCluster): void {
     const server = components.find(
       ({ name, node }) => name.startsWith("kube-apiserver-") && node !== leader.node,
     )!;
+
     const reply = await post("act", { action: "kill", target: "etcd-leader" });
     assert.equal(reply.command, `flotilla kill etcd-leader --name ${cluster.name}`);
     process.kill(server.pid, "SIGKILL");
+
     const seen = (type: string, key: string) =>
       events.some((event) => event.type === type && Object.values(event).includes(key));
     await eventually(
@@ -139,25 +141,30 @@ export function dashboardSuite(cluster: TestCluster): void {
         message: "configmap/page applied, secret/page applied",
       },
     });
+
     const yaml = async (type: string) => {
       const found = await get<Outcome<string>>(`yaml?type=${type}&namespace=default&name=page`);
       assert.ok("done" in found);
       return found.done;
     };
     assert.match(await yaml("v1/secrets"), /\n {2}a: 1 bytes\n/);
+
     const before = await yaml("v1/configmaps");
     const edit = (text: string) => post<Outcome<ActionReply>>("edit", { before, text });
     const refused = await edit(before.replace("a: b", "a/b: c"));
     assert.ok(
       "problem" in refused && /a valid config key must consist of/.test(refused.problem.message),
     );
+
     await cluster.kubectl("label", "configmap", "page", "team=b");
     const conflict = await edit(before.replace("a: b", "a: c"));
     assert.ok("problem" in conflict);
     assert.deepEqual(conflict.problem.causes, [{ field: "metadata.labels.team", message: '"b"' }]);
+
     await post("edit", conflict.problem.merged!);
     const { data, metadata } = await cluster.json("get", "configmap", "page");
     assert.deepEqual([data, metadata.labels], [{ a: "c" }, { team: "b" }]);
+
     const found = await get<Explanation[]>("why?type=v1/configmaps&namespace=default&name=page");
     const writers = found.flatMap(({ evidence }) =>
       evidence.filter(({ kind }) => kind === "manager").map(({ name }) => name),

@@ -44,8 +44,10 @@ export function diagnoseSuite(cluster: TestCluster, image: string, runtime = "do
       ],
       { stdin: "ps; exit 0\n" },
     );
+
     assert.equal(code, 0, stderr);
     if (runtime !== "containerd") assert.match(stdout, /httpd -f -p 8080/);
+
     await cluster.becomes(
       "pod/looked-into",
       ".status.ephemeralContainerStatuses[0].state.terminated",

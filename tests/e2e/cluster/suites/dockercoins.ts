@@ -118,6 +118,7 @@ export function dockercoinsSuite(cluster: TestCluster): void {
         await cluster.fastKubectl("get", "pods", "-l", "app=worker"),
       ),
     );
+
     const stalled = await cluster.tryKubectl([
       "rollout",
       "status",
@@ -126,12 +127,14 @@ export function dockercoinsSuite(cluster: TestCluster): void {
     ]);
     assert.equal(stalled.code, 1);
     await expectHashesToIncrease(url); // the old pods keep running
+
     await cluster.kubectl("rollout", "undo", "deploy/worker");
     await cluster.kubectl("rollout", "status", "deploy/worker", "--timeout=5m");
     assert.match(
       await cluster.kubectl("rollout", "history", "deploy/worker"),
       /REVISION[\s\S]*2[\s\S]*3/,
     );
+
     const pods = await cluster.json("get", "pods", "-l", "app=worker");
     assert.ok(
       pods.items.every(
@@ -149,9 +152,11 @@ export function dockercoinsSuite(cluster: TestCluster): void {
       ["logs", "-f", "--tail=1", "deploy/worker"],
       (printed) => lines(printed) >= 3,
     );
+
     const described = await cluster.kubectl("describe", "deployment", "worker");
     assert.match(described, /StrategyType:\s+RollingUpdate/);
     assert.match(described, /Events:[\s\S]*ScalingReplicaSet/);
+
     const events = await cluster.kubectl("get", "events", "--sort-by=.lastTimestamp");
     for (const reason of [
       "Scheduled",
@@ -162,6 +167,7 @@ export function dockercoinsSuite(cluster: TestCluster): void {
       "ScalingReplicaSet",
     ])
       assert.match(events, new RegExp(`\\b${reason}\\b`));
+
     const rows = (printed: string, expected: RegExp) =>
       printed.split("\n").filter((row) => expected.test(row)).length;
     const hasStarted = (printed: string) =>

@@ -25,6 +25,7 @@ spec:
   containers:
   - {name: c, image: "${image}", command: [sh, -c, "touch /tmp/ok; sleep 3; rm /tmp/ok; sleep 3600"], livenessProbe: {exec: {command: [test, -f, /tmp/ok]}, periodSeconds: 1, failureThreshold: 2}}
 `);
+
     await cluster.becomes(
       "pod/crash",
       ".status.containerStatuses[0].state.waiting.reason",
@@ -33,6 +34,7 @@ spec:
     await eventually("CrashLoopBackOff shows", async () =>
       /crash\s+0\/1\s+CrashLoopBackOff\s+[1-9]/.test(await cluster.fastKubectl("get", "pods")),
     );
+
     const pod = await cluster.json("get", "pod", "crash");
     assert.equal(pod.status.containerStatuses[0].lastState.terminated.exitCode, 3);
     assert.match(await cluster.kubectl("logs", "crash", "--previous"), /dying/);
@@ -41,6 +43,7 @@ spec:
         await cluster.kubectl("describe", "pod", "crash"),
       ),
     );
+
     await eventually("the probe has killed it at least once", async () => {
       const { status } = await cluster.json("get", "pod", "unwell");
       return status.containerStatuses[0].restartCount > 0;
@@ -93,6 +96,7 @@ spec:
       "deploy/web",
       "--timeout=5m",
     );
+
     await cluster.kubectl("delete", "namespace", "doomed", "--timeout=5m");
     const gone = await cluster.tryKubectl(["get", "namespace", "doomed"]);
     assert.match(gone.stderr, /NotFound/);

@@ -53,6 +53,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
 
   test("the Chaos Mesh CRDs can be installed", async () => {
     await cluster.flotilla(["chaos", "install"]);
+
     await cluster.apply(
       pod("server", image, 'httpd, -f, -p, "8080", -h, /etc') +
         pod("asker", image, 'sleep, "3600"'),
@@ -65,6 +66,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
       "pod/asker",
       "--timeout=5m",
     );
+
     await eventually("the kinds are served", async () => {
       const { stdout } = await cluster.tryKubectl([
         "api-resources",
@@ -162,6 +164,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
         spec,
       }),
     );
+
     const expected =
       cluster.uid === undefined ? /holds 4\d MB of memory/ : /has no cgroup of its own/;
     await eventually("the fault reports its effect", async () => {
@@ -171,6 +174,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
         ).status?.experiment.containerRecords?.[0].events.at(-1) ?? {};
       return expected.test(`${message} ${await cluster.flotilla(["chaos", "ls"])}`);
     });
+
     await cluster.fastKubectl("delete", "stresschaos", "fault");
     await cluster.fastKubectl("delete", "service/server", "pod/server", "pod/asker", "--now");
   });

@@ -13,6 +13,7 @@ export function fullDiskSuite(cluster: TestCluster): void {
     const ballast = join(cluster.stateDir, "ballast");
     const acknowledged: string[] = [];
     let writes = 0;
+
     const write = async (name: string) => {
       const { code } = await cluster.tryKubectl([
         "create",
@@ -23,6 +24,7 @@ export function fullDiskSuite(cluster: TestCluster): void {
       if (code === 0) acknowledged.push(name);
       return code === 0;
     };
+
     try {
       await run("dd", ["if=/dev/zero", `of=${ballast}`, "bs=64k"]);
       // The supervisors are killed, too, so that they have to restart on the full disk.
@@ -32,6 +34,7 @@ export function fullDiskSuite(cluster: TestCluster): void {
     } finally {
       rmSync(ballast, { force: true });
     }
+
     // A request whose response was lost may have created its object, so each attempt uses a new
     // name.
     await eventually("kubectl writes again", () => write(`room-${writes++}`), 300_000);

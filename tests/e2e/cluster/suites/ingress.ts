@@ -27,12 +27,14 @@ export function ingressSuite(cluster: TestCluster, image: string): void {
       "--class=nginx",
       "--rule=site.test/*=site:80",
     );
+
     const urls = await cluster.flotilla(["service", "ingress", "-n", "kube-system", "--url"]);
     const [url] = urls.trim().split("\n");
     assert.equal(
       await eventually("the site responds", () => sendRequest(url!, "site.test")),
       "hello\n",
     );
+
     await cluster.fastKubectl(
       "delete",
       "ingress/site",

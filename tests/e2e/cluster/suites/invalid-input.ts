@@ -104,6 +104,7 @@ export function wrongInputSuite(cluster: TestCluster): void {
     await cluster.apply(
       "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: fixed}\nspec: {replicas: 0, selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: a}]}}}\n",
     );
+
     try {
       const changed = await cluster.tryKubectl([
         "patch",
@@ -117,6 +118,7 @@ export function wrongInputSuite(cluster: TestCluster): void {
         changed.stderr,
         /The Deployment "fixed" is invalid: spec\.selector: Invalid value: .*: field is immutable/s,
       );
+
       const stale = await cluster.json("get", "deployment", "fixed");
       await cluster.kubectl("label", "deployment", "fixed", "x=y");
       const conflict = await cluster.tryKubectl(["replace", "-f", "-"], {

@@ -104,6 +104,7 @@ export function killsSuite(cluster: TestCluster): void {
           file,
           relaxed.replaceAll(/(namespaces?: \[?)default/g, `$1${cluster.namespace}`),
         );
+
         const printed = await cluster.flotilla([
           "chaos",
           "run",
@@ -116,6 +117,7 @@ export function killsSuite(cluster: TestCluster): void {
         assert.match(printed, proof);
         assert.match(printed, judged);
         assert.match(printed, /Failover shortcuts: early-election, /);
+
         const report = readdirSync(dir).find(
           (each) => each.startsWith(basename(name)) && each.endsWith(".json"),
         )!;
@@ -136,6 +138,7 @@ export function killsSuite(cluster: TestCluster): void {
       victim === "worker1" ? "worker2" : "worker1",
     );
     await shortenTolerations(cluster, victim);
+
     await cluster.flotilla(["kill", victim]);
     await cluster.fastKubectl(
       "wait",
@@ -144,6 +147,7 @@ export function killsSuite(cluster: TestCluster): void {
       "--timeout=5m",
     );
     assert.match(await cluster.kubectl("get", "nodes"), new RegExp(`${victim}\\s+NotReady`));
+
     await eventually(
       "as many workers run elsewhere",
       async () => {
@@ -164,6 +168,7 @@ export function killsSuite(cluster: TestCluster): void {
     await eventually("the page responds", () => hashes(url));
     await expectHashesToIncrease(url);
     await checks.expectSilence();
+
     await cluster.flotilla(["start", victim]);
     await cluster.fastKubectl("wait", `node/${victim}`, "--for=condition=Ready", "--timeout=5m");
     await checks.expectSyncedData();
@@ -222,6 +227,7 @@ async function shortenTolerations(cluster: TestCluster, node: string): Promise<v
     "--all-namespaces",
     `--field-selector=spec.nodeName=${node}`,
   );
+
   for (const { metadata, spec } of items as Stored<Pod>[]) {
     if (metadata.deletionTimestamp || !spec.tolerations?.some((each) => each.tolerationSeconds))
       continue;
@@ -229,6 +235,7 @@ async function shortenTolerations(cluster: TestCluster, node: string): Promise<v
       each.tolerationSeconds ? { ...each, tolerationSeconds: 10 } : each,
     );
     const patch = JSON.stringify({ spec: { tolerations } });
+
     const { code, stderr } = await cluster.tryFastKubectl([
       "patch",
       "pod",

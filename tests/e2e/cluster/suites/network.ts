@@ -25,6 +25,7 @@ spec:
   terminationGracePeriodSeconds: 0
   containers: [{name: c, image: "${image}", command: [${command}]}]
 ---`;
+
     await cluster.apply(
       [
         pod("near", "worker1", "guarded", 'httpd, -f, -p, "8080", -h, /etc'),
@@ -49,6 +50,7 @@ spec:
       "pod/visitor",
       "--timeout=5m",
     );
+
     const ips = await Promise.all(
       ["near", "far"].map(async (name) => (await cluster.json("get", "pod", name)).status.podIP),
     );
@@ -56,6 +58,7 @@ spec:
       ...ips.map((ip) => `${ip} 8080`),
       `${(await cluster.json("get", "service", "guarded")).spec.clusterIP} 80`,
     ];
+
     /**
      * Returns the indexes of the addresses that respond, probing all concurrently. nc's own timeout
      * only covers connecting, and a policy that takes effect afterwards stalls the connection for
@@ -76,20 +79,24 @@ spec:
       );
       return response.trim().split(/\s+/).filter(Boolean).sort().join("");
     };
+
     const becomes = (expected: string) =>
       eventually(
         `the visitor reaches "${expected}" of ${addresses.join(", ")}`,
         async () => (await reached()) === expected,
       );
+
     await becomes("012");
     await cluster.apply(policy("[]"));
     await becomes("");
+
     await cluster.apply(
       policy("[{from: [{podSelector: {matchLabels: {app: visitor}}}], ports: [{port: 8080}]}]"),
     );
     await becomes("012");
     const { items } = await cluster.json("get", "events", "--field-selector=reason=NotEnforced");
     assert.deepEqual(items, []);
+
     await cluster.fastKubectl(
       "delete",
       "networkpolicy/web",
@@ -115,6 +122,7 @@ spec:
         "-p",
         JSON.stringify({ data: { Corefile } }),
       );
+
     const before = await read();
     await write(
       before.replace(
@@ -128,6 +136,7 @@ spec:
     });
     // Another cluster on this host may have the default CIDR.
     assert.match(response, /Address:\s+(10\.\d+\.0\.10\b|\[fd00:10:\d+::a\])/);
+
     await write(before);
     await eventually("other names still resolve", () =>
       cluster.fastKubectl(

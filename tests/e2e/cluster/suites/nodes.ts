@@ -37,6 +37,7 @@ export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"):
       const found = await cluster.json("get", "pods", "-n", "kube-system");
       return found.items.every((pod: any) => pod.status.phase === "Running") && found;
     });
+
     const names: string[] = pods.items.map((pod: any) => pod.metadata.name);
     for (const part of ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"]) {
       for (const node of ["cp1", "cp2", "cp3"])
@@ -50,6 +51,7 @@ export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"):
       names.some((name) => /dns/.test(name)),
       "no DNS pod",
     );
+
     const log = await cluster.kubectl(
       "logs",
       "-n",

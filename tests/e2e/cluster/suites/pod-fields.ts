@@ -16,6 +16,7 @@ export function podFieldsSuite(cluster: TestCluster, image: string): void {
       { op: "add", path: "/status/capacity/example.com~1gpu", value: "2" },
     ]);
     await cluster.kubectl("patch", "node", node, "--subresource=status", "--type=json", "-p", gpu);
+
     const one = (name: string, container: string, spec = "") =>
       `apiVersion: v1\nkind: Pod\nmetadata: {name: ${name}, labels: {suite: fields}}\nspec: {terminationGracePeriodSeconds: 1, ${spec} containers: [{name: c, image: "${image}", ${container}}]}\n`;
     const sleeping = "command: [sleep, '1000']";
@@ -42,10 +43,12 @@ export function podFieldsSuite(cluster: TestCluster, image: string): void {
         ),
       ].join("---\n"),
     );
+
     const message = ".status.containerStatuses[0].state.terminated.message";
     await cluster.becomes("pod/words", message, "done");
     await cluster.becomes("pod/why", message);
     assert.equal((await pod("why")).status.containerStatuses[0].state.terminated.message, "why\n");
+
     await cluster.fastKubectl(
       "wait",
       "--for=condition=Ready",
@@ -62,11 +65,13 @@ export function podFieldsSuite(cluster: TestCluster, image: string): void {
     await cluster.becomes("pod/rival", ".status.reason", "NodePorts");
     await cluster.becomes("pod/grows", ".status.containerStatuses[0].resources.limits.cpu", "200m");
     assert.equal((await pod("grows")).status.containerStatuses[0].restartCount, 0);
+
     await cluster.becomes("pod/greedy", ".status.reason", "Evicted");
     assert.equal(
       (await pod("greedy")).status.message.trim(),
       'Usage of EmptyDir volume "d" exceeds the limit "1Mi".',
     );
+
     await cluster.fastKubectl("delete", "pods", "-l", "suite=fields", "--wait=false");
   });
 }

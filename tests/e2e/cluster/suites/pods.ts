@@ -37,10 +37,12 @@ spec:
   - {name: conf, configMap: {name: conf}}
 `);
     await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/multi", "--timeout=5m");
+
     const pod = await cluster.json("get", "pod", "multi");
     assert.equal(pod.status.qosClass, "Burstable");
     const log = await cluster.kubectl("logs", "multi", "-c", "web");
     assert.equal(log.trim(), `blue-hush-${pod.spec.nodeName}-${pod.status.podIP}`);
+
     assert.equal(
       (
         await cluster.kubectl(
@@ -60,6 +62,7 @@ spec:
       (await cluster.kubectl("exec", "multi", "-c", "web", "--", "cat", "/conf/color")).trim(),
       "blue",
     );
+
     const failing = await cluster.tryKubectl([
       "exec",
       "multi",
@@ -97,6 +100,7 @@ spec:
       "3600",
     );
     await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/probe", "--timeout=5m");
+
     const ip = (await cluster.json("get", "svc", "multi-svc")).spec.clusterIP;
     const lookup = await eventually("the name resolves", async () => {
       const result = await cluster.exec(
@@ -108,10 +112,12 @@ spec:
     });
     // Another cluster on this host may have the default CIDR.
     assert.match(lookup, /10\.\d+\.0\.10\b/);
+
     const body = await eventually("the service responds", () =>
       cluster.fastKubectl("exec", "probe", "--", "wget", "-qO-", `http://${ip}/`),
     );
     assert.equal(body.trim(), "from-init");
+
     const { clusterIP } = (
       await cluster.json("get", "service", "kubernetes", "--namespace=default")
     ).spec;
@@ -138,11 +144,13 @@ spec:
       "--patch",
       '{"spec": {"type": "LoadBalancer"}}',
     );
+
     await cluster.becomes("service/multi-svc", ".status.loadBalancer.ingress[0].ip");
     await cluster.becomes("pod/on-host", ".status.hostIP");
     const external = (await cluster.json("get", "service", "multi-svc")).status.loadBalancer
       .ingress[0].ip;
     const host = (await cluster.json("get", "pod", "on-host")).status.hostIP;
+
     const sendRequest = (address: string) =>
       eventually(`${address} responds`, () =>
         cluster.fastKubectl("exec", "probe", "--", "wget", "-qO-", `http://${address}/`),
@@ -167,13 +175,16 @@ spec:
       await cluster.kubectl("exec", "multi", "-c", "peer", "--", "cat", "/tmp/there"),
       text,
     );
+
     await cluster.kubectl("cp", "multi:/tmp/there", `${cluster.home}/here`, "-c", "peer");
     const { readFileSync } = await import("node:fs");
     assert.equal(readFileSync(`${cluster.home}/here`, "utf8"), text);
+
     const body = await cluster.portForward("pod/multi", 8080, async (port) =>
       (await fetch(`http://127.0.0.1:${port}/`)).text(),
     );
     assert.equal(body.trim(), "from-init");
+
     await cluster.fastKubectl("delete", "pod", "multi", "probe", "--now");
     await cluster.fastKubectl("delete", "svc/multi-svc", "cm/conf", "secret/sec");
   });

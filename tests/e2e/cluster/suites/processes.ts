@@ -21,9 +21,11 @@ export function processesSuite(cluster: TestCluster, image: string): void {
     );
     await cluster.kubectl("rollout", "status", "deploy/web", "--timeout=5m");
     await cluster.kubectl("expose", "deployment", "web", "--port=80", "--target-port=8080");
+
     const pods = (await cluster.json("get", "pods", "-l", "app=web")).items;
     assert.equal(new Set(pods.map((p: any) => p.status.podIP)).size, 2);
     const [a, b] = pods;
+
     const fetched = (address: string) =>
       eventually(`${address} responds`, () =>
         cluster.kubectl("exec", a.metadata.name, "--", "wget", "-qO-", `http://${address}/`),
@@ -52,6 +54,7 @@ export function processesSuite(cluster: TestCluster, image: string): void {
       "the log has three lines",
       async () => (await cluster.kubectl("logs", "talk")) === "line 1\nline 2\nline 3\n",
     );
+
     // If a container logs continuously, `logs --tail` must still terminate, and the runtime must
     // stay responsive.
     await cluster.kubectl(
@@ -69,6 +72,7 @@ export function processesSuite(cluster: TestCluster, image: string): void {
       "the log has a last line",
       async () => (await cluster.kubectl("logs", "busy", "--tail=1")) === "again\n",
     );
+
     const { spec } = await cluster.json("get", "pod", "busy");
     const metrics = await cluster.kubectl(
       "get",
@@ -79,12 +83,14 @@ export function processesSuite(cluster: TestCluster, image: string): void {
       metrics,
       /^container_cpu_usage_seconds_total\{container="busy",.*pod="busy",cpu="total"\} \d/m,
     );
+
     await cluster.fastKubectl("delete", "pod", "busy", "talk", "--now");
     await cluster.fastKubectl("delete", "deployment", "web");
     await eventually(
       "the pods are gone",
       async () => (await cluster.json("get", "pods")).items.length === 0,
     );
+
     await cluster.kubectl("run", "last", `--image=${image}`, "--command", "--", "sleep", "3600");
     await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/last", "--timeout=5m");
   });

@@ -46,6 +46,7 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
       "pod/far",
       "--timeout=5m",
     );
+
     const { clusterIP, ports } = (await cluster.json("get", "service", "source")).spec;
     /**
      * Returns the source IP that the server sees. It retries, since the server and the Service may
@@ -62,6 +63,7 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
         `the address of the pod "${name}"`,
       );
     }
+
     // No endpoint is on worker2, but the policy "Local" is only for clients outside of the cluster.
     const far = (await cluster.json("get", "pod", "far")).status;
     assert.equal(
@@ -69,6 +71,7 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
       far.podIP,
       "the address of a pod that calls its own node's NodePort",
     );
+
     // Hairpin traffic must be masqueraded.
     const { podIP, hostIP } = (await cluster.json("get", "pod", "source")).status;
     assert.notEqual(await seenFrom("source", clusterIP), podIP);
@@ -79,6 +82,7 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
       );
       assert.equal(seen, hostIP.replace(/\d+$/, "254"), "the address of this host");
     }
+
     await cluster.fastKubectl(
       "delete",
       "service/source",

@@ -33,6 +33,7 @@ spec:
       "pod/first",
       "--timeout=5m",
     );
+
     await useClaim("second", "cat /d/page; dd if=/dev/zero of=/d/big bs=1M count=5 2>&1; true");
     await cluster.fastKubectl(
       "wait",
@@ -45,9 +46,11 @@ spec:
     const isSized =
       (await cluster.json("get", "storageclass", "standard")).parameters.fsType === "ext4";
     assert.match(log, isSized ? /No space left on device/ : /5\+0 records out/);
+
     const { spec } = await cluster.json("get", "pvc", "diary");
     const { path } = (await cluster.json("get", "pv", spec.volumeName)).spec.hostPath;
     assert.ok(existsSync(path), path);
+
     await cluster.fastKubectl("delete", "pod/first", "pod/second", "pvc/diary");
     await cluster.fastKubectl("wait", "--for=delete", `pv/${spec.volumeName}`, "--timeout=5m");
     assert.equal(existsSync(path), false, path);

@@ -22,12 +22,14 @@ spec:
   volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}]
 `);
     await cluster.kubectl("rollout", "status", "statefulset/db", "--timeout=5m");
+
     await cluster.fastKubectl("delete", "pod", "db-1");
     await eventually("the next pod adds its name to the same file", async () => {
       const { stdout } = await cluster.exec("db-1", "cat", "/d/log");
       return stdout === "db-1\ndb-1\n";
     });
     await cluster.kubectl("rollout", "status", "statefulset/db", "--timeout=5m");
+
     await cluster.fastKubectl(
       "delete",
       "statefulset/db",
@@ -44,6 +46,7 @@ spec:
       await cluster.kubectl("create", "configmap", name);
       uids.push((await cluster.json("get", "configmap", name)).metadata.uid);
     }
+
     for (const [i, name] of names.entries()) {
       const owner = (i + 1) % names.length;
       const ref = {
@@ -63,12 +66,14 @@ spec:
         JSON.stringify({ metadata: { ownerReferences: [ref] } }),
       );
     }
+
     await cluster.kubectl("delete", "configmap", "circle1", "--cascade=foreground", "--timeout=5m");
     await eventually(
       "all three are gone",
       async () =>
         (await cluster.tryFastKubectl(["get", "configmap", ...names])).stdout === "" || undefined,
     );
+
     await cluster.kubectl("create", "namespace", "after-circle");
     await eventually(
       "a new namespace gets its service account",

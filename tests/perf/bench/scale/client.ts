@@ -67,6 +67,7 @@ export async function watchUntil(
   onEvent: (line: string) => boolean,
 ): Promise<number> {
   let version = "";
+
   const watchOnce = () =>
     new Promise<boolean>((resolve, reject) => {
       const options = {
@@ -93,6 +94,7 @@ export async function watchUntil(
       });
       watch.on("error", reject).end();
     });
+
   let closed = 0;
   while (!(await watchOnce())) closed++;
   return closed;

@@ -22,6 +22,7 @@ const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
 
 export async function runHollow(nodes: number, controlPlanes: number) {
   const cluster = new TestCluster("bench-scale");
+
   try {
     const size = [
       "--control-planes",
@@ -40,9 +41,11 @@ export async function runHollow(nodes: number, controlPlanes: number) {
       settledSeconds: round(readySeconds + (await timedSeconds(() => untilSettled(cluster))), 0),
       ...usage,
     };
+
     const { cpuSeconds, memoryMb } = await usedDuring(cluster, () => sleep(IDLE_MS));
     const idle = { cores: round((cpuSeconds["total"]! * 1000) / IDLE_MS), cpuSeconds, memoryMb };
     console.error(`hollow: ${JSON.stringify({ start, idle })}`);
+
     return {
       nodes,
       controlPlanes,
@@ -74,6 +77,7 @@ async function startPods(cluster: TestCluster, pods: number) {
   const api = new ApiAccess(cluster.kubeconfig, { connections: 3, timeoutMs: 60_000 });
   const done = new AbortController();
   const before = { leaders: await leaders(cluster), pids: componentPids(cluster) };
+
   try {
     await api.write("probe");
     const probes = Promise.all([
@@ -86,11 +90,13 @@ async function startPods(cluster: TestCluster, pods: number) {
         done.signal,
       ),
     ]);
+
     let availableSeconds = 0;
     const usage = await usedDuring(cluster, async () => {
       availableSeconds = await timedSeconds(() => deploy(api, pods));
     });
     done.abort();
+
     const [get, patch] = await probes;
     const after = await leaders(cluster);
     return {
@@ -128,6 +134,7 @@ async function deploy(api: ApiAccess, pods: number): Promise<void> {
       ],
     };
     const replicas = Math.min(REPLICAS, pods - i * REPLICAS);
+
     await call(api, "POST", "/api/v1/namespaces/default/services", {
       metadata,
       spec: { selector: labels, ports: [{ port: 80 }] },
@@ -141,6 +148,7 @@ async function deploy(api: ApiAccess, pods: number): Promise<void> {
       },
     });
   }
+
   const isAvailable = async () =>
     (await call(api, "GET", DEPLOYMENTS)).items.every(
       (each: any) => each.status.availableReplicas === each.spec.replicas,

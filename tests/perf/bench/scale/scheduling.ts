@@ -43,6 +43,7 @@ export async function runScheduling(plane: ControlPlane) {
   } finally {
     client.close();
   }
+
   plane.startControllers(["kube-scheduler"]);
   let bound = 0;
   let startedMs = 0;
@@ -58,6 +59,7 @@ export async function runScheduling(plane: ControlPlane) {
       return bound === INITIAL_PODS + MEASURED_PODS;
     },
   );
+
   const podsPerSecond = round(MEASURED_PODS / ((performance.now() - startedMs) / 1000), 0);
   return { podsPerSecond, cpuSeconds: usedCpu(), memoryMb: plane.memoryMb() };
 }

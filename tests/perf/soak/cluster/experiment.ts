@@ -30,6 +30,7 @@ export function randomExperiment(seed: number, nodes: NodeNames): object {
     i === 0 ? [{ name: "fault-0", ...fault }] : later(`fault-${i}`, fault, random),
   );
   const children = chosen.map((_, i) => (i === 0 ? "fault-0" : `fault-${i}-later`));
+
   return {
     apiVersion: "flotilla.dev/v1alpha1",
     kind: "Experiment",

@@ -30,6 +30,7 @@ export function randomFaults(random: Random, { controlPlanes, workers }: NodeNam
     mode: "one",
     selector: { namespaces: ["default"], labelSelectors: { app: pick(names) } },
   });
+
   const lasting = (templateType: string, field: string, spec: object): FaultStep => ({
     templateType,
     deadline: `${pick(DURATION_SECONDS)}s`,
@@ -47,6 +48,7 @@ export function randomFaults(random: Random, { controlPlanes, workers }: NodeNam
       ...more,
     });
   const network = (spec: object) => lasting("NetworkChaos", "networkChaos", spec);
+
   const all = [...controlPlanes, ...workers];
   const packets = pick([
     { action: "delay", delay: { latency: "200ms", jitter: "100ms" } },
@@ -58,6 +60,7 @@ export function randomFaults(random: Random, { controlPlanes, workers }: NodeNam
   ]);
   const killed = { process: { process: pick(["kubelet", "container-runtime"]), signal: 9 } };
   const expired = { process: pick(["kube-apiserver", "etcd"]) };
+
   return [
     once("PodChaos", "podChaos", { action: "pod-kill", ...component() }),
     once("PodChaos", "podChaos", { action: "pod-kill", ...pod() }),

@@ -33,6 +33,7 @@ export async function sampleResources(
 ): Promise<Census> {
   const readings: Reading[] = [];
   const record = (what: string, unit: Unit, value: number) => readings.push({ what, unit, value });
+
   const heaps = await heapsOf(findProcesses(home), withCollections);
   // Processes that have exited in the meantime, such as CLI commands, are skipped.
   const all = findProcesses(home).map((one) =>
@@ -49,6 +50,7 @@ export async function sampleResources(
     if (!isApiServer(one)) record(nameOf(one), "descriptors", one.descriptors);
     record(nameOf(one), "threads", one.threads);
   }
+
   // A client that reconnects may reach another API server, so only their sum says whether
   // connections are left behind.
   const ofApiServers = all.filter(isApiServer).map(({ descriptors }) => descriptors);
@@ -57,6 +59,7 @@ export async function sampleResources(
     "descriptors",
     ofApiServers.reduce((sum, count) => sum + count, 0),
   );
+
   record("cluster", "processes", all.length);
   record("cluster", "network namespaces", new Set(all.map(({ network }) => network)).size);
   for (const [node, one] of byNamespace(all, "network")) {
@@ -69,6 +72,7 @@ export async function sampleResources(
     record(dir, "files", files);
     record(dir, "disk space", bytes);
   }
+
   const named = all
     .filter(({ pid }) => heaps.has(pid))
     .map((one) => [nameOf(one), heaps.get(one.pid)!] as const);

@@ -30,10 +30,12 @@ export function listCollections(
 ): Collection[] {
   const MIN_SIZE = 20;
   const MAX_SAMPLE = 100;
+
   const where = globalThis as any;
   // Weak references, so that sampling doesn't keep anything alive.
   where.flotillaSoak ??= { ids: new WeakMap(), last: 0 };
   const known: { ids: WeakMap<object, number>; last: number } = where.flotillaSoak;
+
   const sampleOf = (one: Map<unknown, unknown> | Set<unknown> | unknown[]): string => {
     try {
       const newest = Array.isArray(one) ? one.at(-1) : [...one.keys()].at(-1);
@@ -50,6 +52,7 @@ export function listCollections(
       return "?";
     }
   };
+
   /** The prototypes of classes that extend Map are among the Maps, too, but have no size. */
   const sizeOf = (one: Map<unknown, unknown> | Set<unknown> | unknown[]): number => {
     try {
@@ -58,6 +61,7 @@ export function listCollections(
       return 0;
     }
   };
+
   const found: Collection[] = [];
   for (const one of this) {
     const size = sizeOf(one);
@@ -71,5 +75,6 @@ export function listCollections(
       sample: sampleOf(one),
     });
   }
+
   return found.sort((a, b) => b.size - a.size).slice(0, 400);
 }

@@ -30,8 +30,10 @@ test("what grows with every thousand pods is a leak, and noise or a cache that f
       [10, 14, 16, 16, 16, 16].map((n) => n * megabyte),
     ),
   );
+
   assert.ok(leaks("descriptors", [30, 32, 34, 36, 38, 40]));
   assert.ok(!leaks("descriptors", [30, 30, 45, 30, 30, 31]));
+
   assert.ok(
     !leaks(
       "buffers",

@@ -108,6 +108,7 @@ export function computeGrowth(points: readonly Point[]): Growth[] {
       one.ys.push(reading.value);
     }
   }
+
   const end = points.at(-1)!.pods / 1000;
   return [...series.values()]
     .filter(({ xs }) => xs.at(-1) === end && xs.length >= Math.max(3, points.length / 2))
@@ -115,9 +116,11 @@ export function computeGrowth(points: readonly Point[]): Growth[] {
       const first = ys[0]!;
       const last = ys.at(-1)!;
       const perThousand = slope(xs, ys);
+
       // What fills a cache of limited size grows at first, but not any more in the second half.
       const half = Math.floor(xs.length / 2);
       const late = xs.length >= 5 ? slope(xs.slice(half), ys.slice(half)) : perThousand;
+
       const limit = LIMITS[unit];
       const total = perThousand * (xs.at(-1)! - xs[0]!);
       const grows = Math.min(perThousand, late) > limit.perThousand && total > limit.total;

@@ -47,6 +47,7 @@ async function inspectHeap(pid: number, withCollections: boolean): Promise<HeapS
     socket.onopen = resolve;
     socket.onerror = () => reject(new Error("the inspector refuses connections"));
   });
+
   const waiting = new Map<number, (message: any) => void>();
   socket.onmessage = ({ data }) => {
     const message = JSON.parse(String(data));
@@ -62,6 +63,7 @@ async function inspectHeap(pid: number, withCollections: boolean): Promise<HeapS
     if (error) throw new Error(`${method}: ${error.message}`);
     return result;
   };
+
   const all = async (prototype: string): Promise<Collection[]> => {
     const objectGroup = "leaks";
     const { result } = await call("Runtime.evaluate", {
@@ -80,6 +82,7 @@ async function inspectHeap(pid: number, withCollections: boolean): Promise<HeapS
     await call("Runtime.releaseObjectGroup", { objectGroup });
     return found.result.value ?? [];
   };
+
   const collections = withCollections
     ? [...(await all("Map")), ...(await all("Set")), ...(await all("Array"))]
     : [];
@@ -89,9 +92,11 @@ async function inspectHeap(pid: number, withCollections: boolean): Promise<HeapS
     expression: "process.memoryUsage()",
     returnByValue: true,
   });
+
   await call("Runtime.evaluate", { expression: "void setTimeout(() => process._debugEnd(), 20)" });
   socket.close();
   await closed();
+
   return {
     pid,
     heapBytes: result.value.heapUsed,

@@ -45,10 +45,12 @@ function readProcess(pid: number, home: string): Found | undefined {
     const status = readFileSync(`${dir}/status`, "utf8");
     const field = (name: string) =>
       Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1] ?? 0);
+
     const bundle =
       basename(argv[0]!) === "node" ? argv.find((arg) => arg.endsWith(".mjs")) : undefined;
     const isOurs = argv.some((arg) => arg.includes(home));
     const node = /\/nodes\/([^/]+)\//.exec(argv.join(" "))?.[1];
+
     return {
       pid,
       parent: field("PPid"),

@@ -60,6 +60,7 @@ export class SimulatedNodes {
         template: { metadata: { labels }, spec },
       },
     });
+
     const pods = `/api/v1/namespaces/${namespace}/pods`;
     const list = async (): Promise<any[]> =>
       (await send(this.api, "GET", `${pods}?labelSelector=app%3D${name}`)).items;
@@ -72,6 +73,7 @@ export class SimulatedNodes {
       return all.length === count && all.every(({ status }) => status.phase === "Running");
     };
     await eventually(`${count} simulated pods run`, started, TIMEOUT_MS, POLL_INTERVAL_MS);
+
     await send(this.api, "DELETE", `${deployments}/${name}?propagationPolicy=Background`);
     const allDeleted = async () => {
       const all = await list();
@@ -110,6 +112,7 @@ export class SimulatedNodes {
         source: { component: "kubelet", host: spec.nodeName },
       });
     }
+
     const podIP = `10.99.${Math.floor(Math.random() * 250)}.${1 + Math.floor(Math.random() * 250)}`;
     const state = { running: { startedAt: now() } };
     const status = {

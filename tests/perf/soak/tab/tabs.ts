@@ -33,6 +33,7 @@ export async function openChromium(): Promise<MeasuredTab> {
   });
   const session = await page.context().newCDPSession(page);
   const worker = await workerOf(session);
+
   const usage = async (send: Send) => {
     await send("HeapProfiler.collectGarbage");
     const { usedSize, embedderHeapUsedSize, backingStorageSize } = (await send(
@@ -40,6 +41,7 @@ export async function openChromium(): Promise<MeasuredTab> {
     )) as HeapUsage;
     return usedSize + embedderHeapUsedSize + backingStorageSize;
   };
+
   return {
     open: async (url) => void (await page.goto(url)),
     evaluate: async (expression) => String(await page.evaluate(expression)),
@@ -59,6 +61,7 @@ async function workerOf(session: CDPSession): Promise<Send> {
   const waiting = new Map<number, (result: unknown) => void>();
   let worker = "";
   let id = 0;
+
   session.on("Target.attachedToTarget", ({ sessionId }) => {
     worker = sessionId;
   });
@@ -72,6 +75,7 @@ async function workerOf(session: CDPSession): Promise<Send> {
     waitForDebuggerOnStart: false,
     flatten: false,
   });
+
   return (method) =>
     new Promise((resolve) => {
       waiting.set(++id, resolve);

@@ -45,10 +45,12 @@ export function statusLines({ metadata, status }: Json): string[] {
   if (metadata.deletionTimestamp && ["Succeeded", "Failed"].includes(status.phase)) {
     for (const each of [status, ...(status.conditions ?? [])]) delete each.observedGeneration;
   }
+
   // When a rejected pod is deleted, upstream's kubelet reports its containers as waiting. Ours
   // leaves the status unchanged.
   if (metadata.deletionTimestamp && status.message?.startsWith("Pod was rejected"))
     return [`${metadata.name}: ${status.phase}`];
+
   for (const list of ["containerStatuses", "initContainerStatuses"]) {
     for (const each of status[list] ?? []) {
       // Ours reports the backoff immediately. Upstream reports the terminated state, and the
@@ -63,6 +65,7 @@ export function statusLines({ metadata, status }: Json): string[] {
       if (each.restartCount > 1) each.restartCount = "several";
     }
   }
+
   return flat(JSON.parse(normalize(JSON.stringify(status))), "").map(
     (line) => `${metadata.name}: ${line}`,
   );

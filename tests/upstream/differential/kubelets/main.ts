@@ -84,11 +84,13 @@ class Comparison {
       await this.nodes.cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
       if (namespace === "ours") await this.waitUntilStable();
     }
+
     const persistent = await this.persistentDifferences();
     if (await this.change(names))
       persistent.push(
         ...(await this.persistentDifferences()).filter((line) => !persistent.includes(line)),
       );
+
     // What a kubelet says last about a pod is only seen in its last state, which a finalizer keeps.
     await this.onAll(
       names,
@@ -99,6 +101,7 @@ class Comparison {
     await this.onAll(names, "delete", "--wait=false");
     const last = await this.persistentDifferences();
     await this.onAll(names, "patch", "--type=merge", `-p={"metadata":{"finalizers":null}}`);
+
     return [
       ...persistent,
       ...last
@@ -178,14 +181,17 @@ export async function compareKubelets(words: readonly string[]): Promise<number>
     console.error("upstream's kubelet is not here. Put it on the PATH, or name it in KUBELET.");
     return 2;
   }
+
   const names = Object.keys(PODS).filter(
     (name) => words.length === 0 || words.some((word) => name.includes(word)),
   );
   console.log(`upstream's kubelet is of ${readVersion(program)}`);
+
   const nodes = await Nodes.start(program);
   const different = new Set<string>();
   for (const signal of ["SIGINT", "SIGTERM"])
     process.once(signal, () => void nodes.stop().finally(() => process.exit(130)));
+
   try {
     const comparison = new Comparison(nodes);
     await comparison.prepare();
@@ -207,6 +213,7 @@ export async function compareKubelets(words: readonly string[]): Promise<number>
   } finally {
     await nodes.stop();
   }
+
   console.log(
     `${names.length - different.size} of ${names.length} pods are the same ("-": only upstream's, "+": only ours)`,
   );

@@ -67,15 +67,18 @@ export class Nodes {
     const argv = readFileSync(`/proc/${await pidOf("kubelet")}/cmdline`, "utf8").split("\0");
     const flag = (name: string) =>
       argv.find((arg) => arg.startsWith(`--${name}=`))!.slice(name.length + 3);
+
     const dir = join(cluster.home, "upstream-kubelet");
     mkdirSync(dir);
     const config = join(dir, "config.json");
     writeFileSync(config, JSON.stringify(configuration(dir, flag)));
+
     await cluster.flotilla(["pause", `kubelet@${node}`]);
     // containerd hangs when an event subscriber stops reading. A restart drops the paused kubelet's
     // subscription.
     await cluster.flotilla(["restart", `containerd@${node}`]);
     const containerd = await eventually("the new containerd", () => pidOf("containerd"));
+
     const log = openSync(join(dir, "log"), "a");
     const flags = ["kubeconfig", "hostname-override", "node-ip"].map(
       (name) => `--${name}=${flag(name)}`,
@@ -91,6 +94,7 @@ export class Nodes {
       ...flags,
     ];
     this.kubelet = spawn("nsenter", args, { stdio: ["ignore", log, log] });
+
     await eventually(
       "upstream's kubelet has registered its node",
       async () => {

@@ -49,6 +49,7 @@ export const AUTOSCALING: Scenario[] = [
         }));
         await ctx.create(D, "d", body);
         await waitForStatus(ctx, D, "d", { readyReplicas: 2 });
+
         usage(ctx, { c: "60m", other: "900m" });
         const target = { type: "Utilization", averageUtilization: 50 };
         await ctx.create(HPA, "h", {

@@ -65,6 +65,7 @@ export const CLUSTER: Scenario[] = [
             },
           });
           await ctx.untilStatus(PDB, name, { expectedPods: 1, observedGeneration: 1 });
+
           const [pod] = await ctx.api.list(`${ctx.path("pods")}?labelSelector=app%3D${name}`);
           await ctx.untilStatus("pods", pod.metadata.name, { phase: "Running" });
           const eviction = {
@@ -75,6 +76,7 @@ export const CLUSTER: Scenario[] = [
           const evicted = ctx.api.post(ctx.path("pods/eviction", pod.metadata.name), eviction);
           statusCodes.push(await evicted.then(() => "201").catch((error) => String(error.status)));
         }
+
         await ctx.create("configmaps", "unhealthy", { data: { codes: statusCodes.join(" ") } });
       },
     },
@@ -107,6 +109,7 @@ export const CLUSTER: Scenario[] = [
         const ownerReferences = owners.map(({ metadata }) =>
           reference(metadata.name, metadata.uid),
         );
+
         await ctx.create("configmaps", "owned", { metadata: { ownerReferences } });
         await ctx.create("configmaps", "lost", {
           metadata: {
@@ -114,6 +117,7 @@ export const CLUSTER: Scenario[] = [
           },
         });
         await ctx.waitForDeletion("configmaps", "lost");
+
         await ctx.remove("configmaps", "one");
         await ctx.until(
           "one owner is left",
@@ -148,6 +152,7 @@ export const CLUSTER: Scenario[] = [
           "counted",
           async () => (await ctx.get("resourcequotas", "q")).status?.used?.pods !== undefined,
         );
+
         const resources = {
           requests: { cpu: "500m", memory: "1Mi" },
           limits: { cpu: "1", memory: "100Mi" },
@@ -169,6 +174,7 @@ export const CLUSTER: Scenario[] = [
           },
         });
         await ctx.create(D, "d", buildReplicatedSpec("d", 0));
+
         await ctx.until(
           "a terminated pod no longer counts",
           async () => (await ctx.get("resourcequotas", "q")).status.used.pods === "1",

@@ -214,6 +214,7 @@ export const DEVICE_CHOICE: Scenario[] = [
       async "a driver can't prepare its device"(ctx) {
         await create(ctx, "failing", "failing");
         await ctx.untilEvent("BindingConditionsPending");
+
         const conditions = [
           {
             type: "Failed",
@@ -231,6 +232,7 @@ export const DEVICE_CHOICE: Scenario[] = [
         await ctx.until("the failure is reported", async () =>
           (await ctx.list("events")).some(({ message }) => message.includes("LinkDown")),
         );
+
         // What follows depends on whether the scheduler or the controller frees the claim first.
         await ctx.remove("pods", "failing");
         await ctx.remove("resourceclaims", "failing");

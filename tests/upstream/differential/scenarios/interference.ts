@@ -166,6 +166,7 @@ export const INTERFERENCE: Scenario[] = [
             external: { metric, target: { type: "Value", value: "1" } },
           },
         };
+
         for (const [name, each] of Object.entries(metrics)) {
           await ctx.create(D, name, buildReplicatedSpec(name, 1));
           await waitForStatus(ctx, D, name, ONE);

@@ -96,6 +96,7 @@ export const JOBS: Scenario[] = [
             jobTemplate,
           },
         });
+
         await ctx.until(
           "a job is done",
           async () =>

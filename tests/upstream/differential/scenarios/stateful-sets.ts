@@ -117,6 +117,7 @@ export const STATEFUL_SETS: Scenario[] = [
             },
           });
         }
+
         const persistentVolumeClaimRetentionPolicy = {
           whenScaled: "Delete",
           whenDeleted: "Retain",
@@ -130,6 +131,7 @@ export const STATEFUL_SETS: Scenario[] = [
           }),
         );
         await waitForStatus(ctx, S, "c", ready(2));
+
         await ctx.patch(S, "c", { spec: { replicas: 1 } });
         await ctx.waitForDeletion("persistentvolumeclaims", "data-c-1");
       },

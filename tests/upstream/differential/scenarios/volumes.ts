@@ -95,6 +95,7 @@ export const VOLUMES: Scenario[] = [
       async "a claim for the pod"(ctx) {
         await volume(ctx, "one", "1Gi");
         await phase(ctx, "one", "Available");
+
         const spec = {
           accessModes: ["ReadWriteOnce"],
           storageClassName: ctx.namespace,
@@ -106,6 +107,7 @@ export const VOLUMES: Scenario[] = [
             ephemeral: { volumeClaimTemplate: { metadata: { labels: { of: "pod" } }, spec } },
           },
         ];
+
         // The gate makes the scheduler wait, so that its first attempt already finds the claim.
         const schedulingGates = [{ name: "example.com/claim" }];
         await ctx.create("pods", "p", {
@@ -114,6 +116,7 @@ export const VOLUMES: Scenario[] = [
         await bound(ctx, "p-v");
         await ctx.patch("pods", "p", { spec: { schedulingGates: null } });
         await ctx.untilStatus("pods", "p", { phase: "Running" });
+
         await claim(ctx, "taken-v", "1Gi");
         await ctx.create("pods", "taken", {
           spec: { containers: [{ name: "c", image: "run" }], volumes },

@@ -112,11 +112,13 @@ export const WAITING: Scenario[] = [
       async "nothing, if the pod that would even out the racks is only nominated"(ctx) {
         const tolerations = [{ operator: "Exists" }];
         for (const name of ["left", "right"]) await spareNode(ctx, name);
+
         const containers = [{ name: "c", image: "linger", resources: { requests: { cpu: "1" } } }];
         await ctx.create("priorityclasses", "boss", { value: 9 });
         await ctx.create("pods", "victim", buildPod({ nodeName: "left", tolerations, containers }));
         await ctx.create("pods", "one", buildPod({ nodeName: "right", tolerations }, { app: "b" }));
         for (const name of ["victim", "one"]) await waitUntilRunning(ctx, name);
+
         await ctx.create(
           "pods",
           "boss",
@@ -125,6 +127,7 @@ export const WAITING: Scenario[] = [
           }),
         );
         await ctx.untilStatus("pods", "boss", { nominatedNodeName: "left" });
+
         const spread = {
           maxSkew: 1,
           topologyKey: RACK,

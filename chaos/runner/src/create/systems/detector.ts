@@ -104,6 +104,7 @@ export class Detector {
     this.decided.add("secret");
     const isProvided = this.asker.provided.secret !== undefined;
     if (setting && !isProvided) return this.reference("password", setting);
+
     const all = [...server.inventory.secretKeys].flatMap(([name, keys]) =>
       keys.map((key) => ({ name, key })),
     );
@@ -114,6 +115,7 @@ export class Detector {
     const choices = Object.fromEntries(
       [...candidates].map(([id, secret]) => [id, { text: secretText(secret) }]),
     );
+
     const [only = "none"] = candidates.keys();
     const isAsked = isProvided || candidates.size > 1;
     const question = "Which Secret has the password?";
@@ -122,12 +124,14 @@ export class Detector {
         ? await this.asker.ask("secret", question, { ...choices, none: { text: "no password" } })
         : only,
     );
+
     if (secret)
       return this.reference(
         "password",
         { secret, variable: "" },
         isAsked ? "as you chose" : "the only one that the server has",
       );
+
     this.notes.push(
       isAsked
         ? "Clients send no password."

@@ -21,10 +21,12 @@ export const postgres: System = {
       detector.notes.push(
         "Patroni manages it, according to the image, the command or the variables.",
       );
+
     const { service, port } = await detector.routeToPrimary(servers, detector.port(server, PORT));
     const login = await (server.pod.metadata.labels?.["cnpg.io/cluster"]
       ? cloudNativeLogin
       : loginOf)(server, detector);
+
     // Spilo's own start script rejects unencrypted connections, and generates a self-signed
     // certificate.
     const needsTls =
@@ -33,6 +35,7 @@ export const postgres: System = {
       detector.notes.push(
         "Clients use TLS, which Spilo requires, and don't verify its certificate.",
       );
+
     return {
       workload: {
         ...(servers.length > 1 && { singlePrimary: true }),

@@ -29,10 +29,12 @@ export const redis: System = {
       refuseUnsupported("the client doesn't support Redis Cluster");
     if (/_TLS_ENABLED=(yes|true)|tls-port\s+"?[1-9]/.test(configuration))
       refuseUnsupported("the server uses TLS");
+
     // redis-ha calls it AUTH.
     const setting = server.setting(...PASSWORD_VARIABLES, "AUTH");
     const password = await detector.password(server, setting);
     const port = detector.port(server, PORT);
+
     const sentinels = sentinelsOf(servers);
     if (!isNonEmpty(sentinels)) {
       const route = await detector.routeToPrimary(servers, port);
@@ -41,10 +43,12 @@ export const redis: System = {
         primary: { service: route.service },
       };
     }
+
     if (password && !setting)
       refuseUnsupported(
         "no variable of the server has the password, with which redis-cli could ask for its role",
       );
+
     const { host, sentinel, failoverSeconds } = await proposeSentinel(sentinels, detector);
     const primary = {
       container: server.container.name,
@@ -90,6 +94,7 @@ async function proposeSentinel([sentinel]: NonEmpty<Server>, detector: Detector)
     sentinel.routesTo(detector.port(sentinel, SENTINEL_PORT)),
     "the Sentinels",
   );
+
   const configured =
     sentinel.value("REDIS_MASTER_SET", "MASTER_GROUP_NAME") ??
     /sentinel (?:monitor|down-after-milliseconds) ([-\w.]+) /.exec(configuration)?.[1];
@@ -99,12 +104,14 @@ async function proposeSentinel([sentinel]: NonEmpty<Server>, detector: Detector)
       ? `Its configuration calls the primary ${masterName}.`
       : `Its name for the primary wasn't found. The file has the usual ${masterName}; check masterName.`,
   );
+
   const setting = sentinel.setting(
     "REDIS_SENTINEL_PASSWORD",
     "SENTINELAUTH",
     ...PASSWORD_VARIABLES,
   );
   const password = setting && detector.reference("Sentinel password", setting);
+
   const downAfterMs = Number(
     /down-after-milliseconds \S+ (\d+)/.exec(configuration)?.[1] ?? DOWN_AFTER_MS,
   );

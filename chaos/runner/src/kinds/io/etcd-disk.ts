@@ -17,6 +17,7 @@ export function etcdDiskFault(spec: IoChaos, pod: Pod, component: Component): In
   const unsupported = (why: string) => new NoTargetError(`${getPodId(pod)}: ${why}`);
   if (component.component !== "etcd")
     throw unsupported("of the control plane's components, only etcd has a disk that can fail");
+
   const full = action === "full" || errno === ENOSPC;
   if (!full && delay === undefined && errno !== EIO) {
     throw unsupported(
@@ -32,6 +33,7 @@ export function etcdDiskFault(spec: IoChaos, pod: Pod, component: Component): In
     throw unsupported(
       `percent must be 100, because the fault hits every ${method} of an etcd member`,
     );
+
   const syncDelayMs = delay === undefined ? 0 : Math.round(durationToMs(delay));
   const disk = {
     syncDelayMs,
@@ -41,6 +43,7 @@ export function etcdDiskFault(spec: IoChaos, pod: Pod, component: Component): In
   };
   const faults = { disk, network: undefined, clock: undefined };
   const fault = { kind: { $case: "etcd" as const, value: { node: component.node, faults } } };
+
   return {
     id: getPodId(pod),
     what: `disk of ${describe(component)}`,

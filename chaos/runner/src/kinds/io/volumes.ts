@@ -45,6 +45,7 @@ export function volumeFault(spec: IoChaos, pod: Pod, kind: VolumeFault["kind"]):
       `${getPodId(pod)} mounts no volume at ${volumePath}${where}; it has ${all.join(", ") || "none"}`,
     );
   }
+
   for (const container of containers) {
     const problem =
       kind?.$case === "damage"
@@ -52,6 +53,7 @@ export function volumeFault(spec: IoChaos, pod: Pod, kind: VolumeFault["kind"]):
         : faultFsProblem(spec, pod, container, volumePath);
     if (problem) throw new NoTargetError(`${getPodId(pod)}: ${problem}`);
   }
+
   const { namespace = "", name = "" } = pod.metadata;
   const value = {
     node: pod.spec?.nodeName ?? "",

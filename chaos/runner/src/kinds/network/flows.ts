@@ -25,6 +25,7 @@ export function flowsBetween(
       ? { flows: [], podFlows: podFlows(source, { addresses: [], ports: [] }, direction) }
       : { flows: nodeFlows(source, undefined, direction), podFlows: [] };
   }
+
   const peers = others.filter((other) => other.kind === "outside" || other.id !== source.id);
   if (source.kind === "pod") {
     // Peers with the same ports share a flow. Pods have none.
@@ -37,6 +38,7 @@ export function flowsBetween(
       }));
     return { flows: [], podFlows: groups.flatMap((group) => podFlows(source, group, direction)) };
   }
+
   return {
     flows: peers.flatMap((other) =>
       other.kind === "component" ? nodeFlows(source, other, direction) : [],

@@ -210,6 +210,7 @@ export function toPacketFault(spec: PacketSpec): Omit<NetworkFault, "flows" | "p
     peakRateBytes: bandwidth?.peakrate ?? 0,
     peakBurstBytes: bandwidth?.minburst ?? 0,
   };
+
   return {
     lossPermille: action === "partition" ? 1000 : permille(loss?.loss),
     delayMs: delay ? millis(delay.latency) : 0,

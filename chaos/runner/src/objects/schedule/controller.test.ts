@@ -41,6 +41,7 @@ async function setUp(spec: object) {
       ...spec,
     } as never,
   });
+
   const abortController = new AbortController();
   const started: string[] = [];
   const recordStarts = () => {
@@ -49,6 +50,7 @@ async function setUp(spec: object) {
       if (!started.includes(time)) started.push(time);
     }
   };
+
   return {
     api,
     started,

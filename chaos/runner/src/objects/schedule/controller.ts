@@ -86,6 +86,7 @@ export class ScheduleController {
   private async reconcile(schedule: Stored<ScheduleObject>): Promise<Result> {
     const { clock, events } = this.deps;
     const { spec, metadata, status } = schedule;
+
     const errors = new FieldErrors();
     validateSchedule(spec, "spec", errors);
     if (!errors.empty) {
@@ -97,12 +98,14 @@ export class ScheduleController {
       );
       return undefined;
     }
+
     const nowMs = clock.now();
     const paused = metadata.annotations?.[PAUSE] === "true";
     const { active, expired } = this.children(schedule, nowMs);
     await this.pause(schedule, active, paused);
     for (const child of expired) await this.remove(spec.type, child);
     if (paused) return this.write(schedule, active, status?.time);
+
     const plan = planSchedule(spec, Date.parse(status?.time ?? metadata.creationTimestamp), nowMs);
     const started = await this.startDue(schedule, plan, active);
     await this.write(
@@ -110,6 +113,7 @@ export class ScheduleController {
       started ? [...active, started] : active,
       started ? rfc3339(nowMs) : status?.time,
     );
+
     const waits = [
       plan.nextMs === undefined ? [] : [plan.nextMs - nowMs],
       active.length > 0 || started ? [POLL_INTERVAL_MS] : [],
@@ -132,6 +136,7 @@ export class ScheduleController {
         "MissSchedule",
         "more than 100 starts were missed; is a clock wrong?",
       );
+
     if (lateMs !== undefined) {
       const limit = `${schedule.spec.startingDeadlineSeconds} s, the startingDeadlineSeconds`;
       this.warnOnce(
@@ -141,6 +146,7 @@ export class ScheduleController {
         `the start of ${rfc3339(lateMs)} is skipped, because it would be late by more than ${limit}`,
       );
     }
+
     if (dueMs === undefined) return undefined;
     if (schedule.spec.concurrencyPolicy === "Forbid" && isNonEmpty(active)) {
       this.warnOnce(
@@ -160,6 +166,7 @@ export class ScheduleController {
   ): Promise<Stored<Child> | undefined> {
     const { api, events } = this.deps;
     const { spec, metadata } = schedule;
+
     // The name is derived from the scheduled time, which makes creation idempotent.
     const name = `${metadata.name}-${shortHash(`${metadata.uid} ${dueMs}`)}`;
     const object = {
@@ -171,6 +178,7 @@ export class ScheduleController {
       },
       spec: spec[fieldOf(spec.type)],
     } as Child;
+
     try {
       const created = await api.create(typeOf(spec.type), object);
       events.event(schedule, "Normal", "Spawned", `Create new object: ${name}`);

@@ -37,9 +37,11 @@ export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Re
     const status = check.status?.startTime ? check.status : initialStatus(clock.now());
     const dueMs = nextCheckMs(spec, status);
     if (check.metadata.deletionTimestamp || dueMs === undefined) return undefined;
+
     const endMs = durationEndMs(spec, status);
     const nowMs = clock.now();
     if (nowMs < Math.min(dueMs, endMs)) return { requeueAfterMs: Math.min(dueMs, endMs) - nowMs };
+
     const result = nowMs < endMs ? await checkHttp(spec, clock, requests) : undefined;
     const next = advance(
       spec,
@@ -47,11 +49,13 @@ export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Re
       result && { outcome: result.outcome, startedMs: nowMs },
       clock.now(),
     );
+
     if (result?.why) events.event(check, "Warning", "StatusCheckExecutionFailed", result.why);
     const completed = next.conditions.find(({ type }) => type === "Completed");
     if (completed?.status === "True") {
       events.event(check, "Normal", "StatusCheckCompleted", completed.reason);
     }
+
     await write(check, next);
     const nextMs = nextCheckMs(spec, next);
     return nextMs === undefined

@@ -17,6 +17,7 @@ const PodChaos = CHAOS_TYPES.get("PodChaos")!;
 async function setUp(templates: Template[], requests: Partial<RequestDeps> = {}) {
   const clock = new FakeClock(Date.UTC(2026, 0, 1));
   const api = new FakeApiClient(clock);
+
   const deps = {
     clock,
     random: seededRandom(1),
@@ -33,14 +34,17 @@ async function setUp(templates: Template[], requests: Partial<RequestDeps> = {})
   const abortController = new AbortController();
   new WorkflowController({ ...deps, informers, events }).start(abortController.signal);
   informers.start(abortController.signal);
+
   await api.create(Workflows, {
     metadata: { name: "w", namespace: NAMESPACE },
     spec: { entry: templates[0]!.name, templates },
   });
+
   const advance = async (seconds: number) => {
     for (let i = 0; i < seconds; i++) await clock.advanceAsync(1000);
   };
   await advance(1);
+
   return {
     api,
     advance,
@@ -74,14 +78,17 @@ test("a Workflow creates the faults of its steps one after another, and deletes 
   ]);
   assert.deepEqual(faults(), ["a"]);
   assert.deepEqual(conditions("all"), ["Accomplished False"]);
+
   await advance(10);
   assert.deepEqual(faults(), ["b"]);
   assert.deepEqual(conditions("a"), [
     "ChaosInjected False",
     "DeadlineExceed True NodeDeadlineExceed",
   ]);
+
   await advance(11);
   assert.deepEqual([faults(), conditions("all")], [[], ["Accomplished True"]]);
+
   const { startTime, endTime, conditions: all } = await workflow();
   assert.equal(startTime, "2026-01-01T00:00:00Z");
   assert.match(endTime!, /^2026-01-01T00:00:2\dZ$/);
@@ -147,6 +154,7 @@ test("a status check that fails aborts its Workflow if the template requests it"
     fault("a", "1h"),
     { name: "check", templateType: "StatusCheck", statusCheck, abortWithStatusCheck: true },
   ]);
+
   const [check] = api.all(StatusChecks);
   const body = { status: { conditions: [{ type: "Completed", status: "True" }] } };
   await api.patch(
@@ -156,6 +164,7 @@ test("a status check that fails aborts its Workflow if the template requests it"
     { namespace: NAMESPACE, subresource: "status" },
   );
   await advance(2);
+
   assert.deepEqual(faults(), []);
   assert.deepEqual(conditions("check"), [
     "Accomplished True StatusCheckCompleted",

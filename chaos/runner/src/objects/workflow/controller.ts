@@ -76,6 +76,7 @@ export class WorkflowController {
       informers.informer(type),
     );
     const pods = this.pods();
+
     const reconciler = new Reconciler(this.deps, {
       name: Workflows.resource,
       workers: 2,
@@ -88,6 +89,7 @@ export class WorkflowController {
           : undefined;
       },
     });
+
     const byLabel = ({ metadata: { labels, namespace } }: Pick<KubeObject, "metadata">) =>
       labels?.[WORKFLOW_LABEL] ? objectKey({ name: labels[WORKFLOW_LABEL], namespace }) : undefined;
     reconciler.watch(workflows, selfKey);
@@ -96,6 +98,7 @@ export class WorkflowController {
       .subscribe({ delete: ({ metadata }) => this.results.delete(metadata.name) });
     for (const state of states) reconciler.watch(state, byLabel);
     reconciler.watch(pods, byLabel);
+
     reconciler.start(signal);
     return reconciler;
   }
@@ -117,6 +120,7 @@ export class WorkflowController {
       );
       return undefined;
     }
+
     const { name, namespace } = workflow.metadata;
     const selector = { matchLabels: { [WORKFLOW_LABEL]: name } };
     const list = <T>(type: ResourceType<T>) =>
@@ -128,6 +132,7 @@ export class WorkflowController {
         object as Stored,
       ]),
     );
+
     const hasAllResults = await this.readResults(pods);
     const states = new Map(
       list(WorkflowNodes).map((listed): [string, NodeState] => {
@@ -143,6 +148,7 @@ export class WorkflowController {
         ];
       }),
     );
+
     const plan = planWorkflow({
       workflow: workflow.spec,
       uid: workflow.metadata.uid,
@@ -153,6 +159,7 @@ export class WorkflowController {
     });
     await this.applyPlan(workflow, plan, states);
     if (plan.steps.some(({ end }) => end === "Aborted")) await this.markAborted(workflow);
+
     const status = statusOf(workflow, plan, states.get(plan.entry.name)?.node, clock.now());
     if (!semanticEqual(status, workflow.status ?? {})) {
       await api
@@ -164,6 +171,7 @@ export class WorkflowController {
         )
         .catch(ignoreMissing);
     }
+
     const waitsMs = [
       plan.nextMs === undefined ? [] : plan.nextMs - clock.now(),
       hasAllResults ? [] : LOG_RETRY_MS,
@@ -192,12 +200,14 @@ export class WorkflowController {
   ): Promise<void> {
     const { api, clock } = this.deps;
     const stateOf = ({ name }: Step) => states.get(name)!;
+
     for (const planned of plan.steps) {
       if (planned.step.end) continue;
       const state = stateOf(planned.step);
       const status = nodeStatus(state, planned);
       if (!semanticEqual(status, state.node.status ?? {})) await this.writeNode(state.node, status);
     }
+
     for (const slot of plan.begin) {
       const parent = slot.parent && stateOf(slot.parent).node;
       const owner = parent
@@ -212,7 +222,9 @@ export class WorkflowController {
       const spec = nodeSpec(workflow.spec, workflow.metadata.name, slot, clock.now());
       await api.create(WorkflowNodes, { metadata, spec }).catch(ignoreExisting);
     }
+
     for (const step of plan.start) await this.createWork(workflow, stateOf(step).node);
+
     for (const step of plan.stop) {
       const { node, created } = stateOf(step);
       if (!created) continue;
@@ -237,6 +249,7 @@ export class WorkflowController {
     const { name } = node.metadata;
     const { type, task, statusCheck, schedule } = node.spec;
     const metadata = this.metadataOf(workflow, name, controllerRef(WorkflowNodes, node), name);
+
     if (type === "Task") {
       assert(task, "a validated step of type Task has a task");
       const pod = {
@@ -246,9 +259,11 @@ export class WorkflowController {
       await api.create(Pods, pod).catch(ignoreExisting);
       return;
     }
+
     const resource = KINDS.find(({ kind }) => kind === type)!;
     const spec = statusCheck ?? schedule ?? node.spec[faultKind(type).field];
     await api.create(resource, { metadata, spec } as KubeObject).catch(ignoreExisting);
+
     events.event(
       node,
       "Normal",
@@ -294,6 +309,7 @@ export class WorkflowController {
       const node = metadata.labels?.[CONTROLLED_BY];
       const [container] = spec.containers;
       if (node === undefined || !container || this.results.has(node)) continue;
+
       const exitCode = status?.containerStatuses?.[0]?.state?.terminated?.exitCode;
       if (exitCode === undefined) {
         // The pod was rejected or evicted before its container ran.
@@ -301,6 +317,7 @@ export class WorkflowController {
           this.results.set(node, { exitCode: NO_EXIT_CODE, stdout: "" });
         continue;
       }
+
       try {
         const log = await this.deps.requests.readLog(
           metadata.namespace,
@@ -316,6 +333,7 @@ export class WorkflowController {
         isComplete = false;
       }
     }
+
     return isComplete;
   }
 }

@@ -22,17 +22,20 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
   const startMs = deps.clock.monotonic();
   const { name, deadline, untilFailover } = template;
   const injections = await findTargets(kind, template, deps);
+
   const over = new AbortController();
   // This notes the role's holders, which the injection may already change.
   const failover = untilFailover
     ? deps.waitForFailover(untilFailover, over.signal).finally(() => over.abort())
     : undefined;
+
   // Wait for all injections even if some fail, so that the successful ones are healed.
   const results = await Promise.allSettled(
     injections.map((injection) => inject(injection, startMs, deps)),
   );
   const injected = results.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
   const failure = results.find((each) => each.status === "rejected");
+
   const stopped = AbortSignal.any(injected.flatMap((fault) => fault.stopped ?? []));
   if (deadline && !failure)
     await sleep(
@@ -42,6 +45,7 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
     );
   over.abort();
   const proofs = await Promise.all(injected.map(({ end }) => end()));
+
   if (failure) throw failure.reason;
   if (stopped.aborted) throw new Error("the fault was healed manually before it expired");
   if ((await failover) === false) {

@@ -16,6 +16,7 @@ export async function runSchedule(
   const kind = faultKind(spec.type);
   const { field } = kind;
   const { duration: faultDuration, ...fault } = spec[field] as { duration?: string };
+
   // As in Chaos Mesh, a fault without a duration lasts as long as its schedule, whose end also ends
   // the fault.
   const duration = faultDuration ?? (kind.isInstant(fault) ? undefined : deadline);
@@ -25,6 +26,7 @@ export async function runSchedule(
     [field]: fault,
     ...(duration ? { deadline: duration } : {}),
   };
+
   const proofs: RunResult["proofs"] = [];
   const running = new Set<Promise<void>>();
   let failure: unknown;
@@ -39,11 +41,13 @@ export async function runSchedule(
       await sleep(clock, nextMs - clock.now(), signal);
       continue;
     }
+
     lastMs = dueMs;
     if (running.size > 0 && spec.concurrencyPolicy === "Forbid") {
       progress(`${spec.type} is not started, because the previous one is still running`);
       continue;
     }
+
     const run = runFault(template, deps)
       .then(
         (found) => void proofs.push(...found),
@@ -54,6 +58,7 @@ export async function runSchedule(
       .finally(() => running.delete(run));
     running.add(run);
   }
+
   await Promise.all(running);
   if (failure) throw failure;
   return proofs;

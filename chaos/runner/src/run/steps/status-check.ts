@@ -22,6 +22,7 @@ export async function runStatusCheck(
 ): Promise<void> {
   const { clock, signal, progress, report, requests } = deps;
   assert(spec, "a validated step of type StatusCheck has a statusCheck");
+
   let status = initialStatus(clock.now());
   const endMs = durationEndMs(spec, status);
   let lastFailure: HttpCheckResult | undefined;
@@ -33,8 +34,10 @@ export async function runStatusCheck(
     if (result?.outcome === "Failure") lastFailure = result;
     status = advance(spec, status, result && { outcome: result.outcome, startedMs }, clock.now());
   }
+
   const isCompleted = isTrue(status, "Completed");
   if (!isCompleted && !hasTimedOut(signal)) return;
+
   // A continuous check that is ended by a deadline has stayed below its failure threshold.
   const hasHeld =
     !isCompleted &&
@@ -42,6 +45,7 @@ export async function runStatusCheck(
     status.records.some(({ outcome }) => outcome === "Success");
   if (hasHeld || isTrue(status, "SuccessThresholdExceed"))
     return progress(`status check ${name} succeeded`);
+
   const reason = `status check ${name} failed: ${lastFailure?.why ?? "it ended before it reached its successThreshold"}`;
   progress(reason);
   report({

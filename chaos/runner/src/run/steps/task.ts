@@ -42,6 +42,7 @@ export async function runTask(
     ...(task.labels ? { labels: task.labels } : {}),
   };
   await requests.api.create(Pods, { metadata, spec: taskPodSpec(task) } as Pod);
+
   try {
     const outcome = await waitForTask(pod, deadline ? Infinity : START_TIMEOUT_MINUTES, deps);
     if (outcome.state !== "exited") {
@@ -54,6 +55,7 @@ export async function runTask(
         });
       return [];
     }
+
     const { exitCode } = outcome;
     const log = await readLog(pod, task.container.name, deps);
     if ("error" in log) {
@@ -61,9 +63,11 @@ export async function runTask(
       report({ kind: exitCode === 0 ? "unproven" : "wrong", reason });
       return [];
     }
+
     const { stdout } = log;
     const summary = withLastLine(`task ${name} exited with code ${exitCode}`, stdout);
     progress(summary);
+
     const taken = conditionalBranches.filter((branch) => holds(branch, { exitCode, stdout }));
     const isHandled = taken.some(({ expression }) => expression);
     if (exitCode !== 0 && !isHandled)
@@ -87,6 +91,7 @@ async function waitForTask(
 ): Promise<TaskOutcome> {
   let lastSeen = "its pod was just created";
   const startByMs = clock.monotonic() + startMinutes * 60_000;
+
   for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
     try {
       const pod = await requests.api.get(Pods, name, { namespace: NAMESPACE });
@@ -98,6 +103,7 @@ async function waitForTask(
           state: "lost",
           why: `its pod failed: ${message ?? reason ?? "no reason is given"}`,
         };
+
       lastSeen = phase === "Running" ? "it was still running" : unreadyPod(pod);
       if ((phase ?? "Pending") === "Pending" && clock.monotonic() > startByMs) {
         return {

@@ -51,12 +51,14 @@ function rulesOf(
     spec.sessionAffinity === "ClientIP"
       ? spec.sessionAffinityConfig?.clientIP?.timeoutSeconds
       : undefined;
+
   // Only the host's address is preserved: nodes would reply to each other directly and bypass the
   // load balancer.
   const preserveSource =
     spec.externalTrafficPolicy === "Local"
       ? { preserveSource: [getIpFamily(address) === "IPv6" ? `${toIpv6(host)}/128` : `${host}/32`] }
       : {};
+
   return (spec.ports ?? []).flatMap(({ name, port = 0, protocol = "TCP", nodePort }) => {
     if (!nodePort || (protocol !== "TCP" && protocol !== "UDP")) return [];
     return {

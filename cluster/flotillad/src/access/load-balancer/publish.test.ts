@@ -43,6 +43,7 @@ test("the relay gets the rules after each change, and again after it was restart
     metadata: { name: "a" },
     status: { addresses: [{ type: "InternalIP", address: "172.30.0.21" }] },
   });
+
   const publisher = publishLoadBalancers(
     { clock: systemClock, random: systemRandom, log: silentLogger },
     api,
@@ -53,17 +54,20 @@ test("the relay gets the rules after each change, and again after it was restart
     },
   );
   t.after(() => publisher.stop());
+
   const lastIs = (what: string, matches: RegExp, count: number) =>
     eventually(what, async () =>
       lines.length >= count && matches.test(lines.at(-1)!) ? true : undefined,
     );
   await lastIs("no rules at first", /^\[\]$/, 1);
+
   api.seed(Services, {
     metadata: { name: "web", namespace: "d" },
     spec: { type: "LoadBalancer", ports: [{ port: 80, nodePort: 30080 }] },
     status: { loadBalancer: { ingress: [{ ip: "172.30.0.200" }] } },
   });
   await lastIs("the new service", /"backends":\["172\.30\.0\.21:30080"\]/, 2);
+
   const before = lines.length;
   disconnect();
   await lastIs("the same again", /172\.30\.0\.200:80/, before + 1);

@@ -112,6 +112,7 @@ export function findInNamespaces(
   supervised: readonly ProcessId[],
 ): () => ProcessId[] {
   const pods = nodeNames(layout).flatMap((name) => nodeProcesses(undefined, layout.node(name).cri));
+
   // Without root, the namespaces are only mounted in the mount namespace of the cluster's own
   // processes.
   const roots = ["", ...supervised.filter(isAlive).map(({ pid }) => `/proc/${pid}/root`)];
@@ -122,12 +123,14 @@ export function findInNamespaces(
     ),
   );
   for (const pid of ["self", 1] as const) networks.delete(readNamespaceId(pid, "net") ?? "");
+
   const inNetworks = () =>
     allPids().flatMap(
       (pid) => (networks.has(readNamespaceId(pid, "net") ?? "") && readStat(pid)) || [],
     );
   // The kernel reuses the inode numbers of deleted namespaces, so these must not be cached.
   const found = [...pods, ...inNetworks()];
+
   return () => [
     ...found,
     ...nodeNames(layout).flatMap((name) =>

@@ -26,7 +26,9 @@ export function forContainers(
       "these nodes are containers; size them with mem_limit and cpus in docker-compose.yml",
     );
   }
+
   if (workers === undefined) return cluster || file?.nodes ? request : { ...request, workers: 0 };
+
   // A worker stays if its container was removed while flotillad wasn't running. This removes it.
   const isPossible = cluster
     ? workers <= listWorkers(cluster.spec).length &&

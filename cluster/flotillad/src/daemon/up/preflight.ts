@@ -49,8 +49,10 @@ export async function planCluster(
     dockerFor(layout, requestedRuntime ?? "docker", config.dockerEndpoint, deps),
     routedRanges(),
   ]);
+
   const taken = [...routes, ...reserved, ...clusterRanges(dirname(layout.state))];
   const initial = initialSpec(config, requested, requestedRuntime ?? "docker", taken);
+
   const cgroupProblem =
     docker?.state === "running" ? dockerCgroupProblem(docker.engine.cgroupDriver) : undefined;
   const preferred = cgroupProblem ? { ...initial, dockerCgroupProblem: cgroupProblem } : initial;
@@ -58,6 +60,7 @@ export async function planCluster(
     docker && (dockerProblem(docker, deps.isRoot)?.message ?? dockerResourceProblem(preferred));
   const spec: ClusterSpec =
     noDocker && !requestedRuntime ? { ...initial, runtime: "process" } : preferred;
+
   const facts = await inspectHost({
     ...deps,
     path: deps.install.path,

@@ -27,6 +27,7 @@ export async function rollOut(
   const running = cluster.all().filter((node) => node.state === "running");
   const settings = new Map(running.map((node) => [node, node.kubeletSettings]));
   const configureAll = () => Promise.all(running.map((node) => node.configure()));
+
   cluster.change(spec);
   const touched: string[] = [];
   try {
@@ -38,8 +39,10 @@ export async function rollOut(
       touched.push(name);
       await restartPods(cluster, clock, node, steps, timeoutMs);
     }
+
     const changed = running.filter((node) => settings.get(node) !== node.kubeletSettings);
     if (changed.length === 0) return;
+
     for (const { name } of changed) {
       touched.push(name);
       cluster.prepare(name, false);

@@ -90,15 +90,18 @@ export async function waitUntilReady(
   const { ca } = cluster;
   const checkAbort = abortCheck(cluster, signal);
   const isDown = (name: string) => state.down.includes(name);
+
   if (listControlPlanes(spec).every(({ name }) => isDown(name))) {
     const [first] = listControlPlanes(spec);
     throw new Error(
       `no control plane node is running: ${describeNodes(state.down)} stopped on purpose; start it with: flotilla start ${first!.name}`,
     );
   }
+
   await steps.step("api", `Waiting for the API on 127.0.0.1:${spec.apiPort}`, () =>
     pollUntil(clock, deadlineMs, 100, () => readyz("127.0.0.1", spec.apiPort, ca), checkAbort),
   );
+
   const client = cluster.apiClient();
   const what = spec.federation
     ? "Applying the federation's API types"
@@ -116,6 +119,7 @@ export async function waitUntilReady(
     steps.info(
       `To restore the defaults: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`,
     );
+
   for (const name of toRemove) {
     await steps.step("leave", `Draining and removing ${name}`, async () => {
       if (!isDown(name)) await drain(client, clock, name, deadlineMs);
@@ -124,6 +128,7 @@ export async function waitUntilReady(
       await removeNode(client, name); // its kubelet may have registered it again before exiting
     });
   }
+
   const names = listNodes(cluster.spec).flatMap(({ name }) => (isDown(name) ? [] : [name]));
   await steps.step("nodes", `Nodes Ready: 0 of ${names.length}`, (report) =>
     nodesReady(client, clock, names, deadlineMs, report, checkAbort),
@@ -133,6 +138,7 @@ export async function waitUntilReady(
       `Not starting nodes that were stopped or killed manually: ${describeNodes(state.down)}; start with: flotilla start ${state.down[0]}`,
     );
   }
+
   if (!(await retryUnavailable(clock, deadlineMs, () => hasDns(client), checkAbort))) return;
   const lookup = () =>
     queryDns(layout.forwardSocket, dnsAddress(spec), `kubernetes.default.svc.${DNS_DOMAIN}`);

@@ -153,10 +153,12 @@ export async function queryDns(
       flags: RECURSION_DESIRED,
       questions: [{ type, name }],
     });
+
     const size = Buffer.alloc(2);
     size.writeUInt16BE(query.length);
     socket.write(Buffer.concat([size, query]));
     socket.setTimeout(1000, () => socket.destroy(new Error("DNS: no response in 1 s")));
+
     let received = Buffer.alloc(0);
     for await (const chunk of socket) {
       received = Buffer.concat([received, chunk as Buffer]);

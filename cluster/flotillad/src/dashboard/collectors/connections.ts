@@ -19,6 +19,7 @@ const TIMEOUT_MS = 1500;
  */
 export function connections({ clock, live, log }: Sources): Collector<Cluster> {
   let readings = new Map<string, { counts: EndpointCount[]; atMs: number }>();
+
   return {
     name: "connections",
     watchedMs: 3000,
@@ -26,6 +27,7 @@ export function connections({ clock, live, log }: Sources): Collector<Cluster> {
     async poll(cluster) {
       const before = readings;
       const after: typeof readings = new Map();
+
       const read = async (node: string, address: string): Promise<EndpointCount[]> => {
         try {
           const target = joinHostPort(address, METRICS_PORT);
@@ -41,6 +43,7 @@ export function connections({ clock, live, log }: Sources): Collector<Cluster> {
           return [];
         }
       };
+
       const running = cluster.all().filter(({ state }) => state === "running");
       const rates = await Promise.all(
         running.map(({ name, context }) => read(name, context.node.address)),

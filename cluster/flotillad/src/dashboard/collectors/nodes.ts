@@ -17,6 +17,7 @@ export function nodeRecorder({ clock, live, nodes }: Sources): (cluster: Cluster
     { state: NodeEntry["state"]; fromApi: NodeState | undefined; round: number }
   >();
   let round = 0;
+
   const record = (name: string, managed: Managed) => {
     const { state } = managed;
     const fromApi = nodes.get(name);
@@ -25,6 +26,7 @@ export function nodeRecorder({ clock, live, nodes }: Sources): (cluster: Cluster
       before.round = round;
       return;
     }
+
     recorded.set(name, { state, fromApi, round });
     const key: Key<"node"> = `node/${name}`;
     live.set(key, { address: "", ...fromApi, ...managed });
@@ -32,6 +34,7 @@ export function nodeRecorder({ clock, live, nodes }: Sources): (cluster: Cluster
     if (before && before.state !== state && !managed.pool)
       live.report({ type: "node-changed", at: clock.now(), node: key, state });
   };
+
   return (cluster) => {
     round++;
     for (const { name, state, context } of cluster.all())
@@ -40,6 +43,7 @@ export function nodeRecorder({ clock, live, nodes }: Sources): (cluster: Cluster
       record(name, { role: "worker", state, pool, zone: zone || undefined });
     for (const name of nodes.keys())
       if (recorded.get(name)?.round !== round) record(name, { role: "worker", state: "running" });
+
     for (const [name, node] of recorded) {
       if (node.round === round) continue;
       recorded.delete(name);

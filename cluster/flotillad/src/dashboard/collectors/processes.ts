@@ -22,6 +22,7 @@ export function processes(sources: Sources): Collector<Cluster> {
   const known = new Map<Key<"process">, ProcessEntry>();
   const recordNodes = nodeRecorder(sources);
   let polledMs = Number.NEGATIVE_INFINITY;
+
   return {
     name: "processes",
     watchedMs: 80,
@@ -39,6 +40,7 @@ export function processes(sources: Sources): Collector<Cluster> {
           known.set(key, record(sources, key, known.get(key), component));
         }
       }
+
       polledMs = clock.monotonic();
       for (const key of [...known.keys()].filter((each) => !existing.has(each))) {
         known.delete(key);

@@ -11,12 +11,14 @@ import type { Cluster } from "../../cluster/index.ts";
 export function requests({ live }: Sources): Collector<Cluster> {
   const logs = new Map<string, Tail>();
   let isFirst = true;
+
   const close = () => {
     for (const log of logs.values()) log.close();
     logs.clear();
     // The logs outlive a stop or a restore of the cluster, and their lines have been reported.
     isFirst = true;
   };
+
   return {
     name: "requests",
     watchedMs: 100,

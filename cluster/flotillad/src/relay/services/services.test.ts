@@ -70,6 +70,7 @@ test("the relay listens for a Service when it gets the rule, and stops when the 
     "127.0.0.1",
   );
   await new Promise((resolve) => backend.once("listening", resolve));
+
   const balancers = new LoadBalancers({
     clock: systemClock,
     random: systemRandom,
@@ -83,11 +84,13 @@ test("the relay listens for a Service when it gets the rule, and stops when the 
     backend.close();
     rmSync(dir, { recursive: true });
   });
+
   const responses = createInterface({ input: control })[Symbol.asyncIterator]();
   const send = async (text: string) => {
     control.write(`${text}\n`);
     return (await responses.next()).value as string;
   };
+
   const port = await freePort();
   const roundTrip = () =>
     new Promise<string>((resolve) => {
@@ -99,6 +102,7 @@ test("the relay listens for a Service when it gets the rule, and stops when the 
     });
   const is = (expected: string) =>
     eventually(expected, async () => ((await roundTrip()) === expected ? true : undefined));
+
   assert.equal(
     await send(
       JSON.stringify([rule(port, `127.0.0.1:${(backend.address() as AddressInfo).port}`)]),
@@ -106,8 +110,10 @@ test("the relay listens for a Service when it gets the rule, and stops when the 
     "OK",
   );
   await is("hello");
+
   assert.match(await send("no JSON"), /^ERROR /);
   await is("hello");
+
   assert.equal(await send("[]"), "OK");
   await is("ECONNREFUSED");
 });

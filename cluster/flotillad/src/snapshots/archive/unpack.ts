@@ -149,6 +149,7 @@ class Unpacker {
     if (type !== "file" && size > 0) return "has data, but is not a regular file";
     if (!xattrs.every(([name]) => isPortableXattr(name)))
       return "has an extended attribute that belongs to the host";
+
     switch (getZone(path)) {
       case "unknown": {
         const maxBytes = new Map([

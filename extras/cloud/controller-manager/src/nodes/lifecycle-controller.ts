@@ -20,6 +20,7 @@ export function startNodeLifecycleController(context: CloudContext): Reconciler 
       if (!node || node.metadata.deletionTimestamp) return undefined;
       const requeue = { requeueAfterMs: config.nodeMonitorPeriodMs };
       if (!needsCheck(node)) return undefined;
+
       const action = planLifecycle(node, findInstance(node, await cloud.list("instances")));
       if (action.kind === "delete") {
         const message = `Deleting node ${name} because it does not exist in the cloud provider`;
@@ -29,6 +30,7 @@ export function startNodeLifecycleController(context: CloudContext): Reconciler 
         );
         return undefined;
       }
+
       if (action.kind === "taint") {
         const { resourceVersion } = node.metadata;
         const taints = action.taints.length > 0 ? action.taints : null;

@@ -72,10 +72,12 @@ class Balancers {
     const finalizers = service.metadata.finalizers ?? [];
     const isComplete =
       finalizers.includes(FINALIZER) && (service.status?.loadBalancer?.ingress ?? []).length > 0;
+
     await this.withFailureEvent(service, "ensure", async () => {
       const spec = buildBalancerSpec(service, nodes);
       const before = isComplete ? this.applied.get(key) : undefined;
       if (jsonEqual(before, spec)) return;
+
       const isOnlyHosts =
         before !== undefined && jsonEqual({ ...before, instances: [] }, { ...spec, instances: [] });
       if (!isOnlyHosts)
@@ -83,6 +85,7 @@ class Balancers {
       // Add the finalizer first, or the load balancer could leak if the Service is deleted now.
       if (!finalizers.includes(FINALIZER))
         await this.setFinalizers(service, [...finalizers, FINALIZER]);
+
       // After a failure from here on, the cloud's state is unknown.
       this.forget(key);
       const { addresses } = await this.deps.cloud.put(
@@ -90,12 +93,14 @@ class Balancers {
         getBalancerId(service),
         spec,
       );
+
       // The load balancer terminates connections and opens new ones to the node ports, so the
       // ipMode is Proxy.
       const ingress = addresses.map((ip) => ({ ip, ipMode: "Proxy" }));
       if (!jsonEqual(service.status?.loadBalancer?.ingress, ingress))
         await this.setIngress(service, ingress);
       this.applied.set(key, spec);
+
       if (isOnlyHosts)
         this.recorder.event(
           service,

@@ -40,6 +40,7 @@ export function buildBalancerSpec(service: Service, nodes: readonly Node[]): Loa
       );
     return { protocol, port, instancePort: nodePort } as const;
   });
+
   const isLocal = spec.externalTrafficPolicy === "Local";
   return {
     listeners,

@@ -87,6 +87,7 @@ class DiskAttacher {
   ): Promise<{ requeueAfterMs: number } | undefined> {
     const finalizers = attachment.metadata.finalizers ?? [];
     if (!finalizers.includes(FINALIZER)) return undefined;
+
     try {
       const found = await this.deps.cloud.find("volumes", disk);
       // The node may have been deleted, and the disk attached to another instance since.
@@ -107,6 +108,7 @@ class DiskAttacher {
       await this.setStatus(attachment, { detachError: this.volumeError(error) });
       throw error;
     }
+
     const others = finalizers.filter((one) => one !== FINALIZER);
     await tolerateNotFound(this.setFinalizers(attachment, others));
     return undefined;

@@ -36,6 +36,7 @@ export function planProvision(
   );
   if (!requested || spec?.volumeName || metadata.deletionTimestamp || !storageClass)
     return { kind: "none" };
+
   const rejectRequest = (why: string): Provision => ({ kind: "refuse", why });
   if (spec?.selector) return rejectRequest("claim.Spec.Selector is not supported");
   if (spec?.volumeMode === "Block") return rejectRequest("block volumes are not supported");
@@ -48,8 +49,10 @@ export function planProvision(
     return rejectRequest(
       `${shared} is not supported: a disk is attached to one instance at a time`,
     );
+
   const selected = metadata.annotations?.[SELECTED_NODE];
   if (selected && !node) return rejectRequest(`node "${selected}" not found`);
+
   const sizeBytes = quantityValue(storageRequest(claim));
   return {
     kind: "create",
@@ -66,6 +69,7 @@ export function volumeFor(
   disk: Volume,
 ): PersistentVolume {
   const { name, namespace, uid, resourceVersion } = claim.metadata;
+
   return {
     metadata: {
       name: disk.name,

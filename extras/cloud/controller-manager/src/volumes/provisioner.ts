@@ -30,6 +30,7 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
       const { name, namespace } = splitKey(key);
       const claim = claims.lister.get(name, namespace);
       if (!claim) return;
+
       const className = getStorageClass(claim) ?? "";
       const storageClass = classes.lister.get(className);
       const step = planProvision(
@@ -38,6 +39,7 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
         nodes.lister.get(claim.metadata.annotations?.[SELECTED_NODE] ?? ""),
       );
       if (step.kind === "none" || !storageClass) return;
+
       const failed = (why: string) =>
         recorder.event(
           claim,
@@ -46,6 +48,7 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
           `failed to provision volume with StorageClass "${className}": ${why}`,
         );
       if (step.kind === "refuse") return failed(step.why);
+
       recorder.event(
         claim,
         "Normal",
@@ -64,6 +67,7 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
           .catch((error) => {
             if (!isAlreadyExists(error)) throw error;
           });
+
         recorder.event(
           claim,
           "Normal",

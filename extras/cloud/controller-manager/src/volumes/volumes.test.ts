@@ -92,6 +92,7 @@ test("a disk is attached for a VolumeAttachment, which keeps its finalizer until
       Object.assign(disk, isStuck ? { state: "detaching" } : { state: "available", instance: "" });
     return { ...disk } as never;
   };
+
   c.api.seed(PersistentVolumes, {
     metadata: { name: "pv" },
     spec: { csi: { driver: DISK_DRIVER, volumeHandle: "vol-1" } },
@@ -100,13 +101,16 @@ test("a disk is attached for a VolumeAttachment, which keeps its finalizer until
     metadata: { name: "csi-1" },
     spec: { attacher: DISK_DRIVER, nodeName: "a", source: { persistentVolumeName: "pv" } },
   } as VolumeAttachment);
+
   await c.run();
   const attachment = () => c.api.all(VolumeAttachments)[0];
   assert.equal(attachment()!.status!.attached, true);
   assert.deepEqual(requested, ["attach i-a"]);
+
   await c.api.delete(VolumeAttachments, "csi-1");
   await c.run(3_000);
   assert.match(attachment()!.status!.detachError!.message!, /vol-1 is still detaching from i-a/);
+
   isStuck = false;
   await c.run(3_000);
   assert.equal(attachment(), undefined);

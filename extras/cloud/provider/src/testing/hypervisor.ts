@@ -12,6 +12,7 @@ export function fakeHypervisor(
     addresses: [`172.30.0.${20 + i}`],
   });
   const find = (name: string) => fake.all.find((vm) => vm.name === name)!;
+
   const fake: Hypervisor & { all: VirtualMachine[]; fail?: string } = {
     all: names.map((name, i) => make(name, i)),
     list: async () => fake.all.map((vm) => ({ ...vm })),

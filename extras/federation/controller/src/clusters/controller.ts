@@ -90,6 +90,7 @@ export function startClusterController(context: FederationContext): Reconciler {
         streaks.delete(name);
         return undefined;
       }
+
       const finalizers = cluster.metadata.finalizers ?? [];
       if (!cluster.metadata.deletionTimestamp) {
         const executionNamespace = worksNamespace(name);
@@ -101,12 +102,14 @@ export function startClusterController(context: FederationContext): Reconciler {
         const metadata = { ...cluster.metadata, finalizers: [...finalizers, CLUSTER_FINALIZER] };
         return observe(await client.update(Clusters, { ...cluster, metadata }));
       }
+
       // Wait until the other controllers have removed all Works.
       if (works.lister.list({ namespace: worksNamespace(name) }).length > 0)
         return observe(cluster);
       const member = members.get(name);
       // An unreachable cluster keeps its imports.
       if (member) await removeImports(member).catch(tolerateOutage);
+
       await client.delete(Namespaces, worksNamespace(name)).catch(ignoreNotFound);
       const left = finalizers.filter((one) => one !== CLUSTER_FINALIZER);
       if (left.length < finalizers.length)

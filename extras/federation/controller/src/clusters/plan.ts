@@ -80,6 +80,7 @@ export function inventory(
 ): Omit<ClusterStatus, "conditions"> {
   const sum = (lists: readonly ResourceList[]) =>
     lists.reduce<ResourceList>((all, one) => addResourceLists(all, one), {});
+
   const schedulable = nodes.filter(
     ({ spec }) =>
       !spec?.unschedulable &&
@@ -91,6 +92,7 @@ export function inventory(
   );
   const requestsOf = (list: readonly Pod[]) =>
     sum(list.map(({ spec }) => ({ ...podRequests(spec), pods: "1" })));
+
   return {
     kubernetesVersion: version,
     apiEnablements: [...groupBy(kinds, getApiVersion)]
@@ -128,19 +130,23 @@ export function computeTaints(
 ): Taints {
   const { conditions = [] } = cluster.status ?? {};
   let taints: Taints = cluster.spec.taints ?? [];
+
   const has = (key: string, effect: string) =>
     taints.some((taint) => taint.key === key && taint.effect === effect);
   const remove = (key: string, effect: string) => {
     if (has(key, effect))
       taints = taints.filter((taint) => taint.key !== key || taint.effect !== effect);
   };
+
   const add = (taint: { key: string; value?: string; effect: string }) => {
     // As on nodes, only evictions need to know when a taint was added.
     const since = taint.effect === "NoExecute" ? { timeAdded: rfc3339(nowMs) } : {};
     if (!has(taint.key, taint.effect)) taints = [...taints, { ...taint, ...since }];
   };
+
   if (isConditionTrue(conditions, "Ready")) remove(NOT_READY, "NoSchedule");
   else add({ key: NOT_READY, effect: "NoSchedule" });
+
   const matches = (desired: ClusterTaintPolicy["spec"]["addOnConditions"] = []) =>
     desired.length > 0 &&
     desired.every(({ conditionType, operator, statusValues }) => {

@@ -115,6 +115,7 @@ export class Members {
     const name = metadata.name;
     if (!spec.apiEndpoint || !spec.secretRef)
       throw new Error("spec.apiEndpoint and spec.secretRef are needed");
+
     const secret = await this.deps.client.get(Secrets, spec.secretRef.name, {
       namespace: spec.secretRef.namespace,
     });
@@ -122,6 +123,7 @@ export class Members {
     const token = read("token");
     if (!token)
       throw new Error(`Secret ${spec.secretRef.namespace}/${spec.secretRef.name} has no token`);
+
     const config: ClientConfig = {
       server: spec.apiEndpoint,
       grpcServers: [],
@@ -135,6 +137,7 @@ export class Members {
     const identity = JSON.stringify(config);
     const before = this.members.get(name);
     if (before?.identity === identity) return before;
+
     before?.close();
     const member = new Member(this.deps, name, this.deps.connect(config), identity);
     this.members.set(name, member);

@@ -14,6 +14,7 @@ export function startNamespaceController(context: FederationContext): Reconciler
   const namespaces = informers.informer(Namespaces);
   const clusters = informers.informer(Clusters);
   const works = informers.informer(Works);
+
   const controller = new Reconciler(context, {
     name: "namespace-sync-controller",
     reads: [namespaces, clusters, works],
@@ -22,6 +23,7 @@ export function startNamespaceController(context: FederationContext): Reconciler
       const resource = { apiVersion: "v1", kind: "Namespace", name };
       const work = workName(resource);
       const found = namespaces.lister.get(name);
+
       for (const { metadata } of clusters.lister.list()) {
         const at = { name: work, namespace: worksNamespace(metadata.name) };
         const existing = works.lister.get(at.name, at.namespace);
@@ -43,6 +45,7 @@ export function startNamespaceController(context: FederationContext): Reconciler
       }
     },
   });
+
   controller.watch(namespaces, ({ metadata }) => metadata.name, { on: ["add", "delete"] });
   // A recreated namespace gets its new Work once the old one is deleted.
   controller.watch(works, namespaceIn, { on: ["add", "delete"] });

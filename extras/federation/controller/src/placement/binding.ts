@@ -53,12 +53,14 @@ function desiredSpec(
 ): Spec {
   const { apiVersion = "", kind = "", metadata } = object;
   const { name = "", namespace, uid } = metadata;
+
   const rules = rulesFor(object);
   const replicas = rules.replicas?.(object);
   const pod = rules.podSpec?.(object);
   const request = pod ? podRequests(pod) : {};
   const { placement, conflictResolution, failover } = policy?.spec ?? before ?? {};
   const { clusters, gracefulEvictionTasks, rescheduleTriggeredAt } = before ?? {};
+
   return {
     resource: {
       apiVersion,
@@ -109,6 +111,7 @@ export function planBinding({
   nowMs,
 }: BindingInput): BindingPlan {
   const desired = desiredSpec(object, policy, binding?.spec);
+
   const active = new Set(
     clusters
       .filter(({ metadata }) => !metadata.deletionTimestamp)
@@ -120,6 +123,7 @@ export function planBinding({
     clusters,
     nowMs,
   );
+
   const isCurrent = binding?.status?.schedulerObservedGeneration === binding?.metadata.generation;
   const pruned = withoutDoneTasks(
     evicted.spec,
@@ -128,6 +132,7 @@ export function planBinding({
     nowMs,
   );
   const { spec } = pruned;
+
   const placement = JSON.stringify(spec.placement ?? {});
   const isTriggered =
     (spec.rescheduleTriggeredAt ?? "") > (binding?.status?.lastScheduledTime ?? "");
@@ -144,6 +149,7 @@ export function planBinding({
       : decision.kind === "no-fit"
         ? []
         : (spec.clusters ?? []);
+
   const annotations = {
     ...binding?.metadata.annotations,
     ...(policy ? policyAnnotations(policy) : {}),

@@ -30,6 +30,7 @@ export function startPlacementController(context: FederationContext): Reconciler
   ];
   const clusters = informers.informer(Clusters);
   const bindings = bindingCaches(informers);
+
   const controller = new Reconciler(context, {
     name: "placement-controller",
     workers: 4,
@@ -40,6 +41,7 @@ export function startPlacementController(context: FederationContext): Reconciler
       if (!meta.name)
         return (await templates.watch(ref)) ? undefined : { requeueAfterMs: MISSING_KIND_MS };
       if (meta.namespace && isReserved(meta.namespace)) return undefined;
+
       const object = await templates.findByKey(key);
       const binding = bindings.get(bindingName({ ...ref, ...meta }), meta.namespace);
       if (!object || object.metadata.deletionTimestamp) {
@@ -49,12 +51,14 @@ export function startPlacementController(context: FederationContext): Reconciler
             .catch(ignoreNotFound);
         return undefined;
       }
+
       const policy = choosePolicy(
         policies.flatMap(({ lister }) => lister.list()),
         object,
         getPolicy(binding),
       );
       if (!policy && !binding) return undefined;
+
       const plan = planBinding({
         object,
         policy,
@@ -66,6 +70,7 @@ export function startPlacementController(context: FederationContext): Reconciler
       return plan.nextMs === Infinity ? undefined : { requeueAfterMs: plan.nextMs - clock.now() };
     },
   });
+
   addEventHandlers(context, controller, policies, clusters, bindings);
   return controller;
 }
@@ -77,6 +82,7 @@ async function write(
   status: NonNullable<ResourceBinding["status"]>,
 ): Promise<void> {
   const type = bindingType(binding.metadata.namespace);
+
   const isSame =
     before &&
     jsonEqual(before.spec, binding.spec) &&
@@ -86,9 +92,11 @@ async function write(
     : before
       ? await client.update(type, binding)
       : await client.create(type, binding);
+
   const next = { ...status, schedulerObservedGeneration: Number(stored.metadata.generation) };
   if (jsonEqual(stored.status, next)) return;
   const written = await client.updateStatus(type, { ...stored, status: next });
+
   const [old, now] = [before?.status, next].map((each) =>
     findCondition(each?.conditions, "Scheduled"),
   );
@@ -119,12 +127,14 @@ function addEventHandlers(
   bindings: Bindings,
 ): void {
   templates.onChange((key) => controller.queue.add(key));
+
   const requeueAll = () => {
     for (const key of templates.keys()) controller.queue.add(key);
   };
   // A policy may select a kind that is not watched yet. Once it is, its objects arrive as changes.
   const watch = (ref: { apiVersion?: string; kind?: string }) =>
     controller.queue.add(templateKey(ref, { name: "" }));
+
   for (const informer of policies) {
     const onPolicy = (policy: PropagationPolicy) => {
       policy.spec.resourceSelectors.forEach(watch);
@@ -139,6 +149,7 @@ function addEventHandlers(
       if (!jsonEqual(schedulingFields(cluster), schedulingFields(old))) requeueAll();
     },
   });
+
   const onBinding: EventHandler<ResourceBinding> = {};
   onBinding.add =
     onBinding.update =

@@ -46,6 +46,7 @@ export function withEvictions(
   nowMs: number,
 ): { spec: Spec; nextMs: number } {
   const targets = spec.clusters ?? [];
+
   const due = targets.map((target) => {
     const cluster = clusters.find(({ metadata }) => metadata.name === target.name);
     return { target, atMs: cluster ? evictionTime(cluster, spec.placement) : Infinity };
@@ -56,6 +57,7 @@ export function withEvictions(
     ...due.filter(({ atMs }) => atMs > nowMs).map(({ atMs }) => atMs),
   );
   if (evicted.length === 0) return { spec, nextMs };
+
   const tasks = evicted.map(
     (fromCluster): EvictionTask => ({
       fromCluster,

@@ -106,6 +106,7 @@ test("a Deployment is scheduled according to its strategy", () => {
       ],
     },
   };
+
   assert.equal(placed(3, undefined, two), "a:3 b:3", "duplicated");
   assert.equal(placed(3, { replicaSchedulingType: "Divided" }, two), "a:2 b:1", "equal weights");
   assert.equal(placed(4, weights, two), "a:3 b:1");
@@ -116,6 +117,7 @@ test("a Deployment is scheduled according to its strategy", () => {
     placed(13, divideByCapacity, two),
     "Clusters available replicas 12 are not enough to schedule.",
   );
+
   const clusters = [{ name: "a", replicas: 2 }];
   assert.equal(
     placed(4, aggregated, two, { clusters }),
@@ -186,6 +188,7 @@ test("the policy with the highest priority and the most specific selector claims
     metadata: { name: "a", namespace: "d", labels: { app: "x" } },
   };
   const selector = { apiVersion: "v1", kind: "ConfigMap" };
+
   const policy = (
     name: string,
     more: object,
@@ -200,6 +203,7 @@ test("the policy with the highest priority and the most specific selector claims
   const labelled = policy("labelled", { labelSelector: { matchLabels: { app: "x" } } });
   const named = policy("named", { name: "a" });
   const global = policy("global", { name: "a" }, 9, "");
+
   const chosen = (list: Stored<PropagationPolicy>[], current?: string) =>
     choosePolicy(list, object, current ? { name: current, namespace: "d" } : undefined)?.metadata
       .name;

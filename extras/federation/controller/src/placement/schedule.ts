@@ -69,12 +69,14 @@ export function schedule(
   const feasible = filtered.filter(({ why }) => why === undefined).map(({ cluster }) => cluster);
   if (feasible.length === 0)
     return { kind: "no-fit", message: fitError(filtered.flatMap(({ why }) => why ?? [])) };
+
   const { replicas = 0, placement } = spec;
   const strategy = placement?.replicaScheduling;
   const named = (extra: { replicas?: number }) =>
     feasible.map(({ metadata }) => ({ name: metadata.name, ...extra }));
   if (replicas === 0) return { kind: "scheduled", clusters: named({}) };
   if (!isDivided(spec)) return { kind: "scheduled", clusters: named({ replicas }) };
+
   if (
     strategy?.replicaDivisionPreference !== "Aggregated" &&
     !strategy?.weightPreference?.dynamicWeight
@@ -94,6 +96,7 @@ export function schedule(
       divideByWeight(replicas, equal ? weights.map((one) => ({ ...one, weight: 1 })) : weights),
     );
   }
+
   return divideByCapacity(spec, feasible, fromScratch);
 }
 
@@ -121,6 +124,7 @@ function divideByCapacity(
   fromScratch: boolean,
 ): Decision {
   const { replicas = 0, placement, replicaRequirements } = spec;
+
   const names = new Set(feasible.map(({ metadata }) => metadata.name));
   const before = (spec.clusters ?? []).filter(({ name }) => names.has(name));
   const existing = fromScratch ? [] : before;
@@ -133,6 +137,7 @@ function divideByCapacity(
         existing.map(({ name, replicas: weight = 0 }) => ({ name, weight })),
       ),
     );
+
   const missing = replicas - placed;
   const countIn = (list: readonly TargetCluster[], name: string) =>
     list.find((target) => target.name === name)?.replicas ?? 0;
@@ -149,12 +154,14 @@ function divideByCapacity(
       };
     })
     .sort((a, b) => b.weight - a.weight);
+
   const total = capacities.reduce((sum, { weight }) => sum + weight, 0);
   if (total < missing)
     return {
       kind: "no-capacity",
       message: `Clusters available replicas ${total} are not enough to schedule.`,
     };
+
   if (placement?.replicaScheduling?.replicaDivisionPreference === "Aggregated")
     capacities = fewest(capacities, missing, (name) => countIn(existing, name) > 0);
   const added = divideByWeight(missing, capacities);

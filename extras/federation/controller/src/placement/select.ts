@@ -31,6 +31,7 @@ export function matchesCluster(
   if (affinity.clusterNames?.length && !affinity.clusterNames.includes(name)) return false;
   if (affinity.labelSelector && !matchesLabelSelector(affinity.labelSelector, metadata.labels))
     return false;
+
   const fields: Record<string, string[]> = {
     provider: spec.provider ? [spec.provider] : [],
     region: spec.region ? [spec.region] : [],
@@ -41,6 +42,7 @@ export function matchesCluster(
       const found = fields[key] ?? [];
       const selectorOperator = OPERATORS[operator];
       if (!selectorOperator) return false;
+
       // A cluster may have several zones. All of them have to be in the list.
       if (found.length === 0)
         return matchesRequirement({ key, operator: selectorOperator, values }, {});

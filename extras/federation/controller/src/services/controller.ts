@@ -98,12 +98,14 @@ export function startServiceExportController(context: FederationContext): Reconc
         for (const key of allKeys()) controller.queue.add(key);
         return undefined;
       }
+
       const { name, namespace = "" } = splitKey(key);
       if (!namespace) return undefined;
       // Without one of its exporters, the plan would delete imports. The Service is requeued when
       // that cluster syncs, fails or leaves.
       const unsynced = unsyncedExporters(name, namespace);
       if (unsynced.some(isReady)) return undefined;
+
       const plan = planService(
         name,
         namespace,
@@ -231,6 +233,7 @@ async function syncMember(
 ): Promise<"done" | "retry"> {
   const { exports, imports, services, slices } = cachesOf(member);
   const { client } = member.access;
+
   const put = async <T extends KubeObject>(informer: Informer<T>, desired: T): Promise<T> => {
     const live = informer.lister.get(desired.metadata.name!, namespace);
     if (live && covers(live, desired)) return live;
@@ -247,21 +250,25 @@ async function syncMember(
       { namespace, fieldManager: "federation", force: true },
     );
   };
+
   try {
     const exported = exports.lister.get(name, namespace);
     const status = { conditions: conditions.get(member.name) ?? [] };
     if (exported && conditions.has(member.name) && !jsonEqual(exported.status, status))
       await client.updateStatus(ServiceExports, { ...exported, status });
+
     const existingSlices = slices.lister.byIndex("service", `${namespace}/${derivedName(name)}`);
     const kept = new Set(imported?.slices.map(({ metadata }) => metadata.name));
     for (const slice of existingSlices)
       if (!kept.has(slice.metadata.name)) await deleteImported(client, EndpointSlices, slice);
+
     if (!imported) {
       if (keepsImport) return "done";
       await deleteImported(client, ServiceImports, imports.lister.get(name, namespace));
       await deleteImported(client, Services, services.lister.get(derivedName(name), namespace));
       return "done";
     }
+
     const existing = [
       services.lister.get(derivedName(name), namespace),
       imports.lister.get(name, namespace),
@@ -276,6 +283,7 @@ async function syncMember(
       });
       return "retry";
     }
+
     const derived = await put(
       // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
       services as Informer<any>,

@@ -79,6 +79,7 @@ export function planService(
   const ordered = [...sources].sort((a, b) =>
     age(a.export) + a.cluster < age(b.export) + b.cluster ? -1 : 1,
   );
+
   const ports: Port[] = [];
   const conditions = new Map<string, Condition[]>();
   const valid: ServiceSource[] = [];
@@ -96,6 +97,7 @@ export function planService(
           );
       }
     }
+
     const set = (type: string, isTrue: boolean, reason: string, message = "") => ({
       type,
       status: isTrue ? "True" : "False",
@@ -121,6 +123,7 @@ export function planService(
       ),
     );
   }
+
   if (valid.length === 0) return { conditions };
   const slices = valid
     .filter(({ isReady }) => isReady)

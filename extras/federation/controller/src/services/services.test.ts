@@ -11,6 +11,7 @@ async function exporting() {
   const f = startFederation({ madrid: 8, berlin: 8 });
   const madrid = f.members.get("madrid")!;
   const berlin = f.members.get("berlin")!;
+
   madrid.client.seed(Services, {
     metadata: { name: "web", ...AT },
     spec: { clusterIP: "10.0.0.1", ports: [{ port: 80 }] },
@@ -18,8 +19,10 @@ async function exporting() {
   await f.run(5);
   await madrid.client.create(ServiceExports, { metadata: { name: "web", ...AT } });
   await f.run(10);
+
   const imported = () => berlin.client.all(Services).map(({ metadata }) => metadata.uid);
   assert.equal(imported().length, 1);
+
   /**
    * Forces a reconnect to madrid and blocks reads of its Services.
    * @returns a function that unblocks them
@@ -40,6 +43,7 @@ async function exporting() {
     await f.run(5);
     return allow;
   };
+
   return { ...f, madrid, berlin, imported, reconnect };
 }
 

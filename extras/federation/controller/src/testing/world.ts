@@ -176,6 +176,7 @@ export function startFederation(capacities: Record<string, number>) {
     ]),
   );
   const stop = new AbortController();
+
   const federation = createFederation(
     {
       clock,
@@ -187,6 +188,7 @@ export function startFederation(capacities: Record<string, number>) {
     },
     defaultConfig,
   );
+
   api.seed(Namespaces, { metadata: { name: "default" } });
   api.seed(ClusterTaintPolicies, {
     metadata: { name: "failover" },
@@ -196,6 +198,7 @@ export function startFederation(capacities: Record<string, number>) {
       taints: [{ key: "cluster.karmada.io/not-ready", effect: "NoExecute" }],
     },
   });
+
   const rejoin = (name: string) =>
     api.seed(Clusters, {
       metadata: { name },
@@ -214,7 +217,9 @@ export function startFederation(capacities: Record<string, number>) {
   }
   for (const type of [ServiceExports, ServiceImports])
     api.seed(CustomResourceDefinitions, definitionOf(type));
+
   const running = federation.run(stop.signal);
+
   /** Advances time while healthy clusters roll out their Deployments. */
   const run = async (seconds = 1) => {
     for (let i = 0; i < Math.max(4, seconds); i++) {
@@ -222,6 +227,7 @@ export function startFederation(capacities: Record<string, number>) {
       for (const member of members.values()) await member.serve();
     }
   };
+
   return {
     api,
     clock,

@@ -55,8 +55,10 @@ export function startWorkController(context: FederationContext): Reconciler {
         for (const work of left) await act({ kind: "delete", work });
         return;
       }
+
       const object = await templates.findByBinding(binding);
       if (!object) return; // the binding is deleted with its object
+
       const policies = overrides.flatMap(({ lister }) => lister.list());
       try {
         const input = {

@@ -43,6 +43,7 @@ export function startExecutionController(context: FederationContext): Reconciler
   const works = informers.informer(Works);
   const clusters = informers.informer(Clusters);
   const executor = new Executor(context);
+
   const controller = new Reconciler(context, {
     name: "execution-controller",
     workers: 8,
@@ -52,12 +53,14 @@ export function startExecutionController(context: FederationContext): Reconciler
       const work = works.lister.get(name, namespace);
       const cluster = clusterOfWorks(namespace);
       if (!work || !cluster) return executor.forget(key);
+
       const isReady = isConditionTrue(clusters.lister.get(cluster)?.status?.conditions, "Ready");
       if (work.metadata.deletionTimestamp)
         return executor.remove(work, members.get(cluster), {
           isReady,
           isTerminating: isTerminating(cluster),
         });
+
       const member = members.get(cluster);
       if (!member) return undefined; // requeued when it connects
       try {
@@ -70,10 +73,12 @@ export function startExecutionController(context: FederationContext): Reconciler
       }
     },
   });
+
   const isTerminating = (name: string): boolean =>
     clusters.lister.get(name)?.metadata.deletionTimestamp !== undefined ||
     !clusters.lister.get(name);
   controller.watch(works, selfKey);
+
   const worksOf = (cluster: string) =>
     works.lister
       .list()
@@ -88,6 +93,7 @@ export function startExecutionController(context: FederationContext): Reconciler
   members.onJoin(({ name }) => {
     for (const key of worksOf(name)) controller.queue.add(key);
   });
+
   return controller;
 }
 
@@ -133,6 +139,7 @@ class Executor {
   ): Promise<{ live: KubeObject } | { refused: string }> {
     const key = objectKey(metadata);
     const { name = "", namespace } = manifest.metadata;
+
     const informer = member.managed(type);
     if (!this.subscribed.has(informer)) {
       this.subscribed.add(informer);
@@ -143,10 +150,12 @@ class Executor {
       };
       informer.subscribe({ add: onEvent, update: onEvent, delete: onEvent });
     }
+
     const cached = informer.lister.get(name, namespace);
     const appliedVersion = (live: KubeObject) =>
       `${metadata.uid} ${metadata.generation} ${versionOf(live)}`;
     if (cached && this.applied.get(key) === appliedVersion(cached)) return { live: cached };
+
     const at = namespace ? { namespace } : {};
     const { client } = member.access;
     // The cache may be stale, and the cluster may have replaced the object with one of its own.
@@ -159,6 +168,7 @@ class Executor {
         refused: `${manifest.kind} ${objectKey(manifest.metadata)} exists in the cluster already; conflictResolution: Overwrite in the policy takes it over`,
       };
     }
+
     const body = {
       ...withOrigin(manifest, existing, key),
       apiVersion: getApiVersion(type),
@@ -274,6 +284,7 @@ function statusOf(
   const object = { ...live, apiVersion: getApiVersion(type), kind };
   const template = Number(annotations?.[TEMPLATE_GENERATION] ?? 0);
   const { conditions: _, ...status } = live.status ?? {};
+
   return {
     identifier: {
       ordinal,

@@ -172,9 +172,11 @@ export function withOverrides(
         a.precision - b.precision ||
         (a.policy.metadata.name < b.policy.metadata.name ? -1 : 1),
     );
+
   const rules = ranked
     .flatMap(({ policy }) => policy.spec.overrideRules)
     .filter(({ targetCluster }) => matchesCluster(cluster, targetCluster));
+
   const changed = cloneJson(object);
   const budget = new Budget();
   for (const { overriders } of rules) {

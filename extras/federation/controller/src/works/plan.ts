@@ -40,6 +40,7 @@ export function planWorks({
   const targets = (spec.clusters ?? []).flatMap(
     ({ name }) => clusters.find((cluster) => cluster.metadata.name === name) ?? [],
   );
+
   const desired = targets.map((cluster): WorkAction[] => {
     const at = { namespace: worksNamespace(cluster.metadata.name), name: workName(spec.resource) };
     const manifest = manifestFor(object, spec, cluster.metadata.name, at, (plain) =>
@@ -49,6 +50,7 @@ export function planWorks({
       [BINDING_NAME]: metadata.name!,
       ...(metadata.namespace ? { [BINDING_NAMESPACE]: metadata.namespace } : {}),
     };
+
     const before = works.find((work) => work.metadata.namespace === at.namespace);
     const next = { workload: { manifests: [manifest] } };
     if (!before)
@@ -62,6 +64,7 @@ export function planWorks({
       ? []
       : [{ kind: "update", work: { ...before, spec: next } }];
   });
+
   const kept = new Set<string | undefined>([
     ...targets.map(({ metadata: { name } }) => name),
     ...(spec.gracefulEvictionTasks ?? [])

@@ -101,6 +101,7 @@ export function startStatusController(context: FederationContext): Reconciler {
   const { client, clock, informers, templates } = context;
   const bindings = bindingCaches(informers);
   const works = informers.informer(Works, { indexers: BY_BINDING });
+
   const controller = new Reconciler(context, {
     name: "status-controller",
     workers: 4,
@@ -111,6 +112,7 @@ export function startStatusController(context: FederationContext): Reconciler {
       const status = withAggregated(binding, works.lister.byIndex("binding", key), clock.now());
       if (!jsonEqual(binding.status, status))
         await client.updateStatus(bindingType(binding.metadata.namespace), { ...binding, status });
+
       const object = await templates.findByBinding(binding);
       const desired = object && templateStatus(object, binding, status.aggregatedStatus ?? []);
       if (!object || !desired || jsonEqual(object["status"] ?? {}, desired)) return;
@@ -119,6 +121,7 @@ export function startStatusController(context: FederationContext): Reconciler {
         await client.updateStatus(type, { ...object, status: desired }).catch(ignoreNotFound);
     },
   });
+
   for (const informer of bindings.informers) controller.watch(informer, selfKey);
   controller.watch(works, getBindingKey, {
     changed: (work, old) => !jsonEqual(work.status, old.status),

@@ -36,6 +36,7 @@ test("one component of an image reference is overridden", () => {
     ["nginx:1", { component: "Tag", operator: "replace", value: "sha256:ab" }, "nginx@sha256:ab"],
     ["nginx@sha256:ab", { component: "Tag", operator: "replace", value: "2" }, "nginx:2"],
   ];
+
   for (const [image, change, expected] of cases)
     assert.equal(overrideImage(image, change), expected, `${image} ${JSON.stringify(change)}`);
 });
@@ -94,11 +95,13 @@ test("override policies customize an object per cluster", () => {
     ],
     madrid,
   );
+
   assert.equal(changed.spec.replicas, 5, "the policy of the namespace has the last word");
   assert.deepEqual(changed.spec.template.spec.containers, [
     { name: "c", image: "example.com/web:1", args: ["--a", "--b"] },
   ]);
   assert.deepEqual(changed.metadata.labels, { app: "web", city: "madrid" });
+
   assert.throws(() =>
     withOverrides(
       web(),

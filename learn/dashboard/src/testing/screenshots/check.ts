@@ -28,9 +28,11 @@ export async function checkScreenshot(name: string, take: () => Promise<Buffer>)
     mkdirSync(DIR, { recursive: true });
     return writeFileSync(file, writeSmall(await stableScreenshot(take)));
   }
+
   const expected = PNG.sync.read(readFileSync(file));
   const actualFile = join(MISMATCH_DIR, `${name}.png`);
   const difference = join(MISMATCH_DIR, `${name}-difference.png`);
+
   const deadlineMs = performance.now() + WAIT_MS;
   let taken: Buffer;
   let differs: number;
@@ -43,6 +45,7 @@ export async function checkScreenshot(name: string, take: () => Promise<Buffer>)
     }
     await delay(POLL_INTERVAL_MS); // leave CPU time for the page to finish
   } while (performance.now() < deadlineMs);
+
   mkdirSync(MISMATCH_DIR, { recursive: true });
   writeFileSync(actualFile, taken);
   writeFileSync(difference, differenceBetween(expected, PNG.sync.read(taken)));

@@ -14,6 +14,7 @@ export function writeSmall({ width, height, data }: PNG): Buffer {
   for (const color of pixels) counts.set(color, (counts.get(color) ?? 0) + 1);
   const palette = choose(counts);
   const indexes = new Map([...counts.keys()].map((color) => [color, nearest(color, palette)]));
+
   // Each line begins with the number of its filter, and each byte has two pixels.
   const lines = Buffer.alloc((1 + Math.ceil(width / 2)) * height);
   pixels.forEach((color, at) => {
@@ -21,9 +22,11 @@ export function writeSmall({ width, height, data }: PNG): Buffer {
     const y = Math.floor(at / width);
     lines[y * (1 + Math.ceil(width / 2)) + 1 + (x >> 1)]! |= indexes.get(color)! << (x % 2 ? 0 : 4);
   });
+
   const header = Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 4, 3, 0, 0, 0]);
   header.writeUInt32BE(width, 0);
   header.writeUInt32BE(height, 4);
+
   const colors = Buffer.from(palette.flatMap(channels));
   const compressed = deflateSync(lines, { level: 9 });
   return Buffer.concat([

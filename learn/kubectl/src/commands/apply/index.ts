@@ -48,10 +48,12 @@ export const apply = command({
     if (args.length > 0) throw usageError(path, `Unexpected args: [${args.join(" ")}]`);
     if (!hasFileArguments(flags)) throw new CommandError("must specify one of -f and -k");
     check(call);
+
     const pruned = flags.prune ? await prunedKinds(call) : [];
     const { found, errors } = await readFiles(env, kinds, flags, context, flags.selector);
     if (found.length === 0 && errors.length === 0)
       throw new CommandError("no objects passed to apply");
+
     const report = await resultPrinter({
       ...call,
       flags: printsObjects(call) ? { ...flags, output: "" } : flags,
@@ -71,6 +73,7 @@ export const apply = command({
       }
     }
     throwAll(errors);
+
     if (printsObjects(call)) {
       const print = await createPrinter(flags, env.files, [], "given");
       const items = objects.map(deeplySorted);
@@ -82,6 +85,7 @@ export const apply = command({
         ),
       );
     }
+
     if (!flags.prune) return;
     const namespaces = new Set(
       found.flatMap(({ kind, namespace }) => (kind.namespaced && namespace ? [namespace] : [])),

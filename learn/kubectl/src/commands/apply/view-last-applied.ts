@@ -26,6 +26,7 @@ export const viewLastApplied = command({
       selector: flags.selector,
     });
     throwAll(errors);
+
     const write = {
       yaml: yamlText,
       json: (value: unknown) =>
@@ -37,6 +38,7 @@ export const viewLastApplied = command({
         path,
         `Unexpected -o output mode: ${flags.output}, the flag 'output' must be one of yaml|json`,
       );
+
     for (const { object, name } of found) {
       const text = object.metadata.annotations?.[LAST_APPLIED];
       if (text === undefined)

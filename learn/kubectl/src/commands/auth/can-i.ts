@@ -46,6 +46,7 @@ async function checkAccess(call: CanICall): Promise<void> {
   const isPath = subject.startsWith("/");
   if (isPath && flags.subresource !== "")
     throw new CommandError("--subresource can not be used with NonResourceURL");
+
   const attributes = isPath
     ? { nonResourceAttributes: { verb, path: subject } }
     : {
@@ -59,6 +60,7 @@ async function checkAccess(call: CanICall): Promise<void> {
     printErr(`Warning: verb '${verb}' is not a known verb\n\n`);
   if (flags["no-headers"])
     throw new CommandError("--no-headers cannot be set without --list specified");
+
   const review = {
     apiVersion: "authorization.k8s.io/v1",
     kind: "SelfSubjectAccessReview",
@@ -68,6 +70,7 @@ async function checkAccess(call: CanICall): Promise<void> {
     method: "POST",
     body: review,
   });
+
   const reasons = [status.reason, status.evaluationError]
     .filter(Boolean)
     .map((reason) => ` - ${reason}`);

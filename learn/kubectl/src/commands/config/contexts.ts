@@ -34,10 +34,12 @@ export const getContexts = command({
       throw new CommandError(
         `--output ${flags.output} is not available in kubectl config get-contexts; resetting to default output format`,
       );
+
     const { contexts, "current-context": current } = await readConfig(call);
     const all = contexts ?? [];
     const missing = args.filter((name) => !all.some((each) => each.name === name));
     const shown = all.filter(({ name }) => args.length === 0 || args.includes(name));
+
     if (flags.output === "name") for (const { name } of shown) print(`${name}\n`);
     else {
       const head = flags["no-headers"]
@@ -59,6 +61,7 @@ export const getContexts = command({
         ),
       );
     }
+
     throwAll(missing.map((name) => new CommandError(`context ${name} not found`)));
   },
 });

@@ -36,12 +36,14 @@ export const disruptionBudget = generator({
       throw new CommandError("invalid format specified for min-available");
     if (max !== "" && !NUMBER.test(max))
       throw new CommandError("invalid format specified for max-unavailable");
+
     const spec = {
       ...(min === "" ? {} : { minAvailable: numberOrPercent(min) }),
       selector: parseSelector(flags.selector),
       ...(max === "" ? {} : { maxUnavailable: numberOrPercent(max) }),
     };
     const status = { disruptionsAllowed: 0, currentHealthy: 0, desiredHealthy: 0, expectedPods: 0 };
+
     return {
       kind: "PodDisruptionBudget",
       apiVersion: "policy/v1",

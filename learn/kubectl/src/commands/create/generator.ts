@@ -43,10 +43,12 @@ export function generator<const F extends Flags>({
       const [name, ...command] = call.args;
       if (named !== 1 || name === undefined)
         throw usageError(call.path, `exactly one NAME is required, got ${named}`);
+
       const generated = await make(call, name, command);
       const { explicitNamespace } = call.context;
       const object =
         explicitNamespace && !global ? inNamespace(generated, call.namespace) : generated;
+
       const report = await resultPrinter(call as Call<CreateFlags>, "given");
       report(
         await send(

@@ -68,6 +68,7 @@ export const create = command({
       const [file] = await readTexts(env, flags);
       return call.print(await server.requestText(flags.raw, { method: "POST", body: file?.text }));
     }
+
     const report = await resultPrinter(call);
     const { found, errors } = await readFiles(env, kinds, flags, context, flags.selector);
     for (const each of found) {
@@ -85,6 +86,7 @@ export const create = command({
         errors.push(withSource(error, "creating", each.source));
       }
     }
+
     throwAll(errors);
     if (found.length === 0) throw new CommandError("no objects passed to create");
   },

@@ -48,6 +48,7 @@ export const ingress = generator({
         );
     if (fallback !== "" && fallback.split(":").length !== 2)
       throw new CommandError("default-backend should be in format servicename:serviceport");
+
     const annotations = Object.fromEntries(flags.annotation.map(parsePair));
     const tls = tlsOf(rules);
     const spec = {
@@ -57,6 +58,7 @@ export const ingress = generator({
       ...(rules.length > 0 ? { rules: byHost(rules) } : {}),
     };
     const metadata = { name, ...(flags.annotation.length > 0 ? { annotations } : {}) };
+
     return {
       kind: "Ingress",
       apiVersion: "networking.k8s.io/v1",

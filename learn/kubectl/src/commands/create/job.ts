@@ -23,12 +23,14 @@ export const job = generator({
       throw new CommandError("either --image or --from must be specified");
     if (command.length > 0 && from !== "")
       throw new CommandError("cannot specify --from and command");
+
     const type = { kind: "Job", apiVersion: "batch/v1" };
     if (image !== "") {
       const container = { name, image, ...(command.length > 0 ? { command } : {}), resources: {} };
       const template = { metadata: {}, spec: { containers: [container], restartPolicy: "Never" } };
       return { ...type, metadata: { name }, spec: { template }, status: {} };
     }
+
     const { found, errors } = await findTargets(
       { ...call, flags: { filename: [], recursive: false } },
       [from],
@@ -38,6 +40,7 @@ export const job = generator({
     if (!source) throw new CommandError("from must be an existing cronjob");
     if (source.kind.kind !== "CronJob")
       throw new CommandError(`unknown object type *v1.${source.kind.kind}`);
+
     const cronJob = source.object as CronJob;
     const { metadata: template, spec } = cronJob.spec.jobTemplate;
     const owner = {

@@ -142,6 +142,7 @@ export const clusterRole = generator({
     const paths = flags["non-resource-url"];
     const labels = Object.fromEntries(flags["aggregation-rule"].map((pair) => pair.split("=", 2)));
     const type = { kind: "ClusterRole", apiVersion: `${RBAC}/v1`, metadata: { name } };
+
     if (flags["aggregation-rule"].length > 0) {
       if (
         [paths, flags.verb, flags.resource, flags["resource-name"]].some(
@@ -157,6 +158,7 @@ export const clusterRole = generator({
         aggregationRule: { clusterRoleSelectors: [{ matchLabels: labels }] },
       };
     }
+
     if (flags.verb.length === 0) throw new CommandError("at least one verb must be specified");
     if (flags.resource.length === 0 && paths.length === 0)
       throw new CommandError("one of resource or nonResourceURL must be specified");

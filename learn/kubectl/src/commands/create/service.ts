@@ -26,6 +26,7 @@ function serviceOf(
     throw new CommandError("ClusterIP=None can only be used with ClusterIP service type");
   if (clusterIP !== "None" && tcp.length === 0 && type !== "ExternalName")
     throw new CommandError("at least one tcp port specifier must be provided");
+
   const labels = { app: name };
   const ports = tcp.map((spec) => ({
     name: spec.replace(":", "-"),
@@ -40,6 +41,7 @@ function serviceOf(
     type,
     ...(externalName ? { externalName } : {}),
   };
+
   return {
     kind: "Service",
     apiVersion: "v1",

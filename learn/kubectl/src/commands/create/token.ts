@@ -28,6 +28,7 @@ export const token = command({
       throw new CommandError("--duration cannot be expressed in units less than seconds");
     if (flags.audience.includes(""))
       throw new CommandError("--audience must not be an empty string");
+
     const spec = {
       audiences: flags.audience.length > 0 ? flags.audience : null,
       ...(flags.duration > 0 ? { expirationSeconds: flags.duration / 1000 } : {}),
@@ -37,6 +38,7 @@ export const token = command({
       flags.output === "" && flags.template === ""
         ? undefined
         : await createPrinter(flags, env.files, [], "declared");
+
     const request = {
       kind: "TokenRequest",
       apiVersion: "authentication.k8s.io/v1",
@@ -54,6 +56,7 @@ export const token = command({
       });
     if (!response.status?.token)
       throw new CommandError("failed to create token: no token in server response");
+
     print(show ? show(response) : `${response.status.token}\n`);
   },
 });

@@ -87,6 +87,7 @@ async function remove(call: DrainCall, pod: Pod, remainingMs: () => number): Pro
   const id = `pods/${JSON.stringify(name)} -n ${JSON.stringify(namespace)}`;
   const dry = flags["dry-run"] === "server";
   const evicts = !flags["disable-eviction"];
+
   const deleteOptions = {
     ...(flags["grace-period"] < 0 ? {} : { gracePeriodSeconds: flags["grace-period"] }),
     ...(dry ? { dryRun: ["All"] } : {}),
@@ -97,6 +98,7 @@ async function remove(call: DrainCall, pod: Pod, remainingMs: () => number): Pro
     metadata: { name, namespace },
     deleteOptions,
   };
+
   for (;;) {
     if (evicts) print(`evicting pod ${namespace}/${name}${dry ? " (server dry run)" : ""}\n`);
     if (remainingMs() <= 0)
@@ -122,6 +124,7 @@ async function remove(call: DrainCall, pod: Pod, remainingMs: () => number): Pro
     }
   }
   if (dry) return;
+
   const isDeleted = async () => {
     const now = await server
       .request<Pod>(path)
@@ -135,6 +138,7 @@ async function remove(call: DrainCall, pod: Pod, remainingMs: () => number): Pro
       );
     await sleep(env.clock, POLL_MS, env.signal);
   }
+
   (await createReporter(call))(
     { ...pod, apiVersion: "v1", kind: "Pod" },
     evicts ? "evicted" : "deleted",

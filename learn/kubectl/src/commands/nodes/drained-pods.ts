@@ -27,6 +27,7 @@ export async function podsForDeletion(
   const { items } = await call.server.request<{ items: Pod[] }>("/api/v1/pods", { query });
   const results: { pod: Pod; verdict: PodDeleteStatus }[] = [];
   for (const pod of items) results.push({ pod, verdict: await deleteStatusOf(pod, call) });
+
   const grouped = (field: "warning" | "error"): [string, string][] => {
     const groups = Map.groupBy(results, ({ verdict }) => verdict[field]);
     return [...groups].flatMap(([text, members]) =>
@@ -42,6 +43,7 @@ export async function podsForDeletion(
           ],
     );
   };
+
   return {
     pods: results.filter(({ verdict }) => verdict.remove).map(({ pod }) => pod),
     warnings: grouped("warning").map(([text, pods]) => `${text}: ${pods}`),
@@ -53,6 +55,7 @@ async function deleteStatusOf(pod: Pod, { flags, server }: DrainCall): Promise<P
   const { metadata, spec, status } = pod;
   const isTerminal = status?.phase === "Succeeded" || status?.phase === "Failed";
   const owner = metadata.ownerReferences?.find(({ controller }) => controller);
+
   if (owner?.kind === "DaemonSet" && !isTerminal) {
     const path = `/apis/apps/v1/namespaces/${metadata.namespace}/daemonsets/${owner.name}`;
     const missing = await server.request(path).then(
@@ -67,6 +70,7 @@ async function deleteStatusOf(pod: Pod, { flags, server }: DrainCall): Promise<P
       return { remove: false, error: "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)" };
     return { remove: false, warning: "ignoring DaemonSet-managed Pods" };
   }
+
   if (metadata.annotations?.["kubernetes.io/config.mirror"] !== undefined) return { remove: false };
   if (isTerminal) return REMOVE;
   if (spec?.volumes?.some(({ emptyDir }) => emptyDir) && !flags["delete-emptydir-data"])
@@ -74,6 +78,7 @@ async function deleteStatusOf(pod: Pod, { flags, server }: DrainCall): Promise<P
       remove: false,
       error: "Pods with local storage (use --delete-emptydir-data to override)",
     };
+
   if (owner) return REMOVE;
   if (flags.force) return { remove: true, warning: "deleting Pods that declare no controller" };
   return { remove: false, error: "Pods that declare no controller (use --force to override)" };

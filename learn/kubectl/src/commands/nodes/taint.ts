@@ -50,14 +50,17 @@ export const taint = command({
     if (!isNonEmpty(resources))
       throw new CommandError("one or more resources must be specified as <resource> <name>");
     if (specs.length === 0) throw new CommandError("at least one taint update is required");
+
     const changes = parseTaints(specs, call.path);
     await check(call, resources, changes);
+
     const names = flags.all || flags.selector !== "" ? [] : resources.slice(1);
     const withoutFiles = { ...call, flags: { ...flags, filename: [], recursive: false } };
     const { found, errors } = await findTargets(withoutFiles, ["nodes", ...names], {
       all: flags.all,
       selector: flags.selector,
     });
+
     const report = await resultPrinter(call);
     for (const each of found) {
       const { outcome, taints } = reorganized(each.object as Node, changes, flags.overwrite);
@@ -154,11 +157,13 @@ function reorganized(
     throw new CommandError(
       `node ${metadata.name} already has ${taken.join(",")} taint(s) with same effect(s) and --overwrite is false`,
     );
+
   let taints: Taint[] = [
     ...add,
     ...before.filter((taint) => !add.some((each) => matches(taint, each))),
   ];
   const added = taints.length !== before.length;
+
   let removed = false;
   const errors = remove.flatMap((taint) => {
     const rest = taints.filter((each) => !matches(each, taint));
@@ -173,6 +178,7 @@ function reorganized(
         ];
   });
   throwAll(errors);
+
   return {
     taints,
     outcome: overwrite || (added && removed) ? "modified" : added ? "tainted" : "untainted",

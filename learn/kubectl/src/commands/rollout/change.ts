@@ -50,12 +50,14 @@ export const changeCommand = ({
     });
     if (found.length === 0 && errors.length === 0)
       return call.printErr(`No resources found in ${namespace} namespace.\n`);
+
     // As upstream, -o is only validated after the object has been patched.
     const report = async (object: KubeObject, what: string) =>
       (await resultPrinter({ ...call, flags: { ...flags, "dry-run": "none" } }, "declared"))(
         object,
         what,
       );
+
     const failed = [...errors];
     for (const each of found) {
       try {

@@ -28,6 +28,7 @@ export const history = command({
       throw new CommandError("required resource not specified");
     if (flags.revision < 0)
       throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
+
     const print =
       flags.output === "" ? undefined : await createPrinter(flags, env.files, [], "declared");
     await forEach(
@@ -40,6 +41,7 @@ export const history = command({
         if (flags.revision > 0 && chosen.length === 0)
           throw new CommandError("unable to find the specified revision");
         if (print) return chosen.forEach(({ source }) => void call.print(print(source)));
+
         const title = flags.revision > 0 ? `with revision #${flags.revision}` : "";
         const text =
           flags.revision > 0 && chosen[0]

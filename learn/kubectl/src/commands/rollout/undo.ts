@@ -64,6 +64,7 @@ async function rollBack(call: UndoCall, found: ResourceInfo): Promise<string> {
         : "no last revision to roll back to",
     );
   }
+
   if (flags["dry-run"] === "client") {
     const out = new Description(env.clock.now());
     describePodTemplate(out, target.template);
@@ -75,6 +76,7 @@ async function rollBack(call: UndoCall, found: ResourceInfo): Promise<string> {
     );
   if (target.current)
     return `skipped rollback (current template already matches revision ${requested})`;
+
   await restore(call, found, target).catch((error) => {
     throw new CommandError(`failed restoring revision ${requested}: ${formatError(error)}`, 1, {
       cause: error,

@@ -68,6 +68,7 @@ export async function changeAll(
   const { flags, server } = call;
   const report = await resultPrinter(call, "declared");
   const errors: unknown[] = [];
+
   for (const found of targets) {
     const object = cloneJson(found.object);
     try {
@@ -76,8 +77,10 @@ export async function changeAll(
       errors.push(error);
       if (!(error instanceof PartialUpdateError)) continue;
     }
+
     const patch = differences(found, object);
     if (Object.keys(patch).length === 0 && !always) continue;
+
     if (flags.local || flags["dry-run"] === "client") {
       report(object, done);
       continue;
@@ -88,6 +91,7 @@ export async function changeAll(
       errors.push(failure === "" ? error : new CommandError(`${failure} ${formatError(error)}`));
     }
   }
+
   throwAll(errors);
 }
 

@@ -56,6 +56,7 @@ export const env = command({
       throw new CommandError(
         `all resources must be specified before environment changes: ${stray}`,
       );
+
     checkLocal(call);
     if (!hasFileArguments(flags) && resources.length === 0) throw new CommandError(ONE_RESOURCE);
     if (flags.list && flags.output !== "")
@@ -64,9 +65,11 @@ export const env = command({
       throw new CommandError(
         "when specifying --keys, a configmap or secret must be provided with --from",
       );
+
     const { added, removed } = readVariables([...flags.env, ...changes]);
     added.push(...(await variablesFrom(call)));
     for (const variable of added) variable.name = flags.prefix + variable.name;
+
     await changeAll(call, await resolveTargets(call, resources), {
       done: "env updated",
       failure: "failed to patch env update to pod template:",
@@ -81,6 +84,7 @@ export const env = command({
           call.printErr(
             `Warning: ${id} does not have any containers matching ${JSON.stringify(flags.containers)}\n`,
           );
+
         for (const container of chosen) {
           if (!flags.overwrite) rejectDuplicates(container, added);
           const variables = changed(container.env ?? [], added, removed);

@@ -33,6 +33,7 @@ export const image = command({
       resources.length === 0 && !hasFileArguments(flags)
         ? []
         : await resolveTargets(call, resources);
+
     const problems = [
       flags.all && flags.selector !== "" && "cannot set --all and --selector at the same time",
       resources.length === 0 && !hasFileArguments(flags) && ONE_RESOURCE,
@@ -45,6 +46,7 @@ export const image = command({
       problems.filter((problem) => problem !== false).map((problem) => new CommandError(problem)),
     );
     checkLocal(call);
+
     await changeAll(call, targets, {
       done: "image updated",
       failure: "failed to patch image update to pod template:",
@@ -57,6 +59,7 @@ export const image = command({
           for (const container of found) container.image = value;
           return found.length === 0;
         });
+
         if (missing.length > 0)
           throw new PartialUpdateError(
             missing

@@ -37,8 +37,10 @@ export const resources = command({
       throw new CommandError(
         "you must specify an update to requests or limits (in the form of --requests/--limits)",
       );
+
     const limits = parseLimits(flags.limits);
     const requests = parseLimits(flags.requests);
+
     await changeAll(call, targets, {
       done: "resource requirements updated",
       failure: "failed to patch resources update to pod template",
@@ -50,6 +52,7 @@ export const resources = command({
         ];
         if (chosen.length === 0)
           throw new CommandError(`error: unable to find container named ${flags.containers}`);
+
         for (const container of chosen) {
           const { resources: before = {} } = container;
           container.resources = {

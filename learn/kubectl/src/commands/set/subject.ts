@@ -29,6 +29,7 @@ export const subject = command({
       throw new CommandError(
         "you must specify at least one value of user, group or serviceaccount",
       );
+
     const accounts = sorted(flags.serviceaccount).map((account) => {
       const [where, name, ...more] = account.split(":");
       if (!name || more.length > 0)
@@ -44,6 +45,7 @@ export const subject = command({
       ...sorted(flags.group).map((name) => ({ kind: "Group", apiGroup: GROUP, name })),
       ...accounts,
     ];
+
     await changeAll(call, targets, {
       done: "subjects updated",
       failure: "failed to patch subjects to rolebinding:",
@@ -52,6 +54,7 @@ export const subject = command({
           throw new CommandError(
             "setting subjects is only supported for RoleBinding/ClusterRoleBinding",
           );
+
         const binding = object as RoleBinding;
         const before = binding.subjects ?? [];
         binding.subjects = [

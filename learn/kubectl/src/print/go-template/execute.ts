@@ -119,6 +119,7 @@ class Run {
         const nodes = this.template.defined.get(node.name);
         if (!nodes) throw this.error(`template ${quote(node.name)} not defined`);
         const value = node.pipe ? this.pipe(node.pipe, dot, variables) : rootValue(undefined);
+
         const { current } = this;
         this.current = node.name;
         this.nodes(nodes, value, [{ name: "$", value }]);
@@ -218,6 +219,7 @@ class Run {
   ): Value {
     if (operand.type === "pipe") return this.pipe(operand, dot, variables);
     this.errorNode = operand;
+
     switch (operand.type) {
       case "dot":
         return dot;

@@ -216,6 +216,7 @@ const isInteger = (kind: string | undefined): boolean => kind === "int" || kind 
 function equal(value: unknown, ...others: unknown[]): boolean {
   if (others.length === 0) throw new FunctionError("missing argument for comparison");
   const kind = comparableKind(value);
+
   return others.some((other) => {
     const otherKind = comparableKind(other);
     const isNullish = (one: unknown) => one === undefined || one === null;
@@ -224,6 +225,7 @@ function equal(value: unknown, ...others: unknown[]): boolean {
       throw new FunctionError(
         `incompatible types for comparison: ${getGoType(value)} and ${getGoType(other)}`,
       );
+
     if (kind === undefined) {
       if (getGoType(value) !== getGoType(other))
         throw new FunctionError(
@@ -237,6 +239,7 @@ function equal(value: unknown, ...others: unknown[]): boolean {
         );
       throw new FunctionError(printf("non-comparable type %s: %v", other, getGoType(other)));
     }
+
     return plain(value) === plain(other);
   });
 }

@@ -74,6 +74,7 @@ export function lex(input: string): Token[] {
   const tokens: Token[] = [];
   let at = 0;
   let line = 1;
+
   const push = (type: TokenType, end: number, text = input.slice(at, end)) => {
     tokens.push({ type, text, at, line });
     skip(end);
@@ -86,6 +87,7 @@ export function lex(input: string): Token[] {
     tokens.push({ type: "error", text, at, line });
     return tokens;
   };
+
   while (at < input.length) {
     const open = input.indexOf("{{", at);
     const trimsBefore = open >= 0 && /^-[ \t\r\n]/.test(input.slice(open + 2, open + 4));
@@ -93,6 +95,7 @@ export function lex(input: string): Token[] {
     const kept = trimsBefore ? text.replace(/[ \t\r\n]+$/, "") : text;
     if (kept !== "") push("text", at + kept.length);
     if (open < 0) break;
+
     skip(open);
     const inside = open + (trimsBefore ? 4 : 2);
     if (input.startsWith("/*", inside)) {
@@ -103,11 +106,13 @@ export function lex(input: string): Token[] {
       skip(close.end);
       continue;
     }
+
     push("open", open + 2);
     skip(inside);
     const problem = lexAction(input, () => at, push, skip);
     if (problem !== undefined) return fail(problem);
   }
+
   push("end", at, "EOF");
   return tokens;
 }
@@ -151,6 +156,7 @@ function tokenAt(input: string, at: number): { type: TokenType; end: number } | 
     pattern.lastIndex = at;
     const [text] = pattern.exec(input) ?? [];
     if (!text) continue;
+
     const end = at + text.length;
     if (type === "space")
       return {
@@ -170,6 +176,7 @@ function tokenAt(input: string, at: number): { type: TokenType; end: number } | 
     }
     return { type, end };
   }
+
   const char = input.charAt(at);
   return (
     UNFINISHED[char] ??

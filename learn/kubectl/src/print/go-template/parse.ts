@@ -118,6 +118,7 @@ class Parser {
       this.back();
       return { type: "print", pipe: this.pipe("command") };
     }
+
     switch (text) {
       case "if":
       case "with":
@@ -273,6 +274,7 @@ class Parser {
   private term(): Operand | undefined {
     const token = this.nextNonSpace();
     const { type, text, at } = token;
+
     switch (type) {
       case "identifier":
         if (!isFunction(text)) throw this.error(`function ${quote(text)} not defined`);
@@ -292,6 +294,7 @@ class Parser {
       case "string":
         return { type: "constant", at, text, value: this.unquote(text) };
     }
+
     if (text === "nil") return { type: "nil", at };
     if (text === "(") return this.pipe("parenthesized pipeline", ")");
     this.back();

@@ -66,6 +66,7 @@ export const simulatedHost = ({
 
 function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
   const read = (path: string) => (disk.find(path) ? disk.read(path) : "");
+
   return {
     read,
     readTail: async (path, maxBytes) => Buffer.from(disk.read(path)).subarray(-maxBytes).toString(),
@@ -90,6 +91,7 @@ function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
       const state = [...runtime.containers.values()].findLast(
         ({ logPath }) => logPath === path,
       )?.state;
+
       const log = state && state.kind !== "created" ? state.task.log : undefined;
       if (!log)
         throw Object.assign(new Error(`open ${path}: no such file or directory`), {

@@ -62,20 +62,24 @@ export function kubelet(options: KubeletOptions): Program {
   const config = { ...simulatedConfig(node, address), ...SETTINGS, ...options.config };
   const disk = programs?.containers.disk ?? new FileTree();
   const mounter = new SimulatedMounter(disk, config.rootDirectory);
+
   return (process) => {
     const { clock, random, log, enter } = process;
     const client = connect(process, accessOfNode(node, servers));
     const informers = createInformerFactory({ clock, random, log, client });
+
     const { min, max } = CRI_LATENCY_MS;
     const deliver = (code: () => void) =>
       void clock.setTimeout(code, min + random.next() * (max - min));
     const cri = connectRuntime({ enter, deliver, exited: process.exited }, runtime);
+
     const network = programs
       ? createProbeClient(clock, { address, node, enter }, programs.network)
       : NO_PROBE_CLIENT;
     const reach = { ...network, execSync: cri.execSync };
     const host = simulatedHost({ node, disk, mounter, reach, runtime, staticPods });
     const recorder = programs ? undefined : NO_EVENTS;
+
     const running = new Kubelet(
       { clock, random, log, host, recorder, runtime: cri, api: { client, informers } },
       config,

@@ -41,6 +41,7 @@ export function createProbeClient(
         : error;
     }
   };
+
   const connect = <T>(
     host: string,
     port: number,
@@ -50,6 +51,7 @@ export function createProbeClient(
       const why = error instanceof NetworkError ? error.message.toLowerCase() : String(error);
       throw new Error(`dial tcp ${host}:${port}: connect: ${why}`, { cause: error });
     });
+
   return {
     async httpGet({ scheme, host, port, path, headers }, limit) {
       const url = `${scheme}://${host}:${port}${path}`;
@@ -57,6 +59,7 @@ export function createProbeClient(
         Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]),
       );
       const request = { method: "GET", path, headers: lower, body: "" };
+
       const pending = connect(host, port, (server, client) => {
         if (!server.http) throw new NetworkError("EOF");
         return server.http(request, client);

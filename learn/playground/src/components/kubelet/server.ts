@@ -34,6 +34,7 @@ export function kubeletServer(
   containers: NodeContainers,
 ): KubeletServer {
   const logs = containerLogsHandler(components, components.workerDeps.host.files.streamLog);
+
   const routes: Route[] = [
     { methods: GET, path: "/containerLogs/:namespace/:pod/:container", handler: logs },
     {
@@ -47,10 +48,12 @@ export function kubeletServer(
       handler: async (_, response) => respond(response, TEXT, "ok"),
     },
   ];
+
   const read = (url: string, routes: readonly Route[]) => {
     const [path = "", query] = url.split("?");
     return { ...findRoute(routes, "GET", path), path, query: new URLSearchParams(query) };
   };
+
   const request = async (url: string, response: FakeResponse) => {
     const closed = new AbortController();
     response.on("close", () => closed.abort());
@@ -65,11 +68,13 @@ export function kubeletServer(
       response.writeHead(code, { "content-type": TEXT }).end(text);
     }
   };
+
   const command = async (url: string, client: CommandClient) => {
     try {
       const { route, params, query } = read(url, COMMANDS);
       const { id } = await findRunning(components, params);
       if (route === COMMANDS[1]) return attachTo(containers, id, client);
+
       const container = containers.find(id)!;
       const argv = query.getAll("command");
       const why = container.startError(argv[0]);
@@ -85,6 +90,7 @@ export function kubeletServer(
       );
     }
   };
+
   return {
     process,
     request: (url, response) => void request(url, response),
@@ -102,6 +108,7 @@ export function buildStatsSummary(runtime: SimulatedRuntime) {
     cpu: { usageNanoCores: Math.max(1, Math.round(cores * NANO)) },
     memory: { workingSetBytes: memoryBytes },
   });
+
   const pods = [...runtime.sandboxes.values()]
     .filter(({ isReady }) => isReady)
     .map(({ pod: { name, namespace, uid } }) => ({
@@ -112,6 +119,7 @@ export function buildStatsSummary(runtime: SimulatedRuntime) {
           state.kind === "running" ? [{ name, ...state.task.usage() }] : [],
         ),
     }));
+
   const all = [SYSTEM, ...pods.flatMap((pod) => pod.containers)];
   const sum = (of: "cores" | "memoryBytes") => all.reduce((sum, each) => sum + each[of], 0);
   return {

@@ -72,6 +72,7 @@ const worker = (pauseMs: number): ContainerProgram => ({
       () => (stopped.now = true),
       () => {},
     );
+
     while (!stopped.now) {
       try {
         const bytes = (await api.http("rng", 80, { path: `/${BYTES}` })).body;
@@ -84,6 +85,7 @@ const worker = (pauseMs: number): ContainerProgram => ({
         units++;
         await process.sleep(pauseMs);
         if (process.system.clock.monotonic() - reportedMs < REPORT_MS) continue;
+
         await api.command("redis", 6379, ["INCRBY", "hashes", String(units)]);
         process.output.write(`${units} units of work done, updating hash counter\n`);
         units = 0;
@@ -104,13 +106,16 @@ const webui: ContainerProgram = {
     const count = async (...argv: string[]) =>
       Number(/\d+/.exec(await api.command("redis", 6379, argv))?.[0] ?? 0);
     const { clock } = process.system;
+
     const sample = async (): Promise<Sample> => ({
       coins: await count("HLEN", "wallet"),
       hashes: await count("GET", "hashes"),
       now: clock.now() / 1000,
     });
+
     // Samples are taken when the page is loaded, which it does every second.
     let samples: readonly Sample[] = [];
+
     api.listen(process, 80, {
       async http({ path }) {
         if (path === "/json") return { status: 200, body: JSON.stringify(await sample()) };
@@ -124,6 +129,7 @@ const webui: ContainerProgram = {
           if (!(error instanceof NetworkError)) throw error;
           problem = `Can't reach redis: ${error.message}`;
         }
+
         return {
           status: 200,
           headers: { "content-type": "text/html", refresh: "1" },
@@ -131,6 +137,7 @@ const webui: ContainerProgram = {
         };
       },
     });
+
     process.output.write("webui listens on port 80\n");
     return untilStopped(process);
   },

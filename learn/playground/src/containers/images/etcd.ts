@@ -52,6 +52,7 @@ const server: ContainerProgram = {
       );
       return 1;
     }
+
     const name = `${hostname}-${address}`;
     const onViolation = (what: string) => process.errors.write(`${what}\n`);
     const initialCluster = `${name}=http://${name}:2380`;
@@ -64,6 +65,7 @@ const server: ContainerProgram = {
       onViolation,
       limits: LIMITS,
     });
+
     const dir = process.path(flags["data-dir"] ?? "default.etcd");
     member.disk.load(dataIn(files.mkdirAll(dir), `/${name}`));
     process.onExit(() => {
@@ -74,6 +76,7 @@ const server: ContainerProgram = {
         files.write(target, text);
       }
     });
+
     member.start();
     while (!member.running) await process.sleep(POLL_INTERVAL_MS);
     listen(process, CLIENT_PORT, { grpc: member.url, http: httpHandler(member) });

@@ -19,6 +19,7 @@ const nginx: ContainerProgram = {
   names: ["nginx"],
   async run(process, api) {
     const { files, clock } = process.system;
+
     const notice = (text: string) => {
       const time = new Date(clock.now())
         .toISOString()
@@ -27,11 +28,13 @@ const nginx: ContainerProgram = {
         .replaceAll("-", "/");
       process.errors.write(`${time} [notice] ${process.pid}#${process.pid}: ${text}\n`);
     };
+
     const config = files.find("/etc/nginx/conf.d/default.conf");
     const text = config instanceof File ? config.text : "";
     const setting = (name: string, fallback: string) =>
       new RegExp(`^\\s*${name}\\s+([^;\\s]+)`, "m").exec(text)?.[1] ?? fallback;
     const root = setting("root", "/usr/share/nginx/html");
+
     await process.sleep(START_MS);
     api.listen(process, Number(setting("listen", "80")), {
       http({ method, path, headers }, client) {
@@ -44,12 +47,14 @@ const nginx: ContainerProgram = {
           file instanceof File
             ? { status: 200, body: file.text }
             : errorPage(found ? 403 : 404, found ? "Forbidden" : "Not Found");
+
         const agent = headers["user-agent"] ?? "-";
         const line = `${client} - - [${accessTime(clock.now())}] "${method} ${path} HTTP/1.1" ${response.status} ${response.body.length} "-" "${agent}" "-"`;
         process.output.write(`${line}\n`);
         return response;
       },
     });
+
     notice("nginx/1.29.4");
     notice("start worker processes");
     return untilStopped(process, () => notice("signal 15 (SIGTERM) received, exiting"));

@@ -100,15 +100,18 @@ const server: ContainerProgram = {
   names: ["redis-server"],
   async run(process, api) {
     const { files, clock } = process.system;
+
     const log = (text: string) => {
       const { day, month, year, time, ms } = timeParts(clock.now());
       process.output.write(`${process.pid}:M ${day} ${month} ${year} ${time}.${ms} * ${text}\n`);
     };
+
     const saved = files.find(DUMP_FILE);
     const data = new Map<string, Value>(
       saved instanceof File && saved.text !== "" ? JSON.parse(saved.text) : [],
     );
     const port = Number(/--port (\d+)/.exec(process.args.join(" "))?.[1] ?? PORT);
+
     await process.sleep(100);
     api.listen(process, port, {
       command([name = "", ...rest]) {
@@ -123,6 +126,7 @@ const server: ContainerProgram = {
         );
       },
     });
+
     log("Ready to accept connections tcp");
     return untilStopped(process, () => {
       log("User requested shutdown...");
@@ -136,12 +140,14 @@ const client: ContainerProgram = {
   names: ["redis-cli"],
   async run(process, api) {
     const args = [...process.args];
+
     const option = (name: string, fallback: string) => {
       const at = args.indexOf(name);
       return at < 0 ? fallback : (args.splice(at, 2)[1] ?? fallback);
     };
     const host = option("-h", "127.0.0.1");
     const port = Number(option("-p", String(PORT)));
+
     const send = async (argv: readonly string[]) => {
       try {
         process.output.write(`${await process.unlessKilled(api.command(host, port, argv))}\n`);
@@ -152,6 +158,7 @@ const client: ContainerProgram = {
         return 1;
       }
     };
+
     if (args.length > 0) return send(args);
     for (
       let line = await process.unlessKilled(process.input.line());

@@ -86,14 +86,17 @@ export const wget: ContainerProgram = {
         .replace(/^--post-data=/, "-p")
         .replace(/^--header(=|$)/, "-H"),
     );
+
     const { given: flags, all, rest } = parseOptions({ args }, "qO:T:sp:SH:");
     if (rest[0] === undefined) throw new UsageError("usage: wget [-qS] [-O FILE] [-T SECONDS] URL");
     const { host, port, path } = parseTarget(rest[0]);
+
     const log = (text: string) => flags.has("q") || process.errors.write(text);
     const fail = (text: string) => {
       process.errors.write(`wget: ${text}\n`);
       return 1;
     };
+
     let address: string;
     try {
       address = api.resolve(host)[0];
@@ -101,6 +104,7 @@ export const wget: ContainerProgram = {
       if (!(error instanceof NetworkError)) throw error;
       return fail(`bad address '${host}'`);
     }
+
     log(`Connecting to ${host}${port === 80 ? "" : `:${port}`} (${address}:${port})\n`);
     let response: HttpResponse;
     try {
@@ -119,10 +123,12 @@ export const wget: ContainerProgram = {
           : `can't connect to remote host (${address}): ${error.message}`,
       );
     }
+
     if (response.status >= 400)
       return fail(
         `server returned error: HTTP/1.1 ${response.status} ${REASONS[response.status] ?? ""}`,
       );
+
     const file = flags.get("O") ?? (path.split("/").at(-1) || "index.html");
     if (flags.has("s")) log("remote file exists\n");
     else if (file === "-") process.output.write(response.body);
@@ -158,16 +164,19 @@ export const curl: ContainerProgram = {
     const { given: flags, all, rest } = parseOptions({ args }, "sSfLiIkm:X:d:H:o:w:v");
     if (rest[0] === undefined) throw new UsageError("no URL specified");
     const { host, port, path } = parseTarget(rest[0]);
+
     const fail = (code: number, text: string) => {
       if (!flags.has("s") || flags.has("S")) process.errors.write(`curl: (${code}) ${text}\n`);
       return code;
     };
+
     try {
       api.resolve(host);
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
       return fail(6, `Could not resolve host: ${host}`);
     }
+
     const beganMs = process.system.clock.monotonic();
     const took = () => `${Math.round(process.system.clock.monotonic() - beganMs)} ms`;
     let response: HttpResponse;
@@ -176,6 +185,7 @@ export const curl: ContainerProgram = {
       const body = flags.get("d");
       const method =
         flags.get("X") ?? (flags.has("I") ? "HEAD" : body === undefined ? "GET" : "POST");
+
       const send = (to: string) =>
         awaitResponse(
           process,
@@ -195,9 +205,11 @@ export const curl: ContainerProgram = {
         `Failed to connect to ${host} port ${port} after ${took()}: Could not connect to server`,
       );
     }
+
     const { status, headers = {}, body } = response;
     if (status >= 400 && flags.has("f"))
       return fail(22, `The requested URL returned error: ${status}`);
+
     const lines = Object.entries({
       "content-length": String(Buffer.byteLength(body)),
       ...headers,
@@ -207,6 +219,7 @@ export const curl: ContainerProgram = {
         ? `${[`HTTP/1.1 ${status} ${REASONS[status] ?? ""}`, ...lines].join("\r\n")}\r\n\r\n`
         : "";
     const text = head + (flags.has("I") ? "" : body);
+
     const file = flags.get("o");
     const { files } = process.system;
     if (file !== undefined) files.write(process.path(file), "");
@@ -214,6 +227,7 @@ export const curl: ContainerProgram = {
       file === undefined ? process.output.write(more) : files.append(process.path(file), more);
     write(text);
     await response.stream?.(write, process.signal);
+
     process.output.write(
       (flags.get("w") ?? "").replace("%{http_code}", String(status)).replaceAll("\\n", "\n"),
     );

@@ -24,6 +24,7 @@ const LEADER_ELECTED = ["etcd", "kube-scheduler", "kube-controller-manager"];
 export function controlBackend(playground: Playground): ControlBackend {
   const { clock, cluster, faults, observation, simulator } = playground;
   const { live, recording } = observation;
+
   const uidOf = async (pod: Key<"pod">) =>
     ((await recording.object(pod, clock.now())) as { metadata: { uid: string } } | undefined)
       ?.metadata.uid;
@@ -36,6 +37,7 @@ export function controlBackend(playground: Playground): ControlBackend {
     if (!node) throw new UsageError(`there is no node "${name}"; see them with: flotilla status`);
     return node;
   };
+
   return {
     clock,
     faults,
@@ -59,6 +61,7 @@ export function controlBackend(playground: Playground): ControlBackend {
       const target = findTarget(cluster, live, text);
       if (target.kind !== "components")
         throw new UsageError(`specify a component, such as kubelet@${text}`);
+
       const lines = target.components.flatMap((component) =>
         simulator.linesOf(getLogName(component)),
       );

@@ -44,6 +44,7 @@ export const flotillaProgram = (playground: Playground): Program => ({
         `--endpoints=${endpointsOf(playground)}`,
         ...args.slice(1),
       ]);
+
     let code = 0;
     const context = {
       hostEnv: { command: "flotilla", isTerminal: false },
@@ -61,6 +62,7 @@ export const flotillaProgram = (playground: Playground): Program => ({
           },
         ),
     };
+
     const add = (program: Command) => {
       statusCommands(program, context);
       actCommands(program, context);
@@ -71,6 +73,7 @@ export const flotillaProgram = (playground: Playground): Program => ({
         isLocked: () => playground.observation.isLocked(),
         withApi: (_, work) => work(explainDeps(playground)),
       });
+
       drillCommands(program, async (command, options) => {
         if (!playground.drills)
           throw new UsageError("a saved file has no drills; open the playground itself");
@@ -85,6 +88,7 @@ export const flotillaProgram = (playground: Playground): Program => ({
         const language = resolveLanguage(options["language"], playground.language);
         code = await playground.drills.run(command, language, options["student"], terminal);
       });
+
       faultCommands(program.command("chaos").summary("Inject a fault for a limited time"), context);
       const ssh = program
         .command("ssh <node> [command...]")
@@ -95,6 +99,7 @@ export const flotillaProgram = (playground: Playground): Program => ({
         const command = words.length === 1 ? ["sh", "-c", ...words] : words;
         code = await nodeContainer(playground, nodeName).start(command, { input, output, errors });
       });
+
       for (const name of UNSUPPORTED_COMMANDS) {
         const command = program
           .command(`${name} [words...]`, { hidden: true })
@@ -104,6 +109,7 @@ export const flotillaProgram = (playground: Playground): Program => ({
         });
       }
     };
+
     return (await runCommands(context, add, args)) || code;
   },
 });

@@ -15,6 +15,7 @@ export function forwardFrom(playground: Playground): NonNullable<Environment["fo
   return ({ spec, status }, { local, remote, onConnection, onLost }) => {
     // The kubelet connects from inside of the pod.
     const inside = { address: status!.podIP!, node: spec.nodeName!, enter: runInline };
+
     const connect = async <T>(
       client: string,
       use: (server: Server) => T | Promise<T> | undefined,
@@ -32,6 +33,7 @@ export function forwardFrom(playground: Playground): NonNullable<Environment["fo
         throw error;
       }
     };
+
     return listen(playground, local, {
       http: (request, client) => connect(client, ({ http }) => http?.(request, inside.address)),
       command: (argv, client) =>

@@ -66,6 +66,7 @@ function validateParamKind(
         errors.invalid(`${at}.apiVersion`, version, dns1035LabelErrors(version).join(","));
     }
   }
+
   if (!kind) errors.required(`${at}.kind`);
   else if (dns1035LabelErrors(kind.toLowerCase()).length > 0) {
     const problems = dns1035LabelErrors(kind.toLowerCase()).join(",");

@@ -81,12 +81,14 @@ function validateWildcardExclusive(
 /** If the list has a wildcard, no other entry may name resources that the wildcard covers. */
 function validateResources(resources: readonly string[], field: string, errors: FieldErrors): void {
   if (resources.length === 0) errors.required(field);
+
   const anySubresource = new Set<string>();
   const ofAnyResource = new Set<string>();
   for (const [index, entry] of resources.entries()) {
     if (entry === "") errors.required(`${field}[${index}]`);
     const slash = entry.indexOf("/");
     if (slash < 0) continue;
+
     const resource = entry.slice(0, slash);
     const subresource = entry.slice(slash + 1);
     if (anySubresource.has(resource)) {
@@ -103,9 +105,11 @@ function validateResources(resources: readonly string[], field: string, errors: 
         `if '*/${subresource}' is present, must not specify ${entry}`,
       );
     }
+
     if (subresource === "*") anySubresource.add(resource);
     if (resource === "*") ofAnyResource.add(subresource);
   }
+
   if (resources.length > 1 && resources.includes("*/*")) {
     errors.invalid(field, resources, "if '*/*' is present, must not specify other resources");
   }

@@ -71,6 +71,7 @@ function validateAuditAnnotations(
       `must not have more than ${MAX_AUDIT_ANNOTATIONS} auditAnnotations`,
     );
   }
+
   const keys = new Set<string>();
   annotations.forEach(({ key, valueExpression }, index) => {
     // The annotation of the audit event is called <policy>/<key>, so both together must be a valid
@@ -86,6 +87,7 @@ function validateAuditAnnotations(
         `${at}[${index}].valueExpression`,
         `must not exceed ${MAX_VALUE_EXPRESSION_BYTES} bytes in length`,
       );
+
     if (keys.has(key)) errors.duplicate(`${at}[${index}].key`, key);
     keys.add(key);
   });

@@ -72,6 +72,7 @@ function validateWebhook(webhook: Webhook, field: string, errors: FieldErrors): 
     errors.required(`${field}.sideEffects`, `must specify one of ${SIDE_EFFECTS.join(", ")}`);
   else if (!SIDE_EFFECTS.includes(webhook.sideEffects))
     errors.notSupported(`${field}.sideEffects`, webhook.sideEffects, SIDE_EFFECTS);
+
   const timeoutSeconds = webhook.timeoutSeconds;
   if (
     timeoutSeconds !== undefined &&
@@ -83,6 +84,7 @@ function validateWebhook(webhook: Webhook, field: string, errors: FieldErrors): 
       "the timeout value must be between 1 and 30 seconds",
     );
   }
+
   validateLabelSelector(webhook.namespaceSelector, `${field}.namespaceSelector`, errors);
   validateLabelSelector(webhook.objectSelector, `${field}.objectSelector`, errors);
   optionalOneOf(
@@ -91,6 +93,7 @@ function validateWebhook(webhook: Webhook, field: string, errors: FieldErrors): 
     ["IfNeeded", "Never"],
     errors,
   );
+
   validateWebhookClient(webhook.clientConfig, `${field}.clientConfig`, errors);
   validateMatchConditions(webhook.matchConditions ?? [], `${field}.matchConditions`, errors);
   validateReviewVersions(

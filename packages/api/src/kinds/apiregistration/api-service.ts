@@ -66,6 +66,7 @@ function validateApiService(service: APIService, errors: FieldErrors): void {
     versionPriority = 0,
     caBundle = "",
   } = spec;
+
   const name = `${version}.${group}`;
   if (
     service.metadata.name &&
@@ -81,6 +82,7 @@ function validateApiService(service: APIService, errors: FieldErrors): void {
     // This is a rule for names, so it comes before those for the other metadata.
     errors.insert(found, ({ field }) => !/^metadata\.(generateName|name)$/.test(field));
   }
+
   if (group === "" && version !== "v1")
     errors.required("spec.group", "only v1 may have an empty group and it better be legacy kube");
   if (group !== "") errors.invalidEach("spec.group", group, dns1123SubdomainErrors(group));
@@ -99,6 +101,7 @@ function validateApiService(service: APIService, errors: FieldErrors): void {
       `must be positive and less than ${MAX_VERSION_PRIORITY}`,
     );
   }
+
   const insecure = spec.insecureSkipTLSVerify ?? false;
   if (!spec.service) {
     const bytes = `${Math.floor((caBundle.replace(/=+$/, "").length * 3) / 4)} bytes`;
@@ -112,6 +115,7 @@ function validateApiService(service: APIService, errors: FieldErrors): void {
       );
     return;
   }
+
   if (!spec.service.namespace) errors.required("spec.service.namespace");
   if (!spec.service.name) errors.required("spec.service.name");
   validateServicePort(spec.service.port ?? 0, "spec.service.port", errors);

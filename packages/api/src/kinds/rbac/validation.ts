@@ -18,6 +18,7 @@ export function validateRules(
     const at = `rules[${index}]`;
     if ((rule.verbs ?? []).length === 0)
       errors.required(`${at}.verbs`, "verbs must contain at least one value");
+
     const urls = rule.nonResourceURLs ?? [];
     if (urls.length > 0) {
       if (namespaced)
@@ -39,6 +40,7 @@ export function validateRules(
       }
       return;
     }
+
     if ((rule.apiGroups ?? []).length === 0)
       errors.required(`${at}.apiGroups`, "resource rules must supply at least one api group");
     if ((rule.resources ?? []).length === 0)

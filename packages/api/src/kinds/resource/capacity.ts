@@ -85,6 +85,7 @@ function validateRange(
 ): void {
   if (min === undefined)
     return errors.required(`${field}.min`, "required when validRange is defined");
+
   if (isGreater(min, total))
     errors.invalid(`${field}.min`, min, `min is larger than capacity value: ${total}`);
   if (isGreater(min, defaultValue))
@@ -96,6 +97,7 @@ function validateRange(
     if (isGreater(defaultValue, max))
       errors.invalid(`${field}.max`, defaultValue, `default is more than max: ${max}`);
   }
+
   if (step === undefined) return;
   const first = addQuantity(quantity(min), quantity(step));
   if (compareQuantity(first, quantity(total)) > 0)
@@ -104,6 +106,7 @@ function validateRange(
       step,
       `one step ${formatQuantity(first)} is larger than capacity value: ${total}`,
     );
+
   for (const value of max === undefined ? [defaultValue] : [defaultValue, max]) {
     const size = roundedInteger(step);
     const above = roundedInteger(value) - roundedInteger(min);

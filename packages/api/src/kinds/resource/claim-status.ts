@@ -56,6 +56,7 @@ export function validateStatus(
 ): void {
   const { spec, status = {} } = claim;
   const { allocation, reservedFor = [], devices = [] } = status;
+
   const consumer = (one: (typeof reservedFor)[number], at: string) => {
     for (const name of ["resource", "name", "uid"] as const)
       if (!one[name]) errors.required(`${at}.${name}`);
@@ -68,6 +69,7 @@ export function validateStatus(
     consumer,
     ({ uid }) => uid,
   );
+
   const allocatedDevices = getAllocatedDevices(claim);
   validateList(
     devices,
@@ -79,6 +81,7 @@ export function validateStatus(
     shownKey,
   );
   validateConsumers(claim, old, errors);
+
   const before = old.status?.allocation;
   if (before && allocation)
     immutableStruct(
@@ -167,6 +170,7 @@ function validateAllocation(
       if (result.shareID !== undefined) validateShareId(result.shareID, `${at}.shareID`, errors);
     },
   );
+
   // The configurations of the class and those of the claim.
   validateList(
     devices?.config ?? [],
@@ -181,6 +185,7 @@ function validateAllocation(
       validateConfiguration(config, at, errors);
     },
   );
+
   if (nodeSelector) validateNodeSelector(nodeSelector, `${field}.nodeSelector`, errors);
 }
 

@@ -40,6 +40,7 @@ export function validateDevice(
     consumesCounters = [],
   } = device;
   dnsLabel(name, `${field}.name`, errors);
+
   const count = Object.keys(attributes).length + Object.keys(capacity).length;
   if (count > MAX_PROPERTIES) {
     errors.invalid(
@@ -48,6 +49,7 @@ export function validateDevice(
       `the total number of attributes and capacities must not exceed ${MAX_PROPERTIES}`,
     );
   }
+
   const values = Object.keys(attributes).length;
   if (values > MAX_VALUES)
     errors.invalid(
@@ -55,6 +57,7 @@ export function validateDevice(
       values,
       `the total number of attribute values must not exceed ${MAX_VALUES}`,
     );
+
   for (const [key, attribute] of Object.entries(attributes)) {
     attributeName(key, `${field}.attributes`, errors);
     validateAttribute(attribute, `${field}.attributes[${key}]`, errors);
@@ -68,6 +71,7 @@ export function validateDevice(
     else errors.forbidden(`${at}.requestPolicy`, "allowMultipleAllocations must be true");
   }
   validateTaints(taints, `${field}.taints`, errors);
+
   const consumed = ({ counterSet, counters }: (typeof consumesCounters)[number], at: string) => {
     labelName(counterSet, `${at}.counterSet`, errors);
     validateCounters(counters, `${at}.counters`, errors);
@@ -81,6 +85,7 @@ export function validateDevice(
     consumed,
     bySet,
   );
+
   validateNodes(device, choosesNodes, field, errors);
   validateBindingConditions(device, field, errors);
 }
@@ -162,8 +167,10 @@ export function validateBindingConditions(
     errors.invalidEach(at, name, qualifiedNameErrors(name));
   const conditions = new Set(bindingConditions);
   const lists = Object.entries({ bindingConditions, bindingFailureConditions });
+
   for (const [list, names] of lists)
     validateList(names, `${field}.${list}`, MAX_BINDING_CONDITIONS, errors, check);
+
   for (const [list, names] of lists) {
     const repeated = repeatedIndexes(names);
     names.forEach((name, index) => {
@@ -178,6 +185,7 @@ export function validateBindingConditions(
         );
     });
   }
+
   if (bindingConditions.length === 0 && bindingFailureConditions.length > 0)
     errors.invalid(
       `${field}.bindingConditions`,

@@ -44,6 +44,7 @@ export function validateDeviceClaim(
   const names = requestNames(devices);
   const refer = (list: readonly string[] | undefined, at: string) =>
     validateReferences(list, names, `${at}.requests`, errors);
+
   validateList(
     requests,
     `${field}.requests`,
@@ -52,6 +53,7 @@ export function validateDeviceClaim(
     (request, at) => validateRequest(request, at, errors),
     byName,
   );
+
   validateList(constraints, `${field}.constraints`, MAX_ITEMS, errors, (constraint, at) => {
     refer(constraint.requests, at);
     const { matchAttribute, distinctAttribute } = constraint;
@@ -65,6 +67,7 @@ export function validateDeviceClaim(
         'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set',
       );
   });
+
   validateList(config, `${field}.config`, MAX_ITEMS, errors, (one, at) => {
     refer(one.requests, at);
     validateConfiguration(one, at, errors);

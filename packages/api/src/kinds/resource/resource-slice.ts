@@ -68,6 +68,7 @@ function validate({ spec }: ResourceSlice, errors: FieldErrors): void {
     devices,
     sharedCounters,
   } = (spec ?? {}) as Partial<typeof spec>;
+
   driverName(driver, "spec.driver", errors);
   poolName(pool?.name, "spec.pool.name", errors);
   if ((pool?.resourceSliceCount ?? 0) <= 0) {
@@ -83,6 +84,7 @@ function validate({ spec }: ResourceSlice, errors: FieldErrors): void {
       pool?.generation,
       "must be greater than or equal to zero",
     );
+
   if (nodeName === "")
     errors.invalid("spec.nodeName", "", "must be either unset or set to a non-empty string");
   else if (nodeName !== undefined)
@@ -104,14 +106,17 @@ function validate({ spec }: ResourceSlice, errors: FieldErrors): void {
   for (const [name, value] of Object.entries({ allNodes, perDeviceNodeSelection }))
     if (value === false)
       errors.invalid(`spec.${name}`, false, "must be either unset or set to true");
+
   const given = namesOfSet({ nodeName, nodeSelector, allNodes, perDeviceNodeSelection });
   const rule =
     "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
   if (given.length === 0) errors.required("spec", rule);
   else if (given.length > 1)
     errors.invalid("spec", `{${given.join(", ")}}`, `${rule}, but multiple fields are set`);
+
   if (isSent(spec, "sharedCounters") && isSent(spec, "devices"))
     errors.invalid("spec", "", "only one of `sharedCounters` or `devices` is allowed");
+
   const large = devices?.some(
     ({ taints, consumesCounters }) => taints?.length || consumesCounters?.length,
   );
@@ -126,6 +131,7 @@ function validate({ spec }: ResourceSlice, errors: FieldErrors): void {
     check,
     byName,
   );
+
   const checkSet = ({ name, counters }: NonNullable<typeof sharedCounters>[number], at: string) => {
     labelName(name, `${at}.name`, errors);
     validateCounters(counters, `${at}.counters`, errors);

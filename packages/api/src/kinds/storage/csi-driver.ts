@@ -54,6 +54,7 @@ export const csiDrivers = defineResource(CSIDrivers, {
         ["File", "None", "ReadWriteOnceWithFSType"],
         errors,
       );
+
       const audiences = new Set<string>();
       (spec?.tokenRequests ?? []).forEach(({ audience, expirationSeconds }, index) => {
         const at = `spec.tokenRequests[${index}]`;
@@ -62,6 +63,7 @@ export const csiDrivers = defineResource(CSIDrivers, {
           return;
         }
         audiences.add(audience);
+
         if (expirationSeconds !== undefined && expirationSeconds < MIN_TOKEN_SECONDS) {
           errors.invalid(
             `${at}.expirationSeconds`,
@@ -77,9 +79,11 @@ export const csiDrivers = defineResource(CSIDrivers, {
           );
         }
       });
+
       for (const mode of spec?.volumeLifecycleModes ?? []) {
         optionalOneOf("spec.volumeLifecycleModes", mode, ["Persistent", "Ephemeral"], errors);
       }
+
       const {
         nodeAllocatableUpdatePeriodSeconds: periodSeconds,
         serviceAccountTokenInSecrets: inSecrets,

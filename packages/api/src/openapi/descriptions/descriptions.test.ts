@@ -7,6 +7,7 @@ import { describeType } from "./index.ts";
 test("every type and field that explain can show has a description", () => {
   const seen = new Set<string>();
   const undocumented: string[] = [];
+
   const visit = (full: string): void => {
     if (seen.has(full)) return;
     seen.add(full);
@@ -16,6 +17,7 @@ test("every type and field that explain can show has a description", () => {
       if (field.ref !== undefined) visit(field.ref);
     }
   };
+
   for (const { schema } of builtinDefinitions().all()) {
     visit(schema);
     if (findStruct(`${schema}List`)) visit(`${schema}List`);
@@ -28,6 +30,7 @@ test("every type and field that explain can show has a description", () => {
   ])
     visit(type);
   visit("authentication/v1.TokenRequest");
+
   assert.deepEqual(undocumented, []);
   assert.ok(seen.size > 400, `only ${seen.size} types`);
 });

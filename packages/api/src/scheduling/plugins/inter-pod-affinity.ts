@@ -94,6 +94,7 @@ function affinity(args: Args): Plugin["begin"] {
     const { affinity: affinityTerms, antiAffinity: antiAffinityTerms } = termsOf(pod);
     const excluded = existingAntiAffinityDomains(cycle);
     const instance: Instance = {};
+
     if (affinityTerms.length + antiAffinityTerms.length > 0 || !excluded.isEmpty) {
       // A nominated pod may never be bound, so it counts for anti-affinity but can't satisfy
       // affinity.
@@ -104,11 +105,13 @@ function affinity(args: Args): Plugin["begin"] {
       );
       const avoided = new Domains();
       for (const term of antiAffinityTerms) avoided.add(term.key, podsMatching(cycle, term));
+
       // The first pod of a group with affinity to itself would never find a match, so it may run
       // anywhere.
       const first =
         required.every(({ isEmpty }) => isEmpty) &&
         affinityTerms.every((t) => t.matches(pod, listers));
+
       instance.filter = (node) => {
         const missing = affinityTerms.some((t) => !(t.key in node.labels));
         const unmatched = required.some((domains) => domains.sumAt(node) === 0);
@@ -120,6 +123,7 @@ function affinity(args: Args): Plugin["begin"] {
         return undefined;
       };
     }
+
     const scores = preferredDomains(cycle, args);
     if (!scores.isEmpty)
       Object.assign(instance, { score: (node: NodeInfo) => scores.sumAt(node), normalize });

@@ -29,14 +29,17 @@ export const nodeAffinity: Plugin = {
 
 function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
   const added = addedAffinity && { containers: [], affinity: { nodeAffinity: addedAffinity } };
+
   return ({ pod }) => {
     const spec = pod.spec;
     const podAffinity = spec.affinity?.nodeAffinity;
     const preferred = [podAffinity, addedAffinity].flatMap(
       (each) => each?.preferredDuringSchedulingIgnoredDuringExecution ?? [],
     );
+
     const nodeNames = namedNodes(podAffinity);
     if (nodeNames?.size === 0) return { preFilterRejection: "pod affinity terms conflict" };
+
     const instance: Instance = { nodeNames };
     if (added || spec.nodeSelector || podAffinity?.requiredDuringSchedulingIgnoredDuringExecution) {
       instance.filter = ({ node }) => {
@@ -47,6 +50,7 @@ function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
           : reject("node(s) didn't match Pod's node affinity/selector", true);
       };
     }
+
     if (preferred.length > 0) {
       instance.score = ({ node }) =>
         preferred.reduce(
@@ -56,6 +60,7 @@ function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
         );
       instance.normalize = normalizeByMax;
     }
+
     return instance;
   };
 }

@@ -15,6 +15,7 @@ export const nodeVolumeLimits: Plugin = {
   begin({ pod, listers: { volumes: catalog } }) {
     const requested = volumesByDriver([pod], catalog);
     if (requested.size === 0) return {};
+
     const attached = attachedByNode(catalog);
     return {
       filter(node) {
@@ -27,6 +28,7 @@ export const nodeVolumeLimits: Plugin = {
           },
         );
         if (limits.length === 0) return undefined;
+
         const existing = volumesByDriver(podsOn(node), catalog);
         const over = limits.some(({ name, volumes, limit }) => {
           const attachedHandles = (attached.get(node.name) ?? [])

@@ -202,6 +202,7 @@ function matchesInclusionPolicies(node: NodeInfo, constraint: Constraint, pod: P
 function hardFilter(cycle: Cycle, constraints: Constraint[]): NonNullable<Instance["filter"]> {
   const { pod, snapshot } = cycle;
   const counted = snapshot.nodes.filter((n) => constraints.every((c) => c.key in n.labels));
+
   const states = constraints.map((constraint) => {
     const pods = matchingPods(cycle, constraint);
     const domains = new Map<string, number>();
@@ -210,10 +211,12 @@ function hardFilter(cycle: Cycle, constraints: Constraint[]): NonNullable<Instan
       if (domain === undefined || !matchesInclusionPolicies(node, constraint, pod)) continue;
       domains.set(domain, (domains.get(domain) ?? 0) + (pods.get(node) ?? 0));
     }
+
     const minCount = domains.size < constraint.minDomains ? 0 : Math.min(...domains.values());
     const self = constraint.matcher.matches(pod.metadata.labels) ? 1 : 0;
     return { constraint, domains, minCount, self };
   });
+
   return (node) => {
     for (const { constraint, domains, minCount, self } of states) {
       const domain = node.labels[constraint.key];
@@ -226,6 +229,7 @@ function hardFilter(cycle: Cycle, constraints: Constraint[]): NonNullable<Instan
       if (skew > constraint.maxSkew)
         return reject("node(s) didn't match pod topology spread constraints");
     }
+
     return undefined;
   };
 }
@@ -281,6 +285,7 @@ function domainScorer(
     const weight = Math.log(scored.length + 2);
     return (node) => (HOSTNAME in node.labels ? (pods.get(node) ?? 0) * weight + (maxSkew - 1) : 0);
   }
+
   // As in upstream, the nodes without the label add one to the number of domains.
   const counts = new Map<string | undefined, number>();
   for (const { labels } of scored) counts.set(labels[key], 0);
@@ -294,6 +299,7 @@ function domainScorer(
     )
       counts.set(domain, before + count);
   }
+
   const weight = Math.log(counts.size + 2);
   return ({ labels }) => {
     const domain = labels[key];

@@ -83,9 +83,11 @@ function choose(
   };
   const bySize = (a: PersistentVolumeClaim, b: PersistentVolumeClaim) =>
     compareQuantity(parseQuantity(storageRequest(a)), parseQuantity(storageRequest(b)));
+
   for (const claim of claims.toSorted(bySize)) {
     const selectedNode = catalog.nodeOf(claim);
     if (selectedNode !== undefined && selectedNode !== node.name) return reject(NO_VOLUME, true);
+
     const volume =
       selectedNode === undefined
         ? findVolumeFor(claim, catalog.volumesFor(claim), { node: node.node, taken })
@@ -95,12 +97,14 @@ function choose(
       choice.bindings.push({ claim, volume });
       continue;
     }
+
     const storageClass = catalog.storageClass(getStorageClass(claim) ?? "");
     if (!storageClass || !canProvision(storageClass, node)) return reject(NO_VOLUME, true);
     if (!catalog.hasCapacity(storageClass, storageRequest(claim), node.node))
       return reject("node(s) did not have enough free storage", true);
     choice.provisions.push(claim);
   }
+
   return choice;
 }
 

@@ -23,11 +23,13 @@ export const volumeZone: Plugin = {
       const volumeName = catalog.claim(pod.metadata.namespace!, name)?.spec?.volumeName;
       return volumeName ? [{ volumeName, ephemeral, volume: catalog.volume(volumeName) }] : [];
     });
+
     // As in upstream, the missing volume of an ephemeral claim is reported by the VolumeBinding
     // plugin instead.
     const missing = volumes.find(({ volume, ephemeral }) => !volume && !ephemeral);
     if (missing)
       return { preFilterRejection: `persistentvolume "${missing.volumeName}" not found` };
+
     const requested = volumes.flatMap(({ volume }) => {
       const labels = volume?.metadata.labels ?? {};
       return LABELS.flatMap((label) =>
@@ -35,6 +37,7 @@ export const volumeZone: Plugin = {
       );
     });
     if (requested.length === 0) return {};
+
     return {
       filter(node) {
         // Nodes without these labels belong to a cluster with a single zone.

@@ -37,6 +37,7 @@ function definition(
     metadata: { type: "object" },
     ...fields,
   });
+
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",

@@ -33,6 +33,7 @@ function definition(
     versions = ["v1", "v1beta1"],
     columns,
   } = options;
+
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",

@@ -39,6 +39,7 @@ export function bridgeSupports(conf: PluginConf): boolean {
   };
   const sets = ipam.ranges ?? [[{ subnet: ipam.subnet ?? "" }]];
   const families = sets.map((set) => getIpFamily(set[0]?.subnet ?? ""));
+
   const plain =
     Object.keys(conf).every((key) => KNOWN.includes(key)) &&
     Object.keys(ipam).every((key) => KNOWN_IPAM.includes(key));
@@ -50,6 +51,7 @@ export function bridgeSupports(conf: PluginConf): boolean {
   const routes = (ipam.routes ?? []).every((route) =>
     Object.keys(route).every((key) => key === "dst"),
   );
+
   return (
     plain &&
     ranges &&
@@ -90,6 +92,7 @@ async function connect(
   // `ip` identifies a namespace by the PID of a process in it, or by the path where it is mounted.
   const namespace = /^\/proc\/(\d+)\/ns\/net$/.exec(attachment.netns)?.[1] ?? attachment.netns;
   const veth = vethOf(attachment);
+
   const addPair = async () => {
     // A batch has no escapes, and the path may contain spaces or quotes.
     await runIp([
@@ -110,6 +113,7 @@ async function connect(
       ...(conf["hairpinMode"] ? [`link set ${veth} type bridge_slave hairpin on`] : []),
     ]);
   };
+
   if (!ready.has(bridge)) await setUpBridge(conf, bridge, leases);
   try {
     await addPair();
@@ -120,6 +124,7 @@ async function connect(
     await setUpBridge(conf, bridge, leases);
     await addPair();
   }
+
   await ip(
     [
       "link set lo up",

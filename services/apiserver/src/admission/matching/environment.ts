@@ -48,6 +48,7 @@ function accessOf(authorizer: Authorizer, user: User): Access {
       path,
     }) {
       const isResource = path === undefined;
+
       return authorizer.authorize({
         user,
         verb,

@@ -56,6 +56,7 @@ test("selectors match the labels of the old or new object, or those of its names
   assert.equal(objectMatches(selector, plain, labeled), true);
   assert.equal(objectMatches(selector, plain, plain), false);
   assert.equal(objectMatches(selector, { kind: "PodExecOptions" } as never, undefined), false);
+
   const pod = attributesFor({ resource: "pods" });
   assert.equal(namespaceMatches(selector, pod, labeled, plain, undefined), true);
   assert.equal(namespaceMatches(selector, pod, plain, labeled, undefined), false);
@@ -63,6 +64,7 @@ test("selectors match the labels of the old or new object, or those of its names
     namespaceMatches(selector, attributesFor({ resource: "nodes" }), undefined, plain, undefined),
     true,
   );
+
   assert.equal(
     namespaceMatches(
       selector,

@@ -23,8 +23,10 @@ export function namespaceLifecycle({ store }: { store: CacheReader }): Admission
     },
     async mutate(attributes, object) {
       const { operation, namespace } = attributes;
+
       // The response to a review must not reveal whether a namespace exists.
       if (operation !== "CREATE" || namespace === "" || isReview(attributes)) return;
+
       let found = cachedNamespace(store, namespace);
       if (!found) {
         // The namespace may have just been created through another API server.
@@ -33,6 +35,7 @@ export function namespaceLifecycle({ store }: { store: CacheReader }): Admission
       }
       if (!found) throw notFound(NAMESPACES, namespace);
       if (!found.metadata.deletionTimestamp && found.status?.phase !== "Terminating") return;
+
       const why = `unable to create new content in namespace ${namespace} because it is being terminated`;
       const error = forbiddenError(attributes, object, why);
       error.status.details = {

@@ -15,6 +15,7 @@ test("setting ownerReferences requires delete permission; blockOwnerDeletion req
   });
   const owned = (...ownerReferences: object[]) =>
     ({ metadata: { name: "x", ownerReferences } }) as KubeObject;
+
   const denied = ownerReferencesPermission({
     authorizer: alwaysDeny,
     definitions: builtinDefinitions(),
@@ -30,6 +31,7 @@ test("setting ownerReferences requires delete permission; blockOwnerDeletion req
     await admit(denied, PODS, owned(owner({ blockOwnerDeletion: true }))),
     /refers to a resource you can't set finalizers on/,
   );
+
   const allowed = ownerReferencesPermission({
     authorizer: alwaysAllow,
     definitions: builtinDefinitions(),
@@ -38,6 +40,7 @@ test("setting ownerReferences requires delete permission; blockOwnerDeletion req
     await admit(allowed, update, owned(owner({ blockOwnerDeletion: true })), owned()),
     "",
   );
+
   const unknown = owned(owner({ kind: "Nothing", blockOwnerDeletion: true }));
   assert.equal(await admit(allowed, PODS, unknown), "");
   assert.match(

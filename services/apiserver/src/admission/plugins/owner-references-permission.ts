@@ -33,16 +33,19 @@ export function ownerReferencesPermission({
       if (attributes.subresource === "status" && attributes.definition.resource === "pods") return;
       const owners = ownersOf(object);
       if (!object?.metadata || jsonEqual(owners, ownersOf(old))) return;
+
       const reject = (why: string) => forbidden(attributes.definition, attributes.name, why);
       const checkAccess = (requested: Attributes, why: string) => {
         const decision = authorizer.authorize(requested);
         if (!decision.allowed) throw reject(`${why}: ${decision.reason}, <nil>`);
       };
+
       if (attributes.operation !== "CREATE")
         checkAccess(
           deleteCheck(attributes),
           "cannot set an ownerRef on a resource you can't delete",
         );
+
       const blocking = newlyBlocking(owners, ownersOf(old));
       // A user who may update all finalizers can also reference an owner of an unknown kind, such
       // as an extension server's.
@@ -52,6 +55,7 @@ export function ownerReferencesPermission({
           .allowed
       )
         return;
+
       for (const owner of blocking) {
         const kinds = kindsOf(definitions, owner);
         if (kinds.length === 0) {

@@ -16,6 +16,7 @@ test("a claim may only grow if it is bound and its class can expand volumes", as
   });
   const update = { resource: "persistentvolumeclaims", operation: "UPDATE" as const };
   const plugin = persistentVolumeClaimResize({ store });
+
   assert.equal(await admit(plugin, update, claim("2Gi", "wide"), claim("1Gi", "wide")), "");
   assert.equal(await admit(plugin, update, claim("1024Mi", "fix"), claim("1Gi", "fix")), "");
   assert.match(

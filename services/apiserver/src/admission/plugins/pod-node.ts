@@ -43,10 +43,12 @@ function boundPodPlugin(
         !appliesTo(subresource)
       )
         return;
+
       const pod = object as Pod;
       const old = before as Pod;
       const nodeName = pod.spec?.nodeName;
       if (!nodeName || jsonEqual(pod.spec, old.spec)) return;
+
       const reject = (why: string, cause?: string): never => {
         const error = forbidden(definition, attributes.name, why);
         if (cause) (error.status.details ??= {}).causes = [{ reason: cause }];
@@ -55,6 +57,7 @@ function boundPodPlugin(
       const node = () =>
         cachedObject(store, "nodes", "", nodeName) ??
         reject(`node ${JSON.stringify(nodeName)} not found`);
+
       check({ pod, old, node, reject });
     },
   };

@@ -10,6 +10,7 @@ test("priority: a class must exist, even if it is called `constructor`; the lowe
     await admit(plugin, PODS, buildPod({ priorityClassName: "constructor" })),
     /no PriorityClass with name constructor was found/,
   );
+
   const classOf = (name: string, value: number, more: object = {}) => ({
     metadata: { name },
     value,
@@ -26,12 +27,14 @@ test("priority: a class must exist, even if it is called `constructor`; the lowe
     await admit(plugin, PODS, buildPod({ preemptionPolicy: "PreemptLowerPriority" })),
     /computed Never from the given PriorityClass name/,
   );
+
   const CLASSES = { resource: "priorityclasses", group: "scheduling.k8s.io" };
   assert.match(
     await admit(plugin, CLASSES, classOf("third", 1, { globalDefault: true })),
     /is already marked as default/,
   );
   assert.equal(await admit(plugin, CLASSES, classOf("third", 1)), "");
+
   const deletion = { ...CLASSES, operation: "DELETE" as const, name: "system-node-critical" };
   assert.match(
     await admit(plugin, deletion),

@@ -17,6 +17,7 @@ const SYSTEM = new Map([
 export function priority({ store }: { store: Pick<CacheReader, "cache"> }): AdmissionPlugin {
   const defaults = () =>
     cachedObjects(store, "priorityclasses", "").filter(({ globalDefault }) => globalDefault);
+
   return {
     name: "Priority",
     mutate(attributes, object, old) {
@@ -24,6 +25,7 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
       if (!isPod(attributes) || !spec) return;
       if (attributes.operation === "UPDATE") return keepPriority(spec, (old as Pod).spec);
       if (attributes.operation !== "CREATE") return;
+
       let found: PriorityClass | undefined;
       if (spec.priorityClassName) {
         found = cachedObject(store, "priorityclasses", "", spec.priorityClassName);
@@ -39,7 +41,9 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
         found = defaults().sort(({ value: a = 0 }, { value: b = 0 }) => a - b)[0];
         if (found) spec.priorityClassName = found.metadata.name;
       }
+
       const value = found?.value ?? SYSTEM.get(spec.priorityClassName ?? "") ?? 0;
+
       const rejectOther = (what: string, specified: unknown, computed: unknown) => {
         if (specified === undefined || specified === computed) return;
         const detail = `priority admission controller computed ${computed} from the given PriorityClass name`;
@@ -49,6 +53,7 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
           `the ${what} (${specified}) must not be provided in pod spec; ${detail}`,
         );
       };
+
       rejectOther("integer value of priority", spec.priority, value);
       spec.priority = value;
       const policy = found?.preemptionPolicy ?? "PreemptLowerPriority";
@@ -58,8 +63,10 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
     validate({ definition, operation, name }, object) {
       if (definition.resource !== "priorityclasses" || definition.group !== "scheduling.k8s.io")
         return;
+
       if (operation === "DELETE" && SYSTEM.has(name))
         throw forbidden(definition, name, "this is a system priority class and cannot be deleted");
+
       if (
         (operation !== "CREATE" && operation !== "UPDATE") ||
         !(object as PriorityClass | undefined)?.globalDefault

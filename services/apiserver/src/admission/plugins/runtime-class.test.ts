@@ -13,9 +13,11 @@ test("a pod that is admitted twice gets the tolerations of its runtime class onc
     scheduling: { tolerations: [toleration] },
   });
   const plugin = runtimeClass({ store });
+
   const spec = await filledPod(plugin, { runtimeClassName: "r" });
   await admit(plugin, PODS, { metadata: { name: "x" }, spec });
   assert.deepEqual([spec["tolerations"], spec["overhead"]], [[toleration], { cpu: "1" }]);
+
   assert.match(
     await admit(plugin, PODS, buildPod({ overhead: { cpu: "1" } })),
     /Pod Overhead set without corresponding RuntimeClass/,
@@ -24,6 +26,7 @@ test("a pod that is admitted twice gets the tolerations of its runtime class onc
     await admit(plugin, PODS, buildPod({ runtimeClassName: "r", overhead: { cpu: "2" } })),
     /Pod's Overhead doesn't match/,
   );
+
   store.seed("runtimeclasses", { metadata: { name: "light" } });
   assert.match(
     await admit(plugin, PODS, buildPod({ runtimeClassName: "light", overhead: { cpu: "1" } })),

@@ -30,9 +30,11 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
       const { spec } = object as Pod;
       const name = spec?.runtimeClassName;
       if (!spec || name === undefined) return;
+
       if (name === "") throw errorWithoutReason("resource name may not be empty");
       const problems = pathSegmentErrors(name);
       if (problems.length > 0) throw errorWithoutReason(invalidName(name, problems));
+
       if (!find(name)) await store.waitUntilFresh();
       const found = find(name);
       if (!found)
@@ -41,6 +43,7 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
           object,
           `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`,
         );
+
       const conflict = conflictOf(spec, found);
       if (conflict) throw forbiddenError(attributes, object, conflict);
       copyClass(spec, found);

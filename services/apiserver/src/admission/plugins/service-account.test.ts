@@ -16,6 +16,7 @@ test("a container that was added later uses the existing token volume; a mirror 
     metadata: { name: "default", namespace: "ns" },
   });
   const plugin = serviceAccount({ store: store as never, random: seededRandom(1) });
+
   const spec = await filledPod(plugin, {});
   spec["containers"].push({ name: "late" });
   await admit(plugin, PODS, { metadata: { name: "x" }, spec });
@@ -24,6 +25,7 @@ test("a container that was added later uses the existing token volume; a mirror 
     spec["containers"].map(({ volumeMounts }: any) => volumeMounts.map(({ name }: any) => name)),
     [[spec["volumes"][0].name], [spec["volumes"][0].name]],
   );
+
   const mirror = (volume: object) =>
     admit(
       plugin,

@@ -44,9 +44,11 @@ export function serviceAccount({
     await store.waitUntilFresh();
     return get();
   };
+
   const accountOf = async (attributes: AdmissionAttributes, pod: Pod, name: string) => {
     const account = await find(attributes.namespace, name);
     if (account) return account;
+
     const problems = pathSegmentErrors(name);
     const why =
       problems.length > 0
@@ -58,6 +60,7 @@ export function serviceAccount({
       `error looking up service account ${attributes.namespace}/${name}: ${why}`,
     );
   };
+
   const checkAccount = async (attributes: AdmissionAttributes, pod: Pod, ephemeral: boolean) => {
     const name = pod.spec?.serviceAccountName;
     if (!name)
@@ -68,6 +71,7 @@ export function serviceAccount({
       );
     checkSecrets(attributes, pod, await accountOf(attributes, pod, name), ephemeral);
   };
+
   return {
     name: "ServiceAccount",
     async mutate(attributes, object) {
@@ -75,9 +79,11 @@ export function serviceAccount({
       const pod = object as Pod;
       if (!pod.spec) return;
       if (pod.metadata.annotations?.[MIRROR] !== undefined) return checkMirror(attributes, pod);
+
       const name = pod.spec.serviceAccountName || pod.spec.serviceAccount || "default";
       pod.spec.serviceAccountName = name;
       pod.spec.serviceAccount = name;
+
       const account = await accountOf(attributes, pod, name);
       if (pod.spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true)
         mountToken(pod, random);
@@ -89,10 +95,12 @@ export function serviceAccount({
     validate(attributes, object) {
       const { definition, operation, subresource } = attributes;
       if (definition.group !== "" || definition.resource !== "pods") return;
+
       const pod = object as Pod;
       if (operation === "UPDATE" && subresource === "ephemeralcontainers")
         return checkAccount(attributes, pod, true);
       if (operation !== "CREATE" || subresource !== "") return;
+
       // A webhook may have changed the pod after `mutate` ran.
       return pod.metadata.annotations?.[MIRROR] === undefined
         ? checkAccount(attributes, pod, false)
@@ -129,6 +137,7 @@ function mountToken(pod: Pod, random: Random): void {
       !(container.volumeMounts ?? []).some(({ mountPath }) => mountPath === MOUNT_PATH),
   );
   if (without.length === 0) return;
+
   // If a webhook has added a container after the first run of this plugin, the volume exists
   // already.
   const known = spec.volumes?.find((volume) => volume.name.startsWith(VOLUME_PREFIX))?.name;
@@ -139,6 +148,7 @@ function mountToken(pod: Pod, random: Random): void {
       { name, readOnly: true, mountPath: MOUNT_PATH },
     ];
   }
+
   if (known) return;
   spec.volumes = [
     ...(spec.volumes ?? []),

@@ -62,6 +62,7 @@ export const BASELINE: Check[] = [
     find({ metadata, spec }) {
       const bad = (profile: { type?: string } | undefined) =>
         profile !== undefined && !APPARMOR_TYPES.has(profile.type ?? "");
+
       const podProfile = spec.securityContext?.appArmorProfile;
       const containers = containersWhere(spec, (context) => bad(context?.appArmorProfile));
       const annotations = Object.entries(metadata.annotations ?? {})
@@ -71,6 +72,7 @@ export const BASELINE: Check[] = [
         )
         .filter(([, value]) => !value.startsWith("localhost/"))
         .map(([key, value]) => `${key}=${JSON.stringify(value)}`);
+
       const types = sortUnique([
         ...(podProfile && bad(podProfile) ? [podProfile.type] : []),
         ...containers.flatMap(
@@ -79,6 +81,7 @@ export const BASELINE: Check[] = [
       ]);
       const values = [...types, ...sortUnique(annotations)];
       if (values.length === 0) return undefined;
+
       const who = [
         setters(bad(podProfile), containers),
         annotations.length > 0 ? plural(annotations.length, "annotation") : undefined,
@@ -195,9 +198,11 @@ export const BASELINE: Check[] = [
       const bad = (options: Options) =>
         options !== undefined &&
         (!types.includes(options.type ?? "") || !!options.user || !!options.role);
+
       const containers = containersWhere(spec, (context) => bad(context?.seLinuxOptions));
       const who = setters(bad(spec.securityContext?.seLinuxOptions), containers);
       if (!who) return undefined;
+
       const all: Options[] = [
         spec.securityContext?.seLinuxOptions,
         ...containers.map((c) => c.securityContext?.seLinuxOptions),
@@ -212,6 +217,7 @@ export const BASELINE: Check[] = [
         ...(all.some((options) => options?.user) ? ["user may not be set"] : []),
         ...(all.some((options) => options?.role) ? ["role may not be set"] : []),
       ];
+
       return {
         reason: "seLinuxOptions",
         detail: `${who} set forbidden securityContext.seLinuxOptions: ${what.join("; ")}`,

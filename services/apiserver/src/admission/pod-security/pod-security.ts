@@ -36,11 +36,13 @@ export function podSecurity({
   settings?: { podSecurity: PodSecuritySettings } | undefined;
 }): AdmissionPlugin {
   const config = settings?.podSecurity ?? NO_SETTINGS;
+
   return {
     name: "PodSecurity",
     validate(attributes, object, old) {
       const { definition, operation, subresource, namespace } = attributes;
       if (!object || (operation !== "CREATE" && operation !== "UPDATE")) return;
+
       const core = definition.group === "";
       if (core && definition.resource === "namespaces") {
         if (subresource === "")
@@ -53,17 +55,20 @@ export function podSecurity({
           );
         return;
       }
+
       const isPodWrite =
         core && definition.resource === "pods" && !IGNORED_SUBRESOURCES.has(subresource);
       if (!isPodWrite && (subresource !== "" || templatePath(definition) === undefined)) return;
       const subject = isPodWrite ? (object as Pod as Subject) : getTemplate(definition, object);
       if (!subject || (isPodWrite && old && !isSignificantUpdate(object as Pod, old as Pod)))
         return;
+
       const exemption = findExemption(config, attributes, subject);
       if (exemption) {
         attributes.annotations[`${AUDIT}exempt`] = exemption;
         return;
       }
+
       const { policy } = parsePolicy(
         cachedNamespace(store, namespace)?.metadata.labels,
         config.defaults,

@@ -45,11 +45,13 @@ export function parsePolicy(
   defaults: Policy,
 ): { policy: Policy; errors: FieldErrors } {
   const errors = new FieldErrors();
+
   const read = (mode: keyof Policy): LevelVersion => {
     const key = LABEL + mode;
     const level = labels[key];
     const version = labels[`${key}-version`];
     const out = { ...defaults[mode] };
+
     if (level !== undefined) {
       if ((LEVELS as readonly string[]).includes(level)) out.level = level as Level;
       else {
@@ -57,6 +59,7 @@ export function parsePolicy(
         out.level = mode === "enforce" ? "restricted" : "privileged";
       }
     }
+
     if (version !== undefined) {
       const isValid =
         version === "latest" ||
@@ -65,11 +68,14 @@ export function parsePolicy(
       if (!isValid)
         errors.invalid(`metadata.labels[${key}-version]`, version, 'must be "latest" or "v1.x"');
     }
+
     return out;
   };
+
   const enforce = read("enforce");
   const audit = read("audit");
   const warn = read("warn");
+
   // A Deployment is never rejected, only its pods are. So `enforce` alone must already warn the
   // user who creates the Deployment.
   const isStricter = LEVELS.indexOf(enforce.level) > LEVELS.indexOf(warn.level);
@@ -81,5 +87,6 @@ export function parsePolicy(
     warn.level = enforce.level;
     if (labels[`${LABEL}warn-version`] === undefined) warn.minor = enforce.minor;
   }
+
   return { policy: { enforce, audit, warn }, errors };
 }

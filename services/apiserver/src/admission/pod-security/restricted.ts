@@ -45,6 +45,7 @@ export const RESTRICTED: Check[] = [
     overrides: ["capabilities_baseline"],
     find({ spec }, minor) {
       if (isWindows(spec, minor)) return undefined;
+
       const disallowed = (add: string[] | undefined) =>
         (add ?? []).filter((capability) => capability !== "NET_BIND_SERVICE");
       const missingDropAll = containersWhere(
@@ -58,6 +59,7 @@ export const RESTRICTED: Check[] = [
       const added = sortUnique(
         adding.flatMap(({ securityContext }) => disallowed(securityContext?.capabilities?.add)),
       );
+
       const details = [
         ...(missingDropAll.length > 0
           ? [`${naming(missingDropAll)} must set securityContext.capabilities.drop=["ALL"]`]
@@ -136,6 +138,7 @@ export const RESTRICTED: Check[] = [
     overrides: ["seccompProfile_baseline"],
     find({ spec }, minor) {
       if (isWindows(spec, minor)) return undefined;
+
       const reason = "seccompProfile";
       const bad = (profile: { type?: string } | undefined) =>
         profile !== undefined && !VALID_SECCOMP.has(profile.type ?? "");
@@ -152,6 +155,7 @@ export const RESTRICTED: Check[] = [
           detail: `${who} must not set securityContext.seccompProfile.type to ${quoteNames(values)}`,
         };
       }
+
       const unset = pod
         ? []
         : listContainers(spec).filter(({ securityContext }) => !securityContext?.seccompProfile);

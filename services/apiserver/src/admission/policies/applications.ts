@@ -78,17 +78,21 @@ export async function listApplications<
   request: PolicyRequest,
 ): Promise<(Application<P, B, C> | Misconfigured<P, B>)[]> {
   const found: (Application<P, B, C> | Misconfigured<P, B>)[] = [];
+
   for (const policy of policies) {
     const bound = bindings.filter(({ spec }) => spec?.policyName === policy.metadata.name);
     if (bound.length === 0) continue;
+
     const compiled = compile(policy);
     const view = viewOfMatch(deps, compiled.constraints, request);
     if (!view) continue;
+
     const kind = policy.spec?.paramKind && paramDefinition(deps.definitions, policy.spec.paramKind);
     if (typeof kind === "string") {
       found.push({ policy, binding: undefined, error: `failed to configure policy: ${kind}` });
       continue;
     }
+
     for (const binding of bound) {
       const resources = binding.spec?.matchResources;
       if (resources && !viewOfMatch(deps, compileConstraints(resources), request)) continue;
@@ -109,6 +113,7 @@ export async function listApplications<
       }
     }
   }
+
   return found;
 }
 

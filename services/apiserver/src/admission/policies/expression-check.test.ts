@@ -184,6 +184,7 @@ test("a webhook's conditions can use `request` and `object`, but not the names t
     ],
   });
   const at = "webhooks[0].matchConditions[0].expression: Invalid value";
+
   for (const kind of ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"]) {
     assert.deepEqual(
       problems(

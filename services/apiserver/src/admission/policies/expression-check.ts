@@ -53,6 +53,7 @@ export function withExpressionChecks(definition: ResourceDefinition): ResourceDe
   const check =
     definition.group === "admissionregistration.k8s.io" ? CHECKS[definition.kind] : undefined;
   if (!check) return definition;
+
   const { strategy } = definition;
   return {
     ...definition,

@@ -48,14 +48,17 @@ async function mutateAll(
   const { attributes, object } = request;
   const applications = await listApplications(deps, configured, request);
   if (applications.length === 0) return;
+
   const reinvocation = (attributes.rounds ?? new MutationRounds()).of("MutatingAdmissionPolicy");
   reinvocation.begin(object);
+
   const problems: Problem[] = [];
   let isPatched = false;
   for (const application of applications) {
     const { policy, binding } = application;
     const { found, applied } = await mutate(deps, application, request, reinvocation);
     isPatched ||= applied > 0;
+
     if (policy.spec?.failurePolicy === "Ignore") continue;
     const by = binding
       ? `policy '${policy.metadata.name}' with binding '${binding.metadata.name}'`
@@ -67,10 +70,12 @@ async function mutateAll(
       })),
     );
   }
+
   // As in upstream, any patch causes a second round, even if it changes nothing. So a policy with
   // IfNeeded also sees its own changes.
   if (isPatched) reinvocation.repeat();
   reinvocation.end(object);
+
   const [first, ...others] = problems;
   if (first) throw rejection(request, [first, ...others]);
 }
@@ -105,16 +110,19 @@ async function mutate(
 ): Promise<{ found: Problem[]; applied: number }> {
   if ("error" in application)
     return { found: [{ message: application.error, reason: "Forbidden" }], applied: 0 };
+
   const { policy, binding, compiled, param } = application;
   const names = compiled.conditions.empty ? {} : await namesFor(deps, request, application);
   const verdict = compiled.conditions.check(() => names);
   if (verdict === "no match") return { found: [], applied: 0 };
   if (verdict !== "match")
     return { found: [{ message: verdict.error, reason: "Invalid" }], applied: 0 };
+
   const id = [policy, binding, param]
     .map((one) => `${one?.metadata.namespace ?? ""}/${one?.metadata.name ?? ""}`)
     .join(" ");
   if (!reinvocation.isDue(id)) return { found: [], applied: 0 };
+
   const problems: Problem[] = [];
   let changed = false;
   for (const mutation of compiled.mutations) {
@@ -125,6 +133,7 @@ async function mutate(
       problems.push({ message: (error as Error).message, reason: "Invalid" });
     }
   }
+
   reinvocation.done(id, changed, policy.spec?.reinvocationPolicy);
   return { found: problems, applied: compiled.mutations.length - problems.length };
 }

@@ -83,6 +83,7 @@ test("a policy adds a sidecar, which gets its defaults, and copies a label of th
       ],
     },
   ]);
+
   assert.equal(await admit(plugin, PODS, object), "");
   assert.deepEqual(object.metadata.labels, { team: "blue", proxies: "1" });
   const [sidecar] = object.spec.initContainers;
@@ -91,6 +92,7 @@ test("a policy adds a sidecar, which gets its defaults, and copies a label of th
     ["proxy", "IfNotPresent"],
     "defaults are applied",
   );
+
   const other = pod({ annotations: {} });
   assert.equal(await admit(plugin, PODS, other), "");
   assert.equal(other.spec.initContainers, undefined);
@@ -106,9 +108,11 @@ test("a JSON patch whose test fails is a no-op; one that doesn't apply rejects t
       ],
     },
   ]);
+
   const object = pod();
   for (const _ of [1, 2]) assert.equal(await admit(guarded, PODS, object), "");
   assert.equal(object.spec.containers[0].image, "two");
+
   const wrong = fixture([
     { mutations: [jsonPatch("[JSONPatch{op: 'add', path: '/spec/none/a', value: 1}]")] },
   ]);
@@ -116,6 +120,7 @@ test("a JSON patch whose test fails is a no-op; one that doesn't apply rejects t
     await admit(wrong, PODS, pod()),
     "policy 'p0' with binding 'b0' denied request: JSON Patch: add operation does not apply: doc is missing path: \"/spec/none/a\": missing value",
   );
+
   const unknown = fixture([
     { mutations: [jsonPatch("[JSONPatch{op: 'add', path: '/spec/none', value: 1}]")] },
   ]);
@@ -183,6 +188,7 @@ test("a policy runs once for each parameter of its binding", async () => {
       configuration("Object{metadata: Object.metadata{labels: {params.data.label: 'yes'}}}"),
     ],
   };
+
   const object = pod();
   assert.equal(
     await admit(
@@ -212,11 +218,13 @@ test("a policy with IfNeeded runs once more if the object was patched", async ()
       (object as any).metadata.annotations.later ??= "yes";
     },
   };
+
   const run = async (...plugins: AdmissionPlugin[]) => {
     const object = pod({ annotations: {} }) as KubeObject;
     await createAdmission(plugins).mutate(attributesFor(PODS), object, undefined);
     return object.metadata.annotations;
   };
+
   assert.deepEqual(
     await run(fixture([once, again])),
     { once: "1", again: "2" },

@@ -237,6 +237,7 @@ test("updates see the old and the new object, deletions only the old one", async
     await admit(plugin, { ...DEPLOYMENTS, operation: "UPDATE" }, deployment(1), deployment(2)),
     /failed expression/,
   );
+
   assert.match(
     await admit(plugin, { ...DEPLOYMENTS, operation: "DELETE" }, undefined, deployment(2)),
     /failed expression/,

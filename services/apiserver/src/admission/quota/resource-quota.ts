@@ -69,8 +69,10 @@ export function resourceQuota({
         )
       )
         return;
+
       const quotas = cachedObjects(store, "resourcequotas", attributes.namespace);
       if (quotas.length === 0) return;
+
       const devices: DeviceObjects = {
         deviceClass: (name) => cachedObject(store, "deviceclasses", "", name),
         pod: (name) => cachedObject(store, "pods", attributes.namespace, name),
@@ -78,6 +80,7 @@ export function resourceQuota({
       };
       const charges = chargesOf(attributes, quotas, object, old, clock.now(), devices);
       if (charges.length === 0) return;
+
       if (!attributes.dryRun) return reserve(ledger, attributes, charges);
       if (!isClaimStatus(attributes)) checkDryRun(attributes, charges);
     },
@@ -123,10 +126,12 @@ function chargesOf(
 ): Charge[] {
   const { definition, name } = attributes;
   const target: QuotaTarget = { group: definition.group, resource: definition.resource };
+
   const matching: { quota: Stored<ResourceQuota>; names: string[] }[] = [];
   for (const quota of quotas) {
     const names = quotaResources(quota, target, object);
     if (!names) continue;
+
     const missing = missingRequirements(names, target, object);
     if (missing)
       throw forbidden(definition, name, `failed quota: ${quota.metadata.name}: ${missing}`);
@@ -136,9 +141,11 @@ function chargesOf(
         name,
         `status unknown for quota: ${quota.metadata.name}, resources: ${names.join(",")}`,
       );
+
     matching.push({ quota, names });
   }
   if (matching.length === 0) return [];
+
   const usage = quotaUsage(target, object, nowMs, devices);
   const negative = negativeNames(usage);
   if (negative.length > 0)
@@ -147,6 +154,7 @@ function chargesOf(
       name,
       `quota usage is negative for resource(s): ${negative.join(",")}`,
     );
+
   const before = old ? quotaUsage(target, old, nowMs, devices) : {};
   return matching
     .map(({ quota, names }) => {

@@ -61,6 +61,7 @@ export async function callWebhook(
   const { name, webhook } = hook;
   const { operation } = attributes;
   const ignore = webhook.failurePolicy === "Ignore";
+
   if (verdict !== "match") {
     if (ignore) return undefined;
     throw forbiddenError(attributes, object, verdict.error);
@@ -75,6 +76,7 @@ export async function callWebhook(
       `admission webhook ${JSON.stringify(name)} does not support dry run`,
     );
   }
+
   const startedMs = clock.monotonic();
   let response: AdmissionResponse;
   try {
@@ -92,6 +94,7 @@ export async function callWebhook(
     ) ?? post());
   } catch (error) {
     if (!(error instanceof Error)) throw error;
+
     const failure = `failed calling webhook ${JSON.stringify(name)}: ${error.message}`;
     metrics.observe(name, type, operation, !ignore, (clock.monotonic() - startedMs) / 1000);
     if (ignore) {
@@ -100,12 +103,15 @@ export async function callWebhook(
       deps.log.warn("webhook failed open", { webhook: name, why: error.message });
       return undefined;
     }
+
     metrics.reject(name, type, operation, "calling_webhook_error", 500);
     throw internalError(failure);
   }
+
   metrics.observe(name, type, operation, !response.allowed, (clock.monotonic() - startedMs) / 1000);
   attributes.warnings.push(...response.warnings);
   annotateResponse(attributes, invocation, response.auditAnnotations);
+
   if (!response.allowed) {
     const rejection = deniedBy(name, response.status);
     metrics.reject(name, type, operation, "no_error", rejection.code);

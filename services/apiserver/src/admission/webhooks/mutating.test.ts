@@ -43,6 +43,7 @@ async function calls(
     metadata: { name: "h" },
     webhooks: [hook],
   } as KubeObject);
+
   let count = 0;
   const webhooks = {
     post: async (_: unknown, { request }: { request: { uid: string } }) => {
@@ -55,6 +56,7 @@ async function calls(
       };
     },
   };
+
   const deps = { clock, random: seededRandom(1), log: silentLogger, definitions };
   const authorizer: Authorizer = {
     authorize: () => ({ allowed: true, reason: "" }),
@@ -69,6 +71,7 @@ async function calls(
       store: store as unknown as EtcdStore,
     }),
   ]);
+
   const attributes = {
     ...attributesFor({ resource: "pods", operation, subresource, name: "web" }),
     stats,

@@ -17,6 +17,7 @@ export const getJson: GetJson = async (url, certificateAuthority) => {
       headers,
       timeoutMs: TIMEOUT_MS,
     });
+
     const chunks: Uint8Array[] = [];
     let size = 0;
     for await (const chunk of body) {
@@ -24,6 +25,7 @@ export const getJson: GetJson = async (url, certificateAuthority) => {
         throw new Error(`the response is longer than ${MAX_BYTES} bytes`);
       chunks.push(chunk);
     }
+
     if (status !== 200) throw new Error(`status ${status}`);
     return readJson(Buffer.concat(chunks).toString());
   } catch (error) {

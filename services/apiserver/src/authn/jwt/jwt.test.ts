@@ -22,6 +22,7 @@ async function startIssuer(t: TestContext) {
     { subject: { commonName: "i" }, usages: ["server"], altNames: ["127.0.0.1"] },
     env,
   );
+
   let current: { privateKey: KeyObject; publicKey: KeyObject };
   let count = 0;
   const rotate = () => {
@@ -29,6 +30,7 @@ async function startIssuer(t: TestContext) {
     count++;
   };
   rotate();
+
   const server = createServer({ cert, key }, (request, response) => {
     const keys = [
       { ...current.publicKey.export({ format: "jwk" }), kid: `k${count}`, alg: "ES256" },
@@ -43,6 +45,7 @@ async function startIssuer(t: TestContext) {
   await once(server, "listening");
   t.after(() => server.close());
   const url = `https://127.0.0.1:${(server.address() as { port: number }).port}`;
+
   const sign = (claims: object, until = "1h") =>
     new SignJWT({ iss: url, aud: "kubernetes", ...claims })
       .setProtectedHeader({ alg: "ES256", kid: `k${count}` })
@@ -163,6 +166,7 @@ test("an invalid configuration is rejected, listing every invalid field", () => 
   const jwt = (issuer: string, mappings: string, more = "") =>
     `jwt: [{issuer: {audiences: [a], ${issuer}}, claimMappings: {${mappings}} ${more}}]`;
   const sub = 'username: {claim: sub, prefix: ""}';
+
   const cases: [string, RegExp][] = [
     ["jwts: []", /jwts: Forbidden: unknown field/],
     [
@@ -192,6 +196,7 @@ test("an invalid configuration is rejected, listing every invalid field", () => 
       /certificateAuthority: Invalid value: "<omitted>"/,
     ],
   ];
+
   for (const [text, message] of cases)
     assert.throws(() => createAuthenticator(text), message, text);
   createAuthenticator(

@@ -16,6 +16,7 @@ export function userMapper({
   userValidationRules = [],
 }: JwtDocument): (claims: Claims) => User {
   const { username, groups = {}, uid = {}, extra = [] } = claimMappings;
+
   const nameOf = username.claim
     ? claimedName(username.claim)
     : stringExpression("username", username.expression!);
@@ -30,6 +31,7 @@ export function userMapper({
     key,
     valuesOf: stringListExpression("extra", valueExpression),
   }));
+
   const checks = claimValidationRules.map(({ claim, requiredValue = "", expression, message }) =>
     claim
       ? requiredClaim(claim, requiredValue)
@@ -38,6 +40,7 @@ export function userMapper({
   const userChecks = userValidationRules.map(({ expression, message }) =>
     condition(compileForUser(expression), "user", message),
   );
+
   return (claims) => {
     const name = (username.prefix ?? "") + nameOf(claims);
     const id = uidOf?.(claims);
@@ -52,6 +55,7 @@ export function userMapper({
       groups: groupsOf(claims),
       ...(Object.keys(values).length > 0 ? { extra: values } : {}),
     };
+
     for (const check of checks) check(claims);
     for (const check of userChecks)
       check({ username: name, uid: id ?? "", groups: user.groups, extra: values });

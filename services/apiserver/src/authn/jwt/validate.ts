@@ -44,6 +44,7 @@ function validateIssuer(
   errors: FieldErrors,
 ): void {
   const { url, discoveryURL, certificateAuthority, audiences, audienceMatchPolicy = "" } = issuer;
+
   if (url === "") errors.required(`${field}.url`);
   else validateUrl(url, `${field}.url`, errors);
   if (ownIssuers.includes(url))
@@ -52,6 +53,7 @@ function validateIssuer(
       url,
       `URL must not overlap with disallowed issuers: [${ownIssuers.join(" ")}]`,
     );
+
   if (discoveryURL) {
     if (url.replace(/\/+$/, "") === discoveryURL.replace(/\/+$/, ""))
       errors.invalid(
@@ -61,6 +63,7 @@ function validateIssuer(
       );
     validateUrl(discoveryURL, `${field}.discoveryURL`, errors);
   }
+
   if (audiences.length === 0)
     errors.required(`${field}.audiences`, `at least one ${field}.audiences is required`);
   const unique = uniqueness(errors);
@@ -68,6 +71,7 @@ function validateIssuer(
     if (audience === "") errors.required(`${field}.audiences[${i}]`);
     unique("audience", `${field}.audiences[${i}]`, audience);
   }
+
   const many = audiences.length > 1;
   if (audienceMatchPolicy !== "MatchAny" && (many || audienceMatchPolicy !== ""))
     errors.invalid(
@@ -75,6 +79,7 @@ function validateIssuer(
       audienceMatchPolicy,
       `audienceMatchPolicy must be ${many ? "MatchAny for multiple audiences" : "empty or MatchAny for single audience"}`,
     );
+
   if (certificateAuthority && !isCertificate(certificateAuthority))
     errors.invalid(
       `${field}.certificateAuthority`,
@@ -126,6 +131,7 @@ function validateRules(
       validateExpression(compileForClaims(expression, ["bool"]), `${at}.expression`, errors);
     } else errors.required(at, "claim or expression is required");
   }
+
   for (const [i, { expression }] of userValidationRules.entries()) {
     const at = `${field}.userValidationRules[${i}].expression`;
     if (expression === "") errors.required(at);
@@ -140,11 +146,13 @@ function validateMappings(
   errors: FieldErrors,
 ): void {
   const { username, groups = {}, uid = {}, extra = [] } = claimMappings;
+
   if (!username.claim && !username.expression)
     errors.required(`${field}.username`, "claim or expression is required");
   for (const [name, mapping] of Object.entries({ username, groups }))
     validatePrefixed(mapping, `${field}.${name}`, errors);
   validateSource(uid, `${field}.uid`, errors);
+
   const unique = uniqueness(errors);
   for (const [i, { key, valueExpression }] of extra.entries()) {
     const at = `${field}.extra[${i}]`;
@@ -160,9 +168,11 @@ function validateMappings(
     if (valueExpression === "") errors.required(`${at}.valueExpression`);
     else validateExpression(compileForClaims(valueExpression), `${at}.valueExpression`, errors);
   }
+
   // Expressions with errors can't be examined.
   if (!errors.empty || !username.expression || !readsField(username.expression, "claims", "email"))
     return;
+
   // Many issuers let users enter any email address. An unverified one must not be usable to assume
   // another user's name.
   const checks = [

@@ -85,6 +85,7 @@ test("a stale token is accepted, annotated in the audit log and counted", async 
     expirationSeconds: 100_000,
     warnAfterSeconds: 3607,
   });
+
   const counted = async () => {
     const values = await Promise.all(
       ["valid", "stale"].map((kind) =>
@@ -93,10 +94,12 @@ test("a stale token is accepted, annotated in the audit log and counted", async 
     );
     return values.map((metric) => metric.values[0]!.value);
   };
+
   const output: AuthenticationOutput = { annotations: {}, warnings: [] };
   clock.advance(3_607_000);
   assert.ok(await send(tokens, token, output));
   assert.deepEqual([output.annotations, await counted()], [{}, [1, 0]]);
+
   clock.advance(5_000);
   assert.ok(await send(tokens, token, output));
   const text = "subject: system:serviceaccount:ns:default, seconds after warning threshold: 5";
@@ -104,6 +107,7 @@ test("a stale token is accepted, annotated in the audit log and counted", async 
     [output.annotations, await counted()],
     [{ "authentication.k8s.io/stale-token": text }, [1, 1]],
   );
+
   clock.advance(100_000_000);
   assert.equal(await send(tokens, token), undefined);
 });

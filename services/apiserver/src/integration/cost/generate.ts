@@ -52,10 +52,12 @@ function syntaxInput(random: Random): Input {
     "a: &a {b: c}\nspec:\n ",
     '{"spec":',
   ]);
+
   const first = fragment(1);
   const second = random.next() < 0.5 ? first : fragment(1);
   const end = fragment(0);
   const contentType = start.startsWith("{") ? MEDIA.json : MEDIA.yaml;
+
   return {
     name: `${contentType} ${JSON.stringify([start, first, second, end])}`,
     build: (size) => [
@@ -188,6 +190,7 @@ function filler(
 function objectInput(random: Random): Input {
   const first = pick(random, random.next() < 0.3 ? STRINGS : COLLECTIONS);
   const { def } = first;
+
   // Two large fields find the checks that compare each item of one with each item of the other.
   const near = COLLECTIONS.filter(
     (site) =>
@@ -197,12 +200,14 @@ function objectInput(random: Random): Input {
   );
   const sites = near.length > 0 && random.next() < 0.5 ? [first, pick(random, near)] : [first];
   sites.sort((a, b) => a.path.length - b.path.length);
+
   const strings = pick(random, Object.keys(ITEM_STRINGS));
   const fillers = sites.map((site) => filler(random, site, strings));
   const writeMode =
     first.path[0] === "status"
       ? "status"
       : pick(random, ["create", "create", "protobuf", "update", "strategic", "apply"]);
+
   const apiVersion = groupVersion(def.group, def.version);
   const sample = {
     metadata: { name: "x" },
@@ -211,6 +216,7 @@ function objectInput(random: Random): Input {
     kind: def.kind,
   };
   const uri = `${def.group ? "/apis" : "/api"}/${apiVersion}${def.namespaced ? "/namespaces/ns" : ""}/${def.resource}`;
+
   const build = (size: number): Request[] => {
     let object: unknown = sample;
     for (const [index, { path }] of sites.entries())
@@ -219,6 +225,7 @@ function objectInput(random: Random): Input {
     const create = { method: "POST", uri, body };
     const createSample = { ...create, body: JSON.stringify(sample) };
     const named = `${uri}/${sample.metadata.name}`;
+
     if (writeMode === "create") return [create];
     if (writeMode === "protobuf")
       return [
@@ -234,6 +241,7 @@ function objectInput(random: Random): Input {
           ? createSample
           : { method: "PATCH", uri: `${named}/status`, contentType: MEDIA.merge, body },
       );
+
     // If the large object is rejected, the sample is there to be updated.
     if (writeMode === "update") return [create, createSample, { method: "PUT", uri: named, body }];
     const contentType = writeMode === "apply" ? MEDIA.apply : MEDIA.strategic;
@@ -243,6 +251,7 @@ function objectInput(random: Random): Input {
       { method: "PATCH", uri: `${named}?fieldManager=m`, contentType, body },
     ];
   };
+
   return {
     name: `${writeMode} ${def.kind} ${fillers.map(({ name }) => name).join(" and ")}`,
     build,

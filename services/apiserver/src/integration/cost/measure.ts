@@ -74,6 +74,7 @@ function createServerContext(): ServerContext {
   const { ctx, store, clock } = serverFixture();
   store.seed("namespaces", { metadata: { name: "ns" }, status: { phase: "Active" } });
   store.seed("serviceaccounts", { metadata: { namespace: "ns", name: "default" } });
+
   const swap = store.swap.bind(store);
   store.swap = async (key, revision, value, ...rest) => {
     if (value.length > MAX_STORED_BYTES)
@@ -81,10 +82,12 @@ function createServerContext(): ServerContext {
     return swap(key, revision, value, ...rest);
   };
   clock.monotonic = cpuTimeMs;
+
   const devices = { namespaceOf: () => undefined, authorize: ctx.authorizer.authorize };
   const definitions = builtinDefinitions((each) =>
     withDeviceChecks(withExpressionChecks(withRuleChecks(each)), devices),
   );
+
   const names = { plural: "things", singular: "thing", kind: "Thing", listKind: "ThingList" };
   const versions = [
     { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: THING_SCHEMA } },
@@ -98,6 +101,7 @@ function createServerContext(): ServerContext {
     converter: () => async (objects) => objects,
   });
   for (const definition of custom) definitions.add(definition);
+
   // The plugins that are left in need no network and no metrics.
   const admissionDeps = { ...ctx, definitions, tolerations: {} } as unknown as AdmissionDeps;
   const admission = createAdmission(
@@ -122,6 +126,7 @@ async function serve(
     annotations: {},
     body: async () => body,
   };
+
   try {
     // The registry reads no other fields of a call.
     const reply = await dispatch(ctx, new Map(), call as unknown as Call);
@@ -154,21 +159,25 @@ export async function measure(
   for (const earlier of requests.splice(0)) await serve(ctx, earlier, bytesOf(earlier));
   const body = bytesOf(request);
   onReady?.();
+
   const startMs = cpuTimeMs();
   let tickMs = startMs;
   let blockMs = 0;
   let next: NodeJS.Immediate | undefined;
+
   const onTick = () => {
     const nowMs = cpuTimeMs();
     blockMs = Math.max(blockMs, nowMs - tickMs);
     tickMs = nowMs;
     next = setImmediate(onTick);
   };
+
   onTick();
   const outcome = await serve(ctx, request, body);
   clearImmediate(next);
   onTick();
   clearImmediate(next);
+
   return {
     sizeBytes: body.length + request.uri.length,
     cpuMs: Math.round(tickMs - startMs),

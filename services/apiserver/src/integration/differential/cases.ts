@@ -154,6 +154,7 @@ export function buildSteps(
 ): Step[] {
   if (dryRun) return [{ method: "POST", path: `${resource.path}?dryRun=All`, body: create }];
   const home = limited ? inLimits(resource) : resource;
+
   const named = (object: unknown, own: string) => {
     const { metadata, ...rest } = object as CreatedObject;
     const known =
@@ -162,6 +163,7 @@ export function buildSteps(
   };
   const isWhole = ({ method, type }: Change) =>
     method === "PUT" || method === "POST" || type?.includes("apply");
+
   const change = (mutation: Change): Step => {
     const { method, path, copy = "", collection, as, body, type, accept } = mutation;
     const own = `${name}${copy}`;
@@ -176,5 +178,6 @@ export function buildSteps(
       ...(accept === undefined ? {} : { accept }),
     };
   };
+
   return [{ method: "POST", path: home.path, body: named(create, name) }, ...changes.map(change)];
 }

@@ -40,6 +40,7 @@ export class Client {
       ...(accept === undefined ? {} : { accept }),
       ...(as === undefined ? {} : { "impersonate-user": as }),
     };
+
     return new Promise((resolve, reject) => {
       const call = request(
         { host: "127.0.0.1", port: this.port, method, path, headers, agent: this.agent },
@@ -57,6 +58,7 @@ export class Client {
           });
         },
       );
+
       call.on("error", (error: NodeJS.ErrnoException) => {
         // A server may close an idle connection just as it is reused. It hasn't received the
         // request in that case.

@@ -28,6 +28,7 @@ export class Reference {
   async start(binary: string): Promise<void> {
     await this.harness.start(0);
     this.port = await freePort();
+
     const file = (name: string) => join(this.dir, name);
     const log = openSync(file("kube-apiserver.log"), "a");
     const flags = [
@@ -47,6 +48,7 @@ export class Reference {
       "--enable-bootstrap-token-auth",
       "--allow-privileged=true",
     ];
+
     this.child = spawn(binary, flags, { stdio: ["ignore", log, log], cwd: this.dir });
     // Kill the server even if the comparison crashes.
     process.once("exit", () => this.stop());

@@ -35,9 +35,11 @@ export function createFilter(
   if (name !== "" && !fields.empty && fields.exact("metadata.name") !== name) {
     throw apiError("BadRequest", "fieldSelector metadata.name doesn't match requested name");
   }
+
   const prefix = keyPrefix(def, namespace);
   const only = name !== "" ? name : fields.exact("metadata.name");
   const empty = labels.empty && fields.empty && name === "";
+
   return {
     prefix,
     key: only !== undefined && (namespace !== "" || !def.namespaced) ? prefix + only : undefined,

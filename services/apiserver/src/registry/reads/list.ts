@@ -94,6 +94,7 @@ async function planOf(
   const token = query.get("continue");
   checkMatch(query, match);
   const revision = parseRevision(query.get("resourceVersion"));
+
   if (token) {
     if (revision)
       throw apiError(
@@ -105,12 +106,14 @@ async function planOf(
     await ctx.store.waitUntilFresh();
     return { revision: 0, exact: false, after: filter.prefix + after, limit };
   }
+
   if (revision === undefined) await ctx.store.waitUntilFresh();
   else if (revision > 0) await ctx.store.waitForRevision(revision);
   // resourceVersion=0 means that any version will do. As in upstream's watch cache, such a list
   // comes in one page.
   if (revision === 0)
     return { revision: 0, exact: false, after: "", limit: def.strategy.isUncached ? limit : 0 };
+
   const exact = match === "Exact" || (match === "" && limit > 0 && revision !== undefined);
   return { revision: revision ?? 0, exact, after: "", limit };
 }

@@ -111,11 +111,13 @@ function startWatch(
   sink: WatchSink,
 ): () => void {
   const cache = getCache(ctx, def);
+
   const timers: Timer[] = [];
   let unsubscribe = () => {};
   let unsubscribeRetired = () => {};
   let unsubscribeRestored = () => {};
   let stopped = false;
+
   const stop = () => {
     stopped = true;
     unsubscribe();
@@ -123,10 +125,12 @@ function startWatch(
     unsubscribeRestored();
     for (const timer of timers) timer.cancel();
   };
+
   const closeWatch = () => {
     stop();
     sink.end();
   };
+
   let from = plan.revision;
   const views = new ViewQueue(def, {
     flush: () => sink.flush(),
@@ -139,6 +143,7 @@ function startWatch(
       closeWatch();
     },
   });
+
   const bookmark = () => {
     // This server can be behind another one that has served the client before.
     if (plan.bookmarks && views.idle) sink.bookmark(Math.max(from, ctx.store.revision), false);
@@ -146,6 +151,7 @@ function startWatch(
   const flush = () => {
     if (!stopped) sink.flush();
   };
+
   const deliver = (change: Change, entry: Entry, previous: Entry | undefined) => {
     const event = stopped ? undefined : eventFor(plan.filter, change, entry, previous);
     if (!event) return;
@@ -153,6 +159,7 @@ function startWatch(
     ctx.store.flushSoon(flush);
     if (sink.overflowing) closeWatch();
   };
+
   const onChange = (change: Change) => {
     const { entry, previous } = change;
     if (!entry.key.startsWith(plan.filter.prefix)) return;
@@ -168,6 +175,7 @@ function startWatch(
       throw error;
     }
   };
+
   try {
     unsubscribeRestored = ctx.store.onRestored(({ status }) => {
       sink.error(status);
@@ -190,8 +198,10 @@ function startWatch(
     sink.end();
     return () => {};
   }
+
   sink.flush();
   unsubscribeRetired = def.custom?.onRetired?.(closeWatch) ?? (() => {});
+
   timers.push(
     ctx.clock.setTimeout(() => {
       bookmark();
@@ -206,6 +216,7 @@ function startWatch(
       }, BOOKMARK_PERIOD_MS),
     );
   }
+
   // The watch may have been closed while replaying missed changes.
   if (stopped) stop();
   return stop;

@@ -158,6 +158,7 @@ export function serveHosts({
       openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties } } },
     },
   });
+
   const text = { type: "string" };
   const crd = {
     metadata: { name: "hosts.example.com" },
@@ -172,6 +173,7 @@ export function serveHosts({
       ],
     },
   };
+
   const deps = {
     rules: () => undefined,
     converter: (): Convert => (objects, version) => webhook.convert(objects, version),

@@ -28,6 +28,7 @@ export function serverFixture() {
     hooks: new Map(),
     minRequestTimeoutSeconds: 1,
   } satisfies ServerContext as ServerContext as SyncedServerContext; // the caches of this store are always filled
+
   /**
    * Advances the clock by `deltaMs` in small steps, so that pending storage requests complete in
    * between.
@@ -38,5 +39,6 @@ export function serverFixture() {
       for (let tick = 0; tick < 10; tick++) await new Promise(setImmediate);
     }
   };
+
   return { clock, store, ctx, run, stop: new AbortController() };
 }

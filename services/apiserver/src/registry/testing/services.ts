@@ -39,6 +39,7 @@ export function servicesFixture({
     spec: { hard },
     status: { hard, used },
   });
+
   const nodePorts = new Allocator(ctx.store, random, numberRecords("node-ports"), ports);
   const hook = serviceHook({
     families: ["IPv4"],
@@ -49,11 +50,13 @@ export function servicesFixture({
     admission: createAdmission([...before, resourceQuota(ctx), ...after]),
     hooks: new Map([["services", hook]]),
   });
+
   const recorded = (resource: string, pool = "") =>
     Array.from(
       store.cache(resource).scan(resourcePrefix(resource, pool)),
       ({ name }) => name,
     ).sort();
+
   /** Everything that is reserved for Services at the moment. */
   const reserved = () => ({
     ports: recorded("allocations", "node-ports"),

@@ -130,9 +130,11 @@ async function createOnce(
     dryRun: options.dryRun,
     reservation,
   });
+
   dedupOwners(object, call.warnings, false);
   applyDefaults(def, object);
   await pace();
+
   // This comes before admission and the strategy, so that the fields they add belong to no field
   // manager.
   const write = { manager: options.manager, nowMs: context.nowMs };
@@ -140,18 +142,22 @@ async function createOnce(
     await trackAcrossVersions(def, object, undefined, write);
   else if (!options.applied) trackManagedFields(def, object, undefined, write);
   await pace();
+
   await ctx.admission.mutate(attributes, object, undefined);
   await pace();
+
   dedupOwners(object, call.warnings, true);
   const validate = () => withLimitedRegexes(() => beforeCreate(def, object, context));
   const draft = await runValidation(ctx, def, object, undefined, attributes, validate);
   await pace();
+
   await ctx.admission.validate(
     { ...attributes, name: object.metadata.name!, wasNameless: attributes.name === "" },
     draft?.object ?? object,
     undefined,
   );
   await pace();
+
   if (options.dryRun) {
     if (
       getCache(ctx, def).get(
@@ -162,6 +168,7 @@ async function createOnce(
     await findHook(ctx.hooks, def)?.beforeDryRun?.(object, undefined);
     return { type: "object", code: 201, definition: def, object: withNulls(def, object) };
   }
+
   requireNoVersion(object.metadata);
   recordTrace(ctx, def, object);
   const result = await writeObject(ctx, def, object, {

@@ -45,6 +45,7 @@ export async function removeUnreadable(
 ): Promise<Reply> {
   const { namespace, name } = call.info;
   call.annotations["apiserver.k8s.io/unsafe-delete-ignore-read-error"] = "";
+
   const { group, resource } = def;
   const decision = ctx.authorizer.authorize(
     buildCheckAttributes(call.user, VERB, { group, resource, namespace, name }),
@@ -55,6 +56,7 @@ export async function removeUnreadable(
       name,
       `not permitted to do ${JSON.stringify(VERB)}, reason: ${decision.reason}`,
     );
+
   await ctx.store.waitUntilFresh();
   const value = getCache(ctx, def).unreadableValues.get(getStorageKey(def, namespace, name));
   if (!value) {
@@ -66,6 +68,7 @@ export async function removeUnreadable(
     );
     throw invalidError(group, resource, name, errors);
   }
+
   await ctx.store.remove(value.kv.key.toString(), value.kv.modRevision);
   const status = {
     kind: "Status",

@@ -183,6 +183,7 @@ export async function deleteObject(
       });
       return ctx.admission.validate({ ...attributes, deleteOptions: options }, undefined, live);
     });
+
   return compareAndSwap<Deletion>(ctx, def, namespace, name, async (stored) => {
     const live = (await toServedEntry(def, stored)).object;
     const { action, object } = beforeDelete(def, live, options, writeContext(ctx, namespace, call));
@@ -191,6 +192,7 @@ export async function deleteObject(
     await admit(live);
     if (action === "none") return { result: { object, removed: false }, unchanged: true };
     if (dryRun) return { result: { object, removed: action === "remove" } };
+
     let entry = stored;
     if (action === "mark" || skipsGracePeriod(def, live, object)) {
       const marked = await ctx.store.swap(
@@ -206,6 +208,7 @@ export async function deleteObject(
         };
       entry = marked.entry;
     }
+
     const removed = await removeObject(ctx, def, entry, live);
     // Whoever has seen the mark may have removed the object first.
     const isGone = removed.ok || (entry !== stored && removed.current === undefined);
@@ -232,6 +235,7 @@ export async function removeCollection(
   const { namespace } = call.info;
   // A collection is only deleted in one namespace, as in upstream.
   if (def.namespaced && namespace === "") throw methodNotAllowed();
+
   const { options, dryRun } = await deleteOptions(call, def);
   if (options[IGNORE_READ_ERROR]) {
     const errors = new FieldErrors();
@@ -242,9 +246,11 @@ export async function removeCollection(
     );
     throw invalidOptions("DeleteOptions", errors);
   }
+
   // With a limit, only the objects of that page are deleted.
   const page = await list(ctx, call, def);
   const queue = page.entries.values();
+
   const worker = async () => {
     for (const entry of queue) {
       try {
@@ -254,6 +260,7 @@ export async function removeCollection(
       }
     }
   };
+
   await Promise.all(Array.from({ length: COLLECTION_WORKERS }, worker));
   return page;
 }

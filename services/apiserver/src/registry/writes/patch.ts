@@ -90,11 +90,13 @@ async function apply(
     fieldValidation: options.fieldValidation,
     ...(subresource === "" ? {} : { subresource }),
   };
+
   const accepted = ({ object, warnings }: Decoded) => {
     call.warnings.push(...warnings);
     checkIdentity(def, object, { namespace, name });
     return { object, applied: true };
   };
+
   const update = () =>
     modify(ctx, call, def, options, (current) => {
       const timed = { ...request, nowMs: ctx.clock.now() };
@@ -103,6 +105,7 @@ async function apply(
       return applyInSteps(def, current, timed, pacer(ctx.clock)).then(accepted);
     });
   if (subresource !== "") return update();
+
   const create = async () => {
     const { object, warnings } = await applyInSteps(
       def,
@@ -111,6 +114,7 @@ async function apply(
       pacer(ctx.clock),
     );
     call.warnings.push(...warnings);
+
     // An apply with a UID targets one specific object, which must not be recreated.
     const { uid } = object.metadata;
     if (uid)
@@ -119,9 +123,11 @@ async function apply(
         name,
         `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`,
       );
+
     checkIdentity(def, object, { namespace, name });
     return createInstead(ctx, call, def, { object }, { ...options, applied: true });
   };
+
   await ctx.store.waitUntilFresh();
   if (getCache(ctx, def).get(getStorageKey(def, namespace, name))) return upsert(update, create);
   return create().catch((error) => {

@@ -23,6 +23,7 @@ function setup(seed: number) {
       if (happens(0.1)) throw apiError("Forbidden", "a webhook refuses");
     },
   };
+
   const api = servicesFixture({
     random,
     hard: { services: "1k", "services.nodeports": "10k" },
@@ -38,6 +39,7 @@ function setup(seed: number) {
     spec: { hard },
     status: { hard, used: hard },
   });
+
   // The quota controller recalculates usage when a Service is deleted or loses ports. This is what
   // it would subtract.
   const released = { services: 0, ports: 0 };
@@ -46,6 +48,7 @@ function setup(seed: number) {
     const now = type === "DELETED" ? 0 : nodePortCount(entry.object);
     if (previous) released.ports += Math.max(0, nodePortCount(previous.object) - now);
   });
+
   // Writes of quota don't fail, since only the quota controller could then correct it.
   store.faults = (key) =>
     !key.includes("/resourcequotas/") && happens(0.1) ? "not written" : undefined;

@@ -49,6 +49,7 @@ export async function scale(
 ): Promise<Reply> {
   const view = def.scale;
   if (!view) throw methodNotAllowed();
+
   if (call.info.verb === "get") {
     const entry = await getEntry(
       ctx,
@@ -66,15 +67,18 @@ export async function scale(
       });
     return asScale(view.get(entry.object));
   }
+
   const isApply = mediaType(call.contentType) === APPLY;
   const options = writeOptions(call, isApply);
   const change = await changeOf(ctx, call, def, options);
+
   // Admission plugins and webhooks read and change the Scale that the client sent, not the object
   // to which it belongs.
   const admitting: ServerContext = {
     ...ctx,
     admission: scaleAdmission(ctx.admission, view, scales),
   };
+
   const reply = await modify(admitting, call, def, options, (current) => {
     const currentScale = scaleWithManagers(def, current);
     // An apply would conflict with this placeholder.
@@ -85,16 +89,19 @@ export async function scale(
         "BadRequest",
         `the spec replicas field ${JSON.stringify(`.${view.path.join(".")}`)} cannot be empty`,
       );
+
     // The validation of a custom resource checks the number where it is stored.
     if (!def.custom) checkScale(def, desired, current, call.info.verb);
     const object = cloneJson(current);
     writeScale(def, object, desired);
+
     // The Scale's version and UID are preconditions, as in an update of the object itself.
     const { resourceVersion, uid } = desired.metadata;
     if (resourceVersion) object.metadata.resourceVersion = resourceVersion;
     if (uid && call.info.verb === "update") object.metadata.uid = uid;
     return { object, applied: true };
   });
+
   return reply.type === "object" ? asScale(view.get(reply.object as KubeObject)) : reply;
 }
 
@@ -110,15 +117,18 @@ async function changeOf(
   const { manager, force, fieldValidation } = options;
   const body = await call.body();
   const written = () => ({ manager, subresource: "scale", nowMs: ctx.clock.now() });
+
   const accepted = ({ object, warnings }: Decoded): KubeObject => {
     call.warnings.push(...warnings);
     checkIdentity(def, object, call.info);
     return object;
   };
+
   const contentType = mediaType(call.contentType);
   if (contentType === APPLY)
     return (current) =>
       accepted(applyServerSide(scales, current, { body, force, fieldValidation, ...written() }));
+
   const sent =
     call.info.verb === "update"
       ? accepted(decodeAs(SCALE, body, getDecodeOptions(call, options)))
@@ -133,6 +143,7 @@ async function changeOf(
             fieldValidation,
           }),
         );
+
   return (current) => {
     const desired = cloneJson(next(current));
     // Zero is omitted (omitempty), so a manager that scales to zero doesn't own the field.

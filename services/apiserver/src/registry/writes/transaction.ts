@@ -52,11 +52,13 @@ export async function writeObject(
     stored?.key ?? getStorageKey(def, object.metadata.namespace ?? "", object.metadata.name!);
   const revision = stored?.revision ?? 0;
   const lease = stored ? stored.lease : await hook?.lease?.(object);
+
   const attempt = async () => {
     const { object: complete, auxiliaryWrites } =
       draft ??
       (hook?.beforeWrite ? await createDraft(hook, object, old) : { object, auxiliaryWrites: [] });
     draft = undefined;
+
     const bytes = await storedBytes(def, complete);
     const write = (together: readonly AuxiliaryWrite[]) =>
       store.swap(key, revision, bytes, lease, together);
@@ -64,6 +66,7 @@ export async function writeObject(
       reservation ? confirming(reservation, write(together)) : write(together),
     );
   };
+
   try {
     return await retryOnRecordConflict(store, revision, attempt);
   } catch (error) {

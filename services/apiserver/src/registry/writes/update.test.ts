@@ -67,6 +67,7 @@ test("a status update doesn't change the spec, and vice versa", async () => {
     spec: { containers: [{ name: "c", image: "i" }] },
   };
   const created = await send("POST", pods, pod);
+
   const changed = {
     ...created,
     spec: { ...created.spec, activeDeadlineSeconds: 9 },
@@ -77,6 +78,7 @@ test("a status update doesn't change the spec, and vice versa", async () => {
     [status.status.phase, status.spec.activeDeadlineSeconds],
     ["Running", undefined],
   );
+
   const spec = await send("PUT", `${pods}/p`, {
     ...status,
     spec: changed.spec,

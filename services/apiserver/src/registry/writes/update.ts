@@ -62,8 +62,10 @@ export async function update(
 ): Promise<Reply> {
   const { namespace, name, subresource } = call.info;
   if (name === "" || (def.namespaced && namespace === "")) throw methodNotAllowed();
+
   const options = writeOptions(call);
   const body = await call.body();
+
   const read = (warnings: string[]) => {
     const decoded = decodeBody(def, body, getDecodeOptions(call, options));
     warnings.push(...decoded.warnings);
@@ -73,10 +75,12 @@ export async function update(
     dedupOwners(decoded.object, warnings, false);
     return decoded.object;
   };
+
   // An attempt to write the object changes it, so further attempts read the body again.
   const pace = pacer(ctx.clock);
   let unused: KubeObject | undefined = read(call.warnings);
   await pace();
+
   const next = () => {
     const object = unused ?? read([]);
     unused = undefined;
@@ -84,6 +88,7 @@ export async function update(
   };
   const write = () => modify(ctx, call, def, options, next);
   if (!def.strategy.allowCreateOnUpdate || subresource !== "") return write();
+
   return upsert(write, () => {
     const decoded = next();
     const { uid } = decoded.object.metadata;
@@ -133,13 +138,16 @@ async function attemptUpdate(
   const { namespace, name, subresource } = call.info;
   const entry = await toServedEntry(def, stored);
   const pace = pacer(ctx.clock);
+
   // Strategies copy fields of the old object into the new one and mutate them. So this is a copy,
   // since other requests read the same cached entry.
   const hasUnset = UNSET.some((text) => entry.json.includes(text));
   const old = hasUnset ? withoutUnset(def, entry.object) : cloneJson(entry.object);
   await pace();
+
   const { object, applied } = await transform(old);
   await pace();
+
   const { dryRun } = options;
   checkPreconditions(def, object, upstreamKey(def, stored.key, dryRun), old, call.info);
   const context = writeContext(ctx, namespace, call);
@@ -152,6 +160,7 @@ async function attemptUpdate(
     dryRun,
     reservation,
   });
+
   applyDefaults(def, object);
   const write = {
     manager: options.manager,
@@ -163,8 +172,10 @@ async function attemptUpdate(
     await trackAcrossVersions(def, object, old, write);
   else if (!applied) trackManagedFields(def, object, old, write);
   await pace();
+
   await ctx.admission.mutate(attributes, object, old);
   await pace();
+
   // A no-op write keeps the managedFields timestamps, because it isn't stored. A dry run returns
   // the same timestamps.
   if (
@@ -173,6 +184,7 @@ async function attemptUpdate(
     equalIgnoringTimestamps(withoutUnset(def, object), withoutUnset(def, entry.object))
   )
     object.metadata.managedFields = old.metadata.managedFields;
+
   dedupOwners(object, call.warnings, true);
   const validate = () =>
     withLimitedRegexes(() =>
@@ -184,8 +196,10 @@ async function attemptUpdate(
       ? await runValidation(ctx, def, object, old, attributes, validate)
       : undefined;
   await pace();
+
   await ctx.admission.validate(attributes, draft?.object ?? object, old);
   await pace();
+
   const reply = (of: KubeObject, at?: Entry): Reply => ({
     type: "object",
     code: 200,
@@ -193,6 +207,7 @@ async function attemptUpdate(
     object: of,
     ...(at ? { entry: at } : {}),
   });
+
   // If this update removes the last finalizer of a deleted object, the object can be removed now.
   const removes = old.metadata.deletionTimestamp !== undefined && finishesDeletion(def, object);
   if (dryRun) {
@@ -201,6 +216,7 @@ async function attemptUpdate(
     return { result: reply(withNulls(def, { ...object, metadata }, !removes)), unchanged: false };
   }
   if (removes) return removeFinalized(ctx, def, stored, old, draft?.object ?? object, reply);
+
   // An update that changes nothing is not written, unless the stored value is encrypted with an old
   // key and so needs a new one, or upstream would fill in defaults now.
   const isSame =
@@ -211,6 +227,7 @@ async function attemptUpdate(
   const mustBeWritten =
     stored.stale || persistsDefaults || def.strategy.isAlwaysWritten?.(object) === true;
   if (isSame && !mustBeWritten) return { result: entryReply(200, def, entry), unchanged: true };
+
   recordTrace(ctx, def, object, old);
   const result = await writeObject(ctx, def, object, {
     stored,
@@ -243,10 +260,12 @@ function checkPreconditions(
 ): void {
   const name = old.metadata.name!;
   const { uid, resourceVersion } = object.metadata;
+
   // For patches, validation checks that the UID stays the same.
   if (verb === "update" && uid && uid !== old.metadata.uid) {
     throw uidMismatch(def, name, key, uid, old.metadata.uid!);
   }
+
   checkVersion(object.metadata);
   if (resourceVersion && resourceVersion !== "0") {
     if (resourceVersion !== old.metadata.resourceVersion) throw conflict(def, name, MODIFIED);

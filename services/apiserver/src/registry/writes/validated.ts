@@ -20,6 +20,7 @@ export async function runValidation(
 ): Promise<Draft | undefined> {
   const hook = findHook(ctx.hooks, def);
   const reserve = dryRun ? hook?.beforeDryRun : hook?.checkWrite;
+
   let found: string[];
   try {
     found = validate();
@@ -30,6 +31,7 @@ export async function runValidation(
     validate();
     throw error;
   }
+
   let draft: Draft | undefined;
   if (hook && reserve) {
     const { namespace = "", name = "" } = object.metadata;
@@ -42,6 +44,7 @@ export async function runValidation(
       return undefined;
     });
   }
+
   warnings.push(...found);
   return draft;
 }

@@ -44,6 +44,7 @@ export function parseEncryptionConfig(text: string, random: Random): Rule[] {
     );
   if (!Array.isArray(document.resources) || document.resources.length === 0)
     throw new Error("resources: Required value: at least one resource entry is required");
+
   const rules = document.resources.map((entry, i) => {
     const field = `resources[${i}]`;
     const { resources, providers } = entry ?? {};
@@ -52,6 +53,7 @@ export function parseEncryptionConfig(text: string, random: Random): Rule[] {
     if (!Array.isArray(providers) || providers.length === 0)
       throw new Error(`${field}.providers: Required value: must not be empty`);
     checkResources(`${field}.resources`, resources as unknown[]);
+
     return {
       resources: resources as string[],
       providers: providers.flatMap((one, j) =>
@@ -59,6 +61,7 @@ export function parseEncryptionConfig(text: string, random: Random): Rule[] {
       ),
     };
   });
+
   checkNoDuplicates(rules);
   return rules;
 }

@@ -60,6 +60,7 @@ export class Transformer {
         value.subarray(0, SEALED.length).equals(SEALED)
       )
         continue;
+
       // The prefix is compared as bytes, since a key's name may contain characters of more than one
       // byte.
       const prefix = Buffer.from(provider.prefix);
@@ -76,6 +77,7 @@ export class Transformer {
           throw unreadable(key, error as Error);
       }
     }
+
     throw unreadable(key, new Error("no matching prefix found"));
   }
 

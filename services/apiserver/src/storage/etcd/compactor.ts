@@ -79,6 +79,7 @@ export class Compactor {
         failure: [{ request: { $case: "requestRange", value: RangeRequest.create({ key: KEY }) } }],
       }),
     );
+
     const before = this.revision;
     this.revision = getRevision(response);
     if (!response.succeeded) {
@@ -88,6 +89,7 @@ export class Compactor {
       this.round = kv?.version ?? 0;
       return;
     }
+
     this.round++;
     if (before === 0) return;
     await this.client.compact(before);

@@ -96,6 +96,7 @@ async function startedWithWrite(t: TestContext) {
     },
     failOver() {},
   };
+
   const reasons: string[] = [];
   const sink = {
     load() {},
@@ -104,10 +105,12 @@ async function startedWithWrite(t: TestContext) {
     reached() {},
     rolledBack: (reason: string) => void reasons.push(reason),
   };
+
   const feed = new Feed(client, clock, silentLogger, sink);
   await feed.start();
   t.after(() => feed.stop());
   watches[0]!.data(WatchResponse.create({ events: [{ kv: WRITE }] }));
+
   const restart = async (state: typeof etcd) => {
     etcd = state;
     watches[0]!.ended(new Error("the connection was lost"));

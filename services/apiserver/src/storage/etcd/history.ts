@@ -42,6 +42,7 @@ export function replay(
   let bytes = 0;
   const expired = () => apiError("Expired", `too old resource version: ${from} (${to})`);
   if (to - from > MAX_CHANGES) return Promise.reject(expired());
+
   return new Promise((resolve, reject) => {
     const finish = (outcome: PastChange[] | Error) => {
       limit.cancel();
@@ -50,6 +51,7 @@ export function replay(
       else reject(outcome);
     };
     const limit = clock.setTimeout(() => finish(expired()), MAX_REPLAY_MS);
+
     const onResponse = (response: WatchResponse) => {
       if (response.canceled) return finish(expired());
       for (const { type, kv, prevKv } of response.events) {
@@ -57,6 +59,7 @@ export function replay(
         if (kv.modRevision > to) return finish(changes);
         bytes += kv.value.length;
         if (!isRegistryKey(kv.key)) continue;
+
         const deleted = type === Event_EventType.DELETE;
         changes.push({
           key: kv.key,
@@ -65,9 +68,11 @@ export function replay(
           previous: prevKv,
         });
       }
+
       if (changes.length > MAX_CHANGES || bytes > MAX_BYTES) return finish(expired());
       if (response.events.some(({ kv }) => kv?.modRevision === to)) finish(changes);
     };
+
     const watch = client.watch(
       { key: EVERYTHING, rangeEnd: EVERYTHING, startRevision: from + 1, prevKv: true },
       onResponse,

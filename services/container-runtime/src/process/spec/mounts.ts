@@ -70,6 +70,7 @@ function procMount({ security, node }: SpecInput): SpecMount {
 function devMounts(input: SpecInput): SpecMount[] {
   const nodev = needsNodev(input);
   const group = input.node.hasOtherUsers ? ["gid=5"] : []; // "tty" in all distributions
+
   return [
     fileSystem("/dev", "tmpfs", [
       "nosuid",

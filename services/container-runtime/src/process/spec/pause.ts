@@ -34,8 +34,10 @@ export function pauseSpec({ node, config, ids, binary }: PauseInput): Spec {
   if (hasNetwork) types.push("network", "uts");
   if (sharesPids(config)) types.push("pid");
   if (ids) types.push("user");
+
   // A rootless node may not have that user.
   const user = node.inUserNamespace || (ids && ids.length <= PAUSE_USER) ? 0 : PAUSE_USER;
+
   return {
     ociVersion: "1.0.2",
     root: { path: BUNDLE.rootfs, readonly: true },

@@ -97,22 +97,26 @@ export function fileProfile(
 ): Seccomp {
   const invalid = (why: string) =>
     criErrors.invalid(`cannot load seccomp profile "${path}": ${why}`);
+
   let profile: ProfileFile;
   try {
     profile = JSON.parse(text);
   } catch (error) {
     throw invalid((error as Error).message);
   }
+
   const { defaultAction, defaultErrnoRet, architectures, flags, syscalls = [] } = profile;
   if ([defaultAction, ...syscalls.map(({ action }) => action)].includes("SCMP_ACT_NOTIFY")) {
     throw invalid("the action SCMP_ACT_NOTIFY is not supported");
   }
+
   const has = (name: string) => capabilities.includes(name.toLowerCase().replace(/^cap_/, ""));
   const isCurrent = (name: string) => ARCHITECTURES[arch]?.names.includes(name) ?? false;
   const isIncluded = ({ caps = [], arches = [] }: Conditions = {}) =>
     caps.every(has) && (arches.length === 0 || arches.some(isCurrent));
   const isExcluded = ({ caps = [], arches = [] }: Conditions = {}) =>
     caps.some(has) || arches.some(isCurrent);
+
   const rules = syscalls
     .filter(({ includes, excludes }) => isIncluded(includes) && !isExcluded(excludes))
     .map(({ names = [], name, action, errnoRet, args }) => ({

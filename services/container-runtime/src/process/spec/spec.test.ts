@@ -78,6 +78,7 @@ test("a container gets its process, the pod's namespaces, and containerd's defau
   });
   assert.deepEqual(Object.keys(capabilities), ["bounding", "effective", "permitted"]);
   assert.equal(capabilities.bounding.length, 14);
+
   assert.deepEqual(namespaces(spec), [
     "mount",
     "pid",
@@ -86,6 +87,7 @@ test("a container gets its process, the pod's namespaces, and containerd's defau
     "uts=/bundle/namespace-uts",
     "ipc=/bundle/namespace-ipc",
   ]);
+
   assert.deepEqual(
     spec.mounts
       .filter(({ type }) => type !== "bind")
@@ -214,6 +216,7 @@ test("a profile file keeps the rules for this architecture and these capabilitie
     { names: ["mount"], action, includes: { caps: ["CAP_SYS_ADMIN"] } },
     { names: ["open"], action, excludes: { arches: ["amd64"] } },
   ];
+
   const profile = fileProfile(
     "x64",
     "p.json",
@@ -228,6 +231,7 @@ test("a profile file keeps the rules for this architecture and these capabilitie
       { names: ["ioctl"], action, args },
     ],
   });
+
   assert.throws(
     () => fileProfile("x64", "p.json", "{", []),
     /cannot load seccomp profile "p.json"/,

@@ -75,6 +75,7 @@ async function campaign(
   const lease = await session.lease(requested);
   const prefix = getPrefix(name);
   const key = contenderKey(prefix, lease);
+
   const entered = await session.txn(
     ifCreatedAt(key, 0, { yes: [{ put: key, value, lease }], no: [{ get: key }] }),
   );
@@ -86,6 +87,7 @@ async function campaign(
     rev: known?.create ?? entered.revision,
     lease,
   };
+
   try {
     // A candidate that campaigns again with another value replaces its earlier one.
     if (known && known.value !== value) await proclaim(session, leader, value);
@@ -124,8 +126,10 @@ async function observe(session: Session, prefix: string, call: StreamCall): Prom
     call.send(
       encode(pb.LeaderResponse, { header: buildResponseHeader(session.c), kv: toWire(kv) }),
     );
+
   const { stateMachine } = session.c.replica;
   call.open();
+
   for (;;) {
     const leader = await session.oldest(prefix);
     if (!leader) {
@@ -138,6 +142,7 @@ async function observe(session: Session, prefix: string, call: StreamCall): Prom
       );
       continue;
     }
+
     send(leader);
     for (let from = leader.mod + 1; ; ) {
       const event = await session.next({ key: leader.key, end: undefined }, from, "any");

@@ -34,6 +34,7 @@ export function serveLock(router: Router, c: ApiContext): void {
 async function acquire(session: Session, prefix: string, requested: string): Promise<string> {
   const lease = await session.lease(requested);
   const key = contenderKey(prefix, lease);
+
   const result = await session.txn(
     ifCreatedAt(key, 0, {
       yes: [{ put: key, value: "", lease }, { first: prefix }],
@@ -46,6 +47,7 @@ async function acquire(session: Session, prefix: string, requested: string): Pro
       ? result.revision
       : ownResult.range.kvs[0]!.create;
   if (first?.kind === "range" && first.range.kvs[0]?.create === created) return key;
+
   try {
     await waitForTurn(session, prefix, created);
     // The lease may have expired during the wait, which deletes the key and with it the position in

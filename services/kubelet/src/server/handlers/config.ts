@@ -13,6 +13,7 @@ export const configzHandler =
     const { authentication, authorization, address, port, healthzAddress, healthzPort } =
       config.server;
     const { imageCollection: images, logRotation: logs } = config;
+
     const kubeletconfig = {
       enableServer: port >= 0,
       staticPodPath: config.manifestPath,
@@ -68,5 +69,6 @@ export const configzHandler =
       enableSystemLogHandler: true,
       enableSystemLogQuery: config.enableSystemLogQuery,
     };
+
     respondJson(response, { kubeletconfig });
   };

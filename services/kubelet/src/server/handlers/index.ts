@@ -28,6 +28,7 @@ export function createRoutes(
   const portForward = portForwardHandler(components);
   const run = runHandler(components);
   const health = new HealthMetrics();
+
   const routes: Route[] = [
     { methods: READ, path: "/healthz", handler: healthChecks(kubelet, health) },
     { methods: READ, path: "/healthz/:check", handler: healthChecks(kubelet, health) },

@@ -33,10 +33,12 @@ const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/;
 export async function parseLogQuery(params: URLSearchParams): Promise<LogQuery | undefined> {
   const specified = OPTIONS.filter((name) => params.get(name));
   if (!params.has("query") && specified.length === 0) return undefined;
+
   const errors = new FieldErrors();
   const names = params.getAll("query").filter((name) => name.trim() !== "");
   const files = names.filter((name) => /[/\\]/.test(name));
   const services = names.filter((name) => !files.includes(name));
+
   if (names.length === 0) errors.required("query", "cannot be empty with options");
   for (const name of services) {
     if (name.length > MAX_NAME_LENGTH)
@@ -50,6 +52,7 @@ export async function parseLogQuery(params: URLSearchParams): Promise<LogQuery |
   else if (files.length > 1) errors.invalid("query", files, "cannot specify more than one file");
   else if (files.length === 1 && specified.length > 0)
     errors.invalid("query", files, "cannot specify file with options");
+
   const query = {
     services,
     file: files[0],

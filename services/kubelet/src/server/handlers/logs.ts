@@ -21,6 +21,7 @@ export const containerLogsHandler =
   async ({ params, query, signal }, response) => {
     const { clock, podCache } = components.workerDeps;
     const options = logOptions(query, clock.now());
+
     const pod = findPod(components, params);
     const container = params.container!;
     if (!allContainers(pod).some(({ name }) => name === container))
@@ -28,12 +29,14 @@ export const containerLogsHandler =
         404,
         `container ${JSON.stringify(container)} not found in pod ${JSON.stringify(params.pod)}`,
       );
+
     const id = logContainerId(
       pod,
       allStatuses(components.status.current(pod)),
       container,
       isTrue(query.get("previous")),
     );
+
     const withId = ({ containers }: { containers: readonly ObservedContainer[] }) =>
       containers.find((each) => each.id === id);
     const uid = pod.metadata.uid;
@@ -43,12 +46,14 @@ export const containerLogsHandler =
     const lost = () =>
       apiError("BadRequest", `the log of container "${container}" is no longer on this node`);
     if (!found?.logPath) throw lost();
+
     const running = async () => withId(await podCache.get(uid, 0))?.state === "running";
     const start = () => {
       response.writeHead(200, { "Content-Type": TEXT });
       response.flushHeaders();
     };
     const write = (data: Buffer) => writeWithBackpressure(response, data, signal);
+
     try {
       await stream(found.logPath, options, { clock, running, start, write }, signal);
     } catch (error) {

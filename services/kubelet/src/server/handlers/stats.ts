@@ -24,6 +24,7 @@ export function statsRoutes(
   const usage = new UsageSource(deps, config.nodeCgroup);
   const processes = new ProcessMeter(deps.clock, deps.runtime);
   const volumes = new VolumeMetrics(deps.clock);
+
   const { cpus, memoryBytes } = readResources(config);
   const machineInfo = { ...readMachineInfo(config.nodeName), cpus, memoryBytes };
   const input = {
@@ -32,6 +33,7 @@ export function statsRoutes(
     memoryBytes,
     rootDirectory: config.rootDirectory,
   };
+
   const methods = ["GET", "HEAD"];
   return [
     {

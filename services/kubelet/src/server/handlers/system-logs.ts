@@ -28,6 +28,7 @@ export const systemLogsHandler =
   async ({ path, query }, response) => {
     const logQuery = enableQueries && path === "/logs/" ? await parseLogQuery(query) : undefined;
     if (logQuery) return serveLogQuery(dirname(podLogsDirectory), logQuery, response);
+
     // The path is first joined to "/", so that ".." can't escape the directory.
     const requested = posix.join("/", decodeURIComponent(path.slice("/logs".length)));
     const file = join(dirname(podLogsDirectory), requested);
@@ -35,6 +36,7 @@ export const systemLogsHandler =
       ignoreErrorCodes("ENOENT", "ENOTDIR", "ENAMETOOLONG", "ERR_INVALID_ARG_VALUE"),
     );
     if (!found) throw new HttpError(404, "404 page not found");
+
     if (found.isDirectory()) {
       if (!path.endsWith("/"))
         return void response
@@ -47,6 +49,7 @@ export const systemLogsHandler =
         .join("");
       return respond(response, "text/html; charset=utf-8", `<pre>\n${links}</pre>\n`);
     }
+
     if (!found.isFile()) throw new HttpError(404, "404 page not found");
     // Only what the file contains at this moment is sent.
     response.writeHead(200, { "Content-Type": TEXT, "Content-Length": found.size });

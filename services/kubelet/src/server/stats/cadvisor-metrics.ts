@@ -211,9 +211,11 @@ export function cadvisorMetrics(usage: NodeUsage, machineInfo: MachineSize): str
   const containers = pods.flatMap((pod) =>
     pod.containers.map((container) => ({ container, labels: containerLabels(pod, container) })),
   );
+
   const root = { container: "", id: "/", image: "", name: "", namespace: "", pod: "" };
   const sample = (labels: Record<string, string>, value: number | undefined): Sample[] =>
     value === undefined ? [] : [{ labels, value, atMs }];
+
   const families: Family[] = CONTAINER.map(([name, type, help, value]) => ({
     name,
     type,
@@ -223,6 +225,7 @@ export function cadvisorMetrics(usage: NodeUsage, machineInfo: MachineSize): str
       ...containers.flatMap(({ container, labels }) => sample(labels, value(container))),
     ],
   }));
+
   const cpu = [
     { labels: root, cpuNs: usage.cpuNs },
     ...containers.map(({ container, labels }) => ({ labels, cpuNs: container.cpuNs })),
@@ -233,6 +236,7 @@ export function cadvisorMetrics(usage: NodeUsage, machineInfo: MachineSize): str
     help: "Cumulative cpu time consumed in seconds.",
     samples: cpu.flatMap(({ labels, cpuNs }) => sample({ ...labels, cpu: "total" }, cpuNs / 1e9)),
   });
+
   families.push({
     name: "container_memory_failures_total",
     type: "counter",
@@ -248,6 +252,7 @@ export function cadvisorMetrics(usage: NodeUsage, machineInfo: MachineSize): str
       ),
     ]),
   });
+
   for (const [name, help, value] of IO) {
     const samples = containers.flatMap(({ container, labels }) =>
       (container.cgroup?.io ?? []).flatMap((io) =>
@@ -256,6 +261,7 @@ export function cadvisorMetrics(usage: NodeUsage, machineInfo: MachineSize): str
     );
     families.push({ name, type: "counter", help, samples });
   }
+
   for (const [name, help, resource, kind] of PRESSURE) {
     const time = (pressures: PressureStalls | undefined) =>
       seconds(pressures?.[resource]?.[kind].total);
@@ -269,6 +275,7 @@ export function cadvisorMetrics(usage: NodeUsage, machineInfo: MachineSize): str
       samples: [...sample(root, time(usage.pressures)), ...each],
     });
   }
+
   for (const [name, help, value] of NETWORK) {
     const samples = pods.flatMap((pod) =>
       pod.interfaces.flatMap((counters) =>
@@ -277,6 +284,7 @@ export function cadvisorMetrics(usage: NodeUsage, machineInfo: MachineSize): str
     );
     families.push({ name, type: "counter", help, samples });
   }
+
   families.push(...machineFamilies(machineInfo));
   return exposition(families);
 }

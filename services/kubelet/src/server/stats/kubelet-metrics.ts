@@ -192,6 +192,7 @@ export class KubeletMetrics {
   /** Returns the same runtime, but all its calls are counted and timed. */
   timed(runtime: Runtime): Runtime {
     const wrapped: Record<string, unknown> = {};
+
     for (const [method, operation_type] of Object.entries(OPERATIONS)) {
       const call = (
         runtime[method as keyof Runtime] as (...args: unknown[]) => Promise<unknown>
@@ -212,6 +213,7 @@ export class KubeletMetrics {
         }
       };
     }
+
     // The runtime creates and removes a pod's cgroup as part of its sandbox, so only updates are
     // separate operations.
     const updateCgroup: Runtime["updatePodSandboxResources"] = async (...args) => {
@@ -226,6 +228,7 @@ export class KubeletMetrics {
       }
     };
     wrapped["updatePodSandboxResources"] = updateCgroup;
+
     return Object.setPrototypeOf(wrapped, runtime) as Runtime;
   }
 

@@ -20,6 +20,7 @@ test("a volume that fails to mount is desired but not actual, and the volumes of
     },
   };
   const mounter = measuredMounter(inner, clock, registry);
+
   const setUp = (volume: Volume) =>
     mounter.setUp(
       { metadata: { uid: "u" } } as Pod,
@@ -29,6 +30,7 @@ test("a volume that fails to mount is desired but not actual, and the volumes of
     );
   const samples = async (name: string) =>
     (await registry.metrics()).split("\n").filter((line) => line.startsWith(name));
+
   assert.equal(await setUp({ name: "a", emptyDir: {} }), "/data");
   await assert.rejects(setUp({ name: "b", secret: { secretName: "s" } }), /no such secret/);
   assert.deepEqual(await samples("volume_manager_total_volumes"), [
@@ -40,6 +42,7 @@ test("a volume that fails to mount is desired but not actual, and the volumes of
     (await samples("storage_operation_duration_seconds_sum")).join(),
     /"fail-unknown",volume_plugin="kubernetes.io\/secret"} 2$/,
   );
+
   await mounter.removePod("u");
   assert.deepEqual(await samples("volume_manager_total_volumes"), []);
 });

@@ -42,6 +42,7 @@ export function measuredMounter(
 ): VolumeMounter {
   /** By pod UID, and then by an ID that the pods which share a PersistentVolume have in common. */
   const pods = new Map<string, Map<string, VolumeState>>();
+
   const duration = new Histogram({
     name: "storage_operation_duration_seconds",
     help: "Duration in seconds of mounting a volume, or of updating its contents.",
@@ -49,6 +50,7 @@ export function measuredMounter(
     buckets: SECONDS,
     registers: [registry],
   });
+
   new Gauge({
     name: "volume_manager_total_volumes",
     help: "Volumes that pods on this node need (desired), and volumes that are mounted (actual).",
@@ -63,6 +65,7 @@ export function measuredMounter(
       }
     },
   });
+
   return {
     addPod: (uid) => mounter.addPod(uid),
     isOnReadOnlyMount: (pod, volume) => mounter.isOnReadOnlyMount?.(pod, volume) ?? false,
@@ -73,6 +76,7 @@ export function measuredMounter(
       const state = { plugin, desired_state_of_world: true, actual_state_of_world: isMounted };
       const id = resolved.persistent?.metadata.name ?? `${uid}/${resolved.volume.name}`;
       pods.set(uid, (pods.get(uid) ?? new Map()).set(id, state));
+
       const startedMs = clock.monotonic();
       let status = "fail-unknown";
       try {

@@ -9,6 +9,7 @@ export function resourceMetrics({ atMs, cpuNs, workingSetBytes, pods }: NodeUsag
     help,
     samples,
   });
+
   const ofPod = (value: (pod: PodUsage) => number): Sample[] =>
     pods.map((pod) => ({
       labels: { namespace: pod.namespace, pod: pod.name },
@@ -23,9 +24,11 @@ export function resourceMetrics({ atMs, cpuNs, workingSetBytes, pods }: NodeUsag
         atMs,
       })),
     );
+
   const sum = (pod: PodUsage, of: (container: ContainerUsage) => number) =>
     pod.containers.reduce((total, each) => total + of(each), 0);
   const node = (value: number): Sample[] => [{ labels: {}, value, atMs }];
+
   return exposition([
     family(
       "container_cpu_usage_seconds_total",

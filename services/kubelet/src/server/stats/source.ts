@@ -95,9 +95,11 @@ export class UsageSource {
       this.advance(await runtime.listContainerStats());
       await sleep(clock, SAMPLE_MS);
     } else if (ageMs < SAMPLE_MS) await sleep(clock, SAMPLE_MS - ageMs);
+
     const stats = await runtime.listContainerStats();
     const rates = this.advance(stats);
     const pods = await this.pods(stats, rates);
+
     const containers = pods.flatMap((pod) => pod.containers);
     const sum = (of: (container: ContainerUsage) => number) =>
       containers.reduce((total, container) => total + of(container), 0);
@@ -106,6 +108,7 @@ export class UsageSource {
       cpuNanoCores: sum((container) => container.cpuNanoCores),
       workingSetBytes: sum((container) => container.workingSetBytes),
     };
+
     const node = this.last?.node;
     const cgroup = node && this.nodeCgroup ? await readCgroupAt(this.nodeCgroup) : undefined;
     return {
@@ -160,11 +163,14 @@ export class UsageSource {
     rates: ReadonlyMap<string, number>,
   ): Promise<PodUsage[]> {
     for (const id of this.processes.keys()) if (!rates.has(id)) this.processes.delete(id);
+
     const pods = new Map<string, PodUsage>();
+
     const add = async (each: cri.ContainerStats): Promise<void> => {
       const labels = each.attributes?.labels ?? {};
       const uid = labels[LABEL.podUid];
       if (!uid) return;
+
       const seen = this.deps.podCache.peek(uid) ?? emptyObservation(uid);
       const sandbox = seen.sandboxes[0];
       const pod = pods.get(uid) ?? {
@@ -176,11 +182,13 @@ export class UsageSource {
         interfaces: [],
       };
       pods.set(uid, pod);
+
       const id = idOf(each);
       const name = labels[LABEL.containerName] ?? each.attributes?.metadata?.name ?? "";
       const observed = latest(seen, name);
       const pid = await this.processOf(id);
       const cgroup = pid === undefined ? undefined : await readCgroup(pid, id);
+
       pod.containers.push({
         name,
         id,
@@ -195,10 +203,12 @@ export class UsageSource {
         },
         cgroup,
       });
+
       // All containers of a pod share its network namespace. A hostNetwork pod has no pod IP.
       if (pid !== undefined && cgroup && sandbox && sandbox.ips.length > 0)
         pod.interfaces = await readNetwork(pid);
     };
+
     await Promise.all(stats.map(add));
     return [...pods.values()];
   }

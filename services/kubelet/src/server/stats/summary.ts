@@ -26,6 +26,7 @@ export async function buildStatsSummary(
   const disk = onlyCpuAndMemory ? undefined : await diskOf(input.rootDirectory, time);
   const cpu = cpuAt(time);
   const io = (psi: PressureStall | undefined) => (psi ? { io: { time, psi } } : {});
+
   const container = (each: ContainerUsage) => ({
     name: each.name,
     startTime: rfc3339(each.startedAtMs),
@@ -36,6 +37,7 @@ export async function buildStatsSummary(
       rootfs: { ...disk, usedBytes: each.writable.bytes, inodesUsed: each.writable.inodes },
     }),
   });
+
   const pod = (each: PodUsage) => {
     const sum = (of: (container: ContainerUsage) => number) =>
       each.containers.reduce((total, one) => total + of(one), 0);
@@ -51,6 +53,7 @@ export async function buildStatsSummary(
       ...(onlyCpuAndMemory ? {} : { network: networkOf(each.interfaces, time) }),
     };
   };
+
   const available = Math.max(0, input.memoryBytes - usage.workingSetBytes);
   const podsMemory = {
     time,
@@ -58,6 +61,7 @@ export async function buildStatsSummary(
     ...memoryOf(usage.pods.flatMap(({ containers }) => containers)),
   };
   const memory = usage.cgroup ? { ...podsMemory, ...memoryOf([usage]) } : podsMemory;
+
   const systemContainer = ({
     name,
     startedAtMs,
@@ -76,6 +80,7 @@ export async function buildStatsSummary(
     cpu: cpu(usage.allPods.cpuNanoCores, usage.allPods.cpuNs),
     memory: podsMemory,
   };
+
   const node = {
     nodeName: input.nodeName,
     systemContainers: [...processes.map(systemContainer), allPods],

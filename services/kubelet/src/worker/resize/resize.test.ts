@@ -47,6 +47,7 @@ const resize = (name: string, resources: object, extra: object = {}) =>
 test("the limits of a running container can be changed, and its status reports them", async () => {
   await run("grows", both("100m"));
   assert.deepEqual(status("grows")!.containerStatuses![0]!.resources, both("100m"));
+
   await resize("grows", both("200m"));
   await eventually("the new limits", () => h.runtime.calls.includes("update grows 20000 67108864"));
   const reported = await eventually("the status", () => {
@@ -64,6 +65,7 @@ test("the limits of a running container can be changed, and its status reports t
     [status("grows")!.observedGeneration, condition("grows", "Ready")!.observedGeneration],
     [2, 2],
   );
+
   const summary = {
     containers: [
       {
@@ -97,12 +99,14 @@ test("a container is restarted for a resize if its resizePolicy requires it", as
 test("a resize is infeasible if the node is too small, and deferred if other pods use the resources", async () => {
   await run("neighbor", both("1"));
   await run("wants", both("100m"));
+
   await resize("wants", both("3"));
   const infeasible = await eventually("Infeasible", () => condition("wants", "PodResizePending"));
   assert.deepEqual(
     [infeasible.reason, infeasible.message],
     ["Infeasible", "Node didn't have enough capacity: cpu, requested: 3000, capacity: 2000"],
   );
+
   await resize("wants", both("1500m"));
   await eventually("Deferred", () => condition("wants", "PodResizePending")?.reason === "Deferred");
   assert.match(
@@ -114,6 +118,7 @@ test("a resize is infeasible if the node is too small, and deferred if other pod
     both("100m"),
     "it keeps its current resources",
   );
+
   for (const name of ["neighbor", "stubborn", "grows"])
     await h.api.delete(Pods, name, { namespace: "default", gracePeriodSeconds: 0 });
   await eventually("the deferred resize", () =>
@@ -134,6 +139,7 @@ test("if the pod-level limits change, containers without limits inherit them", a
     256 * 2 ** 20,
   );
   assert.equal(status("whole")!.qosClass, "Guaranteed");
+
   h.runtime.calls.length = 0;
   await resizePod("whole", podOf("200m"));
   await eventually(
@@ -142,6 +148,7 @@ test("if the pod-level limits change, containers without limits inherit them", a
       status("whole")?.resources?.limits?.["cpu"] === "200m" &&
       !condition("whole", "PodResizeInProgress"),
   );
+
   const updates = h.runtime.calls
     .filter((call) => /^update (sandbox s\d+|whole)/.test(call))
     .map((call) => call.replace(/ s\d+/, ""));

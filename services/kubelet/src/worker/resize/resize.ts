@@ -76,11 +76,13 @@ export class PodResources {
       this.allocated = initialAllocation(desired, status);
       if (mayHideResize(desired, status)) this.cgroup.markUnknown();
     }
+
     const requested = desiredResources(desired);
     if (jsonEqual([...requested], [...this.allocated])) {
       this.pending = undefined;
       return false;
     }
+
     const rejection = checkResize(desired, others(), deps.node.allocatable());
     if (rejection) {
       if (!jsonEqual(rejection, this.pending))
@@ -89,6 +91,7 @@ export class PodResources {
       this.pending = rejection;
       return false;
     }
+
     this.pending = undefined;
     this.cgroup.begin(this.pod(desired));
     this.allocated = requested;
@@ -107,18 +110,22 @@ export class PodResources {
     const running = observed.containers.filter((c) => c.state === "running");
     const known = new Set([POD_LEVEL, ...observed.containers.map((c) => c.id)]);
     for (const id of this.applied.keys()) if (!known.has(id)) this.applied.delete(id);
+
     let changed = false;
     try {
       const sandboxId = observed.sandboxes.find((s) => s.ready)?.id;
       const podLevel = this.unappliedPodLevelResources(sandboxId);
       const ids = running.map((c) => c.id);
       if (podLevel) await validateMemoryResize(deps, ids, this.applied.get(POD_LEVEL), podLevel);
+
       const target = { runtime: deps.runtime, sandboxId, isNeeded: podLevel !== undefined };
       await this.cgroup.widen(target, pod);
+
       for (const current of running) {
         const container = allContainers(pod).find((c) => c.name === current.name);
         const requested = this.allocated?.get(current.name);
         if (!container || !requested) continue;
+
         // After a kubelet restart, the container's actual resources are taken from its status.
         if (!this.applied.has(current.id) && !this.progress)
           this.applied.set(current.id, requested);
@@ -126,9 +133,11 @@ export class PodResources {
         const inherits =
           podLevel !== undefined && !(requested.limits?.["cpu"] && requested.limits["memory"]);
         if (jsonEqual(this.applied.get(current.id), requested) && !inherits) continue;
+
         await this.change(deps, pod, container, current, requested);
         changed = true;
       }
+
       await this.cgroup.finalize(target, pod);
       if (podLevel) this.applied.set(POD_LEVEL, podLevel);
       changed ||= podLevel !== undefined;
@@ -140,6 +149,7 @@ export class PodResources {
       this.progress = { generation: pod.metadata.generation, ...this.progress, error: message };
       return changed || isFirst;
     }
+
     if (this.progress && !changed) {
       this.progress = undefined;
       recordResizeEvent(deps, pod, "Normal", "completed");
@@ -167,6 +177,7 @@ export class PodResources {
     requested: Requirements,
   ): Promise<void> {
     const before = this.applied.get(current.id);
+
     // The pod-level change is applied last, so `applied` still has its old limits.
     if (
       needsRestart(
@@ -190,6 +201,7 @@ export class PodResources {
         linuxResources(pod, container, deps.node),
       );
     }
+
     this.applied.set(current.id, requested);
   }
 }

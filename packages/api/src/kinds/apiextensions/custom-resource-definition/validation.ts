@@ -34,6 +34,7 @@ export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors):
   checkPatternBudget(versions.map(({ schema }) => schema?.openAPIV3Schema ?? {}));
   validateGroup(group, errors);
   oneOf("spec.scope", spec.scope, SCOPES, errors);
+
   const parts = checkedParts(crd);
   versions.forEach(({ schema }, index) => {
     if (!schema?.openAPIV3Schema) errors.required(`spec.versions[${index}].schema.openAPIV3Schema`);
@@ -47,15 +48,18 @@ export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors):
       true,
       "must be false in order to use defaults in the schema",
     );
+
   zip(versions, parts).forEach(([version, versionParts], index) => {
     validateVersion(version, `spec.versions[${index}]`, errors);
     validateParts(versionParts, errors);
   });
   validateVersions(versions, spec.versions, errors);
+
   for (const name of ["plural", "singular", "kind", "listKind"] as const)
     if (!names[name]) errors.required(`spec.names.${name}`);
   validateNames(names, "spec.names", errors);
   validateParts(parts.at(-1)!, errors);
+
   const strategy = spec.conversion?.strategy ?? "None";
   if (strategy !== "None" && spec.preserveUnknownFields)
     errors.invalid(
@@ -64,6 +68,7 @@ export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors):
       "must be None if spec.preserveUnknownFields is true",
     );
   validateConversion(spec.conversion, errors);
+
   validateStoredVersions(crd, errors);
   if (PROTECTED_GROUP.test(group))
     validateApproval(crd.metadata.annotations?.[APPROVAL_ANNOTATION], errors);
@@ -178,6 +183,7 @@ function validateVersions(
   const perVersion = PARTS.filter((name) =>
     given?.some((version) => !jsonEqual(version[name], given[0]?.[name])),
   );
+
   const badValue = given?.map(
     ({ name, served, storage, deprecated, deprecationWarning, ...parts }) => {
       const different = Object.fromEntries(perVersion.map((part) => [part, parts[part]]));
@@ -185,6 +191,7 @@ function validateVersions(
       return internalForm("apiextensions/v1.CustomResourceDefinitionVersion", version);
     },
   );
+
   if (new Set(versions.map(({ name }) => name)).size < versions.length) {
     errors.invalid("spec.versions", badValue, "must contain unique version names");
   }
@@ -195,6 +202,7 @@ function validateVersions(
       "must have exactly one version marked as storage version",
     );
   }
+
   // Upstream still has the field of v1beta1 for the only version, and fills it with the first name.
   const first = versions[0]?.name;
   if (first) joined("spec.version", first, dns1035LabelErrors(first), errors);
@@ -319,6 +327,7 @@ function validateStoredVersions(
       undefined,
       "must have at least one stored version",
     );
+
   // A name counts once, so a second version of the same name counts as missing.
   const left = new Set(storedVersions);
   for (const { name, storage } of spec.versions) {
@@ -329,6 +338,7 @@ function validateStoredVersions(
         `must have the storage version ${name}`,
       );
   }
+
   const names = new Set(spec.versions.map(({ name }) => name));
   storedVersions.forEach((version, index) => {
     if (names.has(version)) return;

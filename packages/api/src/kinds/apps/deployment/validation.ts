@@ -55,12 +55,14 @@ function validateStrategy(strategy: Spec["strategy"], errors: FieldErrors): void
       internalForm("apps/v1.DeploymentStrategy", strategy ?? {}),
       ["Recreate", "RollingUpdate"],
     );
+
   const unavailable = countOrPercent(
     `${at}.maxUnavailable`,
     rolling?.maxUnavailable as IntOrString,
     errors,
   );
   const surge = countOrPercent(`${at}.maxSurge`, rolling?.maxSurge as IntOrString, errors);
+
   if (unavailable === 0 && surge === 0)
     errors.invalid(
       `${at}.maxUnavailable`,

@@ -33,6 +33,7 @@ export function validateStatefulSet(
   const given: Partial<Spec> = spec ?? {};
   validateManagement(given.podManagementPolicy, errors);
   validateStrategy(given.updateStrategy, errors);
+
   const { whenDeleted, whenScaled } = given.persistentVolumeClaimRetentionPolicy ?? {};
   optionalOneOf(
     "spec.persistentVolumeClaimRetentionPolicy.whenDeleted",
@@ -46,6 +47,7 @@ export function validateStatefulSet(
     RETENTION,
     errors,
   );
+
   if (isNew) validateClaims(given, errors);
   nonNegative("spec.replicas", given.replicas, errors);
   nonNegative("spec.minReadySeconds", given.minReadySeconds, errors);
@@ -56,6 +58,7 @@ export function validateStatefulSet(
       given.serviceName,
       dns1123LabelErrors(given.serviceName),
     );
+
   const template = templateOfPods(given);
   validateSelectorAndTemplate(
     "statefulset",
@@ -150,6 +153,7 @@ export function validateStatefulSetStatus(
   for (const name of ["replicas", ...COUNTS, "observedGeneration", "collisionCount"] as const) {
     nonNegative(`status.${name}`, status?.[name], errors);
   }
+
   for (const name of COUNTS) {
     if ((status?.[name] ?? 0) > replicas)
       errors.invalid(
@@ -165,6 +169,7 @@ export function validateStatefulSetStatus(
       "cannot be greater than status.readyReplicas",
     );
   }
+
   notDecremented(
     status as Record<string, unknown>,
     old.status as Record<string, unknown> | undefined,

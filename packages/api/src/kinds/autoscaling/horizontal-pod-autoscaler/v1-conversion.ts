@@ -24,6 +24,7 @@ export function fromV2(autoscaler: HorizontalPodAutoscaler): HorizontalPodAutosc
   const others = (spec?.metrics ?? []).filter((metric) => !isCpuUtilization(metric));
   const current = status?.currentMetrics ?? [];
   const percent = current.findLast(showsCpuUtilization)?.resource?.current.averageUtilization;
+
   const annotations: Record<string, string> = { ...metadata.annotations };
   if (others.length > 0)
     annotations[ANNOTATIONS.metrics] = jsonText(ordered("MetricSpec", others).map(metricToV1));
@@ -37,11 +38,13 @@ export function fromV2(autoscaler: HorizontalPodAutoscaler): HorizontalPodAutosc
     );
   if (spec?.behavior)
     annotations[ANNOTATIONS.behavior] = JSON.stringify(behaviorToV1(spec.behavior));
+
   const result: Json = {
     ...autoscaler,
     apiVersion: "autoscaling/v1",
     metadata: withAnnotations(metadata, annotations),
   };
+
   if (spec) {
     const { metrics: _, behavior: __, ...same } = spec;
     const target = cpu?.resource?.target.averageUtilization;
@@ -50,6 +53,7 @@ export function fromV2(autoscaler: HorizontalPodAutoscaler): HorizontalPodAutosc
       ...(target === undefined ? {} : { targetCPUUtilizationPercentage: target }),
     };
   }
+
   if (status) {
     const { currentMetrics: _, conditions: __, ...same } = status;
     const used = percent === undefined ? {} : { currentCPUUtilizationPercentage: percent };
@@ -69,6 +73,7 @@ export function toV2(autoscaler: HorizontalPodAutoscalerV1): HorizontalPodAutosc
     apiVersion: "autoscaling/v2",
     metadata: withAnnotations(metadata, Object.fromEntries(plain)),
   };
+
   if (spec) {
     const { targetCPUUtilizationPercentage: percent, ...same } = spec;
     const target = { type: "Utilization", averageUtilization: percent };
@@ -81,6 +86,7 @@ export function toV2(autoscaler: HorizontalPodAutoscalerV1): HorizontalPodAutosc
       ...(behavior ? { behavior } : {}),
     };
   }
+
   if (status) {
     const { currentCPUUtilizationPercentage: percent, currentReplicas, ...rest } = status;
     // Version v2 omits currentReplicas if it is zero.
@@ -95,12 +101,14 @@ export function toV2(autoscaler: HorizontalPodAutoscalerV1): HorizontalPodAutosc
             },
           ];
     const all = currentMetrics ?? cpu;
+
     result["status"] = {
       ...same,
       ...(all.length > 0 ? { currentMetrics: all } : {}),
       ...(conditions ? { conditions } : {}),
     };
   }
+
   return result as HorizontalPodAutoscaler;
 }
 
@@ -152,6 +160,7 @@ function readAnnotations(annotations: Record<string, string> = {}) {
       return undefined;
     }
   };
+
   const behavior = read("Spec", "behavior", withLowerCaseNames) as Json | undefined;
   return {
     metrics: read("Spec", "metrics", (list: Json[]) => list.map(metricToV2)),
@@ -195,12 +204,14 @@ const defined = (object: Json): Json =>
 
 function metricToV1(metric: MetricSpec): Json {
   const { type, resource, containerResource, pods, object, external } = metric;
+
   const usage = ({ name, target }: NonNullable<typeof resource>) =>
     defined({
       name,
       targetAverageUtilization: target.averageUtilization,
       targetAverageValue: target.averageValue,
     });
+
   return defined({
     type,
     resource: resource && usage(resource),
@@ -237,6 +248,7 @@ function metricToV1(metric: MetricSpec): Json {
 
 function metricToV2(metric: Json): Json {
   const { type, resource, containerResource, pods, object, external } = metric;
+
   const usage = ({
     name,
     targetAverageUtilization: averageUtilization,
@@ -249,6 +261,7 @@ function metricToV2(metric: Json): Json {
       averageValue,
     }),
   });
+
   return defined({
     type,
     resource: resource && usage(resource),
@@ -288,12 +301,14 @@ function objectTarget({ targetValue: value = "0", averageValue }: Json): Json {
 
 function statusToV1(status: MetricStatus): Json {
   const { type, resource, containerResource, pods, object, external } = status;
+
   const usage = ({ name, current }: NonNullable<typeof resource>) =>
     defined({
       name,
       currentAverageUtilization: current.averageUtilization,
       currentAverageValue: current.averageValue ?? "0",
     });
+
   return defined({
     type,
     resource: resource && usage(resource),
@@ -330,6 +345,7 @@ function statusToV1(status: MetricStatus): Json {
 
 function statusToV2(status: Json): Json {
   const { type, resource, containerResource, pods, object, external } = status;
+
   const usage = (source: Json) => ({
     name: source["name"],
     current: defined({
@@ -337,6 +353,7 @@ function statusToV2(status: Json): Json {
       averageValue: source["currentAverageValue"] ?? "0",
     }),
   });
+
   return defined({
     type,
     resource: resource && usage(resource),

@@ -44,11 +44,13 @@ export function validateAutoscaler(
   else if (max < 0) errors.invalid("spec.maxReplicas", max, "must be greater than or equal to 1");
   if (min !== undefined && max < min)
     errors.invalid("spec.maxReplicas", max, "must be greater than or equal to `minReplicas`");
+
   validateReference(spec.scaleTargetRef, "spec.scaleTargetRef", errors);
   const target = spec.scaleTargetRef;
   const before = old?.spec?.scaleTargetRef;
   if (!before || target?.kind !== before.kind || target.apiVersion !== before.apiVersion)
     validateTargetVersion(target, errors);
+
   metrics.forEach((metric, index) => {
     validateMetric(metric, `spec.metrics[${index}]`, errors);
   });
@@ -57,6 +59,7 @@ export function validateAutoscaler(
       "spec.metrics",
       "must specify at least one Object or External metric to support scaling to zero replicas",
     );
+
   for (const direction of ["scaleUp", "scaleDown"] as const) {
     const rules = spec.behavior?.[direction];
     if (rules) validateRules(rules, `spec.behavior.${direction}`, errors);
@@ -140,6 +143,7 @@ function validateSource(
     validateTarget(target, `${field}.target`, errors);
     return validateUtilization(target, `${field}.target`, errors);
   }
+
   if (source === "object" && metric.object) {
     const { describedObject } = metric.object;
     validateReference(describedObject, `${field}.describedObject`, errors);
@@ -147,9 +151,11 @@ function validateSource(
     if (problem)
       errors.invalid(`${field}.describedObject.apiVersion`, describedObject.apiVersion, problem);
   }
+
   const { metric: identifier, target } = metric[source] ?? {};
   validateIdentifier(identifier, `${field}.metric`, errors);
   validateTarget(target, `${field}.target`, errors);
+
   const { value, averageValue } = target ?? {};
   if (source === "pods") {
     if (averageValue === undefined)
@@ -221,6 +227,7 @@ function validateRules(rules: Rules, field: string, errors: FieldErrors): void {
     policies = [],
     tolerance,
   } = rules;
+
   if (windowSeconds !== undefined) {
     const at = `${field}.stabilizationWindowSeconds`;
     if (windowSeconds < 0)
@@ -231,6 +238,7 @@ function validateRules(rules: Rules, field: string, errors: FieldErrors): void {
   if (selectPolicy !== undefined && !["Max", "Min", "Disabled"].includes(selectPolicy)) {
     errors.notSupported(`${field}.selectPolicy`, selectPolicy, ["Disabled", "Max", "Min"]);
   }
+
   if (policies.length === 0)
     errors.required(`${field}.policies`, "must specify at least one Policy");
   policies.forEach(({ type, value, periodSeconds }, index) => {
@@ -248,6 +256,7 @@ function validateRules(rules: Rules, field: string, errors: FieldErrors): void {
       );
     }
   });
+
   if (tolerance !== undefined && parseQuantity(tolerance).nanos < 0n)
     errors.invalid(`${field}.tolerance`, tolerance, NON_NEGATIVE);
 }

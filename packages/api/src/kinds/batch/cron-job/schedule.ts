@@ -81,6 +81,7 @@ export function parseCron(text: string, options: CronOptions = {}): CronSchedule
   if (spec.startsWith("@every ")) return { everyMs: parseEvery(spec) };
   const expanded = spec.startsWith("@") ? DESCRIPTORS[spec] : spec;
   if (expanded === undefined) throw new CronError(`unrecognized descriptor: ${spec}`);
+
   const parts: string[] = expanded.match(/\S+/g) ?? [];
   const seconds =
     (options.seconds && parts.length === FIELDS.length + 1 ? parts.shift() : undefined) ?? "0";
@@ -89,6 +90,7 @@ export function parseCron(text: string, options: CronOptions = {}): CronSchedule
       `expected exactly ${FIELDS.length} fields, found ${parts.length}: [${parts.join(" ")}]`,
     );
   }
+
   const fields = zip(parts, FIELDS).map(([part, field]) => parseField(part, field));
   assert(hasLength(fields, 5), "a schedule has five fields");
   const [minutes, hours, daysOfMonth, months, daysOfWeek] = fields;

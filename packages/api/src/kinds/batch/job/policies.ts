@@ -116,6 +116,7 @@ export function validateSuccessPolicy(spec: JobSpec, field: string, errors: Fiel
       internalForm("batch/v1.SuccessPolicy", spec.successPolicy),
       "requires indexed completion mode",
     );
+
   const rules = spec.successPolicy?.rules ?? [];
   const completions = spec.completions ?? 0;
   if (rules.length === 0)
@@ -124,6 +125,7 @@ export function validateSuccessPolicy(spec: JobSpec, field: string, errors: Fiel
       "at least one rules must be specified when the successPolicy is specified",
     );
   if (rules.length > MAX_RULES) errors.tooMany(`${field}.rules`, rules.length, MAX_RULES);
+
   rules.forEach(({ succeededCount: count, succeededIndexes: indexes }, index) => {
     const at = `${field}.rules[${index}]`;
     if (count === undefined && indexes === undefined) {
@@ -133,6 +135,7 @@ export function validateSuccessPolicy(spec: JobSpec, field: string, errors: Fiel
       indexes === undefined
         ? undefined
         : validateIndexes(indexes, completions, `${at}.succeededIndexes`, errors);
+
     nonNegative(`${at}.succeededCount`, count, errors);
     if (count !== undefined && count > completions) {
       const problem = `must be less than or equal to ${completions} (the number of specified completions)`;

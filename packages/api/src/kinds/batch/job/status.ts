@@ -34,6 +34,7 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
   const { spec, status = {} } = job;
   for (const name of COUNTS) nonNegative(`status.${name}`, status[name], errors);
   validateUncounted(status, errors);
+
   const now = conditionsOf(job);
   const before = conditionsOf(old);
   const changed: Transition["changed"] = (...names) =>
@@ -42,11 +43,13 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
       return !jsonEqual(status[name as keyof Status] ?? 0, old.status?.[name as keyof Status] ?? 0);
     });
   const transition = { spec, status, now, changed };
+
   validateCompletion(transition, errors);
   validatePods(transition, errors);
   validateIndexes(transition, errors);
   validateCounts(transition, errors);
   validateSuccess(transition, errors);
+
   for (const type of TERMINAL)
     if (before[type] && !now[type])
       errors.invalidOmitValue(
@@ -100,6 +103,7 @@ function validateCompletion({ status, now, changed }: Transition, errors: FieldE
     reject("cannot set Complete=True and Failed=true conditions");
   if (now.Complete && now.FailureTarget && changed("Complete", "FailureTarget"))
     reject("cannot set Complete=True and FailureTarget=true conditions");
+
   if (changed("Complete", "completionTime")) {
     if (completionTime && !now.Complete)
       errors.invalid(
@@ -121,6 +125,7 @@ function validateCompletion({ status, now, changed }: Transition, errors: FieldE
       completionTime,
       "must be equal to or after `startTime`",
     );
+
   if (now.Failed && !now.FailureTarget && changed("Failed", "failedIndexes"))
     reject("cannot set Failed=True condition without the FailureTarget=true condition");
   if (now.Complete && !now.SuccessCriteriaMet && changed("Complete", "SuccessCriteriaMet"))
@@ -146,17 +151,20 @@ function validatePods({ spec, status, now, changed }: Transition, errors: FieldE
 function validateIndexes({ spec, status, changed }: Transition, errors: FieldErrors): void {
   const { completions, backoffLimitPerIndex, completionMode } = spec;
   const { completedIndexes: completed = "", failedIndexes: failed } = status;
+
   const parse = (name: "completedIndexes" | "failedIndexes", text: string) => {
     if (completions === undefined) return;
     const total = countIndexes(text, completions);
     if (typeof total === "string")
       errors.invalid(`status.${name}`, text, `error parsing ${name}: ${total}`);
   };
+
   const isCompletedNew = changed("completedIndexes");
   const isFailedNew = changed("failedIndexes");
   if (isCompletedNew) parse("completedIndexes", completed);
   if (isFailedNew && backoffLimitPerIndex !== undefined && failed !== undefined)
     parse("failedIndexes", failed);
+
   if (isCompletedNew && completed !== "" && completionMode !== "Indexed")
     errors.invalid(
       "status.completedIndexes",
@@ -169,6 +177,7 @@ function validateIndexes({ spec, status, changed }: Transition, errors: FieldErr
       failed,
       "cannot set non-null failedIndexes when backoffLimitPerIndex is null",
     );
+
   if ((isCompletedNew || isFailedNew) && completions !== undefined && failed !== undefined) {
     const both = firstShared(completed, failed, completions);
     if (both !== undefined)

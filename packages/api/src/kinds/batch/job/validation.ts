@@ -140,6 +140,7 @@ function validateCompletionMode(spec: Partial<JobSpec>, field: string, errors: F
     }
     return;
   }
+
   if (completions === undefined)
     errors.required(`${field}.completions`, "when completion mode is Indexed");
   if (parallelism > MAX_INDEXED_PARALLELISM) {
@@ -161,6 +162,7 @@ function validateCompletionMode(spec: Partial<JobSpec>, field: string, errors: F
     );
   }
   if (spec.backoffLimitPerIndex === undefined || (completions ?? 0) <= MAX_COMPLETIONS_SOFT) return;
+
   const above = `completions are above ${MAX_COMPLETIONS_SOFT} and used with backoff limit per index`;
   if (failed === undefined)
     errors.required(
@@ -194,6 +196,7 @@ export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void
   const before = old.spec;
   validateCompletionsUpdate(spec, before, errors);
   immutable("spec.selector", spec.selector, before.selector, errors);
+
   if (!isSuspendedWithoutPods(old))
     immutableStruct(
       "core/v1.PodTemplateSpec",
@@ -215,6 +218,7 @@ export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void
       "field is immutable",
     );
   }
+
   for (const name of Object.keys(IMMUTABLE) as (keyof typeof IMMUTABLE)[]) {
     const type = IMMUTABLE[name];
     if (type === undefined) immutable(`spec.${name}`, spec[name], before[name], errors);

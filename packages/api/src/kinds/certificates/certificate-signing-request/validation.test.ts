@@ -62,10 +62,12 @@ test("clients that may approve signing requests may not sign them, and signers m
     ],
     ["status", { conditions: [{ type: "Failed", status: "True" }], certificate: CERTIFICATE }, []],
   ];
+
   for (const [subresource, status, causes] of rows) {
     const changed = update("CertificateSigningRequest", client({}), set(status), subresource);
     assert.deepEqual(changed.causes, causes, JSON.stringify(status));
   }
+
   const withTimestamps = update(
     "CertificateSigningRequest",
     client({}),

@@ -28,12 +28,14 @@ export function validateEvent(
       errors.invalid("involvedObject.namespace", namespace, OTHER_NAMESPACE);
     return;
   }
+
   if (
     namespace === "" &&
     event.metadata.namespace !== "default" &&
     event.metadata.namespace !== "kube-system"
   )
     errors.invalid("involvedObject.namespace", namespace, OTHER_NAMESPACE);
+
   const {
     reportingComponent: controller = "",
     reportingInstance: instance = "",

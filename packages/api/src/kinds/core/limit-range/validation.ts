@@ -28,6 +28,7 @@ export function validateLimitRange(range: LimitRange, errors: FieldErrors): void
     validateType(limit.type ?? "", `${at}.type`, errors);
     if (seen.has(limit.type)) errors.duplicate(`${at}.type`, limit.type);
     seen.add(limit.type);
+
     for (const list of LISTS) {
       if (limit.type === "Pod" && (list === "default" || list === "defaultRequest")) {
         if (size(limit[list]) > 0)
@@ -46,6 +47,7 @@ export function validateLimitRange(range: LimitRange, errors: FieldErrors): void
         "either minimum or maximum storage value is required, but neither was provided",
       );
     }
+
     // Defaults for type Pod were rejected above, so they aren't compared.
     const { default: _, defaultRequest: __, ...others } = limit;
     const compared: Limit = limit.type === "Pod" ? others : limit;
@@ -75,11 +77,13 @@ function validateOrder(limit: Limit, name: string, field: string, errors: FieldE
     return text === undefined ? undefined : parseQuantity(text);
   };
   const [max, min, limited, requested, ratio] = LISTS.map(value);
+
   const text = (quantity: Quantity) => formatQuantity(quantity);
   const above = (a: Quantity | undefined, b: Quantity | undefined): boolean =>
     !!a && !!b && compareQuantity(a, b) > 0;
   const report = (list: string, badValue: Quantity, problem: string) =>
     errors.invalid(`${field}.${list}[${name}]`, text(badValue), problem);
+
   if (min && max && above(min, max))
     report("min", min, `min value ${text(min)} is greater than max value ${text(max)}`);
   if (min && requested && above(min, requested)) {
@@ -103,10 +107,12 @@ function validateOrder(limit: Limit, name: string, field: string, errors: FieldE
       `default request value ${text(requested)} is greater than default limit value ${text(limited)}`,
     );
   }
+
   if (min && limited && above(min, limited))
     report("default", min, `min value ${text(min)} is greater than default value ${text(limited)}`);
   if (limited && max && above(limited, max))
     report("default", max, `default value ${text(limited)} is greater than max value ${text(max)}`);
+
   if (ratio && ratio.nanos < ONE)
     report("maxLimitRequestRatio", ratio, `ratio ${text(ratio)} is less than 1`);
   if (ratio && min && max && min.nanos !== 0n) {
@@ -119,6 +125,7 @@ function validateOrder(limit: Limit, name: string, field: string, errors: FieldE
       );
     }
   }
+
   if (limited && requested && !mayOvercommit(name) && compareQuantity(limited, requested) !== 0) {
     const problem = `default value ${text(limited)} must equal to defaultRequest value ${text(requested)} in ${name}`;
     report("defaultRequest", requested, problem);

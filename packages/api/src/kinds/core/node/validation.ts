@@ -29,15 +29,18 @@ export function validateNode(node: Node, errors: FieldErrors): void {
   // Upstream's messages name metadata.taints, where taints were in early versions.
   validateTaints(node.spec?.taints ?? [], "metadata.taints", errors);
   validateResources(node.status ?? {}, errors);
+
   const swap = node.status?.nodeInfo?.swap?.capacity;
   // Upstream's message names a field that doesn't exist.
   if (swap !== undefined && swap <= 0)
     errors.invalid("metadata.nodeSwapStatus.capacity", swap, "must be greater than zero");
+
   const cidrs = node.spec?.podCIDRs ?? [];
   cidrs.forEach((cidr, index) => {
     errors.invalidIfNew(`spec.podCIDRs[${index}]`, cidr, cidrErrors(cidr));
   });
   if (cidrs.length < 2) return;
+
   const families = cidrs.map((cidr) => parseCidr(cidr)?.bits);
   const wrong = families.indexOf(undefined);
   if (wrong >= 0) {

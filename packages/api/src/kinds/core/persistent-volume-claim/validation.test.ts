@@ -50,11 +50,13 @@ test("dataSource and dataSourceRef must refer to the same source", () => {
       ...sources,
     },
   });
+
   const stored = (sources: Tree) => {
     const claim = make("PersistentVolumeClaim", body(sources)) as PersistentVolumeClaim;
     beforeCreate(getDefinition("PersistentVolumeClaim"), claim, context);
     return [claim.spec!.dataSource, claim.spec!.dataSourceRef];
   };
+
   const other = { kind: "PersistentVolumeClaim", name: "other" };
   const custom = { apiGroup: "example.com", kind: "Backup", name: "b" };
   assert.deepEqual(stored({ dataSource: other }), [other, other]);
@@ -69,6 +71,7 @@ test("dataSource and dataSourceRef must refer to the same source", () => {
     [undefined, undefined],
     "cross-namespace refs are dropped",
   );
+
   const causes = createCauses(
     "PersistentVolumeClaim",
     body({ dataSource: other, dataSourceRef: { ...other, name: "third" } }),

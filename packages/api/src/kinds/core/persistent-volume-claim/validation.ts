@@ -57,10 +57,12 @@ export function validateClaimSpec(
     errors.required(`${field}.accessModes`, "at least 1 access mode is required");
   validateLabelSelector(spec.selector, `${field}.selector`, errors);
   validateModes(accessModes, `${field}.accessModes`, errors);
+
   const storage = spec.resources?.requests?.["storage"];
   if (storage === undefined) errors.required(`${field}.resources[storage]`);
   else if (quantityValue(storage) <= 0)
     errors.invalid(`${field}.resources[storage]`, storage, "must be greater than zero");
+
   if (storageClassName)
     errors.invalidEach(
       `${field}.storageClassName`,
@@ -68,6 +70,7 @@ export function validateClaimSpec(
       dns1123SubdomainErrors(storageClassName),
     );
   optionalOneOf(`${field}.volumeMode`, spec.volumeMode, VOLUME_MODES, errors);
+
   for (const [name, source] of Object.entries({ dataSource, dataSourceRef })) {
     if (!source) continue;
     if (!source.name) errors.required(`${field}.${name}.name`);
@@ -85,15 +88,18 @@ export function validateClaimSpec(
         source.apiGroup,
         dns1123SubdomainErrors(source.apiGroup),
       );
+
     const { namespace } = source as NonNullable<ClaimSpec["dataSourceRef"]>;
     if (namespace)
       errors.invalidEach(`${field}.${name}.namespace`, namespace, dns1123LabelErrors(namespace));
   }
+
   const named = (source: ClaimSpec["dataSource"]) => [source?.apiGroup, source?.kind, source?.name];
   if (dataSource && dataSourceRef?.namespace)
     errors.invalid(field, {}, "may not be specified when dataSourceRef.namespace is specified");
   else if (dataSource && dataSourceRef && !jsonEqual(named(dataSource), named(dataSourceRef)))
     errors.invalid(field, {}, "must match dataSourceRef");
+
   const { volumeAttributesClassName: attributes } = spec;
   if (attributes)
     errors.invalidEach(
@@ -112,6 +118,7 @@ export function validateClaimUpdate(
   const restored = copyAsSent(spec);
   // The name of the volume may be set once.
   const expected = before.volumeName ? before : { ...before, volumeName: spec.volumeName };
+
   const [newClass, oldClass] = [claim, old].map(
     ({ metadata }) => metadata.annotations?.[OLD_CLASS],
   );
@@ -120,6 +127,7 @@ export function validateClaimUpdate(
     before.storageClassName === undefined &&
     (oldClass === undefined || oldClass === spec.storageClassName);
   if (setsClass) restored.storageClassName = before.storageClassName;
+
   const requested = spec.resources?.requests?.["storage"];
   const previous = before.resources?.requests?.["storage"];
   if (claim.status?.phase === "Bound") {
@@ -131,15 +139,18 @@ export function validateClaimUpdate(
     }
     restored.volumeAttributesClassName = before.volumeAttributesClassName;
   }
+
   // The class may move from the old annotation to the field, if it stays the same.
   const moved = setsClass && newClass === undefined;
   if (!moved)
     immutable(`metadata.annotations.${OLD_CLASS}`, newClass ?? "", oldClass ?? "", errors);
+
   if (!jsonEqual(withParsedQuantities(restored), withParsedQuantities(expected)))
     errors.forbidden(
       "spec",
       `${CLAIM_MUTABLE}\n${internalDifference("core/v1.PersistentVolumeClaimSpec", expected, restored)}`,
     );
+
   const capacity = old.status?.capacity?.["storage"] ?? "0";
   const smaller = (a: string, b: string) => compareQuantity(parseQuantity(a), parseQuantity(b)) < 0;
   // After a failed expansion the request may shrink again, but not below the volume's actual size.
@@ -149,8 +160,10 @@ export function validateClaimUpdate(
       "field can not be less than status.capacity",
     );
   }
+
   // Upstream's message names the field without "spec".
   immutable("volumeMode", spec.volumeMode, before.volumeMode, errors);
+
   const { volumeAttributesClassName: attributes } = spec;
   if (old.status?.currentVolumeAttributesClassName === undefined || attributes) return;
   if (attributes === before.volumeAttributesClassName) return;

@@ -48,6 +48,7 @@ export function validatePersistentVolume(
   errors: FieldErrors,
 ): void {
   validateModesOf(spec, "spec", errors);
+
   const { capacity = {} } = spec;
   if (Object.keys(capacity).length === 0) errors.required("spec.capacity");
   if (capacity["storage"] === undefined || Object.keys(capacity).length > 1)
@@ -62,17 +63,20 @@ export function validatePersistentVolume(
     if (quantityValue(text) <= 0)
       errors.invalid(`spec.capacity[${name}]`, text, "must be greater than zero");
   }
+
   optionalOneOf(
     "spec.persistentVolumeReclaimPolicy",
     spec.persistentVolumeReclaimPolicy,
     RECLAIM,
     errors,
   );
+
   const { nodeAffinity } = spec;
   if (nodeAffinity?.required)
     validateNodeSelector(nodeAffinity.required, "spec.nodeAffinity.required", errors);
   else if (nodeAffinity)
     errors.required("spec.nodeAffinity.required", "must specify required node constraints");
+
   validateSource(spec, "spec", errors, metadata.name);
   if (spec.storageClassName)
     errors.invalidEach(
@@ -82,6 +86,7 @@ export function validatePersistentVolume(
     );
   optionalOneOf("spec.volumeMode", spec.volumeMode, VOLUME_MODES, errors);
   validateAttributesClass(spec, "spec", errors);
+
   if (
     metadata.annotations?.[OLD_MOUNT_OPTIONS] !== undefined &&
     !sourcesOf(spec).some((name) => WITH_OLD_MOUNT_OPTIONS.includes(name))
@@ -247,6 +252,7 @@ export function validatePersistentVolumeUpdate(
 ): void {
   const source = (of: VolumeSpec = {}) =>
     Object.fromEntries(sourcesOf(of).map((name) => [name, of[name as keyof VolumeSpec]]));
+
   const before = source(old.spec);
   const now = source(spec);
   // This secret may be added later.
@@ -254,6 +260,7 @@ export function validatePersistentVolumeUpdate(
     const { controllerExpandSecretRef: _, ...csi } = spec.csi;
     now["csi"] = csi;
   }
+
   if (!jsonEqual(now, before)) {
     const difference = internalDifference("core/v1.PersistentVolumeSource", before, now);
     errors.forbidden(
@@ -261,6 +268,7 @@ export function validatePersistentVolumeUpdate(
       `spec.persistentvolumesource is immutable after creation\n${difference}`,
     );
   }
+
   immutable("volumeMode", spec?.volumeMode, old.spec?.volumeMode, errors);
   const affinity = old.spec?.nodeAffinity;
   if (affinity && !jsonEqual(spec?.nodeAffinity, withRenamedLabels(affinity, spec?.nodeAffinity)))
@@ -269,6 +277,7 @@ export function validatePersistentVolumeUpdate(
       internalForm("core/v1.VolumeNodeAffinity", spec?.nodeAffinity),
       `${FIELD_IMMUTABLE}, except for updating from beta label to GA`,
     );
+
   if (
     old.spec?.volumeAttributesClassName !== undefined &&
     spec?.volumeAttributesClassName === undefined

@@ -36,12 +36,14 @@ test("a minimal pod gets upstream's defaults, and defaulting is idempotent", () 
     volumes: [{ name: "v" }, { name: "s", secret: { secretName: "s" } }],
     hostNetwork: true,
   };
+
   defaultPodSpec(spec);
   defaultPodOnly(spec);
   const once = structuredClone(spec);
   defaultPodSpec(spec);
   defaultPodOnly(spec);
   assert.deepEqual(spec, once);
+
   assert.deepEqual(spec.containers[0]!.ports, [
     { containerPort: 80, protocol: "TCP", hostPort: 80 },
   ]);

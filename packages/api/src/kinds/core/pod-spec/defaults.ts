@@ -104,18 +104,21 @@ function defaultHttpGet(action: { path?: string; scheme?: string }): void {
 function defaultVolume(volume: Volume): void {
   const { name: _, ...sources } = volume;
   if (Object.keys(sources).length === 0) volume.emptyDir = {};
+
   if (volume.secret) volume.secret.defaultMode ??= DEFAULT_MODE;
   if (volume.configMap) volume.configMap.defaultMode ??= DEFAULT_MODE;
   if (volume.downwardAPI) {
     volume.downwardAPI.defaultMode ??= DEFAULT_MODE;
     defaultDownwardItems(volume.downwardAPI.items);
   }
+
   // A template may leave out the reference, so that it can be filled in later. "Always" would be a
   // wrong guess then.
   if (volume.image)
     volume.image.pullPolicy ||= volume.image.reference
       ? pullPolicyOf(volume.image.reference)
       : "IfNotPresent";
+
   if (volume.projected) {
     volume.projected.defaultMode ??= DEFAULT_MODE;
     for (const source of volume.projected.sources ?? []) {
@@ -124,6 +127,7 @@ function defaultVolume(volume: Volume): void {
       defaultDownwardItems(source.downwardAPI?.items);
     }
   }
+
   defaultVolumeSources(volume);
   if (volume.ephemeral?.volumeClaimTemplate)
     volume.ephemeral.volumeClaimTemplate.spec.volumeMode ??= "Filesystem";

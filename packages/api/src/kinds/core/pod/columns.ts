@@ -18,6 +18,7 @@ export function summarizePod(pod: Pod, nowMs: number): PodSummary {
   const sidecars = new Set(
     (spec?.initContainers ?? []).filter(isSidecar).map((container) => container.name),
   );
+
   let reason = status?.reason || status?.phase || "";
   if (
     status?.conditions?.some(
@@ -25,6 +26,7 @@ export function summarizePod(pod: Pod, nowMs: number): PodSummary {
     )
   )
     reason = "SchedulingGated";
+
   const init = initProgress(
     status?.initContainerStatuses ?? [],
     sidecars,
@@ -33,6 +35,7 @@ export function summarizePod(pod: Pod, nowMs: number): PodSummary {
   let ready = init.ready;
   let restarts = init.restarts;
   if (init.reason !== undefined) reason = init.reason;
+
   if (init.reason === undefined || isConditionTrue(status?.conditions, "Initialized")) {
     const main = mainProgress(
       status?.containerStatuses ?? [],
@@ -43,10 +46,12 @@ export function summarizePod(pod: Pod, nowMs: number): PodSummary {
     ready += main.ready;
     restarts = mergeRestarts(init.sidecarRestarts, main.restarts);
   }
+
   if (pod.metadata.deletionTimestamp !== undefined) {
     if (status?.reason === "NodeLost") reason = "Unknown";
     else if (status?.phase !== "Succeeded" && status?.phase !== "Failed") reason = "Terminating";
   }
+
   const total = (spec?.containers?.length ?? 0) + sidecars.size;
   return { ready: `${ready}/${total}`, status: reason, restarts: restartsText(restarts, nowMs) };
 }

@@ -159,6 +159,7 @@ test("a gated pod's node selection may be narrowed, but not widened", () => {
     update("Pod", spec, (object) => {
       object.spec.affinity = to;
     }).causes.length;
+
   const zone = hasLabel("zone", "a");
   const disk = hasLabel("disk", "ssd");
   assert.equal(change(undefined, onNodes({ matchExpressions: [zone] })), 0);

@@ -90,19 +90,23 @@ export function validatePodResize(pod: Pod, old: Pod, errors: FieldErrors): void
   if (isMirrorPod(old)) return errors.forbidden("[]", "static pods cannot be resized");
   if (before.os?.name === "windows")
     return errors.forbidden("[]", "windows pods cannot be resized");
+
   validatePod(pod, errors);
   const qosClass = podQosClass(before);
   if (podQosClass(spec) !== qosClass)
     errors.invalid("spec", qosClass, "Pod QOS Class may not change as a result of resizing");
   if (!isSupported(old)) errors.forbidden("spec", "Pod running on node without support for resize");
+
   checkPodLevel(spec, before, errors);
   if (!checkOrder(pod, old, errors)) return;
+
   for (const list of LISTS.toReversed())
     for (const [index, [container, previous]] of zip(
       spec[list] ?? [],
       before[list] ?? [],
     ).entries())
       checkNoneRemoved(container, previous, `spec.${list}[${index}].resources`, "resource", errors);
+
   zip(spec.containers, before.containers).forEach(([container, previous]) => {
     if (!isOnlyResized(container, previous)) errors.forbidden("spec", ONLY_RESIZABLE);
   });

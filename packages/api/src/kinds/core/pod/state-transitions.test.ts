@@ -34,6 +34,7 @@ for (const [what, spec, container, exitCode, causes] of CASES) {
           ],
         },
       });
+
     assert.deepEqual(
       collectCauses(() =>
         beforeUpdate(getDefinition("Pod"), "status", pod(running), pod(ended(exitCode)), context),

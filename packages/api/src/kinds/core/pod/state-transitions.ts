@@ -16,6 +16,7 @@ export function validateStateTransitions(pod: Pod, old: Pod, errors: FieldErrors
     (spec.containers ?? []).map((container) => [container.name, container]),
   );
   if ([...(spec.initContainers ?? []), ...containers.values()].some(restartsAll)) return;
+
   const mayRestart = (name: string, exitCode: number) => {
     const container = containers.get(name);
     return container !== undefined && restartsAfter(spec, container, exitCode);
@@ -27,6 +28,7 @@ export function validateStateTransitions(pod: Pod, old: Pod, errors: FieldErrors
     mayRestart,
     errors,
   );
+
   const { ephemeralContainerStatuses: now } = pod.status ?? {};
   compare(
     now,

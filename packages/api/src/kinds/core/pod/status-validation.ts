@@ -24,6 +24,7 @@ export function validatePodStatusUpdate(pod: Pod, old: Pod, errors: FieldErrors)
     hostIP = "",
     hostIPs = [],
   } = pod.status ?? {};
+
   (pod.status?.conditions ?? []).forEach(
     ({ type = "", observedGeneration: generation = 0 }, index) => {
       const at = `status.conditions[${index}]`;
@@ -32,6 +33,7 @@ export function validatePodStatusUpdate(pod: Pod, old: Pod, errors: FieldErrors)
         errors.invalidEach(`${at}.Type`, type, qualifiedNameErrors(type));
     },
   );
+
   if (nominatedNodeName && nominatedNodeName !== old.status?.nominatedNodeName) {
     errors.invalidEach(
       "status.nominatedNodeName",
@@ -44,12 +46,14 @@ export function validatePodStatusUpdate(pod: Pod, old: Pod, errors: FieldErrors)
         "may not be set on pods that are already bound to a node",
       );
   }
+
   if (observedGeneration < 0)
     errors.invalid("status.observedGeneration", observedGeneration, NOT_NEGATIVE);
   immutable("status.qosClass", pod.status?.qosClass, old.status?.qosClass, errors);
   validateStateTransitions(pod, old, errors);
   validateClaimStatuses(pod, errors);
   validateExtendedClaim(pod, errors);
+
   validateAddresses("podIPs", podIPs, errors);
   if (isNonEmpty(hostIPs) && (hostIPs[0].ip ?? "") !== hostIP)
     errors.invalid("status.hostIPs[0].ip", hostIPs[0].ip ?? "", "must be equal to `hostIP`");
@@ -90,10 +94,12 @@ const NO_RESOURCE =
 function validateExtendedClaim({ spec, status }: Pod, errors: FieldErrors): void {
   const { extendedResourceClaimStatus: extended } = status ?? {};
   if (!extended) return;
+
   const field = "status.extendedResourceClaimStatus";
   const { requestMappings = [], resourceClaimName: claim } = extended;
   if (requestMappings.length === 0)
     errors.required(`${field}.requestMappings`, "at least one request mapping is required");
+
   const seen = new Set<string>();
   const containers = firstByName([...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]);
   for (const [
@@ -106,12 +112,14 @@ function validateExtendedClaim({ spec, status }: Pod, errors: FieldErrors): void
     else if (container.resources?.requests?.[resourceName] === undefined)
       errors.invalid(`${at}.resourceName`, resourceName, NO_RESOURCE);
     errors.invalidEach(`${field}.requestName`, requestName, dns1123LabelErrors(requestName));
+
     const mapping = { containerName, resourceName, requestName };
     const key = JSON.stringify(mapping);
     if (seen.has(key))
       for (const [name, value] of Object.entries(mapping)) errors.duplicate(`${at}.${name}`, value);
     seen.add(key);
   }
+
   if (!claim) errors.required(`${field}.resourceClaimName`);
   else errors.invalidEach(`${field}.resourceClaimName`, claim, dns1123SubdomainErrors(claim));
 }
@@ -148,6 +156,7 @@ const LISTS = ["containerStatuses", "initContainerStatuses", "ephemeralContainer
 function validateContainerStatuses({ spec, status }: Pod, errors: FieldErrors): void {
   const statuses = LISTS.map((name) => [`status.${name}`, status?.[name] ?? []] as const);
   const isWindows = spec?.os?.name === "windows";
+
   for (const [field, all] of statuses) {
     for (const [index, { user }] of all.entries()) {
       const at = `${field}[${index}].user.linux`;
@@ -156,6 +165,7 @@ function validateContainerStatuses({ spec, status }: Pod, errors: FieldErrors): 
         errors.forbidden(at, "cannot be set for a windows pod");
         continue;
       }
+
       const { uid = 0, gid = 0, supplementalGroups = [] } = user.linux;
       validateId(`${at}.uid`, uid, errors);
       validateId(`${at}.gid`, gid, errors);
@@ -163,6 +173,7 @@ function validateContainerStatuses({ spec, status }: Pod, errors: FieldErrors): 
         validateId(`${at}.supplementalGroups[${i}]`, group, errors);
     }
   }
+
   const withPaths = (name: (typeof LISTS)[number]) =>
     (status?.[name] ?? []).map((one, index) => [`status.${name}[${index}]`, one] as const);
   for (const [at, one] of withPaths("containerStatuses"))
@@ -190,6 +201,7 @@ function validateResourceStatuses(
   errors: FieldErrors,
 ): void {
   const container = containers.find(({ name }) => name === status.name);
+
   for (const [index, { name = "", resources = [] }] of (
     status.allocatedResourcesStatus ?? []
   ).entries()) {
@@ -202,6 +214,7 @@ function validateResourceStatuses(
           ? NO_CLAIM
           : "must match one of the container's resource requests",
       );
+
     const seen = new Set<string>();
     for (const [i, { resourceID = "", health = "", message }] of resources.entries()) {
       const one = `${at}.resources[${i}]`;

@@ -265,6 +265,7 @@ test("counts that clients rely on are written even if they are zero", () => {
 test("a resize changes cpu and memory, and rejects other changes with a reason", () => {
   const of = (resources: Tree, status: Tree = {}) =>
     make("Pod", { ...pod({}, { resources }), status }) as Pod;
+
   const causes = (before: Tree, now: Tree, status: Tree = {}): string[] => {
     const old = of(before, status);
     const next = of(now);
@@ -273,6 +274,7 @@ test("a resize changes cpu and memory, and rejects other changes with a reason",
     validatePodResize(next, old, errors);
     return errors.list.map(({ field, message }) => `${field}: ${message}`);
   };
+
   const small = { requests: { cpu: "1" }, limits: { cpu: "2" } };
   assert.deepEqual(causes(small, { requests: { cpu: "1500m" }, limits: { cpu: "3" } }), []);
   assert.deepEqual(causes(small, { requests: { cpu: "1" } }), [
@@ -284,6 +286,7 @@ test("a resize changes cpu and memory, and rejects other changes with a reason",
   assert.deepEqual(causes(small, { requests: { cpu: "3" }, limits: { cpu: "2" } }), [
     'spec.containers[0].resources.requests: Invalid value: "3": must be less than or equal to cpu limit of 2',
   ]);
+
   const exact = { requests: { cpu: "1", memory: "1Gi" }, limits: { cpu: "1", memory: "2Gi" } };
   assert.deepEqual(causes(exact, { ...exact, requests: exact.limits }), [
     'spec: Invalid value: "Burstable": Pod QOS Class may not change as a result of resizing',

@@ -149,6 +149,7 @@ function validateSelector({ scopes, scopeSelector, hard = {} }: Spec, errors: Fi
   const names: string[] = [];
   const unsupported = unsupportedCounts(hard);
   let badValue: unknown;
+
   for (const { scopeName, operator, values = [] } of scopeSelector?.matchExpressions ?? []) {
     names.push(scopeName);
     if (!SCOPES.includes(scopeName))
@@ -157,11 +158,13 @@ function validateSelector({ scopes, scopeSelector, hard = {} }: Spec, errors: Fi
       badValue ??= internalForm("core/v1.ScopeSelector", scopeSelector);
       errors.invalid(at, badValue, "unsupported scope applied to resource");
     }
+
     if (!CLASS_SCOPES.includes(scopeName) && SCOPES.includes(scopeName) && operator !== "Exists") {
       const problem =
         "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity";
       errors.invalid(`${at}.operator`, operator, problem);
     }
+
     if (!OPERATORS.includes(operator))
       errors.invalid(`${at}.operator`, operator, "not a valid selector operator");
     else if (operator.endsWith("In")) {
@@ -178,6 +181,7 @@ function validateSelector({ scopes, scopeSelector, hard = {} }: Spec, errors: Fi
       );
     }
   }
+
   for (const [a, b] of [
     ["BestEffort", "NotBestEffort"],
     ["Terminating", "NotTerminating"],

@@ -72,6 +72,7 @@ function validateSourceRanges(
 ): void {
   const ranges = spec?.loadBalancerSourceRanges ?? [];
   const annotation = metadata.annotations?.[SOURCE_RANGES_ANNOTATION];
+
   if (ranges.length > 0) {
     if (!isLoadBalancer) errors.forbidden("spec.LoadBalancerSourceRanges", ONLY_LOAD_BALANCER);
     ranges.forEach((range, index) => {
@@ -86,6 +87,7 @@ function validateSourceRanges(
   } else if (annotation !== undefined) {
     const field = `metadata.annotations[${SOURCE_RANGES_ANNOTATION}]`;
     if (!isLoadBalancer) errors.forbidden(field, ONLY_LOAD_BALANCER);
+
     const bad =
       annotation.trim() !== "" &&
       annotation.split(",").some((range) => cidrErrors(range.trim()).length > 0);

@@ -20,6 +20,7 @@ export function keepAllocated(spec: Spec, before: Spec): void {
     if (!spec.clusterIP && before.clusterIP) spec.clusterIP = before.clusterIP;
     if (isUnset(spec.clusterIPs) && spec.clusterIP === before.clusterIP && before.clusterIPs)
       spec.clusterIPs = before.clusterIPs;
+
     const keepsAddresses = jsonEqual(spec.clusterIPs, before.clusterIPs);
     if (
       isUnset(spec.ipFamilies) &&
@@ -28,11 +29,14 @@ export function keepAllocated(spec: Spec, before: Spec): void {
       !mayLoseFamily(spec, before)
     )
       spec.ipFamilies = before.ipFamilies;
+
     spec.ipFamilyPolicy ??= before.ipFamilyPolicy as string;
     if (spec.ipFamilyPolicy === undefined) delete spec.ipFamilyPolicy;
   }
+
   // With allocateLoadBalancerNodePorts=false, node ports that the client omits are released.
   if (needsNodePorts(spec) && needsNodePorts(before)) keepNodePorts(spec, before);
+
   if (
     needsHealthCheck(spec) &&
     needsHealthCheck(before) &&

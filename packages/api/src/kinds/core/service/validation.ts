@@ -39,6 +39,7 @@ const MAX_AFFINITY_SECONDS = 86_400;
 export function validateService(service: Service, errors: FieldErrors): void {
   const spec = service.spec ?? {};
   const ports = spec.ports ?? [];
+
   const { [HINTS]: hints, [TOPOLOGY_MODE]: mode } = service.metadata.annotations ?? {};
   if (hints !== undefined && mode !== undefined && hints !== mode) {
     errors.invalid(
@@ -47,13 +48,16 @@ export function validateService(service: Service, errors: FieldErrors): void {
       `must match annotations[${HINTS}] when both are specified`,
     );
   }
+
   if (ports.length === 0 && !isHeadless(spec) && spec.type !== "ExternalName")
     errors.required("spec.ports");
   validateByType(spec, errors);
+
   const names = new Set<string>();
   ports.forEach((port, index) => {
     validateServicePort(port, names, ports.length > 1, `spec.ports[${index}]`, errors);
   });
+
   validateLabels(spec.selector, "spec.selector", errors);
   validateAffinity(spec, errors);
   (spec.externalIPs ?? []).forEach((ip, index) => {
@@ -62,6 +66,7 @@ export function validateService(service: Service, errors: FieldErrors): void {
     if (problems.length === 0)
       errors.invalidEach(`spec.externalIPs[${index}]`, ip, specialIpErrors(ip));
   });
+
   oneOf("spec.type", spec.type, TYPES, errors);
   if (spec.type === "ClusterIP") {
     ports.forEach(({ nodePort }, index) => {
@@ -72,6 +77,7 @@ export function validateService(service: Service, errors: FieldErrors): void {
         );
     });
   }
+
   validateUnique(ports, errors);
   validateLoadBalancing(service, errors);
   validateTraffic(spec, errors);
@@ -168,6 +174,7 @@ function validateTraffic(spec: ServiceSpec, errors: FieldErrors): void {
     internalTrafficPolicy: internal,
     trafficDistribution,
   } = spec;
+
   if (isExternallyAccessible(spec))
     oneOf("spec.externalTrafficPolicy", external, TRAFFIC_POLICIES, errors);
   else if (external)
@@ -176,6 +183,7 @@ function validateTraffic(spec: ServiceSpec, errors: FieldErrors): void {
       external,
       "may only be set for externally-accessible services",
     );
+
   if (spec.healthCheckNodePort) {
     const field = "spec.healthCheckNodePort";
     const problem =
@@ -188,6 +196,7 @@ function validateTraffic(spec: ServiceSpec, errors: FieldErrors): void {
         portNumberErrors(spec.healthCheckNodePort),
       );
   }
+
   if (internal === undefined) {
     if (needsInternalTrafficPolicy(spec)) errors.required("spec.internalTrafficPolicy");
   } else if (!TRAFFIC_POLICIES.includes(internal))

@@ -21,6 +21,7 @@ export function serviceWarnings({ metadata, spec = {} }: Service): string[] {
     trafficDistribution,
   } = spec;
   const isHeadless = type === "ClusterIP" && clusterIP === "None";
+
   if (metadata.annotations?.[HINTS] !== undefined)
     warnings.push(`annotation ${HINTS} is deprecated, please use ${TOPOLOGY_MODE} instead`);
   warnings.push(
@@ -32,6 +33,7 @@ export function serviceWarnings({ metadata, spec = {} }: Service): string[] {
     if (sessionAffinity === "ClientIP")
       warnings.push("spec.SessionAffinity is ignored for headless services");
   }
+
   warnings.push(
     ...externalIPs.flatMap((ip, index) => ipWarnings(ip, `spec.externalIPs[${index}]`)),
   );
@@ -40,17 +42,20 @@ export function serviceWarnings({ metadata, spec = {} }: Service): string[] {
       "spec.externalIPs is deprecated and may no longer be implemented in some clusters",
     );
   if (loadBalancerIP) warnings.push(...ipWarnings(loadBalancerIP, "spec.loadBalancerIP"));
+
   const ranges = spec.loadBalancerSourceRanges ?? [];
   warnings.push(
     ...ranges.flatMap((cidr, index) =>
       cidrWarnings(cidr, `spec.loadBalancerSourceRanges[${index}]`),
     ),
   );
+
   if (externalIPs.length > 0 && type === "ExternalName")
     warnings.push('spec.externalIPs is ignored when spec.type is "ExternalName"');
   if (type !== "ExternalName" && externalName)
     warnings.push('spec.externalName is ignored when spec.type is not "ExternalName"');
   if (trafficDistribution === "PreferClose")
     warnings.push('spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"');
+
   return warnings;
 }

@@ -43,6 +43,7 @@ export function validateFlowSchema(
       "only the schema named 'exempt' may have matchingPrecedence 1",
     );
   }
+
   const method = spec?.distinguisherMethod?.type;
   if (spec?.distinguisherMethod && method !== "ByUser" && method !== "ByNamespace") {
     errors.notSupported("spec.distinguisherMethod.type", { Type: method ?? "" }, [
@@ -50,6 +51,7 @@ export function validateFlowSchema(
       "ByUser",
     ]);
   }
+
   const level = spec?.priorityLevelConfiguration?.name;
   if (!level)
     errors.required("spec.priorityLevelConfiguration.name", "must reference a priority level");
@@ -59,12 +61,15 @@ export function validateFlowSchema(
       level,
       dns1123SubdomainErrors(level),
     );
+
   (spec?.rules ?? []).forEach((rule, index) => {
     validateRule(rule, `spec.rules[${index}]`, errors);
   });
+
   const fixed = MANDATORY_SCHEMAS.find((one) => one.metadata.name === metadata.name);
   if (fixed && !jsonEqual(spec, fixed.spec))
     errors.invalid("spec", spec, `spec of '${metadata.name}' must equal the fixed value`);
+
   validateConditions(status?.conditions ?? [], errors);
 }
 
@@ -72,11 +77,13 @@ function validateRule(rule: Rule, field: string, errors: FieldErrors): void {
   const { subjects = [], resourceRules = [], nonResourceRules = [] } = rule;
   if (subjects.length === 0)
     errors.required(`${field}.subjects`, "subjects must contain at least one value");
+
   for (const [index, subject] of subjects.entries()) {
     const at = `${field}.subjects[${index}]`;
     const member = KINDS[subject.kind as keyof typeof KINDS];
     if (!member) errors.notSupported(`${at}.kind`, subject.kind ?? "", Object.keys(KINDS));
     else validateSubject(subject, member, `${at}.${member}`, errors);
+
     for (const other of member ? MEMBERS : []) {
       if (other === member || !subject[other]) continue;
       errors.forbidden(
@@ -85,12 +92,14 @@ function validateRule(rule: Rule, field: string, errors: FieldErrors): void {
       );
     }
   }
+
   if (resourceRules.length === 0 && nonResourceRules.length === 0) {
     errors.required(
       field,
       "at least one of resourceRules and nonResourceRules has to be non-empty",
     );
   }
+
   resourceRules.forEach((each, index) => {
     const at = `${field}.resourceRules[${index}]`;
     validateVerbs(each.verbs, `${at}.verbs`, errors);
@@ -110,9 +119,11 @@ function validateRule(rule: Rule, field: string, errors: FieldErrors): void {
     );
     validateNamespaces(each, `${at}.namespaces`, errors);
   });
+
   nonResourceRules.forEach((each, index) => {
     const at = `${field}.nonResourceRules[${index}]`;
     validateVerbs(each.verbs, `${at}.verbs`, errors);
+
     const urls = each.nonResourceURLs ?? [];
     validateNames(
       urls,

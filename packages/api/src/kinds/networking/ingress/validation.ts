@@ -30,6 +30,7 @@ const WILDCARD = /^\*\.[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-
 export function validateIngress(ingress: Ingress, errors: FieldErrors): void {
   const spec: Spec = ingress.spec ?? {};
   const { rules = [], tls = [], defaultBackend, ingressClassName } = spec;
+
   if (rules.length === 0 && !defaultBackend)
     errors.invalid(
       "spec",
@@ -37,6 +38,7 @@ export function validateIngress(ingress: Ingress, errors: FieldErrors): void {
       "either `defaultBackend` or `rules` must be specified",
     );
   if (defaultBackend) validateBackend(defaultBackend, "spec.defaultBackend", errors);
+
   rules.forEach((rule, index) => {
     const at = `spec.rules[${index}]`;
     if (rule.host) validateHost(rule.host, `${at}.host`, errors);
@@ -46,6 +48,7 @@ export function validateIngress(ingress: Ingress, errors: FieldErrors): void {
       validatePath(path, `${at}.http.paths[${i}]`, errors);
     });
   });
+
   tls.forEach(({ hosts = [], secretName }, index) => {
     hosts.forEach((host, i) => {
       validateDnsHost(host, `spec.tls[${index}].hosts[${i}]`, errors);
@@ -57,6 +60,7 @@ export function validateIngress(ingress: Ingress, errors: FieldErrors): void {
         dns1123SubdomainErrors(secretName),
       );
   });
+
   if (ingressClassName !== undefined)
     errors.invalidEach(
       "spec.ingressClassName",

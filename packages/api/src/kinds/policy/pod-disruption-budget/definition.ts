@@ -56,6 +56,7 @@ export const podDisruptionBudgets = defineResource(PodDisruptionBudgets, {
           "minAvailable and maxUnavailable cannot be both set",
         );
       }
+
       for (const [name, value] of Object.entries({ minAvailable, maxUnavailable }) as [
         string,
         IntOrString | undefined,
@@ -65,6 +66,7 @@ export const podDisruptionBudgets = defineResource(PodDisruptionBudgets, {
         if (count > 100 && isPercent(value))
           errors.invalid(`spec.${name}`, value, "must not be greater than 100%");
       }
+
       validateLabelSelector(selector, "spec.selector", errors);
       optionalOneOf(
         "spec.unhealthyPodEvictionPolicy",

@@ -36,11 +36,13 @@ export function nodeRestriction({
   ) => {
     const { user, definition } = attributes;
     if (!user.groups.includes("system:nodes") || !user.name.startsWith(NODE_USER)) return;
+
     const node = user.name.slice(NODE_USER.length);
     const reject = (why: string): never => {
       throw forbiddenError(attributes, object, why);
     };
     if (node === "") reject(`could not determine node from user ${JSON.stringify(user.name)}`);
+
     return CHECKS[`${definition.group}/${definition.resource}`]?.({
       attributes,
       object,
@@ -51,6 +53,7 @@ export function nodeRestriction({
       reject,
     });
   };
+
   return {
     name: "NodeRestriction",
     mutate: restrict,
@@ -85,6 +88,7 @@ function checkNode({ attributes, object, old, node, reject }: NodeWrite): void {
   if (target !== node) reject(`${who} is not allowed to modify node ${JSON.stringify(target)}`);
   if (operation === "DELETE") reject(`${who} is not allowed to delete nodes`);
   if (operation === "CONNECT") return;
+
   const source = (object as Node).spec?.configSource;
   if (operation === "CREATE") {
     if (source) reject(`${who} is not allowed to create pods with a non-nil configSource`);
@@ -93,15 +97,18 @@ function checkNode({ attributes, object, old, node, reject }: NodeWrite): void {
       reject(`${who} is not allowed to set the following labels: ${labels.join(", ")}`);
     return;
   }
+
   if (source && !jsonEqual(source, (old as Node).spec?.configSource))
     reject(`${who} is not allowed to update configSource to a new non-nil configSource`);
   const taints = (one: KubeObject | undefined) => (one as Node | undefined)?.spec?.taints ?? [];
   if (!jsonEqual(taints(object), taints(old))) reject(`${who} is not allowed to modify taints`);
+
   // With an owner that doesn't exist, the garbage collector would delete the node, and the kubelet
   // could register it again with other labels (CVE-2025-5187).
   const owners = (one: KubeObject | undefined) => one?.metadata.ownerReferences ?? [];
   if (!jsonEqual(owners(object), owners(old)))
     reject(`${who} is not allowed to modify ownerReferences`);
+
   const labels = forbiddenLabels(object?.metadata.labels, old?.metadata.labels, false);
   if (labels.length > 0) reject(`is not allowed to modify labels: ${labels.join(", ")}`);
 }

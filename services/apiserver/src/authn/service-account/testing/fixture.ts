@@ -23,6 +23,7 @@ export function tokenFixture() {
     .seed("secrets", { metadata: { name: "key", namespace: "ns", uid: "s1" } })
     .seed("nodes", { metadata: { name: "w1", uid: "n1" } });
   const used: string[] = [];
+
   const deps = {
     store,
     clock,
@@ -30,6 +31,7 @@ export function tokenFixture() {
     metrics: new TokenMetrics(registry),
     used: ({ metadata }: { metadata: { name?: string } }) => void used.push(metadata.name!),
   };
+
   return {
     clock,
     store,

@@ -118,6 +118,7 @@ function validateExpression(
     default:
       errors.invalid(`${field}.operator`, operator, NOT_AN_OPERATOR);
   }
+
   errors.invalidEach(`${field}.key`, key, qualifiedNameErrors(key));
 }
 
@@ -177,6 +178,7 @@ export function validateSpread(
   const lastIndexes = new Map(
     constraints.map((each, index) => [pairOf(each.topologyKey, each.whenUnsatisfiable), index]),
   );
+
   constraints.forEach((constraint, index) => {
     const at = `${field}[${index}]`;
     const {
@@ -185,22 +187,27 @@ export function validateSpread(
       whenUnsatisfiable: action = "",
       minDomains,
     } = constraint as Partial<Spread>;
+
     if (maxSkew <= 0) errors.invalid(`${at}.maxSkew`, maxSkew, POSITIVE);
     if (!topologyKey) errors.required(`${at}.topologyKey`, "can not be empty");
     if (!ACTIONS.includes(action)) errors.notSupported(`${at}.whenUnsatisfiable`, action, ACTIONS);
+
     const isDuplicate = (lastIndexes.get(pairOf(topologyKey, action)) ?? -1) > index;
     if (isDuplicate)
       errors.duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`);
+
     if (minDomains !== undefined && minDomains <= 0)
       errors.invalid(`${at}.minDomains`, minDomains, POSITIVE);
     if (minDomains !== undefined && action !== "DoNotSchedule")
       errors.invalid(`${at}.minDomains`, minDomains, `${ONLY_HARD} ${action}`);
+
     for (const name of ["nodeAffinityPolicy", "nodeTaintsPolicy"] as const) {
       const policy = constraint[name];
       const known = ["Honor", "Ignore"];
       if (policy !== undefined && !known.includes(policy))
         errors.notSupported(`${at}.${name}`, policy, known);
     }
+
     validateLabelKeys(constraint, at, errors);
     validateLabelSelector(constraint.labelSelector, `${at}.labelSelector`, errors);
   });
@@ -228,6 +235,7 @@ function validateLabelKeys(
       for (const [index, key] of keys.entries())
         errors.invalidEach(`${field}.${name}[${index}]`, key, qualifiedNameErrors(key));
   }
+
   const keyIndexes = new Map(matchLabelKeys.map((key, index) => [key, index]));
   const mismatched = new Set(mismatchLabelKeys);
   const selected = new Set(Object.keys(labelSelector?.matchLabels ?? {}));
@@ -237,6 +245,7 @@ function validateLabelKeys(
       errors.invalid(`${field}[${index}]`, key, "exists in both matchLabelKeys and labelSelector");
     selected.add(key);
   }
+
   matchLabelKeys.forEach((key, index) => {
     if (mismatched.has(key))
       errors.invalid(

@@ -33,18 +33,21 @@ export function validatePodAnnotations(
     [TOLERATIONS]: tolerations,
     [DELETION_COST]: cost,
   } = annotations;
+
   if (mirrors !== undefined && !spec.nodeName)
     errors.invalid(
       `${fieldPath}[${MIRROR_ANNOTATION}]`,
       mirrors,
       "must set spec.nodeName if mirror pod annotation is set",
     );
+
   if (tolerations) {
     const list = annotatedList<Toleration>(tolerations, "Toleration", (why) =>
       errors.invalid(fieldPath, TOLERATIONS, why),
     );
     validateTolerations(list, `${fieldPath}.${TOLERATIONS}`, errors);
   }
+
   if (cost !== undefined && !isDeletionCost(cost)) {
     // Upstream's messages about templates leave out "metadata".
     const path = [
@@ -59,6 +62,7 @@ export function validatePodAnnotations(
       [...path, DELETION_COST],
     );
   }
+
   validateSeccompAnnotations(annotations, fieldPath, errors);
   validateAppArmorAnnotations(annotations, fieldPath, spec, errors);
 }
@@ -86,6 +90,7 @@ export function validateProfilesAgree(
         at: `${field}.${list}[${index}].securityContext`,
       })),
   );
+
   const ofPod = spec.securityContext;
   compare(
     "seccomp",
@@ -102,6 +107,7 @@ export function validateProfilesAgree(
       `${at}.seccompProfile`,
       errors,
     );
+
   if (spec.os?.name === "windows") return;
   for (const { name, containerContext, at } of contexts) {
     const profile = containerContext?.appArmorProfile ?? ofPod?.appArmorProfile;

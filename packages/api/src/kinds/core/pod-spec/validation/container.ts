@@ -73,10 +73,12 @@ function validateCommon(
     MESSAGE_POLICIES,
     errors,
   );
+
   validatePorts(container, `${field}.ports`, errors);
   validateEnv(container, field, errors);
   validateMounts(container, `${field}.volumeMounts`, scope.volumes, errors);
   validateDevices(container, `${field}.volumeDevices`, scope.volumes, errors);
+
   oneOf(`${field}.imagePullPolicy`, container.imagePullPolicy, PULL_POLICIES, errors);
   validateRequirements(container.resources ?? {}, `${field}.resources`, errors);
   validateUsedClaims(
@@ -85,6 +87,7 @@ function validateCommon(
     `${field}.resources.claims`,
     errors,
   );
+
   validateResizePolicy(container, scope.restartPolicy, `${field}.resizePolicy`, errors);
   validateContainerSecurity(
     container.securityContext,

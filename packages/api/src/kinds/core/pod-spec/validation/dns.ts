@@ -26,6 +26,7 @@ export function validateDns(
         "must provide at least one DNS nameserver when `dnsPolicy` is None",
       );
   }
+
   if (nameservers.length > MAX_NAMESERVERS)
     errors.invalid(
       `${field}.nameservers`,
@@ -35,6 +36,7 @@ export function validateDns(
   nameservers.forEach((server, index) => {
     errors.invalidIfNew(`${field}.nameservers[${index}]`, server, ipErrors(server));
   });
+
   if (searches.length > MAX_SEARCHES)
     errors.invalid(
       `${field}.searches`,
@@ -50,6 +52,7 @@ export function validateDns(
     if (search !== ".")
       errors.invalidEach(`${field}.searches[${index}]`, domain, searchDomainErrors(domain));
   });
+
   options.forEach(({ name }, index) => {
     if (!name) errors.required(`${field}.options[${index}]`, "must not be empty");
   });

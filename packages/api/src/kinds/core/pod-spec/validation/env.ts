@@ -24,10 +24,12 @@ export function validateEnv(container: Container, field: string, errors: FieldEr
     if (variable.valueFrom)
       validateSource(variable.valueFrom, variable.value, `${at}.valueFrom`, errors);
   });
+
   (container.envFrom ?? []).forEach((source, index) => {
     const at = `${field}.envFrom[${index}]`;
     if (source.prefix)
       errors.invalidEach(`${at}.prefix`, source.prefix, envVarNameErrors(source.prefix));
+
     const refs = (["configMapRef", "secretRef"] as const).filter(
       (name) => source[name] !== undefined,
     );
@@ -37,6 +39,7 @@ export function validateEnv(container: Container, field: string, errors: FieldEr
       // Upstream checks the name as a prefix, so it may end in a hyphen.
       else errors.invalidEach(`${at}.${name}.name`, ref, subdomainName(ref, ref !== "-"));
     }
+
     // Upstream's message names the list, without the index of the item.
     if (refs.length === 0)
       errors.invalid(`${field}.envFrom`, "", "must specify one of: `configMapRef` or `secretRef`");
@@ -95,6 +98,7 @@ function validateSource(
   if (source.fieldRef) validateFieldRef(source.fieldRef, ENV_FIELDS, `${field}.fieldRef`, errors);
   if (source.resourceFieldRef)
     validateResourceRef(source.resourceFieldRef, false, `${field}.resourceFieldRef`, errors);
+
   for (const name of ["configMapKeyRef", "secretKeyRef"] as const) {
     const ref = source[name];
     if (!ref) continue;
@@ -106,7 +110,9 @@ function validateSource(
     if (!ref.key) errors.required(`${field}.${name}.key`);
     else errors.invalidEach(`${field}.${name}.key`, ref.key, configKeyErrors(ref.key));
   }
+
   if (source.fileKeyRef) validateFileRef(source.fileKeyRef, `${field}.fileKeyRef`, errors);
+
   const set = SOURCES.filter((name) => source[name] !== undefined).length;
   if (set === 0)
     errors.invalid(

@@ -132,9 +132,11 @@ function validateDivisor(
 ): void {
   if (divisor === undefined || parseQuantity(divisor).nanos === 0n) return;
   if (!RESOURCES.includes(resource) && !HUGE_PAGES.test(resource)) return;
+
   // The canonical string matters, not the value: 1Ki is allowed, but 1024 isn't.
   const isOneOf = (values: readonly string[]): boolean =>
     values.includes(canonicalQuantity(divisor));
+
   if (/\.cpu$/.test(resource)) {
     if (!isOneOf(["1m", "1"]))
       errors.invalid(
@@ -144,6 +146,7 @@ function validateDivisor(
       );
     return;
   }
+
   const kinds: [RegExp, string][] = [
     [/\.memory$/, "memory resource"],
     [/\.ephemeral-storage$/, "local ephemeral storage resource"],

@@ -59,14 +59,17 @@ export function validatePodSpec(
   pod?: Pod["metadata"],
 ): void {
   validateContainers(spec, pod, field, errors);
+
   if (spec.resources) validatePodResources(spec, `${field}.resources`, errors);
   if (spec.hostNetwork) validateHostNetwork(spec.containers ?? [], `${field}.containers`, errors);
   oneOf(`${field}.restartPolicy`, spec.restartPolicy, RESTART_POLICIES, errors);
   oneOf(`${field}.dnsPolicy`, spec.dnsPolicy, DNS_POLICIES, errors);
   validateLabels(spec.nodeSelector, `${field}.nodeSelector`, errors);
+
   validatePodSecurity(spec, field, errors);
   validateAffinity(spec.affinity, `${field}.affinity`, errors);
   validateDns(spec, `${field}.dnsConfig`, errors);
+
   (spec.readinessGates ?? []).forEach(({ conditionType = "" }, index) => {
     errors.invalidEach(
       `${field}.readinessGates[${index}].conditionType`,
@@ -80,6 +83,7 @@ export function validatePodSpec(
     `${field}.topologySpreadConstraints`,
     errors,
   );
+
   validateHostProcesses(spec, field, errors);
   if (spec.hostUsers === false) validateHostUsers(spec, field, errors);
   if (spec.hostnameOverride !== undefined)
@@ -109,6 +113,7 @@ function validateContainers(
   errors: FieldErrors,
 ): void {
   const volumes = validateVolumes(spec.volumes ?? [], pod, `${field}.volumes`, errors);
+
   const isMirror = pod?.annotations?.[MIRROR_ANNOTATION] !== undefined;
   const claims = validateResourceClaims(
     spec.resourceClaims ?? [],
@@ -116,6 +121,7 @@ function validateContainers(
     `${field}.resourceClaims`,
     errors,
   );
+
   const { hostUsers, restartPolicy, terminationGracePeriodSeconds: graceSeconds } = spec;
   const scope = {
     volumes,
@@ -125,6 +131,7 @@ function validateContainers(
     restartPolicy,
     graceSeconds,
   };
+
   if ((spec.containers ?? []).length === 0) errors.required(`${field}.containers`);
   validateList(spec.containers ?? [], `${field}.containers`, { ...scope, kind: "main" }, errors);
   uniqueHostPorts(spec.containers ?? [], `${field}.containers`, errors);
@@ -134,6 +141,7 @@ function validateContainers(
     { ...scope, kind: "init" },
     errors,
   );
+
   if (!spec.ephemeralContainers) return;
   const targets = new Set(
     [...(spec.containers ?? []), ...(spec.initContainers ?? [])].map(({ name }) => name),
@@ -171,8 +179,10 @@ function validateSettings(spec: PodSpec, field: string, errors: FieldErrors): vo
     const value = spec[name];
     if (value) errors.invalidEach(`${field}.${name}`, value, rule(value));
   };
+
   named("serviceAccountName");
   named("nodeName");
+
   const deadline = spec.activeDeadlineSeconds;
   if (deadline !== undefined && (deadline < 1 || deadline > MAX_INT32)) {
     errors.invalid(
@@ -181,10 +191,12 @@ function validateSettings(spec: PodSpec, field: string, errors: FieldErrors): vo
       `must be between 1 and ${MAX_INT32}, inclusive`,
     );
   }
+
   named("hostname");
   named("subdomain");
   validateTolerations(spec.tolerations ?? [], `${field}.tolerations`, errors);
   validateHostAliases(spec.hostAliases, `${field}.hostAliases`, errors);
+
   named("priorityClassName");
   if (spec.runtimeClassName !== undefined)
     errors.invalidEach(
@@ -192,6 +204,7 @@ function validateSettings(spec: PodSpec, field: string, errors: FieldErrors): vo
       spec.runtimeClassName,
       dns1123SubdomainErrors(spec.runtimeClassName),
     );
+
   const preemption = spec.preemptionPolicy;
   if (preemption !== undefined)
     oneOf(`${field}.preemptionPolicy`, preemption, PREEMPTION_POLICIES, errors);

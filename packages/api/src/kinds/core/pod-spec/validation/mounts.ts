@@ -24,14 +24,17 @@ export function validateMounts(
   );
   const devicePaths = new Set(devices.values());
   const paths = new Set<string>();
+
   (container.volumeMounts ?? []).forEach((mount, index) => {
     const at = `${field}[${index}]`;
     if (!mount.name) errors.required(`${at}.name`);
     if (!volumes.has(mount.name)) errors.notFound(`${at}.name`, mount.name ?? "");
+
     if (!mount.mountPath) errors.required(`${at}.mountPath`);
     if (paths.has(mount.mountPath))
       errors.invalid(`${at}.mountPath`, mount.mountPath, "must be unique");
     paths.add(mount.mountPath);
+
     if (devices.has(mount.name))
       errors.invalid(`${at}.name`, mount.name, "must not already exist in volumeDevices");
     if (devicePaths.has(mount.mountPath)) {
@@ -41,6 +44,7 @@ export function validateMounts(
         "must not already exist as a path in volumeDevices",
       );
     }
+
     validateSubPaths(mount, field, at, errors);
     validatePropagation(mount, container, `${field}.mountPropagation`, errors);
     validateRecursion(mount, `${field}.recursiveReadOnly`, errors);
@@ -110,9 +114,11 @@ export function validateDevices(
   const mountPaths = new Set(mounts.values());
   const names = new Set<string>();
   const paths = new Set<string>();
+
   (container.volumeDevices ?? []).forEach(({ name = "", devicePath: path = "" }, index) => {
     const at = `${field}[${index}]`;
     const volume = volumes.get(name);
+
     if (!name) errors.required(`${at}.name`);
     if (names.has(name)) errors.invalid(`${at}.name`, name, "must be unique");
     if (volume && !volume.persistentVolumeClaim && !volume.ephemeral) {
@@ -123,11 +129,13 @@ export function validateDevices(
       );
     }
     if (!volume) errors.notFound(`${at}.name`, name);
+
     if (!path) errors.required(`${at}.devicePath`);
     if (paths.has(path)) errors.invalid(`${at}.devicePath`, path, "must be unique");
     if (path.split("/").includes(".."))
       errors.invalid(`${at}.devicePath`, path, "can not contain backsteps ('..')");
     else paths.add(path);
+
     if (mounts.has(name))
       errors.invalid(`${at}.name`, name, "must not already exist in volumeMounts");
     if (mountPaths.has(path)) {

@@ -42,6 +42,7 @@ export function validateOs(spec: PodSpec, field: string, errors: FieldErrors): v
   if (!name) return errors.required(`${field}.os.name`);
   if (name !== "linux" && name !== "windows")
     return errors.notSupported(`${field}.os`, name, SYSTEMS);
+
   const reject = (context: object | undefined, names: readonly string[], at: string): void => {
     const settings = (context ?? {}) as Record<string, unknown>;
     // For hostPID and hostIPC, false is indistinguishable from unset. All other fields count
@@ -54,6 +55,7 @@ export function validateOs(spec: PodSpec, field: string, errors: FieldErrors): v
       if (isSet(each) || (each === "supplementalGroups" && isSent(context, each)))
         errors.forbidden(`${at}.${each}`, MESSAGES[name]);
   };
+
   const isLinux = name === "linux";
   if (!isLinux) reject(spec, NOT_IN_WINDOWS.spec, field);
   reject(
@@ -61,6 +63,7 @@ export function validateOs(spec: PodSpec, field: string, errors: FieldErrors): v
     isLinux ? ["windowsOptions"] : NOT_IN_WINDOWS.pod,
     `${field}.securityContext`,
   );
+
   for (const list of ["initContainers", "containers", "ephemeralContainers"] as const)
     for (const [index, { securityContext }] of (spec[list] ?? []).entries())
       reject(

@@ -21,6 +21,7 @@ export function validatePodResources(spec: PodSpec, field: string, errors: Field
     return errors.forbidden(field, "may not be set for a windows pod");
   if (isSent(spec.resources, "claims"))
     errors.forbidden(`${field}.claims`, "claims may not be set for Resources at pod-level");
+
   validateRequirements({ requests, limits }, field, errors, podResource);
   if (claims)
     validateUsedClaims(
@@ -29,6 +30,7 @@ export function validatePodResources(spec: PodSpec, field: string, errors: Field
       `${field}.claims`,
       errors,
     );
+
   for (const [name, sum] of Object.entries(containerResources(spec, "requests"))) {
     const podLevel = requests[name];
     if (podLevel === undefined || !isMore(sum, podLevel)) continue;
@@ -38,6 +40,7 @@ export function validatePodResources(spec: PodSpec, field: string, errors: Field
       `must be greater than or equal to aggregate container requests of ${sum}`,
     );
   }
+
   for (const [name, sum] of Object.entries(containerResources(spec, "limits"))) {
     const podLevel = limits[name];
     if (podLevel === undefined || !name.startsWith("hugepages-") || !isMore(sum, podLevel))
@@ -48,6 +51,7 @@ export function validatePodResources(spec: PodSpec, field: string, errors: Field
       `must be greater than or equal to aggregate container limits of ${sum}`,
     );
   }
+
   (spec.containers ?? []).forEach(({ resources }, index) => {
     for (const [name, limit] of Object.entries(resources?.limits ?? {})) {
       const podLevel = limits[name];

@@ -12,6 +12,7 @@ export function validateResourceClaims(
   errors: FieldErrors,
 ): Set<string> {
   const names = new Set<string>();
+
   claims.forEach((claim, index) => {
     const at = `${field}[${index}]`;
     const { name, resourceClaimName: claimName, resourceClaimTemplateName: template } = claim;
@@ -20,10 +21,12 @@ export function validateResourceClaims(
       errors.forbidden("[]", "static pods do not support resource claims");
       return;
     }
+
     if (!name) errors.required(`${at}.name`);
     else if (names.has(name)) errors.duplicate(`${at}.name`, name);
     else errors.invalidEach(`${at}.name`, name, dns1123LabelErrors(name));
     if (name) names.add(name);
+
     if (claimName !== undefined && template !== undefined) {
       errors.invalid(
         at,
@@ -37,6 +40,7 @@ export function validateResourceClaims(
         "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`",
       );
     }
+
     if (claimName !== undefined)
       errors.invalidEach(`${at}.resourceClaimName`, claimName, dns1123SubdomainErrors(claimName));
     if (template !== undefined)
@@ -46,6 +50,7 @@ export function validateResourceClaims(
         dns1123SubdomainErrors(template),
       );
   });
+
   return names;
 }
 
@@ -64,12 +69,14 @@ export function validateUsedClaims(
   const seen = new Set<string>();
   /** How many of the keys in `seen` begin with each name. */
   const counts = new Map<string, number>();
+
   for (const [index, { name, request }] of used.entries()) {
     const at = `${field}[${index}]`;
     if (!name) {
       errors.required(at);
       continue;
     }
+
     const key = request ? `${name}/${request}` : name;
     if (seen.has(name)) errors.duplicate(at, name);
     else {
@@ -81,6 +88,7 @@ export function validateUsedClaims(
       if (!seen.has(key)) counts.set(claim, (counts.get(claim) ?? 0) + 1);
       seen.add(key);
     }
+
     if (!known.has(name)) {
       const names =
         known.size === 0

@@ -30,12 +30,14 @@ export function validateId(field: string, id: number | undefined, errors: FieldE
 export function validatePodSecurity(spec: PodSpec, field: string, errors: FieldErrors): void {
   const context: PodContext = spec.securityContext ?? {};
   const at = `${field}.securityContext`;
+
   validateId(`${at}.fsGroup`, context.fsGroup, errors);
   validateId(`${at}.runAsUser`, context.runAsUser, errors);
   validateId(`${at}.runAsGroup`, context.runAsGroup, errors);
   (context.supplementalGroups ?? []).forEach((group, index) => {
     validateId(`${at}.supplementalGroups[${index}]`, group, errors);
   });
+
   if (spec.shareProcessNamespace && spec.hostPID) {
     errors.invalid(
       `${at}.shareProcessNamespace`,
@@ -44,13 +46,16 @@ export function validatePodSecurity(spec: PodSpec, field: string, errors: FieldE
     );
   }
   validateSysctls(context.sysctls ?? [], spec, `${at}.sysctls`, errors);
+
   const change = context.fsGroupChangePolicy;
   const policies = ["Always", "OnRootMismatch"];
   if (change !== undefined && !policies.includes(change))
     errors.notSupported(`${at}.fsGroupChangePolicy`, change, policies);
+
   validateSeccomp(context.seccompProfile, `${at}.seccompProfile`, errors);
   validateWindowsOptions(context.windowsOptions, `${at}.windowsOptions`, errors);
   validateAppArmor(context.appArmorProfile, `${at}.appArmorProfile`, errors);
+
   optionalOneOf(
     `${at}.supplementalGroupsPolicy`,
     context.supplementalGroupsPolicy,

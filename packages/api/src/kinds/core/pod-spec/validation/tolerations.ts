@@ -26,6 +26,7 @@ export function validateTolerations(
         "effect must be 'NoExecute' when `tolerationSeconds` is set",
       );
     }
+
     if (operator === "" || operator === "Equal") {
       const problems = labelValueErrors(value);
       if (problems.length > 0) errors.invalid(`${at}.operator`, value, problems.join(";"));
@@ -41,6 +42,7 @@ export function validateTolerations(
         known.includes(operator) ? known : known.slice(0, 2),
       );
     }
+
     if (effect !== "" && !EFFECTS.includes(effect))
       errors.notSupported(`${at}.effect`, effect, EFFECTS);
   });

@@ -176,6 +176,7 @@ export function validateVolumes(
       ? volumes.filter((volume) => volume.ephemeral).map(({ name }) => `${pod.name}-${name}`)
       : [],
   );
+
   volumes.forEach((volume, index) => {
     const at = `${field}[${index}]`;
     const before = errors.list.length;
@@ -189,6 +190,7 @@ export function validateVolumes(
       );
       errors.invalidEach(`${at}.name`, volume.name, problems);
     }
+
     if (!volume.name) errors.required(`${at}.name`);
     else {
       errors.invalidEach(`${at}.name`, volume.name, dns1123LabelErrors(volume.name));
@@ -197,12 +199,14 @@ export function validateVolumes(
     // A volume with errors is left out, so that its mounts are reported as "not found", as upstream
     // does.
     if (errors.list.length === before) valid.set(volume.name, volume);
+
     const { claimName = "" } = volume.persistentVolumeClaim ?? {};
     if (created.has(claimName)) {
       const problem = "must not reference a PVC that gets created for an ephemeral volume";
       errors.invalidIfNew(`${at}.persistentVolumeClaim.claimName`, claimName, [problem]);
     }
   });
+
   return valid;
 }
 

@@ -50,6 +50,7 @@ export function validateHostProcesses(spec: PodSpec, field: string, errors: Fiel
   const ofPod = spec.securityContext?.windowsOptions?.hostProcess;
   let count = 0;
   let hostProcesses = 0;
+
   for (const list of ["initContainers", "containers", "ephemeralContainers"] as const) {
     for (const [index, { securityContext }] of (spec[list] ?? []).entries()) {
       const ofContainer = securityContext?.windowsOptions?.hostProcess;
@@ -60,10 +61,12 @@ export function validateHostProcesses(spec: PodSpec, field: string, errors: Fiel
           ofContainer,
           `pod hostProcess value must be identical if both are specified, was ${ofPod}`,
         );
+
       count++;
       if (ofContainer ?? ofPod) hostProcesses++;
     }
   }
+
   if (hostProcesses === 0) return;
   if (hostProcesses < count)
     errors.invalid(

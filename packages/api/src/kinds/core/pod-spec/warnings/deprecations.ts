@@ -46,6 +46,7 @@ export function deprecations(
     preferredDuringSchedulingIgnoredDuringExecution: preferred = [],
   } = spec.affinity?.nodeAffinity ?? {};
   const nodes = `${root}spec.affinity.nodeAffinity`;
+
   return [
     ...Object.keys(spec.nodeSelector ?? {}).flatMap((key) =>
       oldLabelWarnings(`${root}spec.nodeSelector[${key}]`, key),

@@ -16,6 +16,7 @@ const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 /** @param field path of the template, such as `spec.template`; empty for a pod itself */
 export function podTemplateWarnings({ metadata, spec }: PodTemplateSpec, field: string): string[] {
   if (!spec) return [];
+
   const root = field === "" ? "" : `${field}.`;
   const at = `${root}spec`;
   const annotations = metadata?.annotations ?? {};
@@ -26,6 +27,7 @@ export function podTemplateWarnings({ metadata, spec }: PodTemplateSpec, field: 
   );
   const graceSeconds = spec.terminationGracePeriodSeconds ?? 0;
   const names = (spec.imagePullSecrets ?? []).map(({ name }) => name ?? "");
+
   return [
     ...deprecations(spec, annotations, root),
     ...overlappingFiles(spec.volumes ?? []),

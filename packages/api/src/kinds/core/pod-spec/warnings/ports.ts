@@ -56,6 +56,7 @@ export function portWarnings(containers: readonly ContainerWithPath[]): string[]
       field: `${fieldPath}.ports[${index}]`,
     })),
   );
+
   const byNumber = new Map<string, Port[]>();
   const sameNumber = ports.flatMap((port) => {
     const number = `${port.containerPort}/${port.protocol}`;
@@ -63,6 +64,7 @@ export function portWarnings(containers: readonly ContainerWithPath[]): string[]
     if (earlier.length < MAX_COMPARED) byNumber.set(number, [...earlier, port]);
     return [...withoutHostPort(port), ...earlier.flatMap((other) => clash(port, other))];
   });
+
   const byName = new Map(ports.toReversed().map(({ name, field }) => [name, field]));
   const sameName = ports.flatMap(({ name, field }) => {
     const first = byName.get(name);
@@ -71,5 +73,6 @@ export function portWarnings(containers: readonly ContainerWithPath[]): string[]
       `${field}: duplicate port name ${JSON.stringify(name)} with ${first}, services and probes that select ports by name will use ${first}`,
     ];
   });
+
   return [...sameNumber, ...sameName];
 }
