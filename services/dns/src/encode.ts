@@ -2,7 +2,7 @@ import { ipToBytes, parseIp } from "@flotilla/base";
 import type { Record } from "./records.ts";
 
 /** Codes of the supported record types (IANA DNS parameters). */
-const TYPES: { [type in Record["type"]]: number } = {
+const TYPES: { [T in Record["type"]]: number } = {
   A: 1,
   NS: 2,
   CNAME: 5,

@@ -8,7 +8,7 @@ const PLAIN_SIZE_BYTES = 512; // RFC 1035
 /** Real queries have a few hundred bytes, even with padding and a signature. */
 export const MAX_QUERY_BYTES = 4_096;
 const REPLY_FLAG = 0x8000;
-const RCODES: { [code in Rcode]: number } = {
+const RCODES: { [C in Rcode]: number } = {
   NOERROR: 0,
   FORMERR: 1,
   SERVFAIL: 2,

@@ -62,8 +62,8 @@ function lostWithLeader(error: { code?: number }): void {
   if (error.code !== Code.UNAVAILABLE) throw error;
 }
 
-const promote = (c: EtcdClient, ID: string) =>
-  c.call(`${CLUSTER}/MemberPromote`, rpc.MemberPromoteRequest.encode({ ID }).finish());
+const promote = (c: EtcdClient, id: string) =>
+  c.call(`${CLUSTER}/MemberPromote`, rpc.MemberPromoteRequest.encode({ ID: id }).finish());
 
 async function list(c: EtcdClient): Promise<MemberListResponse> {
   return rpc.MemberListResponse.decode(

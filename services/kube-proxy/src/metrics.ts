@@ -86,12 +86,12 @@ export function createMetrics(families: readonly IpFamily[]): ProxyMetrics {
       registers,
     }),
     synced(seconds, atSeconds) {
-      for (const ip_family of families) {
-        syncDuration.observe({ ip_family }, seconds);
-        lastSync.set({ ip_family }, atSeconds);
+      for (const ipFamily of families) {
+        syncDuration.observe({ ip_family: ipFamily }, seconds);
+        lastSync.set({ ip_family: ipFamily }, atSeconds);
       }
     },
-    programmed: (ip_family, seconds) => programming.observe({ ip_family }, seconds),
+    programmed: (ipFamily, seconds) => programming.observe({ ip_family: ipFamily }, seconds),
   };
 }
 

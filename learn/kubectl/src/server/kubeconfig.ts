@@ -4,7 +4,7 @@ import { CommandError } from "../errors.ts";
 import { yamlText } from "../print/yaml.ts";
 
 type Entry = Readonly<Record<string, unknown>>;
-type Named<K extends string> = { name: string } & { [key in K]?: Record<string, unknown> | null };
+type Named<K extends string> = { name: string } & { [Key in K]?: Record<string, unknown> | null };
 
 /** A kubeconfig file (client-go's clientcmd/api/v1). */
 export interface Kubeconfig {

@@ -18,8 +18,8 @@ export function registerFairnessMetrics(registry: Registry, fairness: FlowContro
       registers,
       collect() {
         this.reset();
-        for (const [priority_level, level] of fairness.levels)
-          this.set({ priority_level }, value(level));
+        for (const [priorityLevel, level] of fairness.levels)
+          this.set({ priority_level: priorityLevel }, value(level));
       },
     });
 
@@ -51,8 +51,8 @@ export function registerFairnessMetrics(registry: Registry, fairness: FlowContro
     registers,
     collect() {
       this.reset();
-      for (const [priority_level, level] of fairness.levels)
-        this.inc({ priority_level }, level.dispatched);
+      for (const [priorityLevel, level] of fairness.levels)
+        this.inc({ priority_level: priorityLevel }, level.dispatched);
     },
   });
 
@@ -63,8 +63,9 @@ export function registerFairnessMetrics(registry: Registry, fairness: FlowContro
     registers,
     collect() {
       this.reset();
-      for (const [priority_level, level] of fairness.levels)
-        for (const [reason, count] of level.rejected) this.inc({ priority_level, reason }, count);
+      for (const [priorityLevel, level] of fairness.levels)
+        for (const [reason, count] of level.rejected)
+          this.inc({ priority_level: priorityLevel, reason }, count);
     },
   });
 }

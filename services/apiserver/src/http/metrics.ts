@@ -128,8 +128,8 @@ export class RequestMetrics {
       "gauge",
       "Requests being served, by kind.",
       () =>
-        Object.entries(this.inflight).map(([request_kind, value]) => ({
-          labels: { request_kind },
+        Object.entries(this.inflight).map(([requestKind, value]) => ({
+          labels: { request_kind: requestKind },
           value,
         })),
     );

@@ -155,8 +155,8 @@ describe(`paging while others write (SEED=${seed})`, () => {
     assert.notEqual(newer.body.metadata.resourceVersion, unchanged.metadata.resourceVersion);
     assert.equal(newer.body.metadata.remainingItemCount, unchanged.metadata.remainingItemCount - 1);
 
-    const rest_ = await rest.call("GET", `${PATH}?continue=${expired.body.metadata.continue}`);
-    const names = [...first.items, ...rest_.body.items].map(({ metadata }) => metadata.name);
+    const remaining = await rest.call("GET", `${PATH}?continue=${expired.body.metadata.continue}`);
+    const names = [...first.items, ...remaining.body.items].map(({ metadata }) => metadata.name);
     assert.ok(names.includes("zz-later") && new Set(names).size === names.length);
 
     const exact = await rest.call(

@@ -156,12 +156,19 @@ export class ExitMonitor {
     // The wrapper stops itself if the runtime was down when the container exited, so that its last
     // output isn't lost.
     if (record.phase.kind === "running") signal(record.phase.wrapper, "SIGCONT");
-    const exit_code = exit?.code ?? KILLED;
+    const exitCode = exit?.code ?? KILLED;
     const finishedMs = exit?.atMs ?? this.context.clock.now();
     const reason = this.context.cgroups.outOfMemory(record.cgroups)
       ? "OOMKilled"
-      : exitReason(exit_code);
-    record.phase = { kind: "exited", startedMs, finishedMs, exit_code, reason, message: "" };
+      : exitReason(exitCode);
+    record.phase = {
+      kind: "exited",
+      startedMs,
+      finishedMs,
+      exit_code: exitCode,
+      reason,
+      message: "",
+    };
     this.save(record);
     this.context.events.emit("stopped", record.id, record.sandboxId);
   }

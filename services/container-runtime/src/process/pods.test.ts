@@ -431,13 +431,13 @@ function innerTests(rootless: boolean): void {
     writeFileSync(profile, JSON.stringify({ defaultAction: "SCMP_ACT_ALLOW", syscalls }));
 
     const pod = await runPod(runtime, podConfig(runtime));
-    const with_ = (localhostRef: string) => ({
+    const withProfile = (localhostRef: string) => ({
       linux: { securityContext: { seccomp: { profileType: 2 as const, localhostRef } } },
     });
-    const id = await pod.run({ ...busybox, command: ["sleep", "1000"], ...with_(profile) });
+    const id = await pod.run({ ...busybox, command: ["sleep", "1000"], ...withProfile(profile) });
     assert.match((await sh(id, "busybox mkdir /new")).err, /No space left/);
     await assert.rejects(
-      pod.run({ ...busybox, command: ["sleep", "1"], ...with_("/no.json") }),
+      pod.run({ ...busybox, command: ["sleep", "1"], ...withProfile("/no.json") }),
       /cannot load seccomp profile "\/no.json"/,
     );
 

@@ -19,7 +19,7 @@ export interface Connection {
 export class PolicyModel {
   private readonly inputs: PolicyInputs;
   private readonly byAddress = new Map<string, PodInfo>();
-  private readonly isolating = new Map<PodInfo, { [direction in Direction]: Policy[] }>();
+  private readonly isolating = new Map<PodInfo, { [D in Direction]: Policy[] }>();
 
   constructor(inputs: PolicyInputs) {
     this.inputs = inputs;

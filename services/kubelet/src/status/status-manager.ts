@@ -297,8 +297,8 @@ function withUnownedConditions(status: PodStatus, apiStatus: PodStatus): PodStat
  */
 const deleteDirectives = <K extends string>(
   key: K,
-  before: readonly { [key in K]?: string }[] = [],
-  now: readonly { [key in K]?: string }[],
+  before: readonly { [Key in K]?: string }[] = [],
+  now: readonly { [Key in K]?: string }[],
 ) =>
   before
     .filter((old) => !now.some((item) => item[key] === old[key]))

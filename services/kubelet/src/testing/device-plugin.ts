@@ -15,7 +15,11 @@ export async function startDevicePlugin(
   const calls: string[] = [];
   const watchers = new Set<ResponseStream<any>>();
   const list = () => ({
-    devices: Object.entries(devices).map(([ID, health]) => ({ ID, health, topology: undefined })),
+    devices: Object.entries(devices).map(([id, health]) => ({
+      ID: id,
+      health,
+      topology: undefined,
+    })),
   });
 
   const handlers = {

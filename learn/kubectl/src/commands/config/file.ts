@@ -31,7 +31,7 @@ const ORDER = {
 } as const;
 
 type Key = keyof typeof ORDER;
-type Entry<K extends Key> = { name: string } & { [key in K]: Record<string, unknown> };
+type Entry<K extends Key> = { name: string } & { [Key in K]: Record<string, unknown> };
 
 /** A kubeconfig as kubectl writes it: complete, and with its entries in alphabetical order. */
 export interface CompleteConfig extends Kubeconfig {

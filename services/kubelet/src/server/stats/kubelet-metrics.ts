@@ -193,21 +193,21 @@ export class KubeletMetrics {
   timed(runtime: Runtime): Runtime {
     const wrapped: Record<string, unknown> = {};
 
-    for (const [method, operation_type] of Object.entries(OPERATIONS)) {
+    for (const [method, operationType] of Object.entries(OPERATIONS)) {
       const call = (
         runtime[method as keyof Runtime] as (...args: unknown[]) => Promise<unknown>
       ).bind(runtime);
       wrapped[method] = async (...args: unknown[]) => {
         const startedMs = this.clock.monotonic();
-        this.operations.inc({ operation_type });
+        this.operations.inc({ operation_type: operationType });
         try {
           return await call(...args);
         } catch (error) {
-          this.errors.inc({ operation_type });
+          this.errors.inc({ operation_type: operationType });
           throw error;
         } finally {
           this.operationSeconds.observe(
-            { operation_type },
+            { operation_type: operationType },
             (this.clock.monotonic() - startedMs) / 1000,
           );
         }
@@ -246,12 +246,12 @@ export class KubeletMetrics {
     this.podStartSeconds.observe(tookMs / 1000);
   }
 
-  podSynced(operation_type: PodOperation, tookMs: number): void {
-    this.podWorkerSeconds.observe({ operation_type }, tookMs / 1000);
+  podSynced(operationType: PodOperation, tookMs: number): void {
+    this.podWorkerSeconds.observe({ operation_type: operationType }, tookMs / 1000);
   }
 
-  evicted(eviction_signal: string): void {
-    this.evictions.inc({ eviction_signal });
+  evicted(evictionSignal: string): void {
+    this.evictions.inc({ eviction_signal: evictionSignal });
   }
 
   /**
@@ -284,15 +284,15 @@ export class KubeletMetrics {
     if (hasUserNamespace && failed) this.userNamespacedPodErrors.inc();
   }
 
-  containerStarted(container_type: ContainerType, code?: string, hasUserNamespace = false): void {
-    this.containers.inc({ container_type });
+  containerStarted(containerType: ContainerType, code?: string, hasUserNamespace = false): void {
+    this.containers.inc({ container_type: containerType });
     // Most user namespace errors only surface when the containers start.
     if (code !== undefined && hasUserNamespace) this.userNamespacedPodErrors.inc();
-    if (code !== undefined) this.containerErrors.inc({ container_type, code });
+    if (code !== undefined) this.containerErrors.inc({ container_type: containerType, code });
   }
 
-  containerTerminated(container_type: ContainerType, exitCode: number, reason: string): void {
-    this.terminations.inc({ container_type, exit_code: String(exitCode), reason });
+  containerTerminated(containerType: ContainerType, exitCode: number, reason: string): void {
+    this.terminations.inc({ container_type: containerType, exit_code: String(exitCode), reason });
   }
 
   /**
@@ -307,13 +307,13 @@ export class KubeletMetrics {
 
   probed({ pod, container, kind, success }: ProbeOutcome): void {
     const { name = "", namespace = "", uid = "" } = pod.metadata;
-    const probe_type = kind.charAt(0).toUpperCase() + kind.slice(1);
+    const probeType = kind.charAt(0).toUpperCase() + kind.slice(1);
     this.probeResults.inc({
       container: container.name,
       namespace,
       pod: name,
       pod_uid: uid,
-      probe_type,
+      probe_type: probeType,
       result: success ? "successful" : "failed",
     });
   }
