@@ -17,4 +17,7 @@ export async function forgetConnections(): Promise<void> {
   await run(["sh", "-c", "ip -force -batch -; ss --kill --tcp --numeric > /dev/null"], {
     stdin: commands.join(""),
   });
+
+  // FINs that were sent while the link was down wait for an ARP reply for three seconds.
+  await run(["ip", "neighbor", "flush", "all"]);
 }
