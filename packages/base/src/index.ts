@@ -15,6 +15,7 @@ export * from "./ip.ts";
 export { stringEnd } from "./json/exact.ts";
 export { incrementInt64, isInt64, normalizeInt64 } from "./json/int64.ts";
 export { readJson } from "./json/read.ts";
+export { parseSavedJson, upgradeFields } from "./json/saved.ts";
 export * from "./lists.ts";
 export * from "./logger.ts";
 export * from "./maps.ts";

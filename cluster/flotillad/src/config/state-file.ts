@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
+import { parseSavedJson } from "@flotilla/base";
 import { type ClusterSpec, readSpec } from "@flotilla/cluster-spec";
 import { replaceFile } from "@flotilla/process";
 import { DamagedFileError } from "../errors.ts";
@@ -48,7 +49,7 @@ export function readState(file: string): ClusterState | undefined {
   if (!existsSync(file)) return undefined;
   const text = readFileSync(file, "utf8");
   try {
-    const state = JSON.parse(text) as ClusterState;
+    const state = parseSavedJson(text) as ClusterState;
     return { ...state, spec: readSpec(state.spec) };
   } catch (error) {
     throw new DamagedFileError(file, error as Error);

@@ -73,7 +73,8 @@ const SCHEMA = required({
 
 /** @throws ConfigFileError that lists every invalid field */
 export const parseExportFile = (json: string): ExportFile =>
-  readConfigFile<ExportFile>(json, SCHEMA, DESCRIPTION);
+  // Earlier versions spelled this field with an underscore.
+  readConfigFile<ExportFile>(json.replace('"created_ms":', '"createdMs":'), SCHEMA, DESCRIPTION);
 
 export function imageSettings({
   name,

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { errorMessage, unlessErrorCode } from "@flotilla/base";
+import { errorMessage, unlessErrorCode, upgradeFields } from "@flotilla/base";
 import { type ClusterSpec, type Install, SpecError } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ProcessImage } from "@flotilla/cri/images.ts";
@@ -129,7 +129,7 @@ export class SnapshotStore {
         );
       if (checksum !== checksumSummary(snapshot)) throw new Error("wrong checksum");
       // The directory may be a copy of another snapshot's.
-      return { ...snapshot, name };
+      return { ...upgradeFields(snapshot), name };
     } catch (error) {
       throw new DamagedSnapshotError(name, `${SUMMARY} can't be read (${errorMessage(error)})`, {
         cause: error,

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { parseSavedJson } from "@flotilla/base";
 import { fetchDashboard } from "@flotilla/cli/fetch-dashboard.ts";
 import { connection } from "@flotilla/cli/kubectl/environment.ts";
 import { type Action, type Catalog, readCatalog } from "@flotilla/drills";
@@ -68,7 +69,7 @@ export class HostDrillEnvironment implements DrillEnvironment {
 
   active(): ActiveDrill | undefined {
     return existsSync(this.activeFile)
-      ? (JSON.parse(readFileSync(this.activeFile, "utf8")) as ActiveDrill)
+      ? (parseSavedJson(readFileSync(this.activeFile, "utf8")) as ActiveDrill)
       : undefined;
   }
 
@@ -93,7 +94,7 @@ export class HostDrillEnvironment implements DrillEnvironment {
     const log = getCommandLog(this.stateDir);
     const lines = existsSync(log) ? readFileSync(log, "utf8").split("\n").filter(Boolean) : [];
     const commands = lines
-      .map((line) => JSON.parse(line) as Action)
+      .map((line) => parseSavedJson(line) as Action)
       .filter(({ atMs }) => atMs >= sinceMs);
     return [...actionsIn(events), ...commands];
   }

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
+import { parseSavedJson } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
@@ -116,7 +117,7 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
 
   activeLab(): ActiveLab | undefined {
     const file = join(this.dir, "current.json");
-    return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as ActiveLab) : undefined;
+    return existsSync(file) ? (parseSavedJson(readFileSync(file, "utf8")) as ActiveLab) : undefined;
   }
 
   setCurrent(current: ActiveLab | undefined): void {

@@ -1,3 +1,4 @@
+import { parseSavedJson } from "@flotilla/base";
 import type { ActiveDrill } from "@flotilla/drill-runner/core";
 import type { SavedCluster } from "../dashboard/saved.ts";
 import type { KeyValueStore } from "../labs/storage.ts";
@@ -38,7 +39,7 @@ export class SavedDrills {
   async read(link: string): Promise<SavedDrill | undefined> {
     const text = await this.storage.read(link);
     if (text === undefined) return undefined;
-    const { cluster, drill, savedMs } = JSON.parse(text) as Stored;
+    const { cluster, drill, savedMs } = parseSavedJson(text) as Stored;
     return { drill, cluster: { ...cluster, at: cluster.at + Math.max(0, this.nowMs() - savedMs) } };
   }
 
