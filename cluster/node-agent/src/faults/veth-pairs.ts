@@ -13,7 +13,7 @@ interface IpLink {
   ifindex: number;
   ifname: string;
   /** The ifindex of the veth peer, in the peer's namespace. */
-  linkIndex?: number;
+  link_index?: number;
 }
 
 const links = async (network: string, ...args: string[]): Promise<IpLink[]> =>
@@ -29,7 +29,7 @@ export async function findVethPair(pauseProcess: ProcessId): Promise<VethPair> {
     links(inside, "dev", POD_DEVICE),
     links(NODE_NETWORK),
   ]);
-  const other = others.find(({ ifindex }) => ifindex === link?.linkIndex);
+  const other = others.find(({ ifindex }) => ifindex === link?.link_index);
   if (!other) throw new Error("no veth peer found for the pod's eth0");
   return {
     inside: { network: inside, device: POD_DEVICE },
