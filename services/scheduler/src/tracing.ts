@@ -24,6 +24,6 @@ export function decisionAttributes(decision: Decision): SpanAttributes {
   return {
     result: "scheduled",
     "k8s.node.name": decision.node.name,
-    feasibleNodes: decision.feasible.length,
+    feasible_nodes: decision.feasible.length,
   };
 }
