@@ -224,6 +224,16 @@ describe("a learner", () => {
     assert.deepEqual(calls, ["save before-1", "save before-2", "remove before-1"]);
   });
 
+  test("gets no drill whose scripts could delete a namespace of theirs", async () => {
+    for (const name of ["toy", "toy-preview"]) {
+      await learner(`kubectl create namespace ${name}`);
+
+      const { text } = await drill({ action: "start" });
+      assert.match(text, new RegExp(`namespace ${name}, which already exists`));
+      await learner(`kubectl delete namespace ${name}`);
+    }
+  });
+
   test("may have a pod of their own in kube-system that isn't Ready", async () => {
     const { calls, snapshots } = fakeSnapshots();
     const env = envWith({ snapshots });

@@ -109,8 +109,13 @@ export async function reserve(
   const { namespace, causes } = drillFor(env, { ...selection, nodes });
   if (computeNeeds(causes).snapshots && !before.snapshot)
     throw new DrillError((messages) => messages.needsSnapshot);
-  if (Object.hasOwn(before.inventory.objects, `namespaces/${namespace}`))
-    throw new DrillError((messages) => messages.namespaceTaken(namespace));
+
+  // Some causes create and delete a second namespace, such as NAMESPACE-preview.
+  const taken = Object.keys(before.inventory.objects)
+    .find((key) => `${key}-`.startsWith(`namespaces/${namespace}-`))
+    ?.replace("namespaces/", "");
+  if (taken) throw new DrillError((messages) => messages.namespaceTaken(taken));
+
   const active: Preparing = {
     ...selection,
     nodes,
