@@ -77,8 +77,8 @@ COPY examples/clusters /opt/flotilla/examples/clusters
 COPY examples/databases /opt/flotilla/examples/databases
 COPY examples/dockercoins /opt/flotilla/examples/dockercoins
 COPY examples/hosts /opt/flotilla/examples/hosts
-COPY labs /opt/flotilla/labs
-COPY drills /opt/flotilla/drills
+COPY learn/labs /opt/flotilla/learn/labs
+COPY learn/drills /opt/flotilla/learn/drills
 COPY deploy/monitoring /opt/flotilla/monitoring
 COPY deploy/start.sh /opt/flotilla/start.sh
 COPY deploy/compose.sh /opt/flotilla/compose.sh

@@ -14,7 +14,7 @@ const EXEMPT_WORKSPACES = ["packages/process"];
  */
 const EXEMPT_FILES = [
   /^packages\/rpc\/src\/hot-path\.ts$/,
-  /\/src\/((etcdctl|crictl|kubectl|envtest|host|cni|relay|watchdog)\/)?main\.ts$/,
+  /\/src\/((etcdctl|crictl|kubectl|envtest|host|cni|relay|watchdog|labs|drills)\/)?main\.ts$/,
   /^learn\/dashboard\/src\/browser\.ts$/,
   /\/images\/bootcamp-source\.ts$/,
 ];
@@ -50,7 +50,7 @@ test("time, randomness and the environment are injected", () => {
 
 /** Workspaces that parse API objects, in which users can store 64-bit integers. */
 const READS_OBJECTS =
-  /^(packages\/(api|cel|client|controller|kube-cel)|learn\/(explain|kubectl)|services\/(apiserver|controller-manager|scheduler))$/;
+  /^(packages\/(api|cel|client|controller|explain|kube-cel|kubectl)|services\/(apiserver|controller-manager|scheduler))$/;
 
 test("API objects are parsed with readJson, because JSON.parse rounds large integers", () => {
   const rounding = sources().filter(

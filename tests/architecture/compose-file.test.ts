@@ -22,7 +22,7 @@ test("no volume, network or container has a name that two Compose projects would
 });
 
 test("Git for Windows checks out the image's scripts and labs with LF", async () => {
-  for (const path of ["deploy/start.sh", "deploy/bashrc", "labs/18-inconsistency/lab.yaml"]) {
+  for (const path of ["deploy/start.sh", "deploy/bashrc", "learn/labs/18-inconsistency/lab.yaml"]) {
     assert.doesNotMatch(
       await ok("git", ["-c", "core.autocrlf=true", "cat-file", "--filters", `:${path}`]),
       /\r/,

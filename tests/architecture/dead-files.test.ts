@@ -14,7 +14,7 @@ const ENTRY = /\.test\.tsx?$|\/src\/(main|index)\.ts$|^tools\/|\.config\.[mc]?[j
  * linter and the drill runner.
  */
 const FOR_TOOLS =
-  /^(deploy\/helm|\.github|drills)\/|(^|\/)(\.[a-z]+ignore|\.gitattributes|package(-lock)?\.json|tsconfig\.json|biome\.json|buf\.yaml|docker-compose\.yml|Dockerfile)$/;
+  /^(deploy\/helm|\.github|learn\/drills)\/|(^|\/)(\.[a-z]+ignore|\.gitattributes|package(-lock)?\.json|tsconfig\.json|biome\.json|buf\.yaml|docker-compose\.yml|Dockerfile)$/;
 /** Examples are programs of their own, which documents and other programs name. */
 const SOURCE = /^(?!examples\/).*\.tsx?$/;
 const BINARY_ASSET = /\.(png|gif|ico|svg|woff2)$/;

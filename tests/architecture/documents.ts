@@ -3,7 +3,7 @@ import { marked } from "marked";
 
 /** A path that starts with one of these directories is relative to the repository root. */
 const FROM_ROOT =
-  /^(packages|services|cluster|chaos|learn|extras|tests|tools|docs|examples|labs|proto|deploy)\//;
+  /^(packages|services|cluster|chaos|learn|extras|tests|tools|docs|examples|proto|deploy)\//;
 /** Kubernetes writes the versions of its API groups like paths, and `apps` is one of the groups. */
 const API_VERSION = /^\w+\/v\d/;
 /** Abbreviated source paths are recognized by their extension. */
@@ -13,7 +13,7 @@ const SOURCE = /^(\.\.\/|[\w*<{])[^:$]*\.(tsx?|mjs|proto)$/;
  * on the user's host.
  */
 const DIRECTORY_OR_DOCUMENT = /^[\w*<{][^:$]*(\/|\.md)$/;
-const FOR_USERS = /^(docs|labs)\//;
+const FOR_USERS = /^(docs|learn\/labs)\//;
 /**
  * Paths outside the repository have their own root, such as `/run/…`, `~/…` or `<state>/…`. `dist`
  * is build output.

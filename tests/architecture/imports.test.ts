@@ -1,6 +1,21 @@
 import assert from "node:assert/strict";
+import { dirname, join } from "node:path/posix";
 import { test } from "node:test";
-import { imports, sources, TEST_DIRECTORY, WORKSPACES } from "./sources.ts";
+import { readText } from "../../tools/lib/repository.ts";
+import { allSources, imports, sources, TEST_DIRECTORY, WORKSPACES } from "./sources.ts";
+
+/** A directory may import only those before it. This includes its tests, and imports of types. */
+const TOP_LEVEL_ORDER = [
+  "packages",
+  "services",
+  "cluster",
+  "chaos",
+  "learn",
+  "extras",
+  "examples",
+  "tools",
+  "tests",
+];
 
 /** For each workspace, the workspaces that it may import. docs/design/packages.md explains why. */
 const ALLOWED_IMPORTS: Record<string, string[]> = {
@@ -13,8 +28,8 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "packages/rpc": ["base", "api"],
   "packages/pki": ["base"],
   "packages/client": ["base", "api", "rpc"],
-  "extras/cloud/api": ["base"],
-  "extras/federation/api": ["api"],
+  "packages/cloud-api": ["base"],
+  "packages/federation-api": ["api"],
   "packages/controller": ["base", "api", "client"],
   "packages/streaming": ["base"],
   "packages/linux": ["base"],
@@ -24,13 +39,12 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "packages/process": ["base"],
   "packages/tracing": ["base", "process"],
   "packages/testing": ["base"],
-  "chaos/checkers": ["base", "rpc"],
-  "learn/recording": ["base"],
-  "learn/explain": ["base", "api"],
-  "learn/kubectl": ["base", "api", "client"],
+  "packages/checkers": ["base", "rpc"],
+  "packages/recording": ["base"],
+  "packages/explain": ["base", "api"],
+  "packages/kubectl": ["base", "api", "client"],
   "learn/shell": ["base", "kubectl"],
-  "learn/labs": ["base", "api", "cel"],
-  "learn/drills": ["base", "api", "labs"],
+  "learn/exercises": ["base", "api", "cel", "recording"],
   "packages/testcontainers": [],
   "services/etcd": ["base", "raft", "mvcc", "rpc", "process", "tracing"],
   "services/apiserver": [
@@ -91,7 +105,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   ],
   "extras/cloud/csi": ["base", "cloud-api", "process", "rpc"],
   "extras/cloud/autoscaler": ["base", "api", "client", "controller", "process", "rpc"],
-  "extras/classroom": ["base", "api", "client", "controller", "labs", "process", "streaming"],
+  "extras/classroom": ["base", "api", "client", "controller", "exercises", "process", "streaming"],
   "services/dns": ["base", "api", "client", "process"],
   "services/container-runtime": ["base", "cri", "rpc", "linux", "process", "oci"],
   "chaos/runner": [
@@ -108,16 +122,15 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   ],
   "chaos/clients": ["base", "checkers", "client", "process", "rpc"],
   "chaos/fault-agent": ["api", "base", "linux", "pki", "process", "rpc"],
-  "learn/lab-runner": ["base", "api", "client", "drills", "labs", "oci", "process", "rpc"],
-  "learn/drill-runner": [
+  "learn/exercise-runner": [
     "base",
     "api",
     "cli",
-    "drills",
+    "client",
+    "exercises",
     "kubectl",
-    "lab-runner",
-    "labs",
     "node-agent",
+    "oci",
     "process",
     "recording",
     "rpc",
@@ -129,7 +142,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   // It knows its node, and nothing about the cluster: neither its spec nor its API.
   "cluster/node-agent": ["base", "control", "cri", "linux", "process", "rpc", "supervisor"],
   "cluster/control": ["api", "base", "client", "cluster-spec", "process", "recording", "rpc"],
-  "learn/dashboard-server": [
+  "cluster/dashboard-server": [
     "api",
     "base",
     "client",
@@ -157,7 +170,6 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "supervisor",
   ],
   "cluster/flotillad": [
-    "drills",
     "linux",
     "node-agent",
     "api",
@@ -184,8 +196,8 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "cloud-api",
     "cluster-spec",
     "cri",
-    "drills",
     "federation-api",
+    "recording",
     "explain",
     "kubectl",
     "node-agent",
@@ -200,7 +212,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
       "client",
       "explain",
       "kubectl",
-      "labs",
+      "exercises",
       "mvcc",
       "oci",
       "process",
@@ -216,17 +228,15 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
       "kube-proxy",
       "kubelet",
       "scheduler",
-      "lab-runner",
+      "exercise-runner",
     ],
     "cli",
     "cluster-spec",
     "control",
     "dashboard-server",
-    "drill-runner",
-    "drills",
     "shell",
   ],
-  "learn/dashboard": ["base", "api", "drills", "labs", "recording"],
+  "learn/dashboard": ["base", "api", "exercises", "recording"],
 };
 
 /**
@@ -240,11 +250,10 @@ const NO_NODE = [
   "packages/api",
   "packages/cel",
   "packages/kube-cel",
-  "learn/recording",
-  "learn/explain",
-  "learn/kubectl",
-  "learn/labs",
-  "learn/drills",
+  "packages/recording",
+  "packages/explain",
+  "packages/kubectl",
+  "learn/exercises",
 ];
 
 test("workspaces have only allowed imports", () => {
@@ -267,19 +276,29 @@ test("workspaces have only allowed imports", () => {
   assert.deepEqual(violations, []);
 });
 
-test("Kubernetes components and libraries depend on nothing that creates, breaks or teaches clusters", () => {
-  const isCore = (directory: string) => /^(services|packages)\//.test(directory);
-  const others = WORKSPACES.filter(({ directory }) => !isCore(directory)).map(
-    ({ manifest }) => manifest.name,
-  );
-  const violations = sources()
-    .filter(({ workspace, isTest }) => isCore(workspace) && !isTest)
-    .flatMap(({ path, text }) =>
-      imports(text)
-        .filter((specifier) => others.includes(specifier.split("/", 2).join("/")))
-        .map((specifier) => `${path} imports ${specifier}`),
-    );
-  assert.deepEqual(violations, []);
+test("imports between top-level directories point one way", () => {
+  const directories = new Map(WORKSPACES.map((each) => [each.manifest.name, each.directory]));
+  const getLevel = (path: string) => {
+    const level = TOP_LEVEL_ORDER.findIndex((name) => path.startsWith(`${name}/`));
+    assert.notEqual(level, -1, `add the directory of ${path} to TOP_LEVEL_ORDER`);
+    return level;
+  };
+
+  const violations: string[] = [];
+  for (const [path, text] of allSources()) {
+    for (const specifier of imports(text)) {
+      const target = specifier.startsWith(".")
+        ? join(dirname(path), specifier)
+        : directories.get(specifier.split("/", 2).join("/"));
+      if (target && getLevel(target) > getLevel(path))
+        violations.push(`${path} imports ${specifier}`);
+    }
+  }
+  assert.deepEqual(violations, [], "move the shared code to a lower directory");
+});
+
+test("ARCHITECTURE.md shows the order of the top-level directories", () => {
+  assert.ok(readText("ARCHITECTURE.md").includes(TOP_LEVEL_ORDER.join(" ◄─ ")));
 });
 
 test("workspaces do not depend on each other in a cycle", () => {

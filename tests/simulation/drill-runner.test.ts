@@ -8,9 +8,14 @@ import {
   planTrials,
   runDrillCommand,
   runTrial,
-} from "@flotilla/drill-runner/core";
-import { type Catalog, type DrillCommand, type DrillView, readCatalog } from "@flotilla/drills";
-import { buildResultsFile, verifyDrills } from "@flotilla/lab-runner/core";
+} from "@flotilla/exercise-runner/drills/core";
+import { buildResultsFile, verifyDrills } from "@flotilla/exercise-runner/labs/core";
+import {
+  type Catalog,
+  type DrillCommand,
+  type DrillView,
+  readCatalog,
+} from "@flotilla/exercises/drills";
 import { labScripts } from "../../learn/playground/src/labs/scripts.ts";
 import { DrillCluster } from "../../learn/playground/src/testing/drill-cluster.ts";
 

@@ -48,8 +48,8 @@ const PROGRAMS = {
   workload: "chaos/clients/src/main.ts",
   "fault-agent": "chaos/fault-agent/src/main.ts",
   faultfs: "chaos/fault-agent/src/faultfs/main.ts",
-  "lab-runner": "learn/lab-runner/src/main.ts",
-  "drill-runner": "learn/drill-runner/src/main.ts",
+  "lab-runner": "learn/exercise-runner/src/labs/main.ts",
+  "drill-runner": "learn/exercise-runner/src/drills/main.ts",
 
   cloud: "extras/cloud/provider/src/main.ts",
   "cloud-controller-manager": "extras/cloud/controller-manager/src/main.ts",

@@ -125,23 +125,23 @@ const nodeShims: Plugin = {
  * the labs.
  */
 function labsJson(): Buffer {
-  const paths = glob("labs/*/**/*").filter((path) => /\/(lab\.yaml|\w+\.md)$/.test(path));
+  const paths = glob("learn/labs/*/**/*").filter((path) => /\/(lab\.yaml|\w+\.md)$/.test(path));
   return Buffer.from(
     JSON.stringify(
-      Object.fromEntries(paths.map((path) => [path.slice("labs/".length), readText(path)])),
+      Object.fromEntries(paths.map((path) => [path.slice("learn/labs/".length), readText(path)])),
     ),
   );
 }
 
 /**
- * Returns the files of the `drills` directory as one JSON object, by path. The page loads it when a
+ * Returns the files of the `learn/drills` directory as one JSON object, by path. The page loads it when a
  * user opens the drills.
  */
 function drillsJson(): Buffer {
-  const paths = glob("drills/**/*").filter((path) => /\.(yaml|sh)$/.test(path));
+  const paths = glob("learn/drills/**/*").filter((path) => /\.(yaml|sh)$/.test(path));
   return Buffer.from(
     JSON.stringify(
-      Object.fromEntries(paths.map((path) => [path.slice("drills/".length), readText(path)])),
+      Object.fromEntries(paths.map((path) => [path.slice("learn/drills/".length), readText(path)])),
     ),
   );
 }

@@ -9,8 +9,8 @@ import { withoutRelativeLinks } from "./libraries.ts";
 
 const CONTENTS = [
   "dist",
-  "labs",
-  "drills",
+  "learn/labs",
+  "learn/drills",
   "examples/chaos",
   "examples/clusters",
   "examples/databases",

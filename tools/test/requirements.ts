@@ -51,7 +51,7 @@ const REQUIREMENTS: Record<string, Requirement> = {
     files: [
       CLUSTER_TESTS,
       /^services\/(apiserver|etcd)\/src\/integration\//,
-      /^learn\/lab-runner\//,
+      /^learn\/exercise-runner\/src\/labs\//,
     ],
     packages: { unzip: "unzip" },
   },

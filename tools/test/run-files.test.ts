@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { run } from "../../tests/support/run.ts";
 import { cpuBreakdown, readResults } from "./results.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "flotilla-runner-"));
@@ -24,15 +25,20 @@ async function outcomes(...sources: string[]): Promise<string[]> {
     writeFileSync(file, `import { beforeEach, describe, test } from "node:test";\n${source}`);
     return file;
   });
-  const { code } = await run(process.execPath, [
-    join(import.meta.dirname, "run-files.ts"),
-    "--results",
-    results,
-    "--timeout",
-    String(timeoutSeconds),
-    "--",
-    ...files,
-  ]);
+  const child = spawn(
+    process.execPath,
+    [
+      join(import.meta.dirname, "run-files.ts"),
+      "--results",
+      results,
+      "--timeout",
+      String(timeoutSeconds),
+      "--",
+      ...files,
+    ],
+    { stdio: "ignore" },
+  );
+  const [code] = await once(child, "exit");
   const found = readResults(results, files, code === 0);
   const finished = found.filter(({ outcome }) => outcome !== undefined);
   return finished.map(

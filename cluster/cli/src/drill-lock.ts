@@ -1,7 +1,7 @@
 // What the CLI does differently while a drill is open.
 import { appendFileSync, existsSync } from "node:fs";
-import { getCommandLog, getLockFile } from "@flotilla/drills/lock.ts";
-import type { Action } from "@flotilla/drills/view.ts";
+import type { Action } from "@flotilla/recording/drill-api.ts";
+import { getCommandLog, getLockFile } from "@flotilla/recording/drill-api.ts";
 import { DrillLockedError } from "./errors.ts";
 import type { Settings } from "./settings.ts";
 

@@ -382,7 +382,7 @@ test("a seeded scenario reaches the same states in the browser as with `npm run 
     "{ seed: 5, speed: 100, objects: [{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }], steps: [after 2s kill etcd-leader] }";
   const simulated = execFileSync(
     process.execPath,
-    [join(ROOT, "tools/test/sim.ts"), "--scenario", scenario, "--seconds", "21"],
+    [join(ROOT, "tests/simulation/main.ts"), "--scenario", scenario, "--seconds", "21"],
     {
       encoding: "utf8",
     },

@@ -1,6 +1,6 @@
 // The Web Worker's entry point: runs a cluster in real time and serves the dashboard's messages.
-import type { DrillFiles } from "@flotilla/drills";
-import { formatLink, parseLink } from "@flotilla/drills/link.ts";
+import type { DrillFiles } from "@flotilla/exercises/drills";
+import { formatLink, parseLink } from "@flotilla/exercises/drills/link.ts";
 import type { Begin, FromWorker, ToWorker } from "@flotilla/recording";
 import { type Routes, serve } from "./dashboard/messages.ts";
 import { type Opened, openCluster } from "./dashboard/open.ts";

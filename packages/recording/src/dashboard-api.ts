@@ -32,8 +32,8 @@
 //   POST   /act                     ActionRequest -> ActionReply
 //   POST   /faults                  FaultRequest -> ActionReply
 //   DELETE /faults/ID               heals a fault. DELETE /faults heals all.
-//   GET    /labs?language=L         WebSocket: the labs. `flotilla lab follow` reads and writes its messages (classroom.ts of @flotilla/labs)
-//   GET    /drills?language=L       WebSocket: the drills. `flotilla drill follow` reads and writes its messages (view.ts of @flotilla/drills)
+//   GET    /labs?language=L         WebSocket: the labs. `flotilla lab follow` reads and writes its messages (classroom.ts of @flotilla/exercises/labs)
+//   GET    /drills?language=L       WebSocket: the drills. `flotilla drill follow` reads and writes its messages (view.ts of @flotilla/exercises/drills)
 //   GET    /terminal?…              WebSocket: a terminal (TerminalOptions)
 //
 // During a drill, /history, /trace, /file, /why and all requests with `at` are refused.

@@ -137,7 +137,7 @@ for (const browser of ["chromium", "firefox"] as const)
         "{ seed: 5, speed: 100, objects: [{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }], steps: [after 2s kill etcd-leader] }";
       const simulated = execFileSync(
         process.execPath,
-        [join(ROOT, "tools/test/sim.ts"), "--scenario", scenario, "--seconds", "21"],
+        [join(ROOT, "tests/simulation/main.ts"), "--scenario", scenario, "--seconds", "21"],
         {
           encoding: "utf8",
         },

@@ -1,7 +1,7 @@
 // Replays the recorded sessions with the real kubectl, in all versions that kubectlVersions()
 // returns. Each session has its own namespace in a cluster with the process runtime. Sessions run
 // concurrently, but the versions of one session run sequentially, because some of its objects are
-// cluster-scoped. KUBECTLS=builtin uses our kubectl (learn/kubectl), whose output must match the
+// cluster-scoped. KUBECTLS=builtin uses our kubectl (packages/kubectl), whose output must match the
 // newest real one. UPDATE_TESTDATA=1 overwrites the recorded output; review the diff afterwards.
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
 import { after, before, describe, test } from "node:test";
-import type { DrillView } from "@flotilla/drills";
+import type { DrillView } from "@flotilla/exercises/drills";
 import { FAST_STARTUP_ENV, kubectl } from "@flotilla/testing/clients.ts";
 import { drillCatalog } from "../../../learn/playground/src/testing/drill-cluster.ts";
 import { TestCluster } from "../../support/cluster.ts";

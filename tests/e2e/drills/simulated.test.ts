@@ -2,7 +2,7 @@
 // cluster and in virtual time.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { planTrials, runTrial, type Trial, trialText } from "@flotilla/drill-runner/core";
+import { planTrials, runTrial, type Trial, trialText } from "@flotilla/exercise-runner/drills/core";
 import { DrillCluster, drillCatalog } from "../../../learn/playground/src/testing/drill-cluster.ts";
 
 const PLAYGROUND = { controlPlanes: 1, workers: 2, realNodes: false, nodeDisks: false };

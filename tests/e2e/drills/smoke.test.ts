@@ -1,8 +1,13 @@
-// Validates all files in `drills/`, and proves one cause in the playground's cluster. The suite
+// Validates all files in `learn/drills/`, and proves one cause in the playground's cluster. The suite
 // proves the others.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { describeCluster, planTrials, runTrial, trialText } from "@flotilla/drill-runner/core";
+import {
+  describeCluster,
+  planTrials,
+  runTrial,
+  trialText,
+} from "@flotilla/exercise-runner/drills/core";
 import { DrillCluster, drillCatalog } from "../../../learn/playground/src/testing/drill-cluster.ts";
 
 const OPTIONS = {

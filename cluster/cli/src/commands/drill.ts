@@ -1,5 +1,5 @@
-import { TOPICS } from "@flotilla/drills/topics.ts";
-import type { DrillCommand } from "@flotilla/drills/view.ts";
+import type { DrillCommand } from "@flotilla/recording/drill-api.ts";
+import { TOPICS } from "@flotilla/recording/drill-api.ts";
 import { type Command, Option, type OptionValues } from "commander";
 import { UsageError } from "../errors.ts";
 import { common, count, DISCARD_HELP } from "./common.ts";

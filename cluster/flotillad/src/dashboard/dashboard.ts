@@ -13,7 +13,7 @@ import {
   takeCensus,
 } from "@flotilla/dashboard-server";
 import type { CommandBackend } from "@flotilla/dashboard-server/core.ts";
-import { getLockFile } from "@flotilla/drills/lock.ts";
+import { getLockFile } from "@flotilla/recording/drill-api.ts";
 import type { Census, LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
 import { Actor } from "./actor.ts";
 import { COLLECTORS } from "./collectors/index.ts";

@@ -4,7 +4,7 @@ import { ConfigMaps, type StatefulSet, StatefulSets } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
-import type { LabRow } from "@flotilla/labs";
+import type { LabRow } from "@flotilla/exercises/labs";
 import { FakeClock } from "@flotilla/testing";
 import { dashboardToken } from "../links.ts";
 import { clusterRenderer } from "../plan/template.ts";

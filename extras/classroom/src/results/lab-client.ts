@@ -1,6 +1,6 @@
 import { get, type IncomingMessage } from "node:http";
 import { type Clock, raceTimeout } from "@flotilla/base";
-import type { Classroom, LabCommand, LabRow } from "@flotilla/labs";
+import type { Classroom, LabCommand, LabRow } from "@flotilla/exercises/labs";
 import { WebSocket } from "ws";
 
 /** A student's lab progress, as reported by their cluster. */

@@ -1,5 +1,5 @@
 import type { ConfigMap } from "@flotilla/api";
-import type { LabRow } from "@flotilla/labs";
+import type { LabRow } from "@flotilla/exercises/labs";
 
 /**
  * Keys in the ConfigMap with the results of a student: the file for `flotilla lab verify`, and a

@@ -1,4 +1,4 @@
-import type { DrillView } from "@flotilla/drills/view.ts";
+import type { DrillView } from "@flotilla/exercises/drills/view.ts";
 import { Sentence, Text } from "../labs/text.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { Commands } from "../terminal/commands.tsx";

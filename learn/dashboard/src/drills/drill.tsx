@@ -1,4 +1,4 @@
-import type { Drills as DrillsState, DrillView } from "@flotilla/drills/view.ts";
+import type { Drills as DrillsState, DrillView } from "@flotilla/exercises/drills/view.ts";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useDashboard } from "../state/context.ts";
 import { Debrief } from "./debrief.tsx";

@@ -1,4 +1,4 @@
-import type { Drills as DrillsState } from "@flotilla/drills/view.ts";
+import type { Drills as DrillsState } from "@flotilla/exercises/drills/view.ts";
 import { useEffect, useRef } from "preact/hooks";
 import { Sentence } from "../labs/text.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";

@@ -1,5 +1,5 @@
-import { parseLink } from "@flotilla/drills/link.ts";
-import { ANONYMOUS_STUDENT } from "@flotilla/labs/classroom.ts";
+import { parseLink } from "@flotilla/exercises/drills/link.ts";
+import { ANONYMOUS_STUDENT } from "@flotilla/exercises/labs/classroom.ts";
 import { useEffect, useState } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { useDrillTexts } from "./texts.ts";

@@ -1,5 +1,5 @@
-import { POINTS } from "@flotilla/drills/journal.ts";
-import type { CheckRow, DrillView } from "@flotilla/drills/view.ts";
+import { POINTS } from "@flotilla/exercises/drills/journal.ts";
+import type { CheckRow, DrillView } from "@flotilla/exercises/drills/view.ts";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Sentence, Text } from "../labs/text.tsx";
 import { useDashboard } from "../state/context.ts";

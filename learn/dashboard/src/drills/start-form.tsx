@@ -1,4 +1,4 @@
-import type { Drills as DrillsState, DrillView } from "@flotilla/drills/view.ts";
+import type { Drills as DrillsState, DrillView } from "@flotilla/exercises/drills/view.ts";
 import { useState } from "preact/hooks";
 import { StudentResults } from "../labs/student-results.tsx";
 import { StartLocalCluster } from "../panel/local-cluster.tsx";

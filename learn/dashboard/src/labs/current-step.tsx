@@ -1,4 +1,4 @@
-import type { QuestionView, StepView } from "@flotilla/labs/view.ts";
+import type { QuestionView, StepView } from "@flotilla/exercises/labs/view.ts";
 import { useState } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { Sentence, Text } from "./text.tsx";

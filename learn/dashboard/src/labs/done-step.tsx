@@ -1,4 +1,4 @@
-import type { StepView } from "@flotilla/labs/view.ts";
+import type { StepView } from "@flotilla/exercises/labs/view.ts";
 import { useTexts } from "../state/context.ts";
 import { Sentence, Text } from "./text.tsx";
 

@@ -1,4 +1,4 @@
-import type { LabRow } from "@flotilla/labs/classroom.ts";
+import type { LabRow } from "@flotilla/exercises/labs/classroom.ts";
 import { useTexts } from "../state/context.ts";
 import { Sentence } from "./text.tsx";
 

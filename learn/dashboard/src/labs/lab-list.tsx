@@ -1,4 +1,4 @@
-import type { Classroom } from "@flotilla/labs/classroom.ts";
+import type { Classroom } from "@flotilla/exercises/labs/classroom.ts";
 import { StartLocalCluster } from "../panel/local-cluster.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { LabCard, NextLab } from "./lab-card.tsx";

@@ -1,5 +1,5 @@
-import type { Classroom } from "@flotilla/labs/classroom.ts";
-import type { LabView } from "@flotilla/labs/view.ts";
+import type { Classroom } from "@flotilla/exercises/labs/classroom.ts";
+import type { LabView } from "@flotilla/exercises/labs/view.ts";
 import { useEffect, useRef } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { CurrentStep } from "./current-step.tsx";

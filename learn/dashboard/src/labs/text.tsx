@@ -1,4 +1,9 @@
-import { type Block, type Inline, readLine, readMarkdown } from "@flotilla/labs/markdown.ts";
+import {
+  type Block,
+  type Inline,
+  readLine,
+  readMarkdown,
+} from "@flotilla/exercises/labs/markdown.ts";
 import { Commands } from "../terminal/commands.tsx";
 
 /**

@@ -1,5 +1,5 @@
-import { nextLab } from "@flotilla/labs/catalog.ts";
-import type { LabRow } from "@flotilla/labs/classroom.ts";
+import { nextLab } from "@flotilla/exercises/labs/catalog.ts";
+import type { LabRow } from "@flotilla/exercises/labs/classroom.ts";
 import { useDashboard, useTexts } from "../state/context.ts";
 
 interface Catalog {

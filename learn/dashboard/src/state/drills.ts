@@ -4,7 +4,7 @@ import type {
   DrillCommand,
   Drills as DrillsState,
   DrillUpdate,
-} from "@flotilla/drills/view.ts";
+} from "@flotilla/exercises/drills/view.ts";
 import { type ReadonlySignal, signal } from "@preact/signals";
 import { keepConnected, type ReconnectingSocket } from "./connection.ts";
 import type { DashboardDeps } from "./deps.ts";

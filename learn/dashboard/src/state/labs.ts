@@ -1,5 +1,5 @@
 // The cluster's labs. `flotilla lab follow` runs them, and the dashboard renders its updates.
-import type { Classroom, ClassroomUpdate, LabCommand } from "@flotilla/labs/classroom.ts";
+import type { Classroom, ClassroomUpdate, LabCommand } from "@flotilla/exercises/labs/classroom.ts";
 import { type ReadonlySignal, signal } from "@preact/signals";
 import type { Texts } from "../text/en.ts";
 import { keepConnected, type ReconnectingSocket } from "./connection.ts";

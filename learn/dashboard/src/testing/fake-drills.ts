@@ -1,4 +1,9 @@
-import type { DrillCommand, Drills, DrillUpdate, DrillView } from "@flotilla/drills/view.ts";
+import type {
+  DrillCommand,
+  Drills,
+  DrillUpdate,
+  DrillView,
+} from "@flotilla/exercises/drills/view.ts";
 import type { WebSocket } from "ws";
 import type { FakeCluster } from "./fake-cluster.ts";
 

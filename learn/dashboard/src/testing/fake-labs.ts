@@ -15,10 +15,10 @@ import {
   readLab,
   replay,
   valuesFor,
-} from "@flotilla/labs";
+} from "@flotilla/exercises/labs";
 import type { WebSocket } from "ws";
 
-const DIR = join(dirname(fileURLToPath(import.meta.url)), "../../../../labs/13-leader-election");
+const DIR = join(dirname(fileURLToPath(import.meta.url)), "../../../labs/13-leader-election");
 const LAB = readLab(readFileSync(join(DIR, "lab.yaml"), "utf8"), "lab.yaml");
 /** Simulated time between two observations. */
 const STEP_MS = 2000;

@@ -1,8 +1,8 @@
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import type { DrillCommand, DrillUpdate } from "@flotilla/drills";
-import type { HostConfig } from "@flotilla/lab-runner";
+import type { DrillCommand, DrillUpdate } from "@flotilla/exercises/drills";
 import type { BaseDeps, Component } from "@flotilla/process";
+import type { HostConfig } from "../labs/index.ts";
 import type { DrillEnvironment } from "./drill/environment.ts";
 import { type ProofOptions, prove, type TrialResult, trialText } from "./drill/proof.ts";
 import { DrillError, describeProblem } from "./errors.ts";

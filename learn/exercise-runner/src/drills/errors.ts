@@ -1,7 +1,7 @@
-import type { DrillUpdate } from "@flotilla/drills";
-import type { Consent } from "@flotilla/drills/view.ts";
-import { LabError } from "@flotilla/lab-runner/core";
-import type { Language } from "@flotilla/labs";
+import type { DrillUpdate } from "@flotilla/exercises/drills";
+import type { Consent } from "@flotilla/exercises/drills/view.ts";
+import type { Language } from "@flotilla/exercises/labs";
+import { LabError } from "../labs/core.ts";
 import { MESSAGES, type Messages } from "./messages.ts";
 
 /** An error that the learner can act on, with a localized message. */

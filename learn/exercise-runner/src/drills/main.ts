@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { buildHostConfig, HOST_FLAGS } from "@flotilla/lab-runner";
 import { runMain } from "@flotilla/process";
+import { buildHostConfig, HOST_FLAGS } from "../labs/index.ts";
 import { createDrillRunner, type RunnerCommand } from "./app.ts";
 
 await runMain(

@@ -1,5 +1,11 @@
-import { type Localized, type Needs, type Outcome, POINTS, type Stage } from "@flotilla/drills";
-import type { Language } from "@flotilla/labs";
+import {
+  type Localized,
+  type Needs,
+  type Outcome,
+  POINTS,
+  type Stage,
+} from "@flotilla/exercises/drills";
+import type { Language } from "@flotilla/exercises/labs";
 
 const upWith = ({ controlPlanes, workers }: Needs): string =>
   `flotilla up --name drills --control-planes ${controlPlanes} --workers ${workers}`;
@@ -100,7 +106,7 @@ const EN = {
     "too few causes fit this topic and this cluster for an exam; see them with: flotilla drill topics",
   noTopic: (topic: string) =>
     `there are no drills on the topic "${topic}"; list the topics with: flotilla drill topics`,
-  noCause: (name: string) => `there is no cause "${name}" in drills/causes`,
+  noCause: (name: string) => `there is no cause "${name}" in learn/drills/causes`,
   invalidDraw: "the level must be 1, 2 or 3, and the seed an integer",
   incompatible: (a: string, b: string) => `the causes ${a} and ${b} can't be combined`,
   needsNodes: (needs: Needs) =>
@@ -219,7 +225,7 @@ const ES: Messages = {
     "no hay suficientes causas de este tema para un examen en este clúster; míralas con: flotilla drill topics",
   noTopic: (topic) =>
     `no hay simulacros del tema "${topic}"; mira los temas con: flotilla drill topics`,
-  noCause: (name) => `no existe la causa "${name}" en drills/causes`,
+  noCause: (name) => `no existe la causa "${name}" en learn/drills/causes`,
   invalidDraw: "el nivel debe ser 1, 2 o 3, y la semilla un número entero",
   incompatible: (a, b) => `las causas ${a} y ${b} no se pueden combinar`,
   needsNodes: (needs) =>

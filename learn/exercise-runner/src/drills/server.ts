@@ -1,6 +1,6 @@
 import { Mutex, sleep } from "@flotilla/base";
-import type { DrillCommand, Drills, DrillUpdate, TopicRow } from "@flotilla/drills";
-import { buildResultsFile, LabError } from "@flotilla/lab-runner/core";
+import type { DrillCommand, Drills, DrillUpdate, TopicRow } from "@flotilla/exercises/drills";
+import { buildResultsFile, LabError } from "../labs/core.ts";
 import { dispatch, WORKING } from "./drill/commands.ts";
 import type { DrillEnvironment } from "./drill/environment.ts";
 import { DrillSession } from "./drill/session.ts";

@@ -1,5 +1,5 @@
 import { dirname, join } from "node:path";
-import type { Language } from "@flotilla/labs";
+import type { Language } from "@flotilla/exercises/labs";
 import type { FlagSpecs, Flags } from "@flotilla/process";
 
 /** What the lab runner and the drill runner need to know about the cluster and the learner. */
@@ -70,7 +70,7 @@ export const buildHostConfig = (
 ): HostConfig => ({
   language: flags.language === "es" ? "es" : "en",
   student: flags.student,
-  labs: flags.labs ?? join(dist, "../labs"),
+  labs: flags.labs ?? join(dist, "../learn/labs"),
   dist,
   home: dirname(flags["state-dir"]),
   stateDir: flags["state-dir"],

@@ -1,4 +1,4 @@
-import type { Language } from "@flotilla/labs";
+import type { Language } from "@flotilla/exercises/labs";
 import { MESSAGES, type Messages } from "./words/messages.ts";
 
 /** An error that the learner can act on, with a localized message. */

@@ -1,13 +1,13 @@
-// Reads and validates the files in `drills/`.
+// Reads and validates the files in `learn/drills/`.
 import { FieldErrors, isObject } from "@flotilla/api";
 import { ConfigFileError, readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
+import { isTopic, TOPICS } from "@flotilla/recording/drill-api.ts";
 import type { Application, Catalog, Cause, Fixture, Symptom } from "./format.ts";
 import { APPLICATION, CAUSE, SYMPTOM } from "./schemas.ts";
-import { isTopic, TOPICS } from "./topics.ts";
 import { CLUSTER_VARIABLES, placeholdersIn, variablesOfChoice } from "./variables.ts";
 
-/** The texts of the files in `drills/`, by relative path, such as "causes/etcd/no-space.yaml". */
+/** The texts of the files in `learn/drills/`, by relative path, such as "causes/etcd/no-space.yaml". */
 export type DrillFiles = Readonly<Record<string, string>>;
 
 const APPLICATION_PATH = "app/app.yaml";
@@ -90,7 +90,7 @@ function readCause(path: string, text: string, known: Omit<Catalog, "library">):
   const [, topic = ""] = CAUSE_PATH.exec(path) ?? [];
   if (!isTopic(topic)) {
     errors.invalid("(the directory)", topic, `must be one of ${Object.keys(TOPICS).join(", ")}`);
-    throw new ConfigFileError(`drills/${path}`, errors);
+    throw new ConfigFileError(`learn/drills/${path}`, errors);
   }
   throwIfAny(path, errors);
   return { ...cause, needs, topic };
@@ -100,13 +100,13 @@ function readFixture<T extends Fixture>(path: string, text: string, schema: Json
   const { metadata, spec } = readConfigFile<{ metadata: { name: string }; spec: T }>(
     text,
     schema,
-    `drills/${path}`,
+    `learn/drills/${path}`,
   );
   return { ...spec, name: metadata.name };
 }
 
 function throwIfAny(path: string, errors: FieldErrors): void {
-  if (!errors.empty) throw new ConfigFileError(`drills/${path}`, errors);
+  if (!errors.empty) throw new ConfigFileError(`learn/drills/${path}`, errors);
 }
 
 function validateName({ name }: Fixture, path: string, errors: FieldErrors): void {

@@ -105,7 +105,10 @@ describe("the format", () => {
   test("an invalid file is refused with its path and the field", () => {
     for (const [path, text, error] of INVALID) {
       assert.throws(() => readCatalog({ ...BASE, [path]: text }), error);
-      assert.throws(() => readCatalog({ ...BASE, [path]: text }), new RegExp(`drills/${path}`));
+      assert.throws(
+        () => readCatalog({ ...BASE, [path]: text }),
+        new RegExp(`learn/drills/${path}`),
+      );
     }
   });
 

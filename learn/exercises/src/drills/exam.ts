@@ -1,9 +1,10 @@
 // An exam is a series of drills with one time limit and without hints. Its clock only runs while a
 // drill is open.
+
+import type { Topic } from "@flotilla/recording/drill-api.ts";
 import type { Catalog, Cause, Level, Needs } from "./format.ts";
 import { type Draw, findDraw, fits, pickCauses } from "./generate.ts";
 import { type Attempt, computeElapsed, computePoints } from "./journal.ts";
-import type { Topic } from "./topics.ts";
 import type { ExamView } from "./view.ts";
 
 const LEVELS: readonly Level[] = [1, 2, 2, 3, 3];

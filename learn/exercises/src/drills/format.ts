@@ -1,9 +1,9 @@
-// The files in `drills/`, after reading them. docs/guides/drills.md explains the fields to authors.
-import type { LabSpec, Language } from "@flotilla/labs";
-import type { Topic } from "./topics.ts";
+// The files in `learn/drills/`, after reading them. docs/guides/drills.md explains the fields to authors.
 
-export const LEVELS = [1, 2, 3] as const;
-export type Level = (typeof LEVELS)[number];
+import type { Level, Topic } from "@flotilla/recording/drill-api.ts";
+import type { LabSpec, Language } from "../labs/index.ts";
+
+export { LEVELS, type Level } from "@flotilla/recording/drill-api.ts";
 
 /**
  * What a cause changes, from top to bottom. Causes are injected in this order and repaired in

@@ -2,6 +2,7 @@
 // the cluster, so that a teacher's link gives every student the same drill. A cluster that is too
 // small for it gets an error rather than another drill.
 import { assert, randomInt, randomItem } from "@flotilla/base";
+import type { Topic } from "@flotilla/recording/drill-api.ts";
 import {
   type Application,
   type Catalog,
@@ -13,7 +14,6 @@ import {
   type Symptom,
   type Variables,
 } from "./format.ts";
-import type { Topic } from "./topics.ts";
 import {
   clusterVariables,
   drawVariables,

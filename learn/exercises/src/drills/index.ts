@@ -1,3 +1,4 @@
+export { isTopic, TOPICS, type Topic } from "@flotilla/recording/drill-api.ts";
 export { type DrillFiles, readCatalog } from "./catalog.ts";
 export { advanceExam, buildExamView, type Exam, getDeadline, planExam } from "./exam.ts";
 export {
@@ -44,7 +45,6 @@ export {
   replayDrill,
 } from "./journal.ts";
 export { buildDrillView, buildTopicRows, type CheckResult, causesWithHints } from "./present.ts";
-export { isTopic, TOPICS, type Topic } from "./topics.ts";
 export { fillText, type NodeNames } from "./variables.ts";
 export type {
   Action,

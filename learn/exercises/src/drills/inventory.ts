@@ -37,7 +37,7 @@ import {
   ValidatingAdmissionPolicyBindings,
   ValidatingWebhookConfigurations,
 } from "@flotilla/api";
-import { hash } from "@flotilla/labs";
+import { hash } from "../labs/index.ts";
 
 /**
  * The resources that people create and configure. Of the pods, only those without an owner count.

@@ -1,6 +1,8 @@
 // Decides what the learner sees of a drill. Nothing about its causes is in the view until they have
 // paid for a hint, repaired it or finished.
-import type { Language } from "@flotilla/labs";
+
+import { TOPICS } from "@flotilla/recording/drill-api.ts";
+import type { Language } from "../labs/index.ts";
 import { buildExamView, type Exam } from "./exam.ts";
 import type { Catalog, Cause, Localized, Needs, Stage } from "./format.ts";
 import { type Bound, type Drill, fits } from "./generate.ts";
@@ -11,7 +13,6 @@ import {
   type DrillEntry,
   replayDrill,
 } from "./journal.ts";
-import { TOPICS } from "./topics.ts";
 import { fillScript, fillText } from "./variables.ts";
 import type { Action, Debrief, DrillView, TopicRow } from "./view.ts";
 

@@ -1,7 +1,7 @@
-// The schemas of the files in `drills/`. format.ts documents their fields.
+// The schemas of the files in `learn/drills/`. format.ts documents their fields.
 import { choice, list, object } from "@flotilla/api/custom/schema-parts.ts";
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
-import { IMAGES } from "@flotilla/labs";
+import { IMAGES } from "../labs/index.ts";
 import { LAYERS, LEVELS, STAGES } from "./format.ts";
 
 const text: JsonSchema = { type: "string", minLength: 1 };

@@ -2,7 +2,7 @@
 // its own, keyed by its name, so adding a variable or a cause doesn't change the other decisions
 // for a seed.
 import { type Random, randomItem, seededRandom } from "@flotilla/base";
-import { hash } from "@flotilla/labs";
+import { hash } from "../labs/index.ts";
 import type { Fixture, Variables } from "./format.ts";
 
 /** The names of a cluster's nodes. */

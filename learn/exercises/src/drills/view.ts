@@ -1,34 +1,16 @@
 // What `flotilla drill -o json` prints, and the protocol between `flotilla drill follow` and a UI,
 // in which each message is a line of JSON. All texts are Markdown in the learner's language.
+import type { Action, DrillCommand } from "@flotilla/recording/drill-api.ts";
 import type { Level, Stage } from "./format.ts";
 import type { Outcome } from "./journal.ts";
+
+export type { Action, DrillCommand };
 
 /**
  * - "force": starts a drill although it may disrupt the user's own objects
  * - "discard": if a snapshot is restored, doesn't first save what it replaces
  */
 export type Consent = "force" | "discard";
-
-export type DrillCommand =
-  /** @param causes replaces the random causes */
-  | {
-      action: "start";
-      level?: Level;
-      topic?: string;
-      seed?: number;
-      causes?: string[];
-      exam?: boolean;
-      force?: boolean;
-      discard?: boolean;
-    }
-  | { action: "status" | "hint" | "check" | "give-up" | "topics" }
-  /** @param choices positions in the view's `choices`, starting at 1 */
-  | { action: "answer"; choices: number[] }
-  /** `next` starts the exam's next drill, or another one with the same level and topic. */
-  | { action: "next"; force?: boolean; discard?: boolean }
-  | { action: "reset" | "stop"; discard?: boolean }
-  | { action: "results" }
-  | { action: "student"; name: string };
 
 export type DrillUpdate =
   | { drills: Drills }
@@ -117,11 +99,4 @@ export interface Debrief {
   wrongChoices: string[];
   /** What the learner did, in order. */
   actions: Action[];
-}
-
-export interface Action {
-  atMs: number;
-  /** Plain text, such as "patch networkpolicies/checkout". */
-  text: string;
-  failed?: true;
 }

@@ -1,7 +1,7 @@
 import { lockRoutes } from "@flotilla/dashboard-server/core.ts";
 import type { RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
-import type { ActiveDrill } from "@flotilla/drill-runner/core";
 import { flushAllMicrotasks } from "@flotilla/etcd/virtual";
+import type { ActiveDrill } from "@flotilla/exercise-runner/drills/core";
 import { LoggingSimulator } from "../nodes/logs.ts";
 import { runScenario } from "../scenario/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";

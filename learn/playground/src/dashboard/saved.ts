@@ -1,6 +1,6 @@
 import type { FaultLeases } from "@flotilla/control";
-import type { ActiveLab } from "@flotilla/lab-runner/core";
-import type { Entry as LabEntry } from "@flotilla/labs";
+import type { ActiveLab } from "@flotilla/exercise-runner/labs/core";
+import type { Entry as LabEntry } from "@flotilla/exercises/labs";
 import type { Entry, Frame, Key, LiveTable } from "@flotilla/recording";
 import type { Fault } from "@flotilla/rpc/control";
 import type { SavedDirectory } from "@flotilla/shell";

@@ -5,14 +5,14 @@ import {
   DrillServer,
   runDrillCommand,
   type Terminal,
-} from "@flotilla/drill-runner/core";
+} from "@flotilla/exercise-runner/drills/core";
 import {
   type DrillCommand,
   type DrillFiles,
   type DrillUpdate,
   readCatalog,
-} from "@flotilla/drills";
-import type { Language } from "@flotilla/labs";
+} from "@flotilla/exercises/drills";
+import type { Language } from "@flotilla/exercises/labs";
 import type { Playground } from "../dashboard/playground.ts";
 import type { Classroom } from "../labs/classroom.ts";
 import { BrowserLabEnvironment } from "../labs/environment.ts";

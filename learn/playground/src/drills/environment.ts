@@ -3,9 +3,9 @@ import {
   actionsIn,
   type DrillEnvironment,
   drillShell,
-} from "@flotilla/drill-runner/core";
-import type { Action, Catalog } from "@flotilla/drills";
-import type { LabEnvironment } from "@flotilla/lab-runner/core";
+} from "@flotilla/exercise-runner/drills/core";
+import type { LabEnvironment } from "@flotilla/exercise-runner/labs/core";
+import type { Action, Catalog } from "@flotilla/exercises/drills";
 import { flotillaProgram } from "../dashboard/control/flotilla.ts";
 import type { Playground } from "../dashboard/playground.ts";
 import { kubeconfigFor } from "../terminal/kubeconfig.ts";

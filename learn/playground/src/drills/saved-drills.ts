@@ -1,5 +1,5 @@
 import { parseSavedJson } from "@flotilla/base";
-import type { ActiveDrill } from "@flotilla/drill-runner/core";
+import type { ActiveDrill } from "@flotilla/exercise-runner/drills/core";
 import type { SavedCluster } from "../dashboard/saved.ts";
 import type { KeyValueStore } from "../labs/storage.ts";
 

@@ -1,7 +1,7 @@
-import type { ActiveDrill, Terminal } from "@flotilla/drill-runner/core";
-import type { DrillCommand, DrillFiles, DrillUpdate } from "@flotilla/drills";
-import { formatLink } from "@flotilla/drills/link.ts";
-import type { Language } from "@flotilla/labs";
+import type { ActiveDrill, Terminal } from "@flotilla/exercise-runner/drills/core";
+import type { DrillCommand, DrillFiles, DrillUpdate } from "@flotilla/exercises/drills";
+import { formatLink } from "@flotilla/exercises/drills/link.ts";
+import type { Language } from "@flotilla/exercises/labs";
 import type { DashboardSocket } from "../dashboard/messages.ts";
 import type { Playground, TerminalDrills } from "../dashboard/playground.ts";
 import { savePlayground } from "../dashboard/save.ts";
@@ -10,7 +10,7 @@ import type { DrillHost } from "./drill-host.ts";
 import type { SavedDrills } from "./saved-drills.ts";
 
 export interface TabDrillDeps {
-  /** Loads the files of the `drills` directory. */
+  /** Loads the files of the `learn/drills` directory. */
   readonly files: () => Promise<DrillFiles>;
   readonly classroom: () => Promise<Classroom>;
   readonly saved: SavedDrills;

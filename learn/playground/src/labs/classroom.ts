@@ -1,9 +1,9 @@
 import { Mutex } from "@flotilla/base";
-import type { ActiveLab } from "@flotilla/lab-runner/core";
+import type { ActiveLab } from "@flotilla/exercise-runner/labs/core";
 import type { Playground } from "../dashboard/playground.ts";
 import type { BrowserArchive } from "./storage.ts";
 
-/** The files of the `labs` directory, by path, such as "13-leader-election/lab.yaml". */
+/** The files of the `learn/labs` directory, by path, such as "13-leader-election/lab.yaml". */
 export type LabFiles = Readonly<Record<string, string>>;
 
 /**

@@ -11,8 +11,8 @@ import {
   readLabDir,
   type Scripts,
   type Signer,
-} from "@flotilla/lab-runner/core";
-import type { Language } from "@flotilla/labs";
+} from "@flotilla/exercise-runner/labs/core";
+import type { Language } from "@flotilla/exercises/labs";
 import type { ProcessId } from "@flotilla/process/proc.ts";
 import { KUBECONFIG } from "@flotilla/shell";
 import { connectControl } from "../dashboard/control/connect.ts";

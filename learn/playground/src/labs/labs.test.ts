@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import { SHORTCUTS } from "@flotilla/cluster-spec/failover.ts";
-import { fill, parseChoices } from "@flotilla/labs";
+import { fill, parseChoices } from "@flotilla/exercises/labs";
 import { LabCluster } from "../testing/lab-cluster.ts";
 import { labFiles } from "../testing/lab-files.ts";
 

@@ -1,5 +1,5 @@
-import { LabError, LabServer } from "@flotilla/lab-runner/core";
-import type { ClassroomUpdate, LabCommand } from "@flotilla/labs";
+import { LabError, LabServer } from "@flotilla/exercise-runner/labs/core";
+import type { ClassroomUpdate, LabCommand } from "@flotilla/exercises/labs";
 import type { DashboardSocket } from "../dashboard/messages.ts";
 import type { Playground } from "../dashboard/playground.ts";
 import { Classroom, type LabFiles } from "./classroom.ts";

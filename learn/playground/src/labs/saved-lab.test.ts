@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Classroom, ClassroomUpdate, LabCommand } from "@flotilla/labs";
+import type { Classroom, ClassroomUpdate, LabCommand } from "@flotilla/exercises/labs";
 import { type Opened, openCluster } from "../dashboard/open.ts";
 import { savePlayground } from "../dashboard/save.ts";
 import type { SavedCluster } from "../dashboard/saved.ts";

@@ -1,6 +1,6 @@
 import { uuid } from "@flotilla/base";
-import { journalAt } from "@flotilla/lab-runner/core";
-import type { Entry } from "@flotilla/labs";
+import { journalAt } from "@flotilla/exercise-runner/labs/core";
+import type { Entry } from "@flotilla/exercises/labs";
 import type { SavedLab } from "../dashboard/saved.ts";
 import type { BrowserLabEnvironment } from "./environment.ts";
 

@@ -1,4 +1,4 @@
-import type { Scripts } from "@flotilla/lab-runner/core";
+import type { Scripts } from "@flotilla/exercise-runner/labs/core";
 import { KUBECONFIG, runScript } from "@flotilla/shell";
 import { hostDeps } from "../dashboard/control/host.ts";
 import type { Playground } from "../dashboard/playground.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isSigned } from "@flotilla/lab-runner/core";
+import { isSigned } from "@flotilla/exercise-runner/labs/core";
 import { createSigner } from "./signing-key.ts";
 
 test("a signature made in a browser passes the teacher's verification, unless the text was modified", () => {

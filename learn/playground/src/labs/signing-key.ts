@@ -1,4 +1,4 @@
-import type { Signer } from "@flotilla/lab-runner/core";
+import type { Signer } from "@flotilla/exercise-runner/labs/core";
 import { getPublicKey, hashes, sign } from "@noble/ed25519";
 import { sha512 } from "@noble/hashes/sha2.js";
 

@@ -1,5 +1,5 @@
-import type { Archive } from "@flotilla/lab-runner/core";
-import { ANONYMOUS_STUDENT } from "@flotilla/labs/classroom.ts";
+import type { Archive } from "@flotilla/exercise-runner/labs/core";
+import { ANONYMOUS_STUDENT } from "@flotilla/exercises/labs/classroom.ts";
 
 /** A key-value store that outlives the tab. */
 export interface KeyValueStore {

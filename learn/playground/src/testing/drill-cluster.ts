@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { readDrillFiles } from "@flotilla/drill-runner/drill-files.ts";
-import { type Catalog, readCatalog } from "@flotilla/drills";
+import { readDrillFiles } from "@flotilla/exercise-runner/drills/drill-files.ts";
+import { type Catalog, readCatalog } from "@flotilla/exercises/drills";
 import { BrowserDrillEnvironment } from "../drills/environment.ts";
 import { Classroom } from "../labs/classroom.ts";
 import { BrowserLabEnvironment } from "../labs/environment.ts";
@@ -15,7 +15,7 @@ const SMALL = { size: { controlPlanes: 1, workers: 2 }, pace: 10 };
 
 /** Reads the repository's drills. */
 export const drillCatalog = (): Catalog =>
-  readCatalog(readDrillFiles(join(import.meta.dirname, "../../../../drills")));
+  readCatalog(readDrillFiles(join(import.meta.dirname, "../../../drills")));
 
 /** A playground cluster that runs drills in virtual time. */
 export class DrillCluster {

@@ -1,4 +1,4 @@
-import { findLabDir, runSolution } from "@flotilla/lab-runner/core";
+import { findLabDir, runSolution } from "@flotilla/exercise-runner/labs/core";
 import { Classroom, type LabFiles } from "../labs/classroom.ts";
 import { BrowserLabEnvironment } from "../labs/environment.ts";
 import { BrowserArchive, NO_STORAGE } from "../labs/storage.ts";

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { LabFiles } from "../labs/classroom.ts";
 
-const LABS = join(import.meta.dirname, "../../../../labs");
+const LABS = join(import.meta.dirname, "../../../labs");
 
 /** Reads the files of all labs. */
 export const labFiles = (): LabFiles =>

@@ -2,7 +2,12 @@
 // [--combinations N] [--timeout SECONDS]. Does what `flotilla drill test` does, in the playground's
 // cluster and in virtual time.
 import { parseArgs } from "node:util";
-import { describeCluster, planTrials, runTrial, trialText } from "@flotilla/drill-runner/core";
+import {
+  describeCluster,
+  planTrials,
+  runTrial,
+  trialText,
+} from "@flotilla/exercise-runner/drills/core";
 import { DrillCluster, drillCatalog } from "./drill-cluster.ts";
 
 const { values, positionals: names } = parseArgs({

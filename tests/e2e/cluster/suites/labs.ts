@@ -32,7 +32,7 @@ export function labsSuite(cluster: TestCluster): void {
     const dir = mkdtempSync(join(tmpdir(), "flotilla-lab-"));
     try {
       mkdirSync(join(dir, "idle"));
-      cpSync(join(ROOT, "labs/03-labels"), join(dir, "idle"), { recursive: true });
+      cpSync(join(ROOT, "learn/labs/03-labels"), join(dir, "idle"), { recursive: true });
       const file = join(dir, "idle/lab.yaml");
       const source = readFileSync(file, "utf8");
       // It needs no pods for that, which would take longer than the rest of this test.

@@ -1,4 +1,4 @@
-import type { Action } from "@flotilla/drills";
+import type { Action } from "@flotilla/exercises/drills";
 import type { ClusterEvent } from "@flotilla/recording";
 import { USER_AGENT } from "./shell.ts";
 

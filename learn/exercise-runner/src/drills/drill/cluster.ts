@@ -14,8 +14,8 @@ import {
   type Inventory,
   type Needs,
   type NodeNames,
-} from "@flotilla/drills";
-import { type LabEnvironment, SIMULATED } from "@flotilla/lab-runner/core";
+} from "@flotilla/exercises/drills";
+import { type LabEnvironment, SIMULATED } from "../../labs/core.ts";
 import { DrillError } from "../errors.ts";
 import type { DrillEnvironment } from "./environment.ts";
 

@@ -1,4 +1,4 @@
-import type { DrillCommand, Drills } from "@flotilla/drills";
+import type { DrillCommand, Drills } from "@flotilla/exercises/drills";
 import type { DrillSession } from "./session.ts";
 
 /** The commands whose result is a view of the drill. */

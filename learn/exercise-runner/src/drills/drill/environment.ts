@@ -7,9 +7,9 @@ import type {
   Inventory,
   NodeNames,
   Variables,
-} from "@flotilla/drills";
-import type { LabEnvironment, Scripts } from "@flotilla/lab-runner/core";
+} from "@flotilla/exercises/drills";
 import type { ProcessId } from "@flotilla/process/proc.ts";
+import type { LabEnvironment, Scripts } from "../../labs/core.ts";
 
 /** What it takes to generate a drill again. */
 export interface Selection {

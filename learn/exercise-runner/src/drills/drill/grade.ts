@@ -11,7 +11,7 @@ import {
   type Localized,
   promotedSince,
   type Stage,
-} from "@flotilla/drills";
+} from "@flotilla/exercises/drills";
 import { localize } from "../messages.ts";
 import { takeInventory } from "./cluster.ts";
 import type { DrillEnvironment } from "./environment.ts";

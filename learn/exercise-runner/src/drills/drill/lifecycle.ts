@@ -16,8 +16,8 @@ import {
   findUserObjects,
   fits,
   type Inventory,
-} from "@flotilla/drills";
-import { createNamespace, removeNamespace } from "@flotilla/lab-runner/core";
+} from "@flotilla/exercises/drills";
+import { createNamespace, removeNamespace } from "../../labs/core.ts";
 import { ConsentError, DrillError } from "../errors.ts";
 import type { Messages } from "../messages.ts";
 import { awaitHealth, describeCluster, readClusterUid, takeInventory } from "./cluster.ts";

@@ -11,7 +11,7 @@ import {
   type Inventory,
   type Needs,
   pickCauses,
-} from "@flotilla/drills";
+} from "@flotilla/exercises/drills";
 import { DrillError } from "../errors.ts";
 import { describeCluster } from "./cluster.ts";
 import type { DrillEnvironment, Selection } from "./environment.ts";

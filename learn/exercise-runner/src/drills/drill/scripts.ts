@@ -1,6 +1,6 @@
 import { sleep, withTimeout } from "@flotilla/base";
-import type { Bound, Check, Drill, Fixture } from "@flotilla/drills";
-import type { ScriptResult } from "@flotilla/lab-runner/core";
+import type { Bound, Check, Drill, Fixture } from "@flotilla/exercises/drills";
+import type { ScriptResult } from "../../labs/core.ts";
 import type { DrillEnvironment } from "./environment.ts";
 
 const SCRIPT_TIMEOUT_MS = 120_000;

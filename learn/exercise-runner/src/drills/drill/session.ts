@@ -28,8 +28,8 @@ import {
   planExam,
   replayDrill,
   type TopicRow,
-} from "@flotilla/drills";
-import { entryIn, Journal, listJournals } from "@flotilla/lab-runner/core";
+} from "@flotilla/exercises/drills";
+import { entryIn, Journal, listJournals } from "../../labs/core.ts";
 import { DrillError } from "../errors.ts";
 import { MESSAGES } from "../messages.ts";
 import { describeCluster } from "./cluster.ts";

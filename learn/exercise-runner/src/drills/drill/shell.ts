@@ -2,9 +2,8 @@
 // therefore behaves the same everywhere, and the dozens of kubectl calls of a setup or a check
 // start no process.
 import type { Clock, Random } from "@flotilla/base";
-import type { Variables } from "@flotilla/drills";
+import type { Variables } from "@flotilla/exercises/drills";
 import type { Connection, Context } from "@flotilla/kubectl";
-import type { Scripts } from "@flotilla/lab-runner/core";
 import {
   FileTree,
   KUBECONFIG,
@@ -15,6 +14,7 @@ import {
   runScript,
   type System,
 } from "@flotilla/shell";
+import type { Scripts } from "../../labs/core.ts";
 
 /** The timeline omits requests with this User-Agent, so it shows only the learner's. */
 export const USER_AGENT = "flotilla";

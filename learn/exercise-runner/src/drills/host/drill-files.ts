@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import type { DrillFiles } from "@flotilla/drills";
+import type { DrillFiles } from "@flotilla/exercises/drills";
 
-/** Reads the `drills` directory, without hidden files and editors' backups. */
+/** Reads the `learn/drills` directory, without hidden files and editors' backups. */
 export function readDrillFiles(dir: string): DrillFiles {
   const files = readdirSync(dir, { recursive: true, withFileTypes: true }).filter(
     (entry) => entry.isFile() && !/^\.|~$/.test(entry.name),

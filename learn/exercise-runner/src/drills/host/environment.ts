@@ -3,15 +3,20 @@ import { join } from "node:path";
 import { parseSavedJson } from "@flotilla/base";
 import { fetchDashboard } from "@flotilla/cli/fetch-dashboard.ts";
 import { connection } from "@flotilla/cli/kubectl/environment.ts";
-import { type Action, type Catalog, readCatalog } from "@flotilla/drills";
-import { getActiveFile, getCommandLog, getDrillDir, getLockFile } from "@flotilla/drills/lock.ts";
-import { type HostConfig, HostLabEnvironment } from "@flotilla/lab-runner";
-import type { LabEnvironmentDeps } from "@flotilla/lab-runner/core";
+import { type Action, type Catalog, readCatalog } from "@flotilla/exercises/drills";
 import { replaceFile } from "@flotilla/process/replace-file.ts";
 import type { ClusterEvent } from "@flotilla/recording";
+import {
+  getActiveFile,
+  getCommandLog,
+  getDrillDir,
+  getLockFile,
+} from "@flotilla/recording/drill-api.ts";
 import { Channel } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/control";
 import { parse } from "yaml";
+import type { LabEnvironmentDeps } from "../../labs/core.ts";
+import { type HostConfig, HostLabEnvironment } from "../../labs/index.ts";
 import { actionsIn } from "../drill/actions.ts";
 import {
   type ActiveDrill,
@@ -59,7 +64,9 @@ export class HostDrillEnvironment implements DrillEnvironment {
   }
 
   get catalog(): Catalog {
-    this.loadedCatalog ??= readCatalog(readDrillFiles(join(this.lab.config.dist, "../drills")));
+    this.loadedCatalog ??= readCatalog(
+      readDrillFiles(join(this.lab.config.dist, "../learn/drills")),
+    );
     return this.loadedCatalog;
   }
 

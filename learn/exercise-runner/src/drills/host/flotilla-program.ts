@@ -1,11 +1,11 @@
 import { spawn } from "node:child_process";
 import { Readable } from "node:stream";
 import { type Clock, hasLength } from "@flotilla/base";
-import type { HostConfig } from "@flotilla/lab-runner";
 import { execOnNode } from "@flotilla/node-agent/exec-client.ts";
 import { Channel } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/control";
 import type { Process, Program } from "@flotilla/shell";
+import type { HostConfig } from "../../labs/index.ts";
 
 const TIMEOUT_MS = 30_000;
 

@@ -1,6 +1,6 @@
 import { table } from "@flotilla/base";
-import type { DrillCommand, DrillView } from "@flotilla/drills";
-import { formatMarkdown, type Style } from "@flotilla/lab-runner/markdown.ts";
+import type { DrillCommand, DrillView } from "@flotilla/exercises/drills";
+import { formatMarkdown, type Style } from "../../labs/screen/markdown.ts";
 import { dispatch, WORKING } from "../drill/commands.ts";
 import type { DrillEnvironment } from "../drill/environment.ts";
 import { DrillSession } from "../drill/session.ts";

@@ -1,5 +1,5 @@
 // What `flotilla drill` prints, as paragraphs of Markdown.
-import type { Action, Debrief, DrillView } from "@flotilla/drills";
+import type { Action, Debrief, DrillView } from "@flotilla/exercises/drills";
 import type { Messages } from "../messages.ts";
 
 const MAX_ACTIONS = 40;

@@ -1,5 +1,5 @@
 import { createInterface } from "node:readline";
-import type { ClassroomUpdate, LabCommand } from "@flotilla/labs";
+import type { ClassroomUpdate, LabCommand } from "@flotilla/exercises/labs";
 import { LabError } from "../errors.ts";
 import { LabServer } from "../run/lab-server.ts";
 import type { Command } from "./command.ts";

@@ -6,7 +6,7 @@ import {
   type Question,
   type Run,
   replay,
-} from "@flotilla/labs";
+} from "@flotilla/exercises/labs";
 import { HostLoad, type LoadSummary } from "@flotilla/process";
 import { LabError } from "../errors.ts";
 import type { HostLabEnvironment } from "../host/host-environment.ts";

@@ -1,5 +1,5 @@
 import { table } from "@flotilla/base";
-import { nextLab, replay } from "@flotilla/labs";
+import { nextLab, replay } from "@flotilla/exercises/labs";
 import { findLab } from "../host/lab-dirs.ts";
 import { getCurrentLab, getNamespace, setUpLab, tearDownLab } from "../lab/prepare.ts";
 import { getProgress } from "../lab/progress.ts";

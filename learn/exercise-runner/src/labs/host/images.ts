@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { shellQuote } from "@flotilla/base";
-import { type LabSpec, SCRIPT_IMAGES, type ScriptImage } from "@flotilla/labs";
+import { type LabSpec, SCRIPT_IMAGES, type ScriptImage } from "@flotilla/exercises/labs";
 import { type DirectoryImage, packDirectory } from "@flotilla/oci/pack-directory.ts";
 import { run } from "@flotilla/process/command.ts";
 import { LabError } from "../errors.ts";

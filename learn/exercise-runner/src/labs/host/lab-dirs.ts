@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { Language } from "@flotilla/labs";
+import type { Language } from "@flotilla/exercises/labs";
 import { LabError } from "../errors.ts";
 import { type FoundLab, findLabDir, inOrder, readLabDir } from "../lab/catalog.ts";
 

@@ -1,6 +1,6 @@
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { ScriptImage } from "@flotilla/labs";
+import type { ScriptImage } from "@flotilla/exercises/labs";
 import { digest } from "../record/signature.ts";
 import { writeRootfs } from "./rootfs.ts";
 

@@ -1,5 +1,5 @@
 import { afterLast } from "@flotilla/base";
-import { type Guide, type Lab, type Language, readGuide, readLab } from "@flotilla/labs";
+import { type Guide, type Lab, type Language, readGuide, readLab } from "@flotilla/exercises/labs";
 import { LabError } from "../errors.ts";
 
 /** A loaded lab. */

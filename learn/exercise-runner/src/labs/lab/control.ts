@@ -1,4 +1,4 @@
-import type { Observation } from "@flotilla/labs";
+import type { Observation } from "@flotilla/exercises/labs";
 import type { Channel } from "@flotilla/rpc";
 import {
   ClusterConfig,

@@ -1,6 +1,6 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { LabSpec, Language } from "@flotilla/labs";
+import type { LabSpec, Language } from "@flotilla/exercises/labs";
 import type { ProcessId } from "@flotilla/process/proc.ts";
 import type { FlagChange } from "@flotilla/rpc/control";
 import type { Archive } from "../record/archive.ts";

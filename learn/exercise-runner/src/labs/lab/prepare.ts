@@ -8,7 +8,7 @@ import {
   ServiceAccounts,
 } from "@flotilla/api";
 import { retry, sleep, uuid } from "@flotilla/base";
-import { replay, valuesFor } from "@flotilla/labs";
+import { replay, valuesFor } from "@flotilla/exercises/labs";
 import { LabError } from "../errors.ts";
 import type { Archive } from "../record/archive.ts";
 import { Journal } from "../record/journal.ts";

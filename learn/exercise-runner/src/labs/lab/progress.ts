@@ -1,4 +1,4 @@
-import { buildLabRow, type Entry, type Lab, type LabRow, replay } from "@flotilla/labs";
+import { buildLabRow, type Entry, type Lab, type LabRow, replay } from "@flotilla/exercises/labs";
 import { entryIn } from "../record/chain.ts";
 import { bestRuns, listJournals, type Results } from "../record/results.ts";
 import type { LabEnvironment } from "./environment.ts";

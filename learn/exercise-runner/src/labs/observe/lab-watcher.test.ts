@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
-import { readLab } from "@flotilla/labs";
+import { readLab } from "@flotilla/exercises/labs";
 import { FakeClock } from "@flotilla/testing";
 import type { Control } from "../lab/control.ts";
 import { LabWatcher, type LabWatcherDeps } from "./lab-watcher.ts";

@@ -2,7 +2,7 @@ import type { KubeObject, ResourceType } from "@flotilla/api";
 import * as kinds from "@flotilla/api/kinds/types.ts";
 import { beforeFirst, type Clock, type Logger, type Random } from "@flotilla/base";
 import { type ApiClient, createInformerFactory, type Informer } from "@flotilla/client";
-import type { Lab, Observation, Step } from "@flotilla/labs";
+import type { Lab, Observation, Step } from "@flotilla/exercises/labs";
 import { LabError } from "../errors.ts";
 import type { Control } from "../lab/control.ts";
 import type { Scripts } from "../lab/scripts.ts";

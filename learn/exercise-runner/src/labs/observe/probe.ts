@@ -1,7 +1,7 @@
 import { ConfigMaps, isNotFound } from "@flotilla/api";
 import { type Clock, withTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { Probe, ProbeResult } from "@flotilla/labs";
+import type { Probe, ProbeResult } from "@flotilla/exercises/labs";
 import type { Control } from "../lab/control.ts";
 import { repeat } from "./repeat.ts";
 

@@ -1,5 +1,5 @@
 import { parseSavedJson } from "@flotilla/base";
-import type { Entry } from "@flotilla/labs";
+import type { Entry } from "@flotilla/exercises/labs";
 import { digest, isSigned, type Signer } from "./signature.ts";
 
 // A journal is a hash chain: each line has an entry, a digest of all lines that its writer had

@@ -1,4 +1,4 @@
-import type { Entry } from "@flotilla/labs";
+import type { Entry } from "@flotilla/exercises/labs";
 import type { Archive } from "./archive.ts";
 import { computeDigest, entryIn, writeLine } from "./chain.ts";
 import type { Signer } from "./signature.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { type Entry, readLab, valuesFor } from "@flotilla/labs";
+import { type Entry, readLab, valuesFor } from "@flotilla/exercises/labs";
 import { fileArchive } from "../host/file-archive.ts";
 import { SigningKey } from "../host/signing-key.ts";
 import { Journal } from "./journal.ts";

@@ -6,7 +6,7 @@ import {
   type Run,
   replay,
   valuesFor,
-} from "@flotilla/labs";
+} from "@flotilla/exercises/labs";
 import type { Archive } from "./archive.ts";
 import { entryIn, isIntact } from "./chain.ts";
 

@@ -10,7 +10,7 @@ import {
   type Language,
   type Run,
   replay,
-} from "@flotilla/labs";
+} from "@flotilla/exercises/labs";
 import { LabError } from "../errors.ts";
 import { type FoundLab, findLabDir } from "../lab/catalog.ts";
 import type { ActiveLab, LabEnvironment } from "../lab/environment.ts";

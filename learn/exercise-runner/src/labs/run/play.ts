@@ -8,7 +8,7 @@ import {
   parseChoices,
   type Run,
   replay,
-} from "@flotilla/labs";
+} from "@flotilla/exercises/labs";
 import type { FoundLab } from "../lab/catalog.ts";
 import type { LabEnvironment } from "../lab/environment.ts";
 import { getNamespace, setUpLab, tearDownLab } from "../lab/prepare.ts";

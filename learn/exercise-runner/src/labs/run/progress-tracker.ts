@@ -1,5 +1,12 @@
 import { sleep } from "@flotilla/base";
-import { advance, type Lab, type Missing, missingIn, type Run, replay } from "@flotilla/labs";
+import {
+  advance,
+  type Lab,
+  type Missing,
+  missingIn,
+  type Run,
+  replay,
+} from "@flotilla/exercises/labs";
 import type { LabEnvironment } from "../lab/environment.ts";
 import { getNamespace } from "../lab/prepare.ts";
 import { LabWatcher } from "../observe/lab-watcher.ts";

@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import { type Lab, nextLab, type Run } from "@flotilla/labs";
+import { type Lab, nextLab, type Run } from "@flotilla/exercises/labs";
 import { HostLoad } from "@flotilla/process";
 import type { FoundLab } from "../lab/catalog.ts";
 import type { LabEnvironment } from "../lab/environment.ts";

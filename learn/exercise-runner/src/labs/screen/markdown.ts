@@ -1,5 +1,5 @@
 import { stripVTControlCharacters, styleText } from "node:util";
-import { type Block, type Inline, readMarkdown } from "@flotilla/labs/markdown.ts";
+import { type Block, type Inline, readMarkdown } from "@flotilla/exercises/labs/markdown.ts";
 
 const WIDTH = 92;
 /**

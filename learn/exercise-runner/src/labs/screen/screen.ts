@@ -10,7 +10,7 @@ import {
   type Run,
   type Section,
   verdictsOfStep,
-} from "@flotilla/labs";
+} from "@flotilla/exercises/labs";
 import type { LabRunnerConfig } from "../config.ts";
 import type { FoundLab } from "../lab/catalog.ts";
 import { MESSAGES } from "../words/messages.ts";

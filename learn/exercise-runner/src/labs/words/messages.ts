@@ -1,4 +1,4 @@
-import { formatValue, type Language, type Missing } from "@flotilla/labs";
+import { formatValue, type Language, type Missing } from "@flotilla/exercises/labs";
 import { type LoadSummary, loadText } from "@flotilla/process";
 import type { DrillReport } from "../record/drill-results.ts";
 import type { Report } from "../record/results.ts";

@@ -1,4 +1,4 @@
-import { SCRIPT_IMAGES } from "@flotilla/labs";
+import { SCRIPT_IMAGES } from "@flotilla/exercises/labs";
 import type { Image } from "../image.ts";
 import { ETCD } from "./etcd.ts";
 

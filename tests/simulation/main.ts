@@ -10,7 +10,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { exitWithUsage, formatError } from "../lib/command.ts";
+import { exitWithUsage, formatError } from "../../tools/lib/command.ts";
 
 const { values } = parseArgs({
   options: {
@@ -64,7 +64,7 @@ async function etcdSimulation(): Promise<Simulation> {
 }
 
 async function clusterSimulation(): Promise<Simulation> {
-  const { simulateCluster } = await import("../../tests/simulation/simulate.ts");
+  const { simulateCluster } = await import("./simulate.ts");
   return async (seed, print) => {
     const { acknowledged, containers, revisions, convergedMs, fingerprint } = await simulateCluster(
       { seed, print },
