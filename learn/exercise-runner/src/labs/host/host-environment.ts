@@ -156,8 +156,8 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
     notify: (text: string) => void,
   ): Promise<void> {
     const { control, dir } = this;
-    const { labs, dist, env } = this.config;
-    return makeImages(names, { control, dir, root: join(labs, ".."), dist, scripts, env, notify });
+    const { dist, env } = this.config;
+    return makeImages(names, { control, dir, root: join(dist, ".."), dist, scripts, env, notify });
   }
 
   namespaces(): Promise<Record<string, string>> {
