@@ -77,6 +77,7 @@ COPY examples/clusters /opt/flotilla/examples/clusters
 COPY examples/databases /opt/flotilla/examples/databases
 COPY examples/dockercoins /opt/flotilla/examples/dockercoins
 COPY examples/hosts /opt/flotilla/examples/hosts
+COPY learn/images /opt/flotilla/learn/images
 COPY learn/labs /opt/flotilla/learn/labs
 COPY learn/drills /opt/flotilla/learn/drills
 COPY deploy/monitoring /opt/flotilla/monitoring

@@ -98,7 +98,7 @@ takeLibraries dist/*.node
 cp -R dist/*js dist/*.node dist/dashboard "$root/opt/flotilla/dist/"
 cp -R deploy/monitoring deploy/start.sh deploy/compose.sh LICENSE dist/THIRD_PARTY_NOTICES.txt "$root/opt/flotilla/"
 mkdir "$root/opt/flotilla/examples" "$root/opt/flotilla/learn"
-cp -R learn/labs learn/drills "$root/opt/flotilla/learn/"
+cp -R learn/images learn/labs learn/drills "$root/opt/flotilla/learn/"
 cp -R examples/chaos examples/clusters examples/databases examples/hosts "$root/opt/flotilla/examples/"
 tar -C examples -c --exclude=dist dockercoins | tar -C "$root/opt/flotilla/examples" -x
 cp deploy/flotilla.sh "$root/usr/local/bin/flotilla"

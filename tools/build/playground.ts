@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
 import type { BuildOptions, Plugin } from "esbuild";
+import { SCRIPT_IMAGES } from "../../learn/playground/src/containers/images/script-images.ts";
 import { glob, ROOT, readText } from "../lib/repository.ts";
 import {
   assetName,
@@ -120,6 +121,17 @@ const nodeShims: Plugin = {
   },
 };
 
+/** Embeds the files of `learn/images`, which the sources read from the disk. */
+const scriptImages: Plugin = {
+  name: "script-images",
+  setup(build) {
+    build.onLoad({ filter: /containers[\\/]images[\\/]script-images\.ts$/ }, () => ({
+      contents: JSON.stringify({ SCRIPT_IMAGES }),
+      loader: "json",
+    }));
+  },
+};
+
 /**
  * Returns the files of all labs as one JSON object, by path. The page loads it when a user opens
  * the labs.
@@ -134,7 +146,7 @@ function labsJson(): Buffer {
 }
 
 /**
- * Returns the files of the `learn/drills` directory as one JSON object, by path. The page loads it when a
+ * Returns the files of `learn/drills` as one JSON object, by path. The page loads it when a
  * user opens the drills.
  */
 function drillsJson(): Buffer {
@@ -154,7 +166,7 @@ const WITH_SHIMS: BuildOptions = {
   minify: true,
   legalComments: "none",
   inject: [join(ROOT, "learn/playground/src/shims/globals.ts")],
-  plugins: [nodeShims],
+  plugins: [nodeShims, scriptImages],
 };
 
 const bundleWithShims = (

@@ -9,6 +9,7 @@ import { withoutRelativeLinks } from "./libraries.ts";
 
 const CONTENTS = [
   "dist",
+  "learn/images",
   "learn/labs",
   "learn/drills",
   "examples/chaos",

@@ -7,10 +7,11 @@ import type { Application, Catalog, Cause, Fixture, Symptom } from "./format.ts"
 import { APPLICATION, CAUSE, SYMPTOM } from "./schemas.ts";
 import { CLUSTER_VARIABLES, placeholdersIn, variablesOfChoice } from "./variables.ts";
 
-/** The texts of the files in `learn/drills/`, by relative path, such as "causes/etcd/no-space.yaml". */
+/** The files in `learn/drills/`, by relative path, such as "causes/etcd/no-space.yaml". */
 export type DrillFiles = Readonly<Record<string, string>>;
 
 const APPLICATION_PATH = "app/app.yaml";
+const MANIFEST_PATH = /^app\/manifests\/([^/]+\.yaml)$/;
 const LIBRARY_PATH = /^lib\/[^/]+\.sh$/;
 const SYMPTOM_PATH = /^symptoms\/[^/]+\.yaml$/;
 const CAUSE_PATH = /^causes\/([^/]+)\/[^/]+\.yaml$/;
@@ -21,24 +22,27 @@ export function readCatalog(files: DrillFiles): Catalog {
   const entries = Object.entries(files).sort(([a], [b]) => (a < b ? -1 : 1));
   const application = readApplication(files[APPLICATION_PATH] ?? "");
   const library: string[] = [];
+  const manifests: Record<string, string> = {};
   const symptoms = entries
     .filter(([path]) => SYMPTOM_PATH.test(path))
     .map(([path, text]) => readSymptom(path, text, application));
   const causes: Cause[] = [];
   for (const [path, text] of entries) {
-    if (CAUSE_PATH.test(path))
+    const manifest = MANIFEST_PATH.exec(path)?.[1];
+    if (manifest) manifests[manifest] = readManifest(path, text, application);
+    else if (CAUSE_PATH.test(path))
       causes.push(readCause(path, text, { application, symptoms, causes }));
     else if (LIBRARY_PATH.test(path)) library.push(text);
     else if (path !== APPLICATION_PATH && !SYMPTOM_PATH.test(path)) {
       const errors = new FieldErrors();
       errors.invalidOmitValue(
         "(the path)",
-        "must be app/app.yaml, causes/TOPIC/NAME.yaml, symptoms/NAME.yaml or lib/NAME.sh",
+        "must be app/app.yaml, app/manifests/NAME.yaml, causes/TOPIC/NAME.yaml, symptoms/NAME.yaml or lib/NAME.sh",
       );
       throwIfAny(path, errors);
     }
   }
-  return { application, library: library.join("\n"), symptoms, causes };
+  return { application, library: library.join("\n"), manifests, symptoms, causes };
 }
 
 function readApplication(text: string): Application {
@@ -51,6 +55,15 @@ function readApplication(text: string): Application {
   return application;
 }
 
+function readManifest(path: string, text: string, application: Application): string {
+  const errors = new FieldErrors();
+  const defined = new Set<string>([...CLUSTER_VARIABLES, ...namesIn(application)]);
+  for (const [reference, name = ""] of text.matchAll(/\$\{?(\w+)\}?/g))
+    if (!defined.has(name)) errors.invalid("(the text)", reference, "there is no such variable");
+  throwIfAny(path, errors);
+  return text;
+}
+
 function readSymptom(path: string, text: string, application: Application): Symptom {
   const symptom = readFixture<Symptom>(path, text, SYMPTOM);
   const errors = new FieldErrors();
@@ -61,7 +74,11 @@ function readSymptom(path: string, text: string, application: Application): Symp
 }
 
 /** @param known what has been read so far */
-function readCause(path: string, text: string, known: Omit<Catalog, "library">): Cause {
+function readCause(
+  path: string,
+  text: string,
+  known: Omit<Catalog, "library" | "manifests">,
+): Cause {
   const cause = readFixture<Omit<Cause, "topic">>(path, text, CAUSE);
   const errors = new FieldErrors();
   validateName(cause, path, errors);

@@ -98,6 +98,7 @@ describe("the format", () => {
       cause("x", { checks: [{ ...check, es: "{{typo}}" }] }),
       /spec\.checks\[0\]\.es.*no such variable/,
     ],
+    ["app/manifests/x.yaml", "name: $app-$typo", /"\$typo": there is no such variable/],
     ["causes/cooking/x.yaml", cause("x"), /must be one of workloads/],
     ["causes/x.yaml", cause("x"), /causes\/TOPIC\/NAME\.yaml/],
   ];

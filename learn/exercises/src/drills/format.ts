@@ -119,6 +119,8 @@ export interface Catalog {
   application: Application;
   /** Shell functions for all scripts. */
   library: string;
+  /** The texts of the files in `app/manifests`, by name. */
+  manifests: Readonly<Record<string, string>>;
   symptoms: readonly Symptom[];
   /** Sorted by topic and name. */
   causes: readonly Cause[];

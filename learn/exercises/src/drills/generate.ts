@@ -17,6 +17,7 @@ import {
 import {
   clusterVariables,
   drawVariables,
+  fillScript,
   type NodeNames,
   randomFor,
   shuffle,
@@ -38,6 +39,8 @@ export type Bound<T> = T & { variables: Variables };
 export interface Drill extends Draw {
   namespace: string;
   library: string;
+  /** With the values of the variables filled in. */
+  manifests: Catalog["manifests"];
   application: Bound<Application>;
   /** The distinct symptoms of the causes, in random order. */
   symptoms: (Bound<Symptom> & { ticket: Localized })[];
@@ -152,6 +155,9 @@ export function createDrill(
     ...draw,
     namespace: String(variables["namespace"]),
     library: catalog.library,
+    manifests: Object.fromEntries(
+      Object.entries(catalog.manifests).map(([name, text]) => [name, fillScript(text, variables)]),
+    ),
     application: { ...catalog.application, variables },
     symptoms: shuffle(seed, "symptoms", symptoms, String).map(bindSymptom),
     causes: causes

@@ -84,8 +84,8 @@ export const fillText = (text: string, variables: Variables): string =>
     .trim();
 
 /**
- * Replaces each `$name` and `${name}` in a script, for display. The script's own variables and
- * escaped dollar signs stay.
+ * Replaces each `$name` and `${name}` in a manifest, or in a script for display. A script's own
+ * variables and escaped dollar signs stay.
  */
 export const fillScript = (script: string, variables: Variables): string =>
   script

@@ -8,6 +8,5 @@ export { fill, formatValue, type Guide, parseChoices, readGuide, type Section } 
 export { type Entry, getMinutes, type Run, replay } from "./journal.ts";
 export type { Lab, LabSpec, Language, Needs, Probe, Question, Step } from "./lab.ts";
 export { IMAGES, readLab } from "./read.ts";
-export { SCRIPT_IMAGES, type ScriptImage } from "./script-images.ts";
 export { hash, valuesFor } from "./values.ts";
 export { buildLabView, formatIntro, type LabView, type StepView } from "./view.ts";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { readDrillFiles } from "@flotilla/exercise-runner/drills/drill-files.ts";
+import { readTextFiles } from "@flotilla/exercise-runner/text-files.ts";
 import { type Catalog, readCatalog } from "@flotilla/exercises/drills";
 import { BrowserDrillEnvironment } from "../drills/environment.ts";
 import { Classroom } from "../labs/classroom.ts";
@@ -15,7 +15,7 @@ const SMALL = { size: { controlPlanes: 1, workers: 2 }, pace: 10 };
 
 /** Reads the repository's drills. */
 export const drillCatalog = (): Catalog =>
-  readCatalog(readDrillFiles(join(import.meta.dirname, "../../../drills")));
+  readCatalog(readTextFiles(join(import.meta.dirname, "../../../drills")));
 
 /** A playground cluster that runs drills in virtual time. */
 export class DrillCluster {

@@ -61,7 +61,7 @@ export interface DrillEnvironment {
   /** Labs and drills share the cluster, its lock, and the learner's journals. */
   readonly lab: LabEnvironment;
   readonly catalog: Catalog;
-  scripts(namespace: string, variables: Variables): Scripts;
+  scripts(namespace: string, variables: Variables, manifests?: Catalog["manifests"]): Scripts;
   active(): ActiveDrill | undefined;
   setActive(drill: ActiveDrill | undefined): void;
   /** Returns what users have done to the cluster since then. */

@@ -61,8 +61,8 @@ export class DrillScripts {
     timeoutMs = SCRIPT_TIMEOUT_MS,
   ): Promise<Outcome> {
     if (script === "") return { passed: true, output: "", archives: [] };
-    const { namespace, library } = this.drill;
-    const scripts = this.env.scripts(namespace, owner.variables);
+    const { namespace, library, manifests } = this.drill;
+    const scripts = this.env.scripts(namespace, owner.variables, manifests);
     return outcomeOf(
       await withTimeout(this.env.lab.deps.clock, timeoutMs, (signal) =>
         scripts.run(`${library}\n${script}`, signal),

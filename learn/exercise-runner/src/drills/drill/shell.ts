@@ -2,7 +2,6 @@
 // therefore behaves the same everywhere, and the dozens of kubectl calls of a setup or a check
 // start no process.
 import type { Clock, Random } from "@flotilla/base";
-import type { Variables } from "@flotilla/exercises/drills";
 import type { Connection, Context } from "@flotilla/kubectl";
 import {
   FileTree,
@@ -14,7 +13,7 @@ import {
   runScript,
   type System,
 } from "@flotilla/shell";
-import type { Scripts } from "../../labs/core.ts";
+import type { DrillEnvironment } from "./environment.ts";
 
 /** The timeline omits requests with this User-Agent, so it shows only the learner's. */
 export const USER_AGENT = "flotilla";
@@ -31,25 +30,29 @@ export interface ShellDeps {
 }
 
 /**
- * Returns an implementation of `DrillEnvironment.scripts`. Each script gets an empty file system.
+ * Returns an implementation of `DrillEnvironment.scripts`. Each script gets a new file system, with
+ * the application's manifests in `~/manifests`.
  */
 export function drillShell({
   connect,
   kubeconfig,
   flotilla,
   ...deps
-}: ShellDeps): (namespace: string, variables: Variables) => Scripts {
+}: ShellDeps): DrillEnvironment["scripts"] {
   const programs = [
     kubectlProgram({ ...deps, connect: (context) => withUserAgent(connect(context)) }),
     flotilla,
     ...PROGRAMS,
   ];
   const program = (name: string) => programs.find(({ names }) => names.includes(name));
-  return (namespace, variables) => ({
+  return (namespace, variables, manifests = {}) => ({
     run(script, signal) {
       const files = new FileTree();
-      for (const dir of ["/tmp", "/root/.kube"]) files.mkdirAll(dir);
+      for (const dir of ["/tmp", "/root/.kube", "/root/manifests"]) files.mkdirAll(dir);
       files.write(KUBECONFIG, kubeconfig(namespace));
+      for (const [name, text] of Object.entries(manifests))
+        files.write(`/root/manifests/${name}`, text);
+
       return runScript(
         { ...deps, hostname: "localhost", files, processes: new Processes(), program },
         script,

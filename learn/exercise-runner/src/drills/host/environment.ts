@@ -17,6 +17,7 @@ import { ControlService } from "@flotilla/rpc/control";
 import { parse } from "yaml";
 import type { LabEnvironmentDeps } from "../../labs/core.ts";
 import { type HostConfig, HostLabEnvironment } from "../../labs/index.ts";
+import { readTextFiles } from "../../text-files.ts";
 import { actionsIn } from "../drill/actions.ts";
 import {
   type ActiveDrill,
@@ -25,7 +26,6 @@ import {
   type Snapshots,
 } from "../drill/environment.ts";
 import { drillShell } from "../drill/shell.ts";
-import { readDrillFiles } from "./drill-files.ts";
 import { flotillaProgram } from "./flotilla-program.ts";
 import { hostSnapshots } from "./snapshots.ts";
 
@@ -65,7 +65,7 @@ export class HostDrillEnvironment implements DrillEnvironment {
 
   get catalog(): Catalog {
     this.loadedCatalog ??= readCatalog(
-      readDrillFiles(join(this.lab.config.dist, "../learn/drills")),
+      readTextFiles(join(this.lab.config.dist, "../learn/drills")),
     );
     return this.loadedCatalog;
   }

@@ -1,14 +1,19 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { shellQuote } from "@flotilla/base";
-import { type LabSpec, SCRIPT_IMAGES, type ScriptImage } from "@flotilla/exercises/labs";
+import type { LabSpec } from "@flotilla/exercises/labs";
 import { type DirectoryImage, packDirectory } from "@flotilla/oci/pack-directory.ts";
 import { run } from "@flotilla/process/command.ts";
 import { LabError } from "../errors.ts";
 import type { Control } from "../lab/control.ts";
 import { mustRun, type Scripts } from "../lab/scripts.ts";
 import { writeEtcdFiles } from "./etcd-image.ts";
-import { computeDigest, writeScriptImage } from "./script-image.ts";
+import {
+  computeDigest,
+  readScriptImages,
+  type ScriptImage,
+  writeScriptImage,
+} from "./script-image.ts";
 
 const LABEL = "flotilla.lab";
 const ETCD_IMAGE = "lab/etcd:v1";
@@ -18,7 +23,7 @@ export interface ImageDeps {
   control: Control;
   /** A directory for image files, which lives as long as the cluster. */
   dir: string;
-  /** Flotilla's source directory, which contains the DockerCoins example. */
+  /** Flotilla's source directory, which contains `learn/images` and the DockerCoins example. */
   root: string;
   /** The directory of Flotilla's bundles. */
   dist: string;
@@ -33,13 +38,14 @@ export async function makeImages(names: LabSpec["images"], deps: ImageDeps): Pro
   if (names.every((name) => name === "etcd")) return;
   const { config } = await deps.control.status();
   const runtime = config?.runtime ?? "";
+  const images = readScriptImages(deps.root);
   const existing =
     runtime === "docker"
-      ? await dockerImages(deps.env)
+      ? await dockerImages(images, deps.env)
       : (await deps.control.images()).map(({ name }) => name);
   const isMissing = (name: string) =>
     !existing.some((known) => known === name || known === `docker.io/${name}`);
-  for (const image of SCRIPT_IMAGES.filter(({ name }) => names.includes(name))) {
+  for (const image of images.filter(({ name }) => names.includes(name))) {
     if (image.tags.some((tag) => isMissing(`lab/${image.name}:${tag}`)))
       await buildScriptImage(image, runtime, deps);
   }
@@ -50,7 +56,7 @@ export async function makeImages(names: LabSpec["images"], deps: ImageDeps): Pro
     await buildDockercoinsImages(runtime, deps);
 }
 
-async function dockerImages(env: Record<string, string>): Promise<string[]> {
+async function dockerImages(images: ScriptImage[], env: Record<string, string>): Promise<string[]> {
   const list = async (...filter: string[]) => {
     const stdout = await run(
       ["docker", "images", "--format", "{{.Repository}}:{{.Tag}}", ...filter],
@@ -62,7 +68,7 @@ async function dockerImages(env: Record<string, string>): Promise<string[]> {
     });
     return stdout.trim().split("\n");
   };
-  const upToDate = SCRIPT_IMAGES.map((image) =>
+  const upToDate = images.map((image) =>
     list("--filter", `label=${LABEL}=${computeDigest(image)}`),
   );
   const [all, ...scriptImages] = await Promise.all([list(), ...upToDate]);

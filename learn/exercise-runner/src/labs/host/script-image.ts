@@ -1,8 +1,40 @@
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { ScriptImage } from "@flotilla/exercises/labs";
+import { readTextFiles } from "../../text-files.ts";
 import { digest } from "../record/signature.ts";
 import { writeRootfs } from "./rootfs.ts";
+
+/**
+ * An image that consists of BusyBox and shell scripts. Real clusters and the playground both build
+ * it from this description.
+ */
+export interface ScriptImage {
+  /** The name in a lab's `images`. The image is called `lab/NAME`. */
+  readonly name: "web" | "shop";
+  /** The versions differ only in the environment variable VERSION, which holds the tag. */
+  readonly tags: readonly string[];
+  /** Like CMD of a Dockerfile. */
+  readonly cmd: readonly string[];
+  /** File contents by absolute path. Files that start with "#!" are executable. */
+  readonly files: Readonly<Record<string, string>>;
+  readonly directories: readonly string[];
+}
+
+const IMAGES: readonly Omit<ScriptImage, "files">[] = [
+  { name: "web", tags: ["v1", "v2"], cmd: ["/bin/web"], directories: ["/www", "/data"] },
+  { name: "shop", tags: ["v1", "v2"], cmd: ["/bin/shop"], directories: ["/var/lib/db"] },
+];
+
+/**
+ * Reads the images in `learn/images`.
+ * @param root the directory in which Flotilla is installed
+ */
+export function readScriptImages(root: string): ScriptImage[] {
+  return IMAGES.map((image) => {
+    const files = Object.entries(readTextFiles(join(root, "learn/images", image.name)));
+    return { ...image, files: Object.fromEntries(files.map(([path, text]) => [`/${path}`, text])) };
+  });
+}
 
 /** Changes with the image's contents, so that images of older versions are replaced. */
 export const computeDigest = ({ files }: ScriptImage): string => digest(JSON.stringify(files));

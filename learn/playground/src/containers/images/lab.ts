@@ -1,6 +1,6 @@
-import { SCRIPT_IMAGES } from "@flotilla/exercises/labs";
 import type { Image } from "../image.ts";
 import { ETCD } from "./etcd.ts";
+import { SCRIPT_IMAGES } from "./script-images.ts";
 
 /** The images of labs and drills that consist of shell scripts. */
 export const LAB_SCRIPTS: readonly Image[] = SCRIPT_IMAGES.flatMap(
