@@ -71,6 +71,12 @@ export interface ClusterDeps extends ProvisionerDeps {
   bindAddress: string;
 }
 
+export interface LaunchOptions {
+  steps: Steps;
+  /** The nodes on which to rewrite manifests that the user has removed. */
+  restoreManifestsOn?: readonly string[];
+}
+
 /**
  * A cluster: its nodes, the relay in front of its API servers, and its ingress and egress paths.
  *
@@ -250,53 +256,71 @@ export class Cluster {
   /**
    * Prepares files, networks and nodes, and starts their processes, without waiting for readiness.
    * Also runs when flotillad restarts after a crash.
-   * @param restore names of the nodes on which to rewrite manifests that the user has removed
    */
-  async launch(steps: Steps, restore: readonly string[]): Promise<void> {
-    const { clock, random, driver, uplink, log } = this.deps;
+  async launch(options: LaunchOptions): Promise<void> {
     // Child processes create the node networks and start the agents while this process issues the
     // certificates.
-    const hosts = driver
-      .ensure(listNodes(this.spec), this.spec.network)
-      .then(() => this.startAgents());
+    const sandboxes = this.createSandboxes();
+    const files = this.writeFiles(sandboxes, options);
 
-    const preparing = steps.step("prepare", "Preparing certificates and manifests", async () => {
+    // Don't return an error while networks are still being created.
+    await Promise.allSettled([files, sandboxes]);
+    this.isPrepared = true;
+    await files;
+
+    await this.powerOn(sandboxes, options.steps);
+    await this.connectEtcd();
+    await this.hostServices.open(this.spec, this.apiClient(), getHostAddress(this.spec.network));
+    await this.forwards.restore(this.state.forwards);
+  }
+
+  private async createSandboxes(): Promise<void> {
+    await this.deps.driver.ensure(listNodes(this.spec), this.spec.network);
+    await this.startAgents();
+  }
+
+  private writeFiles(
+    sandboxes: Promise<void>,
+    { steps, restoreManifestsOn = [] }: LaunchOptions,
+  ): Promise<void> {
+    const { clock, random } = this.deps;
+    return steps.step("prepare", "Preparing certificates and manifests", async () => {
       if (this.spec.cloud) cloudToken(this.layout, random);
       await Promise.all([
         this.provisioner.prepareAll(),
-        this.spec.nodeStorage?.kind === "disk" && hosts,
+        this.spec.nodeStorage?.kind === "disk" && sandboxes,
       ]);
       await this.reserveApiPort();
-      for (const { name } of listNodes(this.spec))
-        for (const message of this.prepare(name, restore.includes(name)).kept) steps.info(message);
+
+      for (const { name } of listNodes(this.spec)) {
+        const { kept } = this.prepare(name, restoreManifestsOn.includes(name));
+        for (const message of kept) steps.info(message);
+      }
+
       adminKubeconfig(this.layout, this.spec, this.provisioner.cas(), {
         nowMs: clock.now(),
         random,
       });
       if (this.clientPort !== this.spec.apiPort) this.closeClient();
     });
+  }
 
-    // don't return an error while networks are still being created
-    await Promise.allSettled([preparing, hosts]);
-    this.isPrepared = true;
-    await preparing;
-
+  private powerOn(sandboxes: Promise<void>, steps: Steps): Promise<void> {
+    const { driver, uplink, log } = this.deps;
     // Workers in containers are added as their containers appear.
     const description =
       driver.kind === "containers" ? "the nodes in their containers" : describeSpec(this.spec);
-    await steps.step("nodes", `Starting ${description}`, async () => {
-      await hosts;
+
+    return steps.step("nodes", `Starting ${description}`, async () => {
+      await sandboxes;
       await this.updateRoutes();
       this.relay.start();
       if (this.spec.cloud) this.cloud.start();
       await this.startNodes();
+
       const missing = uplink ? await tryOpenUplink(uplink, this.spec.network, log) : [];
       for (const message of [...missing, ...driver.limits()]) steps.info(message);
     });
-
-    await this.connectEtcd();
-    await this.hostServices.open(this.spec, this.apiClient(), getHostAddress(this.spec.network));
-    await this.forwards.restore(this.state.forwards);
   }
 
   /**

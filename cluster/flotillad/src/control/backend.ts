@@ -33,7 +33,7 @@ export function controlBackend(
         : reply;
     },
     leader: (component) => daemon.cluster().leader(component),
-    up: (config, timeoutMs, steps) => daemon.up(config, timeoutMs, steps),
+    up: (config, timeoutMs, steps) => daemon.up(config, { timeoutMs, steps }),
     start: (node, timeoutMs, steps) => daemon.start(node, timeoutMs, steps),
     stop: (node, steps) => daemon.stop(node, steps),
     async *logs({ target, tailLines, follow, previous }, signal) {

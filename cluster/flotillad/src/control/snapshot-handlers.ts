@@ -14,15 +14,18 @@ export function snapshotHandlers(daemon: Daemon): Handlers<typeof ControlService
       daemon.saveSnapshot(request, new Steps(clock, send), canceled),
     ),
     restoreSnapshot: streamHandler((request, send, canceled) =>
-      daemon.restoreSnapshot(request, new Steps(clock, send), canceled, (undoSnapshot) =>
-        send({
-          step: "undo",
-          message: `Saved snapshot "${undoSnapshot}"`,
-          state: Progress_State.INFO,
-          elapsedMs: 0,
-          undoSnapshot,
-        }),
-      ),
+      daemon.restoreSnapshot(request, {
+        steps: new Steps(clock, send),
+        canceled,
+        onSaved: (undoSnapshot) =>
+          send({
+            step: "undo",
+            message: `Saved snapshot "${undoSnapshot}"`,
+            state: Progress_State.INFO,
+            elapsedMs: 0,
+            undoSnapshot,
+          }),
+      }),
     ),
     exportSnapshot: streamHandler((request, send, canceled) =>
       daemon.exportSnapshot(request, new Steps(clock, send), canceled),
@@ -46,9 +49,10 @@ export function snapshotHandlers(daemon: Daemon): Handlers<typeof ControlService
     }),
     clone: streamHandler((request, send, canceled) => {
       if (!request.config) throw new UsageError("config is missing");
-      return daemon.up(request.config, request.timeoutMs, new Steps(clock, send), {
-        ...request,
-        canceled,
+      return daemon.up(request.config, {
+        timeoutMs: request.timeoutMs,
+        steps: new Steps(clock, send),
+        source: { ...request, canceled },
       });
     }),
   };

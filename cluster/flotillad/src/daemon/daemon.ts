@@ -1,12 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Backoff, errorMessage, Mutex, sleep } from "@flotilla/base";
-import type { Layout } from "@flotilla/cluster-spec";
 import {
   type ChangeRequest,
   type ClusterSpec,
-  listControlPlanes,
-  planChange,
+  type Layout,
   SpecError,
   validateSpec,
   withNode,
@@ -25,28 +23,12 @@ import {
 import { PowerRequest_Action } from "@flotilla/rpc/node";
 import type { Supervised } from "@flotilla/supervisor";
 import { contextName } from "../certificates/index.ts";
-import { Cluster, type ClusterDeps, claimSharedImages } from "../cluster/index.ts";
-import {
-  type ClusterState,
-  checkFlags,
-  parseUpRequest,
-  readState,
-  upstreamEtcd,
-} from "../config/index.ts";
-import { DISK_FULL_BYTES, type Finding, formatFinding, isProblem } from "../doctor/index.ts";
+import { Cluster, type ClusterDeps, type LaunchOptions } from "../cluster/index.ts";
+import { type ClusterState, parseUpRequest, readState } from "../config/index.ts";
+import { DISK_FULL_BYTES } from "../doctor/index.ts";
 import { DamagedFileError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
-import {
-  checkResources,
-  chooseNodeStorage,
-  ENGINE_POOLS,
-  freeSpaceBytes,
-  limitDisksToHost,
-  manifestWriter,
-  nodeShell,
-  thisHost,
-} from "../nodes/index.ts";
-import { ensureRegistryBinary } from "../registry/index.ts";
+import { freeSpaceBytes, limitDisksToHost, nodeShell } from "../nodes/index.ts";
 import {
   type CloneSource,
   discardStaged,
@@ -57,12 +39,15 @@ import {
   type SnapshotDeps,
   SnapshotStore,
   saveSnapshot,
+  writeMember,
 } from "../snapshots/index.ts";
 import { RangeClaims } from "./range-claims.ts";
-import { checkContainers, waitForControlPlaneContainers } from "./up/container-checks.ts";
+import { checkContainers } from "./up/container-checks.ts";
 import { forContainers } from "./up/container-request.ts";
-import { checkCluster, type PreflightDeps, planCluster } from "./up/preflight.ts";
-import { rollOut } from "./up/rollout.ts";
+import { createSpec } from "./up/create.ts";
+import { type PreflightDeps, warnAboutHost } from "./up/preflight.ts";
+import { updateSpec } from "./up/update.ts";
+import type { Startup } from "./up/wait.ts";
 import { hollowNodesReady, waitForHollowNodes } from "./up/wait-hollow.ts";
 import { waitForPods } from "./up/wait-pods.ts";
 import { waitForNode, waitUntilReady } from "./up/wait-ready.ts";
@@ -77,6 +62,45 @@ export interface DaemonDeps extends Omit<ClusterDeps, "docker">, PreflightDeps {
   exit: () => void;
 }
 
+/** The operations that need a real host or a running cluster. Unit tests replace them. */
+const HOST = {
+  createCluster: (layout: Layout, state: ClusterState, deps: ClusterDeps) =>
+    new Cluster(layout, state, deps),
+  createFaults: clusterFaults,
+  createSpec,
+  updateSpec,
+  warnAboutHost,
+  waitUntilReady,
+  waitForNode,
+  waitForPods,
+};
+
+interface UpOptions {
+  /** 0: the default. */
+  timeoutMs: number;
+  steps: Steps;
+  /** What a new cluster is cloned from. */
+  source?: CloneSource;
+}
+
+interface UpRequest {
+  config: ClusterConfig;
+  requested: ChangeRequest;
+}
+
+interface BringUpOptions extends Startup, LaunchOptions {
+  /** The nodes to drain and remove. */
+  toRemove?: readonly string[];
+}
+
+interface RestoreOptions {
+  steps: Steps;
+  /** Has no effect once the restore is committed. */
+  canceled: AbortSignal;
+  /** Gets the name of the snapshot that undoes the restore. */
+  onSaved: (name: string) => void;
+}
+
 const TIMEOUT_MS = 120_000;
 /** Grace period in which the chaos controller heals its faults. */
 const STOP_GRACE_MS = 3000;
@@ -84,10 +108,14 @@ const RESUME_RETRY = { initialMs: 200, maxMs: 5000 };
 const DISK_CHECK_INTERVAL_MS = 10_000;
 const DISK_LIMIT_INTERVAL_MS = 1000;
 
-/** Manages the lifecycle of one cluster for the control API. */
+/**
+ * Manages the lifecycle of one cluster for the control API. Start reading at `up` and
+ * `restoreSnapshot`. Each is followed by its steps.
+ */
 export class Daemon {
   readonly deps: DaemonDeps;
   private readonly layout: Layout;
+  private readonly host: typeof HOST;
   private current: Cluster | undefined;
   /** Serializes operations that change the cluster. */
   private readonly mutex = new Mutex();
@@ -98,8 +126,9 @@ export class Daemon {
   readonly faults: ClusterFaults;
   readonly snapshots: SnapshotDeps;
 
-  constructor(layout: Layout, deps: DaemonDeps) {
+  constructor(layout: Layout, deps: DaemonDeps, host = HOST) {
     this.layout = layout;
+    this.host = host;
     this.deps = deps;
     // Only root's clusters get routes on the host. Rootless ones just avoid the others in their
     // directory.
@@ -109,12 +138,13 @@ export class Daemon {
     // A new cluster must not be created on top of the certificates and the etcd data of an old one.
     else if (existsSync(join(layout.state, "nodes")))
       throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
-    this.faults = clusterFaults(layout, () => this.cluster(), deps);
+    this.faults = host.createFaults(layout, () => this.cluster(), deps);
     this.snapshots = {
       ...deps,
       layout,
       store: new SnapshotStore(layout.snapshots, deps.install),
       etcdClient: this.faults.etcdClient,
+      writeMember,
     };
   }
 
@@ -126,31 +156,31 @@ export class Daemon {
     const { clock, random, log } = this.deps;
     const backoff = new Backoff(RESUME_RETRY, random);
 
-    const launched = () =>
-      this.mutex.runExclusive(async () => {
-        const cluster = this.current;
-        await this.snapshots.store
-          .removeGarbage()
-          .catch((error) => log.warn("could not delete an incomplete snapshot", { error }));
-        if (cluster?.state.desired !== "running") return true;
-
-        await this.launch(cluster, silentSteps(this.deps), []);
-        await discardStaged(clock, cluster.all());
-        await cluster.hollow.start();
-        await this.faults.healOrphans();
-        await cluster
-          .openPorts()
-          .catch((error) => log.warn("could not open the host ports", { error }));
-        return true;
-      });
-
     while (!this.released.signal.aborted) {
-      if (
-        await launched().catch((error) => void log.error("could not resume the cluster", { error }))
-      )
-        return;
+      try {
+        return await this.mutex.runExclusive(() => this.resumeOnce());
+      } catch (error) {
+        log.error("could not resume the cluster", { error });
+      }
       await sleep(clock, backoff.next(""), this.released.signal);
     }
+  }
+
+  private async resumeOnce(): Promise<void> {
+    const { clock, log } = this.deps;
+    const cluster = this.current;
+    await this.snapshots.store
+      .removeGarbage()
+      .catch((error) => log.warn("could not delete an incomplete snapshot", { error }));
+    if (cluster?.state.desired !== "running") return;
+
+    await this.startProcesses(cluster, { steps: silentSteps(this.deps) });
+    await discardStaged(clock, cluster.all());
+    await cluster.hollow.start();
+    await this.faults.healOrphans();
+    await cluster
+      .openPorts()
+      .catch((error) => log.warn("could not open the host ports", { error }));
   }
 
   /** Keeps the free space of the nodes' disks within the host's. Runs until `release`. */
@@ -205,36 +235,15 @@ export class Daemon {
       : undefined;
   }
 
-  /** @param source what a new cluster is cloned from */
-  async up(
-    config: ClusterConfig,
-    timeoutMs: number,
-    steps: Steps,
-    source?: CloneSource,
-  ): Promise<void> {
-    const { signal } = this.starting;
+  /** Creates, clones or updates the cluster. Resolves when it is ready. */
+  up(config: ClusterConfig, { timeoutMs, steps, source }: UpOptions): Promise<void> {
+    const startup = this.newStartup(timeoutMs, steps);
     return this.mutex.runExclusive(async () => {
-      const waitTimeoutMs = timeoutMs || TIMEOUT_MS;
       try {
-        const parsed = parseUpRequest(config);
-        if (source && !this.current)
-          return await this.clone(config, parsed, source, waitTimeoutMs, steps, signal);
-        if (source && source.path !== this.current?.state.clonedFrom) {
-          throw new SpecError(`cluster "${config.name}" exists; give the clone another --name`);
-        }
-        if (source?.allowHostAccess && this.current?.spec.deniesHostAccess) {
-          throw new SpecError(
-            `cluster "${config.name}" was cloned without --allow-host-access; remove it first, or use another --name`,
-          );
-        }
-        if (source) steps.info("The cluster exists, so it keeps its data");
-
-        const requested =
-          this.deps.driver.kind === "containers" ? forContainers(parsed, this.current) : parsed;
-        const toRemove = this.current
-          ? await this.change(this.current, requested, waitTimeoutMs, steps)
-          : await this.create(config, requested, steps);
-        await this.bringUp([], toRemove, waitTimeoutMs, steps, signal);
+        const request = { config, requested: parseUpRequest(config) };
+        if (this.current) await this.update(request, source, startup);
+        else if (source) await this.clone(request, source, startup);
+        else await this.create(request, startup);
       } finally {
         // This flotillad was started for a cluster that couldn't be created, for example because of
         // an invalid flag.
@@ -243,39 +252,96 @@ export class Daemon {
     });
   }
 
+  private async create(request: UpRequest, startup: Startup): Promise<void> {
+    const spec = await this.createSpec(request, startup.steps);
+    const cluster = this.saveNewCluster({ spec });
+    await this.bringUp(cluster, startup);
+  }
+
+  /** Starts whatever isn't running, and waits until the cluster is usable. Idempotent. */
+  private async bringUp(cluster: Cluster, options: BringUpOptions): Promise<void> {
+    const { deps, host } = this;
+
+    saveDesiredState(cluster, "running");
+    await this.startProcesses(cluster, options);
+    if (deps.driver.kind === "containers") await checkContainers(cluster);
+    await startServices(cluster, options.steps);
+    await openHostPorts(cluster, options.steps);
+
+    // Thousands of registrations would delay the real nodes, so hollow ones start last. They do so
+    // even if a real one isn't Ready.
+    await host.waitUntilReady(cluster, deps, options).finally(() => cluster.hollow.start());
+    await waitForHollowNodes(cluster, deps.clock, options);
+  }
+
+  private async startProcesses(cluster: Cluster, options: LaunchOptions): Promise<void> {
+    this.deps.watchdog?.start();
+    await this.finishInterruptedRestore(cluster, options.steps);
+    if (cluster.state.chaos) this.faults.controller.start();
+    await cluster.launch(options);
+  }
+
+  private async update(
+    request: UpRequest,
+    source: CloneSource | undefined,
+    startup: Startup,
+  ): Promise<void> {
+    const cluster = this.cluster();
+    if (source) {
+      requireSameSource(cluster, request.config.name, source);
+      startup.steps.info("The cluster exists, so it keeps its data");
+    }
+
+    const requested = this.adaptToDriver(request.requested);
+    const toRemove = await this.host.updateSpec(cluster, this.deps, { ...startup, requested });
+    await this.bringUp(cluster, { ...startup, toRemove });
+  }
+
+  /** A clone is a new cluster that begins with a committed restore. */
+  private async clone(request: UpRequest, source: CloneSource, startup: Startup): Promise<void> {
+    const { steps } = startup;
+    const { name, spec, chaos } = await importSnapshot(
+      this.snapshots,
+      source,
+      request.requested,
+      (requested) => this.createSpec({ ...request, requested }, steps),
+      steps,
+    );
+    const cluster = this.saveNewCluster({ spec, chaos, restoring: name, clonedFrom: source.path });
+
+    const restore = await Restore.open(this.snapshots, cluster, { name, steps });
+    await this.finishRestore(restore, steps);
+    await this.bringUpRestored(restore, startup);
+  }
+
+  private createSpec({ config, requested }: UpRequest, steps: Steps): Promise<ClusterSpec> {
+    return this.host.createSpec(this.layout, this.deps, {
+      config,
+      requested: this.adaptToDriver(requested),
+      rangeClaims: this.rangeClaims,
+      steps,
+    });
+  }
+
+  private saveNewCluster({
+    spec,
+    ...rest
+  }: Omit<ClusterState, "desired" | "down" | "forwards">): Cluster {
+    this.current = this.newCluster({ spec, desired: "running", down: [], forwards: [], ...rest });
+    this.current.save();
+    return this.current;
+  }
+
+  /** @param node empty for the whole cluster */
   start(node: string, timeoutMs: number, steps: Steps): Promise<void> {
-    const { signal } = this.starting;
+    const startup = this.newStartup(timeoutMs, steps);
     return this.mutex.runExclusive(async () => {
       const cluster = this.cluster();
-      const waitTimeoutMs = timeoutMs || TIMEOUT_MS;
-      if (!node) {
-        await this.warnAboutHost(cluster, steps);
-        cluster.state.down = [];
-        const all = cluster.all().map(({ name }) => name);
-        return this.bringUp(all, [], waitTimeoutMs, steps, signal);
-      }
+      if (!node) return this.startAll(cluster, startup);
 
-      await this.finishRestore(cluster, steps);
-      if (cluster.hollow.has(node)) return this.startHollowNode(node, waitTimeoutMs, steps, signal);
-
-      this.node(node);
-      cluster.setDown(node, false);
-      cluster.state.desired = "running";
-      cluster.save();
-
-      const infoOnly = new Steps(
-        this.deps.clock,
-        ({ state, message }) => void (state === Progress_State.INFO && steps.info(message)),
-      );
-      return steps.step("start", `Starting ${node}`, async () => {
-        await cluster.launch(infoOnly, [node]);
-        await cluster.hollow.start();
-        await this.node(node).start(); // throws the reason if the node can't start
-        const disabled = await this.node(node).startServices();
-        for (const message of disabled) steps.info(message);
-        if (disabled.length === 0)
-          await waitForNode(cluster, this.deps.clock, node, waitTimeoutMs, signal);
-      });
+      await this.finishInterruptedRestore(cluster, steps);
+      if (cluster.hollow.has(node)) return this.startHollowNode(node, startup);
+      return this.startNode(node, startup);
     });
   }
 
@@ -310,7 +376,7 @@ export class Daemon {
       };
       validateSpec(spec);
       cluster.change(spec);
-      await cluster.launch(silentSteps(this.deps), []);
+      await cluster.launch({ steps: silentSteps(this.deps) });
     });
   }
 
@@ -352,34 +418,85 @@ export class Daemon {
     });
   }
 
-  /** @param onSaved gets the name of the snapshot that undoes the restore */
-  restoreSnapshot(
-    { name, timeoutMs, discard }: RestoreSnapshotRequest,
-    steps: Steps,
-    canceled: AbortSignal,
-    onSaved: (name: string) => void,
-  ): Promise<void> {
-    const { signal } = this.starting;
-    const interrupted = AbortSignal.any([canceled, signal, this.released.signal]);
+  /** Returns the cluster to a snapshot. `snapshots/restore.ts` explains the two phases. */
+  restoreSnapshot(request: RestoreSnapshotRequest, options: RestoreOptions): Promise<void> {
+    const { name, timeoutMs, discard } = request;
+    const { steps, onSaved } = options;
+    const startup = this.newStartup(timeoutMs, steps);
+    const canceled = AbortSignal.any([options.canceled, startup.signal, this.released.signal]);
+
     return this.mutex.runExclusive(async () => {
-      const cluster = this.cluster();
-      const restore = await Restore.open(this.snapshots, cluster, name, steps, interrupted);
+      const restore = await Restore.open(this.snapshots, this.cluster(), { name, steps, canceled });
+
       try {
-        await restore.stage(steps, interrupted);
-        await this.faults.controller.stop(STOP_GRACE_MS);
-        await this.faults.leases.healAll();
+        await restore.stage(steps, canceled);
+        await this.stopFaults();
         if (discard) restore.commit();
-        else await restore.saveAndCommit(interrupted, onSaved);
+        else await restore.saveAndCommit(canceled, onSaved);
       } catch (error) {
-        await discardStaged(this.deps.clock, cluster.all());
-        // Staging has started the agents of a stopped cluster.
-        if (cluster.state.desired === "stopped") await this.stopAll(silentSteps(this.deps));
-        else if (cluster.state.chaos) this.faults.controller.start();
-        if (error instanceof IrreversibleRestoreError) throw error;
-        throw new UsageError(`${errorMessage(error)}. The cluster is unchanged`, { cause: error });
+        return this.abortRestore(error);
       }
-      await this.bringUpRestored(restore, timeoutMs || TIMEOUT_MS, steps, signal);
+
+      await this.finishRestore(restore, steps);
+      await this.bringUpRestored(restore, startup);
     });
+  }
+
+  /** Cleans up after a restore that has failed before its commit, and throws the reason. */
+  private async abortRestore(error: unknown): Promise<never> {
+    const cluster = this.cluster();
+    await discardStaged(this.deps.clock, cluster.all());
+    // Staging has started the agents of a stopped cluster.
+    if (cluster.state.desired === "stopped") await this.stopAll(silentSteps(this.deps));
+    else if (cluster.state.chaos) this.faults.controller.start();
+
+    if (error instanceof IrreversibleRestoreError) throw error;
+    throw new UsageError(`${errorMessage(error)}. The cluster is unchanged`, { cause: error });
+  }
+
+  /** Replaces the nodes' data. After a failure or a crash, `resume` retries. */
+  private async finishRestore(restore: Restore, steps: Steps): Promise<void> {
+    this.deps.watchdog?.start();
+    try {
+      await restore.finish(steps);
+    } catch (error) {
+      void this.resume();
+      throw new Error(
+        `${errorMessage(error)}. Snapshot "${restore.snapshot.name}" is intact, and flotillad keeps trying to restore it`,
+        { cause: error },
+      );
+    }
+  }
+
+  /** Starts the cluster, and also waits for the pods that were Ready in the snapshot. */
+  private async bringUpRestored(restore: Restore, startup: Startup): Promise<void> {
+    const { steps, timeoutMs, signal } = startup;
+    const { name, down } = restore.snapshot;
+    const cluster = this.cluster();
+    const deadlineMs = this.deps.clock.monotonic() + timeoutMs;
+
+    try {
+      await this.bringUp(cluster, startup);
+
+      const { deniesHostAccess = false } = cluster.spec;
+      const deps = { ...this.deps, client: cluster.apiClient(), signal, deniesHostAccess };
+      await this.host.waitForPods(deps, readyPods(restore.keys, down), steps, deadlineMs);
+    } catch (error) {
+      throw new Error(
+        `snapshot "${name}" is restored, but the cluster isn't ready: ${errorMessage(error)}`,
+        { cause: error },
+      );
+    }
+
+    steps.info(`Restored snapshot "${name}"`);
+  }
+
+  private async finishInterruptedRestore(cluster: Cluster, steps: Steps): Promise<void> {
+    const name = cluster.state.restoring;
+    if (!name) return;
+
+    const restore = await Restore.open(this.snapshots, cluster, { name, steps });
+    await restore.finish(steps);
   }
 
   exportSnapshot(
@@ -449,12 +566,36 @@ export class Daemon {
     return this.cluster().requireNode(name);
   }
 
-  private startHollowNode(
-    name: string,
-    timeoutMs: number,
-    steps: Steps,
-    signal: AbortSignal,
-  ): Promise<void> {
+  private async startAll(cluster: Cluster, startup: Startup): Promise<void> {
+    await this.host.warnAboutHost(cluster, this.deps, startup.steps);
+    cluster.state.down = [];
+    const restoreManifestsOn = cluster.all().map(({ name }) => name);
+    await this.bringUp(cluster, { ...startup, restoreManifestsOn });
+  }
+
+  private startNode(name: string, { steps, timeoutMs, signal }: Startup): Promise<void> {
+    const { clock } = this.deps;
+    const cluster = this.cluster();
+    const node = this.node(name);
+    cluster.setDown(name, false);
+    saveDesiredState(cluster, "running");
+
+    const infoOnly = new Steps(clock, ({ state, message }) => {
+      if (state === Progress_State.INFO) steps.info(message);
+    });
+    return steps.step("start", `Starting ${name}`, async () => {
+      await cluster.launch({ steps: infoOnly, restoreManifestsOn: [name] });
+      await cluster.hollow.start();
+      await node.start(); // throws the reason if the node can't start
+
+      const disabled = await node.startServices();
+      for (const message of disabled) steps.info(message);
+      if (disabled.length === 0)
+        await this.host.waitForNode(cluster, name, { clock, timeoutMs, signal });
+    });
+  }
+
+  private startHollowNode(name: string, { steps, timeoutMs, signal }: Startup): Promise<void> {
     const { clock } = this.deps;
     const cluster = this.running();
     if (!cluster) throw new UsageError("the cluster is not running; start it with: flotilla start");
@@ -477,197 +618,27 @@ export class Daemon {
 
   private async stopAll(steps: Steps): Promise<void> {
     const cluster = this.cluster();
-    await this.faults.controller.stop(STOP_GRACE_MS);
-    await this.faults.leases.healAll();
-    cluster.state.desired = "stopped";
-    cluster.save();
+    await this.stopFaults();
+    saveDesiredState(cluster, "stopped");
     await this.deps.watchdog?.stop(0);
     await steps.step("stop", "Stopping all nodes", () => cluster.stop());
     this.deps.exit();
   }
 
-  /** Completes a restore that was interrupted. */
-  private async finishRestore(cluster: Cluster, steps: Steps): Promise<void> {
-    const { restoring } = cluster.state;
-    if (!restoring) return;
-    const restore = await Restore.open(this.snapshots, cluster, restoring, steps);
-    await restore.finish(steps);
+  private async stopFaults(): Promise<void> {
+    await this.faults.controller.stop(STOP_GRACE_MS);
+    await this.faults.leases.healAll();
   }
 
-  /** Completes a restore that is committed, and waits for the cluster and its pods. */
-  private async bringUpRestored(
-    restore: Restore,
-    timeoutMs: number,
-    steps: Steps,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const { clock, watchdog } = this.deps;
-    const { name, down } = restore.snapshot;
-    watchdog?.start();
-    await restore.finish(steps).catch((error) => {
-      void this.resume();
-      throw new Error(
-        `${errorMessage(error)}. Snapshot "${name}" is intact, and flotillad keeps trying to restore it`,
-        { cause: error },
-      );
-    });
-
-    const deadlineMs = clock.monotonic() + timeoutMs;
-    try {
-      await this.bringUp([], [], timeoutMs, steps, signal);
-      const cluster = this.cluster();
-      const { deniesHostAccess = false } = cluster.spec;
-      await waitForPods(
-        { ...this.deps, client: cluster.apiClient(), signal, deniesHostAccess },
-        readyPods(restore.keys, down),
-        steps,
-        deadlineMs,
-      );
-    } catch (error) {
-      throw new Error(
-        `snapshot "${name}" is restored, but the cluster isn't ready: ${errorMessage(error)}`,
-        { cause: error },
-      );
-    }
-
-    steps.info(`Restored snapshot "${name}"`);
+  /** Call it before waiting for the mutex, so that a `stop` also cancels queued starts. */
+  private newStartup(timeoutMs: number, steps: Steps): Startup {
+    return { steps, timeoutMs: timeoutMs || TIMEOUT_MS, signal: this.starting.signal };
   }
 
-  private async launch(cluster: Cluster, steps: Steps, restore: readonly string[]): Promise<void> {
-    this.deps.watchdog?.start();
-    await this.finishRestore(cluster, steps);
-    if (cluster.state.chaos) this.faults.controller.start();
-    return cluster.launch(steps, restore);
-  }
-
-  private async bringUp(
-    restore: readonly string[],
-    toRemove: readonly string[],
-    waitTimeoutMs: number,
-    steps: Steps,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const cluster = this.cluster();
-    cluster.state.desired = "running";
-    cluster.save();
-    await this.launch(cluster, steps, restore);
-    if (this.deps.driver.kind === "containers") await checkContainers(cluster);
-    const disabled = await Promise.all(cluster.all().map((node) => node.startServices()));
-    for (const message of disabled.flat()) steps.info(message);
-    await cluster.openPorts();
-    const { registryPort } = cluster.spec;
-    if (registryPort)
-      steps.info(
-        `Registry: push images to localhost:${registryPort}/NAME, and use the same name in pods`,
-      );
-    // Thousands of registrations would delay the real nodes, so hollow ones start last. They do so
-    // even if a real one isn't Ready.
-    await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeoutMs, toRemove).finally(
-      () => cluster.hollow.start(),
-    );
-    await waitForHollowNodes(cluster, { ...this.deps, signal }, steps, waitTimeoutMs);
-  }
-
-  private async create(
-    config: ClusterConfig,
-    requested: ChangeRequest,
-    steps: Steps,
-  ): Promise<string[]> {
-    this.current = this.newCluster({
-      spec: await this.plan(config, requested, steps),
-      desired: "running",
-      down: [],
-      forwards: [],
-    });
-    this.current.save();
-    return [];
-  }
-
-  private async clone(
-    config: ClusterConfig,
-    requested: ChangeRequest,
-    source: CloneSource,
-    timeoutMs: number,
-    steps: Steps,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const plan = (request: ChangeRequest) =>
-      this.plan(
-        config,
-        this.deps.driver.kind === "containers" ? forContainers(request, undefined) : request,
-        steps,
-      );
-
-    const { name, spec, chaos } = await importSnapshot(
-      this.snapshots,
-      source,
-      requested,
-      plan,
-      steps,
-    );
-
-    this.current = this.newCluster({
-      spec,
-      desired: "running",
-      down: [],
-      forwards: [],
-      chaos,
-      restoring: name,
-      clonedFrom: source.path,
-    });
-    this.current.save();
-    await this.bringUpRestored(
-      await Restore.open(this.snapshots, this.current, name, steps),
-      timeoutMs,
-      steps,
-      signal,
-    );
-  }
-
-  /** Chooses the spec of a new cluster, and checks that this host can run it. */
-  private async plan(
-    config: ClusterConfig,
-    requested: ChangeRequest,
-    steps: Steps,
-  ): Promise<ClusterSpec> {
-    const reserved = this.deps.driver.kind === "containers" ? ENGINE_POOLS : [];
-    const planAround = (claimed: readonly string[]) =>
-      planCluster(this.layout, config, requested, this.deps, [...reserved, ...claimed]);
-    const { spec: first, runtimeNote, findings } = await this.rangeClaims.choose(planAround);
-    const spec = requested.etcdBinary
-      ? { ...first, etcd: await upstreamEtcd(requested.etcdBinary) }
-      : first;
-    validateSpec(spec);
-
-    const errors = findings
-      .filter(({ status }) => status === "error")
-      .map((finding) => ` ✗ ${formatFinding(finding)}`);
-    if (errors.length > 0)
-      throw new Error(`this host can't run the cluster:\n${errors.join("\n")}`);
-
-    spec.nodeStorage = await chooseNodeStorage(
-      this.layout,
-      spec,
-      this.deps.driver.kind,
-      this.deps.log,
-    );
-    checkResources(spec, thisHost(this.layout));
-    await checkFlags(spec, this.deps.install, this.layout);
-    if (spec.registryPort)
-      await ensureRegistryBinary(this.layout, this.deps, { noInstall: requested.noInstall, steps });
-    if (this.deps.driver.kind === "containers")
-      await waitForControlPlaneContainers(this.layout, spec, this.deps.clock);
-    claimSharedImages(this.layout);
-
-    if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.binary})`);
-    steps.info(`Runtime: ${spec.runtime}${runtimeNote && ` (${runtimeNote})`}`);
-    if (spec.nodeStorage.kind === "directory") {
-      steps.info(
-        `Node disks: none (${spec.nodeStorage.reason}), so claims have no size limit, and power failures lose no writes`,
-      );
-    }
-    reportProblems(findings, steps);
-    return spec;
+  private adaptToDriver(requested: ChangeRequest): ChangeRequest {
+    return this.deps.driver.kind === "containers"
+      ? forContainers(requested, this.current)
+      : requested;
   }
 
   /**
@@ -675,75 +646,42 @@ export class Daemon {
    * contexts.
    */
   private newCluster(state: ClusterState): Cluster {
-    return new Cluster(this.layout, state, {
+    return this.host.createCluster(this.layout, state, {
       ...this.deps,
       docker: this.deps.connectDocker(state.spec.dockerEndpoint),
     });
-  }
-
-  /** No finding is fatal for an existing cluster, because parts of it may still work. */
-  private async warnAboutHost({ state }: Cluster, steps: Steps): Promise<void> {
-    reportProblems(
-      await checkCluster(this.layout, state.spec, state.desired === "running", this.deps),
-      steps,
-    );
-  }
-
-  /**
-   * Applies the changes of a repeated `flotilla up`. Resolves to the names of the nodes to remove.
-   */
-  private async change(
-    cluster: Cluster,
-    requested: ChangeRequest,
-    waitTimeoutMs: number,
-    steps: Steps,
-  ): Promise<string[]> {
-    const { spec, toRemove, flagged, refused } = planChange(cluster.spec, requested);
-
-    const edited = listControlPlanes(cluster.spec).flatMap(({ name }) => {
-      const paths = this.layout.node(name);
-      return flagged.flatMap((component) =>
-        manifestWriter(paths).isEdited(`${component}.yaml`)
-          ? [join(paths.manifests, `${component}.yaml`)]
-          : [],
-      );
-    });
-    if (edited.length > 0) {
-      throw new UsageError(
-        `${edited.join(", ")}: edited manually, so these flags would have no effect. Set them in that file, or delete the file first`,
-      );
-    }
-
-    if (refused.length > 0) {
-      const { name } = cluster.spec;
-      const remedy =
-        this.deps.driver.kind === "containers"
-          ? "Undo the change, or delete this Compose project with its volume first"
-          : `Remove it first with: flotilla down --name ${name}`;
-      throw new UsageError(`cluster "${name}" exists: ${refused.join("; ")}. ${remedy}`);
-    }
-
-    validateSpec(spec);
-    checkResources(spec, thisHost(this.layout));
-    if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort)
-      steps.info(`The API stays on port ${spec.apiPort}`);
-    await Promise.all([
-      checkFlags(spec, this.deps.install, this.layout, cluster.spec),
-      this.warnAboutHost(cluster, steps),
-    ]);
-    if (spec.registryPort)
-      await ensureRegistryBinary(this.layout, this.deps, { noInstall: requested.noInstall, steps });
-
-    const joining = spec.nodes.length - cluster.spec.nodes.length;
-    if (joining > 0) steps.info(`Adding ${joining} worker(s)`);
-    await rollOut(cluster, this.deps.clock, spec, steps, waitTimeoutMs);
-    return toRemove;
   }
 }
 
 const silentSteps = (deps: DaemonDeps): Steps => new Steps(deps.clock, () => {});
 
-function reportProblems(findings: readonly Finding[], steps: Steps): void {
-  for (const finding of findings.filter(isProblem))
-    steps.info(`Warning: ${formatFinding(finding)}`);
+function saveDesiredState(cluster: Cluster, desired: ClusterState["desired"]): void {
+  cluster.state.desired = desired;
+  cluster.save();
+}
+
+/** Starts the services that users have stopped on the nodes, unless they are disabled. */
+async function startServices(cluster: Cluster, steps: Steps): Promise<void> {
+  const disabled = await Promise.all(cluster.all().map((node) => node.startServices()));
+  for (const message of disabled.flat()) steps.info(message);
+}
+
+async function openHostPorts(cluster: Cluster, steps: Steps): Promise<void> {
+  await cluster.openPorts();
+  const { registryPort } = cluster.spec;
+  if (registryPort)
+    steps.info(
+      `Registry: push images to localhost:${registryPort}/NAME, and use the same name in pods`,
+    );
+}
+
+/** `flotilla up --from` may be repeated, but it never replaces a cluster's data. */
+function requireSameSource(cluster: Cluster, name: string, source: CloneSource): void {
+  if (source.path !== cluster.state.clonedFrom)
+    throw new SpecError(`cluster "${name}" exists; give the clone another --name`);
+  if (source.allowHostAccess && cluster.spec.deniesHostAccess) {
+    throw new SpecError(
+      `cluster "${name}" was cloned without --allow-host-access; remove it first, or use another --name`,
+    );
+  }
 }

@@ -4,6 +4,7 @@ import type { Channel } from "@flotilla/rpc";
 import type { Docker } from "@flotilla/supervisor";
 import type { Cluster } from "../cluster/index.ts";
 import type { Driver } from "../nodes/index.ts";
+import type { writeMember } from "./etcd.ts";
 import type { ImageDeps } from "./images.ts";
 import type { SnapshotStore } from "./store.ts";
 
@@ -19,6 +20,7 @@ export interface SnapshotDeps {
   connectDocker: (endpoint: string) => Docker;
   /** Returns a shared channel to the client port of a node's etcd member. */
   etcdClient: (node: string) => Promise<Channel>;
+  writeMember: typeof writeMember;
 }
 
 export const imageDeps = (

@@ -4,6 +4,7 @@
  */
 export { type CloneSource, importSnapshot } from "./clone.ts";
 export type { SnapshotDeps } from "./deps.ts";
+export { writeMember } from "./etcd.ts";
 export { exportSnapshot } from "./export.ts";
 export { discardStaged, Restore } from "./restore.ts";
 export { readyPods } from "./restored-keys.ts";

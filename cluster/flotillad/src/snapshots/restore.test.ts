@@ -99,7 +99,7 @@ async function setUp(t: TestContext) {
     volume,
     etcd,
     events,
-    open: () => Restore.open(deps, cluster as unknown as Cluster, "base", steps),
+    open: () => Restore.open(deps, cluster as unknown as Cluster, { name: "base", steps }),
   };
 }
 

@@ -21,7 +21,7 @@ import { NodeAgentService as Agent, PowerRequest_Action } from "@flotilla/rpc/no
 import type { Cluster } from "../cluster/index.ts";
 import type { NodeHandle } from "../nodes/index.ts";
 import { imageDeps, type SnapshotDeps } from "./deps.ts";
-import { highestRevision, writeMember } from "./etcd.ts";
+import { highestRevision } from "./etcd.ts";
 import { restoreImages } from "./images.ts";
 import { replacedFiles } from "./node-files.ts";
 import { restoredKeys } from "./restored-keys.ts";
@@ -96,9 +96,7 @@ export class Restore {
   static async open(
     deps: SnapshotDeps,
     cluster: Cluster,
-    name: string,
-    steps: Steps,
-    canceled?: AbortSignal,
+    { name, steps, canceled }: { name: string; steps: Steps; canceled?: AbortSignal },
   ): Promise<Restore> {
     const restore = new Restore(deps, cluster, name);
     await steps.step("verify", `Verifying snapshot "${name}"`, () =>
@@ -120,30 +118,12 @@ export class Restore {
    */
   async stage(steps: Steps, canceled: AbortSignal): Promise<void> {
     const { cluster, deps, snapshot } = this;
-    const nodes = cluster
-      .all()
-      .filter(({ context }) => isSameNode(cluster.spec, snapshot.spec, context.node));
-    const missing = snapshot.spec.nodes
-      .filter(({ name }) => !nodes.some((node) => node.name === name))
-      .map(({ name }) => name);
-    if (this.hasContainers && missing.length > 0) {
-      throw new UsageError(
-        `the snapshot also has ${missing.join(", ")}; add the containers first: docker compose up -d --scale worker=N`,
-      );
-    }
+    const nodes = this.findReusableNodes();
     requireSpace(deps.layout.state, snapshot.sizeBytes);
 
     await steps.step("stage", `Copying snapshot "${snapshot.name}" to the nodes`, async () => {
       await cluster.provision();
-      const live = await highestRevision(
-        listControlPlanes(cluster.spec).map(({ name }) => deps.etcdClient(name)),
-      );
-      const saved = this.keys.reduce(
-        (highest, { modRevision }) => Math.max(highest, modRevision),
-        0,
-      );
-      this.revision = Math.max(live, saved, cluster.state.restoredRevision ?? 0) + REVISION_BUMP;
-
+      this.revision = await this.chooseRevision();
       await this.stageNodes(nodes, this.revision, canceled);
     });
   }
@@ -195,36 +175,84 @@ export class Restore {
    * Powers the nodes off, and gives the cluster the snapshot's nodes, files and images. Idempotent.
    */
   async finish(steps: Steps): Promise<void> {
-    const { cluster, deps, snapshot } = this;
     const messages = await steps.step("restore", "Replacing the data of the nodes", async () => {
-      await cluster.provision();
+      await this.cluster.provision();
 
       // A node that still ran could send its old state to a restored one.
-      await cluster.hollow.stop();
+      await this.cluster.hollow.stop();
       await this.cutPower();
+
       await this.restoreNodes();
-
-      const unstaged = cluster.all().filter(({ name }) => !this.staged.has(name));
-      // The old files go first, in case the disk is what made an earlier attempt fail.
-      await replaceFiles(unstaged, true);
-      const saved = unstaged.filter((node) =>
-        snapshot.spec.nodes.some(({ name }) => name === node.name),
-      );
-      // A clone has no earlier revisions.
-      await this.stageNodes(saved, cluster.state.restoredRevision ?? 0, NEVER);
-
-      const staged = cluster.all().filter(({ name }) => this.staged.has(name));
-      this.staged.clear();
-      await replaceFiles(staged, false);
-
-      return restoreImages(
-        imageDeps(deps, cluster),
-        snapshot.images,
-        deps.store.paths(snapshot.name),
-      );
+      await this.stageRemainingNodes();
+      await this.moveStagedFiles();
+      return this.restoreImages();
     });
     for (const message of messages) steps.info(message);
 
+    this.markFinished();
+  }
+
+  /**
+   * Returns the nodes that can be restored as they are.
+   * @throws UsageError if the others can't be created
+   */
+  private findReusableNodes(): NodeHandle[] {
+    const { cluster, snapshot } = this;
+    const nodes = cluster
+      .all()
+      .filter(({ context }) => isSameNode(cluster.spec, snapshot.spec, context.node));
+
+    const missing = snapshot.spec.nodes
+      .filter(({ name }) => !nodes.some((node) => node.name === name))
+      .map(({ name }) => name);
+    if (this.hasContainers && missing.length > 0) {
+      throw new UsageError(
+        `the snapshot also has ${missing.join(", ")}; add the containers first: docker compose up -d --scale worker=N`,
+      );
+    }
+    return nodes;
+  }
+
+  /** Returns a revision that is higher than any that a client may have seen. */
+  private async chooseRevision(): Promise<number> {
+    const { cluster, deps } = this;
+    const live = await highestRevision(
+      listControlPlanes(cluster.spec).map(({ name }) => deps.etcdClient(name)),
+    );
+    const saved = this.keys.reduce((highest, { modRevision }) => Math.max(highest, modRevision), 0);
+    return Math.max(live, saved, cluster.state.restoredRevision ?? 0) + REVISION_BUMP;
+  }
+
+  /** Covers the nodes that `stage` hasn't: new ones, or all of them after a crash. */
+  private async stageRemainingNodes(): Promise<void> {
+    const { cluster, snapshot } = this;
+    const unstaged = cluster.all().filter(({ name }) => !this.staged.has(name));
+    // The old files go first, in case the disk is what made an earlier attempt fail.
+    await replaceFiles(unstaged, { onlyDelete: true });
+
+    const saved = unstaged.filter((node) =>
+      snapshot.spec.nodes.some(({ name }) => name === node.name),
+    );
+    // A clone has no earlier revisions.
+    await this.stageNodes(saved, cluster.state.restoredRevision ?? 0, NEVER);
+  }
+
+  private async moveStagedFiles(): Promise<void> {
+    const staged = this.cluster.all().filter(({ name }) => this.staged.has(name));
+    // A failed move may use up staged files, so another attempt must stage them again.
+    this.staged.clear();
+    await replaceFiles(staged, { onlyDelete: false });
+  }
+
+  private restoreImages(): Promise<string[]> {
+    const { cluster, deps, snapshot } = this;
+    const paths = deps.store.paths(snapshot.name);
+    return restoreImages(imageDeps(deps, cluster), snapshot.images, paths);
+  }
+
+  /** Allows the cluster to start again. */
+  private markFinished(): void {
+    const { cluster, snapshot } = this;
     cluster.state.down = [...snapshot.down];
     cluster.state.leavingHollow = undefined;
     cluster.state.restoring = undefined;
@@ -255,7 +283,7 @@ export class Restore {
     canceled: AbortSignal,
   ): Promise<void> {
     if (nodes.length === 0) return;
-    const { clock, install, layout, store } = this.deps;
+    const { clock, install, layout, store, writeMember } = this.deps;
     const { snapshot } = this;
     const keysFile = join(layout.run, "restored-keys.jsonl");
 
@@ -298,7 +326,10 @@ export async function discardStaged(clock: Clock, nodes: readonly NodeHandle[]):
   );
 }
 
-const replaceFiles = (nodes: readonly NodeHandle[], onlyDelete: boolean): Promise<void> =>
+const replaceFiles = (
+  nodes: readonly NodeHandle[],
+  { onlyDelete }: { onlyDelete: boolean },
+): Promise<void> =>
   onAllNodes(nodes, NEVER, async (node) => {
     node.agent.accept(
       await node.call(

@@ -2,16 +2,20 @@ import { readFileSync } from "node:fs";
 import { release } from "node:os";
 import { dirname } from "node:path";
 import type { ChangeRequest, ClusterSpec, Install, Layout } from "@flotilla/cluster-spec";
+import type { Steps } from "@flotilla/control";
 import type { ClusterConfig } from "@flotilla/rpc/control";
 import type { Docker } from "@flotilla/supervisor";
+import type { Cluster } from "../../cluster/index.ts";
 import { initialSpec } from "../../config/index.ts";
 import {
   type DockerFacts,
   diagnose,
   dockerProblem,
   type Finding,
+  formatFinding,
   inspectDocker,
   inspectHost,
+  isProblem,
 } from "../../doctor/index.ts";
 import { clusterRanges, routedRanges } from "../../egress/index.ts";
 import { dockerCgroupProblem, dockerResourceProblem } from "../../nodes/index.ts";
@@ -96,6 +100,20 @@ export async function checkCluster(
       runningNodes,
     }),
   );
+}
+
+/** No finding is fatal for an existing cluster, because parts of it may still work. */
+export async function warnAboutHost(
+  { layout, state }: Cluster,
+  deps: PreflightDeps,
+  steps: Steps,
+): Promise<void> {
+  reportProblems(await checkCluster(layout, state.spec, state.desired === "running", deps), steps);
+}
+
+export function reportProblems(findings: readonly Finding[], steps: Steps): void {
+  for (const finding of findings.filter(isProblem))
+    steps.info(`Warning: ${formatFinding(finding)}`);
 }
 
 async function dockerFor(

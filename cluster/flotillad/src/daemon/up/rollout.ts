@@ -10,6 +10,12 @@ const RESTART_KUBELET = { action: NodeServiceRequest_Action.RESTART, name: "kube
 /** How long a restarted kubelet must stay up. One with invalid flags exits within this time. */
 const KUBELET_MIN_UPTIME_MS = 1500;
 
+interface RolloutOptions {
+  clock: Clock;
+  steps: Steps;
+  timeoutMs: number;
+}
+
 /**
  * Applies a new spec to a running cluster. Control plane nodes are restarted one at a time, so that
  * the API stays available, and then the kubelets. If a component doesn't come back, the spec is
@@ -18,11 +24,10 @@ const KUBELET_MIN_UPTIME_MS = 1500;
  */
 export async function rollOut(
   cluster: Cluster,
-  clock: Clock,
   spec: ClusterSpec,
-  steps: Steps,
-  timeoutMs: number,
+  options: RolloutOptions,
 ): Promise<void> {
+  const { clock, steps } = options;
   const before = cluster.spec;
   const running = cluster.all().filter((node) => node.state === "running");
   const settings = new Map(running.map((node) => [node, node.kubeletSettings]));
@@ -37,7 +42,7 @@ export async function rollOut(
       const node = running.find((other) => other.name === name);
       if (!node) continue;
       touched.push(name);
-      await restartPods(cluster, clock, node, steps, timeoutMs);
+      await restartPods(cluster, node, options);
     }
 
     const changed = running.filter((node) => settings.get(node) !== node.kubeletSettings);
@@ -69,10 +74,8 @@ export async function rollOut(
  */
 async function restartPods(
   cluster: Cluster,
-  clock: Clock,
   node: NodeHandle,
-  steps: Steps,
-  timeoutMs: number,
+  { clock, steps, timeoutMs }: RolloutOptions,
 ): Promise<void> {
   const pids = new Map((await node.components()).map(({ component, pid }) => [component, pid]));
   const checkAbort = cluster.watchFailures();

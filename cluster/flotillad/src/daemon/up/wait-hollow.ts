@@ -1,9 +1,8 @@
 import { isNotFound, Leases } from "@flotilla/api";
 import { allOrFirstError, type Clock } from "@flotilla/base";
-import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
 import { HOLLOW_COMPONENT, removeNode } from "../../nodes/index.ts";
-import { pollUntil, retryUnavailable, StartupAbortedError } from "./wait.ts";
+import { pollUntil, retryUnavailable, type Startup, StartupAbortedError } from "./wait.ts";
 
 const POLL_INTERVAL_MS = 250;
 const CONCURRENT_DELETIONS = 16;
@@ -17,11 +16,11 @@ interface WaitDeps {
 /** Deletes the objects of hollow nodes that were removed, and waits until the others are Ready. */
 export async function waitForHollowNodes(
   cluster: Cluster,
-  deps: WaitDeps,
-  steps: Steps,
-  timeoutMs: number,
+  clock: Clock,
+  { steps, timeoutMs, signal }: Startup,
 ): Promise<void> {
-  const deadlineMs = deps.clock.monotonic() + timeoutMs;
+  const deps = { clock, signal };
+  const deadlineMs = clock.monotonic() + timeoutMs;
   const { leavingHollow: leaving } = cluster.state;
   if (leaving)
     await steps.step("hollow-leave", `Removing ${leaving.length} hollow node(s)`, () =>

@@ -16,7 +16,7 @@ test("waiting for a node is canceled when the cluster is stopped", async () => {
   } as unknown as Cluster;
   const stopping = new AbortController();
   const waiting = assert.rejects(
-    waitForNode(cluster, clock, "worker1", 120_000, stopping.signal),
+    waitForNode(cluster, "worker1", { clock, timeoutMs: 120_000, signal: stopping.signal }),
     StartupAbortedError,
   );
   await clock.advanceAsync(1000);

@@ -1,7 +1,7 @@
 import { Deployments, isNotFound } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { Install } from "@flotilla/cluster-spec";
+import type { ClusterSpec, Install } from "@flotilla/cluster-spec";
 import { DNS_DOMAIN, dnsAddress, listControlPlanes, listNodes } from "@flotilla/cluster-spec";
 import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index.ts";
 import type { Steps } from "@flotilla/control";
@@ -14,8 +14,117 @@ import {
   readyz,
   readyzOnNode,
   retryUnavailable,
+  type Startup,
   StartupAbortedError,
 } from "./wait.ts";
+
+/** What the steps of `waitUntilReady` share. */
+interface Wait {
+  cluster: Cluster;
+  /** As it was at the beginning. Under Compose, workers join at any time. */
+  spec: ClusterSpec;
+  clock: Clock;
+  steps: Steps;
+  deadlineMs: number;
+  checkAbort: () => Promise<void>;
+}
+
+/** Completes startup, and waits until the cluster is usable. All steps share one deadline. */
+export async function waitUntilReady(
+  cluster: Cluster,
+  { clock, install }: { clock: Clock; install: Install },
+  { steps, timeoutMs, signal, toRemove = [] }: Startup & { toRemove?: readonly string[] },
+): Promise<void> {
+  const deadlineMs = clock.monotonic() + timeoutMs;
+  const checkAbort = abortCheck(cluster, signal);
+  const wait = { cluster, spec: cluster.spec, clock, steps, deadlineMs, checkAbort };
+
+  requireControlPlane(cluster);
+  await waitForApi(wait);
+
+  const client = cluster.apiClient();
+  await applyAddons(wait, client, install);
+  for (const name of toRemove) await drainAndRemove(wait, client, name);
+  await waitForNodes(wait, client);
+  await waitForDns(wait, client);
+}
+
+function requireControlPlane({ spec, state }: Cluster): void {
+  const names = listControlPlanes(spec).map(({ name }) => name);
+  if (names.some((name) => !state.down.includes(name))) return;
+
+  throw new Error(
+    `no control plane node is running: ${describeNodes(state.down)} stopped on purpose; start it with: flotilla start ${names[0]}`,
+  );
+}
+
+async function waitForApi({ cluster, clock, steps, deadlineMs, checkAbort }: Wait): Promise<void> {
+  const { spec, ca } = cluster;
+  await steps.step("api", `Waiting for the API on 127.0.0.1:${spec.apiPort}`, () =>
+    pollUntil(clock, deadlineMs, 100, () => readyz("127.0.0.1", spec.apiPort, ca), checkAbort),
+  );
+}
+
+async function applyAddons(wait: Wait, client: ApiClient, install: Install): Promise<void> {
+  const { cluster, spec, clock, steps, deadlineMs, checkAbort } = wait;
+  const { layout } = cluster;
+
+  const what = spec.federation
+    ? "Applying the federation's API types"
+    : "Applying kube-proxy, DNS and runtime classes";
+  const kept = await steps.step("addons", what, () =>
+    retryUnavailable(
+      clock,
+      deadlineMs,
+      () => installAddons(client, clock, spec, layout, install),
+      checkAbort,
+    ),
+  );
+
+  for (const message of kept) steps.info(message);
+  if (kept.length > 0)
+    steps.info(
+      `To restore the defaults: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`,
+    );
+}
+
+async function drainAndRemove(wait: Wait, client: ApiClient, name: string): Promise<void> {
+  const { cluster, clock, steps, deadlineMs } = wait;
+  await steps.step("leave", `Draining and removing ${name}`, async () => {
+    if (!cluster.state.down.includes(name)) await drain(client, clock, name, deadlineMs);
+    await removeNode(client, name);
+    await cluster.remove(name);
+    await removeNode(client, name); // its kubelet may have registered it again before exiting
+  });
+}
+
+async function waitForNodes(wait: Wait, client: ApiClient): Promise<void> {
+  const { cluster, clock, steps, deadlineMs, checkAbort } = wait;
+  const { spec, state } = cluster;
+
+  const names = listNodes(spec).flatMap(({ name }) => (state.down.includes(name) ? [] : [name]));
+  await steps.step("nodes", `Nodes Ready: 0 of ${names.length}`, (report) =>
+    nodesReady(client, clock, names, deadlineMs, report, checkAbort),
+  );
+
+  if (state.down.length > 0) {
+    steps.info(
+      `Not starting nodes that were stopped or killed manually: ${describeNodes(state.down)}; start with: flotilla start ${state.down[0]}`,
+    );
+  }
+}
+
+async function waitForDns(wait: Wait, client: ApiClient): Promise<void> {
+  const { cluster, spec, clock, steps, deadlineMs, checkAbort } = wait;
+  const { layout } = cluster;
+  if (!(await retryUnavailable(clock, deadlineMs, () => hasDns(client), checkAbort))) return;
+
+  const lookup = () =>
+    queryDns(layout.forwardSocket, dnsAddress(spec), `kubernetes.default.svc.${DNS_DOMAIN}`);
+  await steps.step("dns", "Waiting for cluster DNS", () =>
+    pollUntil(clock, deadlineMs, 100, lookup, checkAbort),
+  );
+}
 
 /**
  * Whether the built-in DNS addon is expected to run. Users may have deleted it or scaled it to 0 to
@@ -44,10 +153,8 @@ function abortCheck(cluster: Cluster, signal: AbortSignal): () => Promise<void> 
 /** Waits until a node that was just started is Ready. */
 export async function waitForNode(
   cluster: Cluster,
-  clock: Clock,
   name: string,
-  timeoutMs: number,
-  signal: AbortSignal,
+  { clock, timeoutMs, signal }: Omit<Startup, "steps"> & { clock: Clock },
 ): Promise<void> {
   const { spec, state, layout, ca } = cluster;
   // Without a running control plane node there is no API to query.
@@ -64,85 +171,4 @@ export async function waitForNode(
       checkAbort,
     );
   await nodesReady(cluster.apiClient(), clock, [name], deadlineMs, () => {}, checkAbort);
-}
-
-interface WaitDeps {
-  clock: Clock;
-  install: Install;
-  /** Cancels the wait. */
-  signal: AbortSignal;
-}
-
-/**
- * Completes startup and waits until the cluster is usable: the API is ready, addons are installed,
- * removed nodes are drained and deleted, all nodes are Ready, and DNS resolves.
- */
-export async function waitUntilReady(
-  cluster: Cluster,
-  deps: WaitDeps,
-  steps: Steps,
-  timeoutMs: number,
-  toRemove: readonly string[] = [],
-): Promise<void> {
-  const { clock, install, signal } = deps;
-  const { spec, layout, state } = cluster;
-  const deadlineMs = clock.monotonic() + timeoutMs;
-  const { ca } = cluster;
-  const checkAbort = abortCheck(cluster, signal);
-  const isDown = (name: string) => state.down.includes(name);
-
-  if (listControlPlanes(spec).every(({ name }) => isDown(name))) {
-    const [first] = listControlPlanes(spec);
-    throw new Error(
-      `no control plane node is running: ${describeNodes(state.down)} stopped on purpose; start it with: flotilla start ${first!.name}`,
-    );
-  }
-
-  await steps.step("api", `Waiting for the API on 127.0.0.1:${spec.apiPort}`, () =>
-    pollUntil(clock, deadlineMs, 100, () => readyz("127.0.0.1", spec.apiPort, ca), checkAbort),
-  );
-
-  const client = cluster.apiClient();
-  const what = spec.federation
-    ? "Applying the federation's API types"
-    : "Applying kube-proxy, DNS and runtime classes";
-  const kept = await steps.step("addons", what, () =>
-    retryUnavailable(
-      clock,
-      deadlineMs,
-      () => installAddons(client, clock, spec, layout, install),
-      checkAbort,
-    ),
-  );
-  for (const message of kept) steps.info(message);
-  if (kept.length > 0)
-    steps.info(
-      `To restore the defaults: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`,
-    );
-
-  for (const name of toRemove) {
-    await steps.step("leave", `Draining and removing ${name}`, async () => {
-      if (!isDown(name)) await drain(client, clock, name, deadlineMs);
-      await removeNode(client, name);
-      await cluster.remove(name);
-      await removeNode(client, name); // its kubelet may have registered it again before exiting
-    });
-  }
-
-  const names = listNodes(cluster.spec).flatMap(({ name }) => (isDown(name) ? [] : [name]));
-  await steps.step("nodes", `Nodes Ready: 0 of ${names.length}`, (report) =>
-    nodesReady(client, clock, names, deadlineMs, report, checkAbort),
-  );
-  if (state.down.length > 0) {
-    steps.info(
-      `Not starting nodes that were stopped or killed manually: ${describeNodes(state.down)}; start with: flotilla start ${state.down[0]}`,
-    );
-  }
-
-  if (!(await retryUnavailable(clock, deadlineMs, () => hasDns(client), checkAbort))) return;
-  const lookup = () =>
-    queryDns(layout.forwardSocket, dnsAddress(spec), `kubernetes.default.svc.${DNS_DOMAIN}`);
-  await steps.step("dns", "Waiting for cluster DNS", () =>
-    pollUntil(clock, deadlineMs, 100, lookup, checkAbort),
-  );
 }

@@ -5,11 +5,20 @@ import { isApiError, isConditionTrue, type Node as KubeNode, Nodes } from "@flot
 import { REAL_NODES } from "@flotilla/api/hollow.ts";
 import { type Clock, getIpFamily, joinHostPort, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
+import type { Steps } from "@flotilla/control";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { decode, encode, RECURSION_DESIRED } from "dns-packet";
 import { ComponentFailedError } from "../../nodes/index.ts";
 
 const API_PORT = 6443;
+
+/** The options of every operation that starts nodes and waits for them. */
+export interface Startup {
+  steps: Steps;
+  timeoutMs: number;
+  /** Aborts when the cluster is stopped. */
+  signal: AbortSignal;
+}
 
 /** The cluster was stopped or removed during startup. */
 export class StartupAbortedError extends Error {

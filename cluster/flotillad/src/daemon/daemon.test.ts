@@ -1,0 +1,301 @@
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { seededRandom, silentLogger, untilAborted } from "@flotilla/base";
+import { clusterLayout } from "@flotilla/cluster-spec";
+import { Steps } from "@flotilla/control";
+import { IrreversibleRestoreError } from "@flotilla/control/errors.ts";
+import { ClusterConfig } from "@flotilla/rpc/control";
+import { FakeClock } from "@flotilla/testing";
+import type { Cluster, LaunchOptions } from "../cluster/index.ts";
+import { type ClusterState, initialSpec, writeState } from "../config/index.ts";
+import { DamagedFileError } from "../errors.ts";
+import type { ClusterFaults } from "../faults/index.ts";
+import { Restore } from "../snapshots/index.ts";
+import { Daemon, type DaemonDeps } from "./daemon.ts";
+
+const config = ClusterConfig.create({ name: "a", workers: -1 });
+const spec = initialSpec(config, { flags: [], controlPlanes: 1, workers: 0 }, "process");
+const { signal: canceled } = new AbortController();
+
+const BRING_UP = [
+  "save running",
+  "start watchdog",
+  "launch",
+  "start services",
+  "open ports",
+  "wait until ready",
+  "start hollow nodes",
+];
+const STOP_FAULTS = ["stop chaos controller", "heal faults"];
+const STOP = [...STOP_FAULTS, "save stopped", "stop watchdog", "stop nodes", "exit"];
+
+/**
+ * Returns a daemon on a fake host, which lists what is done to it in `events`. An event that is in
+ * `failures` fails once.
+ * @param saved what an earlier flotillad has left in cluster.json
+ */
+function setUp(t: TestContext, saved?: Partial<ClusterState>) {
+  const layout = clusterLayout(mkdtempSync(join(tmpdir(), "flotilla-daemon-")));
+  t.after(() => rmSync(layout.state, { recursive: true }));
+  if (saved)
+    writeState(layout.clusterFile, { spec, desired: "running", down: [], forwards: [], ...saved });
+
+  const events: string[] = [];
+  const failures = new Map<string, Error>();
+  const record = async (...words: string[]) => {
+    const event = words.join(" ");
+    const failure = failures.get(event);
+    events.push(event);
+    if (failures.delete(event)) throw failure;
+  };
+  const fakeProcess = (name: string) => ({
+    start: () => record("start", name),
+    stop: () => record("stop", name),
+  });
+
+  const node = {
+    name: "cp1",
+    start: () => record("power on"),
+    powerOff: () => record("power off"),
+    startServices: () => record("start services").then(() => []),
+    stream: () => record("discard staged files"),
+  };
+  const fakeCluster = (state: ClusterState) => ({
+    state,
+    spec: state.spec,
+    isPrepared: true,
+    hollow: { ...fakeProcess("hollow nodes"), has: () => false, list: () => [] },
+    all: () => [node],
+    requireNode: () => node,
+    apiClient: () => undefined,
+    save: () => record("save", state.desired),
+    setDown: (name: string, isDown: boolean) => record("mark", name, isDown ? "down" : "up"),
+    launch: ({ restoreManifestsOn = [] }: LaunchOptions) => record("launch", ...restoreManifestsOn),
+    openPorts: () => record("open ports"),
+    stop: () => record("stop nodes"),
+  });
+  const faults = {
+    controller: fakeProcess("chaos controller"),
+    leases: { healAll: () => record("heal faults"), list: async () => ["a fault"] },
+    healOrphans: () => record("heal orphans"),
+  };
+  const host: NonNullable<ConstructorParameters<typeof Daemon>[2]> = {
+    createCluster: (_layout, state) => fakeCluster(state) as unknown as Cluster,
+    createFaults: () => faults as unknown as ClusterFaults,
+    createSpec: () => record("create spec").then(() => spec),
+    updateSpec: () => record("update spec").then(() => []),
+    warnAboutHost: () => record("check host"),
+    waitUntilReady: () => record("wait until ready"),
+    waitForNode: () => record("wait for node"),
+    waitForPods: () => record("wait for pods"),
+  };
+
+  t.mock.method(Restore, "open", async (_deps: unknown, { state }: Cluster) => {
+    await record("verify");
+    const commit = () => {
+      events.push("commit");
+      state.restoring = "base";
+    };
+    return {
+      snapshot: { name: "base", down: [] },
+      keys: [],
+      stage: () => record("stage"),
+      commit,
+      saveAndCommit: () => record("save undo snapshot").then(commit),
+      async finish() {
+        await record("replace data");
+        state.restoring = undefined;
+      },
+    };
+  });
+
+  const clock = new FakeClock();
+  const deps = {
+    clock,
+    random: seededRandom(1),
+    log: silentLogger,
+    driver: { kind: "namespaces" },
+    connectDocker: () => undefined,
+    watchdog: fakeProcess("watchdog"),
+    exit: () => record("exit"),
+  } as unknown as DaemonDeps;
+  const daemon = new Daemon(layout, deps, host);
+
+  const steps = new Steps(clock, () => {});
+  const up = () => daemon.up(config, { timeoutMs: 0, steps });
+  const restore = ({ discard = false } = {}) =>
+    daemon.restoreSnapshot(
+      { name: "base", timeoutMs: 0, discard },
+      { steps, canceled, onSaved() {} },
+    );
+  return { daemon, layout, host, clock, steps, events, failures, up, restore };
+}
+
+test("up saves a new cluster before anything runs, and a concurrent up updates it", async (t) => {
+  const { events, up } = setUp(t);
+  await Promise.all([up(), up()]);
+  assert.deepEqual(events, [
+    "create spec",
+    "save running",
+    ...BRING_UP,
+    "update spec",
+    ...BRING_UP,
+  ]);
+});
+
+test("up removes the nodes that an update has dropped", async (t) => {
+  const { host, up } = setUp(t, {});
+  host.updateSpec = async () => ["worker1"];
+  const { mock } = t.mock.method(host, "waitUntilReady");
+
+  await up();
+  assert.deepEqual(mock.calls[0]?.arguments[2].toRemove, ["worker1"]);
+});
+
+test("flotillad exits after a failed up only if there is no cluster", async (t) => {
+  const { events, failures, up } = setUp(t);
+  failures.set("create spec", new Error("invalid flag"));
+  await assert.rejects(up(), /invalid flag/);
+  assert.deepEqual(events.splice(0), ["create spec", "exit"]);
+
+  failures.set("wait until ready", new Error("timed out"));
+  await assert.rejects(up(), /timed out/);
+  assert.deepEqual(events, ["create spec", "save running", ...BRING_UP]);
+});
+
+test("no cluster is created on top of the nodes of another", (t) => {
+  const { daemon, layout, host } = setUp(t);
+  mkdirSync(join(layout.state, "nodes"));
+  assert.throws(() => new Daemon(layout, daemon.deps, host), DamagedFileError);
+});
+
+test("cloning again neither replaces data nor grants access to the host", async (t) => {
+  const { daemon, steps, events } = setUp(t, {
+    clonedFrom: "/a",
+    spec: { ...spec, deniesHostAccess: true },
+  });
+  const clone = (path: string, allowHostAccess = false) =>
+    daemon.up(config, { timeoutMs: 0, steps, source: { path, allowHostAccess, canceled } });
+
+  await assert.rejects(clone("/b"), /give the clone another --name/);
+  await assert.rejects(clone("/a", true), /without --allow-host-access/);
+  await clone("/a");
+  assert.deepEqual(events, ["update spec", ...BRING_UP]);
+});
+
+test("stop cancels running and queued starts, but not later ones", async (t) => {
+  const { daemon, host, clock, steps, events, up } = setUp(t, {});
+  let canceledCount = 0;
+  host.waitUntilReady = async (_cluster, _deps, { signal }) => {
+    await untilAborted(signal);
+    canceledCount++;
+  };
+  void up();
+  void up();
+  await clock.advanceAsync(0);
+
+  void daemon.stop("", steps);
+  await clock.advanceAsync(0);
+  assert.deepEqual(events.slice(-STOP.length), STOP);
+
+  void up();
+  await clock.advanceAsync(0);
+  assert.equal(canceledCount, 2);
+});
+
+test("a node's desired state is saved before its power changes", async (t) => {
+  const { daemon, steps, events } = setUp(t, {});
+  await daemon.stop("cp1", steps);
+  assert.deepEqual(events.splice(0), ["mark cp1 down", "power off"]);
+
+  await daemon.start("cp1", 0, steps);
+  assert.deepEqual(events, [
+    "mark cp1 up",
+    "save running",
+    "launch cp1",
+    "start hollow nodes",
+    "power on",
+    "start services",
+    "wait for node",
+  ]);
+});
+
+test("start brings back nodes that were stopped, but up doesn't", async (t) => {
+  const { daemon, steps, up } = setUp(t, { down: ["cp1"] });
+  await up();
+  assert.deepEqual(daemon.cluster().state.down, ["cp1"]);
+
+  await daemon.start("", 0, steps);
+  assert.deepEqual(daemon.cluster().state.down, []);
+});
+
+test("a new flotillad leaves a stopped cluster alone", async (t) => {
+  const { daemon, events } = setUp(t, { desired: "stopped" });
+  await daemon.resume();
+  assert.deepEqual(events, []);
+});
+
+test("no snapshot is saved during a fault", async (t) => {
+  const { daemon, steps } = setUp(t, {});
+  const request = { name: "base", skipExternalVolumes: false };
+  await assert.rejects(daemon.saveSnapshot(request, steps, canceled), /faults are active/);
+});
+
+test("a restore saves the cluster before it commits, unless the user discards it", async (t) => {
+  const { events, restore } = setUp(t, {});
+  const before = ["verify", "stage", ...STOP_FAULTS];
+  const after = ["commit", "start watchdog", "replace data", ...BRING_UP, "wait for pods"];
+
+  await restore();
+  assert.deepEqual(events.splice(0), [...before, "save undo snapshot", ...after]);
+
+  await restore({ discard: true });
+  assert.deepEqual(events, [...before, ...after]);
+});
+
+test("a restore that fails before its commit leaves a running cluster running", async (t) => {
+  const { events, failures, restore } = setUp(t, { chaos: true });
+  failures.set("save undo snapshot", new IrreversibleRestoreError("no quorum"));
+
+  await assert.rejects(restore(), IrreversibleRestoreError);
+  assert.deepEqual(events.slice(-3), [
+    "save undo snapshot",
+    "discard staged files",
+    "start chaos controller",
+  ]);
+});
+
+test("a restore that fails before its commit leaves a stopped cluster stopped", async (t) => {
+  const { events, failures, restore } = setUp(t, { desired: "stopped" });
+  failures.set("stage", new Error("disk full"));
+
+  await assert.rejects(restore(), /disk full. The cluster is unchanged/);
+  assert.deepEqual(events, ["verify", "stage", "discard staged files", ...STOP]);
+});
+
+test("a restore that fails after its commit is retried until the cluster runs", async (t) => {
+  const { clock, events, failures, restore } = setUp(t, {});
+  failures.set("replace data", new Error("disk full"));
+  failures.set("launch", new Error("disk full"));
+
+  await assert.rejects(restore(), /keeps trying to restore it/);
+  await clock.advanceAsync(60_000);
+  assert.deepEqual(
+    events.filter((event) => /replace|launch|orphans/.test(event)),
+    ["replace data", "replace data", "launch", "launch", "heal orphans"],
+  );
+});
+
+for (const node of ["", "cp1"]) {
+  test(`${node || "the cluster"} doesn't start with half-restored data`, async (t) => {
+    const { daemon, steps, events, failures } = setUp(t, { restoring: "base" });
+    failures.set("replace data", new Error("disk full"));
+
+    await assert.rejects(daemon.start(node, 0, steps), /disk full/);
+    assert.doesNotMatch(events.join(), /launch|power on/);
+    await assert.rejects(daemon.removeSnapshot("base"), /is being restored/);
+  });
+}

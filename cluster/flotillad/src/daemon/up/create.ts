@@ -1,0 +1,96 @@
+import type { Clock, Logger } from "@flotilla/base";
+import {
+  type ChangeRequest,
+  type ClusterSpec,
+  type Layout,
+  validateSpec,
+} from "@flotilla/cluster-spec";
+import type { Steps } from "@flotilla/control";
+import type { ClusterConfig } from "@flotilla/rpc/control";
+import { claimSharedImages } from "../../cluster/index.ts";
+import { checkFlags, type RegistryAccess, upstreamEtcd } from "../../config/index.ts";
+import { type Finding, formatFinding } from "../../doctor/index.ts";
+import {
+  checkResources,
+  chooseNodeStorage,
+  type Driver,
+  ENGINE_POOLS,
+  thisHost,
+} from "../../nodes/index.ts";
+import { ensureRegistryBinary } from "../../registry/index.ts";
+import type { RangeClaims } from "../range-claims.ts";
+import { waitForControlPlaneContainers } from "./container-checks.ts";
+import { type PreflightDeps, planCluster, reportProblems } from "./preflight.ts";
+
+export interface UpDeps extends PreflightDeps {
+  clock: Clock;
+  log: Logger;
+  driver: Driver;
+  registries: RegistryAccess;
+}
+
+interface CreateOptions {
+  config: ClusterConfig;
+  requested: ChangeRequest;
+  rangeClaims: RangeClaims;
+  steps: Steps;
+}
+
+/** Chooses the spec of a new cluster, and checks that this host can run it. */
+export async function createSpec(
+  layout: Layout,
+  deps: UpDeps,
+  options: CreateOptions,
+): Promise<ClusterSpec> {
+  const { clock, driver, install, log } = deps;
+  const { requested, steps } = options;
+
+  const { spec, runtimeNote, findings } = await chooseSpec(layout, deps, options);
+  validateSpec(spec);
+  requireUsableHost(findings);
+
+  spec.nodeStorage = await chooseNodeStorage(layout, spec, driver.kind, log);
+  checkResources(spec, thisHost(layout));
+  await checkFlags(spec, install, layout);
+
+  if (spec.registryPort)
+    await ensureRegistryBinary(layout, deps, { noInstall: requested.noInstall, steps });
+  if (driver.kind === "containers") await waitForControlPlaneContainers(layout, spec, clock);
+  claimSharedImages(layout);
+
+  reportChoices(spec, runtimeNote, steps);
+  reportProblems(findings, steps);
+  return spec;
+}
+
+/** Chooses the runtime, the etcd, and CIDRs that no other cluster has. */
+async function chooseSpec(
+  layout: Layout,
+  deps: UpDeps,
+  { config, requested, rangeClaims }: CreateOptions,
+) {
+  const reserved = deps.driver.kind === "containers" ? ENGINE_POOLS : [];
+  const planned = await rangeClaims.choose((claimed) =>
+    planCluster(layout, config, requested, deps, [...reserved, ...claimed]),
+  );
+
+  if (requested.etcdBinary) planned.spec.etcd = await upstreamEtcd(requested.etcdBinary);
+  return planned;
+}
+
+function requireUsableHost(findings: readonly Finding[]): void {
+  const errors = findings
+    .filter(({ status }) => status === "error")
+    .map((finding) => ` ✗ ${formatFinding(finding)}`);
+  if (errors.length > 0) throw new Error(`this host can't run the cluster:\n${errors.join("\n")}`);
+}
+
+function reportChoices(spec: ClusterSpec, runtimeNote: string, steps: Steps): void {
+  if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.binary})`);
+  steps.info(`Runtime: ${spec.runtime}${runtimeNote && ` (${runtimeNote})`}`);
+  if (spec.nodeStorage?.kind === "directory") {
+    steps.info(
+      `Node disks: none (${spec.nodeStorage.reason}), so claims have no size limit, and power failures lose no writes`,
+    );
+  }
+}

@@ -1,0 +1,78 @@
+import { join } from "node:path";
+import {
+  type ChangeRequest,
+  listControlPlanes,
+  planChange,
+  validateSpec,
+} from "@flotilla/cluster-spec";
+import { UsageError } from "@flotilla/control/errors.ts";
+import type { Cluster } from "../../cluster/index.ts";
+import { checkFlags } from "../../config/index.ts";
+import { checkResources, type Driver, manifestWriter, thisHost } from "../../nodes/index.ts";
+import { ensureRegistryBinary } from "../../registry/index.ts";
+import type { UpDeps } from "./create.ts";
+import { warnAboutHost } from "./preflight.ts";
+import { rollOut } from "./rollout.ts";
+import type { Startup } from "./wait.ts";
+
+/**
+ * Applies the changes of a repeated `flotilla up`.
+ * @returns the names of the nodes to remove
+ */
+export async function updateSpec(
+  cluster: Cluster,
+  deps: UpDeps,
+  { requested, steps, timeoutMs }: Startup & { requested: ChangeRequest },
+): Promise<string[]> {
+  const { layout } = cluster;
+  const { spec, toRemove, flagged, refused } = planChange(cluster.spec, requested);
+
+  requireUneditedManifests(cluster, flagged);
+  rejectImmutableChanges(cluster, refused, deps.driver);
+  validateSpec(spec);
+  checkResources(spec, thisHost(layout));
+
+  if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort)
+    steps.info(`The API stays on port ${spec.apiPort}`);
+  await Promise.all([
+    checkFlags(spec, deps.install, layout, cluster.spec),
+    warnAboutHost(cluster, deps, steps),
+  ]);
+  if (spec.registryPort)
+    await ensureRegistryBinary(layout, deps, { noInstall: requested.noInstall, steps });
+
+  const joining = spec.nodes.length - cluster.spec.nodes.length;
+  if (joining > 0) steps.info(`Adding ${joining} worker(s)`);
+  await rollOut(cluster, spec, { clock: deps.clock, steps, timeoutMs });
+  return toRemove;
+}
+
+function requireUneditedManifests({ layout, spec }: Cluster, components: readonly string[]): void {
+  const edited = listControlPlanes(spec).flatMap(({ name }) => {
+    const paths = layout.node(name);
+    return components
+      .map((component) => `${component}.yaml`)
+      .filter((file) => manifestWriter(paths).isEdited(file))
+      .map((file) => join(paths.manifests, file));
+  });
+  if (edited.length === 0) return;
+
+  throw new UsageError(
+    `${edited.join(", ")}: edited manually, so these flags would have no effect. Set them in that file, or delete the file first`,
+  );
+}
+
+function rejectImmutableChanges(
+  cluster: Cluster,
+  refused: readonly string[],
+  driver: Driver,
+): void {
+  if (refused.length === 0) return;
+
+  const { name } = cluster.spec;
+  const remedy =
+    driver.kind === "containers"
+      ? "Undo the change, or delete this Compose project with its volume first"
+      : `Remove it first with: flotilla down --name ${name}`;
+  throw new UsageError(`cluster "${name}" exists: ${refused.join("; ")}. ${remedy}`);
+}
