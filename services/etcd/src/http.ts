@@ -1,4 +1,5 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
+import { METRICS_CONTENT_TYPE } from "@flotilla/base/prometheus.ts";
 import type { Replica } from "./node/replica.ts";
 import { ALARM_NAMES, CORRUPT } from "./node/state-machine.ts";
 import { CLUSTER_VERSION, SERVER_VERSION } from "./version.ts";
@@ -39,7 +40,7 @@ export function httpApi(deps: HttpDeps): RequestListener {
         );
       case "/metrics":
         return onGet(request, response, () =>
-          send(response, 200, "text/plain; version=0.0.4; charset=utf-8", deps.metrics()),
+          send(response, 200, METRICS_CONTENT_TYPE, deps.metrics()),
         );
       case "/health":
         return onGet(request, response, () => health(url.searchParams, response));

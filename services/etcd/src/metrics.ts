@@ -1,15 +1,23 @@
 import { readdirSync } from "node:fs";
 import type { Clock } from "@flotilla/base";
+import {
+  counter,
+  exponentialBuckets,
+  type Family,
+  formatMetrics,
+  gauge,
+  Histogram,
+  histogram,
+} from "@flotilla/base/prometheus.ts";
 import type { CallStats } from "@flotilla/rpc/transport";
 import { callMetrics } from "./metrics/calls.ts";
 import { peerMetrics } from "./metrics/peers.ts";
-import { counter, exponential, gauge, Histogram } from "./metrics/text.ts";
 import type { Traffic } from "./metrics/traffic.ts";
 import type { Replica } from "./node/replica.ts";
 import { CLUSTER_VERSION, SERVER_VERSION } from "./version.ts";
 
 /** etcd's buckets: 1 ms, doubled 13 times. */
-const DISK_BUCKETS_SECONDS = exponential(0.001, 2, 14);
+const DISK_BUCKETS_SECONDS = exponentialBuckets(0.001, 2, 14);
 /** The default buckets of Prometheus' client libraries, which etcd uses for gRPC calls. */
 const CALL_BUCKETS_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
@@ -57,27 +65,29 @@ export class Metrics {
   /** Returns all metrics in Prometheus' text format, under etcd's names. */
   text(options: MetricsOptions): string {
     const { replica } = options;
-    return `${[
+    return formatMetrics([
       ...this.server(options),
       ...storeMetrics(replica),
       ...leaseMetrics(replica),
-      this.sync.text(
+      histogram(
         "etcd_disk_wal_fsync_duration_seconds",
         "The latency distributions of fsync called by WAL.",
+        this.sync,
       ),
       // There is no bbolt backend, so this metric measures how long it takes to apply committed
       // entries in memory.
-      this.apply.text(
+      histogram(
         "etcd_disk_backend_commit_duration_seconds",
         "The latency distributions of applying committed entries.",
+        this.apply,
       ),
       ...peerMetrics(options.peers(), this.received),
       ...callMetrics(options.calls, this.handling),
       ...processMetrics(options.startedSeconds),
-    ].join("\n")}\n`;
+    ]);
   }
 
-  private server({ replica, self, quotaBytes }: MetricsOptions): string[] {
+  private server({ replica, self, quotaBytes }: MetricsOptions): Family[] {
     const { node, stateMachine, proposals } = replica;
     const { auth } = stateMachine;
 
@@ -140,24 +150,24 @@ export class Metrics {
       gauge(
         "etcd_server_id",
         "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.",
-        [[{ server_id: self.toString(16) }, 1]],
+        [{ labels: { server_id: self.toString(16) }, value: 1 }],
       ),
       gauge(
         "etcd_server_version",
         "Which version is running. 1 for 'server_version' label with current version.",
-        [[{ server_version: SERVER_VERSION }, 1]],
+        [{ labels: { server_version: SERVER_VERSION }, value: 1 }],
       ),
       gauge(
         "etcd_cluster_version",
         "Which version is running. 1 for 'cluster_version' label with current cluster version",
-        [[{ cluster_version: CLUSTER_VERSION.replace(/\.0$/, "") }, 1]],
+        [{ labels: { cluster_version: CLUSTER_VERSION.replace(/\.0$/, "") }, value: 1 }],
       ),
       gauge("etcd_debugging_auth_revision", "The current revision of auth store.", auth.revision),
     ];
   }
 }
 
-function storeMetrics({ stateMachine }: Replica): string[] {
+function storeMetrics({ stateMachine }: Replica): Family[] {
   const { store, watch, counts } = stateMachine;
 
   return [
@@ -195,7 +205,7 @@ function storeMetrics({ stateMachine }: Replica): string[] {
   ];
 }
 
-function leaseMetrics({ stateMachine }: Replica): string[] {
+function leaseMetrics({ stateMachine }: Replica): Family[] {
   const { counts } = stateMachine;
   return [
     counter(
@@ -216,10 +226,10 @@ function leaseMetrics({ stateMachine }: Replica): string[] {
   ];
 }
 
-function processMetrics(startedSeconds: number): string[] {
+function processMetrics(startedSeconds: number): Family[] {
   const memory = process.memoryUsage();
   const cpu = process.cpuUsage();
-  const lines = [
+  const families = [
     counter(
       "process_cpu_seconds_total",
       "Total user and system CPU time spent in seconds.",
@@ -250,8 +260,8 @@ function processMetrics(startedSeconds: number): string[] {
 
   const open = openFiles();
   return open === undefined
-    ? lines
-    : [...lines, gauge("process_open_fds", "Number of open file descriptors.", open)];
+    ? families
+    : [...families, gauge("process_open_fds", "Number of open file descriptors.", open)];
 }
 
 /** Returns the number of open file descriptors, or undefined on systems without /proc. */

@@ -1,10 +1,11 @@
 import type { ResourceDefinition } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
+import type { Family, Labels, Sample } from "@flotilla/base/prometheus.ts";
 import { Histogram, type Metric, Registry } from "prom-client";
 import type { Call } from "../request/call.ts";
 import type { RequestInfo } from "../request/request-info.ts";
 import { isMutating } from "../request/request-info.ts";
-import { type Labels, RequestSeries } from "./request-series.ts";
+import { RequestSeries } from "./request-series.ts";
 
 /** The label for each verb. All others share one, since HTTP/2 clients can send any method. */
 const VERBS = new Map([
@@ -99,13 +100,19 @@ export class RequestMetrics {
       DURATION,
       "histogram",
       "Response latency distribution in seconds, watches left out.",
-      () => this.all((one) => one.duration.values(DURATION, one.labels)),
+      () =>
+        this.all(({ duration, labels }) =>
+          duration.isEmpty ? [] : duration.samples(DURATION, labels),
+        ),
     );
     this.expose(
       SLI_DURATION,
       "histogram",
       "Response latency in seconds, without the time in webhooks and fairness queues.",
-      () => this.all((one) => one.sliDuration.values(SLI_DURATION, one.labelsWithoutDryRun)),
+      () =>
+        this.all(({ sliDuration, labelsWithoutDryRun }) =>
+          sliDuration.isEmpty ? [] : sliDuration.samples(SLI_DURATION, labelsWithoutDryRun),
+        ),
     );
     this.expose(
       "apiserver_request_terminations_total",
@@ -223,12 +230,7 @@ export class RequestMetrics {
    * Adds a metric to prom-client's registry. Its values are computed from this class's own counters
    * when the metrics are read.
    */
-  private expose(
-    name: string,
-    type: "counter" | "histogram" | "gauge",
-    help: string,
-    values: () => object[],
-  ): void {
+  private expose(name: string, type: Family["type"], help: string, values: () => Sample[]): void {
     const metric = {
       name,
       help,

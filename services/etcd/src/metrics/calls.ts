@@ -1,6 +1,13 @@
+import {
+  counter,
+  type Family,
+  type Histogram,
+  histogram,
+  type Labels,
+  type Sample,
+} from "@flotilla/base/prometheus.ts";
 import { CODE_NAMES } from "@flotilla/rpc";
 import type { CallStats } from "@flotilla/rpc/transport";
-import { counter, type Histogram, histograms, type Sample } from "./text.ts";
 
 /**
  * Returns the metrics of go-grpc-prometheus for a server's calls, by method.
@@ -9,12 +16,12 @@ import { counter, type Histogram, histograms, type Sample } from "./text.ts";
 export function callMetrics(
   methods: ReadonlyMap<string, CallStats>,
   handling: ReadonlyMap<string, Histogram>,
-): string[] {
+): Family[] {
   const started: Sample[] = [];
   const received: Sample[] = [];
   const sent: Sample[] = [];
   const handled: Sample[] = [];
-  const latencies: [Sample[0], Histogram][] = [];
+  const latencies: [Labels, Histogram][] = [];
   let receivedBytes = 0;
   let sentBytes = 0;
 
@@ -22,9 +29,9 @@ export function callMetrics(
     const [, service = "", method = ""] = path.split("/");
     const labels = { grpc_method: method, grpc_service: service, grpc_type: stats.type };
 
-    started.push([labels, stats.started]);
-    received.push([labels, stats.received]);
-    sent.push([labels, stats.sent]);
+    started.push({ labels, value: stats.started });
+    received.push({ labels, value: stats.received });
+    sent.push({ labels, value: stats.sent });
     const latency = handling.get(path);
     if (latency) latencies.push([labels, latency]);
 
@@ -33,7 +40,7 @@ export function callMetrics(
 
     // As in etcd, every code is listed from the start, with a count of zero.
     for (const [code, name] of CODE_NAMES.entries())
-      handled.push([{ grpc_code: name, ...labels }, stats.handled[code]!]);
+      handled.push({ labels: { grpc_code: name, ...labels }, value: stats.handled[code]! });
   }
 
   return [
@@ -63,8 +70,6 @@ export function callMetrics(
       "Total number of gRPC stream messages sent by the server.",
       sent,
     ),
-    ...(latencies.length > 0
-      ? [histograms("grpc_server_handling_seconds", "Latency of gRPC calls in seconds.", latencies)]
-      : []),
+    histogram("grpc_server_handling_seconds", "Latency of gRPC calls in seconds.", latencies),
   ];
 }

@@ -1,10 +1,10 @@
+import { METRICS_CONTENT_TYPE } from "@flotilla/base/prometheus.ts";
 import { streamLog } from "@flotilla/cri/log-file.ts";
 import { HealthMetrics, healthPage, type ZPages } from "@flotilla/process";
 import type { KubeletConfig } from "../../config.ts";
 import type { Kubelet } from "../../kubelet.ts";
 import { type Handler, HttpError, respond, TEXT } from "../http.ts";
 import type { Route } from "../routes.ts";
-import { EXPOSITION } from "../stats/exposition.ts";
 import { configzHandler } from "./config.ts";
 import { containerLogsHandler } from "./logs.ts";
 import { podsHandler, runningPodsHandler } from "./pods.ts";
@@ -39,7 +39,7 @@ export function createRoutes(
     {
       methods: READ,
       path: "/metrics/slis",
-      handler: async (_, response) => respond(response, EXPOSITION, await health.text()),
+      handler: async (_, response) => respond(response, METRICS_CONTENT_TYPE, await health.text()),
     },
     {
       methods: READ,

@@ -1,10 +1,10 @@
+import { formatMetrics, METRICS_CONTENT_TYPE } from "@flotilla/base/prometheus.ts";
 import type { KubeletConfig } from "../../config.ts";
 import { readMachineInfo, readResources } from "../../node/machine-info.ts";
 import type { WorkerDeps } from "../../worker/deps.ts";
 import { respond, respondJson } from "../http.ts";
 import type { Route } from "../routes.ts";
 import { cadvisorMetrics } from "../stats/cadvisor-metrics.ts";
-import { EXPOSITION, exposition } from "../stats/exposition.ts";
 import type { KubeletMetrics } from "../stats/kubelet-metrics.ts";
 import { ProcessMeter } from "../stats/processes.ts";
 import { resourceMetrics } from "../stats/resource-metrics.ts";
@@ -57,25 +57,30 @@ export function statsRoutes(
       path: "/metrics",
       handler: async (_, response) => {
         const families = await volumes.families(deps.volumes.claims());
-        respond(response, EXPOSITION, `${await metrics.registry.metrics()}${exposition(families)}`);
+        respond(
+          response,
+          METRICS_CONTENT_TYPE,
+          `${await metrics.registry.metrics()}${formatMetrics(families)}`,
+        );
       },
     },
     {
       methods,
       path: "/metrics/probes",
-      handler: async (_, response) => respond(response, EXPOSITION, await metrics.probes.metrics()),
+      handler: async (_, response) =>
+        respond(response, METRICS_CONTENT_TYPE, await metrics.probes.metrics()),
     },
     {
       methods,
       path: "/metrics/cadvisor",
       handler: async (_, response) =>
-        respond(response, EXPOSITION, cadvisorMetrics(await usage.read(), machineInfo)),
+        respond(response, METRICS_CONTENT_TYPE, cadvisorMetrics(await usage.read(), machineInfo)),
     },
     {
       methods,
       path: "/metrics/resource",
       handler: async (_, response) =>
-        respond(response, EXPOSITION, resourceMetrics(await usage.read())),
+        respond(response, METRICS_CONTENT_TYPE, resourceMetrics(await usage.read())),
     },
   ];
 }

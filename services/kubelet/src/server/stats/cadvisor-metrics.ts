@@ -1,5 +1,5 @@
+import { type Family, formatMetrics, type Sample } from "@flotilla/base/prometheus.ts";
 import type { PressureStall, PressureStalls } from "../../cgroups/pressure.ts";
-import { exposition, type Family, type Sample } from "./exposition.ts";
 import type { InterfaceCounters } from "./network.ts";
 import type { ContainerUsage, NodeUsage, PodUsage } from "./source.ts";
 
@@ -286,7 +286,7 @@ export function cadvisorMetrics(usage: NodeUsage, machineInfo: MachineSize): str
   }
 
   families.push(...machineFamilies(machineInfo));
-  return exposition(families);
+  return formatMetrics(families);
 }
 
 function containerLabels(

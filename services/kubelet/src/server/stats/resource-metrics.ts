@@ -1,15 +1,8 @@
-import { exposition, type Family, type Sample } from "./exposition.ts";
+import { counter, formatMetrics, gauge, type Sample } from "@flotilla/base/prometheus.ts";
 import type { ContainerUsage, NodeUsage, PodUsage } from "./source.ts";
 
 /** /metrics/resource: returns the few metrics that metrics-server needs. */
 export function resourceMetrics({ atMs, cpuNs, workingSetBytes, pods }: NodeUsage): string {
-  const family = (name: string, type: Family["type"], help: string, samples: Sample[]): Family => ({
-    name,
-    type,
-    help,
-    samples,
-  });
-
   const ofPod = (value: (pod: PodUsage) => number): Sample[] =>
     pods.map((pod) => ({
       labels: { namespace: pod.namespace, pod: pod.name },
@@ -29,54 +22,46 @@ export function resourceMetrics({ atMs, cpuNs, workingSetBytes, pods }: NodeUsag
     pod.containers.reduce((total, each) => total + of(each), 0);
   const node = (value: number): Sample[] => [{ labels: {}, value, atMs }];
 
-  return exposition([
-    family(
+  return formatMetrics([
+    counter(
       "container_cpu_usage_seconds_total",
-      "counter",
       "Cumulative cpu time consumed by the container in core-seconds",
       ofContainer((c) => c.cpuNs / 1e9),
     ),
-    family(
+    gauge(
       "container_memory_working_set_bytes",
-      "gauge",
       "Current working set of the container in bytes",
       ofContainer((c) => c.workingSetBytes),
     ),
-    family(
+    gauge(
       "container_start_time_seconds",
-      "gauge",
       "Start time of the container since unix epoch in seconds",
       ofContainer((c) => c.startedAtMs / 1000),
     ),
-    family(
+    counter(
       "node_cpu_usage_seconds_total",
-      "counter",
       "Cumulative cpu time consumed by the node in core-seconds",
       node(cpuNs / 1e9),
     ),
-    family(
+    gauge(
       "node_memory_working_set_bytes",
-      "gauge",
       "Current working set of the node in bytes",
       node(workingSetBytes),
     ),
-    family(
+    counter(
       "pod_cpu_usage_seconds_total",
-      "counter",
       "Cumulative cpu time consumed by the pod in core-seconds",
       ofPod((pod) => sum(pod, (c) => c.cpuNs / 1e9)),
     ),
-    family(
+    gauge(
       "pod_memory_working_set_bytes",
-      "gauge",
       "Current working set of the pod in bytes",
       ofPod((pod) => sum(pod, (c) => c.workingSetBytes)),
     ),
-    family(
+    gauge(
       "resource_scrape_error",
-      "gauge",
       "1 if there was an error while getting container metrics, 0 otherwise",
-      [{ labels: {}, value: 0 }],
+      0,
     ),
   ]);
 }

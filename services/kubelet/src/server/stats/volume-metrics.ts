@@ -1,8 +1,8 @@
 import type { StatsFs } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { type Clock, raceTimeout } from "@flotilla/base";
+import type { Family } from "@flotilla/base/prometheus.ts";
 import type { MountedClaim } from "../../volumes/manager.ts";
-import type { Family } from "./exposition.ts";
 
 /** The timeout for a volume's statfs. A network volume whose server doesn't respond is omitted. */
 const TIMEOUT_MS = 1_000;
