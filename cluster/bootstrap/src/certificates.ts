@@ -1,14 +1,16 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { writeKeyPair } from "@flotilla/cluster-spec/certificates/index.ts";
 import {
   type ClusterCas,
+  CONTROL_PLANE_KEY_PAIRS,
+  type ControlPlaneNames,
   createCa,
   createServiceAccountKey,
   type IssueEnv,
   issue,
   issueAdmin,
   issueControlPlane,
-  issueFrontProxy,
   issueKubelet,
   type KeyPair,
   type KubeconfigOptions,
@@ -29,13 +31,6 @@ export const SHARED_FILES = [
   ...["etcd/ca.crt", "etcd/ca.key"],
 ] as const;
 
-export interface HostNames {
-  node: string;
-  address: string;
-  /** Extra SANs for the API server's serving certificate. */
-  extra: readonly string[];
-}
-
 type Print = (line: string) => void;
 
 /** Loads an existing CA, which the user may have provided, or creates one. */
@@ -54,8 +49,7 @@ function ensureCa(base: string, commonName: string, env: IssueEnv, print: Print)
 function write(base: string, pair: KeyPair, print: Print): void {
   print(`[certs] Generating ${JSON.stringify(base)} certificate and key`);
   mkdirSync(dirname(join(PKI, base)), { recursive: true });
-  replaceFile(join(PKI, `${base}.crt`), pair.cert);
-  replaceFile(join(PKI, `${base}.key`), pair.key, SECRET);
+  writeKeyPair(join(PKI, base), pair);
 }
 
 function serviceAccountKey(print: Print): ClusterCas["serviceAccount"] {
@@ -77,7 +71,7 @@ function serviceAccountKey(print: Print): ClusterCas["serviceAccount"] {
  * `kubeconfig` do.
  */
 export function writeControlPlaneCredentials(
-  { server, names, clusterName }: { server: string; names: HostNames; clusterName: string },
+  { server, names, clusterName }: { server: string; names: ControlPlaneNames; clusterName: string },
   env: IssueEnv,
   print: Print,
 ): void {
@@ -90,16 +84,10 @@ export function writeControlPlaneCredentials(
     serviceAccount: serviceAccountKey(print),
   };
   const certs = issueControlPlane(cas, names, env);
-  write("apiserver", certs.apiserver, print);
+  for (const base of CONTROL_PLANE_KEY_PAIRS) write(base, certs[base], print);
   print(
     `[certs] apiserver serving cert is signed for ${[names.node, names.address, ...names.extra].join(", ")}`,
   );
-  write("apiserver-kubelet-client", certs.apiserverKubeletClient, print);
-  write("front-proxy-client", issueFrontProxy(cas, env), print);
-  write("etcd/server", certs.etcdServer, print);
-  write("etcd/peer", certs.etcdPeer, print);
-  write("etcd/healthcheck-client", certs.etcdHealthcheckClient, print);
-  write("apiserver-etcd-client", certs.apiserverEtcdClient, print);
 
   print(`[kubeconfig] Using kubeconfig folder ${JSON.stringify(KUBERNETES)}`);
   const local = { server: `https://${names.address}:6443`, grpcServers: [`${names.address}:6444`] };

@@ -1,22 +1,36 @@
 import assert from "node:assert/strict";
-import { X509Certificate } from "node:crypto";
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
 import { createCa, issue } from "@flotilla/pki";
-import { reissue } from "./certs.ts";
+import { FakeClock } from "@flotilla/testing";
+import { KUBELET_CERTIFICATE, PKI } from "./certificates.ts";
+import { checkExpiration, expiryAdvice, renew } from "./certs.ts";
 
-test("a renewed certificate keeps its subject, SANs and key usages, and is valid for another year", () => {
-  const random = seededRandom(1);
-  const nowMs = Date.parse("2026-01-02T03:04:05Z");
-  const ca = createCa("kubernetes", { nowMs, random });
-  const subject = { commonName: "system:node:berlin", organizations: ["system:nodes", "a group"] };
-  const altNames = ["berlin", "10.61.1.2", "::1"];
-  const old = new X509Certificate(
-    issue(ca, { subject, altNames, usages: ["server", "client"] }, { nowMs, random }).cert,
-  );
-  const later = { nowMs: Date.parse("2027-06-01T00:00:00Z"), random };
-  const renewed = new X509Certificate(reissue(ca, old, later).cert);
-  for (const field of ["subject", "subjectAltName", "keyUsage", "issuer"] as const)
-    assert.deepEqual(renewed[field], old[field], field);
-  assert.equal(new Date(renewed.validTo).toISOString(), "2028-05-31T00:00:00.000Z");
+test("a host lists only its own certificates, and can renew them if it has the CA's key", () => {
+  const lines: string[] = [];
+  const print = (line: string) => void lines.push(line);
+  const terminal = { print, warn: print, prompt: async () => "" };
+  const deps = { clock: new FakeClock(), random: seededRandom(1), terminal };
+
+  const env = { nowMs: deps.clock.now() - 400 * 86_400_000, random: deps.random };
+  const ca = createCa("kubernetes", env);
+  const { cert, key } = issue(ca, { subject: { commonName: "madrid" }, usages: ["client"] }, env);
+  const disk = new Map([
+    [`${PKI}/ca.crt`, ca.cert],
+    [KUBELET_CERTIFICATE, `${cert}${key}`],
+  ]);
+  const files = { readFile: disk.get.bind(disk), replaceFile: disk.set.bind(disk) };
+
+  checkExpiration(deps, files);
+  assert.match(lines.join("\n"), /^kubelet.conf .* <invalid> .*This host has to rejoin/ms);
+  assert.doesNotMatch(lines.join("\n"), /MISSING/);
+
+  disk.set(`${PKI}/ca.key`, ca.key);
+  assert.match(expiryAdvice(deps.clock.now(), files) ?? "", /have expired: kubelet.conf. Renew/);
+
+  renew(deps, "all", files);
+  const renewed = disk.get(KUBELET_CERTIFICATE) ?? "";
+  assert.ok(new X509Certificate(renewed).checkPrivateKey(createPrivateKey(renewed)));
+  assert.equal(expiryAdvice(deps.clock.now(), files), undefined);
 });

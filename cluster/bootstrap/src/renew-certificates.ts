@@ -1,9 +1,10 @@
+import { RESTART_NOTE } from "@flotilla/cluster-spec/certificates/index.ts";
 import { callAgent } from "@flotilla/control/nodes.ts";
 import { Channel } from "@flotilla/rpc";
 import { LifecycleAction } from "@flotilla/rpc/control";
 import { NodeAgentService } from "@flotilla/rpc/node";
 import { AGENT_SOCKET } from "./agent-port.ts";
-import { CERTIFICATE_NAMES, renew } from "./certs.ts";
+import { renew } from "./certs.ts";
 import type { HostDeps } from "./dependencies.ts";
 
 /** Control plane components that load certificates only at startup. */
@@ -24,7 +25,7 @@ export async function renewCertificates(
   name: string,
   restart: boolean,
 ): Promise<void> {
-  for (const each of name === "all" ? CERTIFICATE_NAMES : [name]) renew(deps, each);
+  renew(deps, name);
   const { terminal } = deps;
   if (restart) {
     const agent = new Channel(`unix://${AGENT_SOCKET}`, { clock: deps.clock });
@@ -42,7 +43,6 @@ export async function renewCertificates(
     }
     agent.close();
   } else if (name === "all") {
-    terminal.print(`
-Done renewing certificates. You must restart the kube-apiserver, kube-controller-manager, kube-scheduler and etcd, so that they can use the new certificates.`);
+    terminal.print(`\n${RESTART_NOTE}`);
   }
 }

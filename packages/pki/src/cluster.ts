@@ -34,16 +34,22 @@ export interface ControlPlaneNames {
   extra: readonly string[];
 }
 
-export interface ControlPlaneCerts {
-  apiserver: KeyPair;
-  apiserverKubeletClient: KeyPair;
-  apiserverEtcdClient: KeyPair;
-  etcdServer: KeyPair;
-  etcdPeer: KeyPair;
-  etcdHealthcheckClient: KeyPair;
-  scheduler: KeyPair;
-  controllerManager: KeyPair;
-}
+/** The paths of a control plane's key pairs in /etc/kubernetes/pki, without ".crt" and ".key". */
+export const CONTROL_PLANE_KEY_PAIRS = [
+  "apiserver",
+  "apiserver-kubelet-client",
+  "front-proxy-client",
+  "etcd/server",
+  "etcd/peer",
+  "etcd/healthcheck-client",
+  "apiserver-etcd-client",
+] as const;
+
+/** Those of the scheduler and the controller manager are embedded in their kubeconfigs. */
+export type ControlPlaneCerts = Record<
+  (typeof CONTROL_PLANE_KEY_PAIRS)[number] | "scheduler" | "controllerManager",
+  KeyPair
+>;
 
 const SERVICE_NAMES = [
   "kubernetes",
@@ -76,15 +82,16 @@ export function issueControlPlane(
       },
       env,
     ),
-    apiserverKubeletClient: user("kube-apiserver-kubelet-client", "system:masters"),
-    apiserverEtcdClient: issue(
+    "apiserver-kubelet-client": user("kube-apiserver-kubelet-client", "system:masters"),
+    "front-proxy-client": issueFrontProxy(cas, env),
+    "apiserver-etcd-client": issue(
       etcdCa,
       { subject: { commonName: "kube-apiserver-etcd-client" }, usages: ["client"] },
       env,
     ),
-    etcdServer: etcdCert(node, ["server", "client"]),
-    etcdPeer: etcdCert(node, ["server", "client"]),
-    etcdHealthcheckClient: issue(
+    "etcd/server": etcdCert(node, ["server", "client"]),
+    "etcd/peer": etcdCert(node, ["server", "client"]),
+    "etcd/healthcheck-client": issue(
       etcdCa,
       { subject: { commonName: "kube-etcd-healthcheck-client" }, usages: ["client"] },
       env,

@@ -1,5 +1,4 @@
-import { X509Certificate } from "node:crypto";
-import { reissue } from "@flotilla/bootstrap/certs.ts";
+import { renew } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
 import type { Host } from "./lan.ts";
 
@@ -16,7 +15,7 @@ export async function expire(host: Host, name: string): Promise<void> {
   const signer = name.includes("etcd") ? "etcd/ca" : "ca";
   const ca = { cert: await read(`${signer}.crt`), key: await read(`${signer}.key`) };
   const env = { nowMs: systemClock.now() - 395 * DAY_MS, random: systemRandom };
-  const { cert, key } = reissue(ca, new X509Certificate(await read(`${name}.crt`)), env);
+  const { cert, key } = renew(ca, await read(`${name}.crt`), env);
   for (const [extension, stdin] of Object.entries({ crt: cert, key }))
     await host.sh(`cat > ${PKI_DIR}/${name}.${extension}`, { stdin });
 }

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { CERTIFICATE_NAMES, expiryAdvice, renew } from "../certs.ts";
+import { expiryAdvice, renew } from "../certs.ts";
 import type { HostDeps } from "../dependencies.ts";
 import { discover } from "../discovery.ts";
 import { bootstrapClientConfig, writeBootstrapKubeconfig } from "../join.ts";
@@ -18,7 +18,7 @@ export async function renewCredentials(
 ): Promise<void> {
   if (!expiryAdvice(deps.clock.now())) return;
   if (ordinal.role === "control-plane") {
-    for (const name of CERTIFICATE_NAMES) renew(deps, name);
+    renew(deps, "all");
     return;
   }
   deps.terminal.print("[certs] The kubelet's certificate has expired. Requesting a new one");

@@ -1,8 +1,6 @@
 // `kubeadm CLUSTER SERVER ARGUMENT...`: the kubeadm of a node's shell. Its script on the node
 // passes the cluster's name and the API's URL.
-import { readFileSync, statSync } from "node:fs";
-import { unlessErrorCode } from "@flotilla/base";
-import { replaceFile } from "@flotilla/process";
+import { systemFiles } from "@flotilla/cluster-spec/certificates/index.ts";
 import { systemClock } from "@flotilla/process/system-clock.ts";
 import { systemRandom } from "@flotilla/process/system-random.ts";
 import type { KubeadmDeps } from "./deps.ts";
@@ -15,9 +13,7 @@ const deps: KubeadmDeps = {
   clusterName,
   server,
   issueEnv: { nowMs: systemClock.now(), random: systemRandom },
-  readFile: (path) => unlessErrorCode(["ENOENT"], () => readFileSync(path, "utf8")),
-  replaceFile: (path, text) =>
-    replaceFile(path, text, (statSync(path, { throwIfNoEntry: false })?.mode ?? 0o600) & 0o777),
+  ...systemFiles,
   print: (text) => void process.stdout.write(text),
   printErr: (text) => void process.stderr.write(text),
 };

@@ -1,13 +1,17 @@
 import { errorMessage, parseDuration } from "@flotilla/base";
-import { issue, kubeconfigYaml, renew } from "@flotilla/pki";
+import {
+  CERTIFICATES,
+  caFile,
+  formatExpiration,
+  type ManagedCertificate,
+  RESTART_NOTE,
+  readCa,
+  renewCertificate,
+} from "@flotilla/cluster-spec/certificates/index.ts";
+import { issue, kubeconfigYaml } from "@flotilla/pki";
 import { Command, CommanderError } from "commander";
 import { parseAllDocuments } from "yaml";
-import { CERTIFICATES, caFile, type ManagedCertificate, readCa } from "./certificates.ts";
 import type { KubeadmDeps } from "./deps.ts";
-import { expirationTables } from "./expiration.ts";
-
-const RESTART_NOTE =
-  "Done renewing certificates. You must restart the kube-apiserver, kube-controller-manager, kube-scheduler and etcd, so that they can use the new certificates.";
 
 /**
  * Runs one command line of kubeadm, and returns the exit code. It has the commands that repair a
@@ -42,7 +46,7 @@ function addCertsCommands(program: Command, deps: KubeadmDeps): void {
   certs
     .command("check-expiration")
     .summary("Check certificates expiration for a Kubernetes cluster")
-    .action(() => deps.print(expirationTables(deps)));
+    .action(() => deps.print(formatExpiration(deps, deps.issueEnv.nowMs)));
 
   const renewCommand = certs
     .command("renew")
@@ -64,30 +68,13 @@ function addCertsCommands(program: Command, deps: KubeadmDeps): void {
       .action(({ config }: { config?: string }) => {
         const validityMs = config === undefined ? undefined : configuredValidityMs(deps, config);
         for (const certificate of certificates)
-          deps.print(`${renewOne(deps, certificate, validityMs)}\n`);
+          deps.print(`${renewCertificate(deps, certificate, deps.issueEnv, validityMs)}\n`);
         deps.print(note);
       });
 
   add("all", "Renew all available certificates", CERTIFICATES, `\n${RESTART_NOTE}\n`);
   for (const certificate of CERTIFICATES)
     add(certificate.name, `Renew the ${certificate.description}`, [certificate]);
-}
-
-/**
- * Returns what has happened. As upstream, a missing certificate and an external CA are no errors.
- */
-function renewOne(
-  deps: KubeadmDeps,
-  certificate: ManagedCertificate,
-  validityMs: number | undefined,
-): string {
-  const { description } = certificate;
-  const current = certificate.read(deps);
-  if (current === undefined) return `MISSING! ${description}`;
-  const ca = readCa(deps, certificate.ca);
-  if (!ca) return `Detected external ${certificate.ca}, ${description} can't be renewed`;
-  certificate.write(deps, renew(ca, current, deps.issueEnv, validityMs));
-  return `${description} renewed`;
 }
 
 function configuredValidityMs(deps: KubeadmDeps, path: string): number | undefined {

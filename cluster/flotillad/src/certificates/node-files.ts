@@ -10,8 +10,10 @@ import {
   type NodeSpec,
   nodeAddress,
 } from "@flotilla/cluster-spec";
+import { writeKeyPair } from "@flotilla/cluster-spec/certificates/index.ts";
 import {
   type ClusterCas,
+  CONTROL_PLANE_KEY_PAIRS,
   type ControlPlaneNames,
   type IssueEnv,
   issue,
@@ -39,22 +41,7 @@ export interface NodeCredentialsInput {
 
 /** Returns the paths of all files that `writeNodeCredentials` may write. */
 export function credentialFiles({ pki, kubelet, kubernetes }: NodeLayout): string[] {
-  const apiServer = [
-    "apiserver",
-    "apiserver-kubelet-client",
-    "apiserver-etcd-client",
-    "front-proxy-ca",
-    "front-proxy-client",
-  ];
-  const pairs = [
-    "ca",
-    ...apiServer,
-    "etcd/ca",
-    "etcd/server",
-    "etcd/peer",
-    "etcd/healthcheck-client",
-  ];
-
+  const pairs = ["ca", "etcd/ca", "front-proxy-ca", ...CONTROL_PLANE_KEY_PAIRS];
   const users = [
     "kubelet",
     "kube-proxy",
@@ -93,8 +80,8 @@ export function writeNodeCredentials(input: NodeCredentialsInput): void {
     { name: node.name, addresses: getNodeAddresses(input.spec.network, node.address) },
     env,
   );
-  writePair(join(layout.kubelet, "pki/kubelet"), kubelet.serving);
-  writePair(join(layout.kubelet, "pki/kubelet-client"), kubelet.client);
+  writeKeyPair(join(layout.kubelet, "pki/kubelet"), kubelet.serving);
+  writeKeyPair(join(layout.kubelet, "pki/kubelet-client"), kubelet.client);
   const proxy = user(input, "system:kube-proxy");
   const dns = user(input, "system:kube-dns");
   writeConf(input, "kube-proxy.conf", "system:kube-proxy", proxy);
@@ -110,18 +97,12 @@ function writeControlPlane(input: NodeCredentialsInput): void {
   const certs = issueControlPlane(cas, listCertificateNames(input.spec, node), env);
 
   replaceFile(pki("ca.key"), cas.ca.key, SECRET_MODE);
-  replaceFile(pki("etcd/ca.crt"), cas.etcdCa.cert);
-  replaceFile(pki("etcd/ca.key"), cas.etcdCa.key, SECRET_MODE);
+  writeKeyPair(pki("etcd/ca"), cas.etcdCa);
+  replaceFile(pki("front-proxy-ca.crt"), cas.frontProxyCa.cert);
   replaceFile(pki("sa.pub"), cas.serviceAccount.publicPem);
   replaceFile(pki("sa.key"), cas.serviceAccount.privatePem, SECRET_MODE);
 
-  writePair(pki("apiserver"), certs.apiserver);
-  writePair(pki("apiserver-kubelet-client"), certs.apiserverKubeletClient);
-  writePair(pki("apiserver-etcd-client"), certs.apiserverEtcdClient);
-  writeFrontProxy(input);
-  writePair(pki("etcd/server"), certs.etcdServer);
-  writePair(pki("etcd/peer"), certs.etcdPeer);
-  writePair(pki("etcd/healthcheck-client"), certs.etcdHealthcheckClient);
+  for (const base of CONTROL_PLANE_KEY_PAIRS) writeKeyPair(pki(base), certs[base]);
 
   writeConf(input, "scheduler.conf", "system:kube-scheduler", certs.scheduler);
   writeConf(
@@ -148,16 +129,11 @@ export function listCertificateNames(
 
 function writeFrontProxy({ layout, cas, env }: NodeCredentialsInput): void {
   replaceFile(join(layout.pki, "front-proxy-ca.crt"), cas.frontProxyCa.cert);
-  writePair(join(layout.pki, "front-proxy-client"), issueFrontProxy(cas, env));
+  writeKeyPair(join(layout.pki, "front-proxy-client"), issueFrontProxy(cas, env));
 }
 
 function user(input: NodeCredentialsInput, commonName: string): KeyPair {
   return issue(input.cas.ca, { subject: { commonName }, usages: ["client"] }, input.env);
-}
-
-function writePair(base: string, pair: KeyPair): void {
-  replaceFile(`${base}.crt`, pair.cert);
-  replaceFile(`${base}.key`, pair.key, SECRET_MODE);
 }
 
 function writeConf(

@@ -4,10 +4,11 @@ import { connect } from "node:tls";
 import { type Clock, errorMessage, type Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterSpec, listControlPlanes, type NodeSpec } from "@flotilla/cluster-spec";
+import { writeKeyPair } from "@flotilla/cluster-spec/certificates/index.ts";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
-import { issueControlPlane, type KeyPair } from "@flotilla/pki";
+import { issueControlPlane } from "@flotilla/pki";
 import { replaceFile, syncDirectory } from "@flotilla/process";
 import type { CertificateFault } from "@flotilla/rpc/control";
 import { listCertificateNames, loadCas } from "../certificates/index.ts";
@@ -15,7 +16,6 @@ import { listCertificateNames, loadCas } from "../certificates/index.ts";
 /** Certificates are valid for a year, so one issued this long ago has expired. */
 const AGE_MS = 400 * 86_400_000;
 const TIMEOUT_MS = 2000;
-const SECRET_MODE = 0o600;
 /** Suffix of the backups that are restored when the fault is healed. */
 const BACKUP_SUFFIX = ".before-fault";
 
@@ -70,20 +70,12 @@ export class ExpiredCertificate implements InjectedFault {
       listCertificateNames(this.spec, this.node),
       env,
     );
-    const pairs: Record<string, KeyPair> = {
-      apiserver: certificates.apiserver,
-      "etcd/server": certificates.etcdServer,
-      "etcd/peer": certificates.etcdPeer,
-    };
     for (const path of this.paths()) {
       // The node may lose power before the fault is healed, so the backups are synced.
       if (!existsSync(path + BACKUP_SUFFIX))
         replaceFile(path + BACKUP_SUFFIX, readFileSync(path), statSync(path).mode & 0o777);
     }
-    for (const file of this.server.files) {
-      replaceFile(this.path(`${file}.crt`), pairs[file]!.cert);
-      replaceFile(this.path(`${file}.key`), pairs[file]!.key, SECRET_MODE);
-    }
+    for (const file of this.server.files) writeKeyPair(this.path(file), certificates[file]);
   }
 
   async effect(): Promise<Effect> {

@@ -1,12 +1,10 @@
 // The certificates that kubeadm manages on a control plane node:
 // https://kubernetes.io/docs/setup/best-practices/certificates/
 import { dirname, join, resolve } from "node:path";
-import { NODE_PATHS } from "@flotilla/cluster-spec";
-import type { KeyPair, Kubeconfig } from "@flotilla/pki";
+import { type IssueEnv, type KeyPair, type Kubeconfig, renew } from "@flotilla/pki";
 import { parse, stringify } from "yaml";
-import type { KubeadmDeps } from "./deps.ts";
-
-type Files = Pick<KubeadmDeps, "readFile" | "replaceFile">;
+import { NODE_PATHS } from "../node-paths.ts";
+import type { CertificateFiles } from "./files.ts";
 
 /** The paths of the CAs in /etc/kubernetes/pki, without ".crt" and ".key". */
 const CA_FILES = { ca: "ca", "etcd-ca": "etcd/ca", "front-proxy-ca": "front-proxy-ca" } as const;
@@ -20,7 +18,7 @@ export const caFile = (name: CaName, extension: "crt" | "key"): string =>
  * Returns undefined for an external CA, which is one whose key isn't on this node.
  * @throws Error if its certificate is missing
  */
-export function readCa({ readFile }: Files, name: CaName): KeyPair | undefined {
+export function readCa({ readFile }: CertificateFiles, name: CaName): KeyPair | undefined {
   const cert = readFile(caFile(name, "crt"));
   if (cert === undefined)
     throw new Error(
@@ -38,8 +36,8 @@ export interface ManagedCertificate {
    * Returns the certificate as PEM, or undefined if its file is missing.
    * @throws Error if a kubeconfig has none
    */
-  read(files: Files): string | undefined;
-  write(files: Files, pair: KeyPair): void;
+  read(files: CertificateFiles): string | undefined;
+  write(files: CertificateFiles, pair: KeyPair): void;
 }
 
 function inPki(name: string, file: string, ca: CaName, description: string): ManagedCertificate {
@@ -131,3 +129,29 @@ export const CERTIFICATES: readonly ManagedCertificate[] = [
   ),
   inKubeconfig("scheduler.conf", "the scheduler manager to use"),
 ];
+
+/** Only the control plane hosts of a multi-host cluster have it. */
+export const SUPER_ADMIN_CERTIFICATE = inKubeconfig("super-admin.conf", "the super-admin");
+
+export const RESTART_NOTE =
+  "Done renewing certificates. You must restart the kube-apiserver, kube-controller-manager, kube-scheduler and etcd, so that they can use the new certificates.";
+
+/**
+ * Returns what has happened. As upstream, a missing certificate and an external CA are no errors.
+ * @param validityMs defaults to a year
+ */
+export function renewCertificate(
+  files: CertificateFiles,
+  certificate: ManagedCertificate,
+  env: IssueEnv,
+  validityMs?: number,
+): string {
+  const { description } = certificate;
+  const current = certificate.read(files);
+  if (current === undefined) return `MISSING! ${description}`;
+  const ca = readCa(files, certificate.ca);
+  if (!ca) return `Detected external ${certificate.ca}, ${description} can't be renewed`;
+
+  certificate.write(files, renew(ca, current, env, validityMs));
+  return `${description} renewed`;
+}

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { errorMessage, table } from "@flotilla/base";
 import { CA_NAMES, type CaName, CERTIFICATES, caFile } from "./certificates.ts";
-import type { KubeadmDeps } from "./deps.ts";
+import type { CertificateFiles } from "./files.ts";
 
 const UNITS_SECONDS = { y: 365 * 86_400, d: 86_400, h: 3600, m: 60, s: 1 };
 
@@ -24,37 +24,42 @@ function expiryText(date: Date): string {
   return `${month} ${day}, ${year} ${time.slice(0, 5)} UTC`;
 }
 
+/** @throws Error if the certificate is malformed */
+export function parseExpiryMs(name: string, pem: string): number {
+  try {
+    return Date.parse(new X509Certificate(pem).validTo);
+  } catch (error) {
+    throw new Error(`failed to load the certificate ${name}: ${errorMessage(error)}`, {
+      cause: error,
+    });
+  }
+}
+
 /**
  * Returns the two tables of `kubeadm certs check-expiration`.
  * @throws Error if a certificate is malformed
  */
-export function expirationTables(deps: KubeadmDeps): string {
-  const external = (ca: CaName) => (deps.readFile(caFile(ca, "key")) === undefined ? "yes" : "no");
+export function formatExpiration(
+  files: CertificateFiles,
+  nowMs: number,
+  certificates = CERTIFICATES,
+  cas = CA_NAMES,
+): string {
+  const external = (ca: CaName) => (files.readFile(caFile(ca, "key")) === undefined ? "yes" : "no");
 
   const row = (name: string, pem: string | undefined, ...more: string[]) => {
     if (pem === undefined) return [`!MISSING! ${name}`];
-    try {
-      const notAfter = new Date(new X509Certificate(pem).validTo);
-      return [
-        name,
-        expiryText(notAfter),
-        residualTime(notAfter.getTime() - deps.issueEnv.nowMs),
-        ...more,
-      ];
-    } catch (error) {
-      throw new Error(`failed to load the certificate ${name}: ${errorMessage(error)}`, {
-        cause: error,
-      });
-    }
+    const expiryMs = parseExpiryMs(name, pem);
+    return [name, expiryText(new Date(expiryMs)), residualTime(expiryMs - nowMs), ...more];
   };
 
-  const certificates = table([
+  const certificateTable = table([
     ["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "CERTIFICATE AUTHORITY", "EXTERNALLY MANAGED"],
-    ...CERTIFICATES.map(({ name, ca, read }) => row(name, read(deps), ca, external(ca))),
+    ...certificates.map(({ name, ca, read }) => row(name, read(files), ca, external(ca))),
   ]);
-  const cas = table([
+  const caTable = table([
     ["CERTIFICATE AUTHORITY", "EXPIRES", "RESIDUAL TIME", "EXTERNALLY MANAGED"],
-    ...CA_NAMES.map((ca) => row(ca, deps.readFile(caFile(ca, "crt")), external(ca))),
+    ...cas.map((ca) => row(ca, files.readFile(caFile(ca, "crt")), external(ca))),
   ]);
-  return `${certificates}\n${cas}`;
+  return `${certificateTable}\n${caTable}`;
 }

@@ -1,0 +1,13 @@
+/** A node's certificate files, for `flotilla certs` and the `kubeadm certs` of a node's shell. */
+export {
+  CA_NAMES,
+  CERTIFICATES,
+  caFile,
+  type ManagedCertificate,
+  RESTART_NOTE,
+  readCa,
+  renewCertificate,
+  SUPER_ADMIN_CERTIFICATE,
+} from "./certificates.ts";
+export { formatExpiration, parseExpiryMs } from "./expiration.ts";
+export { type CertificateFiles, systemFiles, writeKeyPair } from "./files.ts";
