@@ -1,8 +1,8 @@
 import { isConditionTrue, type Node, type Pod } from "@flotilla/api";
-import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { Leaders } from "@flotilla/control";
+import { COMPONENT_STATES, describeComponents } from "@flotilla/control/nodes.ts";
 import type { StatusReply } from "@flotilla/rpc/control";
-import { type NodeComponent, NodeComponent_State } from "@flotilla/rpc/node";
+import type { NodeComponent } from "@flotilla/rpc/node";
 import { getInternalIp } from "./hosts.ts";
 
 const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
@@ -39,11 +39,10 @@ export const buildNodeStatuses = (nodes: readonly Node[]): NodeSummary[] =>
 const nameOf = ({ metadata }: Pod): string | undefined =>
   metadata.labels?.["component"] ?? metadata.labels?.["k8s-app"];
 
-const STATES = {
-  [NodeComponent_State.EXITED]: "exited",
-  [NodeComponent_State.PAUSED]: "paused",
-  [NodeComponent_State.RUNNING]: "running",
-};
+const addName = (entry: Omit<Component, "name" | "leader">) => ({
+  ...entry,
+  name: `${entry.component}-${entry.node}`,
+});
 
 /**
  * Combines what the API knows about components, such as their readiness, with what the agents see
@@ -70,35 +69,22 @@ export function mergeComponents({ nodes, pods, leaders, reported }: ClusterSnaps
     return [{ component, node, state, restarts, pid: 0 }];
   });
 
-  const rank = (component: string) =>
-    (COMPONENT_ORDER.indexOf(component) + COMPONENT_ORDER.length + 1) %
-    (COMPONENT_ORDER.length + 1);
-  const fromApi = [...others, ...kubelets];
-
-  const fromAgents = [...reported].flatMap(([node, components]) =>
-    components.map(({ component, state, restarts, pid }) => {
-      const isUnready = fromApi.some(
-        (each) => each.node === node && each.component === component && each.state === "not ready",
-      );
-      return {
-        component,
-        node,
-        restarts,
-        pid,
-        state: isUnready && state === NodeComponent_State.RUNNING ? "not ready" : STATES[state],
-      };
-    }),
+  const fromApi = [...others, ...kubelets].map(addName);
+  const unready = new Set(
+    fromApi.filter(({ state }) => state === "not ready").map(({ name }) => name),
   );
 
-  const isReported = ({ node, component }: (typeof fromApi)[number]) =>
-    reported.get(node)?.some((each) => each.component === component);
-  return [...fromAgents, ...fromApi.filter((each) => !isReported(each))]
-    .map((entry) => ({
-      ...entry,
-      name: `${entry.component}-${entry.node}`,
-      leader: leaders[entry.component as keyof Leaders] === entry.node,
-    }))
-    .sort((a, b) => rank(a.component) - rank(b.component) || (a.node < b.node ? -1 : 1));
+  const fromAgents = [...reported].flatMap(([node, components]) =>
+    components.map(({ component, state, restarts, pid }) =>
+      addName({ component, node, restarts, pid, state: COMPONENT_STATES[state] }),
+    ),
+  );
+  const unreported = fromApi.filter(
+    ({ node, component }) => !reported.get(node)?.some((each) => each.component === component),
+  );
+
+  const all = [...fromAgents, ...unreported].sort((a, b) => (a.node < b.node ? -1 : 1));
+  return describeComponents(all, leaders, unready);
 }
 
 /** Returns a warning with advice for each unreachable host. */

@@ -12,4 +12,5 @@ export {
   type Presence,
   requireNode,
 } from "./agent-node.ts";
+export { COMPONENT_STATES, describeComponents } from "./components.ts";
 export { onNode, prepareNodeFault } from "./node-faults.ts";

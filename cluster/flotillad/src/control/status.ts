@@ -7,16 +7,10 @@ import {
   listWorkers,
   nodeAddress,
 } from "@flotilla/cluster-spec";
-import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
-import type { Leaders } from "@flotilla/control";
+import { describeComponents } from "@flotilla/control/nodes.ts";
 import type { CloudNode, StatusReply } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
 import { fullDiskWarnings } from "./full-disk.ts";
-
-const rank = (component: string) => {
-  const at = COMPONENT_ORDER.indexOf(component);
-  return at < 0 ? COMPONENT_ORDER.length : at;
-};
 
 /** Timeout for API requests. `flotilla status` must work even if all API servers are down. */
 const TIMEOUT_MS = 800;
@@ -30,14 +24,6 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     fullDiskWarnings(cluster.layout.state),
     cluster.components(),
   ]);
-
-  const components = found
-    .map((c) => ({
-      ...c,
-      leader: leaders[c.component as keyof Leaders] === c.node && c.state === "running",
-    }))
-    .map((c) => (c.state === "running" && unready.has(c.name) ? { ...c, state: "not ready" } : c))
-    .sort((a, b) => rank(a.component) - rank(b.component));
 
   const { spec } = cluster;
   return {
@@ -56,7 +42,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
         .list()
         .map((node) => ({ ...node, role: "worker", address: "", runtime: "hollow" })),
     ],
-    components,
+    components: describeComponents(found, leaders, unready),
     failoverShortcuts: activeShortcuts(spec),
     warnings: [...disk, ...policies, ...cluster.hollow.warnings()],
   };

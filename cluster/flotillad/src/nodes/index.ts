@@ -20,7 +20,7 @@ export { createHollowProcess, HOLLOW_COMPONENT, hollowLogFile } from "./hollow-p
 export { KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT } from "./kubelet-config.ts";
 export { natScript } from "./nat.ts";
 export { NetnsDriver } from "./netns.ts";
-export { type ComponentStatus, componentState, NodeHandle } from "./node-handle.ts";
+export { type ComponentStatus, NodeHandle } from "./node-handle.ts";
 export { SHELL_DIRECTORIES, sharedEntries } from "./node-view.ts";
 export { kubeletConfigWriter, manifestWriter, type PrepareResult } from "./prepare.ts";
 export { NodeProvisioner, type ProvisionerDeps } from "./provisioner.ts";

@@ -2,7 +2,12 @@ import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { componentEnv, getResources, nodeCommand } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { type AgentNode, callAgent, type Presence } from "@flotilla/control/nodes.ts";
+import {
+  type AgentNode,
+  COMPONENT_STATES,
+  callAgent,
+  type Presence,
+} from "@flotilla/control/nodes.ts";
 import { Code, RpcError, type ServerStreamMethod, type UnaryMethod } from "@flotilla/rpc";
 import {
   NodeAgentService as Agent,
@@ -41,11 +46,6 @@ const POWER_STATES: Record<NodeStatus_Power, PowerState> = {
   [NodeStatus_Power.OFF]: "dead",
   [NodeStatus_Power.ON]: "running",
   [NodeStatus_Power.PAUSED]: "paused",
-};
-const COMPONENT_STATES: Record<NodeComponent_State, ComponentStatus["state"]> = {
-  [NodeComponent_State.EXITED]: "exited",
-  [NodeComponent_State.RUNNING]: "running",
-  [NodeComponent_State.PAUSED]: "paused",
 };
 
 /** On an overloaded host, a process may need more than a minute to start. */
@@ -322,7 +322,7 @@ export class NodeHandle implements AgentNode {
       component,
       node: this.name,
       pid,
-      state: componentState(state),
+      state: COMPONENT_STATES[state],
       restarts,
     }));
   }
@@ -341,6 +341,3 @@ export class NodeHandle implements AgentNode {
 }
 
 const EXITED = { state: NodeComponent_State.EXITED, pid: 0, startedMs: 0 };
-
-export const componentState = (state: NodeComponent_State): ComponentStatus["state"] =>
-  COMPONENT_STATES[state];

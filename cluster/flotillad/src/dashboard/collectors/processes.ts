@@ -1,9 +1,9 @@
 import { CONTROL_PLANE_COMPONENTS } from "@flotilla/cluster-spec/manifests/index.ts";
+import { COMPONENT_STATES } from "@flotilla/control/nodes.ts";
 import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
 import type { Key, ProcessEntry } from "@flotilla/recording";
 import type { NodeComponent } from "@flotilla/rpc/node";
 import type { Cluster } from "../../cluster/index.ts";
-import { componentState } from "../../nodes/index.ts";
 import { nodeRecorder } from "./nodes.ts";
 
 const STATIC_PODS = new Set<string>(CONTROL_PLANE_COMPONENTS);
@@ -61,7 +61,7 @@ function record(
   before: ProcessEntry | undefined,
   now: NodeComponent,
 ): ProcessEntry {
-  const state = componentState(now.state);
+  const state = COMPONENT_STATES[now.state];
   const wasRunning = before !== undefined && before.state !== "exited";
   const isSame = wasRunning && before.pid === now.pid;
   if (wasRunning && !isSame) {
