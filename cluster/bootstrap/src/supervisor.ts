@@ -73,9 +73,7 @@ export async function createSupervisor(
   const failover = readNode(layout.nodeFile)?.failover ?? "default";
   const openDashboard = (actor: HostActor) =>
     openHostDashboard(
-      deps,
-      clusterLayout(CLUSTER),
-      hostInstall(layout),
+      { ...deps, layout: clusterLayout(CLUSTER), install: hostInstall(layout) },
       actor,
       failover,
       dashboardOptions,

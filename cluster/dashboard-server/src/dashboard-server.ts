@@ -1,5 +1,9 @@
 import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
+import type { Install, Layout } from "@flotilla/cluster-spec";
+import { ACTION_NAMES } from "@flotilla/control";
+import type { Key } from "@flotilla/recording";
+import type { LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
 import type { WebSocket } from "ws";
 import {
   type DashboardAddress,
@@ -9,17 +13,23 @@ import {
   writeAddress,
 } from "./address.ts";
 import type { Collector, Sources } from "./collector.ts";
+import type { CommandBackend } from "./command-routes.ts";
 import { lockRoutes } from "./drill-lock.ts";
 import { Authenticator } from "./http/auth.ts";
-import type { RouteHandler } from "./http/handler.ts";
 import { HttpServer } from "./http/server.ts";
+import type { ReadLog } from "./log-lines.ts";
 import { Observer } from "./observer.ts";
+import { getAssetsDirectory, sharedRoutes } from "./routes.ts";
 import { segmentFiles } from "./segment-files.ts";
+import { openTerminal } from "./terminal.ts";
 
 export interface DashboardDeps {
   clock: Clock;
   random: Random;
   log: Logger;
+  /** Its state directory stores the address, the token and the recording. */
+  layout: Layout;
+  install: Install;
   /** Whether a drill is running. */
   isLocked?: () => boolean;
 }
@@ -38,22 +48,24 @@ export interface DashboardOptions {
   token?: string;
 }
 
-/** The routes and collectors for one kind of cluster. */
-export interface DashboardContent<C> {
-  /** The directory with the dashboard's bundle. */
-  assets: string;
-  routes: Record<string, RouteHandler>;
-  /** WebSocket handlers by path. `stream`, which sends the observed state, is built in. */
+/** What differs between the kinds of clusters. */
+export interface DashboardBackend<C> extends Omit<CommandBackend, "beforeFault"> {
+  name: () => string;
+  readLog: ReadLog;
+  /** @throws UsageError if there can't be a shell on the node */
+  checkNodeShell?: (node: string) => void;
+  /** WebSocket handlers by path. `stream`, the observed state, and `terminal` are built in. */
   sockets: Record<string, (socket: WebSocket, query: URLSearchParams) => void>;
   collectors: (sources: Sources) => readonly Collector<C>[];
   /** Returns the cluster, or undefined if it is stopped. */
   cluster: () => C | undefined;
 }
 
-/** The cluster-independent core of the dashboard: its address, authentication and recording. */
-export class DashboardServer {
+/** The dashboard of a real cluster: its address, authentication, routes and recording. */
+export class DashboardServer<C> {
   readonly observer: Observer;
   private readonly deps: DashboardDeps;
+  private readonly backend: DashboardBackend<C>;
   private readonly options: DashboardOptions;
   private readonly file: string;
   private readonly access: Authenticator;
@@ -61,8 +73,9 @@ export class DashboardServer {
   private address: DashboardAddress;
   private server: HttpServer | undefined;
 
-  /** @param dir stores the address, the token and the recording */
-  constructor(dir: string, deps: DashboardDeps, options: DashboardOptions = {}) {
+  constructor(deps: DashboardDeps, backend: DashboardBackend<C>, options: DashboardOptions = {}) {
+    const dir = deps.layout.state;
+    this.backend = backend;
     this.deps = deps;
     this.options = options;
     this.file = join(dir, "dashboard.json");
@@ -92,22 +105,9 @@ export class DashboardServer {
    * Starts observing and serving. The cluster doesn't depend on the dashboard, so errors are only
    * logged.
    */
-  async open<C>({
-    assets,
-    routes,
-    sockets,
-    collectors,
-    cluster,
-  }: DashboardContent<C>): Promise<void> {
-    const { access, observer } = this;
+  async open(): Promise<void> {
     const { log } = this.deps;
-    const stream = (socket: WebSocket) => observer.addViewer(socket);
-    const guarded = lockRoutes(routes, () => observer.isLocked());
-    this.server = new HttpServer(
-      { access, assets, routes: guarded, sockets: { ...sockets, stream } },
-      log,
-      this.options.host,
-    );
+    this.server = this.createHttpServer();
     try {
       const port = await this.server.listen(this.address.port);
       this.address = { ...this.address, port };
@@ -115,11 +115,68 @@ export class DashboardServer {
     } catch (error) {
       log.error("could not start the dashboard", { error });
     }
-    observer.start(collectors, cluster);
+    this.observer.start(this.backend.collectors, this.backend.cluster);
+  }
+
+  /**
+   * Kills, pauses, resumes or restarts a target for the CLI or the dashboard, and records that on
+   * the timeline.
+   * @throws UsageError
+   */
+  async act(action: LifecycleAction, target: string): Promise<RunActionReply> {
+    this.beforeFault();
+    const reply = await this.backend.act(action, target);
+
+    const targets = reply.components.map(
+      ({ node, component }): Key => `process/${node}/${component}`,
+    );
+    if (targets.length === 0)
+      targets.push(target.startsWith("pod/") ? (target as Key<"pod">) : `node/${target}`);
+    this.observer.live.report({
+      type: "acted",
+      at: reply.atMs,
+      action: ACTION_NAMES[action],
+      targets,
+    });
+    return reply;
+  }
+
+  /** Makes the collectors poll faster, so that the first effects of a fault are recorded. */
+  beforeFault(): void {
+    this.observer.boost();
   }
 
   close(): void {
     this.observer.stop();
     this.server?.close();
+  }
+
+  private createHttpServer(): HttpServer {
+    const { access, backend, deps, observer } = this;
+    const unlocked = sharedRoutes({
+      ...deps,
+      observer,
+      cluster: backend.name,
+      readLog: backend.readLog,
+      backend: {
+        ...backend,
+        act: (action, target) => this.act(action, target),
+        beforeFault: () => this.beforeFault(),
+      },
+    });
+    const routes = lockRoutes(unlocked, () => observer.isLocked());
+
+    const nodeShell = (node: string) => {
+      backend.checkNodeShell?.(node);
+      return ["flotilla", "ssh", node];
+    };
+    const sockets: typeof backend.sockets = {
+      ...backend.sockets,
+      stream: (socket) => observer.addViewer(socket),
+      terminal: (socket, query) => openTerminal({ ...deps, nodeShell }, socket, query),
+    };
+
+    const assets = getAssetsDirectory(deps.install);
+    return new HttpServer({ access, assets, routes, sockets }, deps.log, this.options.host);
   }
 }

@@ -10,11 +10,13 @@ export type { AnyCluster, Collector, Sources } from "./collector.ts";
 export { type MemberAccess, members } from "./collectors/etcd-members.ts";
 export { apiCollectors } from "./collectors/index.ts";
 export { usage } from "./collectors/usage.ts";
-export type { DashboardContent } from "./dashboard-server.ts";
-export { type DashboardDeps, type DashboardOptions, DashboardServer } from "./dashboard-server.ts";
+export {
+  type DashboardBackend,
+  type DashboardDeps,
+  type DashboardOptions,
+  DashboardServer,
+} from "./dashboard-server.ts";
 export { follow } from "./follow.ts";
 export { NotFoundError, type RouteHandler } from "./http/handler.ts";
-export { linesUntil } from "./log-lines.ts";
-export { getAssetsDirectory, sharedRoutes } from "./routes.ts";
+export type { LogRequest } from "./log-lines.ts";
 export { Tail } from "./tail.ts";
-export { openTerminal } from "./terminal.ts";

@@ -1,7 +1,62 @@
-import type { LogLine } from "@flotilla/recording";
+import { UsageError } from "@flotilla/control/errors.ts";
+import type { LiveTable, LogLine } from "@flotilla/recording";
+import { NotFoundError, type RouteHandler } from "./http/handler.ts";
+
+const LINES = 200;
+const MAX_LINES = 10_000;
+const MAX_READ_BYTES = 1024 * 1024;
+/** Kubelets rotate logs at 10 MiB. */
+const MAX_HISTORY_BYTES = 12 * 1024 * 1024;
 
 /** The CRI log prefix "<time> <stream> <tag> ". */
-const CRI_LINE = /^(\d{4}-\S+) (?:stdout|stderr) [FP] (.*)$/;
+const CRI_LINE = /^(\d{4}-\S+) (?:stdout|stderr) [FP] (.*)$/s;
+
+const stripCriPrefix = (line: string): string => CRI_LINE.exec(line)?.[2] ?? line;
+
+export interface LogRequest {
+  /** "process/NODE/COMPONENT" or "pod/NAMESPACE/NAME". */
+  key: string;
+  node: string;
+  container: string | undefined;
+  maxBytes: number;
+}
+
+/**
+ * Returns the end of a log file.
+ * @throws NotFoundError
+ */
+export type ReadLog = (request: LogRequest) => string | Promise<string>;
+
+/** Serves the last log lines of a process or pod. It reads files, so no API server is needed. */
+export function logRoutes(live: LiveTable, readLog: ReadLog): Record<string, RouteHandler> {
+  const read = (query: URLSearchParams, maxBytes: number) => {
+    const key = query.get("key") ?? "";
+    const [type, first, second] = key.split("/");
+    const node = type === "process" ? first : live.get<"pod">(`pod/${first}/${second}`)?.node;
+    if (!node) throw new NotFoundError(`${key} has not written a log yet`);
+    return readLog({ key, node, container: query.get("container") ?? undefined, maxBytes });
+  };
+
+  return {
+    "GET logs": async (query) => {
+      const lines = Number(query.get("lines") ?? LINES);
+      if (!Number.isInteger(lines) || lines < 1 || lines > MAX_LINES)
+        throw new UsageError(`lines: use a number from 1 to ${MAX_LINES}`);
+      const text = await read(query, MAX_READ_BYTES);
+      return text
+        .split("\n")
+        .slice(-lines - 1)
+        .map(stripCriPrefix)
+        .join("\n");
+    },
+    "GET lines": async (query) => {
+      const until = Number(query.get("until") ?? Number.POSITIVE_INFINITY);
+      if (Number.isNaN(until)) throw new UsageError("until: use a time in Unix milliseconds");
+      const text = await read(query, query.has("until") ? MAX_HISTORY_BYTES : MAX_READ_BYTES);
+      return linesUntil(text, until, LINES);
+    },
+  };
+}
 
 /**
  * Returns the last `count` lines written up to `until`.
@@ -36,7 +91,7 @@ function timeAt(lines: readonly string[], index: number): number {
 
 /** Formats a line for display: without timestamps, and with JSON fields as name=value. */
 function textOf(line: string): string {
-  const plain = CRI_LINE.exec(line)?.[2] ?? line;
+  const plain = stripCriPrefix(line);
   const entry = fieldsOf(plain);
   // Docker's json-file format
   if (typeof entry?.["log"] === "string") return textOf(entry["log"].trimEnd());

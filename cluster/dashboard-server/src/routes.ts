@@ -7,6 +7,7 @@ import { editorRoutes } from "./editor/routes.ts";
 import { experimentRoutes } from "./experiment-routes.ts";
 import { exportHtml } from "./html-export.ts";
 import type { RouteHandler } from "./http/handler.ts";
+import { logRoutes, type ReadLog } from "./log-lines.ts";
 import type { Observer } from "./observer.ts";
 import { recordingRoutes } from "./recording-routes.ts";
 import { whyRoutes } from "./why-routes.ts";
@@ -19,14 +20,15 @@ export interface SharedRouteDeps {
   /** Returns the name of the cluster. */
   cluster: () => string;
   backend: CommandBackend;
+  readLog: ReadLog;
 }
 
 /** The directory with the dashboard's bundle. */
 export const getAssetsDirectory = ({ dist }: Install): string => join(dist, "dashboard");
 
 /**
- * The routes of every real (not simulated) cluster: history, actions, faults, objects, experiments
- * and explanations.
+ * The routes of every real (not simulated) cluster: history, actions, faults, objects, logs,
+ * experiments and explanations.
  */
 export function sharedRoutes({
   clock,
@@ -35,6 +37,7 @@ export function sharedRoutes({
   observer,
   cluster,
   backend,
+  readLog,
 }: SharedRouteDeps): Record<string, RouteHandler> {
   const { live, recording } = observer;
   const formatCommand = commandFormatter(cluster);
@@ -49,6 +52,7 @@ export function sharedRoutes({
     ...commandRoutes(backend, formatCommand),
     ...editorRoutes((fn) => withApiServer(layout.adminKubeconfig, fn)),
     ...experimentRoutes({ clock, layout, install, formatCommand }),
+    ...logRoutes(live, readLog),
     ...whyRoutes({ layout, install }),
   };
 }

@@ -66,7 +66,6 @@ export async function startControlServer(
   });
   const actor = new HostActor(api, view, faults);
   const dashboard = await openDashboard(actor);
-  actor.dashboard = dashboard;
 
   const tunnels = new TunnelSockets(dirname(socket), directServer);
   rmSync(socket, { force: true });
@@ -75,7 +74,7 @@ export async function startControlServer(
     services: [
       bind(
         ControlService,
-        controlHandlers(controlBackend(view, actor, dashboard, tunnels, access.server, failover)),
+        controlHandlers(controlBackend(view, faults, dashboard, tunnels, access.server, failover)),
       ),
     ],
   });
@@ -95,20 +94,19 @@ export async function startControlServer(
 /** The control backend of a multi-host cluster. It finds the hosts through the Kubernetes API. */
 function controlBackend(
   view: ClusterView,
-  actor: HostActor,
+  leases: FaultLeases,
   dashboard: DashboardHandle,
   tunnels: TunnelSockets,
   server: string,
   failover: Failover,
 ): ControlBackend {
   const { clock } = view;
-  const { leases } = actor;
 
   return {
     clock,
     faults: { leases },
-    act: (action, target) => actor.act(action, target),
-    beforeFault: () => dashboard.boost(),
+    act: (action, target) => dashboard.act(action, target),
+    beforeFault: () => dashboard.beforeFault(),
     async status() {
       const advice = expiryAdvice(clock.now());
       const snapshot = await view.snapshot().catch((error: Error) => {

@@ -60,9 +60,11 @@ test("the multi-host dashboard shows hosts, injects network faults and reads log
   const done: string[] = [];
   const { actor, deps } = fakeActor(done);
   const dashboard = await openHostDashboard(
-    deps,
-    clusterLayout(state),
-    { node: process.execPath, dist: state, path: "/bin" },
+    {
+      ...deps,
+      layout: clusterLayout(state),
+      install: { node: process.execPath, dist: state, path: "/bin" },
+    },
     actor,
     "default",
   );
@@ -109,6 +111,10 @@ test("the multi-host dashboard shows hosts, injects network faults and reads log
   assert.deepEqual(await request("GET", "lines?key=process/madrid/kubelet"), [
     { at: Date.parse("2026-01-01"), text: "hello from madrid" },
   ]);
+  assert.match(
+    (await request<{ message: string }>("GET", "lines?key=process/madrid/kubelet&until=x")).message,
+    /^until: use a time/,
+  );
   assert.match(
     (await request<{ message: string }>("POST", "act", { action: "stop", target: "madrid" }))
       .message,

@@ -1,21 +1,19 @@
-import type { Failover, Install, Layout } from "@flotilla/cluster-spec";
+import type { Failover } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import {
   apiCollectors,
+  type DashboardBackend,
   type DashboardDeps,
   type DashboardOptions,
   DashboardServer,
-  getAssetsDirectory,
   members,
-  openTerminal,
-  sharedRoutes,
 } from "@flotilla/dashboard-server";
 import type { Channel } from "@flotilla/rpc";
 import type { DashboardHandle, HostActor } from "../control/index.ts";
 import { etcdChannel } from "../etcd.ts";
 import { MultiHostCluster } from "./cluster.ts";
 import { componentCollector } from "./components.ts";
-import { hostLogs } from "./logs.ts";
+import { readHostLog } from "./logs.ts";
 
 const unsupported = (what: string) => async () => {
   throw new UsageError(`${what}: do it on the host itself`);
@@ -24,19 +22,13 @@ const unsupported = (what: string) => async () => {
 /**
  * Starts the dashboard of a multi-host cluster. Each control plane node has its own dashboard and
  * recording.
- * @param layout the paths of the cluster's state directory
  */
 export async function openHostDashboard(
   deps: DashboardDeps,
-  layout: Layout,
-  install: Install,
   actor: HostActor,
   failover: Failover,
   options: DashboardOptions = {},
 ): Promise<DashboardHandle> {
-  const server = new DashboardServer(layout.state, deps, options);
-  const { observer } = server;
-  const { live } = observer;
   const cluster = new MultiHostCluster(actor.api, failover);
   const { leases } = actor;
   const channels = new Map<string, Channel>();
@@ -46,26 +38,15 @@ export async function openHostDashboard(
     channels.set(address, channel);
     return channel;
   };
-  await server.open<MultiHostCluster>({
-    assets: getAssetsDirectory(install),
-    routes: {
-      ...sharedRoutes({
-        clock: deps.clock,
-        layout,
-        install,
-        observer,
-        // Commands on the hosts need no --name.
-        cluster: () => "flotilla",
-        backend: {
-          stop: unsupported("A host can't be powered off from here"),
-          start: unsupported("A host can't be powered on from here"),
-          faults: { leases },
-          act: (action, target) => actor.act(action, target),
-          beforeFault: () => observer.boost(),
-        },
-      }),
-      ...hostLogs(actor.hosts, (pod) => live.get(pod as `pod/${string}`)?.node),
-    },
+
+  const backend: DashboardBackend<MultiHostCluster> = {
+    // Commands on the hosts need no --name.
+    name: () => "flotilla",
+    faults: { leases },
+    stop: unsupported("A host can't be powered off from here"),
+    start: unsupported("A host can't be powered on from here"),
+    act: (action, target) => actor.act(action, target),
+    readLog: (request) => readHostLog(actor.hosts, request),
     sockets: {
       labs(socket) {
         socket.send(
@@ -80,12 +61,6 @@ export async function openHostDashboard(
         socket.send(JSON.stringify({ problem: "Drills need a cluster of `flotilla up`." }));
         socket.close();
       },
-      terminal: (socket, query) =>
-        openTerminal(
-          { clock: deps.clock, nodeShell: (node) => ["flotilla", "ssh", node], layout, install },
-          socket,
-          query,
-        ),
     },
     collectors: (sources) => [
       componentCollector(sources),
@@ -93,11 +68,13 @@ export async function openHostDashboard(
       ...apiCollectors(sources, leases),
     ],
     cluster: () => cluster,
-  });
+  };
+  const server = new DashboardServer(deps, backend, options);
+  await server.open();
 
   return {
-    boost: () => observer.boost(),
-    report: (event) => live.report(event),
+    act: (action, target) => server.act(action, target),
+    beforeFault: () => server.beforeFault(),
     url: (once) => server.url(once),
     close() {
       server.close();

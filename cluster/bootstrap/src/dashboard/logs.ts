@@ -1,9 +1,7 @@
 import { UsageError } from "@flotilla/control/errors.ts";
-import { linesUntil } from "@flotilla/dashboard-server";
-import { NotFoundError, type RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
+import { type LogRequest, NotFoundError } from "@flotilla/dashboard-server";
 import type { Hosts } from "../control/index.ts";
 
-const LINES = 200;
 const BYTES = 400_000;
 const NAME = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 
@@ -25,30 +23,13 @@ export function logFiles(key: string, container = "*"): string {
     : `/var/log/pods/${first}_${second}_*/${container}/*.log`;
 }
 
-/**
- * Reads logs on the hosts themselves.
- * @param nodeOf returns the node of a pod
- */
-export function hostLogs(
-  hosts: Hosts,
-  nodeOf: (pod: string) => string | undefined,
-): Record<"GET logs" | "GET lines", RouteHandler> {
-  const read = async (query: URLSearchParams, until: number) => {
-    const key = query.get("key") ?? "";
-    const files = logFiles(key, query.get("container") ?? undefined);
-    const host = key.startsWith("process/") ? key.split("/")[1] : nodeOf(key);
-    if (!host) throw new NotFoundError(`${key} is on no host`);
-    const text = await hosts.run(host, ["sh", "-c", SCRIPT, "sh", files]).catch((error) => {
-      throw new NotFoundError(
-        `${key} has no log that can be read now: ${(error as Error).message}`,
-        { cause: error },
-      );
+/** Reads the end of a log on its host. It crosses the network, so it is limited to `BYTES`. */
+export function readHostLog(hosts: Hosts, { key, node, container }: LogRequest): Promise<string> {
+  return hosts
+    .run(node, ["sh", "-c", SCRIPT, "sh", logFiles(key, container)])
+    .catch((error: Error) => {
+      throw new NotFoundError(`${key} has no log that can be read now: ${error.message}`, {
+        cause: error,
+      });
     });
-    return linesUntil(text, until, LINES);
-  };
-  return {
-    "GET logs": async (query) =>
-      (await read(query, Number.POSITIVE_INFINITY)).map(({ text }) => text).join("\n"),
-    "GET lines": (query) => read(query, Number(query.get("until") ?? Number.POSITIVE_INFINITY)),
-  };
 }

@@ -1,6 +1,7 @@
 import type { ControlBackend } from "@flotilla/control";
 import { resolveTarget } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
+import { takeCensus } from "@flotilla/dashboard-server";
 import type { ServiceUrlRequest } from "@flotilla/rpc/control";
 import { previousContainerLog, readLog } from "@flotilla/supervisor";
 import type { Cluster } from "../cluster/index.ts";
@@ -14,10 +15,7 @@ import { status } from "./status.ts";
  * The control backend of a cluster whose nodes all run on this host. Actions go through the
  * dashboard, which records them.
  */
-export function controlBackend(
-  daemon: Daemon,
-  dashboard: Pick<Dashboard, "url" | "act" | "beforeFault" | "census">,
-): ControlBackend {
+export function controlBackend(daemon: Daemon, dashboard: Dashboard): ControlBackend {
   const { clock } = daemon.deps;
 
   return {
@@ -29,7 +27,7 @@ export function controlBackend(
     async status() {
       const reply = await status(daemon.cluster());
       return reply.nodes.some(({ pool }) => pool)
-        ? { ...reply, census: dashboard.census() }
+        ? { ...reply, census: takeCensus(dashboard.observer) }
         : reply;
     },
     leader: (component) => daemon.cluster().leader(component),

@@ -5,7 +5,7 @@ import type { Component } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/control";
 import { Daemon, type DaemonDeps } from "../daemon/index.ts";
-import { Dashboard } from "../dashboard/index.ts";
+import { createDashboard, type Dashboard } from "../dashboard/index.ts";
 import { flotilladHandlers } from "./service.ts";
 
 export interface Flotillad extends Component {
@@ -24,7 +24,7 @@ export async function serveCluster(
 ): Promise<Flotillad> {
   rmSync(layout.controlSocket, { force: true }); // left behind by a flotillad that crashed
   const daemon = new Daemon(layout, deps);
-  const dashboard = new Dashboard(layout, daemon, deps.install, deps, dashboardOptions);
+  const dashboard = createDashboard({ ...deps, layout }, daemon, dashboardOptions);
   await daemon.connected();
   await dashboard.open();
   const resumed = daemon.resume();

@@ -1,123 +1,79 @@
 import { existsSync } from "node:fs";
-import type { Install, Layout } from "@flotilla/cluster-spec";
+import type { KubeObject } from "@flotilla/api";
 import { Steps } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { actOnPod } from "@flotilla/control/nodes.ts";
 import {
-  type DashboardContent,
   type DashboardDeps,
   type DashboardOptions,
   DashboardServer,
   follow,
-  getAssetsDirectory,
-  openTerminal,
-  sharedRoutes,
-  takeCensus,
 } from "@flotilla/dashboard-server";
-import type { CommandBackend } from "@flotilla/dashboard-server/core.ts";
+import type { Key } from "@flotilla/recording";
 import { getLockFile } from "@flotilla/recording/drill-api.ts";
-import type { Census, LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
-import { Actor } from "./actor.ts";
+import type { LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
+import type { Cluster } from "../cluster/index.ts";
+import { act } from "../faults/index.ts";
+import { notOnHollowNode } from "../nodes/index.ts";
 import { COLLECTORS } from "./collectors/index.ts";
 import type { DashboardDaemon } from "./daemon.ts";
-import { logHandlers } from "./logs.ts";
+import { readNodeLog } from "./logs.ts";
+
+export type Dashboard = DashboardServer<Cluster>;
 
 /**
- * A cluster's dashboard. flotillad serves it, not the API server, because it must work while
- * everything else is down.
+ * Creates a cluster's dashboard. flotillad serves it, not the API server, because it must work
+ * while everything else is down.
  */
-export class Dashboard {
-  private readonly dashboardServer: DashboardServer;
-  private readonly actor: Actor;
-  private readonly content: DashboardContent<ReturnType<DashboardDaemon["cluster"]>>;
+export function createDashboard(
+  deps: DashboardDeps,
+  daemon: DashboardDaemon,
+  options?: DashboardOptions,
+): Dashboard {
+  const { clock, layout } = deps;
+  const { faults } = daemon;
+  const steps = () => new Steps(clock, () => {});
 
-  constructor(
-    layout: Layout,
-    daemon: DashboardDaemon,
-    install: Install,
-    deps: DashboardDeps,
-    options: DashboardOptions = {},
-  ) {
-    const { clock } = deps;
+  const actOnRecordedPod = async (
+    action: LifecycleAction,
+    key: Key<"pod">,
+  ): Promise<RunActionReply> => {
+    const atMs = clock.now();
+    const { live, recording } = dashboard.observer;
+    const nodeName = live.get(key)?.node ?? "";
+    if (daemon.cluster().hollow.has(nodeName)) throw new UsageError(notOnHollowNode(nodeName));
 
-    const isLocked = () => existsSync(getLockFile(layout.state));
-    this.dashboardServer = new DashboardServer(layout.state, { ...deps, isLocked }, options);
-    const { observer } = this.dashboardServer;
-    const { live, recording } = observer;
-    this.actor = new Actor({
-      clock,
-      daemon,
-      live,
-      recording,
-      beforeAction: () => observer.boost(),
-    });
+    const node = daemon.cluster().node(nodeName);
+    // The recording has the pod even if all API servers are down.
+    const pod = (await recording.object(key, atMs)) as KubeObject | undefined;
+    if (!node || !pod)
+      throw new UsageError(
+        `there is no pod "${key.slice("pod/".length)}" on any node; see: kubectl get pods -A`,
+      );
+    return { components: [], message: await actOnPod(node, pod.metadata.uid!, key, action), atMs };
+  };
 
-    const steps = () => new Steps(clock, () => {});
-    const { faults } = daemon;
-    const backend: CommandBackend = {
+  const dashboard: Dashboard = new DashboardServer(
+    { ...deps, isLocked: () => existsSync(getLockFile(layout.state)) },
+    {
+      name: () => daemon.cluster().spec.name,
+      faults,
       stop: (target) => daemon.stop(target, steps()),
       start: (target) => daemon.start(target, 0, steps()),
-      act: (action, target) => this.act(action, target),
-      beforeFault: () => this.beforeFault(),
-      faults,
-    };
-
-    const nodeShell = (node: string) => {
-      daemon.enter(node); // throws the reason if there can't be a shell
-      return ["flotilla", "ssh", node];
-    };
-
-    this.content = {
-      assets: getAssetsDirectory(install),
-      routes: {
-        ...sharedRoutes({
-          clock,
-          layout,
-          install,
-          observer,
-          backend,
-          cluster: () => daemon.cluster().spec.name,
-        }),
-        ...logHandlers(daemon, live),
-      },
+      act: (action, target) =>
+        target.startsWith("pod/")
+          ? actOnRecordedPod(action, target as Key<"pod">)
+          : act(daemon.cluster(), clock, action, target),
+      readLog: (request) => readNodeLog(daemon.cluster(), request),
+      checkNodeShell: (node) => daemon.enter(node),
       sockets: {
-        labs: (socket, query) => follow({ layout, install }, "lab", socket, query),
-        drills: (socket, query) => follow({ layout, install }, "drill", socket, query),
-        terminal: (socket, query) =>
-          openTerminal({ clock, nodeShell, layout, install }, socket, query),
+        labs: (socket, query) => follow(deps, "lab", socket, query),
+        drills: (socket, query) => follow(deps, "drill", socket, query),
       },
       collectors: (sources) => COLLECTORS.map((make) => make({ ...sources, faults })),
       cluster: () => daemon.running(),
-    };
-  }
-
-  /** Returns the dashboard's URL with its token, or with a single-use token. */
-  url(once: boolean): string {
-    return this.dashboardServer.url(once);
-  }
-
-  /**
-   * Starts the collectors and the server. The cluster doesn't depend on the dashboard, so errors
-   * are only logged.
-   */
-  open(): Promise<void> {
-    return this.dashboardServer.open(this.content);
-  }
-
-  close(): void {
-    this.dashboardServer.close();
-  }
-
-  /** Kills, pauses, resumes or restarts a node, component or pod. */
-  act(action: LifecycleAction, target: string): Promise<RunActionReply> {
-    return this.actor.act(action, target);
-  }
-
-  /** Counts the nodes and pods that the collectors have seen. */
-  census(): Census {
-    return takeCensus(this.dashboardServer.observer);
-  }
-
-  /** Makes the collectors poll faster, so that the first effects of a fault are recorded. */
-  beforeFault(): void {
-    this.dashboardServer.observer.boost();
-  }
+    },
+    options,
+  );
+  return dashboard;
 }
