@@ -1,7 +1,7 @@
 // Measures the API server with 32 TLS connections, 1 KB objects and a single etcd member: the
 // performance of one server, scaling to three, and the cost of 5,000 idle watches. If upstream's
 // kube-apiserver is installed (or set in KUBE_APISERVER), it is measured in the same run on
-// upstream etcd. The goal is three times its rate for every request type.
+// upstream etcd.
 //   npm run bench -- api [etcd] [create get patch list labels delete alone scale idle]
 import { realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
 import { type Identity, Pool } from "./api-client.ts";
@@ -32,7 +32,6 @@ const NAMESPACE = "/api/v1/namespaces/default/configmaps";
 const AGAIN = "/api/v1/namespaces/kube-node-lease/configmaps";
 const DATA = { payload: "x".repeat(900) };
 const MERGE = "application/merge-patch+json";
-const GOALS = { ratioOfEachRate: ">= 3", idleWatchesOnHttp2Mb: "<= 200" };
 
 export default async function api(args: string[] = []): Promise<Record<string, unknown>> {
   const store = args[0] === "etcd" ? "etcd" : "bundle";
@@ -60,7 +59,6 @@ export default async function api(args: string[] = []): Promise<Record<string, u
       : {}),
     ...(isSelected("scale") ? { scale: await scale(store) } : {}),
     ...(isSelected("idle") ? { idleWatches: await idle(store) } : {}),
-    goals: GOALS,
   };
 }
 

@@ -41,7 +41,6 @@ export default async function boot([runs = "3", upstream]: string[]): Promise<
       ? {
           upstreamNodeSeconds: round(realSeconds),
           ratio: round(bootSeconds / realSeconds),
-          goalRatio: 0.5,
         }
       : { upstreamNode: realSeconds }),
     cpuSeconds: round(median(starts.map((one) => one.cpuSeconds)), 1),

@@ -124,9 +124,7 @@ export default async function chaos(args: string[]): Promise<Record<string, unkn
     return {
       onMs: medians("delayMs"),
       offMs: medians("healMs"),
-      goalMs: 200,
       ...usage,
-      goalCores: 0.03,
     };
   } finally {
     await cluster.destroy();

@@ -64,28 +64,10 @@ export default async function bench(args: string[] = []): Promise<Record<string,
   return {
     reference: `etcd ${realEtcdVersion()}`,
     ratio: ratios(ours, etcd),
-    goal: GOALS,
     ours,
     etcd,
   };
 }
-
-const GOALS = {
-  writes: ">= 1",
-  writeP99: "<= 1",
-  reads: ">= 0.7",
-  ranges500: ">= 1",
-  kubernetesTxns: ">= 1",
-  watchEvents: ">= 1",
-  sequentialWriteP50: "<= 1.2",
-  memoryAfterXl: "<= 0.5",
-  killLeader: "about 1",
-  transferMs: "<= 30",
-  restart200k: "<= 1",
-  restartSameData: "<= 1",
-  restart200kSeconds: "<= 3",
-  elections: 0,
-};
 
 /** Returns our metrics divided by etcd's. */
 function ratios(ours: Metrics, etcd: Metrics): Record<string, number | undefined> {

@@ -93,7 +93,6 @@ export default async function failover(args: string[]): Promise<Record<string, u
       etcdLeaderSecondsAll: rounded(etcd),
       apiServerSeconds: round(median(api), 3),
       apiServerSecondsAll: rounded(api),
-      goalSeconds: 0.5,
     };
   } finally {
     await cluster.destroy();

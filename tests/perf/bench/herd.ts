@@ -215,7 +215,6 @@ export default async function bench([
         Object.entries(after).map(([name, s]) => [name, round(s - (before[name] ?? 0), 1)]),
       ),
       deleteSeconds: [round(oneClearedSeconds, 1), round(clearedSeconds, 1)],
-      goals: { ratio: 1.2, kubectlGetMaxMs: 1000, leaderChanges: 0, not_ready: 0, restarts: 0 },
     };
   } finally {
     for (const cluster of clusters) await cluster.destroy();

@@ -105,7 +105,7 @@ export default async function compareWithK6(args: string[]): Promise<Record<stri
     await cluster.flotilla(["image", "add", "load:1", "--path", rootfs]);
     await cluster.apply(APPLICATION);
 
-    const results: Record<string, unknown> = { goalPoints: 3 };
+    const results: Record<string, unknown> = {};
     for (const [name, fault] of Object.entries(SCENARIOS)) {
       if (args.length === 0 || args.includes(name))
         results[name] = await runScenario(cluster, fault);

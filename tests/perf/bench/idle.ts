@@ -28,9 +28,7 @@ export default async function idle(args: string[]): Promise<Record<string, unkno
     return {
       seconds,
       cores: round(total(used, "cpuSeconds") / tookSeconds, 3),
-      goalCores: 0.1,
       memoryMb: round(total(after, "memoryMb"), 0),
-      goalMb: 900,
       cpuSecondsUntilReady: round(total(ready, "cpuSeconds"), 1),
       processes: after.length,
       components: byComponent(used, ready, tookSeconds),

@@ -72,6 +72,5 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
     processSeconds: round(median(process)),
     dockerSeconds: round(median(raw)),
     ratio: round(ratio),
-    goalRatio: 1,
   };
 }

@@ -111,7 +111,7 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
       metrics[`process_ratio${count}`] = round(median(process.map((s, i) => s / raw[i]!)));
     }
 
-    return { ...metrics, goalRatio: 1.5, goalProcessRatio: 0.8 };
+    return metrics;
   } finally {
     await cluster.destroy();
     rmSync(rootfs, { recursive: true, force: true });

@@ -73,9 +73,7 @@ export default async function snapshot([runs = "3", ...upOptions]: string[]): Pr
 
     return {
       saveSeconds: round(median(saves)),
-      saveGoalSeconds: 3,
       restoreSeconds: round(median(restores)),
-      restoreGoalSeconds: 8,
       saveSecondsAll: saves.map((each) => round(each)),
       restoreSecondsAll: restores.map((each) => round(each)),
       runningProcessesCpuSeconds: round(total(restarted, "cpuSeconds"), 1),

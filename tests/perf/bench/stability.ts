@@ -44,7 +44,6 @@ export default async function stability(args: string[] = []): Promise<Record<str
   return {
     ...ours,
     etcd: await measure("etcd", rounds, busySeconds),
-    goals: { killMs: 300, transferMs: 30, elections: 0 },
   };
 }
 

@@ -255,7 +255,6 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
       ...(testbeds["ours"]
         ? Object.fromEntries(references.map((name) => [`times_${name}`, ratios(name)]))
         : {}),
-      goalTimes: 1,
       cpuSeconds: Object.fromEntries(names.map((name) => [name, testbeds[name]!.cpu()])),
     };
   } finally {
