@@ -86,10 +86,6 @@ export const withoutRelativeLinks = (text: string): string =>
 function publishedManifest(original: Manifest, usesNodeTypes: boolean): object {
   const exports = Object.entries(original.exports ?? {}).filter(([path]) => !FOR_TESTS.test(path));
 
-  const rangeOf = (name: string) =>
-    name.startsWith("@flotilla/")
-      ? root.version
-      : (root.dependencies?.[name] ?? original.dependencies?.[name]);
   const { access, bin } = original.publishConfig ?? {};
 
   const published = ([path, source]: [string, string]) => {
@@ -111,9 +107,7 @@ function publishedManifest(original: Manifest, usesNodeTypes: boolean): object {
       bin: Object.fromEntries(Object.keys(bin).map((name) => [name, `bin/${name}.js`])),
     }),
     dependencies: {
-      ...Object.fromEntries(
-        Object.keys(original.dependencies ?? {}).map((name) => [name, rangeOf(name)]),
-      ),
+      ...original.dependencies,
       ...(usesNodeTypes && { "@types/node": root.engines?.node }),
     },
     peerDependencies: original.peerDependencies,

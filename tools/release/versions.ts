@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { glob, ROOT, readText, workspaces } from "../lib/repository.ts";
 
 const LOCK_FILE = "package-lock.json";
+/** Matches the versions with which workspaces depend on each other. */
+const WORKSPACE_DEPENDENCY = /(?<="@flotilla\/[\w-]+": ")[^"]+/g;
 
 interface LockFile {
   version: string;
@@ -19,6 +21,7 @@ function versionedFiles(): { path: string; pattern: RegExp }[] {
   ];
   return [
     ...manifests.map((path) => ({ path, pattern: /(?<=^ {2}"version": ")[^"]+/gm })),
+    ...[...manifests, LOCK_FILE].map((path) => ({ path, pattern: WORKSPACE_DEPENDENCY })),
     { path: "packages/base/src/version.ts", pattern: /(?<=FLOTILLA_VERSION = ")[^"]+/g },
     { path: "deploy/helm/flotilla/Chart.yaml", pattern: /(?<=^version: )\S+/gm },
     { path: "deploy/kubernetes.yaml", pattern: /(?<=helm\.sh\/chart: flotilla-)\S+/g },
