@@ -119,8 +119,9 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "process",
     "cluster-spec",
     "node-agent",
+    "workload-clients",
   ],
-  "chaos/clients": ["base", "checkers", "client", "process", "rpc"],
+  "chaos/clients": ["api", "base", "checkers", "client", "process", "rpc"],
   "chaos/fault-agent": ["api", "base", "linux", "pki", "process", "rpc"],
   "learn/exercise-runner": [
     "base",

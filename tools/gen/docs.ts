@@ -2,10 +2,12 @@
 // file.
 // Usage: node tools/gen/docs.ts. tests/architecture/reference.test.ts fails if the pages are out of
 // date.
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { EXPERIMENT_SCHEMA } from "../../chaos/runner/src/experiment/schema.ts";
 import { FAULT_KINDS } from "../../chaos/runner/src/kinds/index.ts";
+import { toOpenApiSchema } from "../../packages/api/src/custom/file-format.ts";
 import { CLUSTER_SCHEMA } from "../../packages/cluster-spec/src/schema.ts";
 import { ROOT } from "../lib/repository.ts";
 import { commandSections } from "./docs/commands.ts";
@@ -32,7 +34,7 @@ export function referencePages(): Map<string, string> {
     "Cluster file",
     "packages/cluster-spec/src/schema.ts",
     `\`flotilla up --config FILE\` reads this format. [Configuring a cluster](../guides/configuration.md) explains how to use it. ${FORMATS}`,
-    schemaSections("Cluster", CLUSTER_SCHEMA),
+    schemaSections("Cluster", toOpenApiSchema(CLUSTER_SCHEMA)),
   );
 
   const experiment = page(
@@ -40,7 +42,7 @@ export function referencePages(): Map<string, string> {
     "the schemas in chaos/runner/src",
     `\`flotilla chaos run FILE\` reads this format. [Chaos experiments](../guides/chaos.md) explains how to use it. ${FORMATS} ` +
       "Durations are written as in Go, such as `300ms` or `1m30s`.",
-    schemaSections("Experiment", EXPERIMENT_SCHEMA, [
+    schemaSections("Experiment", toOpenApiSchema(EXPERIMENT_SCHEMA), [
       ...FAULT_KINDS.map(({ name, field }) => ({ name, field })),
       { name: "Selector", field: "selector" },
     ]),

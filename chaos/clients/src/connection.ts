@@ -2,6 +2,7 @@ import { isIP } from "node:net";
 import { checkServerIdentity } from "node:tls";
 import { urlHost } from "@flotilla/base";
 import type { Invocation, ModelName, Value } from "@flotilla/checkers";
+import type { TlsFields } from "./schema.ts";
 
 /** An invocation as the runner sends it. */
 export interface Request extends Invocation {
@@ -47,13 +48,6 @@ export type Connect<Config> = (config: Config, context: ConnectContext) => Promi
 /** The server has refused an operation, which therefore had no effect. */
 export class RejectedError extends Error {
   override name = "RejectedError";
-}
-
-export interface TlsFields {
-  ca?: string;
-  cert?: string;
-  key?: string;
-  insecureSkipVerify?: boolean;
 }
 
 /**

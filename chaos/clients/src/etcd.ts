@@ -1,4 +1,5 @@
 // Speaks etcd's v3 API with Flotilla's gRPC client. A set has one key for each element.
+
 import { execute, MemberClient } from "@flotilla/checkers";
 import {
   AuthenticateRequest,
@@ -14,19 +15,11 @@ import {
   getOperands,
   memberTlsOptions,
   routeRequest,
-  type TlsFields,
   tlsOptions,
   toInteger,
   toIntegerOrNull,
 } from "./connection.ts";
-
-interface EtcdConfig {
-  endpoints: string[];
-  reads: "linearizable" | "serializable";
-  username?: string;
-  password?: string;
-  tls?: TlsFields;
-}
+import type { EtcdConfig } from "./schema.ts";
 
 export const connectEtcd: Connect<EtcdConfig> = async (
   { endpoints, reads, username, password = "", tls },

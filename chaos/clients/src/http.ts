@@ -1,32 +1,9 @@
 import { hasErrorCode } from "@flotilla/base";
 import type { ModelName, Value } from "@flotilla/checkers";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
-import {
-  type Connect,
-  closeOn,
-  getOperands,
-  RejectedError,
-  routeRequest,
-  type TlsFields,
-} from "./connection.ts";
+import { type Connect, closeOn, getOperands, RejectedError, routeRequest } from "./connection.ts";
+import type { HttpConfig, RequestTemplate } from "./schema.ts";
 import { expand } from "./variables.ts";
-
-interface RequestTemplate {
-  method: string;
-  path: string;
-  body?: string;
-  valueField?: string;
-  emptyStatus?: number;
-}
-
-export interface HttpConfig {
-  url: string;
-  headers?: Record<string, string>;
-  write: RequestTemplate;
-  read: RequestTemplate;
-  cas?: RequestTemplate;
-  tls?: TlsFields;
-}
 
 /**
  * A server or proxy sends these before a request has had an effect. A 5xx or a timeout can also

@@ -1,4 +1,5 @@
 // A set is a stream in file storage, with one message for each element.
+
 import {
   AckPolicy,
   JetStreamApiCodes,
@@ -14,19 +15,10 @@ import {
   getOperands,
   memberTlsOptions,
   routeRequest,
-  type TlsFields,
   tlsOptions,
   toInteger,
 } from "./connection.ts";
-
-interface NatsConfig {
-  servers: string[];
-  replicas: number;
-  username?: string;
-  password?: string;
-  token?: string;
-  tls?: TlsFields;
-}
+import type { NatsConfig } from "./schema.ts";
 
 const CONCURRENT_READS = 100;
 /**

@@ -1,5 +1,6 @@
 // Each operation is one statement, which commits by itself. Sets and queues have no unique index,
 // which would hide duplicates.
+
 import type { Invocation, ModelName } from "@flotilla/checkers";
 import { Client, DatabaseError } from "pg";
 import {
@@ -9,20 +10,11 @@ import {
   hasElements,
   RejectedError,
   type Result,
-  type TlsFields,
   tlsOptions,
   toInteger,
   toIntegerOrNull,
 } from "./connection.ts";
-
-interface PostgresConfig {
-  host: string;
-  port: number;
-  database: string;
-  username: string;
-  password?: string;
-  tls?: TlsFields;
-}
+import type { PostgresConfig } from "./schema.ts";
 
 /** A standby rejects this, so connecting to one fails. */
 const CREATE_TABLES = `

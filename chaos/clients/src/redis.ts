@@ -1,4 +1,5 @@
 // Sets and queues are lists, which keep duplicates. Registers and counters are strings.
+
 import { errorMessage } from "@flotilla/base";
 import type { Invocation, ModelName } from "@flotilla/checkers";
 import { Redis, type RedisOptions } from "ioredis";
@@ -9,21 +10,11 @@ import {
   hasElements,
   RejectedError,
   type Result,
-  type TlsFields,
   tlsOptions,
   toInteger,
   toIntegerOrNull,
 } from "./connection.ts";
-
-interface RedisConfig {
-  host: string;
-  port: number;
-  username?: string;
-  password?: string;
-  sentinel?: { masterName: string; port: number; password?: string };
-  waitForReplicas?: number;
-  tls?: TlsFields;
-}
+import type { RedisConfig } from "./schema.ts";
 
 const COMPARE_AND_SWAP =
   "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";

@@ -7,8 +7,9 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { RejectedError } from "./connection.ts";
-import { connectHttp, type HttpConfig } from "./http.ts";
+import { connectHttp } from "./http.ts";
 import { connectRedis } from "./redis.ts";
+import type { HttpConfig } from "./schema.ts";
 import { type ServeDeps, serve } from "./serve.ts";
 
 /** Returns the completions of these invocations, without their indexes. */
@@ -163,7 +164,11 @@ test("a read of a replica goes to that server under the Service's name, and the 
     return (server.address() as AddressInfo).port;
   };
   const request = { method: "GET", path: "/" };
-  const config = { url: `http://localhost:${await listen("[1]")}`, write: request, read: request };
+  const config: HttpConfig = {
+    url: `http://localhost:${await listen("[1]")}`,
+    write: request,
+    read: request,
+  };
   const context = { model: "set", client: 0, singlePrimary: false } as const;
 
   const reads = [

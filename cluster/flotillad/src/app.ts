@@ -84,7 +84,7 @@ export async function checkHost(
 ): Promise<Finding[]> {
   const layout = clusterLayout(config.stateDir);
   const deps = { ...config, connectDocker: createDocker };
-  const requested = parseUpRequest(request);
+  const requested = await parseUpRequest(request);
   const state = readState(layout.clusterFile);
   if (!state) return (await planCluster(layout, request, requested, deps)).findings;
   if (requested.file || requested.runtime) {

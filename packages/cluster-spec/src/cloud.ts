@@ -1,4 +1,5 @@
 import { getGateway } from "./network.ts";
+import type { CloudDoc } from "./schema.ts";
 import { type CloudSpec, type ClusterSpec, SpecError } from "./spec.ts";
 
 const DEFAULT_ZONES = ["eu-1a", "eu-1b", "eu-1c"];
@@ -13,13 +14,6 @@ export const CLOUD_PORTS = { api: 8770, autoscaler: 8771 };
 /** The address (host:port) of the cloud API for nodes and pods. */
 export const cloudAddress = ({ network }: Pick<ClusterSpec, "network">): string =>
   `${getGateway(network, "IPv4")}:${CLOUD_PORTS.api}`;
-
-/** The `cloud` field of a cluster file. */
-export interface CloudDoc {
-  region?: string;
-  zones?: string[];
-  nodeGroups?: { name: string; min?: number; max: number; type?: string }[];
-}
 
 /**
  * Applies defaults to a cloud spec. The region of zones such as eu-1a is eu-1.

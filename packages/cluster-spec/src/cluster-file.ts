@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { ConfigFileError, readConfigFile } from "@flotilla/api/custom/config-file.ts";
+import { ConfigFileError } from "@flotilla/api/custom/config-file.ts";
+import { parseFile } from "@flotilla/api/custom/file-format.ts";
 import { FieldErrors } from "@flotilla/api/field-error.ts";
 import type { HollowPool } from "@flotilla/api/hollow.ts";
 import { validateLabels } from "@flotilla/api/meta/validate.ts";
@@ -8,10 +9,10 @@ import { labelValueErrors, qualifiedNameErrors } from "@flotilla/api/names.ts";
 import { getIpFamily, type IpFamily } from "@flotilla/base";
 import { endpointProblem, type TracingSettings } from "@flotilla/tracing/settings.ts";
 import type { NetworkOptions } from "./choose-network.ts";
-import { type CloudDoc, cloudFrom } from "./cloud.ts";
+import { cloudFrom } from "./cloud.ts";
 import type { Failover } from "./failover.ts";
 import { COMPONENT_NAMES, COMPONENTS, type ComponentFlags, type FlagValues } from "./flags.ts";
-import { type HollowPoolDoc, poolsFrom } from "./hollow-pools.ts";
+import { poolsFrom } from "./hollow-pools.ts";
 import { fromKindFile, isKindFile } from "./kind-file.ts";
 import {
   DEFAULT_NETWORK,
@@ -20,8 +21,8 @@ import {
   type Ranges,
   rangeProblem,
 } from "./network.ts";
-import { quantityProblem, RESOURCE_NAMES, type ResourceName } from "./resources.ts";
-import { CLUSTER_SCHEMA } from "./schema.ts";
+import { quantityProblem, RESOURCE_NAMES } from "./resources.ts";
+import { CLUSTER_SCHEMA, type ClusterDoc, type NodeDoc, type TaintDoc } from "./schema.ts";
 import type { GrpcTransport } from "./spec.ts";
 import {
   type CloudSpec,
@@ -56,50 +57,8 @@ export interface ClusterFile {
   hollowPools?: HollowPool[];
 }
 
-interface Taint {
-  key: string;
-  value?: string;
-  effect: string;
-}
-
-const formatTaint = ({ key, value, effect }: Taint): string =>
+const formatTaint = ({ key, value, effect }: TaintDoc): string =>
   `${key}${value ? `=${value}` : ""}:${effect}`;
-
-interface NodeDoc {
-  role: NodeSpec["role"];
-  name?: string;
-  labels?: Record<string, string>;
-  taints?: Taint[];
-  extraMounts?: { hostPath: string; containerPath: string; readOnly?: boolean }[];
-  extraPortMappings?: {
-    containerPort: number;
-    hostPort: number;
-    listenAddress?: string;
-    protocol?: PortMapping["protocol"];
-  }[];
-  resources?: Partial<Record<ResourceName, unknown>>;
-  kubeletFlags?: Record<string, unknown>;
-}
-
-interface ClusterDoc {
-  name?: string;
-  runtime?: ClusterFile["runtime"];
-  failover?: ClusterFile["failover"];
-  etcdBinary?: string;
-  grpcTransport?: GrpcTransport;
-  tracing?: Partial<TracingSettings>;
-  registry?: ClusterFile["registry"];
-  cloud?: CloudDoc;
-  networking?: Partial<Ranges> & {
-    ipFamily?: NetworkOptions["ipFamily"];
-    apiServerPort?: number;
-    servicesPort?: number;
-  };
-  featureGates?: Record<string, boolean>;
-  flags?: Record<string, Record<string, unknown>>;
-  nodes?: NodeDoc[];
-  hollowNodePools?: (Omit<HollowPoolDoc, "taints"> & { taints?: Taint[] })[];
-}
 
 const FILE_DESCRIPTION = "the cluster file";
 
@@ -117,7 +76,7 @@ export function parseClusterFile(
     const errors = new FieldErrors();
     const native = isKindFile(text) ? fromKindFile(text, FILE_DESCRIPTION) : text;
     const file = complete(
-      readConfigFile<ClusterDoc>(native, CLUSTER_SCHEMA, FILE_DESCRIPTION),
+      parseFile(native, CLUSTER_SCHEMA, FILE_DESCRIPTION),
       { dir, exists },
       errors,
     );

@@ -9,24 +9,16 @@ import {
   validateHollowPool,
 } from "@flotilla/api/hollow.ts";
 import { parseDuration } from "@flotilla/base";
+import type { HollowPoolDoc } from "./schema.ts";
 
-/** An item of `hollowNodePools` in a cluster file. */
-export interface HollowPoolDoc {
-  name: string;
-  count: number;
-  resources?: { cpu?: unknown; memory?: unknown; pods?: number; gpus?: number };
-  zones?: string[];
-  labels?: Record<string, string>;
-  /** In the form key=value:Effect. */
-  taints?: string[] | undefined;
-  startLatency?: string;
-}
+/** An item of `hollowNodePools` in a cluster file, with taints in the form key=value:Effect. */
+type PoolFields = Omit<HollowPoolDoc, "taints"> & { taints?: string[] };
 
 /**
  * Validates the pools of a cluster file and fills in their defaults. `planPools` assigns their pod
  * subnets.
  */
-export function poolsFrom(docs: readonly HollowPoolDoc[], errors: FieldErrors): HollowPool[] {
+export function poolsFrom(docs: readonly PoolFields[], errors: FieldErrors): HollowPool[] {
   return docs.map(
     ({ resources: { gpus, ...resources } = {}, startLatency = "0s", ...settings }, i) => {
       const path = `hollowNodePools[${i}].`;

@@ -4,7 +4,7 @@
 export { type ChangeRequest, changeFlags, planChange, resize } from "./change.ts";
 export { chooseNetwork } from "./choose-network.ts";
 export { applyCloudDefaults, CLOUD_PORTS, cloudAddress } from "./cloud.ts";
-export { type ClusterFile, parseClusterFile } from "./cluster-file.ts";
+export type { ClusterFile } from "./cluster-file.ts";
 export {
   activeShortcuts,
   FAILOVER_MODES,

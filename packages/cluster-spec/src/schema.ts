@@ -1,304 +1,292 @@
-import { choice, list, object, withDescription } from "@flotilla/api/custom/schema-parts.ts";
-import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
+import { port, text, textMap } from "@flotilla/api/custom/file-format.ts";
+import * as z from "zod";
 import { COMPONENTS } from "./flags.ts";
-
-const text = { type: "string", minLength: 1 };
-const port = { type: "integer", minimum: 1, maximum: 65535 };
 
 /**
  * A component's flags by name. Values may have any type, since users write 4, true and "4" in YAML.
  */
-const flags: JsonSchema = { type: "object", additionalProperties: {} };
+const flags = z.record(z.string(), z.unknown());
 
 // The kubelet gets the mounts in one flag of the form path=hostPath,path=hostPath, so neither path
 // may contain a comma.
-const mount = object(
-  {
-    hostPath: withDescription(
+const mount = z.strictObject({
+  hostPath: z
+    .string()
+    .regex(/^[^,]+$/)
+    .describe(
       "A file or directory on the host. A relative path starts at the directory of the cluster file.",
-      {
-        type: "string",
-        pattern: "^[^,]+$",
-      },
     ),
-    containerPath: withDescription("The absolute path under which the node sees it.", {
-      type: "string",
-      pattern: "^/[^,=]+$",
-    }),
-    readOnly: withDescription("Whether pods can only read it, whatever their volume mounts say.", {
-      type: "boolean",
-    }),
-  },
-  ["hostPath", "containerPath"],
-);
-const portMapping = object(
-  {
-    containerPort: withDescription("The port on the node.", port),
-    hostPort: withDescription(
-      "The port on the host. It must be unique in the cluster for its protocol.",
-      port,
-    ),
-    listenAddress: withDescription("The host address to listen on. Defaults to 127.0.0.1.", text),
-    protocol: withDescription("The protocol to forward. Defaults to TCP.", choice("TCP", "UDP")),
-  },
-  ["containerPort", "hostPort"],
-);
-const taint = object(
-  {
-    key: withDescription("The taint's key.", text),
-    value: withDescription("The taint's value.", { type: "string" }),
-    effect: withDescription(
-      "The effect on pods that don't tolerate the taint.",
-      choice("NoSchedule", "PreferNoSchedule", "NoExecute"),
-    ),
-  },
-  ["key", "effect"],
-);
-
-/** A Kubernetes quantity, which YAML may give as a number. */
-const quantity: JsonSchema = { "x-kubernetes-preserve-unknown-fields": true };
-const resources = object({
-  cpu: withDescription("The CPUs that the node may use, such as `2` or `500m`.", quantity),
-  memory: withDescription("The node's memory, such as `2Gi`.", quantity),
-  disk: withDescription(
-    "The size of the node's disk, such as `10Gi`. It can't be changed later.",
-    quantity,
+  containerPath: z
+    .string()
+    .regex(/^\/[^,=]+$/)
+    .describe("The absolute path under which the node sees it."),
+  readOnly: z
+    .boolean()
+    .optional()
+    .describe("Whether pods can only read it, whatever their volume mounts say."),
+});
+const portMapping = z.strictObject({
+  containerPort: port.describe("The port on the node."),
+  hostPort: port.describe(
+    "The port on the host. It must be unique in the cluster for its protocol.",
   ),
+  listenAddress: text.optional().describe("The host address to listen on. Defaults to 127.0.0.1."),
+  protocol: z.enum(["TCP", "UDP"]).optional().describe("The protocol to forward. Defaults to TCP."),
+});
+const taint = z.strictObject({
+  key: text.describe("The taint's key."),
+  value: z.string().optional().describe("The taint's value."),
+  effect: z
+    .enum(["NoSchedule", "PreferNoSchedule", "NoExecute"])
+    .describe("The effect on pods that don't tolerate the taint."),
 });
 
-const node = object(
-  {
-    role: withDescription(
-      "Whether the node runs the control plane. At least one node must.",
-      choice("control-plane", "worker"),
-    ),
-    name: withDescription(
-      "The node's name, of up to 12 characters. Defaults to `cp1`, `cp2`, `worker1` and so on.",
-      {
-        type: "string",
-        pattern: "^[a-z]([-a-z0-9]{0,10}[a-z0-9])?$",
-      },
-    ),
-    labels: withDescription(
-      "The labels that the node registers with. Change them later with `kubectl label`.",
-      {
-        type: "object",
-        additionalProperties: { type: "string" },
-      },
-    ),
-    taints: withDescription(
-      "The taints that the node registers with. With `[]`, a control plane node runs ordinary pods too. Change them later with `kubectl taint`.",
-      list(taint),
-    ),
-    extraMounts: withDescription(
-      "Host paths for the hostPath volumes of the node's pods. On a control plane node, the API server, scheduler and controller manager see them too.",
-      list(mount),
-    ),
-    extraPortMappings: withDescription(
-      "Host ports that are forwarded to the node.",
-      list(portMapping),
-    ),
-    resources: withDescription(
-      "The node's size, which is enforced. It takes precedence over `--cpus`, `--memory` and `--disk-size`. Defaults to the size of the host.",
-      resources,
-    ),
-    kubeletFlags: withDescription(
-      "Flags for this node's kubelet, which take precedence over `flags.kubelet`.",
-      flags,
-    ),
-  },
-  ["role"],
-);
+/** A Kubernetes quantity, which YAML may give as a number. */
+const quantity = z.unknown();
+const resources = z.strictObject({
+  cpu: quantity.optional().describe("The CPUs that the node may use, such as `2` or `500m`."),
+  memory: quantity.optional().describe("The node's memory, such as `2Gi`."),
+  disk: quantity
+    .optional()
+    .describe("The size of the node's disk, such as `10Gi`. It can't be changed later."),
+});
 
-const hollowNodePool = object(
-  {
-    name: withDescription(
-      "The pool's name. Its nodes are named `NAME-1`, `NAME-2` and so on.",
-      text,
+const node = z.strictObject({
+  role: z
+    .enum(["control-plane", "worker"])
+    .describe("Whether the node runs the control plane. At least one node must."),
+  name: z
+    .string()
+    .regex(/^[a-z]([-a-z0-9]{0,10}[a-z0-9])?$/)
+    .optional()
+    .describe(
+      "The node's name, of up to 12 characters. Defaults to `cp1`, `cp2`, `worker1` and so on.",
     ),
-    count: withDescription(
+  labels: textMap
+    .optional()
+    .describe("The labels that the node registers with. Change them later with `kubectl label`."),
+  taints: z
+    .array(taint)
+    .optional()
+    .describe(
+      "The taints that the node registers with. With `[]`, a control plane node runs ordinary pods too. Change them later with `kubectl taint`.",
+    ),
+  extraMounts: z
+    .array(mount)
+    .optional()
+    .describe(
+      "Host paths for the hostPath volumes of the node's pods. On a control plane node, the API server, scheduler and controller manager see them too.",
+    ),
+  extraPortMappings: z
+    .array(portMapping)
+    .optional()
+    .describe("Host ports that are forwarded to the node."),
+  resources: resources
+    .optional()
+    .describe(
+      "The node's size, which is enforced. It takes precedence over `--cpus`, `--memory` and `--disk-size`. Defaults to the size of the host.",
+    ),
+  kubeletFlags: flags
+    .optional()
+    .describe("Flags for this node's kubelet, which take precedence over `flags.kubelet`."),
+});
+
+const hollowNodePool = z.strictObject({
+  name: text.describe("The pool's name. Its nodes are named `NAME-1`, `NAME-2` and so on."),
+  count: z
+    .int()
+    .min(0)
+    .describe(
       "The number of nodes. It is the only field that can be changed while the pool has nodes.",
-      {
-        type: "integer",
-        minimum: 0,
-      },
     ),
-    resources: withDescription(
-      "The capacity that each node reports.",
-      object({
-        cpu: withDescription("The node's CPUs. Defaults to `32`.", quantity),
-        memory: withDescription("The node's memory. Defaults to `256Gi`.", quantity),
-        pods: withDescription(
-          "The number of pods that fit on the node, up to 250. Defaults to 110.",
-          { type: "integer" },
-        ),
-        gpus: withDescription("The node's `nvidia.com/gpu`. Defaults to 0.", {
-          type: "integer",
-          minimum: 0,
-        }),
-      }),
-    ),
-    zones: withDescription(
+  resources: z
+    .strictObject({
+      cpu: quantity.optional().describe("The node's CPUs. Defaults to `32`."),
+      memory: quantity.optional().describe("The node's memory. Defaults to `256Gi`."),
+      pods: z
+        .int()
+        .optional()
+        .describe("The number of pods that fit on the node, up to 250. Defaults to 110."),
+      gpus: z.int().min(0).optional().describe("The node's `nvidia.com/gpu`. Defaults to 0."),
+    })
+    .optional()
+    .describe("The capacity that each node reports."),
+  zones: z
+    .array(text)
+    .optional()
+    .describe(
       "The zones that the nodes are spread over. Defaults to `zone-a`, `zone-b` and `zone-c`.",
-      list(text),
     ),
-    labels: withDescription("The labels that the nodes register with.", {
-      type: "object",
-      additionalProperties: { type: "string" },
-    }),
-    taints: withDescription(
+  labels: textMap.optional().describe("The labels that the nodes register with."),
+  taints: z
+    .array(taint)
+    .optional()
+    .describe(
       "The taints that the nodes register with. Defaults to `flotilla.dev/hollow=true:NoSchedule`. With `[]`, they accept ordinary pods.",
-      list(taint),
     ),
-    startLatency: withDescription(
-      "How long each container takes to start, such as `2s`. Defaults to 0.",
-      text,
-    ),
-  },
-  ["name", "count"],
-);
+  startLatency: text
+    .optional()
+    .describe("How long each container takes to start, such as `2s`. Defaults to 0."),
+});
 
 /**
  * The schema of cluster files (kind Cluster of flotilla.dev/v1alpha1).
  * docs/reference/cluster-file.md is generated from it.
  */
-export const CLUSTER_SCHEMA: JsonSchema = object(
-  {
-    kind: withDescription("The kind of this file.", choice("Cluster")),
-    apiVersion: withDescription("The version of the file format.", choice("flotilla.dev/v1alpha1")),
-    name: withDescription("The cluster's name. `--name` takes precedence.", text),
-    runtime: withDescription(
+export const CLUSTER_SCHEMA = z.strictObject({
+  kind: z.literal("Cluster").describe("The kind of this file."),
+  apiVersion: z.literal("flotilla.dev/v1alpha1").describe("The version of the file format."),
+  name: text.optional().describe("The cluster's name. `--name` takes precedence."),
+  runtime: z
+    .enum(["docker", "process", "containerd"])
+    .optional()
+    .describe(
       "The container runtime for pods outside the control plane. It can't be changed later.",
-      choice("docker", "process", "containerd"),
     ),
-    failover: withDescription(
+  failover: z
+    .enum(["default", "fast"])
+    .optional()
+    .describe(
       "By default, failover takes as long as in a kubeadm cluster. `fast` turns on the [shortcuts](../guides/failover.md).",
-      choice("default", "fast"),
     ),
-    etcdBinary: withDescription(
+  etcdBinary: text
+    .optional()
+    .describe(
       "The path of an upstream etcd binary to run instead of Flotilla's etcd, relative to the cluster file.",
-      text,
     ),
-    grpcTransport: withDescription(
+  grpcTransport: z
+    .enum(["builtin", "grpc-js"])
+    .optional()
+    .describe(
       "The gRPC transport for etcd and for the components' calls to the API server. Defaults to `builtin`, and can't be changed later.",
-      choice("builtin", "grpc-js"),
     ),
-    tracing: withDescription(
-      "Turns on [tracing](../guides/tracing.md) in the control plane and the kubelets. `{}` uses the defaults.",
-      object({
-        endpoint: withDescription(
+  tracing: z
+    .strictObject({
+      endpoint: text
+        .optional()
+        .describe(
           "The address of a collector for OTLP over gRPC, as the nodes reach it. Defaults to `host.flotilla.internal:4317`, on the host.",
-          text,
         ),
-        samplingRatePerMillion: withDescription(
-          "How many of a million traces are recorded. Defaults to all.",
-          {
-            type: "integer",
-            minimum: 0,
-            maximum: 1_000_000,
-          },
-        ),
-      }),
+      samplingRatePerMillion: z
+        .int()
+        .min(0)
+        .max(1_000_000)
+        .optional()
+        .describe("How many of a million traces are recorded. Defaults to all."),
+    })
+    .optional()
+    .describe(
+      "Turns on [tracing](../guides/tracing.md) in the control plane and the kubelets. `{}` uses the defaults.",
     ),
-    registry: withDescription(
+  registry: z
+    .strictObject({
+      port: port.optional().describe("The registry's port on 127.0.0.1. Defaults to 5001."),
+    })
+    .optional()
+    .describe(
       "Runs an [image registry](../guides/images.md#the-clusters-registry) for the cluster. `registry: {}` uses the default port.",
-      object({
-        port: withDescription("The registry's port on 127.0.0.1. Defaults to 5001.", port),
-      }),
     ),
-    cloud: withDescription(
-      "Creates the cluster with the simulated cloud provider (experimental).",
-      object({
-        region: withDescription(
+  cloud: z
+    .strictObject({
+      region: text
+        .optional()
+        .describe(
           "The region's name. Defaults to the first zone without its final letter, such as `eu-1`, or else to `region-1`.",
-          text,
         ),
-        zones: withDescription(
+      zones: z
+        .array(text)
+        .min(1)
+        .optional()
+        .describe(
           "The zones that nodes are spread over. Defaults to `eu-1a`, `eu-1b` and `eu-1c`.",
-          {
-            ...list(text),
-            minItems: 1,
-          },
         ),
-        nodeGroups: withDescription(
+      nodeGroups: z
+        .array(
+          z.strictObject({
+            name: z
+              .string()
+              .regex(/^[a-z][a-z0-9]{0,5}$/)
+              .describe("The group's name, of up to 6 characters."),
+            min: z.int().min(0).optional().describe("The minimum number of nodes. Defaults to 0."),
+            max: z.int().min(1).describe("The maximum number of nodes."),
+            type: z
+              .enum(["small", "medium", "large", "host"])
+              .optional()
+              .describe(
+                "The instance type, which sets the node's capacity: 1 CPU and 1 GiB (`small`, the default), 2 and 4 (`medium`), 4 and 8 (`large`), or that of the host.",
+              ),
+          }),
+        )
+        .optional()
+        .describe(
           "The node groups that the cluster autoscaler resizes. Defaults to one group, `pool`, of 0 to 5 small nodes.",
-          list(
-            object(
-              {
-                name: withDescription("The group's name, of up to 6 characters.", {
-                  type: "string",
-                  pattern: "^[a-z][a-z0-9]{0,5}$",
-                }),
-                min: withDescription("The minimum number of nodes. Defaults to 0.", {
-                  type: "integer",
-                  minimum: 0,
-                }),
-                max: withDescription("The maximum number of nodes.", {
-                  type: "integer",
-                  minimum: 1,
-                }),
-                type: withDescription(
-                  "The instance type, which sets the node's capacity: 1 CPU and 1 GiB (`small`, the default), 2 and 4 (`medium`), 4 and 8 (`large`), or that of the host.",
-                  choice("small", "medium", "large", "host"),
-                ),
-              },
-              ["name", "max"],
-            ),
-          ),
         ),
-      }),
-    ),
-    networking: withDescription(
-      "The cluster's ports and CIDRs.",
-      object({
-        apiServerPort: withDescription(
+    })
+    .optional()
+    .describe("Creates the cluster with the simulated cloud provider (experimental)."),
+  networking: z
+    .strictObject({
+      apiServerPort: port
+        .optional()
+        .describe(
           "The port of the Kubernetes API on 127.0.0.1. If it is in use, the next free port is chosen.",
-          port,
         ),
-        servicesPort: withDescription(
+      servicesPort: port
+        .optional()
+        .describe(
           "The port on 127.0.0.1 that proxies to all Services. Defaults to 7080. If it is in use, the next free port is chosen.",
-          port,
         ),
-        ipFamily: withDescription(
-          "The IP families of pods and Services. Defaults to `ipv4`.",
-          choice("ipv4", "ipv6", "dual"),
-        ),
-        podSubnet: withDescription(
+      ipFamily: z
+        .enum(["ipv4", "ipv6", "dual"])
+        .optional()
+        .describe("The IP families of pods and Services. Defaults to `ipv4`."),
+      podSubnet: text
+        .optional()
+        .describe(
           "The pod CIDR. Defaults to 10.244.0.0/16 or the next CIDR that is free on the host, and to fd00:10:244::/56 for IPv6. With `dual`, separate one CIDR of each family with a comma.",
-          text,
         ),
-        serviceSubnet: withDescription(
+      serviceSubnet: text
+        .optional()
+        .describe(
           "The Service CIDR, in the same format. Defaults to 10.96.0.0/12 or the next free CIDR, and to fd00:10:96::/112 for IPv6.",
-          text,
         ),
-      }),
-    ),
-    featureGates: withDescription("Feature gates by name, for every component except etcd.", {
-      type: "object",
-      additionalProperties: { type: "boolean" },
-    }),
-    flags: withDescription(
-      "Command-line flags of the components. Flags for addresses, ports and data directories are rejected, because the cluster sets them.",
-      object(
-        Object.fromEntries(
-          Object.entries(COMPONENTS).map(([name, { field }]) => [
-            field,
-            withDescription(`Flags of ${name} by name, without dashes.`, flags),
-          ]),
-        ),
+    })
+    .optional()
+    .describe("The cluster's ports and CIDRs."),
+  featureGates: z
+    .record(z.string(), z.boolean())
+    .optional()
+    .describe("Feature gates by name, for every component except etcd."),
+  flags: z
+    .strictObject(
+      Object.fromEntries(
+        Object.entries(COMPONENTS).map(([name, { field }]) => [
+          field,
+          flags.optional().describe(`Flags of ${name} by name, without dashes.`),
+        ]),
       ),
+    )
+    .optional()
+    .describe(
+      "Command-line flags of the components. Flags for addresses, ports and data directories are rejected, because the cluster sets them.",
     ),
-    nodes: withDescription(
-      "The cluster's nodes. Defaults to three control plane nodes and three workers.",
-      { ...list(node), minItems: 1 },
-    ),
-    hollowNodePools: withDescription(
+  nodes: z
+    .array(node)
+    .min(1)
+    .optional()
+    .describe("The cluster's nodes. Defaults to three control plane nodes and three workers."),
+  hollowNodePools: z
+    .array(hollowNodePool)
+    .max(50)
+    .optional()
+    .describe(
       "Pools of [hollow nodes](../guides/hollow-nodes.md), whose containers have no processes.",
-      {
-        ...list(hollowNodePool),
-        maxItems: 50,
-      },
     ),
-  },
-  ["kind", "apiVersion"],
-);
+});
+
+/** A cluster file as it is written. */
+export type ClusterDoc = z.output<typeof CLUSTER_SCHEMA>;
+export type CloudDoc = NonNullable<ClusterDoc["cloud"]>;
+export type NodeDoc = z.output<typeof node>;
+export type TaintDoc = z.output<typeof taint>;
+export type HollowPoolDoc = z.output<typeof hollowNodePool>;

@@ -1,7 +1,8 @@
 import { type FieldErrors, parseRequirements } from "@flotilla/api";
-import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
+import { text } from "@flotilla/api/custom/file-format.ts";
+import * as z from "zod";
 import { durationToMs } from "../kinds/duration.ts";
-import { choice, duration, list, object, text, withDescription } from "../kinds/schema.ts";
+import { duration } from "./fields.ts";
 
 export const EXPLORE_ACTIONS = [
   "pod-kill",
@@ -14,48 +15,35 @@ export const EXPLORE_ACTIONS = [
 export type ExploreAction = (typeof EXPLORE_ACTIONS)[number];
 
 /** What `flotilla chaos explore` may draw. */
-export interface ExploreSpec {
-  targets: { namespace: string; labelSelector: string }[];
-  actions: ExploreAction[];
-  maxFaults: number;
-  maxDuration: string;
-}
+export type ExploreSpec = z.output<typeof EXPLORE>;
 
-const target = object(
-  {
-    namespace: withDescription("The namespace of the pods.", { ...text, default: "default" }),
-    labelSelector: withDescription("Selects the pods, such as `app=nats`.", text),
-  },
-  ["labelSelector"],
-);
+const target = z.strictObject({
+  namespace: text.default("default").describe("The namespace of the pods."),
+  labelSelector: text.describe("Selects the pods, such as `app=nats`."),
+});
 
-export const EXPLORE: JsonSchema = object({
-  targets: withDescription(
-    "Groups of pods to inject faults into, in addition to the candidates of each role.",
-    {
-      ...list(target),
-      maxItems: 20,
-      default: [],
-    },
-  ),
-  actions: withDescription("The kinds of faults to draw. Defaults to all.", {
-    ...list(choice(...EXPLORE_ACTIONS)),
-    minItems: 1,
-    default: [...EXPLORE_ACTIONS],
-  }),
-  maxFaults: withDescription("The maximum number of faults in a schedule.", {
-    type: "integer",
-    minimum: 1,
-    maximum: 20,
-    default: 3,
-  }),
-  maxDuration: withDescription(
-    "The maximum duration of a fault. Set it to at least twice the time that a failover takes.",
-    {
-      ...duration,
-      default: "20s",
-    },
-  ),
+export const EXPLORE = z.strictObject({
+  targets: z
+    .array(target)
+    .max(20)
+    .default([])
+    .describe("Groups of pods to inject faults into, in addition to the candidates of each role."),
+  actions: z
+    .array(z.enum(EXPLORE_ACTIONS))
+    .min(1)
+    .default([...EXPLORE_ACTIONS])
+    .describe("The kinds of faults to draw. Defaults to all."),
+  maxFaults: z
+    .int()
+    .min(1)
+    .max(20)
+    .default(3)
+    .describe("The maximum number of faults in a schedule."),
+  maxDuration: duration
+    .default("20s")
+    .describe(
+      "The maximum duration of a fault. Set it to at least twice the time that a failover takes.",
+    ),
 });
 
 /** Checks what the schema can't. */

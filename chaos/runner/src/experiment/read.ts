@@ -1,5 +1,6 @@
 import { FieldErrors } from "@flotilla/api";
-import { ConfigFileError, editorSchema, readConfigFile } from "@flotilla/api/custom/config-file.ts";
+import { ConfigFileError, editorSchema } from "@flotilla/api/custom/config-file.ts";
+import { parseFile, toOpenApiSchema } from "@flotilla/api/custom/file-format.ts";
 import { validateWorkflow } from "../flow/validate.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import { roleReferences } from "../kinds/roles.ts";
@@ -18,20 +19,11 @@ import { validateWorkloads } from "./validate-workloads.ts";
 
 const PROBES = ["http", "tcp", "command", "ready", "dns", "condition", "prometheus"] as const;
 const LOADS = ["api", "http", "etcd"] as const;
-const DEFAULT_LOAD: Load = {
-  name: "writes",
-  perSecond: 20,
-  clients: 2,
-  timeout: "2s",
-  api: { verb: "write" },
-};
-/** With fewer, none of them might lead to the pod that a fault hits. */
-const DEFAULT_HTTP_CONNECTIONS = 10;
 const MAX_REQUESTS_IN_FLIGHT = 5000;
 
 /** The JSON Schema of experiment files, for editors. */
 export const experimentJsonSchema = (): string =>
-  `${JSON.stringify(editorSchema("Flotilla experiment", EXPERIMENT_SCHEMA))}\n`;
+  `${JSON.stringify(editorSchema("Flotilla experiment", toOpenApiSchema(EXPERIMENT_SCHEMA)))}\n`;
 
 /**
  * Parses and validates an experiment file.
@@ -48,12 +40,7 @@ export function readExperiment(text: string, name: string): Experiment {
 
 /** Like `readExperiment`, but `spec.faults` is optional. */
 export function readExperimentWithoutFaults(text: string, name: string): ExperimentWithoutFaults {
-  const experiment = readConfigFile<ExperimentWithoutFaults>(text, EXPERIMENT_SCHEMA, name);
-  // These defaults depend on other fields, which a schema can't express.
-  experiment.spec.load ??=
-    experiment.spec.workloads.length > 0 ? [] : [structuredClone(DEFAULT_LOAD)];
-  for (const load of experiment.spec.load)
-    load.clients ??= load.http ? DEFAULT_HTTP_CONNECTIONS : DEFAULT_LOAD.clients;
+  const experiment = parseFile(text, EXPERIMENT_SCHEMA, name);
 
   const errors = new FieldErrors();
   const { steadyState, load, faults, expect, abortWhen } = experiment.spec;
@@ -133,8 +120,9 @@ function validateHttpLoads(
 
 function validateRoleNames({ spec }: ExperimentWithoutFaults, errors: FieldErrors): void {
   validateRoles(spec.roles, "spec.roles", errors);
+  const schema = toOpenApiSchema(EXPERIMENT_SCHEMA)["properties"].spec;
   const defined = spec.roles.map(({ name }) => name);
-  for (const { name, path } of roleReferences(EXPERIMENT_SCHEMA["properties"].spec, spec, "spec")) {
+  for (const { name, path } of roleReferences(schema, spec, "spec")) {
     if (!defined.includes(name))
       errors.invalid(
         path,

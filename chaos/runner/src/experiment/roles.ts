@@ -1,87 +1,56 @@
 import { type FieldErrors, parseLabelSelector } from "@flotilla/api";
-import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
+import { text } from "@flotilla/api/custom/file-format.ts";
 import { errorMessage } from "@flotilla/base";
+import * as z from "zod";
 import { durationToMs } from "../kinds/duration.ts";
-import { choice, duration, object, text, texts, withDescription } from "../kinds/schema.ts";
+import { duration, someTexts } from "./fields.ts";
 
 /**
  * A role such as "primary", which moves between pods. Exactly one of `command`, `lease` and
  * `service` is set.
  */
-export interface Role {
-  name: string;
-  namespace: string;
-  /** Selects the candidates. */
-  labelSelector: string;
-  command?: string[];
-  container?: string;
-  lease?: string;
-  service?: string;
-  holders: "one" | "many";
-  interval: string;
-  timeout: string;
-  waitTimeout: string;
-}
+export type Role = z.output<typeof ROLE>;
 
 const METHODS = ["command", "lease", "service"] as const;
 /** Each check may start a process in every candidate. */
 const MIN_INTERVAL_MS = 50;
 
-export const ROLE: JsonSchema = object(
-  {
-    name: withDescription(
-      "A unique name, such as `primary`, by which faults refer to the role.",
-      text,
-    ),
-    namespace: withDescription("The namespace of the candidates, the Lease and the Service.", {
-      ...text,
-      default: "default",
-    }),
-    labelSelector: withDescription(
-      "Selects the candidates, such as `app=redis`. Those that don't hold the role are the holder's peers.",
-      text,
-    ),
-    command: withDescription(
+export const ROLE = z.strictObject({
+  name: text.describe("A unique name, such as `primary`, by which faults refer to the role."),
+  namespace: text
+    .default("default")
+    .describe("The namespace of the candidates, the Lease and the Service."),
+  labelSelector: text.describe(
+    "Selects the candidates, such as `app=redis`. Those that don't hold the role are the holder's peers.",
+  ),
+  command: someTexts
+    .optional()
+    .describe(
       "A command and its arguments, which runs in each candidate. It exits with 0 in the holder.",
-      {
-        ...texts,
-        minItems: 1,
-      },
     ),
-    container: withDescription(
+  container: text
+    .optional()
+    .describe(
       "The container in which `command` runs. Defaults to the one that `kubectl exec` uses.",
-      text,
     ),
-    lease: withDescription(
-      "The name of a Lease, whose holder has the role until the Lease expires.",
-      text,
-    ),
-    service: withDescription("The name of a Service, whose ready endpoint has the role.", text),
-    holders: withDescription(
-      "Whether exactly one pod must hold the role when a fault starts, or at least one.",
-      {
-        ...choice("one", "many"),
-        default: "one",
-      },
-    ),
-    interval: withDescription("The time between two checks of who holds the role.", {
-      ...duration,
-      default: "1s",
-    }),
-    timeout: withDescription("The time after which `command`, or reading the Lease, fails.", {
-      ...duration,
-      default: "2s",
-    }),
-    waitTimeout: withDescription(
+  lease: text
+    .optional()
+    .describe("The name of a Lease, whose holder has the role until the Lease expires."),
+  service: text.optional().describe("The name of a Service, whose ready endpoint has the role."),
+  holders: z
+    .enum(["one", "many"])
+    .default("one")
+    .describe("Whether exactly one pod must hold the role when a fault starts, or at least one."),
+  interval: duration.default("1s").describe("The time between two checks of who holds the role."),
+  timeout: duration
+    .default("2s")
+    .describe("The time after which `command`, or reading the Lease, fails."),
+  waitTimeout: duration
+    .default("30s")
+    .describe(
       "How long a fault waits if nobody holds the role, or too many do. The experiment is then aborted.",
-      {
-        ...duration,
-        default: "30s",
-      },
     ),
-  },
-  ["name", "labelSelector"],
-);
+});
 
 /** Checks what the schema can't. */
 export function validateRoles(roles: readonly Role[], path: string, errors: FieldErrors): void {

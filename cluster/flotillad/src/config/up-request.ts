@@ -24,7 +24,6 @@ import {
   type Layout,
   listControlPlanes,
   listNodes,
-  parseClusterFile,
   parseNodePorts,
   parseRegistryOption,
   planPools,
@@ -34,6 +33,7 @@ import {
 } from "@flotilla/cluster-spec";
 import { run } from "@flotilla/process/command.ts";
 import type { ClusterConfig } from "@flotilla/rpc/control";
+import { loadClusterFile } from "./load-cluster-file.ts";
 
 const DEFAULT_COUNT = 3;
 const DEFAULT_API_PORT = 6443;
@@ -42,9 +42,9 @@ const DEFAULT_API_PORT = 6443;
  * Merges the flags and the cluster file of a `flotilla up` request.
  * @throws SpecError
  */
-export function parseUpRequest(config: ClusterConfig): ChangeRequest {
+export async function parseUpRequest(config: ClusterConfig): Promise<ChangeRequest> {
   const file = config.configFile
-    ? parseClusterFile(config.configFile, config.configDir || "/")
+    ? await loadClusterFile(config.configFile, config.configDir || "/")
     : undefined;
 
   return {

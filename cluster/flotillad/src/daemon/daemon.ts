@@ -240,7 +240,7 @@ export class Daemon {
     const startup = this.newStartup(timeoutMs, steps);
     return this.mutex.runExclusive(async () => {
       try {
-        const request = { config, requested: parseUpRequest(config) };
+        const request = { config, requested: await parseUpRequest(config) };
         if (this.current) await this.update(request, source, startup);
         else if (source) await this.clone(request, source, startup);
         else await this.create(request, startup);

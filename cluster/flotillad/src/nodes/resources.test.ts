@@ -5,9 +5,9 @@ import {
   DEFAULT_NETWORK,
   defaultNodes,
   getResources,
-  parseClusterFile,
   planChange,
 } from "@flotilla/cluster-spec";
+import { parseClusterFile } from "@flotilla/cluster-spec/cluster-file.ts";
 import { powerFailureLimit } from "./disk-support.ts";
 import { checkResources, dockerResourceProblem } from "./resources.ts";
 

@@ -19,7 +19,6 @@ import {
   listControlPlanes,
   listWorkers,
   nodeLayout,
-  parseClusterFile,
   SpecError,
 } from "@flotilla/cluster-spec";
 import { isComponentImage } from "@flotilla/cluster-spec/manifests/index.ts";
@@ -28,6 +27,7 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { removeTree } from "@flotilla/process";
 import { formatKeyLines, parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
 import { loadCas } from "../certificates/index.ts";
+import { loadClusterFile } from "../config/index.ts";
 import { DESCRIPTION, MANIFEST } from "./archive/format.ts";
 import { clonedKeys } from "./cloned-keys.ts";
 import type { SnapshotDeps } from "./deps.ts";
@@ -92,7 +92,7 @@ export async function importSnapshot(
     const planned = await plan(
       cloneRequest(
         requested,
-        parseClusterFile(exported.cluster, "/"),
+        await loadClusterFile(exported.cluster, "/"),
         deps.driver.kind === "containers",
       ),
     );
@@ -176,7 +176,7 @@ async function unpack(
   if (missing) throw new Error(`it lacks the image ${missing.name}`);
 
   // Whether the mounts exist isn't checked until the file is trusted.
-  const file = parseClusterFile(exported.cluster, "/", () => true);
+  const file = await loadClusterFile(exported.cluster, "/", () => true);
   if (
     !file.nodes ||
     file.cloud ||

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { clusterLayout, defaultNodes, parseClusterFile } from "@flotilla/cluster-spec";
+import { clusterLayout, defaultNodes } from "@flotilla/cluster-spec";
+import { parseClusterFile } from "@flotilla/cluster-spec/cluster-file.ts";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { clonedKeys } from "./cloned-keys.ts";
 import { clusterHostAccess } from "./host-access.ts";

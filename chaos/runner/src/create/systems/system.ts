@@ -1,6 +1,7 @@
 import type { NonEmpty } from "@flotilla/base";
+import type * as z from "zod";
 import type { Role } from "../../experiment/roles.ts";
-import type { WorkloadSpec } from "../../experiment/workload-types.ts";
+import type { WORKLOAD } from "../../experiment/workload-schema.ts";
 import type { Server } from "../server.ts";
 import type { Detector } from "./detector.ts";
 
@@ -25,7 +26,7 @@ export interface System {
 /** How to test a system. */
 export interface Proposal {
   /** Without the variables that the detector has collected. */
-  workload: Partial<WorkloadSpec>;
+  workload: Partial<z.input<typeof WORKLOAD>>;
   /** How to tell which pod is the primary. */
   primary?: Pick<Role, "command" | "container" | "service">;
   /**
