@@ -1,8 +1,9 @@
 // Reads and validates the files in `learn/drills/`.
-import { FieldErrors, isObject } from "@flotilla/api";
-import { ConfigFileError, readConfigFile } from "@flotilla/api/custom/config-file.ts";
-import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
+import { FieldErrors } from "@flotilla/api";
+import { ConfigFileError } from "@flotilla/api/custom/config-file.ts";
+import { parseFile } from "@flotilla/api/custom/file-format.ts";
 import { isTopic, TOPICS } from "@flotilla/recording/drill-api.ts";
+import type * as z from "zod";
 import type { Application, Catalog, Cause, Fixture, Symptom } from "./format.ts";
 import { APPLICATION, CAUSE, SYMPTOM } from "./schemas.ts";
 import { CLUSTER_VARIABLES, placeholdersIn, variablesOfChoice } from "./variables.ts";
@@ -46,7 +47,7 @@ export function readCatalog(files: DrillFiles): Catalog {
 }
 
 function readApplication(text: string): Application {
-  const application = readFixture<Application>(APPLICATION_PATH, text, APPLICATION);
+  const application = readFixture(APPLICATION_PATH, text, APPLICATION);
   const errors = new FieldErrors();
   validateVariables(application, [], errors);
   if (!namesIn(application).includes("namespace"))
@@ -65,7 +66,7 @@ function readManifest(path: string, text: string, application: Application): str
 }
 
 function readSymptom(path: string, text: string, application: Application): Symptom {
-  const symptom = readFixture<Symptom>(path, text, SYMPTOM);
+  const symptom = readFixture(path, text, SYMPTOM);
   const errors = new FieldErrors();
   validateName(symptom, path, errors);
   validateVariables(symptom, [application], errors);
@@ -79,7 +80,7 @@ function readCause(
   text: string,
   known: Omit<Catalog, "library" | "manifests">,
 ): Cause {
-  const cause = readFixture<Omit<Cause, "topic">>(path, text, CAUSE);
+  const cause = readFixture(path, text, CAUSE);
   const errors = new FieldErrors();
   validateName(cause, path, errors);
 
@@ -113,12 +114,12 @@ function readCause(
   return { ...cause, needs, topic };
 }
 
-function readFixture<T extends Fixture>(path: string, text: string, schema: JsonSchema): T {
-  const { metadata, spec } = readConfigFile<{ metadata: { name: string }; spec: T }>(
-    text,
-    schema,
-    `learn/drills/${path}`,
-  );
+function readFixture<T>(
+  path: string,
+  text: string,
+  schema: z.ZodType<{ metadata: { name: string }; spec: T }>,
+): T & { name: string } {
+  const { metadata, spec } = parseFile(text, schema, `learn/drills/${path}`);
   return { ...spec, name: metadata.name };
 }
 
@@ -144,12 +145,6 @@ const namesIn = ({ values }: Fixture): string[] =>
 function validateVariables(fixture: Fixture, outer: readonly Fixture[], errors: FieldErrors): void {
   for (const [name, choices] of Object.entries(fixture.values)) {
     const sets = choices.map((choice) => variablesOfChoice(name, choice));
-    const isScalar = (value: unknown) => typeof value === "string" || typeof value === "number";
-    if (!sets.every((set) => isObject(set) && Object.values(set).every(isScalar)))
-      return errors.invalidOmitValue(
-        `spec.values.${name}`,
-        "each choice must be a string, a number, or a map of these",
-      );
     if (new Set(sets.map((set) => Object.keys(set).sort().join())).size > 1)
       errors.invalidOmitValue(`spec.values.${name}`, "all choices must set the same variables");
   }

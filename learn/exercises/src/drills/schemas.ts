@@ -1,79 +1,107 @@
-// The schemas of the files in `learn/drills/`. format.ts documents their fields.
-import { choice, list, object } from "@flotilla/api/custom/schema-parts.ts";
-import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
+// The formats of the files in `learn/drills/`. docs/guides/drills.md explains them to authors.
+import { text } from "@flotilla/api/custom/file-format.ts";
+import * as z from "zod";
 import { IMAGES } from "../labs/index.ts";
 import { LAYERS, LEVELS, STAGES } from "./format.ts";
 
-const text: JsonSchema = { type: "string", minLength: 1 };
-const name: JsonSchema = { type: "string", pattern: "^[a-z][-a-z0-9]*$" };
-const optionalScript: JsonSchema = { type: "string", default: "" };
-const flag: JsonSchema = { type: "boolean", default: false };
-const nodeCount: JsonSchema = { type: "integer", minimum: 1, default: 1 };
-const nonEmpty = (items: JsonSchema): JsonSchema => ({ ...list(items), minItems: 1 });
-const optionalList = (items: JsonSchema): JsonSchema => ({ ...list(items), default: [] });
+const name = z.string().regex(/^[a-z][-a-z0-9]*$/);
+const optionalScript = z.string().default("");
+const localized = z.strictObject({ en: text, es: text });
 
-/** An object whose fields are all required, except those with a default. */
-const record = (fields: Record<string, JsonSchema>): JsonSchema =>
-  object(
-    fields,
-    Object.entries(fields).flatMap(([field, schema]) =>
-      schema.default === undefined ? [field] : [],
-    ),
-  );
+const check = z.strictObject({
+  /** A script that exits with 0 if the check passes. */
+  run: text,
+  ...localized.shape,
+});
 
-const localized = record({ en: text, es: text });
-const check = record({ run: text, en: text, es: text });
-const causeText = record({
+const scalar = z.union([z.string(), z.number()]);
+const choice = z.union(
+  [scalar, z.record(z.string(), scalar)],
+  "each choice must be a string, a number, or a map of these",
+);
+
+export const FIXTURE = z.strictObject({
+  /**
+   * The seed picks one choice from each list. A scalar sets the variable with the list's name, and
+   * a map sets several variables.
+   */
+  values: z.record(z.string(), z.array(choice).min(1)).default({}),
+  /** A script that creates healthy objects. */
+  setUp: optionalScript,
+  /** An idempotent script that reverts all changes outside the application's namespace. */
+  cleanUp: optionalScript,
+});
+
+const defineFile = <Fields extends z.ZodRawShape>(kind: string, fields: Fields) =>
+  z.strictObject({
+    apiVersion: z.literal("flotilla.dev/v1alpha1"),
+    kind: z.literal(kind),
+    metadata: z.strictObject({ name }),
+    spec: FIXTURE.extend(fields),
+  });
+
+export const APPLICATION = defineFile("DrillApplication", {
+  images: z.array(z.enum(IMAGES)).default([]),
+  description: localized,
+  checks: z.array(check).min(1),
+  /** A script that deletes the pods, and returns when they are gone. */
+  restart: text,
+  /** What no repair may destroy. */
+  safeguards: z.array(check).default([]),
+});
+
+export const SYMPTOM = defineFile("Symptom", {
+  /** Fails while the symptom shows. */
+  check,
+  tickets: z.array(localized).min(1),
+});
+
+const needs = z.strictObject({
+  controlPlanes: z.int().min(1).default(1),
+  workers: z.int().min(1).default(1),
+  /** False for the playground's simulated nodes. */
+  realNodes: z.boolean().default(false),
+  /** Whether each node has a disk of its own, which can fill up without filling the host's. */
+  nodeDisks: z.boolean().default(false),
+});
+
+const causeText = z.strictObject({
   title: text,
-  hints: { ...list(text), minItems: 2, maxItems: 3 },
+  /** From vague to specific. */
+  hints: z.array(text).min(2).max(3),
   explanation: text,
 });
 
-const fixture = (kind: string, spec: Record<string, JsonSchema>): JsonSchema =>
-  record({
-    apiVersion: choice("flotilla.dev/v1alpha1"),
-    kind: choice(kind),
-    metadata: record({ name }),
-    spec: record({
-      values: {
-        type: "object",
-        additionalProperties: nonEmpty({ "x-kubernetes-preserve-unknown-fields": true }),
-        default: {},
-      },
-      setUp: optionalScript,
-      cleanUp: optionalScript,
-      ...spec,
-    }),
-  });
-
-export const APPLICATION = fixture("DrillApplication", {
-  images: optionalList(choice(...IMAGES)),
-  description: localized,
-  checks: nonEmpty(check),
-  restart: text,
-  safeguards: optionalList(check),
-});
-
-export const SYMPTOM = fixture("Symptom", { check, tickets: nonEmpty(localized) });
-
-export const CAUSE = fixture("Cause", {
-  level: { type: "integer", enum: [...LEVELS] },
-  layer: { ...choice(...LAYERS), default: "workload" },
-  needs: {
-    ...record({ controlPlanes: nodeCount, workers: nodeCount, realNodes: flag, nodeDisks: flag }),
-    default: {},
-  },
+export const CAUSE = defineFile("Cause", {
+  level: z.literal(LEVELS),
+  layer: z.enum(LAYERS).default("workload"),
+  needs: needs.prefault({}),
+  /** The name of a symptom. */
   symptom: name,
-  touches: nonEmpty(text),
+  /** Causes with a word in common are never combined. "*" conflicts with everything. */
+  touches: z.array(text).min(1),
   break: text,
+  /**
+   * A script that exits with 0 while the cause is in place. It selects hints. Grading doesn't use
+   * it, since any repair counts.
+   */
   detect: text,
   solution: text,
-  recoverySeconds: { type: "integer", minimum: 1, maximum: 600, default: 60 },
-  checks: optionalList(check),
+  /** How long the cluster may take to recover after the solution, or after a restart. */
+  recoverySeconds: z.int().min(1).max(600).default(60),
+  checks: z.array(check).default([]),
+  /** A script that restarts the repaired component. */
   restart: optionalScript,
-  safeguards: optionalList(check),
-  shortcuts: nonEmpty(record({ name, run: text, fails: choice(...STAGES) })),
-  source: object({ title: text, url: { type: "string", pattern: "^https://" } }, ["title"]),
+  safeguards: z.array(check).default([]),
+  /** Crude fixes, which grading must reject. */
+  shortcuts: z.array(z.strictObject({ name, run: text, fails: z.enum(STAGES) })).min(1),
+  source: z.strictObject({
+    title: text,
+    url: z
+      .string()
+      .regex(/^https:\/\//)
+      .optional(),
+  }),
   en: causeText,
   es: causeText,
 });

@@ -7,6 +7,7 @@ export { getCorrectAnswer, gradePredictions, type Verdict, verdictsOfStep } from
 export { fill, formatValue, type Guide, parseChoices, readGuide, type Section } from "./guide.ts";
 export { type Entry, getMinutes, type Run, replay } from "./journal.ts";
 export type { Lab, LabSpec, Language, Needs, Probe, Question, Step } from "./lab.ts";
-export { IMAGES, readLab } from "./read.ts";
+export { readLab } from "./read.ts";
+export { IMAGES } from "./schema.ts";
 export { hash, valuesFor } from "./values.ts";
 export { buildLabView, formatIntro, type LabView, type StepView } from "./view.ts";

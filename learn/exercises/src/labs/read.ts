@@ -1,86 +1,10 @@
 import { FieldErrors } from "@flotilla/api";
-import { ConfigFileError, readConfigFile } from "@flotilla/api/custom/config-file.ts";
-import { object } from "@flotilla/api/custom/schema-parts.ts";
-import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
+import { ConfigFileError } from "@flotilla/api/custom/config-file.ts";
+import { parseFile } from "@flotilla/api/custom/file-format.ts";
 import { CompileError } from "@flotilla/cel";
-import { LEVELS, TOPICS } from "./catalog.ts";
 import { Expression } from "./expression.ts";
-import type { Lab, LabSpec, Question, Step } from "./lab.ts";
-
-/** The images that can be built locally. */
-export const IMAGES: LabSpec["images"] = ["web", "shop", "dockercoins", "etcd"];
-
-const text: JsonSchema = { type: "string", minLength: 1 };
-const script: JsonSchema = { type: "string", default: "" };
-const name: JsonSchema = { type: "string", pattern: "^[a-zA-Z]+$" };
-const count: JsonSchema = { type: "integer", minimum: 0 };
-const list = (items: JsonSchema): JsonSchema => ({ type: "array", items, default: [] });
-
-const unit: JsonSchema = { type: "string", enum: ["seconds", "megabytes", "percent"] };
-const questions = list(
-  object({ name, is: text, within: { type: "number", default: 0 }, unit }, ["name", "is"]),
-);
-const step = object(
-  {
-    name,
-    probes: list(
-      object(
-        {
-          name,
-          everyMs: { type: "integer", minimum: 5, default: 50 },
-          write: { type: "boolean", enum: [true] },
-          http: object({ service: text, path: { ...text, default: "/" } }, ["service"]),
-        },
-        ["name"],
-      ),
-    ),
-    record: list(object({ name, value: text, when: text }, ["name", "value"])),
-    predict: questions,
-    ask: questions,
-    command: text,
-    done: text,
-    solution: text,
-  },
-  ["name", "solution"],
-);
-const SCHEMA = object(
-  {
-    apiVersion: { type: "string", enum: ["flotilla.dev/v1alpha1"] },
-    kind: { type: "string", enum: ["Lab"] },
-    metadata: object({ name: { type: "string", pattern: "^[a-z][-a-z]*$" } }, ["name"]),
-    spec: object(
-      {
-        topic: { type: "string", enum: Object.keys(TOPICS), default: "other" },
-        level: { type: "string", enum: Object.keys(LEVELS), default: "beginner" },
-        minutes: { type: "integer", minimum: 1 },
-        needs: {
-          ...object({
-            controlPlanes: { ...count, default: 1 },
-            workers: { ...count, default: 1 },
-            realNodes: { type: "boolean", default: false },
-            createsHosts: { type: "boolean", default: false },
-          }),
-          default: {},
-        },
-        images: list({ type: "string", enum: IMAGES }),
-        values: {
-          type: "object",
-          additionalProperties: {
-            type: "array",
-            items: { "x-kubernetes-preserve-unknown-fields": true },
-          },
-          default: {},
-        },
-        observe: list(text),
-        setUp: script,
-        cleanUp: script,
-        steps: { type: "array", items: step, minItems: 1 },
-      },
-      ["minutes", "steps"],
-    ),
-  },
-  ["apiVersion", "kind", "metadata", "spec"],
-);
+import type { Lab, QuestionSpec, Step, StepSpec } from "./lab.ts";
+import { LAB_SCHEMA } from "./schema.ts";
 
 /**
  * Parses and validates lab.yaml.
@@ -88,11 +12,7 @@ const SCHEMA = object(
  * @throws ConfigFileError with all errors
  */
 export function readLab(source: string, file: string): Lab {
-  const { metadata, spec } = readConfigFile<{ metadata: { name: string }; spec: LabSpec }>(
-    source,
-    SCHEMA,
-    file,
-  );
+  const { metadata, spec } = parseFile(source, LAB_SCHEMA, file);
   const errors = new FieldErrors();
 
   const compile = (expression: string, path: string, observed?: readonly string[]): Expression => {
@@ -104,7 +24,7 @@ export function readLab(source: string, file: string): Lab {
       return Expression.compile("false");
     }
   };
-  const ask = (list: readonly Question<string>[], path: string) =>
+  const ask = (list: readonly QuestionSpec[], path: string) =>
     list.map((question, i) => ({ ...question, is: compile(question.is, `${path}[${i}].is`) }));
 
   const steps = spec.steps.map((step, i): Step => {
@@ -131,7 +51,7 @@ export function readLab(source: string, file: string): Lab {
 }
 
 /** Names must be unique among steps, among questions and among recorded facts. */
-function validateUniqueNames(steps: readonly Step<string>[], errors: FieldErrors): void {
+function validateUniqueNames(steps: readonly StepSpec[], errors: FieldErrors): void {
   for (const names of [
     steps.map((step) => step.name),
     steps.flatMap((step) => [...step.predict, ...step.ask].map((question) => question.name)),
