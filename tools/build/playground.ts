@@ -20,6 +20,7 @@ import {
   writeSite,
 } from "./dashboard.ts";
 import { docsBase, docsFiles } from "./docs.ts";
+import { exerciseSchemas } from "./exercise-schemas.ts";
 import { Bundler, formatNotices, NOTICES_FILE } from "./notices.ts";
 
 const CLUSTER = "learn/playground/src/main.ts";
@@ -166,7 +167,7 @@ const WITH_SHIMS: BuildOptions = {
   minify: true,
   legalComments: "none",
   inject: [join(ROOT, "learn/playground/src/shims/globals.ts")],
-  plugins: [nodeShims, scriptImages],
+  plugins: [nodeShims, scriptImages, exerciseSchemas],
 };
 
 const bundleWithShims = (
