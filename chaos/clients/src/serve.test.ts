@@ -163,7 +163,7 @@ test("a read of a replica goes to that server under the Service's name, and the 
     await once(server.listen(0, "127.0.0.1"), "listening");
     return (server.address() as AddressInfo).port;
   };
-  const request = { method: "GET", path: "/" };
+  const request = { method: "GET", path: "/" } as const;
   const config: HttpConfig = {
     url: `http://localhost:${await listen("[1]")}`,
     write: request,

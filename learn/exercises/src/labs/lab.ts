@@ -1,4 +1,4 @@
-// The types of a lab. A `…Spec` is as in lab.yaml (schema.ts); the others have compiled expressions.
+// The types of a lab. They derive from schema.ts, except for the compiled expressions.
 import type * as z from "zod";
 import type { Expression } from "./expression.ts";
 import type { LAB_SCHEMA } from "./schema.ts";

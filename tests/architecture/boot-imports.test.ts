@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { join, relative } from "node:path";
+import { test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { ROOT, sources } from "./sources.ts";
+
+/** Matches neither `import type` nor `import()`, which load nothing at the start. */
+const STATIC_IMPORT = /^(?:import|export) (?!type )(?:[\w\s{},*$]+ from\s)?"([^"]+)"/gm;
+
+/** Returns the path of a workspace's file, or else the name of the npm package. */
+function resolveImport(importer: string, specifier: string): string {
+  if (specifier.startsWith(".")) return join(importer, "..", specifier);
+  if (!specifier.startsWith("@flotilla/")) return specifier.replace(/\/.*/, "");
+  return relative(ROOT, fileURLToPath(import.meta.resolve(specifier)));
+}
+
+test("only the programs that run experiments, labs and drills load zod when they start", () => {
+  const edges = sources()
+    .filter(({ isTest }) => !isTest)
+    .flatMap(({ path, text }) =>
+      [...text.matchAll(STATIC_IMPORT)].map(([, specifier = ""]) => ({
+        importer: path,
+        imported: resolveImport(path, specifier),
+      })),
+    );
+  const edgesTo = Map.groupBy(edges, ({ imported }) => imported);
+
+  // For each file that loads zod, the shortest chain of imports. The loop also visits new entries.
+  const chains = new Map([["zod", "zod"]]);
+  for (const [path, chain] of chains) {
+    for (const { importer } of edgesTo.get(path) ?? [])
+      if (!chains.has(importer)) chains.set(importer, `${importer} → ${chain}`);
+  }
+
+  const programs = [...chains.keys()].filter((path) => path.endsWith("/main.ts")).sort();
+  assert.deepEqual(
+    programs,
+    [
+      "chaos/runner/src/main.ts",
+      "learn/exercise-runner/src/drills/main.ts",
+      "learn/exercise-runner/src/labs/main.ts",
+      "learn/playground/src/main.ts",
+    ],
+    programs.map((path) => chains.get(path)).join("\n"),
+  );
+});
