@@ -8,6 +8,9 @@ import { ConfigFileError, readConfigFile } from "./config-file.ts";
 import type { JsonSchema } from "./structural.ts";
 import { parseWithSchema } from "./zod.ts";
 
+// By default, zod generates code, which the playground's Content-Security-Policy forbids.
+z.config({ jitless: true });
+
 export const text = z.string().min(1);
 export const textMap = z.record(z.string(), z.string());
 export const port = z.int().min(1).max(65535);
