@@ -2,7 +2,6 @@ import { type Clock, errorMessage, type Logger, type Random, sleep } from "@flot
 import type { ApiClient } from "@flotilla/client";
 import { type CpuStats, HostLoad } from "@flotilla/process";
 import { type Evidence, EvidenceCollector } from "../evidence/collector.ts";
-import type { Role } from "../experiment/roles.ts";
 import type { Expectations, Experiment } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
@@ -37,7 +36,7 @@ import { ClusterView } from "../watch/cluster-view.ts";
 import { type InjectionCallbacks, RecoveryObserver } from "../watch/recovery-observer.ts";
 import type { FaultPeriod } from "../workloads/circumstances.ts";
 import type { WorkloadHost } from "../workloads/client-pods.ts";
-import { Workloads } from "../workloads/workloads.ts";
+import { type Checked, Workloads } from "../workloads/workloads.ts";
 import { runBeforeFaults } from "./before-faults.ts";
 import type { Control } from "./control.ts";
 import { readContext, watchedObjects } from "./fault-context.ts";
@@ -108,194 +107,391 @@ const POLL_INTERVAL_MS = 50;
  * Runs an experiment once. Failures are returned in the result, so that a report is always written.
  */
 export async function runOnce(experiment: Experiment, seed: number, deps: RunDeps): Promise<Run> {
-  const { clock, control, signal } = deps;
-  const { spec, metadata } = experiment;
-  const events: Run["events"] = [];
-  const view = new ClusterView(deps);
-  const collector = new EvidenceCollector(deps, experiment, view.pods, view.nodes.lister);
-  const { redact } = collector;
-
-  const recordEvent = (mark: boolean) => (text: string, atMs: number) => {
-    events.push({ atMs, text: redact(text), mark });
-    deps.progress(redact(text), atMs);
-  };
-  const progress = (text: string, atMs = clock.monotonic()) => recordEvent(true)(text, atMs);
-
-  const runFinished = new AbortController();
-  const probeRunner = new ProbeRunner({
-    ...deps,
-    nodes: view.nodes.lister,
-    stalePods: view.stalePods,
-    onChange: recordEvent(false),
-  });
-  const etcdLeader = () => control.leader("etcd");
-  const observer = new RecoveryObserver({
-    clock,
-    log: deps.log,
-    view,
-    etcdLeader,
-    progress,
-    over: runFinished.signal,
-  });
-  const load = new HostLoad(clock, deps.cpuStats);
-
-  const roleTracker = trackRoles(spec.roles, view, deps, progress);
-  let trackingRoles: Promise<void> | undefined;
-  const context: StepDeps["context"] = async (names, signal) => {
-    const roles = await roleTracker.resolve(names, signal);
-    return { ...(await readContext(deps, "default", watchedObjects(view))), roles };
-  };
-  const workloads = new Workloads({ ...deps, progress }, experiment, () => view.pods.lister.list());
-  const { series } = probeRunner;
-
-  const preparations: LeasedFault[] = [];
-  const findings: Finding[] = [];
-  const report = (finding: Finding) => void findings.push(finding);
-  let proofs: RunResult["proofs"] = [];
-  let recovery: Recovery | undefined;
-  let aborted: string | undefined;
-  let steadyMs: number | undefined;
-  const owner = `experiment ${metadata.name}`;
-
-  deps.onStart?.(progressOf(clock, { events, series, observer, roleTracker, workloads }));
+  const run = new ExperimentRun(experiment, seed, deps);
+  deps.onStart?.(() => run.getProgress());
 
   try {
-    if (spec.snapshot) await startFromSnapshot(spec.snapshot, deps, load);
+    await run.prepareCluster();
+    await run.startProbesAndWorkloads();
+    const steadyMs = await run.waitForSteadyState();
+
+    const alerts = await run.watchAlerts();
+    await run.measureBaseline();
+    await runBeforeFaults(experiment, deps);
+
+    await run.injectFaults();
+    await run.waitForRecovery(steadyMs, alerts);
+  } catch (error) {
+    run.abort(error);
+  }
+
+  const observations = await run.stopObserving();
+  const checks = await run.checkCorrectness(observations);
+  await run.cleanUp();
+  return run.analyze(observations, checks);
+}
+
+interface Recovery {
+  /** Whether all probes, loads and workloads work again. */
+  isSteady: boolean;
+  faultsEndedMs: number;
+  findings: Finding[];
+  stuck: string[];
+}
+
+interface Checks extends Pick<RunResult, "histories" | "lostWrites"> {
+  workloads: Checked;
+}
+
+/** The steps of `runOnce`, in order, and what they have recorded so far. */
+class ExperimentRun {
+  private readonly experiment: Experiment;
+  private readonly seed: number;
+  private readonly deps: RunDeps;
+  /** Names the experiment in `flotilla chaos ls`. */
+  private readonly owner: string;
+  private readonly startMs: number;
+
+  private readonly view: ClusterView;
+  private readonly collector: EvidenceCollector;
+  private readonly probeRunner: ProbeRunner;
+  private readonly observer: RecoveryObserver;
+  private readonly load: HostLoad;
+  private readonly roleTracker: RoleTracker;
+  private readonly workloads: Workloads;
+
+  /** Stops everything that watches the cluster. */
+  private readonly finished = new AbortController();
+  private readonly preparations: LeasedFault[] = [];
+  private trackingRoles: Promise<void> | undefined;
+
+  // Any step may fail, and the report shows what was known by then.
+  private readonly events: Run["events"] = [];
+  private readonly findings: Finding[] = [];
+  private steadyMs: number | undefined;
+  private proofs: RunResult["proofs"] = [];
+  private recovery: Recovery | undefined;
+  private aborted: string | undefined;
+
+  constructor(experiment: Experiment, seed: number, deps: RunDeps) {
+    const { clock, api, control, log, privilegedRoles } = deps;
+    const { progress } = this;
+    this.experiment = experiment;
+    this.seed = seed;
+    this.deps = deps;
+    this.owner = `experiment ${experiment.metadata.name}`;
+
+    const view = new ClusterView(deps);
+    const listPods = () => view.pods.lister.list();
+    this.view = view;
+    this.collector = new EvidenceCollector(deps, experiment, view.pods, view.nodes.lister);
+
+    this.probeRunner = new ProbeRunner({
+      ...deps,
+      nodes: view.nodes.lister,
+      stalePods: view.stalePods,
+      onChange: (text, atMs) => this.recordEvent({ atMs, text, mark: false }),
+    });
+    this.observer = new RecoveryObserver({
+      clock,
+      log,
+      view,
+      etcdLeader: () => control.leader("etcd"),
+      progress,
+      over: this.finished.signal,
+    });
+    this.load = new HostLoad(clock, deps.cpuStats);
+
+    this.roleTracker = new RoleTracker(experiment.spec.roles, {
+      clock,
+      api,
+      progress,
+      privilegedRoles,
+      execInPod: (request) => control.execInPod(request),
+      pods: listPods,
+      slices: () => view.slices.lister.list(),
+    });
+    this.workloads = new Workloads({ ...deps, progress }, experiment, listPods);
+    this.startMs = clock.monotonic();
+  }
+
+  /** Does everything that would distort the measurements if it happened later. */
+  async prepareCluster(): Promise<void> {
+    const { deps, experiment, owner, preparations, view } = this;
+    const { clock, control, signal } = deps;
+    const { spec } = experiment;
+
+    if (spec.snapshot) await startFromSnapshot(spec.snapshot, deps, this.load);
     if (spec.restartBackOff === "none")
       preparations.push(...(await suspendBackOff(control, clock, owner)));
-    await waitForComponents(control, clock, progress, signal);
-    await view.start(runFinished.signal);
+    await waitForComponents(control, clock, this.progress, signal);
+
+    await view.start(this.finished.signal);
     await preparePods(experiment, view, owner, preparations, {
       ...deps,
       progress: (text) => deps.progress(text, clock.monotonic()),
     });
-    // That starts a process on every node, which killing and pausing don't need. Later, it would
-    // count as the loads' latency.
+
+    // That starts a process on every node, which killing and pausing don't need.
     if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType)))
       await control.prepareFaults();
-    await Promise.all([probeRunner.start(experiment), collector.start()]);
-    await workloads.start((workload, attempts) =>
-      probeRunner.runClients("workload", workload, attempts),
+  }
+
+  async startProbesAndWorkloads(): Promise<void> {
+    await Promise.all([this.probeRunner.start(this.experiment), this.collector.start()]);
+    await this.workloads.start((workload, attempts) =>
+      this.probeRunner.runClients("workload", workload, attempts),
     );
-    findings.push(...(await waitForSteadyState(series, clock, signal)));
-    if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
-    steadyMs = clock.monotonic();
+  }
 
-    const alertDeps = {
-      ...deps,
-      progress,
-      injectedMs: () => observer.injectedMs,
-      signal: AbortSignal.any([signal, runFinished.signal]),
+  /** @returns when it was reached, on the monotonic clock */
+  async waitForSteadyState(): Promise<number> {
+    const { clock, signal } = this.deps;
+    const endMs = clock.monotonic() + STEADY_STATE_TIMEOUT_MS;
+    const decide = () => {
+      // The first attempt has its own timeout.
+      const failing = beforeFaults(this.probeRunner.series);
+      return failing?.length === 0 || clock.monotonic() > endMs ? failing : undefined;
     };
-    const alerts = (spec.expect.alerts ?? []).map((alert) => new AlertWatch(alert, alertDeps));
-    for (const alert of alerts) await alert.prepare();
 
-    trackingRoles = roleTracker.run(runFinished.signal);
-    await sleep(clock, BASELINE_MS, signal);
-    await runBeforeFaults(experiment, deps);
+    this.findings.push(...(await poll(decide, clock, signal)));
+    if (this.findings.length > 0)
+      throw new Error("the steady state was not reached before the fault");
+
+    this.steadyMs = clock.monotonic();
+    return this.steadyMs;
+  }
+
+  async watchAlerts(): Promise<AlertWatch[]> {
+    const deps = {
+      ...this.deps,
+      progress: this.progress,
+      injectedMs: () => this.observer.injectedMs,
+      signal: AbortSignal.any([this.deps.signal, this.finished.signal]),
+    };
+    const expected = this.experiment.spec.expect.alerts ?? [];
+
+    const alerts = expected.map((alert) => new AlertWatch(alert, deps));
+    for (const alert of alerts) await alert.prepare();
+    return alerts;
+  }
+
+  /** Records the roles, latencies and failures of the undisturbed application. */
+  async measureBaseline(): Promise<void> {
+    this.trackingRoles = this.roleTracker.run(this.finished.signal);
+    await sleep(this.deps.clock, BASELINE_MS, this.deps.signal);
+  }
+
+  /** Runs the workflow of faults. They are healed when this settles. */
+  async injectFaults(): Promise<void> {
+    const { clock, signal } = this.deps;
+    const { abortWhen, faults } = this.experiment.spec;
 
     const workflowFinished = new AbortController();
     const failing =
-      spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, workflowFinished.signal);
-    const flow = AbortSignal.any(failing ? [signal, failing] : [signal]);
+      abortWhen &&
+      watchAbortCondition(abortWhen, this.probeRunner.series, {
+        clock,
+        report: this.report,
+        stop: workflowFinished.signal,
+      });
+    const stepDeps = this.createStepDeps(AbortSignal.any(failing ? [signal, failing] : [signal]));
 
-    const onInjection = async (injection: Injection) => {
-      collector.addTarget(injection);
-      return workloads.observe(injection, await observeInjection(injection, observer, load));
-    };
-    const hasInjected = () => observer.injectedMs !== undefined;
-    const steps = {
-      clock,
-      control,
-      requests: deps.requests,
-      context,
-      hasInjected,
-      onInjection,
-      progress,
-      report,
-      signal: flow,
-      owner,
-    };
-    const waitForFailover: StepDeps["waitForFailover"] = (role, until) =>
-      roleTracker.waitForFailover(role, until);
-
-    const result = await runWorkflow(spec.faults, { ...steps, waitForFailover }).finally(() =>
-      workflowFinished.abort(),
-    );
-    proofs = result.proofs;
+    const result = await runWorkflow(faults, stepDeps).finally(() => workflowFinished.abort());
+    this.proofs = result.proofs;
     if (result.failure) throw result.failure.error;
     if (failing?.aborted) throw failing.reason;
-
-    const unheld = roleTracker.waitUntilHeld(durationToMs(spec.expect.recovery), signal);
-    const wasSustained = proofs.some(({ healMs }) => healMs !== undefined);
-    const alerted = Promise.all(alerts.map((alert) => alert.result()));
-    const waits = { ...deps, progress, alerted, steadyMs };
-    recovery = await awaitRecovery(
-      spec.expect.recovery,
-      wasSustained,
-      probeRunner,
-      observer,
-      waits,
-      runFinished.signal,
-    );
-
-    findings.push(...recovery.findings, ...(await alerted).flat());
-    for (const problem of await unheld)
-      report({ kind: "unavailable", reason: `after the faults, ${problem}` });
-    signal.throwIfAborted();
-  } catch (error) {
-    aborted = signal.aborted ? INTERRUPTED : errorMessage(error);
   }
 
-  const endMs = clock.monotonic();
-  await probeRunner.stop();
-  runFinished.abort();
-  load.stop();
+  /** Waits concurrently for the steady state, the expected alerts, and a holder for each role. */
+  async waitForRecovery(steadyMs: number, alerts: readonly AlertWatch[]): Promise<void> {
+    const { signal } = this.deps;
+    const limitMs = durationToMs(this.experiment.spec.expect.recovery);
 
-  const observations = {
-    ...(await observationsUntil(endMs, steadyMs, probeRunner, observer)),
-    faultsEndedMs: recovery?.faultsEndedMs,
-  };
-  const checked = await workloads.finish(observations, recovery);
-  if (checked.isInterrupted) aborted = INTERRUPTED;
-  findings.unshift(...checked.findings);
+    const unheld = this.roleTracker.waitUntilHeld(limitMs, signal);
+    const alerted = Promise.all(alerts.map((alert) => alert.result()));
+    this.recovery = await this.waitUntilSteadyAgain(steadyMs, alerted);
 
-  const histories = await probeRunner.check();
-  findings.push(
-    ...brokenContinuous(series, observations),
-    ...probeRunner.findSkippedRequests(observations.steadyMs),
-  );
-  const lostWrites = await findLostWrites(probeRunner, report);
+    this.findings.push(...this.recovery.findings, ...(await alerted).flat());
+    for (const problem of await unheld)
+      this.report({ kind: "unavailable", reason: `after the faults, ${problem}` });
+    signal.throwIfAborted();
+  }
 
-  await Promise.all(preparations.map((preparation) => preparation.release()));
-  await trackingRoles;
+  abort(error: unknown): void {
+    this.aborted = this.deps.signal.aborted ? INTERRUPTED : errorMessage(error);
+  }
 
-  const roles = roleTracker.histories();
-  events.sort((a, b) => a.atMs - b.atMs);
-  const measured = measureRun(observations, observer, spec.expect, checked.metrics);
-  const evidence = await collector.finish(
-    momentsOf(observations.injectedMs, checked.results, events),
-  );
+  async stopObserving(): Promise<Observations> {
+    const { observer, probeRunner } = this;
+    const endMs = this.deps.clock.monotonic();
+    await probeRunner.stop();
+    this.finished.abort();
+    this.load.stop();
 
-  const results = {
-    seed,
-    ...measured,
-    waitedMs: observations.waitedMs,
-    proofs,
-    lostWrites,
-    stuck: recovery?.stuck ?? [],
-    histories,
-  };
-  const redacted = redactResults({ findings, workloads: checked.results, aborted, events }, redact);
-  return {
-    ...results,
-    ...redacted,
-    load: load.summary(),
-    observations,
-    roles,
-    faults: workloads.faults,
-    evidence,
-    redact,
+    // In a run without a fault, the time of the fault is the end.
+    const injectedMs = observer.injectedMs ?? endMs;
+    return {
+      steadyMs: this.steadyMs ?? endMs,
+      injectedMs,
+      endMs,
+      series: probeRunner.series,
+      oldestMs: probeRunner.maxStaleness(injectedMs),
+      ...(await observer.results()),
+      faultsEndedMs: this.recovery?.faultsEndedMs,
+    };
+  }
+
+  /** Reads the data back, and checks the histories for anomalies. */
+  async checkCorrectness(observations: Observations): Promise<Checks> {
+    const { findings, probeRunner } = this;
+
+    const workloads = await this.workloads.finish(observations, this.recovery);
+    if (workloads.isInterrupted) this.aborted = INTERRUPTED;
+    findings.unshift(...workloads.findings);
+
+    const histories = await probeRunner.check();
+    findings.push(
+      ...brokenContinuous(probeRunner.series, observations),
+      ...probeRunner.findSkippedRequests(observations.steadyMs),
+    );
+
+    const lostWrites = await findLostWrites(probeRunner, this.report);
+    return { workloads, histories, lostWrites };
+  }
+
+  async cleanUp(): Promise<void> {
+    await Promise.all(this.preparations.map((preparation) => preparation.release()));
+    await this.trackingRoles;
+  }
+
+  /** Computes the metrics, and collects the evidence for the report. */
+  async analyze(observations: Observations, checks: Checks): Promise<Run> {
+    const { aborted, collector, events, experiment, findings, observer } = this;
+    const { results: workloads, metrics } = checks.workloads;
+    const { redact } = collector;
+
+    const roles = this.roleTracker.histories();
+    events.sort((a, b) => a.atMs - b.atMs);
+    const measured = measureRun(observations, observer, experiment.spec.expect, metrics);
+    const evidence = await collector.finish(
+      listKeyMoments(observations.injectedMs, workloads, events),
+    );
+
+    return {
+      seed: this.seed,
+      ...measured,
+      waitedMs: observations.waitedMs,
+      proofs: this.proofs,
+      lostWrites: checks.lostWrites,
+      stuck: this.recovery?.stuck ?? [],
+      histories: checks.histories,
+      ...redactResults({ findings, workloads, aborted, events }, redact),
+      load: this.load.summary(),
+      observations,
+      roles,
+      faults: this.workloads.faults,
+      evidence,
+      redact,
+    };
+  }
+
+  getProgress(): RunProgress {
+    const injectedMs = this.observer.injectedMs ?? this.startMs;
+    const endMs = this.deps.clock.monotonic();
+    return {
+      observations: { injectedMs, endMs, series: this.probeRunner.series },
+      events: this.events.toSorted((a, b) => a.atMs - b.atMs),
+      roles: this.roleTracker.histories(),
+      faults: this.workloads.faults,
+      workloads: this.workloads.progress(injectedMs),
+    };
+  }
+
+  private createStepDeps(signal: AbortSignal): StepDeps {
+    const { collector, deps, load, observer, roleTracker, view, workloads } = this;
+    return {
+      clock: deps.clock,
+      control: deps.control,
+      requests: deps.requests,
+      owner: this.owner,
+      progress: this.progress,
+      report: this.report,
+      signal,
+      hasInjected: () => observer.injectedMs !== undefined,
+      waitForFailover: (role, until) => roleTracker.waitForFailover(role, until),
+
+      async context(names, until) {
+        const roles = await roleTracker.resolve(names, until);
+        return { ...(await readContext(deps, "default", watchedObjects(view))), roles };
+      },
+
+      async onInjection(injection) {
+        collector.addTarget(injection);
+        return workloads.observe(injection, await observeInjection(injection, observer, load));
+      },
+    };
+  }
+
+  /** @throws Error if interrupted */
+  private async waitUntilSteadyAgain(
+    steadyMs: number,
+    alerted: Promise<unknown>,
+  ): Promise<Recovery> {
+    const { observer, probeRunner, progress } = this;
+    const { clock, signal } = this.deps;
+    const { series } = probeRunner;
+    const limit = this.experiment.spec.expect.recovery;
+    const limitMs = durationToMs(limit);
+
+    const endedMs = clock.monotonic();
+    probeRunner.faultsEnded();
+
+    // Recovery and the steady state share one timeout.
+    await Promise.race([observer.results(), sleep(clock, limitMs, signal, this.finished.signal)]);
+    // The probes keep running until the expected alerts are decided, so the steady state must
+    // be proved after that.
+    await alerted;
+
+    const judged = () => series.map((each) => omitOrdinaryFailures(each, steadyMs, endedMs));
+    const decide = () =>
+      afterFaults(
+        judged(),
+        endedMs,
+        endedMs + limitMs,
+        clock.monotonic(),
+        probeRunner.oldestPendingMs(),
+      );
+    const unrecovered = await poll(decide, clock, signal);
+
+    const stuck = observer.stuck();
+    const problems = unrecovered.map(({ reason }) => reason);
+    if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);
+    if (problems.length > 0) progress(`not recovered after ${limit}: ${problems.join("; ")}`);
+
+    const firstMs = observer.injectedMs ?? endedMs;
+    const wasSustained = this.proofs.some(({ healMs }) => healMs !== undefined);
+    const unobserved = wasSustained ? unobservedDuring(series, firstMs, endedMs) : [];
+    return {
+      isSteady: unrecovered.length === 0,
+      faultsEndedMs: endedMs,
+      findings: [...unrecovered, ...recoveredLate(series, firstMs, limitMs), ...unobserved],
+      stuck,
+    };
+  }
+
+  private recordEvent(event: Run["events"][number]): void {
+    const text = this.collector.redact(event.text);
+    this.events.push({ ...event, text });
+    this.deps.progress(text, event.atMs);
+  }
+
+  /** Prints a line, and marks it in the timeline. */
+  private readonly progress = (text: string, atMs = this.deps.clock.monotonic()): void =>
+    this.recordEvent({ atMs, text, mark: true });
+
+  private readonly report = (finding: Finding): void => {
+    this.findings.push(finding);
   };
 }
 
@@ -319,24 +515,6 @@ function measureRun(
   };
 }
 
-/** Collects what was observed. In a run without a fault, the time of the fault is the end. */
-async function observationsUntil(
-  endMs: number,
-  steadyMs: number | undefined,
-  probeRunner: ProbeRunner,
-  observer: RecoveryObserver,
-): Promise<Observations> {
-  const injectedMs = observer.injectedMs ?? endMs;
-  return {
-    steadyMs: steadyMs ?? endMs,
-    injectedMs,
-    endMs,
-    series: probeRunner.series,
-    oldestMs: probeRunner.maxStaleness(injectedMs),
-    ...(await observer.results()),
-  };
-}
-
 /**
  * If the written data can't be read back, it is unknown whether a write was lost. That is reported
  * as a finding.
@@ -355,7 +533,7 @@ function findLostWrites(
 }
 
 /** The times around which logs are of interest, on the monotonic clock. */
-function momentsOf(
+function listKeyMoments(
   injectedMs: number,
   workloads: readonly WorkloadProgress[],
   events: Run["events"],
@@ -368,111 +546,6 @@ function momentsOf(
     .map(({ atMs }) => atMs);
   return [injectedMs, ...periods.map((atMs) => injectedMs + atMs), ...marks];
 }
-
-interface Recorders {
-  events: Run["events"];
-  series: readonly Series[];
-  observer: RecoveryObserver;
-  roleTracker: RoleTracker;
-  workloads: Workloads;
-}
-
-function progressOf(
-  clock: Clock,
-  { events, series, observer, roleTracker, workloads }: Recorders,
-): () => RunProgress {
-  const startMs = clock.monotonic();
-  return () => {
-    const injectedMs = observer.injectedMs ?? startMs;
-    return {
-      observations: { injectedMs, endMs: clock.monotonic(), series },
-      events: events.toSorted((a, b) => a.atMs - b.atMs),
-      roles: roleTracker.histories(),
-      faults: workloads.faults,
-      workloads: workloads.progress(injectedMs),
-    };
-  };
-}
-
-interface Recovery {
-  /** Whether all probes, loads and workloads work again. */
-  isSteady: boolean;
-  faultsEndedMs: number;
-  findings: Finding[];
-  stuck: string[];
-}
-
-interface RecoveryDeps extends Pick<RunDeps, "clock" | "signal"> {
-  progress: (text: string) => void;
-  alerted: Promise<unknown>;
-  steadyMs: number;
-}
-
-/**
- * Waits for the steady state after the last fault.
- * @param wasSustained whether a fault had a duration
- * @throws Error if interrupted
- */
-async function awaitRecovery(
-  limit: string,
-  wasSustained: boolean,
-  probeRunner: ProbeRunner,
-  observer: RecoveryObserver,
-  { clock, signal, progress, alerted, steadyMs }: RecoveryDeps,
-  runFinished: AbortSignal,
-): Promise<Recovery> {
-  const { series } = probeRunner;
-  const endedMs = clock.monotonic();
-  probeRunner.faultsEnded();
-  const limitMs = durationToMs(limit);
-
-  // Recovery and the steady state share one timeout.
-  await Promise.race([observer.results(), sleep(clock, limitMs, signal, runFinished)]);
-  // The probes keep running until the expected alerts are decided, so the steady state must be
-  // proved after that.
-  await alerted;
-
-  const judged = () => series.map((each) => omitOrdinaryFailures(each, steadyMs, endedMs));
-  const decide = () =>
-    afterFaults(
-      judged(),
-      endedMs,
-      endedMs + limitMs,
-      clock.monotonic(),
-      probeRunner.oldestPendingMs(),
-    );
-  const unrecovered = await poll(decide, clock, signal);
-
-  const stuck = observer.stuck();
-  const problems = unrecovered.map(({ reason }) => reason);
-  if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);
-  if (problems.length > 0) progress(`not recovered after ${limit}: ${problems.join("; ")}`);
-
-  const firstMs = observer.injectedMs ?? endedMs;
-  const unobserved = wasSustained ? unobservedDuring(series, firstMs, endedMs) : [];
-  return {
-    isSteady: unrecovered.length === 0,
-    faultsEndedMs: endedMs,
-    findings: [...unrecovered, ...recoveredLate(series, firstMs, limitMs), ...unobserved],
-    stuck,
-  };
-}
-
-const trackRoles = (
-  roles: readonly Role[],
-  view: ClusterView,
-  { clock, api, control, privilegedRoles }: RunDeps,
-  progress: RunDeps["progress"],
-) =>
-  new RoleTracker(roles, {
-    clock,
-    api,
-    progress,
-    privilegedRoles,
-    execInPod: (request) => control.execInPod(request),
-    pods: () => view.pods.lister.list(),
-    slices: () => view.slices.lister.list(),
-  });
 
 /** Starts observing the cluster's recovery from an injection. */
 async function observeInjection(
@@ -566,31 +639,14 @@ async function poll<T>(decide: () => T | undefined, clock: Clock, signal: AbortS
   throw new Error(INTERRUPTED);
 }
 
-/** Waits for the steady state before the faults. Resolves to the remaining failures on timeout. */
-function waitForSteadyState(
-  series: readonly Series[],
-  clock: Clock,
-  signal: AbortSignal,
-): Promise<Finding[]> {
-  const endMs = clock.monotonic() + STEADY_STATE_TIMEOUT_MS;
-  const decide = () => {
-    // The first attempt has its own timeout.
-    const failing = beforeFaults(series);
-    return failing?.length === 0 || clock.monotonic() > endMs ? failing : undefined;
-  };
-  return poll(decide, clock, signal);
-}
-
 /**
  * Returns a signal that aborts with an Error once something has failed for longer than `abortWhen`
  * allows, without a break.
  */
-function failingFor(
+function watchAbortCondition(
   { failingFor: limit, probes }: NonNullable<Experiment["spec"]["abortWhen"]>,
   series: readonly Series[],
-  clock: Clock,
-  report: (finding: Finding) => void,
-  stop: AbortSignal,
+  { clock, report, stop }: Pick<StepDeps, "clock" | "report"> & { stop: AbortSignal },
 ): AbortSignal {
   const counted = series.filter((each) =>
     probes ? each.kind === "probe" && probes.includes(each.name) : countsIn(each, "after"),

@@ -173,7 +173,7 @@ export class SimulatedCluster {
     );
   }
 
-  private control(): Control {
+  control(): Control {
     const nodes = ["cp1", "worker1"].map((name) => ({
       name,
       role: name === "cp1" ? "control-plane" : "worker",

@@ -22,7 +22,7 @@ import { Workload, type WorkloadDeps } from "./workload.ts";
 
 type Deps = WorkloadDeps & CheckDeps & { log: Logger };
 
-interface Checked {
+export interface Checked {
   results: WorkloadResult[];
   findings: Finding[];
   metrics: Metrics;
