@@ -31,9 +31,33 @@ const DISK_CHECK_MS = 5000;
 
 const LEASE_HOLDERS = new Set(["kube-scheduler", "kube-controller-manager"]);
 
+/**
+ * A node is "unadopted" until this agent starts or stops it. Until then, a previous agent's
+ * processes may be running on it, and they determine its state.
+ *
+ * The phase changes when an action begins, so that a boot in progress notices a power failure.
+ */
+type Phase = "unadopted" | "off" | "on" | "paused";
+
+const STATES = { off: State.OFF, on: State.ON, paused: State.PAUSED };
+
+type PoweredNode = Omit<Node, "power">;
+
+/** The operations on the kernel's processes, connections and mounts. Unit tests replace them. */
+const KERNEL = {
+  findProcesses,
+  isPaused,
+  signal,
+  terminateProcess,
+  forgetConnections,
+  shareMounts,
+  openDisk: (image: string, root: string, log: Logger) => new NodeDisk(image, root, log),
+};
+
 /** Powers the node on and off. All actions are idempotent. */
 export class Power {
-  private readonly node: Omit<Node, "power">;
+  private readonly node: PoweredNode;
+  private readonly kernel: typeof KERNEL;
   private readonly deps: { clock: Clock; log: Logger };
   private readonly supervised: readonly Supervised[];
   private readonly docker: Docker | undefined;
@@ -41,20 +65,15 @@ export class Power {
   /** Serializes everything that mounts or unmounts the disk. */
   private readonly mutex = new Mutex();
   private diskCheck = { atMs: 0, hasFailed: false };
-  private paused = false;
-  private up = false;
-  /**
-   * False until this agent starts or stops the node. Until then, a previous agent's processes may
-   * be running on it.
-   */
-  private isManaged = false;
+  private phase: Phase = "unadopted";
   /** The processes that PREPARE_FREEZE has found. */
   private toFreeze: readonly ProcessId[] = [];
   /** Unix time at which FREEZE last stopped them. */
   frozenMs = 0;
 
-  constructor(node: Omit<Node, "power">, deps: { clock: Clock; log: Logger }) {
+  constructor(node: PoweredNode, deps: { clock: Clock; log: Logger }, kernel = KERNEL) {
     this.node = node;
+    this.kernel = kernel;
     this.deps = deps;
     this.supervised = node.services.all;
     this.volumes = new VolumeDisks(node.paths.root, deps);
@@ -62,10 +81,12 @@ export class Power {
   }
 
   get state(): State {
-    if (this.isManaged) return !this.up ? State.OFF : this.paused ? State.PAUSED : State.ON;
+    if (this.phase !== "unadopted") return STATES[this.phase];
+
     const running =
       unlessErrorCode(["EIO"], () => this.supervised.flatMap((each) => each.process ?? [])) ?? [];
-    return running.length === 0 ? State.OFF : running.every(isPaused) ? State.PAUSED : State.ON;
+    if (running.length === 0) return State.OFF;
+    return running.every(this.kernel.isPaused) ? State.PAUSED : State.ON;
   }
 
   /** node.proto describes the actions. */
@@ -73,11 +94,12 @@ export class Power {
     const { sandbox, config } = this.node;
     if (!sandbox.isDedicated && action !== Action.ON)
       throw new UsageError(`${config.name} is a separate host: power it off or on there`);
+
     const actions: Record<Action, () => Promise<void>> = {
-      [Action.ON]: () => this.start(),
+      [Action.ON]: () => this.powerOn(),
       [Action.QUIESCE]: () => this.quiesce(),
-      [Action.SHUT_DOWN]: () => this.stop(),
-      [Action.CUT]: () => this.kill(),
+      [Action.SHUT_DOWN]: () => this.shutDown(),
+      [Action.CUT]: () => this.cutPower(),
       [Action.PAUSE]: () => this.pause(),
       [Action.RESUME]: () => this.resume(),
       [Action.MOUNT_DISK]: () => this.prepareDisk(),
@@ -86,6 +108,7 @@ export class Power {
       },
       [Action.FREEZE]: () => this.freeze(),
     };
+
     const before = this.state;
     await actions[action]();
     const state = Object.entries(State).find(([, value]) => value === this.state)?.[0];
@@ -124,48 +147,52 @@ export class Power {
    */
   get hasFailedDisk(): boolean {
     const nowMs = this.deps.clock.monotonic();
-    if (!this.up) return false;
+    if (!this.isPowered) return false;
     if (nowMs - this.diskCheck.atMs > DISK_CHECK_MS)
       this.diskCheck = { atMs: nowMs, hasFailed: this.disk?.state === "failed" };
     return this.diskCheck.hasFailed;
   }
 
+  private get isPowered(): boolean {
+    return this.phase === "on" || this.phase === "paused";
+  }
+
   private prepareDisk(): Promise<void> {
     return this.mutex.runExclusive(() => {
-      if (this.disk?.state === "failed") {
-        this.up = false;
-        this.paused = false;
-      }
+      if (this.disk?.state === "failed" && this.isPowered) this.phase = "off";
       return this.mountDisk();
     });
   }
 
-  private async start(): Promise<void> {
-    if (this.up) return;
-    this.paused = this.state === State.PAUSED;
-    this.isManaged = true;
-    this.up = true;
+  private async powerOn(): Promise<void> {
+    if (this.isPowered) return;
+
+    // A node that a previous agent has paused stays paused.
+    this.phase = this.state === State.PAUSED ? "paused" : "on";
     try {
       await this.mutex.runExclusive(() => this.boot());
     } catch (error) {
-      this.up = false;
+      this.phase = "off";
       throw error;
     }
   }
 
   private async boot(): Promise<void> {
-    const { paths, sandbox } = this.node;
+    const { paths, sandbox, services } = this.node;
+
     await this.mountDisk();
     for (const dir of paths.directories) mkdirSync(dir, { recursive: true });
     this.applyResources();
-    await Promise.all([
-      sandbox
-        .setUp()
-        .then(() => (sandbox.isDedicated ? shareMounts(paths.kubelet, this.deps.log) : undefined)),
-      sandbox.setLink("up"),
-    ]);
-    if (!this.up) return; // it was powered off in the meantime
-    this.node.services.boot();
+    await Promise.all([this.setUpSandbox(), sandbox.setLink("up")]);
+
+    // It may have been powered off in the meantime.
+    if (this.isPowered) services.boot();
+  }
+
+  private async setUpSandbox(): Promise<void> {
+    const { paths, sandbox } = this.node;
+    await sandbox.setUp();
+    if (sandbox.isDedicated) await this.kernel.shareMounts(paths.kubelet, this.deps.log);
   }
 
   private async mountDisk(): Promise<void> {
@@ -181,100 +208,105 @@ export class Power {
     this.deps.log.warn("the node's disk has failed; restarting the node");
     // Their records may be unreadable, but the daemons are also found in the node's network
     // namespace.
-    await Promise.allSettled(this.supervised.map((process) => process.stop(0)));
+    await this.killServices();
     await this.killAll(this.findProcesses());
     await disk.remount();
     this.diskCheck.hasFailed = false;
   }
 
-  private kill(): Promise<void> {
-    this.isManaged = true;
-    this.up = false;
-    this.paused = false;
+  private cutPower(): Promise<void> {
+    this.phase = "off";
     return this.mutex.runExclusive(async () => {
       // A pod's processes can only be identified while its pause process runs.
       const victims = this.findProcesses();
-      const isOn = victims.length > 0;
+      const wasRunning = victims.length > 0;
+
       // The order matters: a dying process closes its connections, and unmounting a container's
       // root syncs the disk.
-      if (isOn) await this.node.sandbox.setLink("down");
-      if (isOn) this.storage.cutPower();
-      await Promise.all([
-        Promise.allSettled(this.supervised.map((process) => process.stop(0))),
-        this.killAll(victims),
-      ]);
-      if (!isOn) return;
-      await Promise.all([
-        forgetConnections().catch((error) =>
-          this.deps.log.warn("peers may still see connections close", { error }),
-        ),
-        this.storage.remount(),
-      ]);
+      if (wasRunning) {
+        await this.node.sandbox.setLink("down");
+        this.storage.cutPower();
+      }
+      await Promise.all([this.killServices(), this.killAll(victims)]);
+
+      if (wasRunning) await Promise.all([this.forgetConnections(), this.storage.remount()]);
     });
   }
 
+  private async killServices(): Promise<void> {
+    await Promise.allSettled(this.supervised.map((process) => process.stop(0)));
+  }
+
   private async killAll(victims: readonly ProcessId[]): Promise<void> {
-    const kill = (all: readonly ProcessId[]) =>
-      Promise.all(all.map((id) => terminateProcess(this.deps.clock, id, 0)));
-    await Promise.all([kill(victims), this.eachContainer((docker, id) => docker.kill(id))]);
+    await Promise.all([this.terminate(victims, 0), this.killContainers()]);
     // A process that was just being started may have been missed.
-    await kill(this.findProcesses());
+    await this.terminate(this.findProcesses(), 0);
   }
 
-  private async quiesce(): Promise<void> {
-    this.isManaged = true;
-    if (!this.up) return;
-    if (this.paused) await this.resume();
-    this.up = false;
-    // Stop the kubelet first, because it would restart the others.
-    const kubelet = this.node.services.find("kubelet");
-    await kubelet?.stop(STOP_GRACE_MS + this.node.config.shutdownPeriodMs, "SIGPWR");
-    const holders = (await this.node.components.list()).filter(({ name }) =>
-      LEASE_HOLDERS.has(name),
-    );
-    await Promise.all(
-      holders.flatMap(({ main }) =>
-        main ? [terminateProcess(this.deps.clock, main, STOP_GRACE_MS)] : [],
-      ),
-    );
+  private async forgetConnections(): Promise<void> {
+    await this.kernel
+      .forgetConnections()
+      .catch((error) => this.deps.log.warn("peers may still see connections close", { error }));
   }
 
-  private async stop(): Promise<void> {
+  private async shutDown(): Promise<void> {
     await this.quiesce();
     await Promise.all(this.supervised.map((process) => process.stop(STOP_GRACE_MS)));
-    await Promise.all([
-      this.terminateRemaining(STOP_GRACE_MS),
-      this.eachContainer((docker, id) => docker.kill(id)),
-    ]);
-    await this.terminateRemaining(0);
+    await Promise.all([this.terminate(this.allProcesses(), STOP_GRACE_MS), this.killContainers()]);
+    await this.terminate(this.allProcesses(), 0);
     await this.mutex.runExclusive(() => this.storage.sync());
   }
 
+  private async quiesce(): Promise<void> {
+    const wasPowered = this.isPowered;
+    if (this.phase === "paused") await this.resume();
+    this.phase = "off";
+    if (!wasPowered) return;
+
+    // Stop the kubelet first, because it would restart the others.
+    await this.stopKubelet();
+    await this.stopLeaseHolders();
+  }
+
+  private async stopKubelet(): Promise<void> {
+    const { config, services } = this.node;
+    await services.find("kubelet")?.stop(STOP_GRACE_MS + config.shutdownPeriodMs, "SIGPWR");
+  }
+
+  private async stopLeaseHolders(): Promise<void> {
+    const components = await this.node.components.list();
+    const holders = components
+      .filter(({ name }) => LEASE_HOLDERS.has(name))
+      .flatMap(({ main }) => main ?? []);
+    await this.terminate(holders, STOP_GRACE_MS);
+  }
+
   private async pause(): Promise<void> {
-    this.paused = true;
-    for (const id of this.allProcesses()) signal(id, "SIGSTOP");
+    if (this.phase === "on") this.phase = "paused";
+    for (const id of this.allProcesses()) this.kernel.signal(id, "SIGSTOP");
     await this.eachContainer((docker, id) => docker.pause(id));
   }
 
   private async freeze(): Promise<void> {
-    this.paused = true;
-    for (const id of this.toFreeze) signal(id, "SIGSTOP");
+    if (this.phase === "on") this.phase = "paused";
+    for (const id of this.toFreeze) this.kernel.signal(id, "SIGSTOP");
     this.frozenMs = this.deps.clock.now();
     this.toFreeze = [];
     await this.eachContainer((docker, id) => docker.pause(id));
   }
 
   private async resume(): Promise<void> {
-    this.paused = false;
+    if (this.phase === "paused") this.phase = "on";
     await this.eachContainer((docker, id) => docker.unpause(id));
     // Resume children first: nsenter(1), the parent of many containers, stops itself again if its
     // child is still stopped.
-    for (const id of this.allProcesses().sort((a, b) => b.pid - a.pid)) signal(id, "SIGCONT");
+    for (const id of this.allProcesses().sort((a, b) => b.pid - a.pid))
+      this.kernel.signal(id, "SIGCONT");
   }
 
   private get disk(): NodeDisk | undefined {
     const { config, paths } = this.node;
-    return config.disk && new NodeDisk(config.disk.image, paths.root, this.deps.log);
+    return config.disk && this.kernel.openDisk(config.disk.image, paths.root, this.deps.log);
   }
 
   /** What loses unsynced writes in a power failure. A node's disk contains its volumes. */
@@ -282,19 +314,8 @@ export class Power {
     return this.disk ?? this.volumes;
   }
 
-  /**
-   * Finds the node's processes without reading its disk. Docker's containers are left to Docker.
-   */
   private findProcesses(): ProcessId[] {
-    const { config, paths, sandbox } = this.node;
-    // Services and shells have their own sessions. The agent's has its helpers, and in a container
-    // also PID 1.
-    const own = readStat("self")?.session;
-    const inNetworks = nodeProcesses(readNamespaceId("self", "net"), paths.runtime).filter(
-      (id) => readStat(id.pid)?.session !== own,
-    );
-    const inCgroup = config.docker || !config.cgroup ? [] : cgroupProcesses(config.cgroup.name);
-    return distinct([...inNetworks, ...inCgroup]).filter((id) => !sandbox.owns(id));
+    return this.kernel.findProcesses(this.node);
   }
 
   /**
@@ -308,10 +329,12 @@ export class Power {
     ]);
   }
 
-  private async terminateRemaining(graceMs: number): Promise<void> {
-    await Promise.all(
-      this.allProcesses().map((id) => terminateProcess(this.deps.clock, id, graceMs)),
-    );
+  private async terminate(ids: readonly ProcessId[], graceMs: number): Promise<void> {
+    await Promise.all(ids.map((id) => this.kernel.terminateProcess(this.deps.clock, id, graceMs)));
+  }
+
+  private killContainers(): Promise<void> {
+    return this.eachContainer((docker, id) => docker.kill(id));
   }
 
   private async eachContainer(act: (docker: Docker, id: string) => Promise<void>): Promise<void> {
@@ -319,6 +342,18 @@ export class Power {
     if (docker && node.config.docker)
       await eachContainer({ ...deps, docker }, node.config.docker.labels, (id) => act(docker, id));
   }
+}
+
+/** Finds a node's processes without reading its disk. Docker's containers are left to Docker. */
+function findProcesses({ config, paths, sandbox }: PoweredNode): ProcessId[] {
+  // Services and shells have their own sessions. The agent's has its helpers, and in a container
+  // also PID 1.
+  const own = readStat("self")?.session;
+  const inNetworks = nodeProcesses(readNamespaceId("self", "net"), paths.runtime).filter(
+    (id) => readStat(id.pid)?.session !== own,
+  );
+  const inCgroup = config.docker || !config.cgroup ? [] : cgroupProcesses(config.cgroup.name);
+  return distinct([...inNetworks, ...inCgroup]).filter((id) => !sandbox.owns(id));
 }
 
 const distinct = (all: readonly ProcessId[]): ProcessId[] =>
