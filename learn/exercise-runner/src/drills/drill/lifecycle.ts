@@ -32,7 +32,7 @@ const SYMPTOM_TIMEOUT_MS = 120_000;
 /** Tells the user what is being done to their cluster. */
 export type Notify = (localize: (messages: Messages) => string) => void;
 
-type Preparing = ActiveDrill & { phase: "preparing" };
+export type Preparing = ActiveDrill & { phase: "preparing" };
 
 /**
  * Generates the active drill again.
@@ -72,17 +72,18 @@ export async function checkSize(env: DrillEnvironment, { causes }: Selection): P
  */
 export async function saveCluster(
   { lab, catalog, snapshots }: DrillEnvironment,
-  force: boolean,
-  notify: Notify,
+  { force, notify }: { force: boolean; notify: Notify },
 ): Promise<Before> {
   if (lab.activeLab()) throw new DrillError((messages) => messages.labRunning);
   const problem = await awaitHealth(lab, HEALTH_TIMEOUT_MS);
   if (problem !== undefined) throw new DrillError((messages) => messages.unhealthy(problem));
+
   const [inventory, namespaces] = await Promise.all([takeInventory(lab), lab.namespaces()]);
   const [own] = findUserObjects(inventory);
   // Without snapshots, as in the playground, nothing of the user's can be lost.
   if (own !== undefined && snapshots && !force)
     throw new ConsentError("force", (messages) => messages.clusterInUse(own));
+
   await lab.makeImages(catalog.application.images, lab.scripts("default", {}), () => {});
   if (!snapshots) return { inventory, namespaces };
 
@@ -96,14 +97,13 @@ export async function saveCluster(
 
 /**
  * Makes a drill the active one. Changes nothing in the cluster.
- * @param journal the attempt to continue, after a reset
+ * @param options.journal the attempt to continue, after a reset
  * @throws DrillError
  */
 export async function reserve(
   env: DrillEnvironment,
   selection: Selection,
-  before: Before,
-  journal?: string,
+  { before, journal }: { before: Before; journal?: string | undefined },
 ): Promise<Preparing> {
   const { nodes } = await describeCluster(env);
   const { namespace, causes } = drillFor(env, { ...selection, nodes });
@@ -141,6 +141,16 @@ export async function release(
   if (snapshot && result?.outcome !== "changed") await env.snapshots?.remove(snapshot.name);
 }
 
+/** Switches kubectl to the drill's namespace. */
+export async function enterNamespace(
+  env: DrillEnvironment,
+  { namespace }: Drill,
+  before: Before,
+): Promise<void> {
+  const kubeconfigs = Object.keys(before.namespaces);
+  await env.lab.useNamespaces(Object.fromEntries(kubeconfigs.map((path) => [path, namespace])));
+}
+
 /**
  * Switches kubectl back from the drill's namespace, with which new objects would be deleted. One
  * that the user has chosen stays.
@@ -172,9 +182,16 @@ export async function deploy(
   before: Before,
 ): Promise<Inventory> {
   const scripts = new DrillScripts(env, drill);
+
   await createNamespace(env.lab, drill.namespace);
   for (const fixture of [drill.application, ...drill.symptoms, ...drill.causes])
     await scripts.mustRun(fixture, "setUp", fixture.setUp);
+  await waitForApplication(scripts, drill);
+
+  return listProtectedObjects(env, before);
+}
+
+async function waitForApplication(scripts: DrillScripts, drill: Drill): Promise<void> {
   await Promise.all(
     getHealthChecks(drill).map(async (each) => {
       const { passed, output } = await scripts.until(each, "passes", APPLICATION_TIMEOUT_MS);
@@ -182,6 +199,10 @@ export async function deploy(
         throw new ScriptError(`"${each.check.en}" fails before anything is broken:\n${output}`);
     }),
   );
+}
+
+/** Users may change their own objects during a drill. */
+async function listProtectedObjects(env: DrillEnvironment, before: Before): Promise<Inventory> {
   const { objects, administrators } = await takeInventory(env.lab);
   const own = new Set(findUserObjects(before.inventory));
   return {
@@ -245,12 +266,7 @@ export async function tearDown(
   const { lab, snapshots } = env;
   const { inventory, snapshot } = active.before;
 
-  const { isHealthy, failures } = await revert(
-    env,
-    drillFor(env, active),
-    snapshot?.clusterUid,
-    notify,
-  );
+  const { isHealthy, failures } = await revert(env, active, notify);
   await leaveNamespace(env, active);
   const changes = isHealthy ? changedSince(inventory, await takeInventory(lab)) : [];
   const problems = [...failures, ...changes];
@@ -279,16 +295,33 @@ const formatCommand = ({ program = "flotilla" }: DrillEnvironment, args: string)
 /** Runs the `cleanUp` scripts and deletes the namespace. */
 async function revert(
   env: DrillEnvironment,
-  drill: Drill,
-  clusterUid: string | undefined,
+  active: ActiveDrill,
   notify: Notify,
 ): Promise<{ isHealthy: boolean; failures: string[] }> {
+  const drill = drillFor(env, active);
+  const clusterUid = active.before.snapshot?.clusterUid;
   const findDamage = () => awaitHealth(env.lab, HEALTH_TIMEOUT_MS, clusterUid);
 
   // Scripts can't repair such a cause, and would delete the backup with which the user still can.
   const unrepaired = computeNeeds(drill.causes).snapshots ? await findDamage() : undefined;
   if (unrepaired !== undefined) return { isHealthy: false, failures: [unrepaired] };
 
+  const failures = await runCleanUpScripts(env, drill, notify);
+  const damage = await findDamage();
+  if (damage !== undefined) return { isHealthy: false, failures: [...failures, damage] };
+
+  await removeNamespace(env.lab, drill.namespace, true).catch((error: Error) =>
+    failures.push(error.message),
+  );
+  return { isHealthy: true, failures };
+}
+
+/** Runs all of them, even if some fail. Resolves to the failures. */
+async function runCleanUpScripts(
+  env: DrillEnvironment,
+  drill: Drill,
+  notify: Notify,
+): Promise<string[]> {
   const scripts = new DrillScripts(env, drill);
   const failures: string[] = [];
   for (const fixture of [...drill.causes.toReversed(), ...drill.symptoms, drill.application]) {
@@ -304,11 +337,5 @@ async function revert(
     if (!passed) failures.push(`cleanUp of ${fixture.name} failed:\n${output}`);
   }
 
-  const damage = await findDamage();
-  if (damage !== undefined) return { isHealthy: false, failures: [...failures, damage] };
-
-  await removeNamespace(env.lab, drill.namespace, true).catch((error: Error) =>
-    failures.push(error.message),
-  );
-  return { isHealthy: true, failures };
+  return failures;
 }

@@ -170,7 +170,8 @@ export function runTrial(
       phaseStartMs = clock.monotonic();
     };
 
-    const active = await reserve(env, selection, await saveCluster(env, false, options.notify));
+    const before = await saveCluster(env, { force: false, notify: options.notify });
+    const active = await reserve(env, selection, { before });
     const drill = drillFor(env, active);
     try {
       const proof = new Proof(

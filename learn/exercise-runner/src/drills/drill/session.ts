@@ -1,5 +1,8 @@
 // The learner's commands. All state is in the journal and the active drill, so each command may
 // come from another process.
+//
+// A drill is "preparing" during `setUp`, "open" while the learner calls `hint`, `check` and
+// `answer`, and then "finished" until `stop` or the next drill tears it down.
 import { randomInt, uuid } from "@flotilla/base";
 import {
   type Attempt,
@@ -40,9 +43,11 @@ import {
   checkSize,
   deploy,
   drillFor,
+  enterNamespace,
   inject,
   leaveNamespace,
   type Notify,
+  type Preparing,
   release,
   reserve,
   saveCluster,
@@ -60,6 +65,12 @@ const SYMPTOM_TIMEOUT_MS = 15_000;
 type StartCommand = DrillCommand & { action: "start" };
 type Consents = Pick<StartCommand, "force" | "discard">;
 type Open = ActiveDrill & { phase: "open" };
+
+/** An attempt that continues after a reset, and when that reset began. */
+interface Reset {
+  journal: string;
+  sinceMs: number;
+}
 
 /**
  * Each method that changes something holds the cluster's lock, and throws a DrillError if the
@@ -121,7 +132,7 @@ export class DrillSession {
     });
   }
 
-  next(consents: Consents): Promise<void> {
+  next({ force = false, discard = false }: Consents): Promise<void> {
     return this.exclusively(async (active) => {
       if (active?.phase !== "finished")
         throw new DrillError((messages) => (active ? messages.alreadyOpen : messages.noDrill));
@@ -129,17 +140,18 @@ export class DrillSession {
       const attempt = this.attempt(active.journal);
       if (exam && buildExamView(exam, attempt, this.now()).result)
         throw new DrillError((messages) => messages.examOver);
-      if (exam)
-        await this.resume(
-          active,
-          this.selectFromExam(advanceExam(exam, attempt, this.now())),
-          consents,
-        );
-      else
-        await this.begin(
-          await this.select({ action: "start", level: draw.level, topic: draw.topic }),
-          consents,
-        );
+
+      if (exam) {
+        const selection = this.selectFromExam(advanceExam(exam, attempt, this.now()));
+        await this.resume(active, selection, { discard });
+      } else {
+        const selection = await this.select({
+          action: "start",
+          level: draw.level,
+          topic: draw.topic,
+        });
+        await this.begin(selection, { force, discard });
+      }
     });
   }
 
@@ -147,7 +159,7 @@ export class DrillSession {
    * Sets the drill up again. An attempt at a cluster that is still broken continues, with its hints
    * and its clock.
    */
-  reset(consents: Consents): Promise<void> {
+  reset({ discard = false }: Consents): Promise<void> {
     return this.exclusively(async (active) => {
       if (!active) throw new DrillError((messages) => messages.noDrill);
       const { draw, causes, isChosen, exam, journal } = active;
@@ -158,8 +170,7 @@ export class DrillSession {
       await this.resume(
         active,
         { draw, causes, isChosen, ...(exam && { exam }) },
-        consents,
-        state === "broken" ? journal : undefined,
+        { discard, journal: state === "broken" ? journal : undefined },
       );
     });
   }
@@ -346,14 +357,16 @@ export class DrillSession {
     const { env } = this;
     await checkSize(env, selection);
     this.onBusy();
+
     const previous = env.active();
     const result = previous && (await tearDown(env, previous, { discard, notify: this.notify }));
-    // Whoever has accepted the risk for their objects isn't asked again for each drill.
-    const hasConsented =
-      force || (previous !== undefined && findUserObjects(previous.before.inventory).length > 0);
-    const before = await saveCluster(env, hasConsented, this.notify);
+    const before = await saveCluster(env, {
+      force: force || hasAcceptedRisk(previous),
+      notify: this.notify,
+    });
     // Only now, so that a `next` that was refused can be repeated.
     if (previous && result) await this.end(previous, result);
+
     try {
       await this.setUp(selection, before);
     } finally {
@@ -364,12 +377,12 @@ export class DrillSession {
   /**
    * Replaces the active drill without releasing it, so that it stays locked, and an interruption
    * doesn't lose the attempt or the exam.
+   * @param options.journal the attempt to continue
    */
   private async resume(
     active: ActiveDrill,
     selection: Selection,
-    { discard = false }: Consents,
-    journal?: string,
+    { discard, journal }: { discard: boolean; journal?: string | undefined },
   ): Promise<void> {
     this.onBusy();
     const sinceMs = this.now();
@@ -381,36 +394,26 @@ export class DrillSession {
     );
   }
 
-  /** @param reset the attempt to continue, and when its reset began */
-  private async setUp(
-    selection: Selection,
-    before: Before,
-    reset?: { journal: string; sinceMs: number },
-  ): Promise<void> {
+  /** Deploys the application, breaks it, and hands the cluster to the learner. */
+  private async setUp(selection: Selection, before: Before, reset?: Reset): Promise<void> {
     const { env } = this;
-    const { by: _, ...active } = await reserve(env, selection, before, reset?.journal);
-    const drill = drillFor(env, active);
-    await env.lab.useNamespaces(
-      Object.fromEntries(
-        Object.keys(before.namespaces).map((kubeconfig) => [kubeconfig, drill.namespace]),
-      ),
-    );
+    const reserved = await reserve(env, selection, { before, journal: reset?.journal });
+    const drill = drillFor(env, reserved);
 
-    let healthy: Inventory;
-    try {
-      healthy = await deploy(env, drill, before);
-      await inject(env, drill);
-    } catch (error) {
-      throw error instanceof ScriptError
-        ? new DrillError((messages) => `${error.message}\n${messages.incomplete}`, { cause: error })
-        : error;
-    }
+    await enterNamespace(env, drill, before);
+    const healthy = await deploy(env, drill, before).catch(throwIncomplete);
+    await inject(env, drill).catch(throwIncomplete);
 
+    this.open(reserved, healthy, reset);
+  }
+
+  /** Starts or continues the learner's attempt. */
+  private open({ by: _, ...active }: Preparing, healthy: Inventory, reset?: Reset): void {
     if (reset) this.record(reset.journal, { type: "reset", sinceMs: reset.sinceMs });
-    env.setActive({
+    this.env.setActive({
       ...active,
       phase: "open",
-      journal: reset?.journal ?? this.startJournal(selection),
+      journal: reset?.journal ?? this.startJournal(active),
       healthy,
       lastCheck: [],
     });
@@ -450,4 +453,15 @@ export class DrillSession {
   private now(): number {
     return this.env.lab.deps.clock.now();
   }
+}
+
+/** Whoever has accepted the risk for their objects isn't asked again for each drill. */
+function hasAcceptedRisk(previous: ActiveDrill | undefined): boolean {
+  return previous !== undefined && findUserObjects(previous.before.inventory).length > 0;
+}
+
+/** Tells the learner what to do if a script has failed during the setup. */
+function throwIncomplete(error: unknown): never {
+  if (!(error instanceof ScriptError)) throw error;
+  throw new DrillError((messages) => `${error.message}\n${messages.incomplete}`, { cause: error });
 }
