@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { seededRandom, silentLogger, untilAborted } from "@flotilla/base";
 import { clusterLayout } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
@@ -187,7 +188,7 @@ test("cloning again neither replaces data nor grants access to the host", async 
 });
 
 test("stop cancels running and queued starts, but not later ones", async (t) => {
-  const { daemon, host, clock, steps, events, up } = setUp(t, {});
+  const { daemon, host, steps, events, up } = setUp(t, {});
   let canceledCount = 0;
   host.waitUntilReady = async (_cluster, _deps, { signal }) => {
     await untilAborted(signal);
@@ -195,14 +196,14 @@ test("stop cancels running and queued starts, but not later ones", async (t) => 
   };
   void up();
   void up();
-  await clock.advanceAsync(0);
+  await setImmediate();
 
   void daemon.stop("", steps);
-  await clock.advanceAsync(0);
+  await setImmediate();
   assert.deepEqual(events.slice(-STOP.length), STOP);
 
   void up();
-  await clock.advanceAsync(0);
+  await setImmediate();
   assert.equal(canceledCount, 2);
 });
 
@@ -282,7 +283,9 @@ test("a restore that fails after its commit is retried until the cluster runs", 
   failures.set("launch", new Error("disk full"));
 
   await assert.rejects(restore(), /keeps trying to restore it/);
-  await clock.advanceAsync(60_000);
+  await setImmediate();
+  clock.advance(60_000);
+  await setImmediate();
   assert.deepEqual(
     events.filter((event) => /replace|launch|orphans/.test(event)),
     ["replace data", "replace data", "launch", "launch", "heal orphans"],
