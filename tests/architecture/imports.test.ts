@@ -40,7 +40,8 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "packages/tracing": ["base", "process"],
   "packages/testing": ["base"],
   "packages/checkers": ["base", "rpc"],
-  "packages/recording": ["base"],
+  "packages/faults": ["base", "rpc"],
+  "packages/recording": ["base", "faults"],
   "packages/explain": ["base", "api"],
   "packages/kubectl": ["base", "api", "client"],
   "learn/shell": ["base", "kubectl"],
@@ -110,6 +111,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "services/container-runtime": ["base", "cri", "rpc", "linux", "process", "oci"],
   "chaos/runner": [
     "base",
+    "faults",
     "api",
     "cel",
     "client",
@@ -142,10 +144,20 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "cluster/supervisor": ["base", "linux", "oci", "process", "rpc"],
   // It knows its node, and nothing about the cluster: neither its spec nor its API.
   "cluster/node-agent": ["base", "control", "cri", "linux", "process", "rpc", "supervisor"],
-  "cluster/control": ["api", "base", "client", "cluster-spec", "process", "recording", "rpc"],
+  "cluster/control": [
+    "api",
+    "base",
+    "faults",
+    "client",
+    "cluster-spec",
+    "process",
+    "recording",
+    "rpc",
+  ],
   "cluster/dashboard-server": [
     "api",
     "base",
+    "faults",
     "client",
     "cluster-spec",
     "control",
@@ -158,6 +170,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "node-agent",
     "api",
     "base",
+    "faults",
     "client",
     "cluster-spec",
     "control",
@@ -175,6 +188,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "node-agent",
     "api",
     "base",
+    "faults",
     "client",
     "cloud-api",
     "cluster-spec",
@@ -192,6 +206,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   ],
   "cluster/cli": [
     "base",
+    "faults",
     "api",
     "client",
     "cloud-api",
@@ -210,6 +225,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     ...[
       "api",
       "base",
+      "faults",
       "client",
       "explain",
       "kubectl",
@@ -237,7 +253,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "dashboard-server",
     "shell",
   ],
-  "learn/dashboard": ["base", "api", "exercises", "recording"],
+  "learn/dashboard": ["base", "faults", "api", "exercises", "recording"],
 };
 
 /**
@@ -251,6 +267,7 @@ const NO_NODE = [
   "packages/api",
   "packages/cel",
   "packages/kube-cel",
+  "packages/faults",
   "packages/recording",
   "packages/explain",
   "packages/kubectl",

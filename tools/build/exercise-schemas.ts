@@ -1,5 +1,5 @@
-// zod would add 25 kB to the playground's first download, only to read the labs and drills that
-// the site itself serves. So the build converts their formats to JSON schemas, which the validator
+// zod would add 25 kB to the playground's first download, only to read labs, drills and
+// scenarios. So the build converts their formats to JSON schemas, which the validator
 // of custom resources reads. The test next to this file checks that the results are the same.
 import { pathToFileURL } from "node:url";
 import type { Plugin } from "esbuild";
@@ -10,17 +10,20 @@ import { ROOT } from "../lib/repository.ts";
 export const exerciseSchemas: Plugin = {
   name: "exercise-schemas",
   setup(build) {
-    build.onLoad({ filter: /\/learn\/exercises\/src\/\w+\/schemas?\.ts$/ }, async ({ path }) => {
-      const exports = Object.entries(await import(pathToFileURL(path).href));
-      const converted = exports.map(([name, value]) => [
-        name,
-        value instanceof z.ZodType ? toOpenApiSchema(value) : value,
-      ]);
-      return { contents: JSON.stringify(Object.fromEntries(converted)), loader: "json" };
-    });
+    build.onLoad(
+      { filter: /\/learn\/(exercises\/src\/\w+|playground\/src\/scenario)\/schemas?\.ts$/ },
+      async ({ path }) => {
+        const exports = Object.entries(await import(pathToFileURL(path).href));
+        const converted = exports.map(([name, value]) => [
+          name,
+          value instanceof z.ZodType ? toOpenApiSchema(value) : value,
+        ]);
+        return { contents: JSON.stringify(Object.fromEntries(converted)), loader: "json" };
+      },
+    );
 
     build.onResolve({ filter: /\/custom\/file-format\.ts$/ }, ({ path, importer }) =>
-      importer.includes("/learn/exercises/") ? { path, namespace: "without-zod" } : undefined,
+      importer.includes("/learn/") ? { path, namespace: "without-zod" } : undefined,
     );
     build.onLoad({ filter: /.*/, namespace: "without-zod" }, () => ({
       contents:

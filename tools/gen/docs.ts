@@ -7,10 +7,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { EXPERIMENT_SCHEMA } from "../../chaos/runner/src/experiment/schema.ts";
 import { FAULT_KINDS } from "../../chaos/runner/src/kinds/index.ts";
+import { SCENARIO_SCHEMA } from "../../learn/playground/src/scenario/schema.ts";
 import { toOpenApiSchema } from "../../packages/api/src/custom/file-format.ts";
 import { CLUSTER_SCHEMA } from "../../packages/cluster-spec/src/schema.ts";
 import { ROOT } from "../lib/repository.ts";
 import { commandSections } from "./docs/commands.ts";
+import { formatFaultTable } from "./docs/faults.ts";
 import { schemaSections } from "./docs/schema.ts";
 
 const page = (title: string, source: string, ...parts: string[]): string =>
@@ -48,7 +50,23 @@ export function referencePages(): Map<string, string> {
     ]),
   );
 
+  const faults = page(
+    "Faults",
+    "packages/faults/src/registry.ts",
+    "A fault has the same name in the CLI, the dashboard, scenarios, `chaos new` and `chaos explore`. `flotilla chaos inject` takes those that have a command. The others need an [experiment](../guides/chaos.md#faults), whose templates use Chaos Mesh's names.",
+    formatFaultTable(),
+  );
+
+  const scenario = page(
+    "Scenario file",
+    "learn/playground/src/scenario/schema.ts",
+    `[The playground](../guides/playground.md#scenarios) reads this format. ${FORMATS}`,
+    schemaSections("Scenario", toOpenApiSchema(SCENARIO_SCHEMA)),
+  );
+
   return new Map([
+    ["docs/reference/faults.md", faults],
+    ["docs/reference/scenario-file.md", scenario],
     ["docs/reference/cli.md", cli],
     ["docs/reference/cluster-file.md", cluster],
     ["docs/reference/experiment-file.md", experiment],

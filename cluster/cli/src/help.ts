@@ -29,7 +29,7 @@ const GROUPS: Record<string, Record<string, string>> = {
     pause: "worker1",
     resume: "worker1",
     restart: "kubelet@worker2",
-    chaos: "inject cut cp1 cp2 --for 30s",
+    chaos: "inject partition cp1 cp2 --for 30s",
   },
   "Learn:": { lab: "start 1", drill: "--level 2" },
   "Set up a multi-host cluster:": {

@@ -1,4 +1,5 @@
 import { FLOTILLA_VERSION } from "@flotilla/base";
+import { InvalidFaultError } from "@flotilla/faults";
 import { Command, CommanderError } from "commander";
 import type { CommandContext } from "./command-context.ts";
 import { ControlError } from "./control.ts";
@@ -60,7 +61,9 @@ export async function runCommands(
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     context.printErr(`flotilla: ${(error as Error).message}\n`);
-    return error instanceof UsageError || (error instanceof ControlError && error.usage)
+    return error instanceof UsageError ||
+      error instanceof InvalidFaultError ||
+      (error instanceof ControlError && error.usage)
       ? EXIT.usage
       : EXIT.failed;
   }

@@ -5,7 +5,7 @@ import type {
   DashboardReply,
   EtcdAccessReply,
   HealReply,
-  InjectSimpleRequest,
+  InjectRequest,
   KubeconfigReply,
   LifecycleAction,
   LogsRequest,
@@ -14,8 +14,8 @@ import type {
   ServiceUrlRequest,
   StatusReply,
 } from "@flotilla/rpc/control";
+import { UsageError } from "./errors.ts";
 import type { FaultLeases } from "./faults/leases.ts";
-import { simpleFault } from "./faults/simple-fault.ts";
 import type { Steps } from "./progress.ts";
 import type { Leaders } from "./targets.ts";
 
@@ -36,7 +36,7 @@ export interface FaultBackend {
    */
   act(action: LifecycleAction, target: string): Promise<RunActionReply>;
   /**
-   * Called before `injectSimpleFault` injects, so that the dashboard can poll faster and record the
+   * Called before an interactive fault, so that the dashboard can poll faster and record the
    * fault's first effects.
    */
   beforeFault?(): void;
@@ -90,15 +90,16 @@ export interface ControlBackend extends FaultBackend {
 }
 
 /**
- * Injects a fault for `flotilla chaos inject`. It is healed automatically after its duration.
+ * Injects a fault, which is healed when its lease expires.
  * @throws UsageError
  */
-export function injectSimpleFault(
+export function injectFault(
   backend: FaultBackend,
-  request: InjectSimpleRequest,
+  { fault, owner, leaseMs, interactive }: InjectRequest,
 ): Promise<ActiveFault> {
-  backend.beforeFault?.();
-  return backend.faults.leases.inject(simpleFault(request), request.owner, request.durationMs);
+  if (!fault || !(leaseMs > 0)) throw new UsageError("give a fault, and a duration greater than 0");
+  if (interactive) backend.beforeFault?.();
+  return backend.faults.leases.inject(fault, owner, leaseMs);
 }
 
 /**

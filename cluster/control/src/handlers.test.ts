@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { SpecError } from "@flotilla/cluster-spec";
+import { encodeFault } from "@flotilla/faults";
 import { systemClock } from "@flotilla/process";
 import { bind, Channel, Code, startServer } from "@flotilla/rpc";
 import {
   ClusterConfig,
   ControlService,
   InjectRequest,
-  InjectSimpleRequest,
   LogsRequest,
   ServiceUrlRequest,
   StatusReply,
@@ -22,10 +22,10 @@ import type { ControlBackend } from "./backend.ts";
 import { FaultLeases } from "./faults/leases.ts";
 import { controlHandlers } from "./handlers.ts";
 
-const CUT = InjectSimpleRequest.create({
-  action: "cut",
-  targets: ["cp1", "cp2"],
-  durationMs: 60_000,
+const PARTITION = InjectRequest.create({
+  fault: encodeFault({ action: "partition", targets: ["cp1", "cp2"] }),
+  leaseMs: 60_000,
+  interactive: true,
   owner: "test",
 });
 
@@ -83,7 +83,7 @@ async function collect<T>(replies: AsyncIterable<T>): Promise<T[]> {
 
 test("a fault is injected, listed and healed, and its owner can't renew it afterwards", async (t) => {
   const { channel, events } = await serve(t);
-  const { id } = await channel.call(ControlService.injectSimple, CUT);
+  const { id } = await channel.call(ControlService.inject, PARTITION);
   const listed = await channel.call(ControlService.listFaults, {});
   assert.deepEqual(
     listed.faults.map((fault) => fault.id),

@@ -1,6 +1,6 @@
 import type { Handlers } from "@flotilla/rpc";
 import type { ControlService } from "@flotilla/rpc/control";
-import { type ControlBackend, healFaults, injectSimpleFault } from "./backend.ts";
+import { type ControlBackend, healFaults, injectFault } from "./backend.ts";
 import { UsageError } from "./errors.ts";
 import { streamHandler, unaryHandler } from "./grpc-errors.ts";
 import { Steps } from "./progress.ts";
@@ -45,11 +45,7 @@ function faultHandlers(backend: ControlBackend): ControlHandlers {
   const { leases } = backend.faults;
   return {
     runAction: unaryHandler(({ action, target }) => backend.act(action, target)),
-    inject: unaryHandler(({ fault, owner, leaseMs }) => {
-      if (!fault || leaseMs <= 0) throw new UsageError("give a fault, and lease_ms greater than 0");
-      return leases.inject(fault, owner, leaseMs);
-    }),
-    injectSimple: unaryHandler((request) => injectSimpleFault(backend, request)),
+    inject: unaryHandler((request) => injectFault(backend, request)),
     renew: unaryHandler(async ({ ids, leaseMs }) => ({ faults: await leases.renew(ids, leaseMs) })),
     heal: unaryHandler(({ ids }) => healFaults(backend, ids)),
     listFaults: unaryHandler(async () => ({ faults: await leases.list() })),

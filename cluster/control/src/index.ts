@@ -7,14 +7,13 @@ export {
   type ControlBackend,
   type FaultBackend,
   healFaults,
-  injectSimpleFault,
+  injectFault,
 } from "./backend.ts";
 export { ACTION_NAMES } from "./faults/action-names.ts";
 export type { Effect, InjectedFault } from "./faults/injected.ts";
 export { FaultLeases, type FaultLeasesDeps, type SavedFault } from "./faults/leases.ts";
 export { droppedPackets, getTableName, lossEffect, portMatches } from "./faults/network-rules.ts";
 export { pinTarget } from "./faults/pin-target.ts";
-export { simpleFault } from "./faults/simple-fault.ts";
 export { streamHandler, unaryHandler } from "./grpc-errors.ts";
 export { controlHandlers } from "./handlers.ts";
 export { leaseHolder } from "./lease-holder.ts";

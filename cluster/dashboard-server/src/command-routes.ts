@@ -1,5 +1,12 @@
-import { type FaultBackend, healFaults, injectSimpleFault } from "@flotilla/control";
+import { type FaultBackend, healFaults, injectFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
+import {
+  encodeFault,
+  type FaultSpec,
+  formatFault,
+  InvalidFaultError,
+  validateFault,
+} from "@flotilla/faults";
 import type { ActionReply, ActionRequest, FaultRequest } from "@flotilla/recording";
 import { LifecycleAction } from "@flotilla/rpc/control";
 import type { RouteHandler } from "./http/handler.ts";
@@ -50,35 +57,16 @@ export function commandRoutes(
     return { command, message: `${action === "stop" ? "stopped" : "started"} ${target}` };
   };
 
-  const fault = async (request: FaultRequest): Promise<ActionReply> => {
-    const { action, targets, oneWay = false, lossPercent = 0, delayMs = 0, durationMs } = request;
-    if (!Array.isArray(targets)) throw new UsageError("targets are required");
-    const { effect } = await injectSimpleFault(backend, {
-      action,
-      targets,
-      oneWay,
-      lossPercent,
-      delayMs,
-      durationMs,
+  const fault = async ({ durationMs, ...requested }: FaultRequest): Promise<ActionReply> => {
+    const spec = requireValidFault(requested);
+    const { effect } = await injectFault(backend, {
+      fault: encodeFault(spec),
       owner: OWNER,
+      leaseMs: durationMs,
+      interactive: true,
     });
-
-    const amount = {
-      loss: `--percent ${lossPercent}`,
-      delay: `--latency ${delayMs}ms`,
-      "slow-disk": `--latency ${delayMs}ms`,
-    }[action as string];
-    const options = [oneWay && "--one-way", amount].filter(Boolean).join(" ");
-    return {
-      command: formatCommand(
-        "chaos inject",
-        action,
-        ...targets,
-        options,
-        `--for ${Math.round(durationMs / 1000)}s`,
-      ),
-      message: effect,
-    };
+    const command = formatCommand("chaos inject", formatFault(spec), `--for ${durationMs / 1000}s`);
+    return { command, message: effect };
   };
 
   return {
@@ -94,4 +82,13 @@ export function commandRoutes(
       };
     },
   };
+}
+
+function requireValidFault(requested: Record<string, unknown>): FaultSpec {
+  try {
+    return validateFault(requested);
+  } catch (error) {
+    if (!(error instanceof InvalidFaultError)) throw error;
+    throw new UsageError(error.message, { cause: error });
+  }
 }

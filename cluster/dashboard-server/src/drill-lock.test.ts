@@ -13,7 +13,7 @@ const CLUSTER: ClusterEntry = {
   failover: "default",
   unknown: [],
 };
-const FAULT: FaultEntry = { kind: "network", action: "cut", targets: [], since: 0, hits: 0 };
+const FAULT: FaultEntry = { kind: "network", action: "partition", targets: [], since: 0, hits: 0 };
 
 test("during a drill, requests for the past and for explanations are refused", async () => {
   let isLocked = true;

@@ -59,7 +59,7 @@ test("links between nodes are selectable by keyboard, and the cluster explanatio
     await page.keyboard.press("Enter");
     await page.locator(".details h2", { hasText: /cp1.*cp2/ }).waitFor();
     assert.equal(await link.getAttribute("aria-pressed"), "true");
-    await page.getByRole("button", { name: "Cut", exact: true }).waitFor();
+    await page.getByRole("button", { name: "Partition", exact: true }).waitFor();
     await page.locator("summary", { hasText: "What is wrong?" }).waitFor();
   }));
 

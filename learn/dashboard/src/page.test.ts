@@ -103,7 +103,7 @@ test("the details panel shows status, the object, and buttons that inject and re
     await page.getByText("YAML", { exact: true }).click();
     await shows(page, ".details pre", /apiVersion: v1/);
     await page.locator(".details .actions button", { hasText: "cp1" }).click();
-    await page.getByRole("button", { name: "Cortar", exact: true }).click();
+    await page.getByRole("button", { name: "Particionar", exact: true }).click();
     await page.locator('.link[data-broken="cut"]').waitFor({ state: "attached" });
     await page.getByRole("button", { name: "Restaurar" }).click();
     await page.locator('.link[data-broken="cut"]').waitFor({ state: "detached" });

@@ -33,7 +33,7 @@ spec:
       solution: |
         leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
         near="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' | grep -v "$leader" | head -1)"
-        flotilla chaos inject cut "$leader" "$near" --for 2m
+        flotilla chaos inject partition "$leader" "$near" --for 2m
 
     - name: both
       probes: [{name: writes, everyMs: 50, write: true}]
@@ -47,7 +47,7 @@ spec:
         answer next=cp2
         leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
         for other in $(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' | grep -v "$leader"); do
-          flotilla chaos inject cut "$leader" "$other" --for 2m
+          flotilla chaos inject partition "$leader" "$other" --for 2m
         done
 
     - name: repair

@@ -47,7 +47,7 @@ spec:
         - {name: healed, value: int(now - at.cut), when: "!output.contains('NotReady')"}
       solution: |
         answer seconds=45
-        flotilla hosts enter berlin flotilla chaos inject cut berlin $worker --for 90s
+        flotilla hosts enter berlin flotilla chaos inject partition berlin $worker --for 90s
         ready() { flotilla hosts enter berlin kubectl --kubeconfig=/etc/kubernetes/admin.conf wait node/$worker --for=condition=Ready=$1 --timeout=5m; }
         ready Unknown
         ready True

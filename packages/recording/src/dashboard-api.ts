@@ -39,6 +39,8 @@
 // During a drill, /history, /trace, /file, /why and all requests with `at` are refused.
 //
 // Times are Unix milliseconds. Errors are {"message": "…"} with a fitting HTTP status.
+
+import type { FaultSpec } from "@flotilla/faults";
 import type { Key } from "./entries.ts";
 import type { ClusterEvent, RequestServed } from "./events.ts";
 
@@ -89,21 +91,10 @@ export interface ActionRequest {
   /** As the command line names it: "worker1", "etcd@cp1", "etcd-leader", "pod/default/web-1". */
   target: string;
 }
-export interface FaultRequest {
-  /**
-   * "cut", "delay", "loss" between two nodes; "pause", "down" for a node or a component;
-   * "slow-disk" for an etcd member.
-   */
-  action: "cut" | "delay" | "loss" | "pause" | "down" | "slow-disk";
-  /** One target, or the two ends of a link. */
-  targets: string[];
-  /** Both directions of a link if false. */
-  oneWay?: boolean;
-  delayMs?: number;
-  lossPercent?: number;
+export type FaultRequest = FaultSpec & {
   /** The fault expires after this time. */
   durationMs: number;
-}
+};
 export interface ActionReply {
   /** The equivalent CLI command, such as "flotilla kill etcd@cp1". Empty if there is none. */
   command: string;

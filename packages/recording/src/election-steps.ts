@@ -1,5 +1,7 @@
 // Turns an election's records into the steps of a replay. Every step is a record or a cluster
 // event; those that repeat a point are skipped.
+
+import { stopsTarget } from "@flotilla/faults";
 import {
   causalOrder,
   type Election,
@@ -197,7 +199,7 @@ class Replay {
         ),
     );
     if (affected.length === 0) return;
-    if (event.type !== "fault-started" || event.action === "down" || event.action === "pause") {
+    if (event.type !== "fault-started" || stopsTarget(event.action)) {
       for (const member of affected)
         this.members.set(member.name, { ...member, role: "down", votes: [] });
     }

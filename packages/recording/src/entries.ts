@@ -4,6 +4,7 @@
 //
 // Entries contain only what the dashboard always renders. Full Kubernetes objects are fetched on
 // demand.
+import type { FaultSpec } from "@flotilla/faults";
 
 /** The types of entries, and the keys that each type has. */
 export interface EntryTypes {
@@ -137,8 +138,12 @@ export interface FaultEntry {
   targets: Key[];
   /** Network faults: each affected direction between two nodes. "" stands for all others. */
   flows?: { from: string; to: string }[];
-  /** What it does, in the terms of the command line: "pause", "cut", "loss 20%", "delay 100ms". */
+  /** Its name in the registry of faults, such as "partition". */
   action: string;
+  /** Only for display: "delay 100ms". Defaults to `action`. */
+  label?: string;
+  /** What injects the same fault again. Faults of experiments may have none. */
+  spec?: FaultSpec;
   since: number;
   /** How often it was seen to take effect. */
   hits: number;

@@ -65,7 +65,9 @@ export const ROW_OF = {
 export interface FaultStarted extends Timestamped {
   type: "fault-started";
   fault: Key<"fault">;
+  /** As in `FaultEntry`. */
   action: string;
+  label?: string;
   targets: Key[];
 }
 export interface FaultEnded extends Timestamped {

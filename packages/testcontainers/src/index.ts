@@ -1,2 +1,6 @@
 export { FlotillaContainer, IS_UP } from "./flotilla-container.ts";
-export { type CutOptions, type Fault, StartedFlotillaContainer } from "./started-container.ts";
+export {
+  type Fault,
+  type PartitionOptions,
+  StartedFlotillaContainer,
+} from "./started-container.ts";

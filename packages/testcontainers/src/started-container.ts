@@ -2,7 +2,7 @@ import { AbstractStartedContainer } from "testcontainers";
 import { getCaCertificate, getPort, withServer } from "./kubeconfig.ts";
 import { reachableHost } from "./reachable.ts";
 
-export interface CutOptions {
+export interface PartitionOptions {
   /** How long the partition lasts, unless it is healed earlier. The default is 60 seconds. */
   readonly forSeconds?: number;
   /** If true, only packets from the first node to the second are dropped. */
@@ -63,15 +63,15 @@ export class StartedFlotillaContainer extends AbstractStartedContainer {
   }
 
   /** Partitions two nodes from each other. */
-  async cut(
+  async partition(
     from: string,
     to: string,
-    { forSeconds = 60, oneWay = false }: CutOptions = {},
+    { forSeconds = 60, oneWay = false }: PartitionOptions = {},
   ): Promise<Fault> {
     const command = [
       "chaos",
       "inject",
-      "cut",
+      "partition",
       from,
       to,
       `--for=${forSeconds}s`,

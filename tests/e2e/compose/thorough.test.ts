@@ -81,7 +81,7 @@ describe("all features of a cluster in Docker", { concurrency: 1 }, () => {
         `https://${address}:10250`,
       );
     await sendRequest();
-    const fault = await cluster.cut("worker1", "worker2");
+    const fault = await cluster.partition("worker1", "worker2");
     await assert.rejects(sendRequest());
     await fault.heal();
     await eventually("the link works again", () => sendRequest().then(() => true));

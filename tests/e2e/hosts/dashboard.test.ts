@@ -98,13 +98,13 @@ describe("the dashboard of a multi-host cluster", {
   test("Berlin can be partitioned from Madrid until the fault is healed", async () => {
     const ping = () => berlin.sh(`timeout 3 busybox ping -c 1 -W 2 ${madrid.address}`);
     await ping();
-    const request = { action: "cut", targets: ["berlin", "madrid"], durationMs: 60_000 };
+    const request = { action: "partition", targets: ["berlin", "madrid"], durationMs: 60_000 };
     const { command } = await sendRequest<ActionReply>("POST", "faults", request);
-    assert.equal(command, "flotilla chaos inject cut berlin madrid --for 60s");
+    assert.equal(command, "flotilla chaos inject partition berlin madrid --for 60s");
     await assert.rejects(ping());
     await eventually("the page shows the partition", async () =>
       Object.values((await sendRequest<Frame>("GET", "table")).entries).some(
-        (entry) => entry && "action" in entry && entry.action === "cut",
+        (entry) => entry && "action" in entry && entry.action === "partition",
       ),
     );
     await sendRequest("DELETE", "faults");

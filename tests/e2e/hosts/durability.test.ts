@@ -104,7 +104,7 @@ describe("acknowledged writes in a multi-host cluster", {
       await at("berlin").flotilla(
         "chaos",
         "inject",
-        "cut",
+        "partition",
         "berlin",
         "madrid",
         "--for",

@@ -89,7 +89,7 @@ describe("faults in a multi-host cluster", {
     const fetch = () => berlin.sh(`timeout 3 busybox wget -q -O - http://${podIP}:8080/`);
     await eventually("the pod on the other host responds", fetch);
     assert.match(
-      await flotilla("chaos", "inject", "cut", "berlin", "madrid", "--for", "20s"),
+      await flotilla("chaos", "inject", "partition", "berlin", "madrid", "--for", "20s"),
       /stop it early with: flotilla chaos stop/,
     );
     await assert.rejects(fetch(), "nothing gets there");

@@ -165,7 +165,7 @@ function networkContract(cluster: ContractCluster): void {
 
   test("no packet crosses a partition, but both agents can be reached", async () => {
     await eventually("the kubelet listens", isConnected);
-    await flotilla("chaos", "inject", "cut", worker, controlPlane, "--for", "30m");
+    await flotilla("chaos", "inject", "partition", worker, controlPlane, "--for", "30m");
     assert.equal(await connect(cluster, controlPlane, worker, 2), 28);
     assert.equal(await connect(cluster, worker, controlPlane, 2), 28);
     await reports(/\d+ packets lost/);

@@ -111,7 +111,7 @@ describe("a cluster with hollow nodes", {
   test("nodes with a fault become unreachable, and recover", async () => {
     await cluster.flotilla(["kill", "hollow-2"]);
     await cluster.flotilla(["pause", "hollow-3"]);
-    await cluster.flotilla(["chaos", "inject", "cut", "hollow-5", "cp1", "--for", "10m"]);
+    await cluster.flotilla(["chaos", "inject", "partition", "hollow-5", "cp1", "--for", "10m"]);
     await cluster.flotilla(["chaos", "inject", "zone-outage", "zone-a", "--for", "10m"]);
     const lost = [1, 2, 3, 4, 5, 7].map((n) => `hollow-${n}`);
     await eventually(

@@ -109,7 +109,7 @@ export function faultTests(started: () => VmCluster, { hasDisks }: { hasDisks: b
       const curl = `curl --insecure --silent --max-time ${timeoutSeconds} https://${address}:10250`;
       return (await run(...cluster.command(["ssh", "cp1", curl]), { timeoutMs: TIMEOUT_MS })).code;
     };
-    await cluster.flotilla(["chaos", "inject", "cut", "worker1", "cp1", "--for", "30m"]);
+    await cluster.flotilla(["chaos", "inject", "partition", "worker1", "cp1", "--for", "30m"]);
     assert.equal(await reach(2), 28);
     assert.match(await cluster.flotilla(["chaos", "ls"]), /[1-9]\d* packets lost/);
     await cluster.flotilla(["chaos", "stop", "--all"]);

@@ -167,6 +167,6 @@ test("a script gets an error for an application that doesn't exist, and for flag
   );
   await assert.rejects(
     experiment({ ...web, action: "kill", duration: "5s" }),
-    /--for cannot be used with --action kill, which is instantaneous/,
+    /--for cannot be used with --action pod-kill, which is instantaneous/,
   );
 });

@@ -8,7 +8,8 @@ import {
 } from "@flotilla/api";
 import { beforeFirst, hasLength } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { ACTIONS, podFault, writeExperiment } from "./compose.ts";
+import type { FaultName } from "@flotilla/faults";
+import { describeAction, podFault, writeExperiment } from "./compose.ts";
 import { type Inventory, readInventory } from "./inventory.ts";
 
 interface Workload {
@@ -43,14 +44,14 @@ export interface AppAnswers {
   app: App;
   /** The HTTP path to request. */
   path: string;
-  action: string;
+  action: FaultName;
   duration: string;
   /** The longest acceptable outage for clients. */
   gap: string;
   recovery: string;
 }
 
-export const APP_ACTIONS = ["kill", "pause", "cut-off", "slow-network"];
+export const APP_ACTIONS: FaultName[] = ["pod-kill", "pause", "isolate", "delay"];
 
 /**
  * Well-known ports that don't serve plain HTTP. A Service overrides this with `appProtocol: http`
@@ -205,8 +206,7 @@ export function composeApp({
   recovery,
 }: AppAnswers): string {
   const { namespace, labels, workloads, http } = app;
-  const { summary } = ACTIONS[action]!;
-  const isReplaced = action === "kill" && workloads.some(({ kind }) => kind !== "DaemonSet");
+  const isReplaced = action === "pod-kill" && workloads.some(({ kind }) => kind !== "DaemonSet");
 
   const ready = workloads.map((workload) => ({
     name: workload.name,
@@ -225,7 +225,7 @@ export function composeApp({
   const load = "whyNot" in http ? [] : [requestsTo(http, namespace, path)];
 
   return writeExperiment(name, {
-    description: `A pod of ${namespace}/${app.name} ${summary}${duration ? ` for ${duration}` : ""}.`,
+    description: `A pod of ${namespace}/${app.name} ${describeAction(action)}${duration ? ` for ${duration}` : ""}.`,
     steadyState: ready.length > 0 ? ready : [pods],
     load,
     faults: podFault(action, duration, { namespaces: [namespace], labelSelectors: labels }),

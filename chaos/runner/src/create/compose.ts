@@ -1,12 +1,14 @@
 import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
 import { assert } from "@flotilla/base";
+import { FAULTS, type FaultName } from "@flotilla/faults";
 import { stringify } from "yaml";
+import { buildTemplate, type FaultTemplate } from "../kinds/templates.ts";
 
 /** The answers to `flotilla chaos new` when the target is a cluster component. */
 export interface Answers {
   name: string;
   target: string;
-  action: string;
+  action: FaultName;
   /** The fault's duration, or "" if it is instantaneous. */
   duration: string;
   load: string;
@@ -20,13 +22,13 @@ interface Choice {
 }
 
 interface Target extends Choice {
-  actions: readonly string[];
+  actions: readonly FaultName[];
   /** Labels of the pods in kube-system, if it is a component of the control plane. */
   labels?: Record<string, string>;
 }
 
 const LEADER = { "flotilla.dev/leader": "true" };
-const PROCESS = ["kill", "pause", "cut-off"];
+const PROCESS: FaultName[] = ["kill", "pause", "isolate"];
 
 export const TARGETS: Readonly<Record<string, Target>> = {
   "etcd-leader": {
@@ -54,28 +56,15 @@ export const TARGETS: Readonly<Record<string, Target>> = {
     actions: PROCESS,
     labels: { component: "kube-controller-manager", ...LEADER },
   },
-  worker1: { text: "the node worker1", actions: ["power-off", "pause", "cut-off"] },
+  worker1: { text: "the node worker1", actions: ["power-off", "pause", "isolate"] },
 };
 
-interface Action extends Choice {
-  /** What happens to the target, for the description. */
-  summary: string;
-  lasts: boolean;
-}
+const PRESENT_TENSE: Record<string, string> = { was: "is", had: "has", lost: "loses" };
 
-export const ACTIONS: Readonly<Record<string, Action>> = {
-  kill: { text: "kill it", summary: "is killed", lasts: false },
-  pause: { text: "pause it", summary: "is paused", lasts: true },
-  "cut-off": { text: "cut it off from the network", summary: "has no network", lasts: true },
-  partition: {
-    text: "partition it from its peers",
-    summary: "is partitioned from its peers",
-    lasts: true,
-  },
-  "slow-network": { text: "slow down its network", summary: "has a slow network", lasts: true },
-  "slow-disk": { text: "make its disk slow", summary: "has a slow disk", lasts: true },
-  "power-off": { text: "power it off", summary: "is powered off", lasts: true },
-};
+/** Says what happens to a fault's target, in the words of its report: "is paused". */
+export const describeAction = (action: FaultName): string =>
+  FAULTS[action].predicate?.replace(/^\w+/, (verb) => PRESENT_TENSE[verb] ?? verb) ??
+  `has the fault ${action}`;
 
 export const LOADS: Readonly<Record<string, Choice & { load: object; expect?: object }>> = {
   writes: { text: "writes to the API", load: { name: "writes", api: { verb: "write" } } },
@@ -91,20 +80,22 @@ export function compose(answers: Answers): string {
   const { target: name, action, duration, recovery } = answers;
   const target = TARGETS[name];
   const chosenLoad = LOADS[answers.load];
-  const summary = ACTIONS[action]?.summary;
-  assert(target && chosenLoad && summary, "the answers were validated");
+  assert(target && chosenLoad, "the answers were validated");
   const { text, labels } = target;
   const { load, expect } = chosenLoad;
+
+  const template = labels
+    ? buildTemplate(action, "pods", {
+        mode: "one",
+        selector: { namespaces: ["kube-system"], labelSelectors: labels },
+        ...(action === "kill" && { containerNames: [labels["component"]] }),
+      })
+    : buildTemplate(action, "nodes", { mode: "one", address: [name] });
+
   return writeExperiment(answers.name, {
-    description: `${text.charAt(0).toUpperCase()}${text.slice(1)} ${summary}${duration ? ` for ${duration}` : ""}.`,
+    description: `${text.charAt(0).toUpperCase()}${text.slice(1)} ${describeAction(action)}${duration ? ` for ${duration}` : ""}.`,
     load: [load],
-    faults: labels
-      ? podFault(action, duration, { namespaces: ["kube-system"], labelSelectors: labels })
-      : workflow(duration, "PhysicalMachineChaos", "physicalmachineChaos", {
-          action: action === "cut-off" ? "network-down" : action,
-          mode: "one",
-          address: [name],
-        }),
+    faults: workflow(duration, template),
     expect: { recovery, ...expect },
   });
 }
@@ -119,53 +110,11 @@ export const writeExperiment = (name: string, spec: object): string =>
  * A workflow with a single fault.
  * @param duration "" for an instantaneous fault
  */
-export const workflow = (
-  duration: string,
-  templateType: string,
-  field: string,
-  spec: object,
-  more: object = {},
-) => ({
+export const workflow = (duration: string, { templateType, ...fields }: FaultTemplate) => ({
   entry: "break",
-  templates: [
-    {
-      name: "break",
-      templateType,
-      ...(duration ? { deadline: duration } : {}),
-      ...more,
-      [field]: spec,
-    },
-  ],
+  templates: [{ name: "break", templateType, ...(duration && { deadline: duration }), ...fields }],
 });
 
 /** Injects a fault into one of the selected pods. */
-export function podFault(action: string, duration: string, selector: object): object {
-  const selected = { mode: "one", selector };
-
-  switch (action) {
-    case "cut-off":
-      return workflow(duration, "NetworkChaos", "networkChaos", {
-        action: "partition",
-        direction: "both",
-        ...selected,
-      });
-    case "slow-network":
-      return workflow(duration, "NetworkChaos", "networkChaos", {
-        action: "delay",
-        delay: { latency: "300ms" },
-        ...selected,
-      });
-    case "slow-disk":
-      return workflow(duration, "IOChaos", "ioChaos", {
-        action: "latency",
-        delay: "300ms",
-        volumePath: "/var/lib/etcd",
-        ...selected,
-      });
-    default:
-      return workflow(duration, "PodChaos", "podChaos", {
-        action: action === "kill" ? "pod-kill" : "pod-pause",
-        ...selected,
-      });
-  }
-}
+export const podFault = (action: FaultName, duration: string, selector: object): object =>
+  workflow(duration, buildTemplate(action, "pods", { mode: "one", selector }));

@@ -45,6 +45,6 @@ test("without a terminal, the error lists the valid values", async () => {
   await assert.rejects(complete({}, undefined), /specify --target with one of etcd-leader/);
   await assert.rejects(
     complete({ target: "api-server", action: "slow-disk" }, undefined),
-    /--action can't be "slow-disk" here; use kill, pause, cut-off/,
+    /--action can't be "slow-disk" here; use kill, pause, isolate/,
   );
 });

@@ -1,16 +1,18 @@
 // The experiment for an application in which a database or message broker was recognized.
 import { formatLabelSelector } from "@flotilla/api";
+import type { FaultName } from "@flotilla/faults";
 import { durationToMs } from "../kinds/duration.ts";
 import { API_SERVICE } from "../kinds/network/peers.ts";
-import type { App } from "./app.ts";
-import { ACTIONS, podFault, workflow, writeExperiment } from "./compose.ts";
+import { buildTemplate } from "../kinds/templates.ts";
+import { APP_ACTIONS, type App } from "./app.ts";
+import { describeAction, podFault, workflow, writeExperiment } from "./compose.ts";
 import type { Recognized } from "./recognize.ts";
 
 export interface DatabaseAnswers {
   name: string;
   app: App;
   recognized: Recognized;
-  action: string;
+  action: FaultName;
   duration: string;
   /** The longest acceptable time without an acknowledged write, or "" for no limit. */
   gap: string;
@@ -30,16 +32,14 @@ const FAILOVER_MARGIN_SECONDS = 15;
 const FAILOVER_LIMIT_MARGIN_SECONDS = 90;
 
 /** The faults that apply, beginning with the one that is most likely to lose data. */
-export const databaseActions = ({ replicas }: Recognized): string[] =>
-  replicas > 1
-    ? ["partition", "power-off", "kill", "pause", "cut-off", "slow-network"]
-    : ["power-off", "kill", "pause", "cut-off", "slow-network"];
+export const databaseActions = ({ replicas }: Recognized): FaultName[] =>
+  replicas > 1 ? ["partition", "power-off", ...APP_ACTIONS] : ["power-off", ...APP_ACTIONS];
 
 /** A partition that ends before the failover tests nothing. */
-const awaitsFailover = ({ failoverSeconds }: Recognized, action: string): boolean =>
+const awaitsFailover = ({ failoverSeconds }: Recognized, action: FaultName): boolean =>
   action === "partition" && failoverSeconds !== undefined;
 
-export const proposedDuration = (recognized: Recognized, action: string): string =>
+export const proposedDuration = (recognized: Recognized, action: FaultName): string =>
   `${(recognized.failoverSeconds ?? 0) + (awaitsFailover(recognized, action) ? FAILOVER_LIMIT_MARGIN_SECONDS : FAILOVER_MARGIN_SECONDS)}s`;
 
 /** The limit for recovery counts from the start of the fault. */
@@ -51,11 +51,12 @@ export function describeFault({ recognized, action, duration }: DatabaseAnswers)
   const pod =
     recognized.replicas === 1 ? "the server" : recognized.primary ? `the ${ROLE}` : "one server";
   const subject = action === "power-off" ? `the node of ${pod}` : pod;
+  const peers = action === "partition" ? " from its peers" : "";
   const api = action === "partition" && recognized.locksInApi ? " and the Kubernetes API" : "";
   const length = awaitsFailover(recognized, action)
     ? ` until it is replaced, for at most ${duration}`
     : duration && ` for ${duration}`;
-  return `${subject} ${ACTIONS[action]?.summary}${api}${length}`;
+  return `${subject} ${describeAction(action)}${peers}${api}${length}`;
 }
 
 /**
@@ -111,17 +112,12 @@ function faultsOf({ app, recognized, action, duration }: DatabaseAnswers): objec
 
   if (action === "power-off") {
     const target = primary ? { nodeOf: ROLE } : { address: nodes };
-    return workflow(duration, "PhysicalMachineChaos", "physicalmachineChaos", {
-      action,
-      mode: "one",
-      ...target,
-    });
+    return workflow(duration, buildTemplate(action, "nodes", { mode: "one", ...target }));
   }
   if (action !== "partition") return podFault(action, duration, selector);
 
   const target = { mode: "all", selector: primary ? { peersOf: ROLE } : all };
   const partition = {
-    action,
     direction: "both",
     mode: "one",
     selector,
@@ -129,11 +125,8 @@ function faultsOf({ app, recognized, action, duration }: DatabaseAnswers): objec
     ...(locksInApi && { externalTargets: [API_SERVICE] }),
   };
 
-  return workflow(
-    duration,
-    "NetworkChaos",
-    "networkChaos",
-    partition,
-    awaitsFailover(recognized, action) ? { untilFailover: ROLE } : {},
-  );
+  return workflow(duration, {
+    ...(awaitsFailover(recognized, action) && { untilFailover: ROLE }),
+    ...buildTemplate(action, "pods", partition),
+  });
 }

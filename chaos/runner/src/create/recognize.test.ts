@@ -277,7 +277,7 @@ test("etcd's members are addressed by name, and every action gives a valid file"
     }),
   );
   namespace.secret("auth", "ETCD_ROOT_PASSWORD");
-  for (const action of ["partition", "power-off", "kill", "pause", "cut-off", "slow-network"]) {
+  for (const action of ["partition", "power-off", "pod-kill", "pause", "isolate", "delay"]) {
     const { workload, spec } = await namespace.create({ app: "db", action });
     assert.deepEqual(workload.etcd, {
       endpoints: ["db-0.db:2379", "db-1.db:2379", "db-2.db:2379"],

@@ -1,7 +1,8 @@
 import { assert } from "@flotilla/base";
+import { FAULTS, type FaultName, findFaultName } from "@flotilla/faults";
 import { AnswerError } from "./answer-error.ts";
 import { APP_ACTIONS, type App, type AppAnswers, composeApp, describeApp } from "./app.ts";
-import { ACTIONS, type Answers, compose, LOADS, TARGETS } from "./compose.ts";
+import { type Answers, compose, LOADS, TARGETS } from "./compose.ts";
 import {
   composeDatabase,
   databaseActions,
@@ -116,7 +117,7 @@ async function createForDatabase(
     provided.gap === undefined ? "" : await text("", FLAGS.gap, provided.gap, "", DURATION, prompt);
   const end = await completeRecoveryAndName(
     provided,
-    defaultNameOf(app, fault.action),
+    defaultNameOf(app, provided.action ?? fault.action),
     prompt,
     proposedRecovery(fault.duration),
   );
@@ -126,6 +127,7 @@ async function createForDatabase(
   return { name: end.name, text: composeDatabase(answers), note: isAsked ? plan : findings + plan };
 }
 
+/** @param action as the user wrote it, since a script with a former name expects the same file */
 const defaultNameOf = ({ name }: App, action: string): string =>
   `${name.replaceAll(".", "-").slice(0, MAX_NAME_STEM)}-${action}`;
 
@@ -189,7 +191,11 @@ async function completeApp(app: App, provided: FlagValues, prompt: Prompt): Prom
         prompt,
       );
 
-  const end = await completeRecoveryAndName(provided, defaultNameOf(app, action), prompt);
+  const end = await completeRecoveryAndName(
+    provided,
+    defaultNameOf(app, provided.action ?? action),
+    prompt,
+  );
   return { app, path, action, duration, gap, ...end };
 }
 
@@ -197,7 +203,7 @@ async function completeApp(app: App, provided: FlagValues, prompt: Prompt): Prom
  * Completes the answers for a cluster component.
  * @throws AnswerError
  */
-export async function complete(provided: Partial<Answers>, prompt: Prompt): Promise<Answers> {
+export async function complete(provided: FlagValues, prompt: Prompt): Promise<Answers> {
   const target = await choose(
     "What do you want to break?",
     FLAGS.target,
@@ -217,20 +223,28 @@ export async function complete(provided: Partial<Answers>, prompt: Prompt): Prom
     target,
     ...fault,
     load,
-    ...(await completeRecoveryAndName(provided, `${target}-${fault.action}`, prompt)),
+    ...(await completeRecoveryAndName(
+      provided,
+      `${target}-${provided.action ?? fault.action}`,
+      prompt,
+    )),
   };
 }
 
 async function completeFault(
   provided: FlagValues,
-  actions: readonly string[],
+  actions: readonly FaultName[],
   question: string,
   prompt: Prompt,
-  durationOf = (_action: string) => "10s",
+  durationOf = (_action: FaultName) => "10s",
 ) {
-  const possible = Object.fromEntries(actions.map((name) => [name, ACTIONS[name]!]));
-  const action = await choose(question, FLAGS.action, provided.action, possible, prompt);
-  const { lasts } = ACTIONS[action]!;
+  const possible = Object.fromEntries(
+    actions.map((name) => [name, { text: FAULTS[name].summary }]),
+  );
+  const requested = findFaultName(provided.action, actions) ?? provided.action;
+  const action = (await choose(question, FLAGS.action, requested, possible, prompt)) as FaultName;
+
+  const lasts = !FAULTS[action].isInstant;
   if (!lasts && provided.duration !== undefined)
     throw new AnswerError(
       `${FLAGS.duration} cannot be used with --action ${action}, which is instantaneous`,

@@ -1,13 +1,15 @@
 import { type FieldErrors, parseRequirements } from "@flotilla/api";
 import { text } from "@flotilla/api/custom/file-format.ts";
+import { findFaultName } from "@flotilla/faults";
 import * as z from "zod";
 import { durationToMs } from "../kinds/duration.ts";
 import { duration } from "./fields.ts";
 
 export const EXPLORE_ACTIONS = [
   "pod-kill",
-  "container-kill",
-  "pod-pause",
+  "kill",
+  "pause",
+  "isolate",
   "partition",
   "delay",
   "power-off",
@@ -16,6 +18,10 @@ export type ExploreAction = (typeof EXPLORE_ACTIONS)[number];
 
 /** What `flotilla chaos explore` may draw. */
 export type ExploreSpec = z.output<typeof EXPLORE>;
+
+const action = text
+  .transform((word) => findFaultName(word, EXPLORE_ACTIONS) ?? word)
+  .pipe(z.enum(EXPLORE_ACTIONS));
 
 const target = z.strictObject({
   namespace: text.default("default").describe("The namespace of the pods."),
@@ -29,9 +35,9 @@ export const EXPLORE = z.strictObject({
     .default([])
     .describe("Groups of pods to inject faults into, in addition to the candidates of each role."),
   actions: z
-    .array(z.enum(EXPLORE_ACTIONS))
+    .array(action)
     .min(1)
-    .default([...EXPLORE_ACTIONS])
+    .prefault([...EXPLORE_ACTIONS])
     .describe("The kinds of faults to draw. Defaults to all."),
   maxFaults: z
     .int()

@@ -1,8 +1,11 @@
 // The faults that a search can draw for a group of pods.
+
+import { FAULTS } from "@flotilla/faults";
 import type { ExploreAction } from "../experiment/explore-schema.ts";
 import { LEADER_LABEL } from "../kinds/components.ts";
 import { API_SERVICE } from "../kinds/network/peers.ts";
 import type { Choice, PodTargets } from "../kinds/selector.ts";
+import { buildTemplate, type FaultTemplate } from "../kinds/templates.ts";
 import type { TargetGroup } from "./targets.ts";
 
 /** A fault without its timing. */
@@ -15,8 +18,7 @@ export interface CatalogFault {
    * one.
    */
   needsLeader: boolean;
-  /** The fields of its template in a workflow. */
-  template: { templateType: string; [field: string]: unknown };
+  template: FaultTemplate;
 }
 
 /** Some pods of a group. */
@@ -28,8 +30,17 @@ interface Aim {
 
 const DELAY = { latency: "300ms", jitter: "100ms" };
 
-export const isInstant = ({ action }: CatalogFault): boolean =>
-  action === "pod-kill" || action === "container-kill";
+export const isInstant = ({ action }: CatalogFault): boolean => FAULTS[action].isInstant === true;
+
+function createFault(
+  action: ExploreAction,
+  text: string,
+  needsLeader: boolean,
+  fields: object,
+): CatalogFault {
+  const template = buildTemplate(action, action === "power-off" ? "nodes" : "pods", fields);
+  return { action, text, needsLeader, template };
+}
 
 /** Lists the faults with these actions that the groups are large enough for. */
 export function buildCatalog(
@@ -90,47 +101,27 @@ function podFaults(group: TargetGroup): CatalogFault[] {
     return { text: `${text} pods of ${name}`, needsLeader: false, pods: { ...choice, selector } };
   });
   return [...singleAims(group), ...several].flatMap(({ text, needsLeader, pods }) => {
-    const fault = (action: ExploreAction, verb: string, fields = {}): CatalogFault => {
-      return {
-        action,
-        text: `${verb} ${text}`,
-        needsLeader,
-        template: { templateType: "PodChaos", podChaos: { action, ...pods, ...fields } },
-      };
-    };
+    const fault = (action: ExploreAction, verb: string, fields = {}) =>
+      createFault(action, `${verb} ${text}`, needsLeader, { ...pods, ...fields });
     return [
       // A static pod can't be deleted.
       ...(component ? [] : [fault("pod-kill", "delete")]),
-      ...(containers.length > 0
-        ? [fault("container-kill", "kill", { containerNames: containers })]
-        : []),
-      fault("pod-pause", "pause"),
+      ...(containers.length > 0 ? [fault("kill", "kill", { containerNames: containers })] : []),
+      fault("pause", "pause"),
     ];
   });
 }
-
-const networkFault = (
-  action: "partition" | "delay",
-  text: string,
-  needsLeader: boolean,
-  fields: object,
-): CatalogFault => ({
-  action,
-  text,
-  needsLeader,
-  template: { templateType: "NetworkChaos", networkChaos: { action, ...fields } },
-});
 
 function networkFaults(group: TargetGroup): CatalogFault[] {
   const target = { mode: "all", selector: group.selector };
   return singleAims(group).flatMap(({ text, needsLeader, pods }) => {
     const partition = (what: string, fields: object) =>
-      networkFault("partition", what, needsLeader, { ...pods, ...fields });
-    const alone = [partition(`disconnect ${text}`, { direction: "both" })];
+      createFault("partition", what, needsLeader, { ...pods, ...fields });
+    const alone = [createFault("isolate", `isolate ${text}`, needsLeader, pods)];
     if (group.size === 1)
       return [
         ...alone,
-        networkFault("delay", `delay the packets of ${text}`, needsLeader, {
+        createFault("delay", `delay the packets of ${text}`, needsLeader, {
           ...pods,
           delay: DELAY,
         }),
@@ -149,7 +140,7 @@ function networkFaults(group: TargetGroup): CatalogFault[] {
           ]
         : []),
       partition(`drop the packets from ${text} to its peers`, { direction: "to", target }),
-      networkFault("delay", `delay the packets from ${text} to its peers`, needsLeader, {
+      createFault("delay", `delay the packets from ${text} to its peers`, needsLeader, {
         ...pods,
         target,
         delay: DELAY,
@@ -177,25 +168,18 @@ function shapeFaults({ name, selector, size, roles }: TargetGroup): CatalogFault
   return SHAPES.filter(({ sizeMin }) => size >= sizeMin).flatMap(({ shape, text, position }) => {
     const fields = { mode: "all", selector, shape };
     const around = (position ? roles : []).map(({ name: role }) =>
-      networkFault("partition", `partition ${name} with the ${role} ${position}`, true, {
+      createFault("partition", `partition ${name} with the ${role} ${position}`, true, {
         ...fields,
         around: role,
       }),
     );
-    return [networkFault("partition", `partition ${name} ${text}`, false, fields), ...around];
+    return [createFault("partition", `partition ${name} ${text}`, false, fields), ...around];
   });
 }
 
 function powerFaults({ nodes, roles }: TargetGroup): CatalogFault[] {
-  const powerOff = (text: string, needsLeader: boolean, fields: object): CatalogFault => ({
-    action: "power-off",
-    text: `power off ${text}`,
-    needsLeader,
-    template: {
-      templateType: "PhysicalMachineChaos",
-      physicalmachineChaos: { action: "power-off", ...fields },
-    },
-  });
+  const powerOff = (text: string, needsLeader: boolean, fields: object) =>
+    createFault("power-off", `power off ${text}`, needsLeader, fields);
   const names = nodes.join(", ");
   if (nodes.length === 1) return [powerOff(names, false, { mode: "all", address: nodes })];
   return [

@@ -58,8 +58,8 @@ test("each fault is drawn once before any is drawn again, and those on the prima
   assert.deepEqual(drawn.slice(0, 9).sort(), [
     "delay the packets from the primary to its peers",
     "delete the primary",
-    "disconnect the primary",
     "drop the packets from the primary to its peers",
+    "isolate the primary",
     "kill the primary",
     "partition app=db with the primary as the bridge",
     "partition the primary from its peers",
@@ -113,7 +113,7 @@ test("the file has the schedule's timing, and its recovery limit begins when the
   };
 
   const schedule = [
-    scheduled("disconnect the primary", 0, 10),
+    scheduled("isolate the primary", 0, 10),
     scheduled("pause one pod of app=db", 4, 8, true),
     scheduled("delete the primary", 3, 0),
   ];
@@ -126,11 +126,11 @@ test("the file has the schedule's timing, and its recovery limit begins when the
     ),
     [
       "schedule Serial overlap-2,wait-3,pod-kill-3",
-      "partition-1 NetworkChaos 10s",
+      "isolate-1 NetworkChaos 10s",
       "wait-2 Suspend 4s",
-      "pod-pause-2 PodChaos 8s",
-      "delayed-2 Serial wait-2,pod-pause-2",
-      "overlap-2 Parallel partition-1,delayed-2",
+      "pause-2 PodChaos 8s",
+      "delayed-2 Serial wait-2,pause-2",
+      "overlap-2 Parallel isolate-1,delayed-2",
       "wait-3 Suspend 3s",
       "pod-kill-3 PodChaos once",
     ],
@@ -149,8 +149,8 @@ test("only the allowed actions are drawn, and only those that the targets are en
       namespace,
     ).catalog.map(({ text }) => text);
 
-  assert.deepEqual(texts(["partition", "power-off"], 1), [
-    "disconnect the pod app=db",
+  assert.deepEqual(texts(["partition", "isolate", "power-off"], 1), [
+    "isolate the pod app=db",
     "power off node0",
   ]);
   assert.ok(

@@ -69,8 +69,8 @@ function drawTiming(
   };
 }
 
-const isOnNetwork = ({ action }: CatalogFault): boolean =>
-  action === "partition" || action === "delay";
+const isOnNetwork = ({ template }: CatalogFault): boolean =>
+  template.templateType === "NetworkChaos";
 
 /**
  * Only a network fault leaves all pods running for another fault to hit. There may be no leader

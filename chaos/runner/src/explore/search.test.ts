@@ -16,7 +16,7 @@ const SPEC = {
   workloads: [{ name: "writes", clients: 1, perSecond: 2, image: "client", command: ["client"] }],
   explore: {
     targets: [{ labelSelector: "app=web" }],
-    actions: ["pod-pause", "power-off"],
+    actions: ["pause", "power-off"],
     maxFaults: 2,
     maxDuration: "8s",
   },
@@ -31,7 +31,7 @@ function withBug(behavior: Behavior = "lose"): SimulatedCluster & { runs: number
   cluster.onFault = () => {
     sinceMs = cluster.clock.monotonic();
   };
-  const isOff = () => cluster.state === "faulty" && cluster.fault?.kind?.$case === "process";
+  const isOff = () => cluster.state === "faulty" && cluster.fault?.kind?.$case === "power";
   cluster.database.behavior = () =>
     isOff() && cluster.clock.monotonic() - sinceMs > 2000 ? behavior : "work";
   return cluster;

@@ -94,7 +94,12 @@ export type Injection = {
       /** What happened to the target, for the headline of a report. Defaults to "was killed". */
       predicate?: string;
     }
-  | { kind: "sustained"; fault: Fault }
+  | {
+      kind: "sustained";
+      fault: Fault;
+      /** Describes a partition with a shape, which is one injection for all of its members. */
+      shape?: string;
+    }
 );
 
 /** One kind of fault. `S` is its spec, as Chaos Mesh defines it. */

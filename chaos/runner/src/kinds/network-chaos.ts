@@ -159,6 +159,7 @@ function shaped(shape: Shape, spec: NetworkChaos, context: FaultContext): Inject
     id,
     peers: others,
     what: `network ${text}`,
+    shape: text,
     hits: { ...NOTHING_HIT, leaders },
     kind: "sustained",
     fault,

@@ -1,4 +1,5 @@
-import { type Fault, ProcessFault_State } from "@flotilla/rpc/control";
+import { encodeFault } from "@flotilla/faults";
+import type { Fault } from "@flotilla/rpc/control";
 import {
   type FaultContext,
   type FaultKind,
@@ -204,10 +205,7 @@ const hitsOf = (nodes: readonly string[], { components }: FaultContext): Hits =>
 export function powerOff(nodes: readonly string[], context: FaultContext): Injection {
   const [id = "", ...peers] = nodes;
   const sorted = nodes.toSorted();
-  const fault: Fault =
-    peers.length === 0
-      ? stop(id, ProcessFault_State.DOWN)
-      : { kind: { $case: "power", value: { nodes: sorted } } };
+  const fault = encodeFault({ action: "power-off", targets: sorted });
   return {
     id,
     peers,
@@ -234,6 +232,7 @@ function shaped(
     id,
     peers,
     what: `network ${parts.text}`,
+    shape: parts.text,
     hits: hitsOf(parts.minority, context),
     kind: "sustained",
     fault: partitionFault(parts),
@@ -255,12 +254,10 @@ function signalProcess(
   const target = `${process}@${name}`;
   const injection = { id: name, what: target, hits: NOTHING_HIT };
   if (signal === SIGKILL) return { ...injection, kind: "once", run: () => context.kill(target) };
-  return { ...injection, kind: "sustained", fault: stop(target, ProcessFault_State.PAUSED) };
+  return { ...injection, kind: "sustained", fault: pause(target) };
 }
 
-const stop = (target: string, state: ProcessFault_State): Fault => ({
-  kind: { $case: "process", value: { target, state } },
-});
+const pause = (target: string): Fault => encodeFault({ action: "pause", targets: [target] });
 
 /** @param all the nodes that the fault has chosen */
 function faultOf(
@@ -272,7 +269,7 @@ function faultOf(
   switch (action) {
     case "pause":
     case "process":
-      return stop(name, ProcessFault_State.PAUSED);
+      return pause(name);
     case "certificate-expired":
       return {
         kind: {
@@ -281,7 +278,7 @@ function faultOf(
         },
       };
     case "stale-reads":
-      return { kind: { $case: "staleReads", value: { node: name } } };
+      return encodeFault({ action: "stale-reads", targets: [name] });
     case "network-down":
       return networkFault(
         { "network-partition": { direction: "both" } },

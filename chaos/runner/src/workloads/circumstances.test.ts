@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Anomaly } from "@flotilla/checkers";
-import { NetworkFault } from "@flotilla/rpc/control";
+import { encodeFault } from "@flotilla/faults";
 import { type Injection, NOTHING_HIT } from "../kinds/fault-kind.ts";
 import { circumstances, describeInjection } from "./circumstances.ts";
 
@@ -18,7 +18,7 @@ const partition: Injection = {
   peers: ["db/a", "db/b", "db/c"],
   hits: NOTHING_HIT,
   kind: "sustained",
-  fault: { kind: { $case: "network", value: NetworkFault.create({ lossPermille: 1000 }) } },
+  fault: encodeFault({ action: "partition", targets: ["a", "b", "c"] }),
 };
 const faults = [
   { ...describeInjection(partition), fromMs: 10_000, toMs: 20_000 },

@@ -1,7 +1,7 @@
 // Says which faults an anomaly coincides with, for the headline of a report.
 import { afterLast, groupBy } from "@flotilla/base";
 import type { Anomaly, Period } from "@flotilla/checkers";
-import { ProcessFault_State } from "@flotilla/rpc/control";
+import { FAULTS, identifyFault } from "@flotilla/faults";
 import type { Injection } from "../kinds/fault-kind.ts";
 import { shortenList } from "../kinds/name-list.ts";
 
@@ -11,7 +11,6 @@ import { shortenList } from "../kinds/name-list.ts";
  */
 export const SIMULTANEOUS_MS = 1000;
 const MAX_CLAUSES = 2;
-const ALL_PACKETS_PERMILLE = 1000;
 const LASTED = "lasted";
 
 /** The parts of a clause such as "while redis-0 was partitioned from redis-1". */
@@ -29,7 +28,7 @@ const enumerate = (names: readonly string[]): string =>
 const withoutNamespace = (id: string): string => afterLast(id, "/");
 
 export function describeInjection(injection: Injection): FaultClause {
-  const { id, what, peers = [], hits } = injection;
+  const { id, what, peers = [] } = injection;
   const name = withoutNamespace(id);
   // The id of a fault on a node's process is the node.
   const target = id.includes("/") ? name : what;
@@ -42,40 +41,20 @@ export function describeInjection(injection: Injection): FaultClause {
     predicate,
   });
 
-  const { kind } = injection.fault;
-  if (kind?.$case === "network") {
-    if (kind.value.lossPermille !== ALL_PACKETS_PERMILLE)
-      return during(name, "had a degraded network");
-    // A shape is one injection for all its members, which only `what` describes.
-    const isShape =
-      !what.startsWith("network of ") &&
-      !what.startsWith(`network between ${name} and `) &&
-      !what.startsWith(`network between ${id} and `);
-    if (isShape) return during("the network", what.replace(/^network/, "was partitioned"));
+  const { fault, shape } = injection;
+  const action = identifyFault(fault);
+  const predicate = action && FAULTS[action].predicate;
+  if (!predicate) return during(`the fault on the ${what}`, LASTED);
+  if (shape) return during("the network", `${predicate} ${shape}`);
 
-    const others = peers
-      .filter((peer) => peer !== id)
-      .map(withoutNamespace)
-      .sort();
-    return during(
-      name,
-      others.length > 0 ? `was partitioned from ${enumerate(others)}` : "was partitioned",
-    );
-  }
-
-  if (kind?.$case === "volume") return during(name, "had disk faults");
+  const { kind } = fault;
   if (kind?.$case === "power")
-    return {
-      conjunction: "when",
-      subject: enumerate(shortenList(kind.value.nodes)),
-      predicate: "lost power",
-    };
-  if (kind?.$case !== "process" && kind?.$case !== "container")
-    return during(`the fault on the ${what}`, LASTED);
-  if (kind.value.state === ProcessFault_State.PAUSED) return during(target, "was paused");
-  return hits.nodes.length > 0
-    ? { conjunction: "when", subject: name, predicate: "lost power" }
-    : during(target, "was down");
+    return { conjunction: "when", subject: enumerate(shortenList(kind.value.nodes)), predicate };
+
+  const others = peers.filter((peer) => peer !== id).map(withoutNamespace);
+  if (action === "partition" && others.length > 0)
+    return during(name, `${predicate} from ${enumerate(others.sort())}`);
+  return during(kind?.$case === "network" ? name : target, predicate);
 }
 
 /**

@@ -4,11 +4,25 @@ import type { ApiClient } from "@flotilla/client";
 import { type InjectedFault, type Leaders, resolveTarget, type Target } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { prepareNodeFault } from "@flotilla/control/nodes.ts";
+import { type FaultCapability, labelFault, supportsFault } from "@flotilla/faults";
 import type { Component, Fault } from "@flotilla/rpc/control";
 import { NodeAgentService, type NodeComponent } from "@flotilla/rpc/node";
 import { etcdLeader } from "../etcd.ts";
 import { getInternalIp, type HostNode, type Hosts } from "./hosts.ts";
 import { type ClusterSnapshot, mergeComponents } from "./status.ts";
+
+/** What the hosts' agents can inject without a flotillad. */
+const FAULT_CAPABILITIES: readonly FaultCapability[] = [
+  "process",
+  "container",
+  "restart",
+  "network",
+  "http",
+  "dns",
+  "stress",
+  "clock",
+  "volume",
+];
 
 /** An agent waits up to two seconds for its container runtime. */
 const STATUS_TIMEOUT_MS = 3000;
@@ -102,14 +116,12 @@ export class ClusterView {
    * @throws UsageError if there are none, or if multi-host clusters don't support it
    */
   async prepareFault(id: string, fault: Fault): Promise<InjectedFault> {
+    if (!supportsFault(FAULT_CAPABILITIES, fault))
+      throw new UsageError(`multi-host clusters don't support the fault "${labelFault(fault)}"`);
+
     const { hosts, clock, findTarget } = this;
     await hosts.nodes();
     const cluster = { nodes: () => hosts.all(), findTarget, api: () => this.api };
-    const prepared = await prepareNodeFault({ cluster, clock, id }, fault);
-    if (!prepared)
-      throw new UsageError(
-        "multi-host clusters don't support faults of power, etcd's disks, watches, certificates or the cloud",
-      );
-    return prepared;
+    return prepareNodeFault({ cluster, clock, id }, fault);
   }
 }

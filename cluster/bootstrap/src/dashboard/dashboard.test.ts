@@ -92,12 +92,12 @@ test("the multi-host dashboard shows hosts, injects network faults and reads log
     async () => (await entries()).filter(([key]) => key.startsWith("node/")).length === 2,
   );
   const broken = await request<object>("POST", "faults", {
-    action: "cut",
+    action: "partition",
     targets: ["berlin", "madrid"],
     durationMs: 60_000,
   });
   assert.deepEqual(broken, {
-    command: "flotilla chaos inject cut berlin madrid --for 60s",
+    command: "flotilla chaos inject partition berlin madrid --for 60s",
     message: "3 packets lost",
   });
   const shown = await eventually("the fault is shown", async () =>

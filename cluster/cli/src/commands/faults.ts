@@ -1,9 +1,17 @@
 import { parseDuration } from "@flotilla/base";
+import {
+  COMMAND_NAMES,
+  encodeFault,
+  FAULTS,
+  formatUsage,
+  PARAMETERS,
+  parseFault,
+} from "@flotilla/faults";
 import { ControlService } from "@flotilla/rpc/control";
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CommandContext } from "../command-context.ts";
 import { UsageError } from "../errors.ts";
-import { common, count } from "./common.ts";
+import { common } from "./common.ts";
 
 const duration = (text: string): number => {
   const valueMs = parseDuration(text);
@@ -12,54 +20,46 @@ const duration = (text: string): number => {
   return valueMs;
 };
 
+function injectCommand(chaos: Command, context: CommandContext): void {
+  const faults = COMMAND_NAMES.map(
+    (name) => `  ${formatUsage(name)}\n      ${FAULTS[name].summary}`,
+  );
+  const command = common(chaos.command("inject <fault> <targets...>"))
+    .summary("Inject a fault for a limited time")
+    .description(`Injects a fault for a limited time. Available faults:\n${faults.join("\n")}`)
+    .requiredOption("--for <duration>", "duration of the fault, such as 30s or 5m", duration);
+  for (const { flag, help, value } of Object.values(PARAMETERS))
+    command.option(value ? `${flag} ${value.placeholder}` : flag, help);
+
+  command.action((action: string, targets: string[], options) => {
+    const flags = Object.values(PARAMETERS).flatMap(({ flag, value }) => {
+      const given = options[new Option(flag).attributeName()];
+      if (given === undefined) return [];
+      return value ? [flag, given] : [flag];
+    });
+    const spec = parseFault([action, ...targets, ...flags]);
+
+    return context.withCluster(options, async ({ control, settings }) => {
+      const fault = await control.call(ControlService.inject, {
+        fault: encodeFault(spec),
+        leaseMs: options.for,
+        owner: "flotilla chaos inject",
+        interactive: true,
+      });
+      if (settings.output === "json") context.print(`${JSON.stringify(fault, null, 2)}\n`);
+      else
+        context.print(
+          context.rewriteHints(
+            `${fault.effect}; stop it early with: flotilla chaos stop ${fault.id}\n`,
+          ),
+        );
+    });
+  });
+}
+
 /** Adds the commands for single faults: inject, show and stop. */
 export function faultCommands(chaos: Command, context: CommandContext): void {
-  common(chaos.command("inject <fault> <targets...>"))
-    .summary("Inject a fault for a limited time")
-    .description(
-      `Injects a fault for a limited time. Available faults:
-  cut A B        network partition between two nodes
-  delay A B      added latency between two nodes
-  loss A B       packet loss between two nodes
-  pause X        a node or component is paused
-  down X         a node is powered off, or a component is killed each time it starts
-  zone-outage Z  all nodes in this zone are powered off
-  slow-disk X    added disk latency for the etcd member on this node
-  stale-reads X  the API server on this node stops receiving watch events
-With more than two nodes, cut, delay and loss affect the links between the first one and each other one.`,
-    )
-    .requiredOption("--for <duration>", "duration of the fault, such as 30s or 5m", duration)
-    .option("--one-way", "only affect traffic from the first node to the second")
-    .option(
-      "--latency <duration>",
-      "latency added to packets by `delay`, or to each disk write by `slow-disk`",
-      duration,
-      0,
-    )
-    .option("--percent <n>", "percentage of packets that `loss` drops", count(0, 100), 0)
-    .action((action: string, targets: string[], options) =>
-      context.withCluster(options, async ({ control, settings }) => {
-        const request = {
-          action,
-          targets,
-          oneWay: options.oneWay === true,
-          lossPercent: options.percent,
-          delayMs: options.latency,
-          durationMs: options.for,
-        };
-        const fault = await control.call(ControlService.injectSimple, {
-          ...request,
-          owner: "flotilla chaos inject",
-        });
-        if (settings.output === "json") context.print(`${JSON.stringify(fault, null, 2)}\n`);
-        else
-          context.print(
-            context.rewriteHints(
-              `${fault.effect}; stop it early with: flotilla chaos stop ${fault.id}\n`,
-            ),
-          );
-      }),
-    );
+  injectCommand(chaos, context);
 
   common(chaos.command("show <id>"))
     .summary("Show the details of an active fault")

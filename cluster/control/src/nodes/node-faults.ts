@@ -1,4 +1,5 @@
 import type { Clock } from "@flotilla/base";
+import { findFaultNode } from "@flotilla/faults";
 import type { Fault } from "@flotilla/rpc/control";
 import type { NodeFault } from "@flotilla/rpc/node";
 import { UsageError } from "../errors.ts";
@@ -16,14 +17,13 @@ export interface Preparation {
 }
 
 /**
- * Resolves the targets of a fault that only needs the nodes' agents. Returns undefined for other
- * kinds.
+ * Resolves the targets of a fault that only needs the nodes' agents.
  * @throws UsageError if there are no targets
  */
 export async function prepareNodeFault(
   preparation: Preparation,
   { kind }: Fault,
-): Promise<InjectedFault | undefined> {
+): Promise<InjectedFault> {
   const { cluster, clock, id } = preparation;
 
   switch (kind?.$case) {
@@ -31,10 +31,6 @@ export async function prepareNodeFault(
       return onComponents(preparation, kind.value.target, kind);
     case "network":
       return networkFault(cluster, clock, id, kind.value);
-    case "container":
-    case "restart":
-    case "volume":
-      return onNode(preparation, kind.value.node, kind);
     case "http": {
       const fault = kind.value;
       const tls = fault.tls && (await tlsFiles(cluster.api(), fault.tls));
@@ -43,15 +39,15 @@ export async function prepareNodeFault(
         value: { fault, tls, network: "" },
       });
     }
-    case "dns":
-      return onNode(preparation, kind.value.pod?.node, kind);
     case "stress":
     case "clock": {
       const { pod, target } = kind.value;
       return pod ? onNode(preparation, pod.node, kind) : onComponents(preparation, target, kind);
     }
+    case undefined:
+      throw new UsageError("the fault has no kind");
     default:
-      return undefined;
+      return onNode(preparation, findFaultNode({ kind }), { $case: "forwarded", value: { kind } });
   }
 }
 
@@ -91,12 +87,14 @@ function onNodes(
     const node = requireNode(cluster.nodes(), name);
     return { node, name, host: agentHost(node), fault: { id, components, kind } };
   });
+
+  const type = kind?.$case === "forwarded" ? kind.value.kind?.$case : kind?.$case;
   // Experiments suspend the backoff on all nodes, so that one must not fail for a container that
   // doesn't run.
   const parts = () =>
-    all.filter(({ node }) => kind?.$case !== "restart" || node.container === "responsive");
+    all.filter(({ node }) => type !== "restart" || node.container === "responsive");
   // A process must be killed again as soon as it is back. The agent rate-limits the other faults
   // itself.
-  const intervalMs = kind?.$case === "process" || kind?.$case === "container" ? 0 : 1000;
+  const intervalMs = type === "process" || type === "container" ? 0 : 1000;
   return DistributedFault.prepare({ parts, intervalMs }, clock);
 }

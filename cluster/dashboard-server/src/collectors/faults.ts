@@ -1,15 +1,8 @@
 import type { FaultLeases } from "@flotilla/control";
 import { type Component, resolveTarget } from "@flotilla/control";
+import { decodeFault, findFaultNode, identifyFault, labelFault } from "@flotilla/faults";
 import { type FaultEntry, type Key, type LiveTable, listEntries } from "@flotilla/recording";
-import {
-  type ActiveFault,
-  CloudFault_Kind,
-  type Fault,
-  type NetworkFault,
-  type PodRef,
-  ProcessFault_State,
-} from "@flotilla/rpc/control";
-import type { FaultSet } from "@flotilla/rpc/control/faults";
+import type { ActiveFault, Fault, NetworkFault } from "@flotilla/rpc/control";
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
 export type FaultLister = Pick<FaultLeases, "list">;
@@ -40,6 +33,7 @@ export function faultList({
             at: entry.since,
             fault: key,
             action: entry.action,
+            label: entry.label,
             targets: entry.targets,
           });
       }
@@ -53,82 +47,44 @@ export function faultList({
   };
 }
 
-function entryOf({ fault, sinceMs: since, hits }: ActiveFault, live: LiveTable): FaultEntry {
-  const { kind } = fault!;
-  return { kind: kind!.$case, since, hits, ...describe(kind!, live) };
+function entryOf(active: ActiveFault, live: LiveTable): FaultEntry {
+  const fault = active.fault!;
+  const kind = fault.kind!;
+  const spec = decodeFault(fault);
+  return {
+    kind: kind.$case,
+    action: identifyFault(fault) ?? kind.$case,
+    label: labelFault(fault),
+    ...(spec && { spec }),
+    since: active.sinceMs,
+    hits: active.hits,
+    ...(kind.$case === "network"
+      ? networkTargets(kind.value)
+      : { targets: listTargets(kind, live) }),
+  };
 }
 
-function describe(
-  kind: NonNullable<Fault["kind"]>,
-  live: LiveTable,
-): Pick<FaultEntry, "action" | "targets" | "flows"> {
-  const stateOf = (state: ProcessFault_State) =>
-    state === ProcessFault_State.PAUSED ? "pause" : "down";
-
+function listTargets(kind: NonNullable<Fault["kind"]>, live: LiveTable): Key[] {
   switch (kind.$case) {
-    case "process":
-      return { action: stateOf(kind.value.state), targets: targetsOf(kind.value.target, live) };
     case "power":
-      return { action: "down", targets: kind.value.nodes.map((name): Key => `node/${name}`) };
-    case "container": {
-      const { node, state } = kind.value;
-      return { action: stateOf(state), targets: [`node/${node}`] };
-    }
+      return kind.value.nodes.map((name): Key => `node/${name}`);
     case "etcd":
-      return { action: etcdAction(kind.value.faults), targets: [`member/${kind.value.node}`] };
-    case "network":
-      return { action: networkAction(kind.value), ...networkTargets(kind.value) };
-    case "http":
-    case "dns":
-      return { action: kind.$case, targets: podTargets(kind.value.pod) };
-    case "stress":
-    case "clock": {
-      const { target, pod } = kind.value;
-      return {
-        action: kind.$case === "stress" ? "stress" : "wrong clock",
-        targets: target ? targetsOf(target, live) : podTargets(pod),
-      };
-    }
+      return [`member/${kind.value.node}`];
     case "certificate":
-      return {
-        action: "expired certificate",
-        targets: [`process/${kind.value.node}/${kind.value.component}`],
-      };
+      return [`process/${kind.value.node}/${kind.value.component}`];
     case "staleReads":
-      return { action: "stale reads", targets: [`process/${kind.value.node}/kube-apiserver`] };
-    case "cloud":
-      return {
-        action:
-          kind.value.kind === CloudFault_Kind.THROTTLED
-            ? "throttled cloud"
-            : "volumes that can't be detached",
-        targets: [],
-      };
-    case "volume":
-      return {
-        action: kind.value.kind ? "disk faults" : "volume prepared for disk faults",
-        targets: [`node/${kind.value.node}`],
-      };
-    case "restart":
-      return { action: "restarts without backoff", targets: [`node/${kind.value.node}`] };
+      return [`process/${kind.value.node}/kube-apiserver`];
+    default:
+      return "target" in kind.value && kind.value.target
+        ? targetsOf(kind.value.target, live)
+        : nodeTargets(findFaultNode({ kind }));
   }
-}
-
-function networkAction({ lossPermille, rateBytes, delayMs, packets }: NetworkFault): string {
-  const details = [
-    lossPermille >= 1000 ? "cut" : lossPermille > 0 && `loss ${lossPermille / 10}%`,
-    delayMs > 0 && `delay ${delayMs}ms`,
-    rateBytes > 0 && `rate ${rateBytes} B/s`,
-    packets?.duplicatePermille && "duplicate",
-    packets?.corruptPermille && "corrupt",
-  ];
-  return details.filter(Boolean).join(", ");
 }
 
 function networkTargets({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "targets" | "flows"> {
   const names = new Set(flows.flatMap(({ from, to }) => [from, to]).filter((name) => name !== ""));
   const nodes = [...names].map((name): Key => `node/${name}`);
-  const pods = new Set(podFlows.flatMap(({ pod }) => podTargets(pod)));
+  const pods = new Set(podFlows.flatMap(({ pod }) => nodeTargets(pod?.node)));
   return { targets: [...nodes, ...pods], flows: flows.map(({ from, to }) => ({ from, to })) };
 }
 
@@ -136,20 +92,7 @@ function networkTargets({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "ta
  * Faults identify pods by UID, which the dashboard doesn't know, so the pod's node is shown as the
  * target.
  */
-const podTargets = (pod: PodRef | undefined): Key[] => (pod ? [`node/${pod.node}`] : []);
-
-function etcdAction(faults: FaultSet | undefined): string {
-  const { disk, network, clock } = faults ?? {};
-  const details = [
-    disk?.full && "disk full",
-    disk?.syncDelayMs && `disk delay ${disk.syncDelayMs}ms`,
-    disk?.syncFailurePermille && `disk errors ${disk.syncFailurePermille / 10}%`,
-    network && network.links.length > 0 && "messages",
-    clock?.offsetMs && `clock ${clock.offsetMs}ms`,
-    clock?.driftPpm && `clock drift ${clock.driftPpm}ppm`,
-  ];
-  return details.filter(Boolean).join(", ");
-}
+const nodeTargets = (node: string | undefined): Key[] => (node ? [`node/${node}`] : []);
 
 function targetsOf(text: string, live: LiveTable): Key[] {
   const nodes = [...listEntries(live.table, "node")].map(([key]) => key.slice("node/".length));

@@ -1,6 +1,7 @@
 import { allOrFirstError } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
+import { findFaultNode } from "@flotilla/faults";
 import { type Fault, type NetworkFault, ProcessFault_State } from "@flotilla/rpc/control";
 import { describeNodes, type HollowNodes, notOnHollowNode } from "../nodes/index.ts";
 
@@ -57,8 +58,7 @@ export function splitFault(
 /** Returns the nodes whose pods or components a fault targets. */
 function nodesNamedBy({ kind }: Fault): string[] {
   if (kind?.$case === "network") return kind.value.podFlows.flatMap(({ pod }) => pod?.node ?? []);
-  const { node, pod } = (kind?.value ?? {}) as { node?: string; pod?: string | { node: string } };
-  return [node ?? (typeof pod === "object" ? pod.node : "")];
+  return [findFaultNode({ kind }) ?? ""];
 }
 
 /**

@@ -8,7 +8,7 @@ import {
 import type { InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type AgentCluster, onNode, prepareNodeFault } from "@flotilla/control/nodes.ts";
-import type { EtcdFault, Fault } from "@flotilla/rpc/control";
+import { type EtcdFault, type Fault, ProcessFault_State } from "@flotilla/rpc/control";
 import type { EtcdWatchTask } from "@flotilla/rpc/control/agent";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import { powerFailureLimit } from "../nodes/index.ts";
@@ -60,10 +60,13 @@ async function prepareRealFault(
   switch (kind?.$case) {
     case "power": {
       const nodes = [...new Set(kind.value.nodes)].map((name) => cluster.requireNode(name));
-      if (nodes.length === 0) throw new UsageError("a power failure needs at least one node");
+      const [first] = nodes;
+      if (!first) throw new UsageError("a power failure needs at least one node");
       const exclusive = nodes.map(({ name }) => `the node ${name}`);
       return exclusively(
-        new SimultaneousPowerFault(cluster, nodes, powerFailureLimit(cluster.spec)),
+        nodes.length === 1
+          ? new NodePowerFault(cluster, first, ProcessFault_State.DOWN)
+          : new SimultaneousPowerFault(cluster, nodes, powerFailureLimit(cluster.spec)),
         exclusive,
       );
     }
@@ -92,11 +95,9 @@ async function prepareRealFault(
     }
     case "cloud":
       return cloudFault(cluster, id, kind.value);
+    default:
+      return prepareNodeFault(preparation, fault);
   }
-
-  const onNodes = await prepareNodeFault(preparation, fault);
-  if (onNodes) return onNodes;
-  throw new UsageError("the fault has no kind");
 }
 
 const agentsOf = (cluster: Cluster, { clock, gateway }: FaultDeps): AgentCluster => ({

@@ -1,7 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import type { InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { type ContainerFault, ProcessFault_State } from "@flotilla/rpc/control";
+import { type ContainerFault, type Fault, ProcessFault_State } from "@flotilla/rpc/control";
 import type { NodeFault } from "@flotilla/rpc/node";
 import type { Node } from "../node/node.ts";
 import { findProcesses, type PodContainer, podContainers } from "../node/pod-containers.ts";
@@ -24,7 +24,7 @@ import { StoppedContainers } from "./stopped-containers.ts";
 import { FaultFsFault } from "./volume-fault.ts";
 
 /**
- * Creates a node's part of a fault. This is the list of all faults that run on a node.
+ * Creates a node's part of a fault.
  * @throws UsageError if it has no targets
  */
 export async function createNodeFault(
@@ -45,10 +45,6 @@ export async function createNodeFault(
           : [];
       return Object.assign(new ProcessesFault(processes, kind.value.state, clock), { exclusive });
     }
-    case "container":
-      return containerFault(node, clock, id, kind.value);
-    case "restart":
-      return new RestartFault(node.config.name, node.paths.kubelet, clock);
     case "loss":
       return new PacketLoss(
         id,
@@ -60,22 +56,43 @@ export async function createNodeFault(
       return inFaultAgent(() => planImpairment(node, kind.value));
     case "http":
       return inFaultAgent(() => planHttp(node, kind.value));
-    case "dns":
-      return inFaultAgent(() => planDns(node, kind.value));
     case "stress":
       return inFaultAgent(() => planStress(node, kind.value, components));
     case "clock":
       return inFaultAgent(() => planClock(node, kind.value, components));
     case "etcdWatch":
       return inFaultAgent(() => planEtcdWatch(kind.value));
+    case "forwarded":
+      return createForwardedFault(node, deps, id, kind.value);
+    default:
+      throw new UsageError("the fault has no kind");
+  }
+}
+
+/** Creates a fault that arrives as its owner wrote it, because it only concerns this node. */
+async function createForwardedFault(
+  node: Node,
+  deps: AgentFaultDeps,
+  id: string,
+  { kind }: Fault,
+): Promise<InjectedFault> {
+  const { clock } = deps;
+
+  switch (kind?.$case) {
+    case "container":
+      return containerFault(node, clock, id, kind.value);
+    case "restart":
+      return new RestartFault(node.config.name, node.paths.kubelet, clock);
+    case "dns":
+      return new AgentFault(id, () => planDns(node, kind.value), deps);
     case "volume": {
       const fault = kind.value;
       if (fault.kind?.$case !== "damage") return new FaultFsFault(node, clock, id, fault);
       const damage = fault.kind.value;
-      return inFaultAgent(() => planDamage(node, fault, damage));
+      return new AgentFault(id, () => planDamage(node, fault, damage), deps);
     }
     default:
-      throw new UsageError("the fault has no kind");
+      throw new UsageError(`a node can't inject a fault of the kind ${kind?.$case}`);
   }
 }
 

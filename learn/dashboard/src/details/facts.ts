@@ -80,7 +80,7 @@ const FACTS: { [T in keyof EntryTypes]: FactsOf<EntryTypes[T]> } = {
     ["watches", e.watches],
   ],
   fault: (e, t) => [
-    ["action", e.action],
+    ["action", e.label ?? e.action],
     ["targets", e.targets],
     ["started", clockTime(e.since, t.locale)],
     ["hits", e.hits],

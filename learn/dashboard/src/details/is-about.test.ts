@@ -44,7 +44,13 @@ test("an event concerns the targets that it names", () => {
   ]);
   const targets = ["node/cp1", "node/cp2"] as const;
   assert.deepEqual(
-    about({ type: "fault-started", at: 0, fault: "fault/1", action: "cut", targets: [...targets] }),
+    about({
+      type: "fault-started",
+      at: 0,
+      fault: "fault/1",
+      action: "partition",
+      targets: [...targets],
+    }),
     ["node/cp1", "link/cp1/cp2"],
   );
 });

@@ -19,7 +19,7 @@ export function Links({ node }: { node: string }) {
     .map(({ name }) => name)
     .filter((name) => name !== node);
   const actionTo = (other: string) =>
-    faults.find(({ a, b }) => (a === node && b === other) || (a === other && b === node))?.action;
+    faults.find(({ a, b }) => (a === node && b === other) || (a === other && b === node))?.label;
   const visible = others.filter((other, at) => at < LIMIT || actionTo(other) !== undefined);
 
   return (

@@ -71,7 +71,7 @@ export function Overview() {
             {faults.map(([key, fault]) => (
               <li key={key}>
                 <span>
-                  <strong>{fault.action}</strong>{" "}
+                  <strong>{fault.label ?? fault.action}</strong>{" "}
                   {texts.list(
                     fault.targets.length > 0
                       ? fault.targets.map((target) => getInnerName(target, texts))

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { formatFault } from "@flotilla/faults";
 import type { Entry, Key } from "@flotilla/recording";
 import type { Selected } from "../state/dashboard.ts";
 import { actionsFor, faultsOn } from "./actions.ts";
@@ -14,7 +15,7 @@ const table = new Map<Key, Entry>([
       kind: "network",
       targets: [],
       flows: [{ from: "cp1", to: "cp2" }],
-      action: "cut",
+      action: "partition",
       since: 0,
       hits: 0,
     },
@@ -25,8 +26,8 @@ const table = new Map<Key, Entry>([
   ],
 ]);
 const offered = (selected: Selected) =>
-  actionsFor(selected, table).map(
-    ({ label, act, inject }) => `${label} ${act?.target ?? inject?.targets.join("-")}`,
+  actionsFor(selected, table).map((action) =>
+    "act" in action ? `${action.act.action} ${action.act.target}` : formatFault(action.inject),
   );
 
 test("the available actions depend on the target's state", () => {
@@ -39,10 +40,10 @@ test("the available actions depend on the target's state", () => {
   ]);
   assert.deepEqual(offered("pod/default/web-1"), ["kill pod/default/web-1"]);
   assert.deepEqual(offered("link/cp1/cp2"), [
-    "cut cp1-cp2",
-    "oneWay cp1-cp2",
-    "delay cp1-cp2",
-    "loss cp1-cp2",
+    "partition cp1 cp2",
+    "partition cp1 cp2 --one-way",
+    "delay cp1 cp2 --latency 100ms",
+    "loss cp1 cp2 --percent 20",
   ]);
   assert.deepEqual(offered("service/default/web"), []);
 });

@@ -1,14 +1,11 @@
 // The actions that the dashboard offers for a node, component, pod or link.
+
+import { COMMAND_NAMES, type FaultButton, getCommand } from "@flotilla/faults";
 import type { ActionRequest, FaultRequest, Key, Table } from "@flotilla/recording";
 import type { Selected } from "../state/dashboard.ts";
 import { linkFaults } from "../state/links.ts";
-import type { Texts } from "../text/en.ts";
 
-export interface Action {
-  label: keyof Texts["actions"];
-  act?: ActionRequest;
-  inject?: FaultRequest;
-}
+export type Action = { act: ActionRequest } | { inject: FaultRequest; label: FaultButton["label"] };
 
 /** Injected faults expire after this time, even if the dashboard is closed. */
 const FAULT_DURATION_MS = 60_000;
@@ -28,15 +25,12 @@ export function actionsFor(selected: Selected, table: Table): Action[] {
       return memberActions(first, stateOf(table, `process/${first}/etcd`));
     case "leader": {
       const target = `${first.replace(/^kube-/, "")}-leader`;
-      return (["kill", "pause"] as const).map((action) => ({
-        label: action,
-        act: { action, target },
-      }));
+      return listActs(target, ["kill", "pause"]);
     }
     case "pod":
-      return [{ label: "kill", act: { action: "kill", target: `pod/${first}/${second}` } }];
+      return listActs(`pod/${first}/${second}`, ["kill"]);
     case "link":
-      return linkActions([first, second]);
+      return listFaults("link", [first, second]);
     default:
       return [];
   }
@@ -47,51 +41,38 @@ function stateOf(table: Table, key: Key): string {
   return entry && "state" in entry ? entry.state : "";
 }
 
+const listActs = (target: string, actions: ActionRequest["action"][]): Action[] =>
+  actions.map((action) => ({ act: { action, target } }));
+
+const listFaults = (selected: FaultButton["on"], targets: string[]): Action[] =>
+  COMMAND_NAMES.flatMap((action) =>
+    (getCommand(action).buttons ?? [])
+      .filter(({ on }) => on === selected)
+      .map(({ label, parameters }) => ({
+        label,
+        inject: { action, targets, ...parameters, durationMs: FAULT_DURATION_MS } as FaultRequest,
+      })),
+  );
+
 function nodeActions(target: string, state: string): Action[] {
-  const act = (action: ActionRequest["action"]): Action => ({
-    label: action,
-    act: { action, target },
-  });
-  if (state === "dead" || state === "stopped") return [act("start")];
-  if (state === "paused") return [act("resume"), act("kill")];
-  return [act("kill"), act("pause"), act("restart"), act("stop")];
+  if (state === "dead" || state === "stopped") return listActs(target, ["start"]);
+  if (state === "paused") return listActs(target, ["resume", "kill"]);
+  return [
+    ...listActs(target, ["kill", "pause", "restart", "stop"]),
+    ...listFaults("node", [target]),
+  ];
 }
 
 function processActions(target: string, state: string): Action[] {
-  const act = (action: ActionRequest["action"]): Action => ({
-    label: action,
-    act: { action, target },
-  });
   // An unreachable process may be paused.
-  if (state === "paused" || state === "unreachable") return [act("resume"), act("kill")];
-  const down: Action = {
-    label: "down",
-    inject: { action: "down", targets: [target], durationMs: FAULT_DURATION_MS },
-  };
-  return state === "running" ? [act("kill"), act("pause"), act("restart"), down] : [down];
+  if (state === "paused" || state === "unreachable") return listActs(target, ["resume", "kill"]);
+  const acts = state === "running" ? listActs(target, ["kill", "pause", "restart"]) : [];
+  return [...acts, ...listFaults("process", [target])];
 }
 
 function memberActions(nodeName: string, state: string): Action[] {
-  const slow: Action = {
-    label: "slowDisk",
-    inject: {
-      action: "slow-disk",
-      targets: [nodeName],
-      delayMs: 300,
-      durationMs: FAULT_DURATION_MS,
-    },
-  };
-  return [...processActions(`etcd@${nodeName}`, state), ...(state === "running" ? [slow] : [])];
-}
-
-function linkActions(targets: string[]): Action[] {
-  const fault = { targets, durationMs: FAULT_DURATION_MS };
-  return [
-    { label: "cut", inject: { ...fault, action: "cut" } },
-    { label: "oneWay", inject: { ...fault, action: "cut", oneWay: true } },
-    { label: "delay", inject: { ...fault, action: "delay", delayMs: 100 } },
-    { label: "loss", inject: { ...fault, action: "loss", lossPercent: 20 } },
-  ];
+  const faults = state === "running" ? listFaults("member", [nodeName]) : [];
+  return [...processActions(`etcd@${nodeName}`, state), ...faults];
 }
 
 /** Returns the active faults that affect this target. */

@@ -5,7 +5,7 @@ import { actionsFor, faultsOn } from "./actions.ts";
 /** Buttons that inject and remove faults. Hidden while viewing the past, and during a drill. */
 export function FaultButtons({ selected }: { selected: Selected }) {
   const dashboard = useDashboard();
-  const { actions, details } = useTexts();
+  const { actions, details, locale } = useTexts();
   if (dashboard.selectedTime.value !== undefined || dashboard.isLocked.value) return null;
 
   const offered = actionsFor(selected, dashboard.latest.value);
@@ -20,15 +20,21 @@ export function FaultButtons({ selected }: { selected: Selected }) {
             {details.restore}
           </button>
         ))}
-        {offered.map(({ label, act, inject }) => (
-          <button
-            key={label}
-            type="button"
-            onClick={() => (act ? dashboard.act(act) : inject && dashboard.inject(inject))}
-          >
-            {actions[label]}
-          </button>
-        ))}
+        {offered.map((action) =>
+          "act" in action ? (
+            <button key={action.act.action} type="button" onClick={() => dashboard.act(action.act)}>
+              {actions[action.act.action]}
+            </button>
+          ) : (
+            <button
+              key={action.label.en}
+              type="button"
+              onClick={() => dashboard.inject(action.inject)}
+            >
+              {action.label[locale]}
+            </button>
+          ),
+        )}
       </div>
       {selected.startsWith("link/") && <p class="note">{details.linkFor}</p>}
     </section>

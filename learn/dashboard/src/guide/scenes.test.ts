@@ -22,7 +22,7 @@ function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut
   }
   if (cut)
     table.set("fault/1", {
-      action: "cut",
+      action: "partition",
       targets: [`node/${cut}`],
       since: 0,
       hits: 1,

@@ -122,5 +122,9 @@ export async function runStep(
   if (!cut) return;
   for (const name of names)
     if (name !== cut)
-      await requests.inject({ action: "cut", targets: [cut, name], durationMs: PARTITION_MS });
+      await requests.inject({
+        action: "partition",
+        targets: [cut, name],
+        durationMs: PARTITION_MS,
+      });
 }

@@ -70,7 +70,7 @@ test("a new leader is attributed to what hit the previous one, not to later inci
       at: 500,
       type: "fault-started",
       fault: "fault/1",
-      action: "cut",
+      action: "partition",
       targets: ["node/cp2", "node/cp3"],
     },
     { at: 1700, type: "leader-changed", component: "kube-scheduler", node: "cp2" },
@@ -95,7 +95,7 @@ test("a fault, and unrelated events much later", () => {
       at: 0,
       type: "fault-started",
       fault: "fault/1",
-      action: "cut",
+      action: "partition",
       targets: ["node/cp1", "node/cp2"],
     },
     { at: 90_000, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
@@ -108,7 +108,7 @@ test("a node partitioned from two others is one incident, which ends with the la
     at,
     type: "fault-started",
     fault: `fault/${id}`,
-    action: "cut",
+    action: "partition",
     targets: ["node/cp1", `node/${other}`],
   });
   const events: ClusterEvent[] = [

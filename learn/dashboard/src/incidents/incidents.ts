@@ -1,13 +1,16 @@
 // Correlates each kill, pause and fault with its effects: the next leader and the duration of the
 // write outage.
+
+import { cutsLinks } from "@flotilla/faults";
 import type { ClusterEvent, FaultStarted, Key, NodeChanged } from "@flotilla/recording";
 
 export interface Incident {
   at: number;
   cause: "kill" | "pause" | "restart" | "exit" | "off" | "fault";
   targets: readonly Key[];
-  /** What a fault does: "cut", "delay 100ms". */
+  /** Those of a fault, as in `FaultEntry`. */
   action?: string;
+  label?: string;
   /** The node that was partitioned from all other targets. */
   isolated?: Key;
   /** The faults that are still active. */
@@ -60,7 +63,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
     at: number,
     cause: Incident["cause"],
     targets: readonly Key[],
-    action?: string,
+    fault?: Pick<Incident, "action" | "label" | "faults">,
   ) => {
     const hitLeader =
       leader !== undefined && targets.some((target) => covers(target, `process/${leader}/etcd`));
@@ -72,7 +75,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
       targets,
       hitLeader,
       takeovers: [],
-      ...(action !== undefined && { action }),
+      ...fault,
       ...writes,
     });
   };
@@ -86,8 +89,8 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         break;
       case "fault-started":
         if (!mergePartition(last, event)) {
-          begin(event.at, "fault", event.targets, event.action);
-          incidents.at(-1)!.faults = [event.fault];
+          const { action, label, fault } = event;
+          begin(event.at, "fault", event.targets, { action, label, faults: [fault] });
         }
         break;
       case "fault-ended":
@@ -159,8 +162,8 @@ function mergePartition(
 ): boolean {
   if (
     last?.cause !== "fault" ||
-    last.action !== "cut" ||
-    action !== "cut" ||
+    !cutsLinks(last.action) ||
+    !cutsLinks(action) ||
     at - last.at > SAME_CAUSE_MS
   )
     return false;

@@ -1,3 +1,4 @@
+import { cutsLinks } from "@flotilla/faults";
 import type { Key } from "@flotilla/recording";
 import type { Texts } from "../text/en.ts";
 import { componentName, getDisplayName, getInnerName } from "../text/names.ts";
@@ -45,11 +46,14 @@ export function incidentSentences(incident: Incident, texts: Texts): string[] {
   return sentences;
 }
 
-function faultSentence({ action = "", isolated, targets }: Incident, texts: Texts): string {
+function faultSentence(
+  { action = "", label = action, isolated, targets }: Incident,
+  texts: Texts,
+): string {
   const { incidents } = texts;
   const names = (keys: readonly Key[]) => texts.list(keys.map((key) => getInnerName(key, texts)));
   const one = isolated ?? targets[0];
-  if (action !== "cut" || targets.length < 2 || !one)
-    return incidents.fault(action, names(targets));
+  if (!cutsLinks(action) || targets.length < 2 || !one)
+    return incidents.fault(label, names(targets));
   return incidents.cutOff(names([one]), names(targets.filter((key) => key !== one)));
 }

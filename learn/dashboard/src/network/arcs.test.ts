@@ -3,7 +3,13 @@ import { test } from "node:test";
 import { buildArcs } from "./arcs.ts";
 
 const anchors = ["cp1", "cp2", "cp3", "worker1"].map((name, at) => ({ name, x: at * 100 }));
-const cut = { a: "cp1", b: "worker1", fault: "fault/1", action: "cut" } as const;
+const cut = {
+  a: "cp1",
+  b: "worker1",
+  fault: "fault/1",
+  action: "partition",
+  label: "partition",
+} as const;
 
 test("etcd peer links are always drawn, others only when they have a fault", () => {
   const drawn = (faults: Parameters<typeof buildArcs>[2]) =>

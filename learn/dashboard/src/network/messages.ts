@@ -1,3 +1,4 @@
+import { cutsLinks } from "@flotilla/faults";
 import type { RefObject } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Fleet } from "../state/fleet.ts";
@@ -38,7 +39,7 @@ export function useMessages(
       const start = positions.get(from);
       const end = positions.get(to);
       const link = arcs.find(({ a, b }) => (a === from && b === to) || (a === to && b === from));
-      if (link?.fault?.action.startsWith("cut")) return;
+      if (cutsLinks(link?.fault?.action)) return;
       if (
         start === undefined ||
         end === undefined ||

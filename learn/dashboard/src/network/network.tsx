@@ -1,3 +1,4 @@
+import { cutsLinks } from "@flotilla/faults";
 import type { RefObject } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
@@ -33,7 +34,7 @@ export function Network({
       {/* biome-ignore lint/a11y/noSvgWithoutTitle: each link in it has its own title */}
       <svg width="100%" height={STRIP_HEIGHT_PX}>
         {arcs.map(({ a, b, path, fault }) => {
-          const title = [texts.nodes.link(a, b), fault?.action].filter(Boolean).join(": ");
+          const title = [texts.nodes.link(a, b), fault?.label].filter(Boolean).join(": ");
           const select = () => (dashboard.selected.value = `link/${a}/${b}`);
           return (
             // In SVG, names of attributes are case-sensitive, so it is "tabindex".
@@ -45,7 +46,7 @@ export function Network({
               tabindex={0}
               aria-label={title}
               aria-pressed={dashboard.selected.value === `link/${a}/${b}`}
-              data-broken={fault ? (fault.action.startsWith("cut") ? "cut" : "slow") : undefined}
+              data-broken={fault ? (cutsLinks(fault.action) ? "cut" : "slow") : undefined}
               onClick={select}
               onKeyDown={(event) => {
                 if (event.key !== "Enter" && event.key !== " ") return;

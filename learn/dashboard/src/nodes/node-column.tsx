@@ -1,3 +1,4 @@
+import type { Entry } from "@flotilla/recording";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { type Fleet, type NodeView, nodeState } from "../state/fleet.ts";
 import { Member } from "./member.tsx";
@@ -50,5 +51,5 @@ export function NodeColumn({
   );
 }
 
-const faultAction = (entry: object | undefined) =>
-  entry && "action" in entry ? String(entry.action) : "";
+const faultAction = (entry: Entry | undefined) =>
+  entry && "action" in entry ? (entry.label ?? entry.action) : "";

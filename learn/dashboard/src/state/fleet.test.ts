@@ -32,7 +32,7 @@ const table: Table = new Map<Key, Entry>([
       kind: "network",
       targets: [],
       flows: [{ from: "cp1", to: "worker2" }],
-      action: "cut",
+      action: "partition",
       since: 0,
       hits: 0,
     },

@@ -12,7 +12,7 @@ const broken = (flows: FaultEntry["flows"]) => {
     kind: "network",
     targets: [],
     flows: flows!,
-    action: "cut",
+    action: "partition",
     since: 0,
     hits: 0,
   };

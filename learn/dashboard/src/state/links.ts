@@ -6,6 +6,7 @@ export interface LinkFault {
   b: string;
   fault: Key<"fault">;
   action: string;
+  label: string;
   /** The node whose packets are affected. Undefined: both directions. */
   onlyFrom?: string;
 }
@@ -23,7 +24,7 @@ export function linkFaults(table: Table): LinkFault[] {
 
 function faultsOf(
   fault: Key<"fault">,
-  { action, flows = [] }: FaultEntry,
+  { action, label = action, flows = [] }: FaultEntry,
   nodeNames: readonly string[],
 ): LinkFault[] {
   const links = new Map<string, LinkFault>();
@@ -34,7 +35,7 @@ function faultsOf(
         if (source === target) continue;
         const [a, b] = [source, target].sort() as [string, string];
         const known = links.get(`${a} ${b}`);
-        if (!known) links.set(`${a} ${b}`, { a, b, fault, action, onlyFrom: source });
+        if (!known) links.set(`${a} ${b}`, { a, b, fault, action, label, onlyFrom: source });
         else if (known.onlyFrom !== source) delete known.onlyFrom;
       }
     }

@@ -1,5 +1,7 @@
 // A fake cluster for dashboard tests and development. It writes, deploys, fails over and recovers
 // like a real one, but runs no processes. Deterministic for a given seed.
+
+import { encodeFault, labelFault } from "@flotilla/faults";
 import type {
   ActionRequest,
   FaultRequest,
@@ -136,17 +138,11 @@ export class FakeCluster {
     return true;
   }
 
-  inject({ action, targets, durationMs, oneWay, delayMs, lossPercent }: FaultRequest): void {
+  inject(request: FaultRequest & { oneWay?: boolean }): void {
+    const { action, targets, durationMs, oneWay } = request;
     const [a = "", b = ""] = targets;
     const fault: Key<"fault"> = `fault/f${++this.faults}`;
-    const description = {
-      cut: "cut",
-      delay: `delay ${delayMs}ms`,
-      loss: `loss ${lossPercent}%`,
-      pause: "pause",
-      down: "down",
-      "slow-disk": `disk delay ${delayMs}ms`,
-    }[action];
+    const label = labelFault(encodeFault(request));
 
     const [component, node] = a.split("@");
     const affected: Key[] = b
@@ -159,11 +155,12 @@ export class FakeCluster {
       kind,
       targets: b ? [] : affected,
       flows,
-      action: description,
+      action,
+      label,
       since: this.world.now,
       hits: 1,
     });
-    this.world.emit({ type: "fault-started", fault, action: description, targets: affected });
+    this.world.emit({ type: "fault-started", fault, action, label, targets: affected });
     this.world.later(durationMs, () => this.heal(fault));
   }
 
@@ -177,8 +174,8 @@ export class FakeCluster {
       if (world.below(40) === 0)
         world.change<"unlisted">(`unlisted/${key.slice("node/".length)}`, { waiting: 1 });
     const fault: Key<"fault"> = `fault/f${++this.faults}`;
-    world.set(fault, { kind: "power", targets, action: "down", since: world.now, hits: 1 });
-    world.emit({ type: "fault-started", fault, action: "down", targets });
+    world.set(fault, { kind: "power", targets, action: "zone-outage", since: world.now, hits: 1 });
+    world.emit({ type: "fault-started", fault, action: "zone-outage", targets });
   }
 
   /** Removes one fault, or all. */

@@ -14,7 +14,7 @@ const plural = (count: number, one: string, more: string) =>
 const and = new Intl.ListFormat("en", { type: "conjunction" });
 
 export const en = {
-  locale: "en",
+  locale: "en" as "en" | "es",
   name: "English",
   /** A zone outage has a thousand targets, so a long list is shortened. */
   list: (items: string[]) =>
@@ -274,12 +274,6 @@ export const en = {
     restart: "Restart",
     stop: "Stop",
     start: "Start",
-    down: "Keep down for a minute",
-    cut: "Cut",
-    delay: "Delay 100 ms",
-    loss: "Drop 20%",
-    oneWay: "Cut one way",
-    slowDisk: "Slow disk (300 ms)",
   },
   facts: {
     state: "State",

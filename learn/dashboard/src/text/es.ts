@@ -270,12 +270,6 @@ export const es: Texts = {
     restart: "Reiniciar",
     stop: "Parar",
     start: "Arrancar",
-    down: "Mantener caído un minuto",
-    cut: "Cortar",
-    delay: "Retrasar 100 ms",
-    loss: "Descartar el 20 %",
-    oneWay: "Cortar en un sentido",
-    slowDisk: "Disco lento (300 ms)",
   },
   facts: {
     state: "Estado",

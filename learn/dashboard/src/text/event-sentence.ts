@@ -13,7 +13,7 @@ export function eventSentence(event: ClusterEvent, texts: Texts): string {
   switch (event.type) {
     case "fault-started":
       return templates[event.type](
-        event.action,
+        event.label ?? event.action,
         texts.list(event.targets.map((key) => getInnerName(key, texts))),
       );
     case "fault-ended":

@@ -4,7 +4,7 @@ import type { ClusterEvent } from "@flotilla/recording";
 import { buildMarks, markNear } from "./marks.ts";
 
 const events: ClusterEvent[] = [
-  { at: 10, type: "fault-started", fault: "fault/1", action: "cut", targets: [] },
+  { at: 10, type: "fault-started", fault: "fault/1", action: "partition", targets: [] },
   { at: 20, type: "probe", probe: "writes", ok: false },
   { at: 25, type: "probe", probe: "writes", ok: false },
   { at: 30, type: "probe", probe: "writes", ok: true },

@@ -82,7 +82,7 @@ export function buildMarks(events: readonly ClusterEvent[]): Mark[] {
 function appearanceOf(event: ClusterEvent): Partial<Mark> {
   switch (event.type) {
     case "fault-started":
-      return { tone: "bad", label: event.action };
+      return { tone: "bad", label: event.label ?? event.action };
     case "acted":
       return { tone: event.action === "resume" ? "strong" : "bad", height: 1, label: event.action };
     case "process-exited":

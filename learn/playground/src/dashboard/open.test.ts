@@ -46,10 +46,32 @@ const runningPods = (opened: Opened) =>
   [...entries(opened, "pod").values()].filter(({ status, ready }) => status === "Running" && ready)
     .length;
 
+test("a link has the same faults, with their directions and amounts", async () => {
+  const steps = [
+    "partition worker2 worker1 cp3 --one-way",
+    "slow-disk cp3 --latency 300ms",
+    "pause kube-scheduler@cp2 for 3600s",
+    "down kubelet@worker2",
+    "power-off worker1",
+  ];
+  const opened = open({ steps });
+  await until(
+    "the faults are active",
+    opened,
+    () => entries(opened, "fault").size === steps.length,
+  );
+  await until("worker1 is off", opened, () =>
+    [...entries(opened, "node").values()].some(({ state }) => state === "dead"),
+  );
+
+  const shared = await readScenario(await send(opened, "POST scenario", {}));
+  assert.deepEqual(shared.steps, steps);
+});
+
 test("a scenario injects its faults, and a link made from the resulting state reproduces them", async () => {
   const first = open(
     await readScenario(
-      `{ objects: [${JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } })}], steps: [stop cp3, after 2s cut worker1 worker2 for 600s] }`,
+      `{ objects: [${JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } })}], steps: [stop cp3, after 2s partition worker1 worker2 for 600s] }`,
     ),
   );
   await send(first, "POST apply", { text: DEPLOYMENT });
@@ -58,7 +80,7 @@ test("a scenario injects its faults, and a link made from the resulting state re
 
   const scenario = await readScenario(await send(first, "POST scenario", { question: "Why?" }));
   assert.equal(scenario.question, "Why?");
-  assert.deepEqual(scenario.steps, ["cut worker1 worker2", "stop cp3"]);
+  assert.deepEqual(scenario.steps, ["partition worker1 worker2", "stop cp3"]);
   assert.deepEqual(
     scenario.objects!.map(({ kind, metadata }) => `${kind}/${metadata.name}`),
     ["Namespace/shop", "Deployment/web"],

@@ -132,7 +132,7 @@ test("while a control plane node is partitioned, requests go to another one, and
   await ready();
   for (const other of ["cp2", "cp3"])
     await request("POST", "faults", {
-      action: "cut",
+      action: "partition",
       targets: ["cp1", other],
       durationMs: 600_000,
     });

@@ -1,5 +1,6 @@
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
+import { type FaultCapability, labelFault, supportsFault } from "@flotilla/faults";
 import type { LiveTable } from "@flotilla/recording";
 import {
   type Fault,
@@ -11,6 +12,13 @@ import { needsRealCluster } from "./actions.ts";
 import type { BrowserCluster } from "./cluster.ts";
 import { findTarget, listComponents } from "./targets.ts";
 
+export const FAULT_CAPABILITIES: readonly FaultCapability[] = [
+  "process",
+  "power",
+  "partition",
+  "etcd",
+];
+
 /**
  * Resolves the targets of a fault.
  * @throws UsageError if there are none, or if the fault needs real nodes
@@ -20,13 +28,44 @@ export function prepareFault(
   live: LiveTable,
   { kind }: Fault,
 ): InjectedFault {
-  if (kind?.$case === "process") return processFault(cluster, live, kind.value);
-  if (kind?.$case === "network") return cut(cluster, kind.value);
-  if (kind?.$case === "etcd") {
-    const delayMs = kind.value.faults?.disk?.syncDelayMs ?? 0;
-    if (delayMs > 0) return slowDisk(cluster, kind.value.node, delayMs);
+  if (supportsFault(FAULT_CAPABILITIES, { kind })) {
+    if (kind?.$case === "process") return processFault(cluster, live, kind.value);
+    if (kind?.$case === "power") return nodeFault(cluster, kind.value.nodes, false);
+    if (kind?.$case === "network") return partition(cluster, kind.value);
+
+    const delayMs = kind?.$case === "etcd" && kind.value.faults?.disk?.syncDelayMs;
+    if (delayMs) return slowDisk(cluster, kind.value.node, delayMs);
   }
-  throw needsRealCluster("This fault");
+  throw needsRealCluster(`The fault "${labelFault({ kind })}"`);
+}
+
+function requireNode(cluster: BrowserCluster, name: string) {
+  const node = cluster.node(name);
+  if (!node) throw new UsageError(`there is no node "${name}"`);
+  return node;
+}
+
+/** Pauses nodes, or powers them off. */
+function nodeFault(cluster: BrowserCluster, names: string[], isPause: boolean): InjectedFault {
+  const nodes = new Map(names.map((name) => [name, requireNode(cluster, name)]));
+  const hits = new Set<string>();
+  return {
+    async apply() {
+      for (const [name, node] of nodes) {
+        if (node.state !== "running") continue;
+        if (isPause) node.pause();
+        else node.powerOff();
+        hits.add(name);
+      }
+    },
+    effect: async () => effectOf(hits, isPause ? "paused" : "powered off"),
+    async heal() {
+      for (const node of nodes.values()) {
+        if (isPause) node.resume();
+        else node.powerOn();
+      }
+    },
+  };
 }
 
 function processFault(
@@ -37,25 +76,9 @@ function processFault(
   const target = findTarget(cluster, live, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   const isPause = state === ProcessFault_State.PAUSED;
+  if (target.kind === "node") return nodeFault(cluster, [target.name], isPause);
+
   const hits = new Set<string>();
-
-  if (target.kind === "node") {
-    const node = cluster.node(target.name)!;
-    return {
-      async apply() {
-        if (node.state !== "running") return;
-        if (isPause) node.pause();
-        else node.powerOff();
-        hits.add(target.name);
-      },
-      effect: async () => effectOf(hits, isPause ? "paused" : "switched off"),
-      async heal() {
-        if (isPause) node.resume();
-        else node.powerOn();
-      },
-    };
-  }
-
   const targetNames = new Set(target.components.map(({ name }) => name));
   const processes = listComponents(cluster).filter(({ component, node }) =>
     targetNames.has(`${component}-${node}`),
@@ -82,17 +105,8 @@ const effectOf = (hits: ReadonlySet<string>, verb: string): Effect => ({
 });
 
 /** Partitions the network between nodes. */
-function cut(
-  cluster: BrowserCluster,
-  { flows, lossPermille, podFlows }: NetworkFault,
-): InjectedFault {
-  if (lossPermille < 1000 || podFlows.length > 0)
-    throw needsRealCluster("A network that is only slow or loses some packets");
-  const urlsOf = (name: string): readonly string[] => {
-    const node = cluster.node(name);
-    if (!node) throw new UsageError(`there is no node "${name}"`);
-    return node.urls;
-  };
+function partition(cluster: BrowserCluster, { flows }: NetworkFault): InjectedFault {
+  const urlsOf = (name: string) => requireNode(cluster, name).urls;
   const pairs = flows.flatMap(({ from, to }) =>
     urlsOf(from).flatMap((a) => urlsOf(to).map((b) => [a, b] as const)),
   );
@@ -102,7 +116,7 @@ function cut(
       for (const [from, to] of pairs)
         if (!cluster.network.isCut(from, to)) cluster.network.cut(from, to);
     },
-    effect: async () => ({ hits: 1, text: `cut ${text}` }),
+    effect: async () => ({ hits: 1, text: `dropping all packets from ${text}` }),
     async heal() {
       for (const [from, to] of pairs) cluster.network.uncut(from, to);
     },

@@ -1,7 +1,9 @@
 import type { KubeObject } from "@flotilla/api";
 import { afterLast, beforeFirst } from "@flotilla/base";
+import { UsageError } from "@flotilla/control/errors.ts";
 import type { ApiServer } from "@flotilla/dashboard-server/core.ts";
 import { listedKinds, typeNamed } from "@flotilla/dashboard-server/core.ts";
+import { formatFault } from "@flotilla/faults";
 import {
   type FaultEntry,
   type Key,
@@ -11,6 +13,7 @@ import {
 } from "@flotilla/recording";
 import { minimal } from "./minimal.ts";
 import type { Scenario } from "./scenario.ts";
+import { FOREVER_SECONDS } from "./step.ts";
 
 /** Field managers that belong to the cluster rather than to a user. */
 const SYSTEM = /^(kube-|node$|admin$|clusterrole)/;
@@ -80,7 +83,7 @@ function isUserCreated({ kind, metadata }: KubeObject): boolean {
 
 /** Returns the steps that reproduce the current faults in a new cluster. */
 function stepsTo(table: Table): string[] {
-  const faults = [...listEntries(table, "fault")].flatMap(([, fault]) => stepOf(fault) ?? []);
+  const faults = [...listEntries(table, "fault")].map(([, fault]) => formatStep(fault));
   const broken = new Set([...listEntries(table, "fault")].flatMap(([, { targets }]) => targets));
   const nodes = [...listEntries(table, "node")].filter(([key]) => !broken.has(key));
   const off = nodes
@@ -97,12 +100,10 @@ function stepsTo(table: Table): string[] {
   return [...faults, ...off, ...[...paused, ...processes].map(([key]) => `pause ${nameOf(key)}`)];
 }
 
-function stepOf({ action, targets, flows }: FaultEntry): string | undefined {
-  if (action === "cut")
-    return `cut ${[...new Set(flows?.flatMap(({ from, to }) => [from, to]))].join(" ")}`;
-  const names = targets.map(nameOf).join(" ");
-  if (action.startsWith("disk delay")) return `slow-disk ${names}`;
-  return action === "down" ? `down ${names}` : action === "pause" ? `pause ${names}` : undefined;
+function formatStep({ spec, label }: FaultEntry): string {
+  if (!spec) throw new UsageError(`a link can't contain the fault "${label}"; heal it first`);
+  // Without a duration, `pause` would be the action, which lasts until `resume`.
+  return `${formatFault(spec)}${spec.action === "pause" ? ` for ${FOREVER_SECONDS}s` : ""}`;
 }
 
 /** "cp1", "etcd@cp1" */

@@ -28,7 +28,7 @@ test("a scenario with a Deployment, a fault and a question fits into a few hundr
     question: "Why do only two pods run?",
     seed: 7,
     objects: [DEPLOYMENT],
-    steps: ["cut cp1 cp2 for 60s"],
+    steps: ["partition cp1 cp2 for 60s"],
   };
   const text = await writeScenario(scenario);
   assert.match(text, /^[\w-]+$/);
@@ -41,18 +41,12 @@ test("a scenario can be written in YAML, and errors in it are reported", async (
     question: "Who leads?",
     steps: ["kill etcd-leader"],
   });
-  await assert.rejects(
-    readScenario("quest: x"),
-    /unknown scenario field "quest"; valid fields: question, seed/,
-  );
-  await assert.rejects(
-    readScenario("speed: 1000"),
-    /invalid value for scenario field "speed": 1000/,
-  );
+  await assert.rejects(readScenario("quest: x"), /quest: .*unknown field.*question/);
+  await assert.rejects(readScenario("speed: 1000"), /speed: Invalid value: 1000: .*100/);
   await assert.rejects(readScenario("steps: [explode cp1]"), /invalid step "explode cp1"/);
   await assert.rejects(
     readScenario("objects: [{kind: Pod}]"),
-    /invalid value for scenario field "objects"/,
+    /objects\[0\]\.apiVersion: Required/,
   );
   await assert.rejects(
     readScenario((await writeScenario({ question: "Who leads now?" })).slice(0, -9)),
@@ -66,16 +60,32 @@ test("steps map to the dashboard's requests", () => {
     path: "act",
     request: { action: "kill", target: "etcd-leader" },
   });
-  assert.deepEqual(readStep("after 10s cut cp1 cp2 for 60s"), {
+  assert.deepEqual(readStep("after 10s partition cp1 cp2 for 60s"), {
     afterMs: 10_000,
     path: "faults",
-    request: { action: "cut", targets: ["cp1", "cp2"], durationMs: 60_000 },
+    request: { action: "partition", targets: ["cp1", "cp2"], durationMs: 60_000 },
   });
   assert.deepEqual(readStep("pause worker1 for 5 s"), {
     afterMs: 0,
     path: "faults",
     request: { action: "pause", targets: ["worker1"], durationMs: 5000 },
   });
+});
+
+test("the steps of older links keep their meaning", () => {
+  assert.deepEqual(readStep("cut cp1, cp2"), readStep("partition cp1 cp2"));
+  assert.deepEqual(readStep("slow-disk cp1"), readStep("slow-disk cp1 --latency 500ms"));
+});
+
+test("a fault that is invalid, or that a browser can't inject, is refused at once", () => {
+  assert.throws(() => readStep("partition cp1"), /UsageError: invalid step .* NODE PEER/);
+  for (const step of [
+    "loss cp1 cp2 --percent 5",
+    "isolate cp1",
+    "zone-outage a",
+    "stale-reads cp1",
+  ])
+    assert.throws(() => readStep(step), /needs a cluster with real nodes/);
 });
 
 test("an object is reduced to what its user has written", () => {

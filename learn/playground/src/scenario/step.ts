@@ -1,5 +1,15 @@
 import { UsageError } from "@flotilla/control/errors.ts";
+import {
+  COMMAND_NAMES,
+  encodeFault,
+  findFaultName,
+  InvalidFaultError,
+  parseFault,
+  supportsFault,
+} from "@flotilla/faults";
 import type { ActionRequest, FaultRequest } from "@flotilla/recording";
+import { needsRealCluster } from "../nodes/actions.ts";
+import { FAULT_CAPABILITIES } from "../nodes/faults.ts";
 
 /** An action on the cluster, expressed as a dashboard request. */
 export type Step = { readonly afterMs: number } & (
@@ -15,16 +25,14 @@ const ACTIONS: readonly ActionRequest["action"][] = [
   "stop",
   "start",
 ];
-const FAULTS: readonly FaultRequest["action"][] = ["cut", "down", "pause", "slow-disk"];
 /** A fault without a duration gets the maximum. */
-const FOREVER_SECONDS = 3600;
-const SLOW_DISK_MS = 500;
+export const FOREVER_SECONDS = 3600;
 
 const TIME = "(\\d+) ?s";
 const STEP = new RegExp(`^(?:after ${TIME},? )?([a-z-]+) (.+?)(?: for ${TIME})?$`);
 
 /**
- * Parses a step such as "kill etcd-leader" or "after 10s cut cp1 cp2 for 60s".
+ * Parses a step such as "kill etcd-leader" or "after 10s partition cp1 cp2 for 60s".
  * @throws UsageError
  */
 export function readStep(text: string): Step {
@@ -33,18 +41,23 @@ export function readStep(text: string): Step {
   const action = ACTIONS.find((one) => one === verb);
   if (action && durationSeconds === undefined)
     return { afterMs, path: "act", request: { action, target: targets } };
-  const fault = FAULTS.find((one) => one === verb);
-  if (!fault) {
-    const verbs = [...new Set([...ACTIONS, ...FAULTS])].join(", ");
+
+  if (!findFaultName(verb, COMMAND_NAMES)) {
+    const verbs = [...new Set([...ACTIONS, ...COMMAND_NAMES])].join(", ");
     throw new UsageError(
-      `invalid step "${text}". Use the form "kill etcd-leader" or "after 10s cut cp1 cp2 for 60s", with one of ${verbs}`,
+      `invalid step "${text}". Use the form "kill etcd-leader" or "after 10s partition cp1 cp2 for 60s", with one of ${verbs}`,
     );
   }
-  const delay = fault === "slow-disk" ? { delayMs: SLOW_DISK_MS } : {};
-  const durationMs = Number(durationSeconds ?? FOREVER_SECONDS) * 1000;
-  return {
-    afterMs,
-    path: "faults",
-    request: { action: fault, targets: targets.split(/[ ,]+/), durationMs, ...delay },
-  };
+
+  try {
+    const spec = parseFault([verb, ...targets.split(/[ ,]+/)]);
+    if (!supportsFault(FAULT_CAPABILITIES, encodeFault(spec)))
+      throw needsRealCluster(`The step "${text}"`);
+
+    const durationMs = Number(durationSeconds ?? FOREVER_SECONDS) * 1000;
+    return { afterMs, path: "faults", request: { ...spec, durationMs } };
+  } catch (error) {
+    if (!(error instanceof InvalidFaultError)) throw error;
+    throw new UsageError(`invalid step "${text}": ${error.message}`, { cause: error });
+  }
 }

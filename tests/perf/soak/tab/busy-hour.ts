@@ -2,7 +2,7 @@
 const FAULTS = [
   "kill etcd-leader",
   "kill scheduler-leader",
-  "cut cp1 cp2 for 5s",
+  "partition cp1 cp2 for 5s",
   "kill controller-manager-leader",
   "pause etcd@cp3 for 5s",
   "kill apiserver@cp2",

@@ -30,7 +30,7 @@ export const SCENES: Scene[] = [
     prepare(server) {
       server.cluster.act({ action: "kill", target: "worker3" });
       server.cluster.act({ action: "pause", target: "scheduler-leader" });
-      server.cluster.inject({ action: "cut", targets: ["cp1", "cp3"], durationMs: 60_000 });
+      server.cluster.inject({ action: "partition", targets: ["cp1", "cp3"], durationMs: 60_000 });
       server.cluster.inject({
         action: "delay",
         targets: ["cp2", "worker1"],

@@ -508,6 +508,7 @@ export interface InjectRequest {
   fault: Fault | undefined;
   owner: string;
   leaseMs: number;
+  interactive?: boolean | undefined;
 }
 
 export interface ActiveFault {
@@ -522,16 +523,6 @@ export interface ActiveFault {
 
 export interface ActiveFaults {
   faults: ActiveFault[];
-}
-
-export interface InjectSimpleRequest {
-  action: string;
-  targets: string[];
-  oneWay: boolean;
-  lossPercent: number;
-  durationMs: number;
-  owner: string;
-  delayMs: number;
 }
 
 export interface RenewRequest {
@@ -6930,7 +6921,7 @@ export const EtcdFault: MessageFns<EtcdFault> = {
 };
 
 function createBaseInjectRequest(): InjectRequest {
-  return { fault: undefined, owner: "", leaseMs: 0 };
+  return { fault: undefined, owner: "", leaseMs: 0, interactive: undefined };
 }
 
 export const InjectRequest: MessageFns<InjectRequest> = {
@@ -6943,6 +6934,9 @@ export const InjectRequest: MessageFns<InjectRequest> = {
     }
     if (message.leaseMs !== 0) {
       writer.uint32(24).int64(message.leaseMs);
+    }
+    if (message.interactive !== undefined) {
+      writer.uint32(32).bool(message.interactive);
     }
     return writer;
   },
@@ -6984,6 +6978,14 @@ export const InjectRequest: MessageFns<InjectRequest> = {
             message.leaseMs = longToNumber(reader.int64());
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.interactive = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7004,6 +7006,7 @@ export const InjectRequest: MessageFns<InjectRequest> = {
     message.fault = (object.fault !== undefined && object.fault !== null) ? Fault.fromPartial(object.fault) : undefined;
     message.owner = object.owner ?? "";
     message.leaseMs = object.leaseMs ?? 0;
+    message.interactive = object.interactive ?? undefined;
     return message;
   },
 };
@@ -7186,133 +7189,6 @@ export const ActiveFaults: MessageFns<ActiveFaults> = {
   fromPartial(object: DeepPartial<ActiveFaults>): ActiveFaults {
     const message = createBaseActiveFaults();
     message.faults = object.faults?.map((e) => ActiveFault.fromPartial(e)) || [];
-    return message;
-  },
-};
-
-function createBaseInjectSimpleRequest(): InjectSimpleRequest {
-  return { action: "", targets: [], oneWay: false, lossPercent: 0, durationMs: 0, owner: "", delayMs: 0 };
-}
-
-export const InjectSimpleRequest: MessageFns<InjectSimpleRequest> = {
-  encode(message: InjectSimpleRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.action !== "") {
-      writer.uint32(10).string(message.action);
-    }
-    for (const v of message.targets) {
-      writer.uint32(18).string(v!);
-    }
-    if (message.oneWay !== false) {
-      writer.uint32(24).bool(message.oneWay);
-    }
-    if (message.lossPercent !== 0) {
-      writer.uint32(32).int32(message.lossPercent);
-    }
-    if (message.durationMs !== 0) {
-      writer.uint32(40).int64(message.durationMs);
-    }
-    if (message.owner !== "") {
-      writer.uint32(50).string(message.owner);
-    }
-    if (message.delayMs !== 0) {
-      writer.uint32(56).int32(message.delayMs);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): InjectSimpleRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseInjectSimpleRequest();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.action = reader.string();
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.targets.push(reader.string());
-            continue;
-          }
-          case 3: {
-            if (tag !== 24) {
-              break;
-            }
-
-            message.oneWay = reader.bool();
-            continue;
-          }
-          case 4: {
-            if (tag !== 32) {
-              break;
-            }
-
-            message.lossPercent = reader.int32();
-            continue;
-          }
-          case 5: {
-            if (tag !== 40) {
-              break;
-            }
-
-            message.durationMs = longToNumber(reader.int64());
-            continue;
-          }
-          case 6: {
-            if (tag !== 50) {
-              break;
-            }
-
-            message.owner = reader.string();
-            continue;
-          }
-          case 7: {
-            if (tag !== 56) {
-              break;
-            }
-
-            message.delayMs = reader.int32();
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-
-  create(base?: DeepPartial<InjectSimpleRequest>): InjectSimpleRequest {
-    return InjectSimpleRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<InjectSimpleRequest>): InjectSimpleRequest {
-    const message = createBaseInjectSimpleRequest();
-    message.action = object.action ?? "";
-    message.targets = object.targets?.map((e) => e) || [];
-    message.oneWay = object.oneWay ?? false;
-    message.lossPercent = object.lossPercent ?? 0;
-    message.durationMs = object.durationMs ?? 0;
-    message.owner = object.owner ?? "";
-    message.delayMs = object.delayMs ?? 0;
     return message;
   },
 };
@@ -9970,15 +9846,6 @@ export const ControlService = {
     responseSerialize: (value: ActiveFault): Buffer => Buffer.from(ActiveFault.encode(value).finish()),
     responseDeserialize: (value: Buffer): ActiveFault => ActiveFault.decode(value),
   },
-  injectSimple: {
-    path: "/flotilla.control.v1.Control/InjectSimple" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: InjectSimpleRequest): Buffer => Buffer.from(InjectSimpleRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): InjectSimpleRequest => InjectSimpleRequest.decode(value),
-    responseSerialize: (value: ActiveFault): Buffer => Buffer.from(ActiveFault.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ActiveFault => ActiveFault.decode(value),
-  },
   renew: {
     path: "/flotilla.control.v1.Control/Renew" as const,
     requestStream: false as const,
@@ -10270,7 +10137,6 @@ export interface ControlServer extends UntypedServiceImplementation {
   status: handleUnaryCall<StatusRequest, StatusReply>;
   runAction: handleUnaryCall<RunActionRequest, RunActionReply>;
   inject: handleUnaryCall<InjectRequest, ActiveFault>;
-  injectSimple: handleUnaryCall<InjectSimpleRequest, ActiveFault>;
   renew: handleUnaryCall<RenewRequest, ActiveFaults>;
   heal: handleUnaryCall<HealRequest, HealReply>;
   prepareFaults: handleUnaryCall<PrepareFaultsRequest, PrepareFaultsReply>;

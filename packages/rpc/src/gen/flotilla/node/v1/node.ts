@@ -12,18 +12,15 @@ import type {
 import { EtcdWatchTask, HttpTask } from "../../control/v1/agent.ts";
 import {
   ClockFault,
-  ContainerFault,
-  DnsFault,
   ExecInPodReply,
   ExecInPodRequest,
+  Fault,
   LifecycleAction,
   ListeningReply,
   ListeningRequest,
   NetworkFault,
   ProcessFault,
-  RestartFault,
   StressFault,
-  VolumeFault,
 } from "../../control/v1/control.ts";
 
 export const protobufPackage = "flotilla.node.v1";
@@ -288,16 +285,13 @@ export interface NodeFault {
   components: string[];
   kind:
     | { $case: "process"; value: ProcessFault }
-    | { $case: "container"; value: ContainerFault }
-    | { $case: "restart"; value: RestartFault }
     | { $case: "http"; value: HttpTask }
-    | { $case: "dns"; value: DnsFault }
     | { $case: "stress"; value: StressFault }
     | { $case: "clock"; value: ClockFault }
     | { $case: "etcdWatch"; value: EtcdWatchTask }
     | { $case: "loss"; value: LossFault }
     | { $case: "impairment"; value: ImpairmentFault }
-    | { $case: "volume"; value: VolumeFault }
+    | { $case: "forwarded"; value: Fault }
     | undefined;
 }
 
@@ -2901,17 +2895,8 @@ export const NodeFault: MessageFns<NodeFault> = {
       case "process":
         ProcessFault.encode(message.kind.value, writer.uint32(26).fork()).join();
         break;
-      case "container":
-        ContainerFault.encode(message.kind.value, writer.uint32(34).fork()).join();
-        break;
-      case "restart":
-        RestartFault.encode(message.kind.value, writer.uint32(42).fork()).join();
-        break;
       case "http":
         HttpTask.encode(message.kind.value, writer.uint32(50).fork()).join();
-        break;
-      case "dns":
-        DnsFault.encode(message.kind.value, writer.uint32(58).fork()).join();
         break;
       case "stress":
         StressFault.encode(message.kind.value, writer.uint32(66).fork()).join();
@@ -2928,8 +2913,8 @@ export const NodeFault: MessageFns<NodeFault> = {
       case "impairment":
         ImpairmentFault.encode(message.kind.value, writer.uint32(98).fork()).join();
         break;
-      case "volume":
-        VolumeFault.encode(message.kind.value, writer.uint32(106).fork()).join();
+      case "forwarded":
+        Fault.encode(message.kind.value, writer.uint32(114).fork()).join();
         break;
     }
     return writer;
@@ -2972,36 +2957,12 @@ export const NodeFault: MessageFns<NodeFault> = {
             message.kind = { $case: "process", value: ProcessFault.decode(reader, reader.uint32()) };
             continue;
           }
-          case 4: {
-            if (tag !== 34) {
-              break;
-            }
-
-            message.kind = { $case: "container", value: ContainerFault.decode(reader, reader.uint32()) };
-            continue;
-          }
-          case 5: {
-            if (tag !== 42) {
-              break;
-            }
-
-            message.kind = { $case: "restart", value: RestartFault.decode(reader, reader.uint32()) };
-            continue;
-          }
           case 6: {
             if (tag !== 50) {
               break;
             }
 
             message.kind = { $case: "http", value: HttpTask.decode(reader, reader.uint32()) };
-            continue;
-          }
-          case 7: {
-            if (tag !== 58) {
-              break;
-            }
-
-            message.kind = { $case: "dns", value: DnsFault.decode(reader, reader.uint32()) };
             continue;
           }
           case 8: {
@@ -3044,12 +3005,12 @@ export const NodeFault: MessageFns<NodeFault> = {
             message.kind = { $case: "impairment", value: ImpairmentFault.decode(reader, reader.uint32()) };
             continue;
           }
-          case 13: {
-            if (tag !== 106) {
+          case 14: {
+            if (tag !== 114) {
               break;
             }
 
-            message.kind = { $case: "volume", value: VolumeFault.decode(reader, reader.uint32()) };
+            message.kind = { $case: "forwarded", value: Fault.decode(reader, reader.uint32()) };
             continue;
           }
         }
@@ -3078,27 +3039,9 @@ export const NodeFault: MessageFns<NodeFault> = {
         }
         break;
       }
-      case "container": {
-        if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "container", value: ContainerFault.fromPartial(object.kind.value) };
-        }
-        break;
-      }
-      case "restart": {
-        if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "restart", value: RestartFault.fromPartial(object.kind.value) };
-        }
-        break;
-      }
       case "http": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
           message.kind = { $case: "http", value: HttpTask.fromPartial(object.kind.value) };
-        }
-        break;
-      }
-      case "dns": {
-        if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "dns", value: DnsFault.fromPartial(object.kind.value) };
         }
         break;
       }
@@ -3132,9 +3075,9 @@ export const NodeFault: MessageFns<NodeFault> = {
         }
         break;
       }
-      case "volume": {
+      case "forwarded": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
-          message.kind = { $case: "volume", value: VolumeFault.fromPartial(object.kind.value) };
+          message.kind = { $case: "forwarded", value: Fault.fromPartial(object.kind.value) };
         }
         break;
       }

@@ -1,0 +1,18 @@
+import type { FaultParameters } from "../definition.ts";
+import { COMMAND_NAMES, type FaultSpec, getCommand, PARAMETERS } from "../spec.ts";
+
+const VALUES: Required<FaultParameters> = { oneWay: true, delayMs: 1234, lossPercent: 7 };
+
+/** For round-trip tests: each command with the fewest arguments, and with all of them. */
+export const EXAMPLE_FAULTS = COMMAND_NAMES.flatMap((action) =>
+  [false, true].map((hasAll) => {
+    const { targets, parameters } = getCommand(action);
+    const count = targets.length + (hasAll && targets.at(-1)?.endsWith("...") ? 1 : 0);
+    const used = parameters.filter((name) => hasAll || PARAMETERS[name].value);
+    return {
+      action,
+      targets: Array.from({ length: count }, (_, i) => `cp${count - i}`),
+      ...Object.fromEntries(used.map((name) => [name, VALUES[name]])),
+    } as FaultSpec;
+  }),
+);
