@@ -35,7 +35,7 @@ export function createRelay(
   // In a container that is itself the gateway, the socket for the published port may already have
   // the load balancer's address.
   const coversLoadBalancer = () =>
-    driver.kind === "containers" &&
+    !driver.capabilities.usesHostNetwork &&
     spec().apiPort === 6443 &&
     bindAddress === "0.0.0.0" &&
     !isIPv6Only(spec().network);

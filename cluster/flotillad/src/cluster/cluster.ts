@@ -210,7 +210,7 @@ export class Cluster {
    * container.
    */
   private adopt(node: NodeHandle): Promise<void> {
-    if (this.deps.driver.kind === "containers") this.setDown(node.name, false);
+    if (!this.deps.driver.capabilities.managesNodes) this.setDown(node.name, false);
     return this.state.down.includes(node.name) || this.state.restoring
       ? node.configure()
       : node.start();
@@ -308,8 +308,9 @@ export class Cluster {
   private powerOn(sandboxes: Promise<void>, steps: Steps): Promise<void> {
     const { driver, uplink, log } = this.deps;
     // Workers in containers are added as their containers appear.
-    const description =
-      driver.kind === "containers" ? "the nodes in their containers" : describeSpec(this.spec);
+    const description = driver.capabilities.managesNodes
+      ? describeSpec(this.spec)
+      : "the nodes in their containers";
 
     return steps.step("nodes", `Starting ${description}`, async () => {
       await sandboxes;
@@ -331,7 +332,7 @@ export class Cluster {
     const { driver } = this.deps;
     mkdirSync(this.layout.logs, { recursive: true });
     await driver.ensure(listNodes(this.spec), this.spec.network);
-    if (driver.kind !== "containers") return this.startAgents();
+    if (driver.capabilities.managesNodes) return this.startAgents();
     await Promise.all(
       this.all().map((node) =>
         node.agent.waitUntilPresent(CONTAINER_WAIT_MS).then(() => node.configure()),
@@ -341,7 +342,7 @@ export class Cluster {
 
   /** Starts the agents that flotillad runs, and has them mount the nodes' disks. */
   private async startAgents(): Promise<void> {
-    if (this.deps.driver.kind === "containers") return;
+    if (!this.deps.driver.capabilities.managesNodes) return;
     mkdirSync(this.layout.agents, { recursive: true });
     const start = async (node: NodeHandle) => {
       await node.configure();
@@ -422,7 +423,7 @@ export class Cluster {
     const port = await this.serviceProxy.open(this.deps.bindAddress, this.spec.servicesPort);
     if (port !== this.spec.servicesPort) {
       // Compose doesn't publish the next free port.
-      if (this.deps.driver.kind === "containers" && this.spec.servicesPort) {
+      if (!this.deps.driver.capabilities.usesHostNetwork && this.spec.servicesPort) {
         throw new UsageError(
           `port ${this.spec.servicesPort} is in use in this container; choose another FLOTILLA_SERVICES_PORT`,
         );

@@ -26,7 +26,7 @@ import type { ContainerdImages } from "./containerd-images.ts";
 interface ImagesDeps {
   clock: Clock;
   registries: RegistryAccess;
-  driver: Pick<Driver, "kind">;
+  driver: Pick<Driver, "capabilities">;
 }
 
 /**
@@ -74,7 +74,8 @@ export class Images {
    * see the cluster's volume.
    */
   private async share(name: string, path: string): Promise<string> {
-    if (this.deps.driver.kind !== "containers" || isWithin(path, this.layout.state)) return path;
+    if (this.deps.driver.capabilities.sharesFileSystem || isWithin(path, this.layout.state))
+      return path;
     const copy = await createUnpackDir(this.layout.images, name);
     await run(["cp", "--archive", "--no-target-directory", path, copy]).catch((error) => {
       rmSync(copy, { recursive: true, force: true });

@@ -118,7 +118,7 @@ function setUp(t: TestContext, saved?: Partial<ClusterState>) {
     clock,
     random: seededRandom(1),
     log: silentLogger,
-    driver: { kind: "namespaces" },
+    driver: { capabilities: { managesNodes: true, sharesFileSystem: true, usesHostNetwork: true } },
     connectDocker: () => undefined,
     watchdog: fakeProcess("watchdog"),
     exit: () => record("exit"),

@@ -264,7 +264,7 @@ export class Daemon {
 
     saveDesiredState(cluster, "running");
     await this.startProcesses(cluster, options);
-    if (deps.driver.kind === "containers") await checkContainers(cluster);
+    if (!deps.driver.capabilities.managesNodes) await checkContainers(cluster);
     await startServices(cluster, options.steps);
     await openHostPorts(cluster, options.steps);
 
@@ -636,9 +636,9 @@ export class Daemon {
   }
 
   private adaptToDriver(requested: ChangeRequest): ChangeRequest {
-    return this.deps.driver.kind === "containers"
-      ? forContainers(requested, this.current)
-      : requested;
+    return this.deps.driver.capabilities.managesNodes
+      ? requested
+      : forContainers(requested, this.current);
   }
 
   /**

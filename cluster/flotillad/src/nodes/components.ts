@@ -210,7 +210,7 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
 
   // The root cgroup of a container has its limits, and only the volume is shared with the other
   // nodes.
-  const isContainer = context.driver.kind === "containers";
+  const { sharesFileSystem } = context.driver.capabilities;
   const isControlPlane = node.role === "control-plane";
   const role = isControlPlane
     ? "node-role.kubernetes.io/control-plane"
@@ -257,10 +257,10 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
     ...(spec.runtime !== "docker" || spec.nodeStorage?.kind === "disk"
       ? [`--faultfs=${join(context.install.dist, "faultfs.mjs")}`]
       : []),
-    `--parallel-starts-dir=${isContainer ? join(context.layout.run, "starts") : context.layout.starts}`,
+    `--parallel-starts-dir=${sharesFileSystem ? context.layout.starts : join(context.layout.run, "starts")}`,
     ...(spec.dockerCgroupProblem
       ? []
-      : [`--node-cgroup=/${isContainer ? "" : nodeCgroup(context.layout, node)}`]),
+      : [`--node-cgroup=/${sharesFileSystem ? nodeCgroup(context.layout, node) : ""}`]),
     ...evictionFlags(context),
     ...imageGcFlags(spec.runtime),
     ...(isControlPlane

@@ -39,7 +39,7 @@ const LINKED_FILES = [
  * and the volume with the cluster's state and the agents' sockets.
  */
 export class ContainerDriver implements Driver {
-  readonly kind = "containers";
+  readonly capabilities = { managesNodes: false, sharesFileSystem: false, usesHostNetwork: false };
   private readonly link: ContainerLink;
   private routedNode: NodeSpec | undefined;
 

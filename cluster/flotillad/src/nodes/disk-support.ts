@@ -6,7 +6,7 @@ import { createLoopDeviceFiles } from "@flotilla/linux/loop-device.ts";
 import { CommandError } from "@flotilla/process/command.ts";
 import { readNamespaceId } from "@flotilla/process/proc.ts";
 import { allPids, inspect, NodeDisk, seesDirectory } from "@flotilla/supervisor";
-import type { Driver } from "./driver.ts";
+import type { DriverCapabilities } from "./driver.ts";
 
 type NodeStorage = NonNullable<ClusterSpec["nodeStorage"]>;
 
@@ -34,24 +34,26 @@ export const defaultDiskBytes = (layout: Layout): number =>
 export async function chooseNodeStorage(
   layout: Layout,
   spec: ClusterSpec,
-  driver: Driver["kind"],
+  { sharesFileSystem }: DriverCapabilities,
   log: Logger,
 ): Promise<NodeStorage> {
   const reason =
-    deviceProblem(driver) ?? hostProblem(layout, spec) ?? (await mountProblem(layout, log));
+    deviceProblem(sharesFileSystem) ??
+    hostProblem(layout, spec) ??
+    (await mountProblem(layout, log));
   if (reason) return { kind: "directory", reason };
   // flotillad writes a node's certificates and manifests, but can't see what is mounted in another
   // container.
-  return driver === "containers"
-    ? { kind: "volumes", reason: "the nodes are containers" }
-    : { kind: "disk" };
+  return sharesFileSystem
+    ? { kind: "disk" }
+    : { kind: "volumes", reason: "the nodes are containers" };
 }
 
-function deviceProblem(driver: Driver["kind"]): string | undefined {
+function deviceProblem(sharesFileSystem: boolean): string | undefined {
   if (process.getuid?.() !== 0) return "loop devices need root";
   // A container's /dev is a copy, in which new loop devices don't appear.
   if (/^\S+ \/dev devtmpfs /m.test(readFileSync("/proc/self/mounts", "utf8"))) return undefined;
-  return driver === "containers" && createLoopDeviceFiles()
+  return !sharesFileSystem && createLoopDeviceFiles()
     ? undefined
     : "this container has no loop devices";
 }

@@ -3,16 +3,31 @@ import type { Link } from "@flotilla/node-agent";
 import type { NodeConfig } from "@flotilla/rpc/node";
 import type { NodeView } from "./node-view.ts";
 
+export interface DriverCapabilities {
+  /**
+   * flotillad creates, sizes, starts and removes the sandboxes and their agents. Otherwise a
+   * container engine does, on its user's commands.
+   */
+  managesNodes: boolean;
+  /**
+   * flotillad and the agents see the same files, mounts and cgroups. Otherwise they only share the
+   * cluster's state directory.
+   */
+  sharesFileSystem: boolean;
+  /**
+   * flotillad is in the host's network, so it sees the host's routes and can choose any free port.
+   * Otherwise it is on the gateway, of which a container engine publishes fixed ports.
+   */
+  usesHostNetwork: boolean;
+}
+
 /**
  * Provides the sandboxes in which the nodes' agents run, and the network between them. The gateway
  * is the host on that network which has the relay. Everything that happens on a node is up to its
  * agent.
  */
 export interface Driver {
-  /**
-   * With "containers", a container engine creates, starts and stops the sandboxes and their agents.
-   */
-  readonly kind: "namespaces" | "containers";
+  readonly capabilities: DriverCapabilities;
   /** Creates the gateway and the sandboxes of new nodes. Idempotent. */
   ensure(nodes: readonly NodeSpec[], network: Network): Promise<void>;
   /** Returns user-facing messages about what containers can't do on these nodes. */

@@ -49,7 +49,7 @@ const BRIDGE = { device: "nodes", macAddress: macOf("0.0.0.1") };
  *    interrupted, it is recreated.
  */
 export class NetnsDriver implements Driver {
-  readonly kind = "namespaces";
+  readonly capabilities = { managesNodes: true, sharesFileSystem: true, usesHostNetwork: true };
   private readonly dir: string;
   private readonly isRoot: boolean;
   private readonly log: Logger;

@@ -84,7 +84,7 @@ export class NodeProvisioner {
     const context = this.context(name);
     writeSystemFiles(context);
     // `docker compose exec` opens a shell without asking flotillad.
-    if (context.driver.kind === "containers") writeShellTools(context);
+    if (!context.driver.capabilities.managesNodes) writeShellTools(context);
 
     const cas = this.cas();
     const env = this.env();
@@ -120,9 +120,9 @@ export class NodeProvisioner {
     await new NodeDisk(this.layout.nodeDisk(name), paths.root, log).remove();
     // Containers are also removed by `docker compose rm` and `docker system prune`, which users
     // expect to spare volumes.
-    await (this.deps.driver.kind === "containers"
-      ? removeAllBut(paths.root, CLAIM_VOLUMES)
-      : removeTree(paths.root));
+    await (this.deps.driver.capabilities.managesNodes
+      ? removeTree(paths.root)
+      : removeAllBut(paths.root, CLAIM_VOLUMES));
   }
 
   /** Removes the Docker containers of a node's pods. */

@@ -34,7 +34,10 @@ function createRegistry(t: TestContext) {
     install,
     bindAddress: "127.0.0.1",
   };
-  const registry = new LocalRegistry(layout, { ...deps, driver: { kind: "namespaces" } });
+  const registry = new LocalRegistry(layout, {
+    ...deps,
+    driver: { capabilities: { managesNodes: true, sharesFileSystem: true, usesHostNetwork: true } },
+  });
   t.after(async () => {
     await registry.stop();
     rmSync(layout.state, { recursive: true });

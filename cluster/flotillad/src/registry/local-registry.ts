@@ -20,7 +20,7 @@ interface LocalRegistryDeps {
   random: Random;
   log: Logger;
   install: Install;
-  driver: Pick<Driver, "kind">;
+  driver: Pick<Driver, "capabilities">;
   bindAddress: string;
 }
 
@@ -151,7 +151,7 @@ export class LocalRegistry {
    */
   private listAddresses(): string[] {
     const { driver, bindAddress } = this.deps;
-    if (driver.kind !== "containers") return [bindAddress];
+    if (driver.capabilities.usesHostNetwork) return [bindAddress];
 
     const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
     return [

@@ -93,7 +93,7 @@ export async function importSnapshot(
       cloneRequest(
         requested,
         await loadClusterFile(exported.cluster, "/"),
-        deps.driver.kind === "containers",
+        !deps.driver.capabilities.managesNodes,
       ),
     );
     const spec = allowHostAccess ? planned : denyHostAccess(planned);
@@ -221,7 +221,7 @@ function hostAccessMessage(path: string, reasons: readonly string[]): string {
 export function cloneRequest(
   requested: ChangeRequest,
   file: ClusterFile,
-  hasContainers: boolean,
+  hasFixedResources: boolean,
 ): ChangeRequest {
   const { nodes = [] } = file;
   const counts = {
@@ -252,7 +252,9 @@ export function cloneRequest(
     workers: undefined,
     grpcTransport: requested.grpcTransport ?? file.grpcTransport,
     // Compose sizes its containers itself.
-    file: hasContainers ? { ...file, nodes: nodes.map(({ resources: _, ...node }) => node) } : file,
+    file: hasFixedResources
+      ? { ...file, nodes: nodes.map(({ resources: _, ...node }) => node) }
+      : file,
   };
 }
 

@@ -15,7 +15,7 @@ export interface SnapshotDeps {
   layout: Layout;
   install: Install;
   isRoot: boolean;
-  driver: Pick<Driver, "kind">;
+  driver: Pick<Driver, "capabilities">;
   store: SnapshotStore;
   connectDocker: (endpoint: string) => Docker;
   /** Returns a shared channel to the client port of a node's etcd member. */

@@ -72,7 +72,7 @@ function setUp(t: TestContext, { workers = 0, savedWorkers = 0 } = {}) {
     clock,
     layout,
     install,
-    driver: { kind: "namespaces" },
+    driver: { capabilities: { managesNodes: true, sharesFileSystem: true, usesHostNetwork: true } },
     store: {
       get: () => ({ name: "base", sizeBytes: 0, spec: createSpec(savedWorkers), down: [], images }),
       keys: () => [],

@@ -205,7 +205,7 @@ export class Restore {
     const missing = snapshot.spec.nodes
       .filter(({ name }) => !nodes.some((node) => node.name === name))
       .map(({ name }) => name);
-    if (this.hasContainers && missing.length > 0) {
+    if (this.hasFixedNodes && missing.length > 0) {
       throw new UsageError(
         `the snapshot also has ${missing.join(", ")}; add the containers first: docker compose up -d --scale worker=N`,
       );
@@ -259,8 +259,8 @@ export class Restore {
     cluster.save();
   }
 
-  private get hasContainers(): boolean {
-    return this.deps.driver.kind === "containers";
+  private get hasFixedNodes(): boolean {
+    return !this.deps.driver.capabilities.managesNodes;
   }
 
   private async cutPower(): Promise<void> {
@@ -269,7 +269,7 @@ export class Restore {
 
   private async restoreNodes(): Promise<void> {
     const { cluster, snapshot } = this;
-    const spec = restoredSpec(cluster.spec, structuredClone(snapshot.spec), this.hasContainers);
+    const spec = restoredSpec(cluster.spec, structuredClone(snapshot.spec), this.hasFixedNodes);
     for (const node of cluster.spec.nodes)
       if (!isSameNode(cluster.spec, spec, node)) await cluster.remove(node.name);
     const hasNewNodes = spec.nodes.length > cluster.spec.nodes.length;

@@ -49,13 +49,13 @@ export async function createSpec(
   validateSpec(spec);
   requireUsableHost(findings);
 
-  spec.nodeStorage = await chooseNodeStorage(layout, spec, driver.kind, log);
+  spec.nodeStorage = await chooseNodeStorage(layout, spec, driver.capabilities, log);
   checkResources(spec, thisHost(layout));
   await checkFlags(spec, install, layout);
 
   if (spec.registryPort)
     await ensureRegistryBinary(layout, deps, { noInstall: requested.noInstall, steps });
-  if (driver.kind === "containers") await waitForControlPlaneContainers(layout, spec, clock);
+  if (!driver.capabilities.managesNodes) await waitForControlPlaneContainers(layout, spec, clock);
   claimSharedImages(layout);
 
   reportChoices(spec, runtimeNote, steps);
@@ -69,7 +69,7 @@ async function chooseSpec(
   deps: UpDeps,
   { config, requested, rangeClaims }: CreateOptions,
 ) {
-  const reserved = deps.driver.kind === "containers" ? ENGINE_POOLS : [];
+  const reserved = deps.driver.capabilities.usesHostNetwork ? [] : ENGINE_POOLS;
   const planned = await rangeClaims.choose((claimed) =>
     planCluster(layout, config, requested, deps, [...reserved, ...claimed]),
   );

@@ -70,9 +70,8 @@ function rejectImmutableChanges(
   if (refused.length === 0) return;
 
   const { name } = cluster.spec;
-  const remedy =
-    driver.kind === "containers"
-      ? "Undo the change, or delete this Compose project with its volume first"
-      : `Remove it first with: flotilla down --name ${name}`;
+  const remedy = driver.capabilities.managesNodes
+    ? `Remove it first with: flotilla down --name ${name}`
+    : "Undo the change, or delete this Compose project with its volume first";
   throw new UsageError(`cluster "${name}" exists: ${refused.join("; ")}. ${remedy}`);
 }
