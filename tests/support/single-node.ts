@@ -19,16 +19,24 @@ export async function upSingleNode(cluster: TestCluster, fields: object = {}): P
   });
 }
 
+/** Adds a BusyBox image, and waits until pods can be created. Resolves to the image's name. */
+export async function addBusybox(cluster: TestCluster): Promise<string> {
+  const image = "busybox:1";
+  const rootfs = busyboxRootfs(cluster.home);
+  chmodSync(rootfs, 0o755);
+  await cluster.flotilla(["image", "add", image, "--path", rootfs]);
+  await cluster.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
+  return image;
+}
+
 /**
  * Runs a web server that responds with "hello", behind the LoadBalancer Service `web`. Resolves to
  * the Service's external IP address.
  */
 export async function serveHello(cluster: TestCluster): Promise<string> {
-  const rootfs = busyboxRootfs(cluster.home);
-  chmodSync(rootfs, 0o755);
-  await cluster.flotilla(["image", "add", "busybox:1", "--path", rootfs]);
+  const image = await addBusybox(cluster);
   const command = ["sh", "-c", "echo hello > /www/index.html; exec httpd -f -p 8080 -h /www"];
-  await cluster.kubectl("create", "deployment", "web", "--image=busybox:1", "--", ...command);
+  await cluster.kubectl("create", "deployment", "web", `--image=${image}`, "--", ...command);
   await cluster.kubectl(
     "expose",
     "deployment",

@@ -31,8 +31,8 @@ const PASSWD =
 export const PATH = "/usr/lib/postgresql/15/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /** Returns the directory. It is cached, because the packages are about 100 MB. */
-export async function debianRootfs(): Promise<string> {
-  const packages = [...SERVERS, ...TOOLS].join();
+export async function debianRootfs(servers = SERVERS): Promise<string> {
+  const packages = [...servers, ...TOOLS].join();
   const cache = join(
     process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"),
     "flotilla",

@@ -5,7 +5,8 @@ import { afterEach, test } from "node:test";
 import { shellQuote } from "@flotilla/base";
 import type { StatusReply } from "@flotilla/rpc/control";
 import { eventually } from "@flotilla/testing";
-import type { Result } from "../../support/run.ts";
+import type { TestCluster } from "../../support/cluster.ts";
+import { type Result, run } from "../../support/run.ts";
 
 /** A running cluster. */
 export interface ContractCluster {
@@ -30,6 +31,19 @@ export const terminalCommand = (argv: readonly string[]): string[] => [
   `stty rows ${TERMINAL.rows} cols ${TERMINAL.columns}; exec ${argv.map(shellQuote).join(" ")}`,
   "/dev/null",
 ];
+
+/** Adapts a cluster of `flotilla up` that has at least one worker. */
+export function adaptTestCluster(cluster: TestCluster): ContractCluster {
+  const env = cluster.environment;
+  return {
+    worker: "worker1",
+    controlPlane: "cp1",
+    flotilla: (args, stdin) => run(...cluster.command(args), { stdin, env }),
+    inTerminal: (args, stdin) =>
+      run("script", terminalCommand(cluster.command(args).flat()), { stdin, env }),
+    kubectl: (...args) => cluster.fastKubectl(...args),
+  };
+}
 
 /** Runs `flotilla` commands for a contract test, and reads the cluster's status. */
 export function createCommands(cluster: Pick<ContractCluster, "flotilla">) {
@@ -62,7 +76,8 @@ export function nodeContract(cluster: ContractCluster): void {
   powerContract(cluster);
 }
 
-function shellContract(cluster: ContractCluster): void {
+/** Registers the tests of `flotilla ssh`. */
+export function shellContract(cluster: ContractCluster): void {
   const { worker } = cluster;
   const { flotilla } = createCommands(cluster);
 

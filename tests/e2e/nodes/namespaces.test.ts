@@ -6,22 +6,13 @@ import { signal } from "@flotilla/process/proc.ts";
 import { readRecord } from "@flotilla/supervisor";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
-import { run } from "../../support/run.ts";
 import { USERS } from "../../support/users.ts";
-import { type ContractCluster, createCommands, nodeContract, terminalCommand } from "./contract.ts";
+import { adaptTestCluster, createCommands, nodeContract } from "./contract.ts";
 
 for (const { who, uid, skip } of USERS) {
   describe(`nodes as namespaces, by ${who}`, { concurrency: 1, skip }, () => {
     const cluster = new TestCluster("nodes", uid);
-    const env = cluster.environment;
-    const contract: ContractCluster = {
-      worker: "worker1",
-      controlPlane: "cp1",
-      flotilla: (args, stdin) => run(...cluster.command(args), { stdin, env }),
-      inTerminal: (args, stdin) =>
-        run("script", terminalCommand(cluster.command(args).flat()), { stdin, env }),
-      kubectl: (...args) => cluster.fastKubectl(...args),
-    };
+    const contract = adaptTestCluster(cluster);
     const { flotilla, component } = createCommands(contract);
     before(() =>
       cluster.flotilla(["up", "--control-planes", "1", "--workers", "1", "--runtime", "process"]),
