@@ -12,4 +12,4 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/prepare
-      - run: sudo env "PATH=$PATH" CI=true npm test -- --suite all
+      - run: sudo env "PATH=$PATH" CI=true npm test -- --strict --suite all

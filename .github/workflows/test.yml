@@ -19,4 +19,12 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/prepare
-      - run: sudo env "PATH=$PATH" CI=true npm test
+      - run: sudo env "PATH=$PATH" CI=true .ci/run
+  without-root:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/prepare
+      - run: sudo apt-get install -y busybox-static catatonit containernetworking-plugins crun nftables
+      - run: npm test

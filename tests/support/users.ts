@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { FLOTILLA } from "./run.ts";
 
 const NOBODY = 65534;
+const skipRoot = process.getuid?.() !== 0 && "needs root";
 
 /**
  * Whether the tests without root can run. Other users must be able to read the repository, and user
@@ -22,6 +23,6 @@ const skipRootless =
 
 /** The users as whom tests create clusters. */
 export const USERS = [
-  { who: "root", uid: undefined, skip: process.getuid?.() !== 0 && "not root" },
-  { who: "somebody without root", uid: NOBODY, skip: skipRootless },
+  { who: "root", uid: undefined, skip: skipRoot },
+  { who: "somebody without root", uid: NOBODY, skip: skipRoot || skipRootless },
 ];

@@ -1,48 +1,26 @@
 // Prepares the host for tests: installs system packages and starts a Docker engine.
 import { spawn, spawnSync } from "node:child_process";
-import { chmodSync, existsSync, openSync, statSync } from "node:fs";
+import { chmodSync, chownSync, existsSync, openSync, statSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  installPackages,
-  installSystemPackages,
-  isRoot,
-  onPath,
-} from "../../cluster/cli/bin/system-packages.mjs";
+import { installSystemPackages, isRoot, onPath } from "../../cluster/cli/bin/system-packages.mjs";
 import type { Log } from "./command.ts";
 
-/** Maps each command to the Debian package that provides it. */
-export type Commands = Record<string, string>;
-
 /**
- * Installs the tools that cluster networking and its tests require, and any extra commands. See
- * `installCommands`.
- */
-export function installClusterTools(log: Log, extra: Commands = {}): void {
-  installCommands(
-    log,
-    { conntrack: "conntrack", busybox: "busybox-static", ...extra },
-    installSystemPackages,
-  );
-}
-
-/**
- * Installs the commands that are missing. Without root or apt-get, it prints how to install them.
+ * Installs the tools that clusters and their tests require. Without root or apt-get, it prints how
+ * to install them.
  * @throws Error if apt-get fails
  */
-export function installCommands(log: Log, commands: Commands, install = installPackages): void {
-  const entries = Object.entries(commands);
-  const isInstalled = (requested: string) =>
-    entries.every(([command, name]) => name !== requested || onPath(command));
-  const manualCommand = install(
-    log,
-    Object.fromEntries(entries.map(([, name]) => [name, () => isInstalled(name)])),
-  );
+export function installClusterTools(log: Log): void {
+  const manualCommand = installSystemPackages(log, {
+    conntrack: () => onPath("conntrack"),
+    "busybox-static": () => onPath("busybox"),
+  });
   if (!manualCommand) return;
   if (isRoot && onPath("apt-get")) throw new Error(`failed to install packages: ${manualCommand}`);
   log(`this host is missing required tools; install them, for example with: ${manualCommand}`);
 }
 
-const isDockerReachable = () =>
+export const isDockerReachable = (): boolean =>
   spawnSync("docker", ["version", "--format", "{{.Server.Version}}"], { stdio: "ignore" })
     .status === 0;
 
@@ -60,6 +38,7 @@ export type Stop = () => Promise<void>;
  */
 export async function ensureDocker(log: Log): Promise<Stop | undefined> {
   if (isDockerReachable()) return undefined;
+  if (process.env["DOCKER_HOST"]) throw new Error("the engine at DOCKER_HOST is unreachable");
   if (!isRoot || !onPath("dockerd"))
     throw new Error("no Docker engine is reachable, and starting one requires root and dockerd");
   log("starting dockerd");
@@ -84,13 +63,23 @@ export async function ensureDocker(log: Log): Promise<Stop | undefined> {
   throw new Error(`dockerd ${problem}; see ${DOCKERD_LOG}`);
 }
 
+const NOBODY_GID = 65534;
+
 /**
- * Lets all users open /dev/net/tun, as udev does. Rootless clusters need it, and on hosts without
- * udev only root has access.
+ * Lets the group of the user nobody open /dev/net/tun until this process exits. Rootless clusters
+ * need it, and on hosts without udev only root has access.
  */
-export function allowTunAccess(log: Log): void {
+export function lendTunToNobody(log: Log): void {
   const tun = "/dev/net/tun";
-  if (!isRoot || !existsSync(tun) || (statSync(tun).mode & 0o666) === 0o666) return;
-  log(`allowing all users to open ${tun}`);
-  chmodSync(tun, 0o666);
+  if (!isRoot || !existsSync(tun)) return;
+  const { mode, uid, gid } = statSync(tun);
+  if ((mode & 0o006) === 0o006) return;
+
+  log(`letting group ${NOBODY_GID} open ${tun} until the tests end`);
+  chownSync(tun, uid, NOBODY_GID);
+  chmodSync(tun, mode | 0o060);
+  process.once("exit", () => {
+    chmodSync(tun, mode);
+    chownSync(tun, uid, gid);
+  });
 }

@@ -85,7 +85,7 @@ function release(args: string[]): void {
   if (values["dry-run"]) return;
 
   if (!isTested) {
-    run("npm", ["test"]);
+    run(".ci/run", []);
     run("npm", ["test", "--", "--suite", "packages"]);
     mkdirSync(dirname(TESTED_STAMP), { recursive: true });
     writeFileSync(TESTED_STAMP, tree);
@@ -106,7 +106,7 @@ function printPlan(version: string, architectures: string[], isTested: boolean):
   const images = architectures.length > 0 ? `the image for ${architectures.join(" and ")}, ` : "";
   console.log(`
 A release would
-- ${isTested ? "skip the tests, which this tree has already passed" : "run all tests: npm test, npm test -- --suite packages"}
+- ${isTested ? "skip the tests, which this tree has already passed" : "run all tests: .ci/run, npm test -- --suite packages"}
 - set the version to ${version} everywhere, date the changes in CHANGELOG.md, and commit both
 - write the packages, docker-compose.yml, the Helm chart, ${images}and SHA256SUMS to releases/${version}
 - create the tag v${version}

@@ -4,12 +4,17 @@ import { dirname, join, relative } from "node:path/posix";
 import { fileURLToPath } from "node:url";
 import { git, ROOT, readText, workspaces } from "../lib/repository.ts";
 
+const SOURCE_FILE = /\.(ts|tsx|mjs)$/;
+
 /**
  * Returns the files that differ from the merge base with `main`, whether they are committed or not.
  */
-function changedFiles(): string[] {
+export function listChangedFiles(): string[] {
   const base = git("merge-base", "HEAD", "main");
-  return [git("diff", "--name-only", base), git("ls-files", "--others", "--exclude-standard")]
+  return [
+    git("diff", "--name-only", "--no-renames", base),
+    git("ls-files", "--others", "--exclude-standard"),
+  ]
     .join("\n")
     .split("\n")
     .filter(Boolean);
@@ -35,15 +40,28 @@ function importsOf(path: string): string[] {
   const text = readText(path).replace(/^(import|export) type [^;]*;/gm, "");
   return (text.match(/(?<=(?:from|import)\s*\(?\s*["'])[^"']+(?=["'])/g) ?? [])
     .flatMap((specifier) => resolveImport(path, specifier) ?? [])
-    .filter((imported) => /\.(ts|tsx|mjs)$/.test(imported) && existsSync(join(ROOT, imported)));
+    .filter((imported) => SOURCE_FILE.test(imported) && existsSync(join(ROOT, imported)));
 }
 
 /**
- * Returns all tests of the changed workspaces, and the other tests that import a changed file,
- * directly or indirectly.
+ * Returns the files and directories that a source file may read: its strings that look like paths,
+ * up to the first wildcard, resolved against both its own directory and the root.
  */
-export function changedTests(tests: string[]): string[] {
-  const changed = changedFiles();
+function listNamedPaths(source: string): string[] {
+  return (readText(source).match(/(?<=["`])[\w-]*[./][\w./-]+/g) ?? [])
+    .flatMap((text) => [join(dirname(source), text), text.replace(/^(\.\.\/)+/, "")])
+    .map((path) => path.replace(/\/$/, ""))
+    .filter((path) => !source.startsWith(`${path}/`));
+}
+
+/**
+ * Returns all tests of the changed workspaces, and the other tests that import a changed source
+ * file or name a changed data file, directly or through their imports.
+ */
+export function findAffectedTests(tests: string[], changed: string[]): string[] {
+  if (changed.length === 0) return [];
+  if (changed.includes("package-lock.json")) return tests;
+
   const changedWorkspaces = workspaces()
     .map(({ directory }) => `${directory}/`)
     .filter((prefix) => changed.some((path) => path.startsWith(prefix)));
@@ -55,7 +73,12 @@ export function changedTests(tests: string[]): string[] {
       importers.set(imported, [...(importers.get(imported) ?? []), path]);
     }
   }
-  const affected = new Set(changed);
+
+  const data = changed.filter((path) => !SOURCE_FILE.test(path));
+  const hasChanged = (path: string) => data.some((file) => `${file}/`.startsWith(`${path}/`));
+  const readers = [...visited].filter((source) => listNamedPaths(source).some(hasChanged));
+
+  const affected = new Set([...changed, ...readers]);
   for (const path of affected)
     for (const importer of importers.get(path) ?? []) affected.add(importer);
   return tests.filter(

@@ -10,6 +10,7 @@ const BROWSER_FILES = [
   "learn/playground/src/browser.test.ts",
   "learn/dashboard/src/screenshots.test.ts",
   "learn/dashboard/src/page.test.ts",
+  "learn/dashboard/src/access.test.ts",
 ];
 /** These files start browsers, many containers, many processes or many simulated clusters. */
 const SLOW_FILES = [
@@ -18,11 +19,12 @@ const SLOW_FILES = [
   "services/apiserver/src/integration/kubectl.test.ts",
   "services/apiserver/src/integration/security-hostile.test.ts",
   "services/container-runtime/src/docker/docker.test.ts",
+  "services/container-runtime/src/docker/image-volumes.test.ts",
   "services/container-runtime/src/hostile.test.ts",
   "services/container-runtime/src/process/pods.test.ts",
   "services/etcd/src/integration/etcdctl.test.ts",
 ];
-const isSlow = (file: string) => SLOW_DIRECTORY.test(file) || SLOW_FILES.includes(file);
+export const isSlow = (file: string) => SLOW_DIRECTORY.test(file) || SLOW_FILES.includes(file);
 /** These tests start servers. */
 const INTEGRATION = /\/integration\//;
 /** These tests run in virtual time, so they can wait for a CPU as long as necessary. */
@@ -100,6 +102,7 @@ const chunks = (list: string[], size: number) =>
 
 /** The timeout of each test file. Simulations may have to wait for a CPU for a long time. */
 const TIMEOUTS_SECONDS = {
+  quick: 300,
   default: 1200,
   e2e: 1800,
   simulation: 3600,
@@ -114,7 +117,7 @@ const LARGE = [
 ];
 /** These start no cluster, so they needn't wait until no other cluster runs. */
 const NO_CLUSTER =
-  /^tests\/(e2e\/cluster\/etcd-|(e2e\/(browsers|envtest)|packaging\/(image|packages))\/smoke)/;
+  /^tests\/(e2e\/cluster\/etcd-|e2e\/drills\/s|(e2e\/(browsers|envtest|getting-started)|packaging\/(image|packages))\/smoke)/;
 
 function timeoutOf(file: string): number {
   if (file.startsWith(`${getSuiteDirectory("vm")}/`)) return TIMEOUTS_SECONDS.vm;
@@ -123,8 +126,11 @@ function timeoutOf(file: string): number {
   return TIMEOUTS_SECONDS.e2e;
 }
 
-/** Returns the jobs for the test files of a stage, in the order in which they should start. */
-export function planJobs(stage: string, files: string[]): Job[] {
+/**
+ * Returns the jobs for the test files of a stage, in the order in which they should start.
+ * @param failFast whether quick tests get short timeouts, because somebody waits for the result
+ */
+export function planJobs(stage: string, files: string[], failFast: boolean): Job[] {
   if (stage === "e2e" || stage in SUITES) {
     const sorted = [
       ...LARGE.filter((file) => files.includes(file)),
@@ -146,6 +152,8 @@ export function planJobs(stage: string, files: string[]): Job[] {
         kind: "simulation",
       };
     const kind = group.some((file) => BROWSER_FILES.includes(file)) ? "browser" : "default";
+    if (failFast && !group.some(isSlow))
+      return { stage, files: group, timeoutSeconds: TIMEOUTS_SECONDS.quick, kind, failFast };
     return { stage, files: group, timeoutSeconds: TIMEOUTS_SECONDS.default, kind };
   });
 }

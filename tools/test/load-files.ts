@@ -1,9 +1,11 @@
 // Loads the test files that follow "--" on the command line of run-files.ts. Each becomes a suite,
 // so top-level hooks such as `before` apply only to the tests of their own file, and any files can
 // share a process.
+import { subscribe } from "node:diagnostics_channel";
 import { createRequire, flushCompileCache } from "node:module";
 import { resolve } from "node:path";
 import { before, suite } from "node:test";
+import { setFailFast } from "@flotilla/testing";
 import { recordStart } from "./results.ts";
 
 const indexAfter = (flag: string) => process.argv.indexOf(flag) + 1;
@@ -12,10 +14,28 @@ const timeout = Number(process.argv[indexAfter("--timeout")]) * 1000;
 // The runner assigns a test to a suite only while the suite's function runs. `import` would finish
 // later, so this uses `require`.
 const load = createRequire(import.meta.url);
+
+// A busy host can delay another process or thread for minutes, so a file that starts one, while it
+// loads or later, keeps the long timeout.
+let startedCount = 0;
+for (const channel of ["child_process", "worker_threads"]) {
+  subscribe(channel, () => {
+    startedCount++;
+    setFailFast(false);
+  });
+}
+
 for (const file of process.argv.slice(indexAfter("--"))) {
   suite(file, { timeout }, () => {
-    before(() => recordStart(file));
+    let failFast = process.argv.includes("--fail-fast");
+    before(() => {
+      recordStart(file);
+      setFailFast(failFast);
+    });
+
+    const countBefore = startedCount;
     load(resolve(file));
+    failFast &&= startedCount === countBefore;
   });
 }
 // Node only writes its compile cache on exit, but the test processes that start before then can use

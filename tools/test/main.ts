@@ -3,44 +3,43 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { availableParallelism, cpus } from "node:os";
-import { join } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { exitWithUsage, flushAndExit, formatError, type Log } from "../lib/command.ts";
-import { glob, ROOT, workspaces } from "../lib/repository.ts";
-import { changedTests } from "./changed.ts";
+import { ROOT } from "../lib/repository.ts";
+import { findAffectedTests, listChangedFiles } from "./changed.ts";
+import { findUnrunnable, listRequirements } from "./declarations.ts";
 import { planJobs, withoutSlowTests } from "./jobs.ts";
 import { testDrills, testLabs } from "./labs.ts";
-import { prepareHost } from "./requirements.ts";
+import { addRemedy, prepareHost } from "./requirements.ts";
 import { cpuBreakdown, type Result, summary } from "./results.ts";
 import { runJobs } from "./scheduler.ts";
-import { getSmokeTest, getSuiteDirectory, SUITES } from "./suites.ts";
+import { getSuiteDirectory, SUITES } from "./suites.ts";
+import { listSuite, listTests, listTier, type TestFiles } from "./tiers.ts";
 
-const TESTS = {
-  architecture: ["tests/architecture/*.test.ts"],
-  unit: [
-    ...workspaces().map(({ directory }) => `${directory}/src/**/*.test.ts`),
-    "tests/{perf/{bench,soak/leaks,soak/tab},simulation,support,upstream/{api-fuzzer,conformance,kubectl}}/*.test.ts",
-    "tools/**/*.test.ts",
-  ],
-  e2e: ["tests/e2e/cluster/*.test.ts", ...Object.keys(SUITES).map(getSmokeTest)],
-};
 /** The stages without test files, each with its script and arguments. */
 const CHECKS: Record<string, string[]> = {
   types: ["tools/check.ts", "types"],
   lint: ["tools/check.ts", "lint"],
   build: ["tools/build/main.ts"],
 };
-const STAGES = [...Object.keys(CHECKS), ...Object.keys(TESTS)];
+const STAGES = [...Object.keys(CHECKS), "architecture", "unit", "e2e"];
 const USAGE = `Usage:
-  npm test                        everything but the suites, of which only the smoke tests run
+  npm test                        tier 1: types, lint, unit tests, short simulations and one cluster
+  npm test -- --tier 2            integration, browser and cluster tests, and the suites' smoke tests
   npm test -- PATH...             the quick tests in these directories, or these test files
   npm test -- --changed           the tests that the changes since main affect
   npm test -- --only STAGE,...    some stages: ${STAGES.join(", ")}
-  npm test -- --suite NAME,...    the other tests of these suites, or of all with --suite all
+  npm test -- --suite NAME,...    these suites, or all with --suite all
   npm test -- --labs [--in-docker | --in-browser [--chromium | --firefox]] [LAB...]
                                   the solutions of all labs, or of these
   npm test -- --drills [CAUSE | TOPIC...] [--seed N] [--only solution | shortcuts] [--combinations N]
                                   the proofs of all causes that need no real node, or of these
+
+Options:
+  --no-install    install nothing on this host
+  --strict        for CI: don't skip tests for lack of something installable, and never fail fast
+  --list          print the selected test files instead of running them
 
 Suites:
 ${Object.entries(SUITES)
@@ -67,6 +66,10 @@ function parseCommandLine(args: string[]) {
         only: { type: "string" },
         suite: { type: "string" },
         changed: { type: "boolean" },
+        tier: { type: "string" },
+        strict: { type: "boolean", default: false },
+        list: { type: "boolean" },
+        "no-install": { type: "boolean" },
       },
       allowPositionals: true,
     });
@@ -84,17 +87,12 @@ function parseList(kind: string, text: string, known: string[]): string[] {
   return names;
 }
 
-/** Returns the test files of a suite, without its smoke test. */
-function filesOfSuite(suite: string): string[] {
-  const files = glob(`${getSuiteDirectory(suite)}/**/*.test.ts`).filter(
-    (file) => file !== getSmokeTest(suite),
-  );
-  return files.length > 0 ? files : exitWithUsage(`the suite ${suite} has no test files`);
-}
-
-function planRun(args: string[]): Plan {
-  const { values, positionals: paths } = parseCommandLine(args);
+function planRun({ values, positionals }: ReturnType<typeof parseCommandLine>): Plan {
+  const paths = positionals.map((path) => relative(ROOT, resolve(path)));
   const isPartial = paths.length > 0 || values.changed === true;
+  if (![undefined, "1", "2"].includes(values.tier)) exitWithUsage("--tier must be 1 or 2");
+  if (values.tier !== undefined && (isPartial || values.suite !== undefined))
+    exitWithUsage("--tier can't be combined with --suite, --changed or paths");
 
   if (values.suite !== undefined) {
     const suites =
@@ -105,20 +103,17 @@ function planRun(args: string[]): Plan {
       exitWithUsage("--suite can't be combined with --only, --changed or paths");
     return {
       checks: ["build"],
-      tests: new Map(suites.map((suite) => [suite, filesOfSuite(suite)])),
+      tests: new Map(suites.map((suite) => [suite, listSuite(suite)])),
     };
   }
 
   const only = values.only === undefined ? undefined : parseList("stage", values.only, STAGES);
-  const all = {
-    e2e: glob(TESTS.e2e),
-    unit: glob(TESTS.unit),
-    architecture: glob(TESTS.architecture),
-  };
-  const selected = isPartial ? selectTests(all, paths, values.changed === true) : all;
+  const tier = values.tier === "2" ? 2 : 1;
+  const selected = isPartial ? selectTests(paths, values.changed === true) : listTier(tier);
 
   // Clusters run the bundles, which must be as new as the sources.
-  const isNeeded = (check: string) => !isPartial || (check === "build" && selected.e2e.length > 0);
+  const isNeeded = (check: string) =>
+    (!isPartial && tier === 1) || (check === "build" && selected.e2e.length > 0);
   return {
     checks: Object.keys(CHECKS).filter((check) => only?.includes(check) ?? isNeeded(check)),
     tests: new Map(
@@ -129,28 +124,32 @@ function planRun(args: string[]): Plan {
   };
 }
 
-type TestFiles = Record<keyof typeof TESTS, string[]>;
-
 /** Returns the tests below these paths and, with `changed`, those that the changes affect. */
-function selectTests(all: TestFiles, paths: string[], changed: boolean): TestFiles {
-  const isBelow = (file: string, path: string) =>
-    file === path || file.startsWith(`${path.replace(/\/+$/, "")}/`);
+function selectTests(paths: string[], changed: boolean): TestFiles {
+  const all = listTests();
+  const isBelow = (file: string, path: string) => file === path || file.startsWith(`${path}/`);
   const matching = (files: string[]) =>
     files.filter((file) => paths.some((path) => isBelow(file, path)));
   // A path inside a suite selects from all of its tests, not only its smoke test.
   const suites = Object.keys(SUITES).filter((suite) =>
     paths.some((path) => isBelow(path, getSuiteDirectory(suite))),
   );
-  const e2e = [...all.e2e, ...suites.flatMap(filesOfSuite)];
+  const e2e = [...new Set([...all.e2e, ...suites.flatMap(listSuite)])].filter(
+    (file) => !all.unit.includes(file),
+  );
   const candidates = [...e2e, ...all.unit, ...all.architecture];
   for (const path of paths)
     if (!candidates.some((file) => isBelow(file, path)))
       exitWithUsage(`there are no tests at ${path}`);
 
-  const unit = new Set([...matching(all.unit), ...(changed ? changedTests(all.unit) : [])]);
+  const changes = changed ? listChangedFiles() : [];
+  const unit = new Set([...matching(all.unit), ...findAffectedTests(all.unit, changes)]);
   const { quick, skipped } = withoutSlowTests([...unit], paths);
   for (const path of skipped) log(`skipped because they are slow: npm test -- ${path}`);
-  const selected = { e2e: matching(e2e), unit: quick, architecture: matching(all.architecture) };
+
+  // The architecture tests read the whole repository, including the documentation.
+  const architecture = changes.length > 0 ? all.architecture : matching(all.architecture);
+  const selected = { e2e: matching(e2e), unit: quick, architecture };
   if (Object.values(selected).flat().length === 0) log("no tests are affected");
   return selected;
 }
@@ -191,7 +190,10 @@ const hostCpuTimeSeconds = () =>
  * Runs the tests of all stages in parallel: cluster tests mostly wait, and the others use the CPUs
  * meanwhile.
  */
-async function runTests(tests: Plan["tests"], isBuilt: boolean): Promise<Result[]> {
+async function runTests(
+  tests: Plan["tests"],
+  { isBuilt, isStrict }: { isBuilt: boolean; isStrict: boolean },
+): Promise<Result[]> {
   log([...tests.keys()].join(", "));
   const env = {
     ...process.env,
@@ -204,7 +206,7 @@ async function runTests(tests: Plan["tests"], isBuilt: boolean): Promise<Result[
   const startMs = Date.now();
   const cpuAtStartSeconds = hostCpuTimeSeconds();
 
-  const jobs = [...tests].flatMap(([stage, files]) => planJobs(stage, files));
+  const jobs = [...tests].flatMap(([stage, files]) => planJobs(stage, files, !isStrict));
   const finished: { stage: string; results: Result[]; elapsedMs: number }[] = [];
   await runJobs(jobs, env, ({ stage }, results) =>
     finished.push({ stage, results, elapsedMs: Date.now() - startMs }),
@@ -238,19 +240,33 @@ async function main(args: string[]): Promise<number> {
   if (args[0] === "--drills") return testDrills(args.slice(1));
 
   const startMs = Date.now();
-  const { checks, tests } = planRun(args);
+  const commandLine = parseCommandLine(args);
+  const { list, strict: isStrict, "no-install": noInstall } = commandLine.values;
+  if (noInstall) process.env["FLOTILLA_NO_INSTALL"] = "1"; // also for the clusters that tests start
+  const { checks, tests } = planRun(commandLine);
+  const files = [...tests.values()].flat();
+  if (list) {
+    console.log(files.join("\n"));
+    return 0;
+  }
+
   const pendingChecks = checks.map(startCheck);
-  const stopDocker = await prepareHost([...tests.values()].flat(), log);
+  const host = await prepareHost(listRequirements(files), log);
   for (const finish of pendingChecks) await finish();
-  const results =
-    tests.size > 0
-      ? await runTests(tests, checks.includes("build") && !failedStages.includes("build"))
-      : [];
-  await stopDocker?.();
+
+  const results = findUnrunnable(files, host.missing, isStrict);
+  if (results.some(({ outcome }) => outcome === "failed")) failedStages.push("requirements");
+  const canRun = (file: string) => !results.some((result) => result.file === file);
+  for (const [stage, stageFiles] of tests) tests.set(stage, stageFiles.filter(canRun));
+
+  const isBuilt = checks.includes("build") && !failedStages.includes("build");
+  if (tests.size > 0) results.push(...(await runTests(tests, { isBuilt, isStrict })));
+  await host.stop();
+
   const verdict =
     failedStages.length > 0 ? `failed: ${failedStages.join(", ")}` : "all stages passed";
   console.log(`\n${verdict} in ${((Date.now() - startMs) / 1000).toFixed(0)} s`);
-  console.log(summary(results));
+  console.log(summary(results, addRemedy));
   return failedStages.length > 0 ? 1 : 0;
 }
 

@@ -17,6 +17,8 @@ export interface Result {
   /** The name of the test, or why it was skipped. */
   reason?: string;
   error?: string;
+  /** Whether the file was skipped without being loaded. */
+  isWholeFile?: true;
   /** The wall time of the whole file. */
   durationMs?: number;
   /** The CPU time of the file's tests, including their child processes. */
@@ -156,27 +158,29 @@ export function readResults(path: string, files: string[], exitedCleanly: boolea
 /**
  * Lists the files that use the most CPU, the failures and their cluster logs, the skipped tests by
  * reason, and the totals.
+ * @param explain adds advice to the reason of a result
  */
-export function summary(results: Result[]): string {
+export function summary(results: Result[], explain: (reason: string) => string): string {
   const withOutcome = (outcome: Result["outcome"]) =>
     results.filter((result) => result.outcome === outcome);
   const failed = withOutcome("failed");
   const skipped = withOutcome("skipped");
   return [
     ...mostExpensiveFiles(results),
-    ...failed.flatMap(({ reason, file, error }) =>
+    ...failed.flatMap(({ reason = "", file, error }) =>
       file
         ? [
-            `failed: ${reason}\n  in ${relative(process.cwd(), file)}: ${error?.replaceAll("\n", "\n  ")}`,
+            `failed: ${explain(reason)}\n  in ${relative(process.cwd(), file)}: ${error?.replaceAll("\n", "\n  ")}`,
           ]
         : [],
     ),
     ...results.flatMap(({ logs }) =>
       logs ? [`the cluster logs of a failed test are in ${logs}`] : [],
     ),
-    ...[...Map.groupBy(skipped, ({ reason }) => reason)].map(
-      ([reason, { length }]) => `skipped ${length}: ${reason}`,
-    ),
+    ...[...Map.groupBy(skipped, ({ reason = "" }) => reason)].flatMap(([reason, group]) => [
+      `skipped ${group.length}: ${explain(reason)}`,
+      ...group.filter(({ isWholeFile }) => isWholeFile).map(({ file }) => `  all of ${file}`),
+    ]),
     `${withOutcome("passed").length} passed, ${failed.length} failed, ${skipped.length} skipped`,
   ].join("\n");
 }

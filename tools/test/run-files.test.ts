@@ -33,6 +33,7 @@ async function outcomes(...sources: string[]): Promise<string[]> {
       results,
       "--timeout",
       String(timeoutSeconds),
+      "--fail-fast",
       "--",
       ...files,
     ],
@@ -112,6 +113,30 @@ test("a test that exits its process counts as failed, and its file is named", as
       'failed: the process exited during "exits", before all tests had run (it ran /some.test.mjs)',
     ],
   );
+});
+
+test("a failed test that leaves a server open doesn't keep its process waiting", async () => {
+  const source = `
+    import { createServer } from "node:net";
+    test("leaks", () => { createServer().listen(0, "127.0.0.1"); throw new Error("wrong"); });`;
+  assert.deepEqual(await outcomes(source), ["failed: leaks (wrong)"]);
+});
+
+test("a poll gives up after seconds, unless its file has started a process", async () => {
+  // The pauses between 100 attempts add up to 23 seconds, but take no time here.
+  const polling = (name: string, first: string) => `
+    import { spawn } from "node:child_process";
+    import { until } from "${import.meta.resolve("@flotilla/testing")}";
+    test("${name}", (t) => {
+      ${first};
+      t.mock.method(globalThis, "setTimeout", (resume) => setImmediate(resume));
+      let attempts = 0;
+      return until(() => { if (++attempts < 100) throw new Error("not yet"); });
+    });`;
+  assert.deepEqual(await outcomes(polling("spawns", 'spawn("true")'), polling("pure", "")), [
+    "passed: spawns",
+    "failed: pure (not yet)",
+  ]);
 });
 
 test("CPU time is summed by category, and the remainder is attributed to clusters", () => {

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { availableParallelism, cpus, getPriority, setPriority, tmpdir } from "node:os";
+import { availableParallelism, constants, cpus, getPriority, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ROOT } from "../lib/repository.ts";
@@ -14,6 +14,8 @@ export interface Job {
   files: string[];
   /** The timeout of each file. */
   timeoutSeconds: number;
+  /** Whether polls give up after seconds in files that start no process. See load-files.ts. */
+  failFast?: boolean;
   /**
    * A "cluster" job starts a cluster. A "simulation" runs in virtual time, so it can use the CPU
    * time that nothing else wants. A "browser" job waits for all clusters: Chromium has its own
@@ -70,6 +72,7 @@ function start(
   const logs = join(directory, "clusters.log"); // see tests/support/logs.ts
 
   const flags = ["--results", resultsFile, "--timeout", String(timeoutSeconds)];
+  if (job.failFast) flags.push("--fail-fast");
   const args = [
     `--max-semi-space-size=${SEMI_SPACE_MB}`,
     "tools/test/run-files.ts",
@@ -162,7 +165,7 @@ export async function runJobs(
   );
   const forwardSignal = (signal: NodeJS.Signals) => {
     for (const { child } of running.values()) child.kill(signal);
-    process.kill(process.pid, signal);
+    process.exit(128 + constants.signals[signal]);
   };
   const signals = ["SIGINT", "SIGTERM"] as const;
   for (const signal of signals) process.once(signal, forwardSignal);

@@ -1,10 +1,7 @@
-// The suites that take too long for `npm test`, which only runs the smoke test of each.
-// `npm test -- --suite NAME` runs the rest.
+// The suites that take too long for `.ci/run`, which only runs the `smoke.test.ts` of each.
+// `npm test -- --suite NAME` runs a whole suite.
 
-/**
- * Each suite is a directory in tests/e2e or tests/packaging. Its `smoke.test.ts` is part of
- * `npm test`. Suites for features that tests/e2e/cluster already exercises have no smoke test.
- */
+/** Each suite is a directory in tests/e2e or tests/packaging. */
 export const SUITES = {
   browsers:
     "the playground with all of its labs and with drills, and the documentation site, in Chromium and Firefox",

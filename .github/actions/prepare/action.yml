@@ -16,6 +16,9 @@ runs:
         npm ci
         npx playwright-core install --with-deps --no-shell chromium
         sudo ln -sf "$(node -p 'require("playwright-core").chromium.executablePath()')" /usr/bin/chromium
+    - name: Install Debian's keys, with which mmdebstrap verifies the databases' packages
+      shell: bash
+      run: sudo apt-get install -y debian-archive-keyring
     - name: Install kubectl and Helm, whose npm packages only have binaries for amd64
       if: runner.arch == 'ARM64'
       shell: bash

@@ -17,7 +17,7 @@ export const onPath = (program) =>
     .some((directory) => directory !== "" && existsSync(join(directory, program)));
 
 /** Debian packages, each with a check whether it is installed. */
-const PACKAGES = {
+export const SYSTEM_PACKAGES = {
   iproute2: () => onPath("ip"),
   "util-linux": () => onPath("nsenter") && onPath("unshare"),
   crun: () => onPath("crun"),
@@ -43,7 +43,7 @@ export const isInstallDisabled = (args = process.argv) =>
  * @returns the command that installs the missing packages by hand, if they are still missing
  */
 export function installSystemPackages(log, more = {}) {
-  return installPackages(log, { ...PACKAGES, ...more });
+  return installPackages(log, { ...SYSTEM_PACKAGES, ...more });
 }
 
 /**

@@ -1,4 +1,5 @@
 // Accessibility tests: keyboard navigation, phone screens, and a cluster with no history yet.
+// Requires: chromium
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { eventually } from "@flotilla/testing";

@@ -1,5 +1,6 @@
 // Compares each view with its screenshot in learn/dashboard/screenshots, and checks its
 // accessibility. UPDATE_TESTDATA=1 rewrites the screenshots; review them afterwards.
+// Requires: chromium
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { accessibilityViolations } from "@flotilla/testing/accessibility.ts";

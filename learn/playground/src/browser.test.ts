@@ -1,5 +1,6 @@
 // Opens the playground as a user does: from a static file server, under a path prefix, in a real
 // browser.
+// Requires: chromium
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";

@@ -18,7 +18,7 @@ const openFiles = () => readdirSync("/proc/self/fd").length;
  * connection may stay open, and nothing may crash.
  */
 test(`no connections leak, however they terminate (SEED=${SEED})`, {
-  skip: process.platform !== "linux",
+  skip: process.platform !== "linux" && "needs linux",
 }, async (t) => {
   const random = seededRandom(SEED);
   const chance = (share: number) => random.next() < share;

@@ -3,7 +3,7 @@ import { closeSync, openSync, statSync } from "node:fs";
 import { test } from "node:test";
 import { ioctl, setns, socket } from "@flotilla/linux/syscalls.ts";
 
-const skip = process.platform !== "linux" && "needs Linux";
+const skip = process.platform !== "linux" && "needs linux";
 const FIONREAD = 0x541b;
 
 test("ioctl passes a pointer to memory that the kernel writes to", { skip }, (t) => {

@@ -1,3 +1,4 @@
+// Uses: openssl
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
@@ -190,7 +191,7 @@ test("openssl accepts the chain", (t) => {
   try {
     execFileSync("openssl", ["version"]);
   } catch {
-    return t.skip("openssl is not here");
+    return t.skip("needs openssl");
   }
   const out = execFileSync("openssl", ["verify", "-x509_strict", "-CAfile", "ca.crt", "leaf.crt"], {
     cwd: dir,

@@ -1,3 +1,4 @@
+// Requires: linux, openssl
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";

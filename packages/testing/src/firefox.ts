@@ -5,7 +5,7 @@ import { join } from "node:path";
 
 const BINARY = ["/usr/bin/firefox-esr", "/usr/bin/firefox"].find((path) => existsSync(path));
 /** Why tests with Firefox are skipped, or false. */
-export const noFirefox = BINARY ? false : "Firefox isn't installed";
+export const noFirefox = BINARY ? false : "needs firefox";
 
 const textOf = (expression: string) =>
   `Promise.resolve(${expression}).then((value) => String(value ?? ""))`;

@@ -1,5 +1,6 @@
 // Pods that try to escape to their node. Images that attack during the pull are in
 // packages/oci/src/testing/hostile-layers.ts.
+// Requires: linux, root, cluster-tools, busybox
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import {

@@ -43,7 +43,7 @@ for (const { how, prepare, skip } of [
     skip: skipReason || (!seesBridged && "the module br_netfilter is missing"),
   },
   // Some kernels only let root rewrite the MAC addresses of packets.
-  { how: "without br_netfilter", prepare: HIDE, skip: skipReason || (!isRoot && "not root") },
+  { how: "without br_netfilter", prepare: HIDE, skip: skipReason || (!isRoot && "needs root") },
 ]) {
   test(`pods see the client IP, ${how}`, { skip }, async () => {
     const script = `${prepare}\nexec "$0" "$1"`;

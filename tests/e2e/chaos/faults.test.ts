@@ -29,7 +29,7 @@ const pod = (name: string, app: string) => ({
 });
 const pods = (...names: string[]) => ({ mode: "all", selector: { pods: { default: names } } });
 
-describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "needs root" }, () => {
   const cluster = new TestCluster("chaos-faults");
   const rootfs = busyboxRootfs();
 

@@ -57,7 +57,7 @@ const CLAIM = {
 
 describe("a cluster with the simulated cloud provider", {
   concurrency: 1,
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, () => {
   const cluster = new TestCluster("e2e-cloud");
   const rootfs = busyboxRootfs();

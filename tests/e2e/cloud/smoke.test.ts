@@ -4,7 +4,7 @@ import { TestCluster } from "../../support/cluster.ts";
 import { expectHello, serveHello, upSingleNode } from "../../support/single-node.ts";
 
 test("the cloud provider initializes a node and provisions a load balancer", {
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, async (t) => {
   const cluster = new TestCluster("smoke-cloud");
   t.after(() => cluster.destroy());

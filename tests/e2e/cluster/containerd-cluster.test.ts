@@ -1,6 +1,7 @@
 // Tests a cluster with containerd. By default this is one short test, because a third cluster with
 // all suites would take too long for every run of `npm test`. CONTAINERD_SUITES=all runs the suites
 // that clusters with Docker pass, too.
+// Requires: root, docker, registry
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -27,7 +28,7 @@ const missing = ["containerd", "containerd-shim-runc-v2", "runc", "ctr"].filter(
 const skip =
   missing.length > 0
     ? `this host has no ${missing.join(", ")}`
-    : process.getuid?.() !== 0 && "not root";
+    : process.getuid?.() !== 0 && "needs root";
 const all = process.env["CONTAINERD_SUITES"] === "all";
 
 describe("a cluster with containerd", { concurrency: 1, skip }, () => {

@@ -1,5 +1,6 @@
 // Tests one cluster on Docker from `flotilla up` to `flotilla down`, with everything that a typical
 // user does.
+// Requires: root, docker, chromium, registry
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { after, before, describe, test } from "node:test";

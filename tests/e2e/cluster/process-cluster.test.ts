@@ -1,4 +1,5 @@
 // Tests clusters without Docker (--runtime process), as root and without root.
+// Requires: root, docker, registry
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, rmSync } from "node:fs";

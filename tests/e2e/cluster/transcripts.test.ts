@@ -3,6 +3,7 @@
 // concurrently, but the versions of one session run sequentially, because some of its objects are
 // cluster-scoped. KUBECTLS=builtin uses our kubectl (packages/kubectl), whose output must match the
 // newest real one. UPDATE_TESTDATA=1 overwrites the recorded output; review the diff afterwards.
+// Requires: pinned-clients
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { test } from "node:test";
 import { TestCluster } from "../../support/cluster.ts";
-import { join } from "node:path";
 import { ROOT } from "../../support/run.ts";
 import { upSingleNode } from "../../support/single-node.ts";
 import { debianRootfs, PATH } from "./debian.ts";

@@ -1,6 +1,7 @@
 // Follows docs/guides/docker.md as a Docker Desktop user would: `npm test -- --suite engine`. Only
 // Docker's socket and the published ports are reachable, and the directory contains only a
 // release's docker-compose.yml and the workspace.
+// Requires: chromium
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -96,7 +96,7 @@ const OVERRIDE = {
   },
 };
 
-describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "needs root" }, () => {
   const fleet = new TestCluster("fleet");
   const madrid = fleet.sibling("madrid");
   const berlin = fleet.sibling("berlin");

@@ -12,7 +12,7 @@ spec:
 `;
 
 test("a federation propagates an object to a member, and unjoin only removes that", {
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, async (t) => {
   const fleet = new TestCluster("smoke-fleet");
   const member = fleet.sibling("smoke-member");

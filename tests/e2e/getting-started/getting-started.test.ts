@@ -1,5 +1,6 @@
 // Runs the commands in the section "On Linux" of docs/getting-started.md, in order.
 // `npm test -- --suite getting-started` runs it.
+// Requires: curl
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,5 +1,6 @@
 // Follows the tutorials of docs/guides/tutorials.md on a real cluster, with the real kubectl, curl
 // and jq.
+// Requires: curl
 import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

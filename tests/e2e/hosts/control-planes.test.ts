@@ -11,7 +11,7 @@ const ENDPOINT = "cluster.test";
 
 describe("multiple control plane hosts", {
   concurrency: 1,
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, () => {
   const lan = new Lan();
   let hosts: Host[] = [];

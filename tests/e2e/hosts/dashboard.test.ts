@@ -1,5 +1,6 @@
 // Inspects a multi-host cluster in the dashboard and injects faults there, as described in
 // docs/guides/multi-host.md. `npm test -- --suite hosts` runs it. It needs root.
+// Requires: chromium
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -28,7 +29,7 @@ const EXPERIMENT = readFileSync(
 
 describe("the dashboard of a multi-host cluster", {
   concurrency: 1,
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, () => {
   const lan = new Lan();
   let berlin: Host;

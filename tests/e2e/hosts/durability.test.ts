@@ -16,7 +16,7 @@ const RECOVERY_MS = 300_000;
 
 describe("acknowledged writes in a multi-host cluster", {
   concurrency: 1,
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, () => {
   const lan = new Lan();
   const hosts = new Map<string, Host>();

@@ -15,7 +15,7 @@ import { webPod } from "./web-pod.ts";
 
 describe("faults in a multi-host cluster", {
   concurrency: 1,
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, () => {
   const lan = new Lan();
   const rootfs = busyboxRootfs();

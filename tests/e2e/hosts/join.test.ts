@@ -13,7 +13,7 @@ import { webPod } from "./web-pod.ts";
 
 describe("a multi-host cluster", {
   concurrency: 1,
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, () => {
   const lan = new Lan();
   const rootfs = busyboxRootfs();

@@ -27,7 +27,7 @@ require("node:https").createServer({ key: process.env.KEY, cert: process.env.CER
 
 describe("hosts behind different routers with NAT", {
   concurrency: 1,
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, () => {
   const lan = new Lan();
   const rootfs = busyboxRootfs();

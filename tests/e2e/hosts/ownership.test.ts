@@ -20,7 +20,7 @@ function temporaryDirectory(t: TestContext): string {
 
 describe("ownership on hosts", {
   concurrency: 1,
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, () => {
   test("hosts off and down spare a process that has reused a pid", async (t) => {
     const directory = temporaryDirectory(t);

@@ -5,7 +5,7 @@ import { FLOTILLA } from "../../support/run.ts";
 import { Lan } from "./lan.ts";
 
 test("a host joins a cluster that init has created, and reset leaves nothing on it", {
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, async (t) => {
   const lan = new Lan();
   t.after(() => lan.destroy());

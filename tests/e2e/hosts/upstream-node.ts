@@ -18,7 +18,7 @@ const CNI_BIN = process.env["CNI_BIN"] ?? "/opt/cni/bin";
 
 /** Why the tests with upstream's binaries are skipped, or false. */
 export function missingBinaries(...binaries: string[]): string | false {
-  if (process.getuid?.() !== 0) return "not root";
+  if (process.getuid?.() !== 0) return "needs root";
   if (!UPSTREAM) return "KUBERNETES_BIN doesn't name a directory with kubeadm and kubelet";
   const files = [
     ...["kubeadm", "kubelet", ...binaries].map((name) => join(UPSTREAM, name)),

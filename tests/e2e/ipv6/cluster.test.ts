@@ -15,7 +15,7 @@ const FILE = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nnetworking: {ipF
 
 describe("a cluster with IPv6 only", {
   concurrency: 1,
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, () => {
   const cluster = new TestCluster("e2e-ipv6");
   const rootfs = busyboxRootfs();

@@ -5,7 +5,7 @@ import { TestCluster } from "../../support/cluster.ts";
 import { expectHello, serveHello, upSingleNode } from "../../support/single-node.ts";
 
 test("an IPv6-only cluster serves a pod through a Service", {
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, async (t) => {
   const cluster = new TestCluster("smoke-ipv6");
   t.after(() => cluster.destroy());

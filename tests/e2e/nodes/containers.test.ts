@@ -1,4 +1,5 @@
 // The node contract for docker-compose.yml, and what Docker's own commands do to a node.
+// Requires: docker, image-tools
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -7,7 +7,10 @@ import { type Host, Lan } from "../hosts/lan.ts";
 import { success } from "../hosts/upstream-node.ts";
 import { type ContractCluster, createCommands, nodeContract, terminalCommand } from "./contract.ts";
 
-describe("nodes as hosts", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
+describe("nodes as hosts", {
+  concurrency: 1,
+  skip: process.getuid?.() !== 0 && "needs root",
+}, () => {
   const lan = new Lan();
   let berlin: Host;
   const contract: ContractCluster = {

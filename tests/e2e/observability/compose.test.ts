@@ -1,6 +1,7 @@
 // Runs the profile `monitoring` of docker-compose.yml without an image registry. Prometheus is the
 // binary at $PROMETHEUS, and the service jaeger forwards OTLP to this test. Grafana doesn't run, so
 // the test evaluates the queries of its dashboard.
+// Requires: docker, image-tools
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

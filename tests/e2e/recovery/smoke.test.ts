@@ -1,10 +1,10 @@
 // Requires: root
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { TestCluster } from "../../support/cluster.ts";
 import { existsSync, truncateSync } from "node:fs";
 import { join } from "node:path";
+import { test } from "node:test";
 import { ownMountPoints } from "@flotilla/process/mount-table.ts";
+import { TestCluster } from "../../support/cluster.ts";
 import { upSingleNode } from "../../support/single-node.ts";
 
 test("up names a damaged state file, and down still deletes the cluster", async (t) => {
@@ -19,5 +19,8 @@ test("up names a damaged state file, and down still deletes the cluster", async 
 
   await cluster.flotilla(["down"]);
   assert.equal(existsSync(state), false);
-  assert.deepEqual(ownMountPoints().filter((point) => point.startsWith(state)), []);
+  assert.deepEqual(
+    ownMountPoints().filter((point) => point.startsWith(state)),
+    [],
+  );
 });

@@ -25,7 +25,7 @@ const READY = '.status.conditions[?(@.type=="Ready")].status';
 
 describe("a cluster with hollow nodes", {
   concurrency: 1,
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, () => {
   const cluster = new TestCluster("e2e-hollow");
   const hollowPid = (): number =>

@@ -1,5 +1,6 @@
 // Snapshots under Docker Compose, as docs/guides/snapshots.md describes them: save, restore, export
 // and clone.
+// Requires: docker, image-tools
 
 import assert from "node:assert/strict";
 import { chmodSync, writeFileSync } from "node:fs";

@@ -28,7 +28,7 @@ function pod(name: string, labels: object): string {
 }
 
 test("only the classroom's proxy reaches a student's pod", {
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, async (t) => {
   const values = "classroom.enabled=true,classroom.domain=class.localhost";
   const manifests = await ok(helm(), [

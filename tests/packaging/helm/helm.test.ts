@@ -118,7 +118,7 @@ kubectl wait -n lab pod/flotilla-0 --for=${replicas ? "condition=Ready" : "delet
   classroomSuite(cluster, CHART, "test-helm");
 }
 
-describe("the chart in a Flotilla cluster", { concurrency: 1, skip: !isRoot && "not root" }, () =>
+describe("the chart in a Flotilla cluster", { concurrency: 1, skip: !isRoot && "needs root" }, () =>
   chartSuite(new FlotillaHost()),
 );
 

@@ -12,7 +12,7 @@ const IMAGE = `flotilla/node:${TAG}`;
 const VALUES = `image.tag=${TAG},controlPlanes=1,workers=1,resources.requests.cpu=100m`;
 
 test("helm install runs a cluster in a pod", {
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, async (t) => {
   const archive = join(tmpdir(), `flotilla-${TAG}-${process.pid}.tar`);
   const host = new FlotillaHost();

@@ -1,6 +1,7 @@
 // Builds deploy/Dockerfile without Docker Hub, and uses its image: `npm test -- --suite image`. The
 // base images are made from Debian's packages. With KEEP=1, all images stay, and the next run is
 // faster.
+// Requires: root, docker, mmdebstrap
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createReadStream, mkdtempSync, readFileSync, rmSync } from "node:fs";

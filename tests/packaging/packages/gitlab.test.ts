@@ -1,4 +1,5 @@
 // Runs the example for GitLab CI as its runner does with Docker: `npm test -- --suite packages`.
+// Requires: root, docker, mmdebstrap
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,5 +1,6 @@
 // Runs the examples of the Testcontainers module with a real Docker engine:
 // `npm test -- --suite packages`.
+// Requires: docker, image-tools
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -15,7 +15,7 @@ import { FileDamage } from "@flotilla/rpc/control";
 import { startDamageFault } from "./damage-fault.ts";
 
 const ZEROS = Buffer.alloc(100);
-const options = { skip: process.platform !== "linux" };
+const options = { skip: process.platform !== "linux" && "needs linux" };
 
 function setUp(t: TestContext, ...files: string[]) {
   const dir = realpathSync(mkdtempSync(join(tmpdir(), "damage-")));

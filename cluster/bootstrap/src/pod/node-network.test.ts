@@ -67,7 +67,7 @@ test("discovers peers through DNS while their pods are created and deleted", asy
  * cluster.
  */
 test("nodes reach each other at stable addresses, also from their pods and after a pod IP changes", {
-  skip: process.getuid?.() !== 0 && "not root",
+  skip: process.getuid?.() !== 0 && "needs root",
 }, async (t) => {
   const namespaces: ChildProcess[] = [];
   t.after(() => namespaces.forEach((netns) => void netns.kill("SIGKILL")));

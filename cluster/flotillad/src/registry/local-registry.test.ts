@@ -1,3 +1,4 @@
+// Uses: registry
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -20,7 +21,7 @@ import { ensureRegistryBinary } from "./binary.ts";
 import { LocalRegistry } from "./local-registry.ts";
 
 const install = { node: "", dist: "", path: process.env["PATH"] ?? "" };
-const skip = !findBinary("docker-registry", install.path) && "this host has no docker-registry";
+const skip = !findBinary("docker-registry", install.path) && "needs registry";
 const BLOB = "a layer";
 
 function createRegistry(t: TestContext) {

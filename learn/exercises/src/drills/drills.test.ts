@@ -158,13 +158,20 @@ describe("the generator", () => {
       );
       for (const causes of drills) {
         assert.equal(Math.max(...causes.map((each) => each.level)), level);
-        assert.ok(
-          causes.every(
-            (a) => a.topic === "etcd" && causes.every((b) => a === b || areCompatible(a, b)),
-          ),
-        );
+        assert.ok(causes.every(({ topic }) => topic === "etcd"));
+        const touched = causes.flatMap(({ touches }) => touches);
+        assert.deepEqual(touched, [...new Set(touched)]);
       }
     }
+  });
+
+  test("a cause that touches everything is alone, and only one breaks the control plane", () => {
+    const [, a, b] = CATALOG.causes;
+    assert.ok(a && b);
+    const layer = "control-plane";
+    assert.equal(areCompatible({ ...a, layer }, b), true);
+    assert.equal(areCompatible({ ...a, layer }, { ...b, layer }), false);
+    assert.equal(areCompatible(a, { ...b, touches: ["*"] }), false);
   });
 
   test("a new cause only changes the drills that it takes part in", () => {

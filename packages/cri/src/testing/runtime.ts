@@ -49,8 +49,8 @@ export const APPLETS = [
 
 export function skipReason(...needs: ("root" | "docker" | "busybox")[]): string | false {
   if (needs.includes("root") && process.getuid?.() !== 0) return "needs root";
-  if (needs.includes("busybox") && !existsSync(BUSYBOX)) return "needs busybox-static";
-  if (needs.includes("docker") && !existsSync("/var/run/docker.sock")) return "needs Docker";
+  if (needs.includes("busybox") && !existsSync(BUSYBOX)) return "needs busybox";
+  if (needs.includes("docker") && !existsSync("/var/run/docker.sock")) return "needs docker";
   return false;
 }
 

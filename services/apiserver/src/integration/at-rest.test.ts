@@ -30,7 +30,7 @@ const config = (keys: [string, number][]) =>
     ],
   });
 
-describe("encryption at rest", { skip: !hasEtcdctl() && "no etcdctl here" }, () => {
+describe("encryption at rest", { skip: !hasEtcdctl() && "needs etcd" }, () => {
   const harness = new Harness({
     flags: (dir) => [
       `--encryption-provider-config=${join(dir, "encryption.json")}`,

@@ -22,7 +22,7 @@ spec: {selector: {app: web}, ports: [{port: 80}], type: NodePort}
 `;
 
 for (const store of ["ours", "etcd"] as const) {
-  const skip = store === "etcd" && !hasRealEtcd() && "no etcd here";
+  const skip = store === "etcd" && !hasRealEtcd() && "needs etcd";
   describe(
     `the real kubectl against two replicas on ${store === "etcd" ? "a real etcd" : "one store"}`,
     { skip },

@@ -123,7 +123,7 @@ describe(`paging while others write (SEED=${seed})`, () => {
   });
 
   test("if the revision was compacted, the response is 410 Gone with a continue token", {
-    skip: !hasEtcdctl() && "no etcdctl here",
+    skip: !hasEtcdctl() && "needs etcd",
   }, async () => {
     const first = (await rest.call("GET", `${PATH}?limit=10`)).body;
     // Nothing in this list changes, so the caches still know its objects after the compaction.

@@ -16,7 +16,7 @@ const configMap = (
 
 for (const store of ["ours", "etcd"] as const) {
   describe(`the history of changes, on ${store === "etcd" ? "a real etcd" : "our store"}`, {
-    skip: store === "etcd" && !hasRealEtcd() && "no etcd here",
+    skip: store === "etcd" && !hasRealEtcd() && "needs etcd",
   }, () => {
     const harness = new Harness({ store });
     let rest: Rest;

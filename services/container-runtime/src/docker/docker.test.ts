@@ -1,3 +1,4 @@
+// Requires: linux, root, docker
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
@@ -383,7 +384,9 @@ test("images have a status and can be listed and removed, and a failing pull rep
   );
 });
 
-test("stats include CPU and memory, and pods are in their cluster's cgroup", { skip }, async () => {
+test("stats include CPU and memory, and pods are in their cluster's cgroup", {
+  skip,
+}, async (t) => {
   const p = await pod();
   const id = await p.run({
     ...image,
@@ -399,7 +402,8 @@ test("stats include CPU and memory, and pods are in their cluster's cgroup", { s
   });
   // The pods share the parent cgroup of the runtime's process containers, which has the cluster's
   // weight.
-  if (docker("info", "--format", "{{.CgroupDriver}}") !== "cgroupfs") return;
+  if (docker("info", "--format", "{{.CgroupDriver}}") !== "cgroupfs")
+    return t.skip("Docker's cgroup driver isn't cgroupfs");
   const pid = docker("inspect", "--format", "{{.State.Pid}}", id);
   assert.match(
     readFileSync(`/proc/${pid}/cgroup`, "utf8"),

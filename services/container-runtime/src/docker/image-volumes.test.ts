@@ -1,3 +1,4 @@
+// Requires: linux, root, docker
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -86,7 +87,7 @@ test("images are mounted as volumes, and their files are removed with the last c
   assert.equal(copies(), 0);
 });
 
-test("pod-level limits apply to the parent cgroup of its containers", { skip }, async () => {
+test("pod-level limits apply to the parent cgroup of its containers", { skip }, async (t) => {
   const resources = (memoryLimitInBytes: number) => ({ memoryLimitInBytes });
   const config = podConfig(runtime, {
     linux: { securityContext, resources: resources(64 * 2 ** 20) },
@@ -94,7 +95,7 @@ test("pod-level limits apply to the parent cgroup of its containers", { skip }, 
   const pod = await runPod(runtime, config, "docker");
   const id = await pod.run(busybox);
   const parent = `/sys/fs/cgroup/memory/${group}/docker`;
-  if (!existsSync(parent)) return; // the daemon uses other cgroups
+  if (!existsSync(parent)) return t.skip("Docker doesn't use cgroup v1 with the cgroupfs driver");
   const directory = join(parent, `pod${config.metadata!.uid}-${pod.id}`);
   const limit = () => Number(readFileSync(join(directory, "memory.limit_in_bytes"), "utf8"));
   assert.deepEqual([limit(), existsSync(join(directory, id))], [64 * 2 ** 20, true]);

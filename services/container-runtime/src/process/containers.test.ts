@@ -1,3 +1,4 @@
+// Requires: linux, root, cluster-tools, busybox
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

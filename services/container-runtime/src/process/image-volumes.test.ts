@@ -1,3 +1,4 @@
+// Requires: linux, root, cluster-tools, busybox
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -101,7 +102,7 @@ test("where overlayfs can't be used, each container gets a copy of its image", {
 
 test("pod-level limits apply to all of its containers together, and can be changed", {
   skip,
-}, async () => {
+}, async (t) => {
   const securityContext = { namespaceOptions: { network: 2, pid: 1 } } as const;
   const linux = (memoryLimitInBytes: number) => ({
     securityContext,
@@ -113,7 +114,7 @@ test("pod-level limits apply to all of its containers together, and can be chang
   const parent = `/sys/fs/cgroup/memory/flotilla-test-${process.pid}`;
   const file = (name: string) => join(parent, `pod${config.metadata!.uid}-${pod.id}`, name);
   const limit = () => Number(readFileSync(file("memory.limit_in_bytes"), "utf8"));
-  if (!existsSync(parent)) return; // cgroups aren't writable here
+  if (!existsSync(parent)) return t.skip("cgroup v1 can't be written");
   assert.equal(limit(), 64 * 2 ** 20);
   await runtime.call("updatePodSandboxResources", {
     podSandboxId: pod.id,

@@ -1,3 +1,4 @@
+// Requires: linux, root, cluster-tools, busybox
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

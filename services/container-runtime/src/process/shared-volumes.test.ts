@@ -1,3 +1,4 @@
+// Requires: linux, root, cluster-tools, busybox
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";

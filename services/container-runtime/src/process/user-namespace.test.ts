@@ -1,3 +1,4 @@
+// Requires: linux, root, cluster-tools, busybox
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";

@@ -9,7 +9,7 @@ import { check, hasEtcdctl } from "./transcript.ts";
 // etcd is installed, its output must be the same.
 const dir = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), "testdata");
 const only = process.env["TRANSCRIPT"];
-const skip = hasEtcdctl() ? false : "etcdctl is not installed";
+const skip = hasEtcdctl() ? false : "needs etcd";
 
 // Sessions mostly wait for processes to start and for leases to expire, so some of them run
 // concurrently.

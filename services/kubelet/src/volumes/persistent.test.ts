@@ -189,7 +189,7 @@ test("any user can write to a provisioned directory, and a missing local directo
   );
 });
 
-test("a raw block volume is a device of the node, and a missing one leads to an event", async () => {
+test("a raw block volume is a device of the node, and a missing one leads to an event", async (t) => {
   const pod: Pod = {
     ...usesClaim(),
     spec: {
@@ -214,7 +214,7 @@ test("a raw block volume is a device of the node, and a missing one leads to an 
   const device = readdirSync("/dev", { withFileTypes: true }).find((entry) =>
     entry.isBlockDevice(),
   );
-  if (!device) return; // not every node has a block device
+  if (!device) return t.skip("this host shows no block device");
   symlinkSync(`/dev/${device.name}`, join(dir, "by-id"));
   const volume = await mount(join(dir, "by-id"));
   assert.deepEqual(volume, { path: `/dev/${device.name}`, readOnly: false, block: true });
