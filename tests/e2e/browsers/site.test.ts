@@ -1,4 +1,4 @@
-// Cross-browser tests of the playground, served by a plain file server. `npm test` covers most of
+// Cross-browser tests of the playground, served by a plain file server. `.ci/run` covers most of
 // this in Chromium.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";

@@ -1,5 +1,5 @@
 // Tests a cluster with containerd. By default this is one short test, because a third cluster with
-// all suites would take too long for every run of `npm test`. CONTAINERD_SUITES=all runs the suites
+// all suites would take too long for every run of `.ci/run`. CONTAINERD_SUITES=all runs the suites
 // that clusters with Docker pass, too.
 // Requires: root, docker, registry
 import assert from "node:assert/strict";

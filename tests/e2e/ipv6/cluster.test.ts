@@ -1,5 +1,5 @@
 // Tests a cluster with IPv6 only. `npm test -- --suite ipv6` runs it, because another cluster would
-// make every `npm test` longer.
+// make every `.ci/run` longer.
 import assert from "node:assert/strict";
 import { chmodSync, rmSync } from "node:fs";
 import { isIPv6 } from "node:net";

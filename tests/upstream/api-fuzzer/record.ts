@@ -1,4 +1,4 @@
-// Records upstream's responses to known cases. `npm test` replays them without upstream's binary.
+// Records upstream's responses to known cases. `.ci/run` replays them without upstream's binary.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import {
