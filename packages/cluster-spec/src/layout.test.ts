@@ -7,5 +7,5 @@ test("clusters with the same name in different directories don't share a cgroup,
     (state) => clusterLayout(state).cgroup,
   );
   assert.notEqual(ours, theirs);
-  assert.match(ours!, /^flotilla-dev-/);
+  assert.match(ours!, process.getuid?.() === 0 ? /^flotilla-dev-/ : /\/flotilla-dev-/);
 });

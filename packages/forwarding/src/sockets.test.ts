@@ -1,3 +1,4 @@
+// Requires: linux
 import assert from "node:assert/strict";
 import dgram from "node:dgram";
 import { once } from "node:events";

@@ -1,3 +1,4 @@
+// Requires: openssl
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import dgram from "node:dgram";

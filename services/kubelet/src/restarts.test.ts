@@ -1,3 +1,4 @@
+// Requires: linux
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { type Container, Events, Nodes, Pods } from "@flotilla/api";

@@ -1,5 +1,6 @@
 // Replays the recorded sessions of the real kubectl with our own one, in this process and in
 // virtual time.
+// Requires: linux
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import type { AddressInfo } from "node:net";

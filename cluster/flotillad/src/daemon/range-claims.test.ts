@@ -1,3 +1,4 @@
+// Requires: linux
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { type TestContext, test } from "node:test";

@@ -1,4 +1,5 @@
 // Uses: registry
+// Requires: linux
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

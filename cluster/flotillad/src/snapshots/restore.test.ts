@@ -1,3 +1,4 @@
+// Requires: linux, namespaces
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,4 @@
+// Requires: linux
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";

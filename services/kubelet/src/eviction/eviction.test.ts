@@ -1,3 +1,4 @@
+// Requires: linux
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

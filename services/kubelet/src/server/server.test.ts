@@ -1,3 +1,4 @@
+// Requires: linux
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Requires: linux
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

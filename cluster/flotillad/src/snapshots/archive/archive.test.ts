@@ -1,3 +1,4 @@
+// Requires: linux
 import assert from "node:assert/strict";
 import {
   chmodSync,
@@ -90,6 +91,16 @@ const link = (type: "symlink" | "link", name: string, linkname: string): TestEnt
   { name, type, linkname },
 ];
 
+/** Only root can unpack the files of other users. */
+const setOwner = ([header, text]: TestEntry): TestEntry => [
+  {
+    uid: process.getuid?.(),
+    gid: process.getgid?.(),
+    ...(typeof header === "string" ? { name: header } : header),
+  },
+  text,
+];
+
 /** `outside` is a directory with the file "victim". */
 const ATTACKS: Record<string, [entries: (outside: string) => TestEntry[], error: RegExp]> = {
   "a path with ..": [
@@ -167,7 +178,9 @@ for (const [name, [entries, error]] of Object.entries(ATTACKS)) {
     const victim = write("outside/victim", "intact");
     writeFileSync(
       input,
-      zstdCompressSync(await createLayer(...PARENTS, ...entries(dirname(victim)))),
+      zstdCompressSync(
+        await createLayer(...[...PARENTS, ...entries(dirname(victim))].map(setOwner)),
+      ),
     );
     await assert.rejects(unpack(), error);
     assert.deepEqual([readFileSync(victim, "utf8"), statSync(victim).nlink], ["intact", 1]);

@@ -1,3 +1,4 @@
+// Requires: linux
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Nodes, Pods } from "@flotilla/api";
