@@ -137,7 +137,7 @@ export function isInstallable(name: RequirementName): boolean {
 
 /** Adds the remedy to a reason of the form "needs REQUIREMENT". Other reasons stay as they are. */
 export function addRemedy(reason: string): string {
-  const name = REQUIREMENT_NAMES.find((each) => reason.split(",")[0] === `needs ${each}`);
+  const name = REQUIREMENT_NAMES.find((each) => reason.split(/,| and /)[0] === `needs ${each}`);
   if (!name) return reason;
 
   const requirement = getRequirement(name);

@@ -19,7 +19,7 @@ test("Secrets can be unmounted without the other volumes, even through a symlink
   for (const path of volumes) {
     mkdirSync(path, { recursive: true });
     if (spawnSync("mount", ["-t", "tmpfs", "tmpfs", path]).status !== 0)
-      return t.skip("this user can't mount");
+      return t.skip("needs root, to mount");
     writeFileSync(join(path, "file"), "");
   }
   const mounted = () => volumes.map((path) => existsSync(join(path, "file")));
@@ -40,7 +40,7 @@ test("the host's own mounts stay, although they have propagated into a bind moun
   const host = join(dir, "host");
   const volume = join(dir, "state/volume");
   for (const path of [host, volume]) mkdirSync(path, { recursive: true });
-  if (!mount("-t", "tmpfs", "tmpfs", host)) return t.skip("this user can't mount");
+  if (!mount("-t", "tmpfs", "tmpfs", host)) return t.skip("needs root, to mount");
   // This is how systemd sets up the host's mounts, and how the kubelet mounts a local volume or a
   // subPath.
   assert.ok(mount("--make-shared", host) && mount("--bind", host, volume));

@@ -6,7 +6,9 @@ import { commandLine, isAlive, listChildren, readStat, signal } from "./proc.ts"
 import { systemClock } from "./system-clock.ts";
 
 const skip =
-  spawnSync("unshare", ["--pid", "--fork", "true"]).status === 0 ? false : "needs PID namespaces";
+  spawnSync("unshare", ["--pid", "--fork", "true"]).status === 0
+    ? false
+    : "needs root, for PID namespaces";
 
 test("a killed init process of a PID namespace counts as exited, even if the other processes are never reaped", {
   skip,

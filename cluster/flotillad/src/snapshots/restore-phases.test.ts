@@ -1,4 +1,5 @@
 // The order of a restore's steps, on fake nodes. restore.test.ts has the tests with real snapshots.
+// Requires: linux
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

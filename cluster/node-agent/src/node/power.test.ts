@@ -1,3 +1,4 @@
+// Requires: linux
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";

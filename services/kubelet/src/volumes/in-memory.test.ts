@@ -100,7 +100,7 @@ test("a Secret is never written to disk, is restored after a reboot, and is unmo
   const { dir, kubelet } = setUpNode(t);
   const trial = join(dir, "trial");
   mkdirSync(trial);
-  if (!(await tmpfsMounter(systemExec)(trial, 0))) return t.skip("this user can't mount");
+  if (!(await tmpfsMounter(systemExec)(trial, 0))) return t.skip("needs root, to mount");
   spawnSync("umount", [trial]);
   const { path } = (await kubelet(systemExec).mount(pod, sources)).get("secret")!;
   await kubelet(systemExec).mount(pod, sources);
