@@ -69,6 +69,8 @@ RUN apt-get update \
 COPY --from=node /node /usr/local/bin/node
 COPY --from=clients /kubectl /helm /usr/local/bin/
 COPY --from=bundles /src/dist/*js /opt/flotilla/dist/
+# V8's code caches depend on the architecture, so they are built in this stage.
+RUN /usr/local/bin/node /opt/flotilla/dist/precompile.mjs
 COPY --from=node /addon /opt/flotilla/dist
 COPY --from=bundles /src/dist/dashboard /opt/flotilla/dist/dashboard
 COPY --from=bundles /src/LICENSE /src/dist/THIRD_PARTY_NOTICES.txt /opt/flotilla/
@@ -86,7 +88,7 @@ COPY deploy/compose.sh /opt/flotilla/compose.sh
 COPY deploy/bashrc /root/.bashrc
 COPY deploy/flotilla.sh /usr/local/bin/flotilla
 # deploy/build-image.sh takes the lines from here on for its image too.
-ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/busybox NODE_COMPILE_CACHE=/var/cache/flotilla FLOTILLA_HOME=/var/lib/flotilla
+ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/busybox FLOTILLA_HOME=/var/lib/flotilla
 # In the volume, so that kubectl also knows the cluster in a new container.
 ENV KUBECONFIG=/var/lib/flotilla/kubeconfig
 # flotillad's flags, whichever command starts it. Docker forwards published ports to the container's IP address.

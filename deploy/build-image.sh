@@ -96,6 +96,7 @@ take "$NODE" /usr/bin/node
 if command -v strip >/dev/null; then strip "$root/usr/bin/node"; fi # its symbols take 18 MB
 takeLibraries dist/*.node
 cp -R dist/*js dist/*.node dist/dashboard "$root/opt/flotilla/dist/"
+"$NODE" "$root/opt/flotilla/dist/precompile.mjs"
 cp -R deploy/monitoring deploy/start.sh deploy/compose.sh LICENSE dist/THIRD_PARTY_NOTICES.txt "$root/opt/flotilla/"
 mkdir "$root/opt/flotilla/examples" "$root/opt/flotilla/learn"
 cp -R learn/images learn/labs learn/drills "$root/opt/flotilla/learn/"

@@ -1,17 +1,19 @@
 // Bundles every component into dist/<component>.js, which dist/<component>.mjs runs. A process that
 // loads a single file starts ten times as fast as one that loads hundreds of sources.
+import { execFileSync } from "node:child_process";
 import { utimesSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join } from "node:path";
-import { type BuildOptions, type OnResolveArgs, type Plugin, transform } from "esbuild";
+import type { BuildOptions, OnResolveArgs, Plugin } from "esbuild";
 import { installedNode } from "../../cluster/cli/bin/pinned-node.mjs";
-import { git, ROOT, readText } from "../lib/repository.ts";
+import { git, ROOT } from "../lib/repository.ts";
 import { addonNotice, copyHostAddon } from "./addon.ts";
 import { buildDashboard } from "./dashboard.ts";
 import { writeIfChanged } from "./files.ts";
 import { Bundler, formatNotices, NOTICES_FILE, type Notice, nodeNotice } from "./notices.ts";
 
 const DIST = join(ROOT, "dist");
+const PRECOMPILE = join(DIST, "precompile.mjs");
 
 /** The entry point of each program, by the name of its bundle. */
 const PROGRAMS = {
@@ -260,9 +262,13 @@ async function buildPrograms(bundler: Bundler, entryPoints: Record<string, strin
 
   for (const { path, contents, text } of [...programs, ...grpcJs, ...openTelemetry])
     writeIfChanged(path, path.endsWith(".js") ? Buffer.from(toAscii(text)) : contents);
-  const launcher = await transform(readText("tools/build/launcher.ts"), { loader: "ts" });
+
+  const bundleScript = (path: string) =>
+    bundler.bundleFile({ entryPoints: [path], platform: "node", format: "esm" });
+  const launcher = await bundleScript("tools/build/launcher.ts");
   for (const name of [...Object.keys(entryPoints), GRPC_JS, OPENTELEMETRY])
-    writeIfChanged(join(DIST, `${name}.mjs`), Buffer.from(launcher.code));
+    writeIfChanged(join(DIST, `${name}.mjs`), launcher);
+  writeIfChanged(PRECOMPILE, await bundleScript("tools/build/precompile.ts"));
 }
 
 const KUBECTL_NOTICE: Notice = {
@@ -272,7 +278,8 @@ const KUBECTL_NOTICE: Notice = {
 };
 
 /**
- * Builds these components into dist/. An empty list builds all of them, and their license notices.
+ * Builds these components into dist/. An empty list builds all of them, with their code caches and
+ * license notices.
  */
 export async function buildDist(names: string[]): Promise<void> {
   const start = new Date();
@@ -289,12 +296,10 @@ export async function buildDist(names: string[]): Promise<void> {
   if (isSelected("dashboard")) await buildDashboard(bundler);
   if (names.length > 0) return;
 
-  const notices = [
-    ...bundler.notices(),
-    addonNotice(),
-    nodeNotice(installedNode() ?? process.execPath),
-    KUBECTL_NOTICE,
-  ];
+  const node = installedNode() ?? process.execPath;
+  execFileSync(node, [PRECOMPILE], { stdio: "inherit" });
+
+  const notices = [...bundler.notices(), addonNotice(), nodeNotice(node), KUBECTL_NOTICE];
   writeIfChanged(join(DIST, NOTICES_FILE), formatNotices(notices));
   const stamp = join(DIST, ".built");
   writeFileSync(stamp, "");

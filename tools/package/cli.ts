@@ -27,7 +27,7 @@ const CONTENTS = [
  * images.
  */
 const isPublished = (path: string) =>
-  !/\.map$|\.compile-cache|\.built$|\.new-\d+$/.test(basename(path)) &&
+  !/\.map$|[.-]cache$|\.built$|\.new-\d+$/.test(basename(path)) &&
   !path.includes("/dockercoins/dist");
 
 /**

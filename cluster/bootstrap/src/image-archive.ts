@@ -51,7 +51,7 @@ export async function saveImages(
       name: images()[i]!,
       entrypoint: nodeCommand(install, component),
       cmd: [],
-      env: { ...componentEnv(install, component), NODE_COMPILE_CACHE: "/tmp/compiled" },
+      env: componentEnv(install, component),
     }));
     await packImages(root, entries, resolve(archive), process.arch);
     for (const { name } of entries) terminal.print(`[config/images] Saved ${name}`);

@@ -9,6 +9,7 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Install } from "@flotilla/cluster-spec";
+import { copyCodeCache } from "@flotilla/cluster-spec/code-cache.ts";
 import type { HostLayout } from "./layout.ts";
 
 const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -32,8 +33,10 @@ export function installBinaries(layout: HostLayout, dist: string): void {
   if (install.dist === dist) return;
   for (const dir of [dirname(install.node), install.dist]) mkdirSync(dir, { recursive: true });
   copy(process.execPath, install.node);
-  for (const file of readdirSync(dist))
+  for (const file of readdirSync(dist)) {
     if (/\.(m?js|node)$/.test(file)) copy(join(dist, file), join(install.dist, file));
+    if (file.endsWith(".js")) copyCodeCache(join(dist, file), join(install.dist, file));
+  }
   // The dashboard and its example experiments.
   for (const dir of ["dashboard", "../examples/chaos"]) {
     if (existsSync(join(dist, dir)))

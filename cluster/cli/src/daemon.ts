@@ -51,7 +51,6 @@ const daemonEnvironment = (hostEnv: HostEnvironment): Record<string, string> => 
   ...hostEnv.daemonFlags,
   PATH: hostEnv.path,
   HOME: hostEnv.home,
-  NODE_COMPILE_CACHE: join(hostEnv.dist, ".compile-cache"),
 });
 
 const DOCTOR_TIMEOUT_MS = 120_000;

@@ -145,7 +145,8 @@ export const getBundlePath = (component: string): string => BUNDLE[component] ??
 
 /**
  * `node … <dist>/<component>.mjs`, with few helper threads and a small young generation, since
- * dozens of these share one host.
+ * dozens of these share one host. Most V8 flags, other than heap sizes, would make V8 reject the code
+ * caches of the bundle and of Node.js itself.
  */
 export function nodeCommand(install: Install, component: string): string[] {
   const bundle = getBundlePath(component);
@@ -156,10 +157,6 @@ export function nodeCommand(install: Install, component: string): string[] {
     "--min-semi-space-size=1",
     ...(GROWING.has(component) ? [] : heapFlags(component)),
     "--v8-pool-size=1",
-    // With V8's defaults of 400 and 3000, a tenth of a boot's CPU time goes to optimizing code that
-    // is never hot again.
-    "--invocation-count-for-maglev=10000",
-    "--invocation-count-for-turbofan=30000",
     ...(USES_SYSTEM_CAS.has(component) ? ["--use-openssl-ca"] : []),
     join(install.dist, `${bundle}.mjs`),
   ];
@@ -188,7 +185,6 @@ export function componentEnv(
     ...(component === "etcd" ? ETCD_MALLOC : MALLOC),
     ...(GROWING.has(component) && { NODE_OPTIONS: heapFlags(component).join(" ") }),
     PATH: install.path,
-    NODE_COMPILE_CACHE: join(install.dist, ".compile-cache"),
     UV_THREADPOOL_SIZE: "2",
     ...(grpcTransport && { FLOTILLA_GRPC_TRANSPORT: grpcTransport }),
   };

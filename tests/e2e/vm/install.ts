@@ -1,5 +1,5 @@
 // Packs this build of Flotilla for a virtual machine, which has no network to install it from.
-import { chmodSync, copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { downloadOtherAddons } from "../../../tools/build/addon.ts";
 import { downloadFromPackage } from "../../../tools/lib/locked-package.ts";
@@ -29,7 +29,7 @@ export async function packFlotilla(
   const dist = join(root, INSTALL_DIR, "dist");
   cpSync(join(ROOT, "dist"), dist, {
     recursive: true,
-    filter: (path) => !/(\.map|\.compile-cache)$/.test(path),
+    filter: (path) => !/\.map$/.test(path),
   });
   for (const [, from = "", to = ""] of LAST_STAGE.matchAll(/^COPY (\w\S*) (\/\S+)$/gm)) {
     cpSync(join(ROOT, from), join(root, to), { recursive: true });
@@ -44,9 +44,6 @@ export async function packFlotilla(
     });
     downloadOtherAddons(dist);
   }
-  // Both users of the VM share the compiled code.
-  mkdirSync(join(dist, ".compile-cache"));
-  chmodSync(join(dist, ".compile-cache"), 0o777);
 
   const archives = { files: join(dir, "flotilla.tar"), image: join(dir, "image.tar") };
   // Docker refuses a tar file that lists a directory twice.

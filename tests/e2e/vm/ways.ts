@@ -11,7 +11,7 @@ import { boot, IMAGE_DEVICE, type Vm } from "./vm.ts";
 
 const SMALLEST = ["--control-planes=1", "--workers=1"];
 const IN_VM = {
-  prefix: `FLOTILLA_HOME=~/.flotilla NODE_COMPILE_CACHE=${INSTALL_DIR}/dist/.compile-cache`,
+  prefix: "FLOTILLA_HOME=~/.flotilla",
   flotilla: `node ${INSTALL_DIR}/dist/cli.mjs`,
 };
 

@@ -1,18 +1,16 @@
 // Measures the time from `flotilla up` until six nodes are Ready and cluster DNS responds, and the
 // CPU time and memory of all processes. Single-node upstream Kubernetes is measured in the same run
 // if its binaries exist: `boot 3 upstream` builds them.
-import { rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { TestCluster } from "../../support/cluster.ts";
-import { ROOT } from "../../support/run.ts";
 import { median, round, timedSeconds } from "./measure.ts";
 import { bootUpstream, missingForNode } from "./upstream-cluster.ts";
 import { buildClusterBinaries, hasClusterBinaries } from "./upstream-programs.ts";
 import { clusterUsage, total } from "./usage.ts";
 
-/** By this time, components have written their V8 compile cache. */
-const CACHE_WRITTEN_MS = 26_000;
+/** The time after the start at which the memory is measured. */
+const SETTLE_MS = 5_000;
 const BINARIES_DIR = join(homedir(), ".cache/flotilla-conformance");
 
 interface Start {
@@ -25,11 +23,9 @@ interface Start {
 export default async function boot([runs = "3", upstream]: string[]): Promise<
   Record<string, unknown>
 > {
-  // The first start after a build has to compile everything.
-  rmSync(join(ROOT, "dist/.compile-cache"), { recursive: true, force: true });
-  const first = await start("bench-boot-first", CACHE_WRITTEN_MS);
+  const first = await start("bench-boot-first");
   const starts: Start[] = [];
-  for (let i = 0; i < Number(runs); i++) starts.push(await start(`bench-boot${i}`, 5_000));
+  for (let i = 0; i < Number(runs); i++) starts.push(await start(`bench-boot${i}`));
   const bootSeconds = median(starts.map((one) => one.bootSeconds));
   const realSeconds = await realNode(upstream === "upstream");
   return {
@@ -49,13 +45,12 @@ export default async function boot([runs = "3", upstream]: string[]): Promise<
   };
 }
 
-/** @param settleMs time after the start, at whose end the memory is measured */
-async function start(name: string, settleMs: number): Promise<Start> {
+async function start(name: string): Promise<Start> {
   const cluster = new TestCluster(name);
   try {
     const bootSeconds = await timedSeconds(() => cluster.flotilla(["up"]));
     const cpuSeconds = total(clusterUsage(cluster), "cpuSeconds");
-    await new Promise((resolve) => setTimeout(resolve, settleMs));
+    await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
     const usages = clusterUsage(cluster);
     return {
       bootSeconds,

@@ -12,8 +12,6 @@ import { clusterUsage, total } from "./usage.ts";
 const PODS = 20;
 const POD_MEGABYTES = 10;
 const IMAGE = "busybox:1";
-/** By this time, components have written their V8 compile cache. */
-const COMPILE_CACHE_WAIT_MS = 26_000;
 
 const labels = { app: "data" };
 const STATEFUL_SET = {
@@ -86,7 +84,6 @@ export default async function snapshot([runs = "3", ...upOptions]: string[]): Pr
 
 async function fill(cluster: TestCluster, upOptions: string[]): Promise<void> {
   await cluster.flotilla(["up", "--runtime", "process", ...upOptions]);
-  const compiled = new Promise((resolve) => setTimeout(resolve, COMPILE_CACHE_WAIT_MS));
   const rootfs = busyboxRootfs(cluster.home);
   chmodSync(rootfs, 0o755);
   await cluster.flotilla(["image", "add", IMAGE, "--path", rootfs, "--env", "PATH=/bin"]);
@@ -99,5 +96,4 @@ async function fill(cluster: TestCluster, upOptions: string[]): Promise<void> {
       `dd if=/dev/urandom of=/data/file bs=1000000 count=${POD_MEGABYTES} iflag=fullblock conv=fsync`,
     );
   }
-  await compiled;
 }

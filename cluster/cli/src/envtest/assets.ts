@@ -18,32 +18,25 @@ export interface Installation {
 const SERVERS = ["etcd", "kube-apiserver"];
 
 /**
- * As in a cluster, V8 optimizes only code that stays hot. The heap has no limit of ours, since
- * suites may install hundreds of CRDs.
- */
-const NODE_FLAGS = ["--invocation-count-for-maglev=10000", "--invocation-count-for-turbofan=30000"];
-
-/**
  * Creates or updates an installation's directory below `parent`, and returns its path. Each file is
  * replaced atomically, so this may run concurrently with itself and with tests.
  * @throws Error if a component can't be run, or the directory can't be written
  */
 export async function writeAssets(parent: string, { node, dist }: Installation): Promise<string> {
   const directory = join(parent, hash("sha256", `${node}\0${dist}`).slice(0, 12));
-  // The installation may be read-only, so V8's code cache is kept here.
-  const header = `#!/bin/sh\n# Written by "flotilla envtest".\nexport NODE_COMPILE_CACHE=${shellQuote(join(directory, ".compile-cache"))}\n`;
-  const launcher = [...NODE_FLAGS, join(dist, "envtest.mjs")];
+  const header = `#!/bin/sh\n# Written by "flotilla envtest".\n`;
+  const launcher = join(dist, "envtest.mjs");
 
   const serverScript = async (name: string) => {
     // envtest reads each server's --help before every start. Starting Node.js for that would add a
     // third to the time until it is ready.
     const { stdout: help } = await promisify(execFile)(
       node,
-      [...launcher, String(process.pid), name, "--help"],
+      [launcher, String(process.pid), name, "--help"],
       { env: {} },
     );
     const printHelp = `if [ "$*" = --help ]; then\n  printf %s ${shellQuote(help)}\n  exit\nfi\n`;
-    return `${header}${printHelp}exec ${[node, ...launcher].map(shellQuote).join(" ")} "$PPID" ${name} "$@"\n`;
+    return `${header}${printHelp}exec ${[node, launcher].map(shellQuote).join(" ")} "$PPID" ${name} "$@"\n`;
   };
   const scripts = new Map(
     await Promise.all(SERVERS.map(async (name) => [name, await serverScript(name)] as const)),

@@ -133,16 +133,12 @@ export class EtcdCluster {
   }
 }
 
-/**
- * The environment that a cluster sets for its etcd members. The compile cache persists, so that a
- * restarted member can use it.
- */
+/** The environment that a cluster sets for its etcd members. */
 const ENVIRONMENT = {
   UV_THREADPOOL_SIZE: "2",
   MALLOC_MMAP_THRESHOLD_: "131072",
   MALLOC_TRIM_THRESHOLD_: "262144",
   MALLOC_ARENA_MAX: "2",
-  NODE_COMPILE_CACHE: join(root, "dist/.compile-cache"),
 };
 
 /**

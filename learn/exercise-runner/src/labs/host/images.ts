@@ -103,10 +103,7 @@ async function buildEtcdImage({ control, dir, dist, env }: ImageDeps): Promise<v
   if ((await control.images()).some(({ name }) => name === ETCD_IMAGE)) return;
   const root = join(dir, "etcd");
   await writeEtcdFiles(root, dist, env["PATH"] ?? "");
-  await control.addImage(
-    { name: ETCD_IMAGE, cmd: ["etcd"], env: { PATH: "/bin", NODE_COMPILE_CACHE: "/tmp/compiled" } },
-    root,
-  );
+  await control.addImage({ name: ETCD_IMAGE, cmd: ["etcd"], env: { PATH: "/bin" } }, root);
 }
 
 async function buildScriptImage(
