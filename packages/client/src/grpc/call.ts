@@ -65,6 +65,7 @@ export async function callUnary<Q, R>(
           signal,
         });
         metrics?.attempted(httpMethod, host, httpMethod === "POST" ? 201 : 200);
+        servers.succeeded(index);
         return reply;
       } catch (error) {
         metrics?.attempted(httpMethod, host, getStatusCode(error));

@@ -35,6 +35,8 @@ export class ServerPool {
   /** The last failed attempt to connect to each server, by index. */
   private readonly failures = new Map<number, { error: unknown; atMs: number }>();
   private current = 0;
+  /** The first server that has failed since the last successful call. */
+  private lost: { index: number; why: string } | undefined;
 
   constructor(
     deps: { clock: Clock; log: Logger; dial?: Dial; tracer?: Tracer | undefined },
@@ -90,9 +92,21 @@ export class ServerPool {
   failed(index: number, why: string): void {
     if (index !== this.current || this.addresses.length < 2) return;
     this.current = (index + 1) % this.addresses.length;
+    this.lost ??= { index, why };
+  }
+
+  /**
+   * Reports that server `index` has served a call. A failover is only logged now, because each call
+   * tries all servers while they are down.
+   */
+  succeeded(index: number): void {
+    if (!this.lost || index !== this.current) return;
+    const { index: from, why } = this.lost;
+    this.lost = undefined;
+    if (from === index) return;
     this.log.info("API server failed over", {
-      from: this.addresses[index],
-      to: this.addresses[this.current],
+      from: this.address(from),
+      to: this.address(index),
       why,
     });
   }

@@ -42,6 +42,7 @@ export async function* grpcWatch<T>(
     const channel = await servers.ready();
     for await (const events of channel.replies(WATCH, request, { ...caller, signal })) {
       count(200);
+      servers.succeeded(index);
       for (const { type, object } of events) yield decodeEvent<T>(type, object);
     }
     count(200);

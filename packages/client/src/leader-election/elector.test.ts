@@ -96,3 +96,37 @@ test("a renewal that hangs counts as failed at the deadline", async () => {
   await clock.advanceAsync(11_000);
   assert.equal(await a.done, "lost");
 });
+
+/** Starts a candidate half a second before the API server. */
+async function startBeforeApi({ clock, api, candidate }: ReturnType<typeof setup>) {
+  const restore = api.react("*", "leases", () => {
+    throw apiError("ServiceUnavailable", "starting");
+  });
+  const early = candidate("early");
+  await clock.advanceAsync(500);
+  restore();
+  return early;
+}
+
+test("the first leader of a new cluster doesn't wait for the retry period", async () => {
+  const cluster = setup();
+  const early = await startBeforeApi(cluster);
+  await cluster.clock.advanceAsync(200);
+  assert.deepEqual(cluster.log, ["early leads"]);
+  early.stop.abort();
+});
+
+test("an existing lease is only taken after the retry period, even if it is free", async () => {
+  const cluster = setup();
+  const previous = cluster.candidate("a");
+  await cluster.clock.advanceAsync(10);
+  previous.stop.abort();
+  await cluster.clock.advanceAsync(10);
+
+  const early = await startBeforeApi(cluster);
+  await cluster.clock.advanceAsync(1_499);
+  assert.equal(early.elector.isLeader(), false);
+  await cluster.clock.advanceAsync(2_500);
+  assert.equal(early.elector.isLeader(), true);
+  early.stop.abort();
+});

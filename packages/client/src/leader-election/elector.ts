@@ -30,6 +30,9 @@ const SHUTDOWN_FRACTION = 1 / 2;
 const RETRY_JITTER = 1.2;
 /** If a leader still runs this long after its lease has expired, it is stuck. */
 const MAX_EXPIRED_MS = 20_000;
+/** How often a new process asks whether its lease exists, while the API server is starting. */
+const STARTUP_POLL_MS = 200;
+const MAX_STARTUP_MS = 30_000;
 
 /**
  * Elects a leader through one Lease, like client-go's leaderelection. Owns the last observed lease
@@ -50,6 +53,8 @@ export class LeaderElector {
   private lease: Lease | undefined;
   private observed: Observation | undefined;
   private leading = false;
+  /** Whether an API server has ever returned the lease, or reported that there is none. */
+  private hasReadLease = false;
   /** Monotonic time at which the last successful write was sent. */
   private renewedMs = 0;
   /** Whether the server may have applied a write whose response we haven't received. */
@@ -99,8 +104,12 @@ export class LeaderElector {
     const { log, clock, random } = this.deps;
     const { retryPeriodMs, renewDeadlineMs, leaseDurationMs } = this.config;
 
+    const startupEndMs = clock.monotonic() + MAX_STARTUP_MS;
     while (!(await this.tryAcquireOrRenew(renewDeadlineMs, signal))) {
-      await sleep(clock, jitter(random, retryPeriodMs, RETRY_JITTER), signal);
+      const retry = new AbortController();
+      if (!this.hasReadLease && clock.monotonic() < startupEndMs) void this.retryIfNoLease(retry);
+      await sleep(clock, jitter(random, retryPeriodMs, RETRY_JITTER), signal, retry.signal);
+      retry.abort();
       if (signal.aborted) return this.release();
     }
     if (signal.aborted) return this.release();
@@ -132,6 +141,30 @@ export class LeaderElector {
 
     log.error("leader election lost", { lease: `${this.config.namespace}/${this.config.name}` });
     return "lost";
+  }
+
+  /**
+   * Ends the wait for the next attempt as soon as the API server of a new cluster reports that
+   * there is no lease. One that exists is neither observed nor taken any earlier, so a failover
+   * takes as long as upstream.
+   */
+  private async retryIfNoLease(retry: AbortController): Promise<void> {
+    const { client, clock } = this.deps;
+    const { namespace, name } = this.config;
+    const { signal } = retry;
+
+    while (!this.hasReadLease) {
+      await sleep(clock, STARTUP_POLL_MS, signal);
+      if (signal.aborted) return;
+
+      try {
+        await client.get(Leases, name, { namespace, resourceVersion: "0", signal });
+      } catch (error) {
+        if (!isNotFound(error)) continue; // the next attempt logs the error if it persists
+        retry.abort();
+      }
+      this.hasReadLease = true;
+    }
   }
 
   /**
@@ -184,6 +217,7 @@ export class LeaderElector {
           .get(Leases, name, { namespace, resourceVersion: "0", signal })
           .catch(ignoreNotFound);
         if (signal.aborted) return false;
+        this.hasReadLease = true;
         if (before) {
           this.observed = observe(before, this.observed, leaseDurationMs, clock.monotonic());
           if (decide(this.observed, identity, clock.monotonic()) === "wait") return false;
