@@ -85,7 +85,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "oci",
     "tracing",
   ],
-  "services/kube-proxy": ["base", "api", "client", "forwarding", "process"],
+  "services/kube-proxy": ["base", "api", "client", "forwarding", "linux", "process"],
   "cluster/overlay": ["base", "api", "client", "linux", "forwarding", "process"],
   "extras/cloud/provider": ["base", "api", "cloud-api", "forwarding", "pki", "process", "rpc"],
   "extras/cloud/controller-manager": [

@@ -46,6 +46,9 @@ export async function saveImages(
       }
     }
 
+    const addon = `koffi-linux-${process.arch}.node`;
+    copyFileSync(join(dist, addon), join(root, DIST, addon));
+
     const install = { node: "/bin/node", dist: DIST, path: PATH };
     const entries = ADDON_COMPONENTS.map((component, i) => ({
       name: images()[i]!,

@@ -6,6 +6,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
+import net from "node:net";
 import { constants } from "node:os";
 import { join } from "node:path";
 
@@ -31,11 +32,13 @@ export function installedNode() {
  * @returns {string}
  */
 export function requireNode() {
-  if (Number.parseInt(process.versions.node, 10) >= REQUIRED_MAJOR) return process.execPath;
+  // The newest API that the components use. Some releases with a higher number lack it.
+  if (Number.parseInt(process.versions.node, 10) >= REQUIRED_MAJOR && "BoundSocket" in net)
+    return process.execPath;
   const installed = installedNode();
   if (installed) return installed;
   process.stderr.write(
-    `Flotilla requires Node.js ${REQUIRED_MAJOR}, but this is ${process.version}. On Linux and macOS, "npm install --include=optional" installs it.\n`,
+    `Flotilla requires a current release of Node.js ${REQUIRED_MAJOR}, but this is ${process.version}. On Linux and macOS, "npm install --include=optional" installs it.\n`,
   );
   process.exit(1);
 }

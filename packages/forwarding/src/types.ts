@@ -13,7 +13,7 @@ export interface Listening {
 
 /**
  * Returns the argument for net.Server's `listen` or dgram.Socket's `bind`: options with an address,
- * or the handle of an already bound socket.
+ * or a net.BoundSocket. For UDP, it may instead return a dgram.Socket that is already bound.
  */
 export type Bind = (protocol: "TCP" | "UDP", address: string, port: number) => Promise<object>;
 

@@ -1,4 +1,5 @@
 import dgram from "node:dgram";
+import { once } from "node:events";
 import net from "node:net";
 import type { Clock, Timer } from "@flotilla/base";
 import type { Balancer } from "./balancer.ts";
@@ -49,14 +50,10 @@ export async function listenUdp(
   clock: Clock,
   counts: Counts,
 ): Promise<Listening> {
-  const server = dgram.createSocket({ type, recvBufferSize: 1 << 20 });
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.bind(target, () => {
-      server.removeListener("error", reject);
-      resolve();
-    });
-  });
+  const server = target instanceof dgram.Socket ? target : dgram.createSocket(type);
+  if (server !== target) await Promise.all([once(server, "listening"), server.bind(target)]);
+  server.setRecvBufferSize(1 << 20);
+
   const flows = new UdpFlows(server, balancer, clock, counts);
   server.on("error", () => {});
   server.on("message", (data, from) => flows.deliver(data, from));

@@ -70,6 +70,7 @@ const libc = {
   setns: declare("int", "setns", ["int", "int"]),
   socket: declare("int", "socket", ["int", "int", "int"]),
   syscall: declare("long", "syscall", ["long", "..."]),
+  unshare: declare("int", "unshare", ["int"]),
 };
 
 /**
@@ -117,6 +118,14 @@ export function pipe(): { reader: number; writer: number } {
  */
 export function setns(fd: number, type: number): void {
   libc.setns(fd, type);
+}
+
+/**
+ * Moves the calling thread into a new namespace; see unshare(2).
+ * @param type the `CLONE_NEW*` flag of the namespace's type
+ */
+export function unshare(type: number): void {
+  libc.unshare(type);
 }
 
 /**

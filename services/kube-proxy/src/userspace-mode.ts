@@ -86,7 +86,6 @@ const localRoutes = {
  * Creates the namespace for service addresses. Returns undefined if this process may not do that.
  */
 async function serviceNamespace({
-  clock,
   log,
   interfaces,
   serviceRanges,
@@ -97,7 +96,6 @@ async function serviceNamespace({
   const main = mainAddresses(readFileSync("/proc/net/route", "utf8"), interfaces());
   try {
     return await ServiceNamespace.create({
-      clock,
       log,
       isService,
       localAddresses,

@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, statSync } from "node:fs";
-import { setns } from "../syscalls.ts";
+import { setns, unshare } from "../syscalls.ts";
 
 const CLONE_NEWNET = 0x40000000;
 /**
@@ -29,6 +29,24 @@ export function inNetwork<T>(file: string, code: () => T): T {
       enter(original);
     }
   } finally {
+    closeSync(original);
+  }
+}
+
+/**
+ * Creates a network namespace that lasts until this process exits.
+ * @returns its file, which child processes can open too
+ * @throws Error if this process lacks CAP_SYS_ADMIN
+ */
+export function createNetwork(): string {
+  const original = openSync(THREAD_NETNS, "r");
+  try {
+    // A thread that could leave its namespace, but not return to it, fails here.
+    setns(original, CLONE_NEWNET);
+    unshare(CLONE_NEWNET);
+    return `/proc/${process.pid}/fd/${openSync(THREAD_NETNS, "r")}`;
+  } finally {
+    enter(original);
     closeSync(original);
   }
 }

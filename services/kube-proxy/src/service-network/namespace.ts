@@ -1,11 +1,12 @@
-import type { ChildProcess } from "node:child_process";
-import { openSync, readFileSync } from "node:fs";
-import { type Clock, getIpFamily, type IpFamily, type Logger } from "@flotilla/base";
+import { createSocket } from "node:dgram";
+import { readFileSync } from "node:fs";
+import net from "node:net";
+import { getIpFamily, type IpFamily, type Logger } from "@flotilla/base";
 import type { Bind, Sockets } from "@flotilla/forwarding";
 import { IPV6_BINDING, ip, ipBatch } from "@flotilla/forwarding/kernel.ts";
+import { createNetwork, inNetwork } from "@flotilla/linux/netns/namespace.ts";
 import { run } from "@flotilla/process/command.ts";
 import { ExternalAddresses, TABLE } from "./external-addresses.ts";
-import { SocketOpener, spawnOpener } from "./opener.ts";
 
 /** The root namespace's end of the veth pair to the service namespace. */
 export const SERVICE_LINK = "services0";
@@ -16,7 +17,6 @@ const VETH_ADDRESSES: Record<IpFamily, { outside: string; inside: string; prefix
 };
 
 interface ServiceNamespaceDeps {
-  clock: Clock;
   log: Logger;
   /** Whether an address belongs to a range that `add` has made reachable. */
   isService(address: string): boolean;
@@ -38,37 +38,20 @@ interface ServiceNamespaceDeps {
  */
 export class ServiceNamespace {
   private readonly deps: ServiceNamespaceDeps;
-  /** A file descriptor that keeps the namespace alive while no helper runs in it. */
-  private descriptor = -1;
-  private readonly opener: SocketOpener;
+  private readonly file = createNetwork();
   private readonly joined = new Set<IpFamily>();
   private readonly external: ExternalAddresses;
 
   /** @throws Error if this process may not create namespaces or change routes */
   static async create(deps: ServiceNamespaceDeps): Promise<ServiceNamespace> {
-    const first = spawnOpener(["unshare", "--net"]);
-    const namespace = new ServiceNamespace(deps, first);
-    try {
-      // The helper only responds after `unshare` has created the namespace.
-      const probe = (await namespace.opener.open("TCP", "0.0.0.0", 0)) as { close(): void };
-      probe.close();
-      await namespace.join(first.pid!);
-      await namespace.external.removeLeftovers();
-      return namespace;
-    } catch (error) {
-      first.kill();
-      throw error;
-    }
+    const namespace = new ServiceNamespace(deps);
+    await namespace.join();
+    await namespace.external.removeLeftovers();
+    return namespace;
   }
 
-  private constructor(deps: ServiceNamespaceDeps, first: ChildProcess) {
+  private constructor(deps: ServiceNamespaceDeps) {
     this.deps = deps;
-    let next: ChildProcess | undefined = first;
-    this.opener = new SocketOpener(deps.clock, () => {
-      const helper = next ?? spawnOpener(["nsenter", "--net=/proc/self/fd/4"], this.descriptor);
-      next = undefined;
-      return helper;
-    });
     this.external = new ExternalAddresses({
       log: deps.log,
       outside: ip,
@@ -98,7 +81,7 @@ export class ServiceNamespace {
   readonly bind: Bind = async (protocol, address, port) =>
     this.isLocal(address)
       ? { host: address, address, port, exclusive: true }
-      : this.opener.open(protocol, address, port);
+      : inNetwork(this.file, () => bindSocket(protocol, address, port));
 
   /**
    * Opens the sockets of external addresses in the service namespace, and routes their traffic
@@ -124,8 +107,7 @@ export class ServiceNamespace {
    * Creates the veth pair. Commands are batched, because spawning `ip` costs much more than running
    * them.
    */
-  private async join(helper: number): Promise<void> {
-    this.descriptor = openSync(`/proc/${helper}/ns/net`, "r");
+  private async join(): Promise<void> {
     // A kube-proxy that just exited may have left the link behind.
     const links = readFileSync("/proc/net/dev", "utf8");
     if (new RegExp(`^ *${SERVICE_LINK}:`, "m").test(links)) {
@@ -137,7 +119,7 @@ export class ServiceNamespace {
     const { outside, inside } = addressing("IPv4");
     await ip(
       "",
-      `link add ${SERVICE_LINK} type veth peer name eth0 netns ${helper}`,
+      `link add ${SERVICE_LINK} type veth peer name eth0 netns ${this.file}`,
       `link set ${SERVICE_LINK} up`,
       ...outside,
     );
@@ -162,7 +144,21 @@ export class ServiceNamespace {
 
   /** The option of nsenter for the service namespace. */
   private get namespace(): string {
-    return `--net=/proc/${process.pid}/fd/${this.descriptor}`;
+    return `--net=${this.file}`;
+  }
+}
+
+/** Binds synchronously. The socket then stays in the thread's current network namespace. */
+function bindSocket(protocol: "TCP" | "UDP", address: string, port: number): object {
+  if (protocol === "TCP") return new net.BoundSocket({ host: address, port });
+
+  const socket = createSocket(getIpFamily(address) === "IPv6" ? "udp6" : "udp4");
+  try {
+    socket.bindSync({ address, port });
+    return socket;
+  } catch (error) {
+    socket.close();
+    throw error;
   }
 }
 

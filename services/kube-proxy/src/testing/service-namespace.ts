@@ -1,5 +1,6 @@
 // A test runs this script in its own network namespace, whose only interface has the addresses
 // 10.9.9.1 and fd00:9::1. It serves Services, connects to them, and prints the responses as JSON.
+import assert from "node:assert/strict";
 import dgram from "node:dgram";
 import { once } from "node:events";
 import net from "node:net";
@@ -17,7 +18,6 @@ const localAddresses = () =>
     (list ?? []).map(({ address }) => address),
   );
 const namespace = await ServiceNamespace.create({
-  clock: systemClock,
   log: silentLogger,
   isService: (address) => address.startsWith("10.96.") || address.startsWith("fd00:96:"),
   localAddresses,
@@ -92,6 +92,12 @@ const results: Record<string, string> = {
   hostNetworkPod: await request(NODE_IP, 80),
   udp: String((await reply)[0]),
 };
+for (const [protocol, address, port] of [
+  ["TCP", "10.96.0.5", 80],
+  ["UDP", "10.96.0.10", 53],
+] as const)
+  await assert.rejects(namespace.bind(protocol, address, port), { code: "EADDRINUSE" });
 listeners.sync(new Map());
 results.removed = await request("10.96.0.5", 80);
+await namespace.bind("TCP", "10.96.0.5", 80); // the address is free again
 process.stdout.write(JSON.stringify(results), () => process.exit());
