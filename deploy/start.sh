@@ -151,7 +151,7 @@ case "${1:-up}" in
     trust_ca
     # As in `flotilla ssh`. The image's KUBECONFIG names a port of the container `flotilla`.
     mkdir -p /root/.kube && ln -sf "$FLOTILLA_HOME/flotilla/nodes/cp1/etc/kubernetes/admin.conf" /root/.kube/config
-    single_node node --max-semi-space-size=4 --max-old-space-size=64 --v8-pool-size=1 --use-openssl-ca \
+    single_node node --max-semi-space-size=4 --max-old-space-size=64 --use-openssl-ca \
       /opt/flotilla/dist/node-agent.mjs --container --name="$2" --socket-dir="$AGENTS"
     ;;
   wait-until-up)

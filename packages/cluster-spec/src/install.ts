@@ -144,19 +144,14 @@ const BUNDLE: Record<string, string> = {
 export const getBundlePath = (component: string): string => BUNDLE[component] ?? component;
 
 /**
- * `node … <dist>/<component>.mjs`, with few helper threads and a small young generation, since
- * dozens of these share one host. Most V8 flags, other than heap sizes, would make V8 reject the code
- * caches of the bundle and of Node.js itself.
+ * `node … <dist>/<component>.mjs`, with a small heap, since dozens of these share one host. Most
+ * other V8 flags would make V8 reject the code caches of the bundle and of Node.js itself.
  */
 export function nodeCommand(install: Install, component: string): string[] {
   const bundle = getBundlePath(component);
   return [
     install.node,
-    // Large enough for a component's startup allocations, which would otherwise be copied three
-    // times.
-    "--min-semi-space-size=1",
     ...(GROWING.has(component) ? [] : heapFlags(component)),
-    "--v8-pool-size=1",
     ...(USES_SYSTEM_CAS.has(component) ? ["--use-openssl-ca"] : []),
     join(install.dist, `${bundle}.mjs`),
   ];

@@ -1,5 +1,4 @@
 import { type Clock, GIT_VERSION, type Logger, type Random, type Tracer } from "@flotilla/base";
-import { compileAddressChecks } from "./address-checks.ts";
 import { featureGateProblem } from "./feature-gates.ts";
 import {
   FlagError,
@@ -76,7 +75,6 @@ export async function runMain<const S extends FlagSpecs>(
 
   const flags = readFlags(command, summary, all, expand);
   const log = createLogger(command, flags.v as number);
-  compileAddressChecks();
   tuneLargeHeap();
 
   const crash = (error: unknown) => {

@@ -14,7 +14,6 @@ import {
 } from "../http2/settings.ts";
 import { writeChunks } from "../http2/write-chunks.ts";
 import { Preface } from "./preface.ts";
-import { type Reading, readInto } from "./read-into.ts";
 import { UNAUTHENTICATED_WINDOW_BYTES } from "./request-reader.ts";
 import { ResponseHeaders } from "./response-headers.ts";
 import { Stream } from "./stream.ts";
@@ -66,7 +65,6 @@ export class Connection {
   streamWindowBytes = DEFAULT_WINDOW_BYTES;
   private readonly smallWindows: boolean;
   private onAuthenticated: (() => void) | undefined;
-  private readonly reading: Reading;
   /** The number of received frames at which reading pauses next. */
   private pauseAt = FRAMES_PER_TURN;
   private waitsForDrain = false;
@@ -106,7 +104,7 @@ export class Connection {
     this.smallWindows = options.smallWindows ?? false;
     this.onAuthenticated = options.onAuthenticated;
     this.onStream = onStream;
-    this.reading = readInto(socket, (bytes) => this.receive(bytes));
+    socket.on("data", (bytes: Buffer) => this.receive(bytes));
     socket.on("drain", () => this.drained());
     socket.on("end", () => this.finish());
     socket.on("close", () => this.finish());
@@ -243,16 +241,16 @@ export class Connection {
   /** Pauses reading until the next event loop turn, or until the client has drained the socket. */
   private pauseReading(): void {
     this.pauseAt = this.incoming.frames + FRAMES_PER_TURN;
-    this.reading.pause();
+    this.socket.pause();
     setImmediate(() => {
       this.waitsForDrain = this.socket.writableNeedDrain;
-      if (!this.waitsForDrain) this.reading.resume();
+      if (!this.waitsForDrain) this.socket.resume();
     });
   }
 
   private drained(): void {
     this.socketFull = false;
-    if (this.waitsForDrain) this.reading.resume();
+    if (this.waitsForDrain) this.socket.resume();
     this.waitsForDrain = false;
     this.notifyDrain();
   }

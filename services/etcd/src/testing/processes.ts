@@ -148,11 +148,5 @@ const ENVIRONMENT = {
 function flotillaCommand(bundled: boolean): string[] {
   const bundle = join(root, "dist/etcd.mjs");
   if (!bundled || !existsSync(bundle)) return [process.execPath, getProgram("etcd")];
-  return [
-    process.execPath,
-    "--min-semi-space-size=1",
-    "--max-semi-space-size=4",
-    "--v8-pool-size=1",
-    bundle,
-  ];
+  return [process.execPath, "--max-semi-space-size=4", bundle];
 }

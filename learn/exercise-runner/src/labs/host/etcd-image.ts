@@ -4,7 +4,7 @@ import { copyBinary } from "@flotilla/oci/copy-binary.ts";
 import { writeRootfs } from "./rootfs.ts";
 
 /** Resource limits for a lab's etcd, which holds only a few keys. */
-const NODE_FLAGS = "--max-old-space-size=256 --max-semi-space-size=4 --v8-pool-size=1";
+const NODE_FLAGS = "--max-old-space-size=256 --max-semi-space-size=4";
 /** Maps the image's commands to bundles. `etcdutl` restores snapshots. */
 const COMMANDS = { etcd: "etcd", etcdutl: "etcd", etcdctl: "etcdctl" };
 
