@@ -4,8 +4,14 @@
 import { pathToFileURL } from "node:url";
 import type { Plugin } from "esbuild";
 import * as z from "zod";
+import { mapMembers } from "../../packages/api/src/custom/built-in-types.ts";
 import { toOpenApiSchema } from "../../packages/api/src/custom/file-format.ts";
+import type { JsonSchema } from "../../packages/api/src/custom/structural.ts";
 import { ROOT } from "../lib/repository.ts";
+
+/** Only the reference pages need them. */
+const omitDescriptions = ({ description: _, ...schema }: JsonSchema): JsonSchema =>
+  mapMembers(schema, omitDescriptions);
 
 export const exerciseSchemas: Plugin = {
   name: "exercise-schemas",
@@ -16,7 +22,7 @@ export const exerciseSchemas: Plugin = {
         const exports = Object.entries(await import(pathToFileURL(path).href));
         const converted = exports.map(([name, value]) => [
           name,
-          value instanceof z.ZodType ? toOpenApiSchema(value) : value,
+          value instanceof z.ZodType ? omitDescriptions(toOpenApiSchema(value)) : value,
         ]);
         return { contents: JSON.stringify(Object.fromEntries(converted)), loader: "json" };
       },

@@ -1,5 +1,4 @@
-// Generates the pages in docs/reference that describe the CLI, the Cluster file and the Experiment
-// file.
+// Generates the pages in docs/reference that describe the CLI, the faults and the file formats.
 // Usage: node tools/gen/docs.ts. tests/architecture/reference.test.ts fails if the pages are out of
 // date.
 
@@ -7,6 +6,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { EXPERIMENT_SCHEMA } from "../../chaos/runner/src/experiment/schema.ts";
 import { FAULT_KINDS } from "../../chaos/runner/src/kinds/index.ts";
+import { APPLICATION, CAUSE, SYMPTOM } from "../../learn/exercises/src/drills/schemas.ts";
+import { LAB_SCHEMA } from "../../learn/exercises/src/labs/schema.ts";
 import { SCENARIO_SCHEMA } from "../../learn/playground/src/scenario/schema.ts";
 import { toOpenApiSchema } from "../../packages/api/src/custom/file-format.ts";
 import { CLUSTER_SCHEMA } from "../../packages/cluster-spec/src/schema.ts";
@@ -64,7 +65,25 @@ export function referencePages(): Map<string, string> {
     schemaSections("Scenario", toOpenApiSchema(SCENARIO_SCHEMA)),
   );
 
+  const lab = page(
+    "Lab file",
+    "learn/exercises/src/labs/schema.ts",
+    `[Writing a lab](../guides/labs.md#writing-a-lab) explains how to use this format. ${FORMATS}`,
+    schemaSections("Lab", toOpenApiSchema(LAB_SCHEMA)),
+  );
+
+  const drill = page(
+    "Drill files",
+    "learn/exercises/src/drills/schemas.ts",
+    `[Write a cause](../guides/drills.md#write-a-cause) explains how to use these formats. ${FORMATS}`,
+    schemaSections("Cause", toOpenApiSchema(CAUSE)),
+    schemaSections("Symptom", toOpenApiSchema(SYMPTOM), [], "Symptom."),
+    schemaSections("DrillApplication", toOpenApiSchema(APPLICATION), [], "DrillApplication."),
+  );
+
   return new Map([
+    ["docs/reference/lab-file.md", lab],
+    ["docs/reference/drill-files.md", drill],
     ["docs/reference/faults.md", faults],
     ["docs/reference/scenario-file.md", scenario],
     ["docs/reference/cli.md", cli],

@@ -43,22 +43,26 @@ function constraintsOf(schema: JsonSchema): string[] {
     sentences.push(
       maximum === undefined ? `At least ${minimum}.` : `From ${minimum} to ${maximum}.`,
     );
-  if (fallback !== undefined) sentences.push(`Defaults to ${format(fallback)}.`);
+  if (fallback !== undefined && fallback !== "") sentences.push(`Defaults to ${format(fallback)}.`);
   return sentences;
 }
 
-/** @throws Error if a field has no description */
+/**
+ * @param prefix keeps the headings unique on a page with several kinds
+ * @throws Error if a field has no description
+ */
 export function schemaSections(
   kind: string,
   root: JsonSchema,
   namedTypes: NamedType[] = [],
+  prefix = "",
 ): string {
   const named = new Map<string, JsonSchema>();
 
   const sectionsOf = (path: string, schema: JsonSchema, level: string): string[] => {
     const nested: [string, JsonSchema][] = [];
     const rows = propertiesOf(schema).map(([field, property]) => {
-      const fieldPath = path === kind ? field : `${path}.${field}`;
+      const fieldPath = path === kind ? prefix + field : `${path}.${field}`;
       if (!property["description"])
         throw new Error(`${fieldPath} of the ${kind} file has no description`);
       const item: JsonSchema = property["items"] ?? property;

@@ -1,4 +1,4 @@
-// The formats of the files in `learn/drills/`. docs/guides/drills.md explains them to authors.
+// The formats of the files in `learn/drills/`. docs/reference/drill-files.md derives from them.
 import { text } from "@flotilla/api/custom/file-format.ts";
 import * as z from "zod";
 import { IMAGES } from "../labs/index.ts";
@@ -6,11 +6,15 @@ import { LAYERS, LEVELS, STAGES } from "./format.ts";
 
 const name = z.string().regex(/^[a-z][-a-z0-9]*$/);
 const optionalScript = z.string().default("");
-const localized = z.strictObject({ en: text, es: text });
+const localized = z.strictObject({
+  en: text.describe("The text in English."),
+  es: text.describe("The text in Spanish."),
+});
 
 const check = z.strictObject({
-  /** A script that exits with 0 if the check passes. */
-  run: text,
+  run: text.describe(
+    "A script that exits with 0 if the check passes. The texts describe the good state, without giving the cause away.",
+  ),
   ...localized.shape,
 });
 
@@ -21,87 +25,120 @@ const choice = z.union(
 );
 
 export const FIXTURE = z.strictObject({
-  /**
-   * The seed picks one choice from each list. A scalar sets the variable with the list's name, and
-   * a map sets several variables.
-   */
-  values: z.record(z.string(), z.array(choice).min(1)).default({}),
-  /** A script that creates healthy objects. */
-  setUp: optionalScript,
-  /** An idempotent script that reverts all changes outside the application's namespace. */
-  cleanUp: optionalScript,
+  values: z
+    .record(z.string(), z.array(choice).min(1))
+    .default({})
+    .describe(
+      "Lists from which the seed picks one item each. A string or number sets the variable with the list's name, and a map sets several variables.",
+    ),
+  setUp: optionalScript.describe("A script that creates healthy objects. A repair must keep them."),
+  cleanUp: optionalScript.describe(
+    "An idempotent script that reverts all changes outside the application's namespace, including those of solutions and shortcuts.",
+  ),
 });
 
 const defineFile = <Fields extends z.ZodRawShape>(kind: string, fields: Fields) =>
   z.strictObject({
-    apiVersion: z.literal("flotilla.dev/v1alpha1"),
-    kind: z.literal(kind),
-    metadata: z.strictObject({ name }),
-    spec: FIXTURE.extend(fields),
+    apiVersion: z.literal("flotilla.dev/v1alpha1").describe("The version of the file format."),
+    kind: z.literal(kind).describe("The kind of this file."),
+    metadata: z
+      .strictObject({ name: name.describe("A unique name.") })
+      .describe("Identifies the file."),
+    spec: FIXTURE.extend(fields).describe("The scripts and texts."),
   });
 
 export const APPLICATION = defineFile("DrillApplication", {
-  images: z.array(z.enum(IMAGES)).default([]),
-  description: localized,
-  checks: z.array(check).min(1),
-  /** A script that deletes the pods, and returns when they are gone. */
-  restart: text,
-  /** What no repair may destroy. */
-  safeguards: z.array(check).default([]),
+  images: z
+    .array(z.enum(IMAGES))
+    .default([])
+    .describe("The images that are built for the application."),
+  description: localized.describe("Introduces the application in each ticket."),
+  checks: z.array(check).min(1).describe("What must work after every repair."),
+  restart: text.describe("A script that deletes the pods, and returns when they are gone."),
+  safeguards: z.array(check).default([]).describe("What no repair may destroy."),
 });
 
 export const SYMPTOM = defineFile("Symptom", {
-  /** Fails while the symptom shows. */
-  check,
-  tickets: z.array(localized).min(1),
+  check: check.describe("Fails while the symptom shows."),
+  tickets: z
+    .array(localized)
+    .min(1)
+    .describe("What users report. Each must be true for every cause with this symptom."),
 });
 
 const needs = z.strictObject({
-  controlPlanes: z.int().min(1).default(1),
-  workers: z.int().min(1).default(1),
-  /** False for the playground's simulated nodes. */
-  realNodes: z.boolean().default(false),
-  /** Whether each node has a disk of its own, which can fill up without filling the host's. */
-  nodeDisks: z.boolean().default(false),
+  controlPlanes: z.int().min(1).default(1).describe("The number of control plane nodes."),
+  workers: z.int().min(1).default(1).describe("The number of workers."),
+  realNodes: z
+    .boolean()
+    .default(false)
+    .describe("Whether the cause needs real nodes, which the playground doesn't have."),
+  nodeDisks: z
+    .boolean()
+    .default(false)
+    .describe(
+      "Whether it needs [node disks](../guides/nodes.md#node-disks), which can fill up without filling the host's.",
+    ),
 });
 
 const causeText = z.strictObject({
-  title: text,
-  /** From vague to specific. */
-  hints: z.array(text).min(2).max(3),
-  explanation: text,
+  title: text.describe("A statement that is false for every other cause."),
+  hints: z.array(text).min(2).max(3).describe("Two or three hints, from vague to specific."),
+  explanation: text.describe("The text of the debrief."),
 });
 
 export const CAUSE = defineFile("Cause", {
-  level: z.literal(LEVELS),
-  layer: z.enum(LAYERS).default("workload"),
-  needs: needs.prefault({}),
-  /** The name of a symptom. */
-  symptom: name,
-  /** Causes with a word in common are never combined. "*" conflicts with everything. */
-  touches: z.array(text).min(1),
-  break: text,
-  /**
-   * A script that exits with 0 while the cause is in place. It selects hints. Grading doesn't use
-   * it, since any repair counts.
-   */
-  detect: text,
-  solution: text,
-  /** How long the cluster may take to recover after the solution, or after a restart. */
-  recoverySeconds: z.int().min(1).max(600).default(60),
-  checks: z.array(check).default([]),
-  /** A script that restarts the repaired component. */
-  restart: optionalScript,
-  safeguards: z.array(check).default([]),
-  /** Crude fixes, which grading must reject. */
-  shortcuts: z.array(z.strictObject({ name, run: text, fails: z.enum(STAGES) })).min(1),
-  source: z.strictObject({
-    title: text,
-    url: z
-      .string()
-      .regex(/^https:\/\//)
-      .optional(),
-  }),
-  en: causeText,
-  es: causeText,
+  level: z.literal(LEVELS).describe("The difficulty."),
+  layer: z
+    .enum(LAYERS)
+    .default("workload")
+    .describe(
+      "`workload` changes only the namespace, `cluster` other API objects, and `node` and `control-plane` a node's files and processes. Causes are injected in this order, and solved in reverse.",
+    ),
+  needs: needs.prefault({}).describe("The smallest cluster on which the cause runs."),
+  symptom: name.describe(
+    "The name of a symptom. It should show within a few seconds, because the learner waits for it.",
+  ),
+  touches: z
+    .array(text)
+    .min(1)
+    .describe(
+      "Words for what the cause changes or depends on. Causes with a word in common are never combined, nor are two in the control plane. With `*`, a cause is always alone.",
+    ),
+  break: text.describe("A script that injects the cause. A repair may delete what it creates."),
+  detect: text.describe(
+    "A script that exits with 0 while the cause is in place. It selects hints, and has no part in grading.",
+  ),
+  solution: text.describe("A script that repairs the cause."),
+  recoverySeconds: z
+    .int()
+    .min(1)
+    .max(600)
+    .default(60)
+    .describe("How long the cluster may take to recover after the solution, or after a restart."),
+  checks: z.array(check).default([]).describe("Additions to the application's checks."),
+  restart: optionalScript.describe("A script that restarts the repaired component."),
+  safeguards: z.array(check).default([]).describe("Additions to the application's safeguards."),
+  shortcuts: z
+    .array(
+      z.strictObject({
+        name: name.describe("The name that `flotilla drill test` prints."),
+        run: text.describe("A script that applies the fix."),
+        fails: z.enum(STAGES).describe("The stage of grading that rejects it."),
+      }),
+    )
+    .min(1)
+    .describe("Crude fixes, which grading must reject."),
+  source: z
+    .strictObject({
+      title: text.describe("Its title."),
+      url: z
+        .string()
+        .regex(/^https:\/\//)
+        .optional()
+        .describe("Its address."),
+    })
+    .describe("A postmortem, or an item of the exam's curriculum."),
+  en: causeText.describe("The texts in English."),
+  es: causeText.describe("The texts in Spanish."),
 });

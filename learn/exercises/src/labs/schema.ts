@@ -1,4 +1,4 @@
-// The format of lab.yaml. docs/guides/labs.md explains the fields to authors.
+// The format of lab.yaml. docs/reference/lab-file.md derives from it.
 import { text } from "@flotilla/api/custom/file-format.ts";
 import * as z from "zod";
 
@@ -8,58 +8,77 @@ export const IMAGES = ["web", "shop", "dockercoins", "etcd"] as const;
 const name = z.string().regex(/^[a-zA-Z]+$/);
 
 const question = z.strictObject({
-  name,
-  /** The correct answer. It depends only on recorded facts, so that it can be verified later. */
-  is: text,
-  /** Tolerance for numeric answers. */
-  within: z.number().default(0),
-  /**
-   * The unit of `is` and `within`. An answer in a related unit, such as "500 ms", is converted.
-   * Without a unit, numbers are counts.
-   */
-  unit: z.enum(["seconds", "megabytes", "percent"]).optional(),
+  name: name.describe("The name by which the texts and `answer` refer to the question."),
+  is: text.describe(
+    "The correct answer, as an expression over `my`, `recorded` and `at`. If it is a list, each item is correct.",
+  ),
+  within: z.number().default(0).describe("How far a numeric answer may be off."),
+  unit: z
+    .enum(["seconds", "megabytes", "percent"])
+    .optional()
+    .describe(
+      "The unit of `is` and `within`. An answer in a related unit, such as `500 ms`, is converted. Without a unit, numbers are counts.",
+    ),
 });
 
 const probe = z.strictObject({
-  name,
-  /** Milliseconds between two requests. */
-  everyMs: z.int().min(5).default(50),
-  /** Updates an API object, which forces an etcd write. */
-  write: z.literal(true).optional(),
-  /** Sends an HTTP GET to a NodePort Service in the lab's namespace. */
-  http: z.strictObject({ service: text, path: text.default("/") }).optional(),
+  name: name.describe("Expressions read the results as `probe.NAME`."),
+  everyMs: z.int().min(5).default(50).describe("The time between two requests, in milliseconds."),
+  write: z.literal(true).optional().describe("Updates an API object, which forces an etcd write."),
+  http: z
+    .strictObject({
+      service: text.describe("The Service's name."),
+      path: text.default("/").describe("The URL path."),
+    })
+    .optional()
+    .describe("Sends an HTTP GET to a NodePort Service in the lab's namespace."),
 });
 
 const step = z.strictObject({
-  name,
-  /** Requests that are made as long as the step lasts. */
-  probes: z.array(probe).default([]),
-  /** Facts to record, in this order, each as soon as it is available and `when` is true. */
-  record: z.array(z.strictObject({ name, value: text, when: text.optional() })).default([]),
-  /** Predictions. Any answer is accepted, and compared with the outcome later. */
-  predict: z.array(question).default([]),
-  /** Questions whose answer the learner finds in the cluster. Only the right one is accepted. */
-  ask: z.array(question).default([]),
-  /** A shell script that runs periodically. Expressions read its latest output as `output`. */
-  command: text.optional(),
-  done: text.optional(),
-  /**
-   * A shell script that does what the learner should do. In it, `answer NAME=VALUE` answers a
-   * question.
-   */
-  solution: text,
+  name: name.describe("A unique name."),
+  probes: z.array(probe).default([]).describe("Requests that are sent as long as the step lasts."),
+  record: z
+    .array(
+      z.strictObject({
+        name: name.describe("Expressions read the fact as `recorded.NAME`."),
+        value: text.describe("The expression whose result is recorded."),
+        when: text.optional().describe("An expression that must be true first."),
+      }),
+    )
+    .default([])
+    .describe("Facts of the run. Each is recorded once, in this order."),
+  predict: z
+    .array(question)
+    .default([])
+    .describe("Predictions. Any answer is accepted, and is compared with the outcome later."),
+  ask: z
+    .array(question)
+    .default([])
+    .describe("Questions whose answer is in the cluster. Only the correct one is accepted."),
+  command: text
+    .optional()
+    .describe(
+      "A shell script that runs repeatedly. Expressions read its latest output as `output`.",
+    ),
+  done: text.optional().describe("An expression that must be true in the end."),
+  solution: text.describe(
+    "A shell script that does what the learner should do. In it, `answer NAME=VALUE` answers a question.",
+  ),
 });
 
 const needs = z.strictObject({
-  controlPlanes: z.int().min(0).default(1),
-  workers: z.int().min(0).default(1),
-  /** Whether the lab needs real nodes rather than the playground's simulated ones. */
-  realNodes: z.boolean().default(false),
-  /**
-   * Whether the learner works on hosts that the lab creates (`flotilla hosts`). Commands in its
-   * texts then don't target the lab's cluster.
-   */
-  createsHosts: z.boolean().default(false),
+  controlPlanes: z.int().min(0).default(1).describe("The number of control plane nodes."),
+  workers: z.int().min(0).default(1).describe("The number of workers."),
+  realNodes: z
+    .boolean()
+    .default(false)
+    .describe("Whether the lab needs real nodes, which the playground doesn't have."),
+  createsHosts: z
+    .boolean()
+    .default(false)
+    .describe(
+      "Whether learners work on hosts that `setUp` creates with `flotilla hosts`. The commands in the texts then don't name the lab's cluster.",
+    ),
 });
 
 const topic = z.enum([
@@ -75,30 +94,54 @@ const topic = z.enum([
 const value = z.union([z.string(), z.number()], "must be a string or a number");
 
 export const LAB_SCHEMA = z.strictObject({
-  apiVersion: z.literal("flotilla.dev/v1alpha1"),
-  kind: z.literal("Lab"),
-  metadata: z.strictObject({ name: z.string().regex(/^[a-z][-a-z]*$/) }),
-  spec: z.strictObject({
-    /** The section of the catalog. */
-    topic: topic.default("other"),
-    level: z.enum(["beginner", "intermediate", "advanced"]).default("beginner"),
-    /** How long a learner takes. */
-    minutes: z.int().min(1),
-    /** The minimum cluster. */
-    needs: needs.prefault({}),
-    /** Images that are built locally for the lab. */
-    images: z.array(z.enum(IMAGES)).default([]),
-    /** Each learner gets one value of each list. Scripts and texts use them by these names. */
-    values: z.record(z.string(), z.array(value)).default({}),
-    /**
-     * Resources that expressions may read, such as "pods". Objects with a namespace are only read
-     * in that of the lab.
-     */
-    observe: z.array(text).default([]),
-    /** A shell script that prepares the namespace. */
-    setUp: z.string().default(""),
-    /** A shell script that reverts changes outside the namespace. */
-    cleanUp: z.string().default(""),
-    steps: z.array(step).min(1),
-  }),
+  apiVersion: z.literal("flotilla.dev/v1alpha1").describe("The version of the file format."),
+  kind: z.literal("Lab").describe("The kind of this file."),
+  metadata: z
+    .strictObject({
+      name: z
+        .string()
+        .regex(/^[a-z][-a-z]*$/)
+        .describe("The lab's name. Its namespace is `lab-NAME`."),
+    })
+    .describe("Identifies the lab."),
+  spec: z
+    .strictObject({
+      topic: topic
+        .default("other")
+        .describe(
+          "The section of the catalog. The number in the directory's name decides the order.",
+        ),
+      level: z
+        .enum(["beginner", "intermediate", "advanced"])
+        .default("beginner")
+        .describe("The difficulty."),
+      minutes: z.int().min(1).describe("How long a learner takes."),
+      needs: needs.prefault({}).describe("The smallest cluster on which the lab runs."),
+      images: z
+        .array(z.enum(IMAGES))
+        .default([])
+        .describe("The [images](../guides/labs.md#writing-a-lab) that are built for the lab."),
+      values: z
+        .record(z.string(), z.array(value))
+        .default({})
+        .describe(
+          "Lists from which each learner gets one value. Scripts and texts use them by these names.",
+        ),
+      observe: z
+        .array(text)
+        .default([])
+        .describe(
+          "Resources that expressions may read, such as `pods`. Namespaced objects are only read in the lab's namespace.",
+        ),
+      setUp: z.string().default("").describe("A shell script that prepares the namespace."),
+      cleanUp: z
+        .string()
+        .default("")
+        .describe("A shell script that reverts changes outside the namespace."),
+      steps: z
+        .array(step)
+        .min(1)
+        .describe("One for each `##` in the texts. A step begins when the previous one is done."),
+    })
+    .describe("What the lab needs, and its steps."),
 });
