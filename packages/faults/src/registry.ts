@@ -23,7 +23,7 @@ const DEFINITIONS = {
   },
   "pod-kill": {
     summary: "delete a pod",
-    predicate: "was killed",
+    predicate: "was deleted",
     formerNames: ["kill"],
     isInstant: true,
   },

@@ -1,4 +1,5 @@
 import { isMirrorPod, isNotFound, type Pod, Pods, type Stored } from "@flotilla/api";
+import { FAULTS } from "@flotilla/faults";
 import { type Fault, ProcessFault_State } from "@flotilla/rpc/control";
 import {
   describe,
@@ -144,7 +145,14 @@ function onPod(
       // Deleting a mirror pod would leave its containers running.
       if (isStaticPod(pod)) return { ...injection, kind: "once", run: killContainers };
       const hits = { ...NOTHING_HIT, pods: [pod.metadata.uid] };
-      return { ...injection, hits, kind: "once", run: () => deletePod(pod, gracePeriod, context) };
+      const { predicate } = FAULTS["pod-kill"];
+      return {
+        ...injection,
+        hits,
+        predicate,
+        kind: "once",
+        run: () => deletePod(pod, gracePeriod, context),
+      };
     }
     case "container-kill":
       return { ...injection, kind: "once", run: killContainers };
