@@ -1,4 +1,11 @@
-import { type Clock, errorMessage, type Logger, type Random, sleep } from "@flotilla/base";
+import {
+  allOrFirstError,
+  type Clock,
+  errorMessage,
+  type Logger,
+  type Random,
+  sleep,
+} from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { type CpuStats, HostLoad } from "@flotilla/process";
 import { type Evidence, EvidenceCollector } from "../evidence/collector.ts";
@@ -222,15 +229,18 @@ class ExperimentRun {
     const { spec } = experiment;
 
     if (spec.snapshot) await startFromSnapshot(spec.snapshot, deps, this.load);
-    if (spec.restartBackOff === "none")
-      preparations.push(...(await suspendBackOff(control, clock, owner)));
+    if (spec.restartBackOff === "none") await suspendBackOff(deps, owner, preparations);
     await waitForComponents(control, clock, this.progress, signal);
 
     await view.start(this.finished.signal);
-    await preparePods(experiment, view, owner, preparations, {
-      ...deps,
-      progress: (text) => deps.progress(text, clock.monotonic()),
-    });
+    await preparePods(
+      experiment,
+      { view, owner, held: preparations },
+      {
+        ...deps,
+        progress: (text) => deps.progress(text, clock.monotonic()),
+      },
+    );
 
     // That starts a process on every node, which killing and pausing don't need.
     if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType)))
@@ -584,22 +594,19 @@ async function startFromSnapshot(
 
 /** Disables the restart backoff of the kubelets on real nodes. */
 async function suspendBackOff(
-  control: Control,
-  clock: Clock,
+  { control, clock }: RunDeps,
   owner: string,
-): Promise<LeasedFault[]> {
+  held: LeasedFault[],
+): Promise<void> {
   const { nodes } = await control.status();
-  return Promise.all(
-    nodes
-      .filter(({ runtime }) => runtime !== "hollow")
-      .map(({ name }) =>
-        LeasedFault.begin(
-          control,
-          clock,
-          { kind: { $case: "restart", value: { node: name } } },
-          owner,
-        ),
-      ),
+  const suspend = async (node: string) => {
+    const fault = { kind: { $case: "restart", value: { node } } } as const;
+    held.push(await LeasedFault.begin(control, clock, fault, owner));
+  };
+
+  // If one node fails, the leases of the others must still be released.
+  await allOrFirstError(
+    nodes.filter(({ runtime }) => runtime !== "hollow").map(({ name }) => suspend(name)),
   );
 }
 

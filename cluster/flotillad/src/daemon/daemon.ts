@@ -300,13 +300,11 @@ export class Daemon {
   /** A clone is a new cluster that begins with a committed restore. */
   private async clone(request: UpRequest, source: CloneSource, startup: Startup): Promise<void> {
     const { steps } = startup;
-    const { name, spec, chaos } = await importSnapshot(
-      this.snapshots,
-      source,
-      request.requested,
-      (requested) => this.createSpec({ ...request, requested }, steps),
+    const { name, spec, chaos } = await importSnapshot(this.snapshots, source, {
+      requested: request.requested,
+      plan: (requested) => this.createSpec({ ...request, requested }, steps),
       steps,
-    );
+    });
     const cluster = this.saveNewCluster({ spec, chaos, restoring: name, clonedFrom: source.path });
 
     const restore = await Restore.open(this.snapshots, cluster, { name, steps });

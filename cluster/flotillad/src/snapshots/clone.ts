@@ -51,19 +51,23 @@ export interface CloneSource {
   canceled: AbortSignal;
 }
 
+interface ImportOptions {
+  requested: ChangeRequest;
+  plan: (request: ChangeRequest) => Promise<ClusterSpec>;
+  steps: Steps;
+}
+
 /**
  * Turns an exported file into the first snapshot of a cluster that doesn't exist yet. The file is
  * untrusted. If it fails, nothing remains.
  * @param requested the other options of `flotilla up`
- * @param plan chooses the spec of the new cluster
+ * @param options.plan chooses the spec of the new cluster
  * @throws UsageError, or SpecError
  */
 export async function importSnapshot(
   deps: SnapshotDeps,
   { path, allowHostAccess, canceled }: CloneSource,
-  requested: ChangeRequest,
-  plan: (request: ChangeRequest) => Promise<ClusterSpec>,
-  steps: Steps,
+  { requested, plan, steps }: ImportOptions,
 ): Promise<Snapshot> {
   const { layout, store, clock, random } = deps;
   if (!path.startsWith("/") || !statSync(path, { throwIfNoEntry: false })?.isFile())

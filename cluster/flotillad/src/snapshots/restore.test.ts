@@ -132,9 +132,7 @@ test("what is damaged is neither restored, exported nor imported", async (t) => 
   const importing = importSnapshot(
     deps,
     { path, allowHostAccess: false, canceled: signal },
-    { flags: [] },
-    () => assert.fail(),
-    steps,
+    { requested: { flags: [] }, plan: () => assert.fail(), steps },
   );
   await assert.rejects(importing, /is damaged: ".*data\/file" has changed/);
 

@@ -95,13 +95,11 @@ test("an import keeps the snapshots in a state directory that has lost its clust
 
   const deps = { layout, store, install: { node: process.execPath, dist: dir } } as SnapshotDeps;
   const source = { path, allowHostAccess: false, canceled: new AbortController().signal };
-  const importing = importSnapshot(
-    deps,
-    source,
-    { flags: [] },
-    () => assert.fail("planned"),
-    new Steps(systemClock, () => {}),
-  );
+  const importing = importSnapshot(deps, source, {
+    requested: { flags: [] },
+    plan: () => assert.fail("planned"),
+    steps: new Steps(systemClock, () => {}),
+  });
 
   await assert.rejects(importing, /base is a snapshot of an earlier cluster/);
   assert.deepEqual(readdirSync(layout.snapshots, { recursive: true }), [
