@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, relative } from "node:path/posix";
 import { fileURLToPath } from "node:url";
+import { exitWithUsage } from "../lib/command.ts";
 import { git, ROOT, readText, workspaces } from "../lib/repository.ts";
 
 const SOURCE_FILE = /\.(ts|tsx|mjs)$/;
@@ -10,7 +11,12 @@ const SOURCE_FILE = /\.(ts|tsx|mjs)$/;
  * Returns the files that differ from the merge base with `main`, whether they are committed or not.
  */
 export function listChangedFiles(): string[] {
-  const base = git("merge-base", "HEAD", "main");
+  // A clone of another branch only has the remote's, and a shallow one has neither.
+  const refs = git("for-each-ref", "--format=%(refname)", "refs/heads/main", "refs/remotes/*/main");
+  const [main] = refs.split("\n");
+  if (!main) exitWithUsage("--changed needs the branch main: git fetch origin main:main");
+
+  const base = git("merge-base", "HEAD", main);
   return [
     git("diff", "--name-only", "--no-renames", base),
     git("ls-files", "--others", "--exclude-standard"),

@@ -108,6 +108,12 @@ const REQUIREMENTS = {
     isMet: () => !noFirefox,
     remedy: "sudo apt-get install firefox-esr",
   },
+  "python-client": {
+    packages: {
+      "python3-kubernetes": () =>
+        spawnSync("/usr/bin/python3", ["-c", "import kubernetes"]).status === 0,
+    },
+  },
   curl: { packages: { curl: has("curl") } },
   openssl: { packages: { openssl: has("openssl") } },
   mmdebstrap: { packages: { mmdebstrap: has("mmdebstrap") } },

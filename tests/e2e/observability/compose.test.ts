@@ -43,7 +43,7 @@ function standIns(receiverPort: number): string {
 
 describe("the Compose profile monitoring", {
   concurrency: 1,
-  skip: PROMETHEUS === "" && "PROMETHEUS is not set",
+  skip: PROMETHEUS === "" && "set PROMETHEUS to the path of a Prometheus binary",
 }, () => {
   const receiver = new OtlpReceiver();
   const env: Record<string, string> = {

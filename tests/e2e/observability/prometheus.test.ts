@@ -111,7 +111,7 @@ async function prometheusRootfs(parent: string): Promise<string> {
 
 describe("a cluster that Prometheus monitors", {
   concurrency: 1,
-  skip: PROMETHEUS === "" && "PROMETHEUS is not set",
+  skip: PROMETHEUS === "" && "set PROMETHEUS to the path of a Prometheus binary",
 }, () => {
   const cluster = new TestCluster("observability");
   const ask = async (path: string) => {

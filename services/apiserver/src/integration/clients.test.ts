@@ -1,3 +1,4 @@
+// Uses: python-client
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
@@ -75,7 +76,7 @@ describe("client libraries", () => {
     (path) => spawnSync(path, ["-c", "import kubernetes"]).status === 0,
   );
   test("the Python client reads, writes, watches and uses discovery", {
-    skip: python === undefined && "no kubernetes module for Python here",
+    skip: python === undefined && "needs python-client",
   }, async () => {
     const script = `
 from kubernetes import client, config, dynamic, watch

@@ -5,7 +5,7 @@ import type { RestartFaults } from "./restart-delays.ts";
 
 /**
  * The fault `pod-failure` keeps containers stopped by a file in the kubelet's root directory, which
- * is named `keep-stopped.POD_UID.FAULT_ID` (cluster/flotillad/src/faults/stopped-containers.ts
+ * is named `keep-stopped.POD_UID.FAULT_ID` (cluster/node-agent/src/faults/stopped-containers.ts
  * writes it). It contains the Unix time in milliseconds at which it expires, followed by the names
  * of the containers. Without names it applies to all of them.
  */
