@@ -54,7 +54,7 @@ export function referencePages(): Map<string, string> {
   const faults = page(
     "Faults",
     "packages/faults/src/registry.ts",
-    "A fault has the same name in the CLI, the dashboard, scenarios, `chaos new` and `chaos explore`. `flotilla chaos inject` takes those that have a command. The others need an [experiment](../guides/chaos.md#faults), whose templates use Chaos Mesh's names.",
+    "A fault has the same name in the CLI, the dashboard, scenarios, `chaos new` and `chaos explore`. `flotilla chaos inject` takes those that have a command. `flotilla kill` has no duration: a component or pod restarts, and a node stays without power until `flotilla start`. The others need an [experiment](../guides/chaos.md#faults), whose templates use Chaos Mesh's names.",
     formatFaultTable(),
   );
 

@@ -33,6 +33,8 @@ interface Parameter {
     placeholder: string;
     unit: string;
     max: number;
+    /** Describes the valid values, for errors. */
+    expected: string;
     parse(text: string): number | undefined;
   };
 }
@@ -42,12 +44,24 @@ export const PARAMETERS: Readonly<Record<ParameterName, Parameter>> = {
   delayMs: {
     flag: "--latency",
     help: "latency to add, such as 100ms",
-    value: { placeholder: "<duration>", unit: "ms", max: 3_600_000, parse: parseDuration },
+    value: {
+      placeholder: "<duration>",
+      unit: "ms",
+      max: 3_600_000,
+      expected: "a duration from 1ms to 1h, such as 100ms",
+      parse: parseDuration,
+    },
   },
   lossPercent: {
     flag: "--percent",
     help: "percentage of packets to drop",
-    value: { placeholder: "<n>", unit: "", max: 100, parse: Number },
+    value: {
+      placeholder: "<n>",
+      unit: "",
+      max: 100,
+      expected: "an integer from 1 to 100",
+      parse: Number,
+    },
   },
 };
 const PARAMETER_NAMES = Object.keys(PARAMETERS) as ParameterName[];
@@ -65,6 +79,8 @@ export const getCommand = (name: FaultSpec["action"]): FaultCommand => FAULTS[na
  */
 export function validateFault({ action, targets, ...given }: Record<string, unknown>): FaultSpec {
   const name = findFaultName(action, COMMAND_NAMES);
+  if (action === "kill")
+    throw new InvalidFaultError("kill has no duration; use: flotilla kill TARGET");
   if (!name)
     throw new InvalidFaultError(`the fault can't be "${action}"; use ${COMMAND_NAMES.join(", ")}`);
 
@@ -85,7 +101,7 @@ export function validateFault({ action, targets, ...given }: Record<string, unkn
     const { flag, value: range } = PARAMETERS[key];
     const value = given[key] ?? command.defaults?.[key] ?? false;
     if (range && !(Number.isInteger(value) && Number(value) >= 1 && Number(value) <= range.max))
-      throw invalid(`${flag} must be an integer from 1${range.unit} to ${range.max}${range.unit}`);
+      throw invalid(`${flag} must be ${range.expected}`);
     if (!range && typeof value !== "boolean") throw invalid(`${flag} must be a boolean`);
     if (value) spec[key] = value;
   }

@@ -1,6 +1,6 @@
 import { type FieldErrors, parseRequirements } from "@flotilla/api";
 import { text } from "@flotilla/api/custom/file-format.ts";
-import { findFaultName } from "@flotilla/faults";
+import { FAULTS, findFaultName } from "@flotilla/faults";
 import * as z from "zod";
 import { durationToMs } from "../kinds/duration.ts";
 import { duration } from "./fields.ts";
@@ -19,7 +19,13 @@ export type ExploreAction = (typeof EXPLORE_ACTIONS)[number];
 /** What `flotilla chaos explore` may draw. */
 export type ExploreSpec = z.output<typeof EXPLORE>;
 
-const action = text
+const action = z
+  .enum([
+    ...new Set([
+      ...EXPLORE_ACTIONS,
+      ...EXPLORE_ACTIONS.flatMap((name) => FAULTS[name].formerNames ?? []),
+    ]),
+  ])
   .transform((word) => findFaultName(word, EXPLORE_ACTIONS) ?? word)
   .pipe(z.enum(EXPLORE_ACTIONS));
 
@@ -38,7 +44,7 @@ export const EXPLORE = z.strictObject({
     .array(action)
     .min(1)
     .prefault([...EXPLORE_ACTIONS])
-    .describe("The kinds of faults to draw. Defaults to all."),
+    .describe("The kinds of faults to draw. The values after `power-off` are former names."),
   maxFaults: z
     .int()
     .min(1)

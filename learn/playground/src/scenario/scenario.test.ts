@@ -42,6 +42,10 @@ test("a scenario can be written in YAML, and errors in it are reported", async (
     steps: ["kill etcd-leader"],
   });
   await assert.rejects(readScenario("quest: x"), /quest: .*unknown field.*question/);
+  await assert.rejects(
+    readScenario("objects: [{apiVersion: v1, kind: Pod, metadata: 3}]"),
+    /metadata/,
+  );
   await assert.rejects(readScenario("speed: 1000"), /speed: Invalid value: 1000: .*100/);
   await assert.rejects(readScenario("steps: [explode cp1]"), /invalid step "explode cp1"/);
   await assert.rejects(
@@ -78,6 +82,7 @@ test("the steps of older links keep their meaning", () => {
 });
 
 test("a fault that is invalid, or that a browser can't inject, is refused at once", () => {
+  assert.throws(() => readStep("boom cp1"), /start, down, power-off, partition, slow-disk$/);
   assert.throws(() => readStep("partition cp1"), /UsageError: invalid step .* NODE PEER/);
   for (const step of [
     "loss cp1 cp2 --percent 5",

@@ -19,6 +19,8 @@ export async function readScenario(text: string): Promise<Scenario> {
 
   try {
     const scenario = parseFile(source, SCENARIO_SCHEMA, "the scenario");
+    // As upstream's, the validator rounds the minimum down if the value is an integer.
+    if (scenario.speed === 0) throw new UsageError("the scenario's speed must be at least 0.1");
     for (const step of scenario.steps ?? []) readStep(step);
     return scenario;
   } catch (error) {

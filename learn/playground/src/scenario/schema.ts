@@ -8,6 +8,15 @@ import * as z from "zod";
 const manifest = embedJsonSchema<KubeObject>({
   type: "object",
   required: ["apiVersion", "kind", "metadata"],
+  properties: {
+    apiVersion: { type: "string", description: "The object's API group and version." },
+    kind: { type: "string", description: "Its kind." },
+    metadata: {
+      type: "object",
+      description: "Its name and other metadata.",
+      "x-kubernetes-preserve-unknown-fields": true,
+    },
+  },
   "x-kubernetes-preserve-unknown-fields": true,
 });
 

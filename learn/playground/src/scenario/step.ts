@@ -2,7 +2,9 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import {
   COMMAND_NAMES,
   encodeFault,
+  type FaultSpec,
   findFaultName,
+  getCommand,
   InvalidFaultError,
   parseFault,
   supportsFault,
@@ -31,6 +33,13 @@ export const FOREVER_SECONDS = 3600;
 const TIME = "(\\d+) ?s";
 const STEP = new RegExp(`^(?:after ${TIME},? )?([a-z-]+) (.+?)(?: for ${TIME})?$`);
 
+/** Whether the playground can inject a fault, which doesn't depend on its targets or amounts. */
+function isSimulated(name: FaultSpec["action"]): boolean {
+  const { targets, encode } = getCommand(name);
+  const kind = encode({ targets: [...targets], delayMs: 1, lossPercent: 1 });
+  return supportsFault(FAULT_CAPABILITIES, { kind });
+}
+
 /**
  * Parses a step such as "kill etcd-leader" or "after 10s partition cp1 cp2 for 60s".
  * @throws UsageError
@@ -43,7 +52,7 @@ export function readStep(text: string): Step {
     return { afterMs, path: "act", request: { action, target: targets } };
 
   if (!findFaultName(verb, COMMAND_NAMES)) {
-    const verbs = [...new Set([...ACTIONS, ...COMMAND_NAMES])].join(", ");
+    const verbs = [...new Set([...ACTIONS, ...COMMAND_NAMES.filter(isSimulated)])].join(", ");
     throw new UsageError(
       `invalid step "${text}". Use the form "kill etcd-leader" or "after 10s partition cp1 cp2 for 60s", with one of ${verbs}`,
     );
