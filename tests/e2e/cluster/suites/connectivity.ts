@@ -79,7 +79,7 @@ export function connectivitySuite(cluster: TestCluster, image: string): () => Pr
   });
 
   test("the host reaches pods, services, node ports and host ports", {
-    skip: !isRoot && "needs root",
+    skip: !isRoot && "the host has no routes into a rootless cluster",
   }, async () => {
     const pod = await cluster.json("get", "pod", "reach");
     const service = await cluster.json("get", "service", "reach");
