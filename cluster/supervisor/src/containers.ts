@@ -1,7 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import { Channel } from "@flotilla/rpc";
-import { RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
+import { type ContainerStatus, RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
 import { loggedComponents } from "./logs.ts";
 
 /** A container that runs a system component, such as etcd. */
@@ -104,12 +104,8 @@ export class SystemContainers {
       .call(Cri.containerStatus, request, { timeoutMs: TIMEOUT_MS })
       .catch(() => undefined);
     const status = response?.status;
-    // The clients of a chaos experiment have one of our images, but are no components.
-    if (
-      !status?.image?.image.startsWith("flotilla/") ||
-      status.image.image.startsWith("flotilla/workload:")
-    )
-      return undefined;
+    if (!status || !isComponent(status)) return undefined;
+
     const { pid = 0 } = JSON.parse(response?.info["info"] ?? "{}") as { pid?: number };
     const stat = pid > 0 ? readStat(pid) : undefined;
     return {
@@ -119,4 +115,16 @@ export class SystemContainers {
       main: stat && { pid, startTicks: stat.startTicks },
     };
   }
+}
+
+/** They are components whatever their image is, which a user may have replaced. */
+const CORE_COMPONENT = /^(etcd|kube-(apiserver|controller-manager|scheduler|proxy))$/;
+
+function isComponent({ image, labels }: ContainerStatus): boolean {
+  const name = labels["io.kubernetes.container.name"] ?? "";
+  if (CORE_COMPONENT.test(name) && labels["io.kubernetes.pod.name"]?.startsWith(`${name}-`))
+    return true;
+
+  // The clients of a chaos experiment have one of our images, but are no components.
+  return /^flotilla\/(?!workload:)/.test(image?.image ?? "");
 }
