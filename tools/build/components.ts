@@ -26,6 +26,8 @@ const PROGRAMS = {
   kubelet: "services/kubelet/src/main.ts",
   "hollow-nodes": "services/kubelet/src/hollow/main.ts",
   "kube-proxy": "services/kube-proxy/src/main.ts",
+  "network-policy": "services/kube-proxy/src/network-policy/main.ts",
+  "resource-metrics": "services/apiserver/src/usage/main.ts",
   "container-runtime": "services/container-runtime/src/main.ts",
   cni: "services/container-runtime/src/cni/main.ts",
   dns: "services/dns/src/main.ts",

@@ -29,11 +29,12 @@ import type { Call, User } from "./request/call.ts";
 import type { Reply } from "./request/reply.ts";
 import { controlPlane, type Healthz } from "./special/component-status.ts";
 import { specialOperations } from "./special/operations.ts";
+import { cachedObject } from "./storage/cached.ts";
 import { createStorage } from "./storage/create.ts";
 import type { EtcdStore } from "./storage/etcd-store.ts";
 import { registerEtcdMetrics, registerStorageMetrics } from "./storage/metrics.ts";
 import { type Forward, forward } from "./streams/forward.ts";
-import { KubeletClient, type KubeletConfig } from "./streams/kubelet-client.ts";
+import { type FindNode, KubeletClient, type KubeletConfig } from "./streams/kubelet-client.ts";
 import type { Certificates } from "./tls/certificates.ts";
 import { UsageCollector } from "./usage/collector.ts";
 import type { Cryptography } from "./validation/certificate-checks.ts";
@@ -47,7 +48,7 @@ export interface CoreDeps extends MainDeps {
    */
   onEtcdRestored?: (reason: string) => void;
   /** Creates the kubelet client. By default it uses real sockets. */
-  kubelets?: (store: EtcdStore, config: KubeletConfig) => KubeletClient;
+  kubelets?: (findNode: FindNode, config: KubeletConfig) => KubeletClient;
   /** Forwards requests for the subresource `proxy`. By default it uses real sockets. */
   forward?: Forward;
   /**
@@ -138,8 +139,9 @@ export function createCore(deps: CoreDeps, config: Config): Core {
   const audit = createAudit(deps, config.audit, { definitions, metrics });
   const aggregator = new Aggregator(ctx, config.aggregation.proxy);
   registerAggregatorMetrics(metrics, aggregator);
+  const findNode: FindNode = (name) => cachedObject(store, "nodes", "", name);
   const kubelets =
-    deps.kubelets?.(store, config.kubelet) ?? new KubeletClient(store, config.kubelet);
+    deps.kubelets?.(findNode, config.kubelet) ?? new KubeletClient(findNode, config.kubelet);
   const special = specialOperations({
     authorizer,
     authenticator,

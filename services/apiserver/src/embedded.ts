@@ -6,10 +6,10 @@ export { RequestMetrics } from "./http/metrics.ts";
 export type { Call } from "./request/call.ts";
 export type { Reply } from "./request/reply.ts";
 export type { Healthz } from "./special/component-status.ts";
-export { EtcdStore } from "./storage/etcd-store.ts";
 export type { RemoteCommand } from "./streams/command.ts";
 export { type Forward, forwardedHeaders } from "./streams/forward.ts";
 export {
+  type FindNode,
   KubeletClient,
   type KubeletConfig,
   type KubeletRequest,

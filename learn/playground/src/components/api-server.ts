@@ -73,8 +73,8 @@ export function apiServer(options: ApiServerOptions): Program {
         zPages: new ZPages(clock, "kube-apiserver", {}),
         dial: process.dial,
         ...(kubelets && {
-          kubelets: (etcdServers, config) =>
-            new SimulatedKubeletClient(process, kubelets, etcdServers, config),
+          kubelets: (findNode, config) =>
+            new SimulatedKubeletClient(process, kubelets, findNode, config),
         }),
         ...(pods && apiServerNetwork(process, pods.network, { address, node: pods.node })),
         certificates: { current: config.tls.texts, onRenewed() {} },

@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { apiError } from "@flotilla/api";
 import {
-  type EtcdStore,
+  type FindNode,
   KubeletClient,
   type KubeletConfig,
   type KubeletRequest,
@@ -24,10 +24,10 @@ export class SimulatedKubeletClient extends KubeletClient {
   constructor(
     process: SimProcess,
     findKubelet: KubeletLookup,
-    store: EtcdStore,
+    findNode: FindNode,
     config: KubeletConfig,
   ) {
-    super(store, config);
+    super(findNode, config);
     this.process = process;
     this.findKubelet = findKubelet;
   }

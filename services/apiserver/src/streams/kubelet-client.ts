@@ -5,8 +5,6 @@ import { type ApiError, apiError, type Node } from "@flotilla/api";
 import { joinHostPort } from "@flotilla/base";
 import type { TlsFiles } from "@flotilla/rpc";
 import { passUpgrade } from "@flotilla/streaming";
-import { cachedObject } from "../storage/cached.ts";
-import type { EtcdStore } from "../storage/etcd-store.ts";
 import { connectCommand, type RemoteCommand } from "./command.ts";
 import { upgradeHeaders } from "./forward.ts";
 
@@ -19,6 +17,8 @@ const MAX_ERROR_BYTES = 10_000;
 export interface KubeletConfig extends TlsFiles {
   addressTypes: string[];
 }
+
+export type FindNode = (name: string) => Node | undefined;
 
 export interface KubeletRequest {
   method: "GET" | "POST";
@@ -35,14 +35,14 @@ export interface KubeletRequest {
 
 /** Sends HTTPS requests to kubelets, both this project's and upstream's. Connections are reused. */
 export class KubeletClient {
-  private readonly store: EtcdStore;
+  private readonly findNode: FindNode;
   private readonly addressTypes: readonly string[];
   private readonly agent = new Agent({ keepAlive: true, timeout: IDLE_MS });
   /** If no CA is configured, the certificates of kubelets aren't verified, as upstream. */
   readonly tls: { ca?: string; cert?: string; key?: string; rejectUnauthorized: boolean };
 
-  constructor(store: EtcdStore, { addressTypes, ca, cert, key }: KubeletConfig) {
-    this.store = store;
+  constructor(findNode: FindNode, { addressTypes, ca, cert, key }: KubeletConfig) {
+    this.findNode = findNode;
     this.addressTypes = addressTypes;
     const text = (value: Buffer | string | undefined) => value?.toString();
     this.tls = {
@@ -58,7 +58,7 @@ export class KubeletClient {
    * @throws ApiError if the node doesn't exist or has no address
    */
   addressOf(nodeName: string): { host: string; port: number } {
-    const node = this.node(nodeName);
+    const node = this.findNode(nodeName);
     if (!node)
       throw apiError("NotFound", `nodes ${JSON.stringify(nodeName)} not found`, {
         kind: "nodes",
@@ -75,11 +75,7 @@ export class KubeletClient {
 
   /** Returns the port of a node's kubelet, or the default port if the node doesn't exist. */
   port(nodeName: string): number {
-    return portOf(this.node(nodeName));
-  }
-
-  private node(name: string): Node | undefined {
-    return cachedObject(this.store, "nodes", "", name);
+    return portOf(this.findNode(nodeName));
   }
 
   /**

@@ -15,7 +15,7 @@ import { notFound } from "../request/errors.ts";
 import { Entry } from "../storage/entry.ts";
 import { getCache } from "../storage/keys.ts";
 import type { UsageCollector } from "./collector.ts";
-import { byPod, nodeUsage, podUsage } from "./objects.ts";
+import { measureNodes, measurePods } from "./measure.ts";
 
 /** Returns measurements for the nodes or pods that match the filter. */
 type Measure = (ctx: ServerContext, filter: Filter) => Promise<KubeObject[]>;
@@ -25,38 +25,18 @@ type Measure = (ctx: ServerContext, filter: Filter) => Promise<KubeObject[]>;
  * autoscalers use.
  */
 export function usageOperations(collector: UsageCollector): [string, Operation][] {
-  const nodes: Measure = async (ctx, filter) => {
-    const chosen = (objects(ctx, "nodes", filter) as Stored<Node>[]).filter(
-      (node) => !isHollow(node),
+  const nodes: Measure = (ctx, filter) =>
+    measureNodes(
+      collector,
+      (objects(ctx, "nodes", filter) as Stored<Node>[]).filter((node) => !isHollow(node)),
     );
-    const usage = await collector.read(chosen.map(({ metadata }) => metadata.name));
-    return chosen.flatMap((node) => {
-      const known = usage.get(node.metadata.name);
-      return known ? [nodeUsage(node, known)] : [];
-    });
-  };
 
-  const pods: Measure = async (ctx, filter) => {
-    const running = (objects(ctx, "pods", filter) as Pod[]).filter(
-      ({ spec, status }) => spec?.nodeName && status?.phase === "Running",
-    );
+  const pods: Measure = (ctx, filter) => {
     const hollow = hollowNodeNames(ctx);
-    const usage = await collector.read(
-      [...new Set(running.flatMap(({ spec }) => spec.nodeName ?? []))].filter(
-        (node) => !hollow.has(node),
-      ),
+    return measurePods(
+      collector,
+      (objects(ctx, "pods", filter) as Pod[]).filter(({ spec }) => !hollow.has(spec?.nodeName)),
     );
-    const containers = new Map([...usage].map(([node, known]) => [node, byPod(known)]));
-
-    return running.flatMap((pod) => {
-      const { name, namespace } = pod.metadata;
-      const node = pod.spec.nodeName;
-      if (!node) return [];
-      const known = usage.get(node);
-      const measured =
-        known && podUsage(pod, known, containers.get(node)?.get(`${namespace}/${name}`));
-      return measured ? [measured] : [];
-    });
   };
 
   return [
