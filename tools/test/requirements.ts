@@ -114,6 +114,10 @@ const REQUIREMENTS = {
         spawnSync("/usr/bin/python3", ["-c", "import kubernetes"]).status === 0,
     },
   },
+  micromamba: {
+    isMet: has("micromamba"),
+    remedy: "install micromamba, which fetches upstream's binaries from conda-forge",
+  },
   curl: { packages: { curl: has("curl") } },
   openssl: { packages: { openssl: has("openssl") } },
   mmdebstrap: { packages: { mmdebstrap: has("mmdebstrap") } },

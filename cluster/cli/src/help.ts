@@ -9,6 +9,7 @@ const GROUPS: Record<string, Record<string, string>> = {
     up: "--workers 2",
     stop: "worker1",
     start: "worker1",
+    upgrade: "1.34.3",
     snapshot: "save clean",
     down: "--name demo",
   },

@@ -25,11 +25,11 @@ const COUNTS: [Partial<ChangeRequest>, string[], string, string][] = [
   [{ workers: 4 }, [], "worker1 worker2 worker3 worker4", ""],
   [{ workers: 1 }, [], "worker1 worker2", "worker2"],
   [
-    { controlPlanes: 1, runtime: "docker", etcdBinary: "/bin/etcd", grpcTransport: "grpc-js" },
+    { controlPlanes: 1, runtime: "docker", upstream: "1.34.3", grpcTransport: "grpc-js" },
     [
       "--control-planes is 3 and cannot become 1",
       "--runtime is process and cannot become docker",
-      "--etcd-binary is not set and cannot become /bin/etcd",
+      "--upstream is not set and cannot become 1.34.3",
       "--grpc-transport is builtin and cannot become grpc-js",
     ],
     "worker1 worker2",

@@ -32,7 +32,8 @@ export interface ChangeRequest extends HostPortsRequest {
   failover?: Failover;
   apiPort?: number;
   servicesPort?: number;
-  etcdBinary?: string;
+  /** A version of Kubernetes, or the absolute path of a directory with upstream's binaries. */
+  upstream?: string;
   grpcTransport?: GrpcTransport;
   tracing?: TracingSettings | "off";
   cloud?: CloudSpec;
@@ -85,7 +86,10 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   immutable("--control-planes", listControlPlanes(before).length, request.controlPlanes);
   immutable("--runtime", before.runtime, request.runtime);
   immutable("runtime", before.runtime, file?.runtime);
-  immutable("--etcd-binary", before.etcd?.binary ?? "not set", request.etcdBinary);
+  // Compose and cluster files keep asking for the version that a cluster had before an upgrade.
+  const { sources = [], release } = before.upstream ?? {};
+  if (!sources.some((source) => source === request.upstream))
+    immutable("--upstream", release?.version ?? "not set", request.upstream);
   immutable("--grpc-transport", before.grpcTransport ?? "builtin", request.grpcTransport);
 
   if (before.federation && request.workers)

@@ -21,6 +21,7 @@ import {
   type Ranges,
   rangeProblem,
 } from "./network.ts";
+import { resolveSource } from "./releases.ts";
 import { quantityProblem, RESOURCE_NAMES } from "./resources.ts";
 import { CLUSTER_SCHEMA, type ClusterDoc, type NodeDoc, type TaintDoc } from "./schema.ts";
 import type { GrpcTransport } from "./spec.ts";
@@ -45,8 +46,8 @@ export interface ClusterFile {
   failover?: Failover;
   apiPort?: number;
   servicesPort?: number;
-  /** Path of upstream's etcd. */
-  etcdBinary?: string;
+  /** A version, or an absolute path. */
+  upstream?: string;
   grpcTransport?: GrpcTransport;
   tracing?: TracingSettings;
   registry?: { port?: number };
@@ -105,7 +106,7 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
     failover: doc.failover,
     apiPort: apiServerPort,
     servicesPort,
-    ...(doc.etcdBinary ? { etcdBinary: resolve(host.dir, doc.etcdBinary) } : {}),
+    ...(doc.upstream && { upstream: resolveSource(doc.upstream, host.dir) }),
     ...(doc.grpcTransport && { grpcTransport: doc.grpcTransport }),
     ...(doc.tracing && { tracing: tracingFrom(doc.tracing, errors) }),
     ...(doc.registry && { registry: doc.registry }),

@@ -38,15 +38,15 @@ test("the user's flags turn single shortcuts on and off", () => {
   );
 });
 
-test("upstream etcd and the nftables mode get no flags for shortcuts, and none is reported for them", () => {
-  const etcd = { program: "/usr/bin/etcd", version: "3.6.13" };
-  const spec = {
-    failover: "fast",
-    etcd,
-    flags: { "kube-proxy": { "proxy-mode": "nftables" } },
-  } as const;
+test("upstream's components and the nftables mode get no flags for shortcuts, and none is reported for them", () => {
+  const release = { version: "1.34.3", etcdVersion: "3.6.5", directory: "/bin" };
+  const upstream = { sources: [], release };
+  const spec = { failover: "fast", upstream } as const;
   assert.deepEqual([...failoverArgs(spec, "etcd"), ...failoverArgs(spec, "kube-proxy")], []);
-  assert.equal(activeShortcuts(spec)[0], "short-apiserver-lease");
+  assert.equal(activeShortcuts(spec)[0], "short-leader-leases");
+
+  const flags = { "kube-proxy": { "proxy-mode": "nftables" } };
+  assert.ok(!activeShortcuts({ failover: "fast", flags }).includes("endpoint-retry"));
 });
 
 test("the guide describes every shortcut with its flags", () => {

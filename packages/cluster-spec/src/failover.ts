@@ -6,7 +6,9 @@
  * docs/guides/failover.md has this table, and the differences from a kubeadm cluster that remain
  * without any shortcut.
  */
+
 import { parseDuration } from "@flotilla/base";
+import { type DistributionSpec, getDistribution } from "./distribution.ts";
 import type { ComponentFlags, ComponentName, FlagValues } from "./flags.ts";
 
 export const FAILOVER_MODES = ["default", "fast"] as const;
@@ -137,20 +139,17 @@ export const SHORTCUTS: readonly Shortcut[] = [
 ];
 
 /** The fields of a cluster's spec that decide which shortcuts are on. */
-export interface FailoverSpec {
+export interface FailoverSpec extends DistributionSpec {
   readonly failover: Failover;
   readonly flags?: ComponentFlags;
-  readonly etcd?: object;
   readonly cloud?: object;
   readonly federation?: true;
 }
 
-/**
- * Whether a cluster runs a process that can take the shortcuts. Upstream etcd and the kernel's
- * nftables can't.
- */
-function canTake({ flags, etcd, cloud, federation }: FailoverSpec, component: Tunable): boolean {
-  if (component === "etcd") return etcd === undefined;
+/** Whether a cluster runs a process that has the flag of a shortcut, and can act on it. */
+function canTake(spec: FailoverSpec, component: Tunable, flag: string): boolean {
+  const { flags, cloud, federation } = spec;
+  if (!getDistribution(spec).hasFlag(flag)) return false;
   if (component === "kube-proxy")
     return !federation && flags?.["kube-proxy"]?.["proxy-mode"] !== "nftables";
   if (component === "cloud-controller-manager" || component === "cluster-autoscaler")
@@ -160,9 +159,13 @@ function canTake({ flags, etcd, cloud, federation }: FailoverSpec, component: Tu
 
 /** Returns the flags that a cluster's failover mode sets on a component. */
 export function failoverFlags(spec: FailoverSpec, component: Tunable): FlagValues {
-  if (spec.failover !== "fast" || !canTake(spec, component)) return {};
+  if (spec.failover !== "fast") return {};
   const flags = SHORTCUTS.flatMap((shortcut) => Object.entries(shortcut.flags[component] ?? {}));
-  return Object.fromEntries(flags.map(([name, [, fast]]) => [name, fast]));
+  return Object.fromEntries(
+    flags
+      .filter(([name]) => canTake(spec, component, name))
+      .map(([name, [, fast]]) => [name, fast]),
+  );
 }
 
 /** Returns `failoverFlags` as arguments of the form --name=value. */
@@ -180,10 +183,10 @@ export function activeShortcuts(spec: FailoverSpec): string[] {
   };
   const isOn = ({ flags }: Shortcut, component: Tunable) => {
     const values = { ...failoverFlags(spec, component), ...overrides[component] };
-    const isSet = Object.entries(flags[component] ?? {}).some(([name, [upstream]]) =>
-      isFaster(values[name] ?? upstream, upstream),
+    return Object.entries(flags[component] ?? {}).some(
+      ([name, [upstream]]) =>
+        canTake(spec, component, name) && isFaster(values[name] ?? upstream, upstream),
     );
-    return isSet && canTake(spec, component);
   };
   const componentsOf = ({ flags }: Shortcut) => Object.keys(flags) as Tunable[];
   return SHORTCUTS.filter((shortcut) =>

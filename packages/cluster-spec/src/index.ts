@@ -6,6 +6,14 @@ export { chooseNetwork } from "./choose-network.ts";
 export { applyCloudDefaults, CLOUD_PORTS, cloudAddress } from "./cloud.ts";
 export type { ClusterFile } from "./cluster-file.ts";
 export {
+  DISTRIBUTED_COMPONENTS,
+  describeRelease,
+  formatInstance,
+  getDistribution,
+  type Release,
+  type UpstreamSpec,
+} from "./distribution.ts";
+export {
   activeShortcuts,
   FAILOVER_MODES,
   type Failover,
@@ -62,6 +70,14 @@ export {
   STAGING,
 } from "./node-paths.ts";
 export {
+  getOfficialImage,
+  hasSameMinors,
+  requireAllowedUpgrade,
+  requireSupportedEtcd,
+  requireSupportedVersion,
+  resolveSource,
+} from "./releases.ts";
+export {
   changeResources,
   getResources,
   quantityProblem,
@@ -88,7 +104,6 @@ export {
   type PortMapping,
   readSpec,
   SpecError,
-  type UpstreamEtcd,
   validateSpec,
   withNode,
 } from "./spec.ts";

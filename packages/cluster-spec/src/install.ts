@@ -1,4 +1,5 @@
 import { dirname, join } from "node:path";
+import { type DistributionSpec, getDistribution } from "./distribution.ts";
 
 /** Where Flotilla itself is installed. */
 export interface Install {
@@ -137,6 +138,7 @@ const BUNDLE: Record<string, string> = {
   "kube-apiserver": "apiserver",
   "kube-scheduler": "scheduler",
   "kube-controller-manager": "controller-manager",
+  "addon-controllers": "controller-manager",
   "kube-dns": "dns",
   "pod-network": "overlay",
 };
@@ -185,12 +187,12 @@ export function componentEnv(
   };
 }
 
-/**
- * Returns the start of a component's command line: our bundle, or upstream etcd if the cluster uses
- * it.
- */
-export const componentCommand = (
+/** Returns the start of a component's command line: the distribution's binary, or our bundle. */
+export function componentCommand(
   component: string,
   install: Install,
-  { etcd }: { etcd?: { binary: string } },
-): string[] => (component === "etcd" && etcd ? [etcd.binary] : nodeCommand(install, component));
+  spec: DistributionSpec,
+): string[] {
+  const binary = getDistribution(spec).findBinary(component);
+  return binary ? [binary.path] : nodeCommand(install, component);
+}

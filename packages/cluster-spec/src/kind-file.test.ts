@@ -75,7 +75,11 @@ const REFUSED: [fields: string, message: RegExp][] = [
   ["networking: { apiServerAddress: 0.0.0.0 }", /apiServerAddress: Forbidden/],
   ["networking: { dnsSearch: [] }", /dnsSearch: Forbidden/],
   ["containerdConfigPatches: [x]", /containerdConfigPatches: Forbidden.*registries.yaml/],
-  ["nodes: [{ image: 'kindest/node:v1.29.2' }]", /nodes\[0\].image: Forbidden.*v1.36/],
+  ["nodes: [{ image: 'mine/node:v1.34.3' }]", /nodes\[0\].image: Forbidden/],
+  [
+    "nodes: [{ image: 'kindest/node:v1.33.1' }, { image: 'kindest/node:v1.34.3' }]",
+    /nodes\[1\].image: Invalid.*1.33.1/,
+  ],
   [
     "nodes: [{ extraMounts: [{ hostPath: /a, containerPath: /a, propagation: Bidirectional }] }]",
     /extraMounts\[0\].propagation: Forbidden/,
@@ -101,4 +105,15 @@ const REFUSED: [fields: string, message: RegExp][] = [
 
 test("kind: fields without a meaning here are refused with their path", () => {
   for (const [fields, message] of REFUSED) assert.throws(() => parse(fields), message, fields);
+});
+
+test("an image of another version selects upstream's components", () => {
+  const select = (tag: string) =>
+    parseClusterFile(
+      `kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\nnodes: [{ image: "kindest/node:${tag}" }]`,
+      "/",
+    ).upstream;
+
+  assert.equal(select("v1.34.3@sha256:abc"), "1.34.3");
+  assert.equal(select("v1.36.0"), undefined);
 });

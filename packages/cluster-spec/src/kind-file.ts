@@ -173,6 +173,7 @@ export function fromKindFile(text: string, what: string): string {
     }
     return { ...translateNode(node, `nodes[${i}].`, errors), kubeletFlags, taints };
   });
+  const upstream = findUpstreamVersion(kindNodes, errors);
   if (!errors.empty) throw new ConfigFileError(what, errors);
 
   const { ipFamily, podSubnet, serviceSubnet, apiServerPort = 0 } = networking;
@@ -180,6 +181,7 @@ export function fromKindFile(text: string, what: string): string {
     kind: "Cluster",
     apiVersion: "flotilla.dev/v1alpha1",
     name,
+    upstream,
     // For kind, 0 and -1 mean any free port.
     networking: {
       ipFamily,
@@ -202,17 +204,32 @@ const patchesOf = (
     parseKubeadmPatch(text, `${prefix}kubeadmConfigPatches[${i}]`, errors),
   );
 
-function translateNode(node: KindNode, prefix: string, errors: FieldErrors): object {
-  const { role = "control-plane", image, labels, extraMounts, extraPortMappings } = node;
-  rejectUnsupported(node, prefix, errors);
-  // kind's own images only select the version of Kubernetes.
-  const release = `v${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`;
-  if (image && !image.startsWith(`kindest/node:${release}.`)) {
-    errors.forbidden(
-      `${prefix}image`,
-      `nodes have no image, and always run Kubernetes ${release}; remove this field`,
-    );
+/**
+ * kind's own images only select the version of Kubernetes.
+ * @returns undefined if that is the one whose API Flotilla serves
+ */
+function findUpstreamVersion(nodes: readonly KindNode[], errors: FieldErrors): string | undefined {
+  let selected: string | undefined;
+  for (const [i, { image }] of nodes.entries()) {
+    if (!image) continue;
+
+    const version = /^(?:docker\.io\/)?kindest\/node:v(\d+\.\d+\.\d+)(@|$)/.exec(image)?.[1];
+    selected ??= version;
+    if (!version)
+      errors.forbidden(
+        `nodes[${i}].image`,
+        "nodes have no image; use kindest/node:vX.Y.Z to select a version, or remove this field",
+      );
+    else if (version !== selected)
+      errors.invalid(`nodes[${i}].image`, image, `all nodes must have the version ${selected}`);
   }
+
+  return selected?.startsWith(`${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}.`) ? undefined : selected;
+}
+
+function translateNode(node: KindNode, prefix: string, errors: FieldErrors): object {
+  const { role = "control-plane", labels, extraMounts, extraPortMappings } = node;
+  rejectUnsupported(node, prefix, errors);
   for (const [i, mount] of (extraMounts ?? []).entries())
     rejectUnsupported(mount, `${prefix}extraMounts[${i}].`, errors);
   return {

@@ -149,10 +149,10 @@ export const CLUSTER_SCHEMA = z.strictObject({
     .describe(
       "By default, failover takes as long as in a kubeadm cluster. `fast` turns on the [shortcuts](../guides/failover.md).",
     ),
-  etcdBinary: text
+  upstream: text
     .optional()
     .describe(
-      "The path of an upstream etcd binary to run instead of Flotilla's etcd, relative to the cluster file.",
+      "Runs [upstream's components](../guides/upstream.md) instead of Flotilla's: a version such as `1.34.3`, or a directory of binaries, relative to the cluster file.",
     ),
   grpcTransport: z
     .enum(["builtin", "grpc-js"])

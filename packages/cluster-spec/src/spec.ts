@@ -1,5 +1,6 @@
 import { type HollowPool, listHollowNodes } from "@flotilla/api/hollow.ts";
 import type { TracingSettings } from "@flotilla/tracing/settings.ts";
+import { type DistributionSpec, getDistribution } from "./distribution.ts";
 import { type Failover, failoverFlags } from "./failover.ts";
 import type { ComponentFlags } from "./flags.ts";
 import {
@@ -19,7 +20,7 @@ export type GrpcTransport = "builtin" | "grpc-js";
  * Describes a cluster. The first `flotilla up` creates it, later ones may change it, and it is
  * stored in `<state>/cluster.json`.
  */
-export interface ClusterSpec {
+export interface ClusterSpec extends DistributionSpec {
   name: string;
   /** Control plane nodes first, then workers in the order in which they joined. */
   nodes: NodeSpec[];
@@ -68,8 +69,6 @@ export interface ClusterSpec {
   deniesHostAccess?: true;
   /** Why Docker's containers run outside the cgroups of their nodes, if they do. */
   dockerCgroupProblem?: string;
-  /** Undefined if the cluster uses Flotilla's etcd. */
-  etcd?: UpstreamEtcd;
   /** The simulated cloud whose instances are the nodes, if any. */
   cloud?: CloudSpec;
   /**
@@ -89,13 +88,6 @@ export interface ClusterSpec {
     /** Whether packets between the pods of different hosts are encrypted. */
     encryptPodNetwork?: boolean;
   };
-}
-
-/** An upstream etcd binary that replaces Flotilla's. */
-export interface UpstreamEtcd {
-  /** Path of the binary on the host. */
-  binary: string;
-  version: string;
 }
 
 export interface CloudSpec {
@@ -172,6 +164,21 @@ export function validateSpec(spec: ClusterSpec): void {
   }
   checkCounts(listControlPlanes(spec).length, listWorkers(spec).length);
   checkHollowNodes(spec);
+  checkCapabilities(spec);
+}
+
+function checkCapabilities(spec: ClusterSpec): void {
+  const { grpcApi, builtInAddons, tracing } = getDistribution(spec).capabilities;
+  const conflicts = {
+    "--hollow-nodes": !grpcApi && getHollowCount(spec) > 0,
+    "--grpc-transport": !grpcApi && spec.grpcTransport,
+    "--cloud": !builtInAddons && spec.cloud,
+    "--federation": !builtInAddons && spec.federation,
+    "--tracing": !tracing && spec.tracing,
+  };
+
+  const [option] = Object.entries(conflicts).find(([, isSet]) => isSet) ?? [];
+  if (option) throw new SpecError(`${option} needs Flotilla's own components, not --upstream`);
 }
 
 function checkHollowNodes(spec: ClusterSpec): void {
@@ -316,5 +323,7 @@ export function readSpec(stored: ClusterSpec | Omit<ClusterSpec, "nodes">): Clus
     throw new SpecError(
       "it has no list of nodes; an older version of Flotilla may have written it",
     );
+  if ("etcd" in stored)
+    throw new SpecError("it was created with --etcd-binary, which --upstream has replaced");
   return stored;
 }

@@ -7,7 +7,7 @@ import type { NodeLayout } from "./layout.ts";
 import { getHostAddress, HOST_NAME } from "./network.ts";
 import { type ClusterSpec, SpecError } from "./spec.ts";
 
-type TracedSpec = Pick<ClusterSpec, "tracing" | "network" | "etcd">;
+type TracedSpec = Pick<ClusterSpec, "tracing" | "network">;
 
 /** Unlike a single component, a cluster samples everything by default, and sends it to the host. */
 export const DEFAULT_TRACING: TracingSettings = {
@@ -85,9 +85,8 @@ export function tracingArgs(
     return [`--tracing=endpoint=${endpoint},samplingRatePerMillion=${samplingRatePerMillion}`];
   if (READS_TRACING_FILE.includes(component))
     return [`--tracing-config-file=${tracingFile(layout)}`];
-  // etcd begins no traces of its own. The flags of an upstream binary depend on its version, so
-  // they are left to the user.
-  return component === "etcd" && !spec.etcd
+  // etcd begins no traces of its own.
+  return component === "etcd"
     ? ["--enable-distributed-tracing=true", `--distributed-tracing-address=${endpoint}`]
     : [];
 }

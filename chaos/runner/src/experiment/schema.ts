@@ -2,7 +2,7 @@
 
 import { embedJsonSchema, port, text } from "@flotilla/api/custom/file-format.ts";
 import * as z from "zod";
-import { WORKFLOW } from "../flow/schema.ts";
+import { EXPERIMENT_WORKFLOW } from "../flow/schema.ts";
 import type { Workflow } from "../flow/types.ts";
 import { EXPLORE } from "./explore-schema.ts";
 import { duration, someTexts } from "./fields.ts";
@@ -323,7 +323,7 @@ const specFields = z.strictObject({
     .describe(
       "Roles that move between pods, such as a database's primary. Faults can target them, and reports show who held them. Each sets exactly one of `command`, `lease` and `service`.",
     ),
-  faults: embedJsonSchema<Workflow>(WORKFLOW)
+  faults: embedJsonSchema<Workflow>(EXPERIMENT_WORKFLOW)
     .optional()
     .describe(
       "The faults to inject, as the spec of a Chaos Mesh Workflow. Required, except for `flotilla chaos explore`.",

@@ -227,51 +227,85 @@ const FIELDS_OF_TYPES: readonly { field: string; types: readonly string[]; optio
     ...FAULT_KINDS.map(({ name, field }) => ({ field, types: [name] })),
   ];
 
-export const TEMPLATE: JsonSchema = object(
-  {
-    name: withDescription(
-      "A unique name, by which `entry`, `children` and `conditionalBranches` refer to the template.",
-      NAME,
+interface StepType {
+  type: string;
+  field: string;
+  schema: JsonSchema;
+}
+
+/** It runs the host's files, so Workflow objects, which users of the cluster create, don't have it. */
+const UPGRADE: StepType = {
+  type: "Upgrade",
+  field: "upgrade",
+  schema: withDescription(
+    "For `Upgrade`: [upgrades](../guides/upstream.md#upgrade) upstream's components. The cluster stays upgraded.",
+    object(
+      {
+        to: withDescription(
+          "A version such as `1.34.3`, or the absolute path of a directory of binaries.",
+          {
+            type: "string",
+            pattern: "^(/|[0-9]+[.][0-9]+[.][0-9]+)",
+          },
+        ),
+      },
+      ["to"],
     ),
-    templateType: withDescription(
-      "What the step does. A fault's spec goes into the field of its kind.",
-      choice(
-        ...[
-          "Serial",
-          "Parallel",
-          "Suspend",
-          "Task",
-          "StatusCheck",
-          "Schedule",
-          ...KIND_NAMES,
-        ].sort(),
+  ),
+};
+
+const defineTemplate = (more: readonly StepType[]): JsonSchema =>
+  object(
+    {
+      name: withDescription(
+        "A unique name, by which `entry`, `children` and `conditionalBranches` refer to the template.",
+        NAME,
       ),
-    ),
-    deadline: withDescription(
-      "How long a fault or `Suspend` lasts. For other steps, the time after which they and their children are stopped.",
-      duration,
-    ),
-    untilFailover: roleName(
-      "For a fault that lasts: heals it once another pod has held this role for three seconds. If that doesn't happen before `deadline`, the result is inconclusive.",
-    ),
-    ...STEP_FIELDS,
-  },
-  ["name", "templateType"],
-  [
-    requires("deadline", "self.templateType == 'Suspend'", "for Suspend"),
-    ...FIELDS_OF_TYPES.flatMap(({ field, types, optional }) => {
-      const isOne = `self.templateType in [${types.map((type) => `'${type}'`).join(", ")}]`;
-      const forbidRule = forbids(
-        field,
-        `!(${isOne})`,
-        `the templateType isn't ${types.join(" or ")}`,
-      );
-      return optional
-        ? [forbidRule]
-        : [requires(field, isOne, `for ${types.join(" and ")}`), forbidRule];
-    }),
-  ],
-);
+      templateType: withDescription(
+        "What the step does. A fault's spec goes into the field of its kind.",
+        choice(
+          ...[
+            "Serial",
+            "Parallel",
+            "Suspend",
+            "Task",
+            "StatusCheck",
+            "Schedule",
+            ...KIND_NAMES,
+            ...more.map(({ type }) => type),
+          ].sort(),
+        ),
+      ),
+      deadline: withDescription(
+        "How long a fault or `Suspend` lasts. For other steps, the time after which they and their children are stopped.",
+        duration,
+      ),
+      untilFailover: roleName(
+        "For a fault that lasts: heals it once another pod has held this role for three seconds. If that doesn't happen before `deadline`, the result is inconclusive.",
+      ),
+      ...STEP_FIELDS,
+      ...Object.fromEntries(more.map(({ field, schema }) => [field, schema])),
+    },
+    ["name", "templateType"],
+    [
+      requires("deadline", "self.templateType == 'Suspend'", "for Suspend"),
+      ...FIELDS_OF_TYPES.concat(more.map(({ type, field }) => ({ field, types: [type] }))).flatMap(
+        ({ field, types, optional }) => {
+          const isOne = `self.templateType in [${types.map((type) => `'${type}'`).join(", ")}]`;
+          const forbidRule = forbids(
+            field,
+            `!(${isOne})`,
+            `the templateType isn't ${types.join(" or ")}`,
+          );
+          return optional
+            ? [forbidRule]
+            : [requires(field, isOne, `for ${types.join(" and ")}`), forbidRule];
+        },
+      ),
+    ],
+  );
+
+export const TEMPLATE: JsonSchema = defineTemplate([UPGRADE]);
 
 /**
  * Requires the names in a template field to refer to existing templates. The known names are map
@@ -292,26 +326,30 @@ function mustExist(field: string, name: string): Rule {
 
 const byName = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"] };
 
-export const WORKFLOW: JsonSchema = object(
-  {
-    entry: withDescription("The name of the template to run first.", NAME),
-    templates: withDescription("The steps of the workflow.", {
-      ...list(TEMPLATE),
-      ...byName,
-      minItems: 1,
-      maxItems: MAX_TEMPLATES,
-    }),
-  },
-  ["entry", "templates"],
-  [
+const defineWorkflow = (template: JsonSchema): JsonSchema =>
+  object(
     {
-      rule: "self.templates.exists(t, t.name == self.entry)",
-      message: "must be the name of a template",
-      fieldPath: ".entry",
+      entry: withDescription("The name of the template to run first.", NAME),
+      templates: withDescription("The steps of the workflow.", {
+        ...list(template),
+        ...byName,
+        minItems: 1,
+        maxItems: MAX_TEMPLATES,
+      }),
     },
-    mustExist("children", "step"),
-    mustExist("conditionalBranches", "step.target"),
-  ],
-);
+    ["entry", "templates"],
+    [
+      {
+        rule: "self.templates.exists(t, t.name == self.entry)",
+        message: "must be the name of a template",
+        fieldPath: ".entry",
+      },
+      mustExist("children", "step"),
+      mustExist("conditionalBranches", "step.target"),
+    ],
+  );
+
+export const WORKFLOW: JsonSchema = defineWorkflow(defineTemplate([]));
+export const EXPERIMENT_WORKFLOW: JsonSchema = defineWorkflow(TEMPLATE);
 
 export const SCHEDULE: JsonSchema = schedule({ workflow: WORKFLOW }, [...KIND_NAMES, "Workflow"]);

@@ -14,6 +14,7 @@ export interface Template extends StepFields {
   deadline?: string;
   /** A role. The fault is healed when it has moved to another pod, or at the deadline. */
   untilFailover?: string;
+  upgrade?: { to: string };
 }
 
 /** What a step does. */

@@ -7,6 +7,7 @@ import { median } from "./figures.ts";
 /** The fields of a JSON report that a comparison needs. */
 export interface Result {
   experiment: string;
+  distribution?: string;
   failoverShortcuts?: readonly string[];
   runs: { metrics: { [K in MetricName]?: number | null } }[];
 }
@@ -38,13 +39,14 @@ export function compare(
   ].join("");
 }
 
-/** Names the failover shortcuts of each report that records them. */
+/** Names the components and the failover shortcuts of each report that records them. */
 export const shortcutLines = (results: readonly Result[], names: readonly string[]): string[] =>
-  results.flatMap(({ failoverShortcuts }, i) =>
-    failoverShortcuts
+  results.flatMap(({ distribution, failoverShortcuts }, i) => [
+    ...(distribution ? [`Components in ${names[i]}: ${distribution}`] : []),
+    ...(failoverShortcuts
       ? [`Failover shortcuts in ${names[i]}: ${shortcutsText(failoverShortcuts)}`]
-      : [],
-  );
+      : []),
+  ]);
 
 /** JSON has no Infinity, so "never" is written as null. */
 export const getValues = ({ runs }: Result, name: keyof Metrics): number[] =>

@@ -21,10 +21,11 @@ type Condition = [label: string, text: string];
 export const shortcutsText = (names: readonly string[]): string => names.join(", ") || "none";
 
 /** How close the cluster was to production. No verdict should be read without these. */
-export function fidelity({ failoverShortcuts, runs }: Outcome): Condition[] {
+export function fidelity({ distribution, failoverShortcuts, runs }: Outcome): Condition[] {
   const timing = failoverShortcuts.length > 0 ? "faster than production" : "kubeadm's timeouts";
   const power = unsyncedWrites(runs.flatMap(({ proofs }) => proofs));
   const conditions: Condition[] = [
+    ["Components", distribution],
     ["Failover shortcuts", `${shortcutsText(failoverShortcuts)} (${timing})`],
   ];
   return power ? [...conditions, ["Power failure", power.text]] : conditions;

@@ -12,7 +12,7 @@ import { anomaliesText, workloadJson } from "./workloads.ts";
  * happened.
  */
 export function toJson(outcome: Outcome, date: string): string {
-  const { experiment, verdict, reasons, runs, failoverShortcuts } = outcome;
+  const { experiment, verdict, reasons, runs, distribution, failoverShortcuts } = outcome;
   const { headline, featured } = buildStory(outcome);
 
   const results = runs.map(
@@ -64,7 +64,7 @@ export function toJson(outcome: Outcome, date: string): string {
   const spec = JSON.parse(JSON.stringify(experiment.spec), (_name, value) =>
     typeof value === "string" ? featured.run.redact(value) : value,
   );
-  return `${JSON.stringify({ experiment: experiment.metadata.name, date, verdict, headline, reasons, failoverShortcuts, runs: results, spec }, null, 2)}\n`;
+  return `${JSON.stringify({ experiment: experiment.metadata.name, date, verdict, headline, reasons, distribution, failoverShortcuts, runs: results, spec }, null, 2)}\n`;
 }
 
 /** The JUnit XML report for CI systems. Each run is a test case. */
@@ -73,6 +73,7 @@ export function toJUnit({
   verdict,
   reasons,
   runs,
+  distribution,
   failoverShortcuts,
 }: Outcome): string {
   const name = escapeXml(experiment.metadata.name);
@@ -92,6 +93,6 @@ export function toJUnit({
       ? `    <testcase classname="${name}" name="verdict"/>`
       : `    <testcase classname="${name}" name="verdict"><${kind} message="${escapeXml(verdict)}">${escapeXml(details)}</${kind}></testcase>`;
   const counts = `tests="${runs.length + 1}" failures="${verdict === "failed" ? 1 : 0}" errors="${verdict === "passed" || verdict === "failed" ? 0 : 1}"`;
-  const properties = `    <properties><property name="failoverShortcuts" value="${escapeXml(shortcutsText(failoverShortcuts))}"/></properties>`;
+  const properties = `    <properties><property name="distribution" value="${escapeXml(distribution)}"/><property name="failoverShortcuts" value="${escapeXml(shortcutsText(failoverShortcuts))}"/></properties>`;
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${name}" ${counts}>\n${[properties, ...cases, verdictCase].join("\n")}\n  </testsuite>\n</testsuites>\n`;
 }

@@ -8,6 +8,7 @@ import {
   type ExecInPodRequest,
   type Fault,
   LifecycleAction,
+  Progress_State,
   type RunActionReply,
   type StatusReply,
 } from "@flotilla/rpc/control";
@@ -46,6 +47,8 @@ export interface Control {
   etcdAccess(): Promise<EtcdAccessReply>;
   saveSnapshot(name: string, signal: AbortSignal): Promise<void>;
   removeSnapshot(name: string): Promise<void>;
+  /** @param progress gets a line for each step that is complete */
+  upgrade(source: string, progress: (text: string) => void, signal: AbortSignal): Promise<void>;
   /** Resolves when the snapshot's pods are Ready again. */
   restoreSnapshot(name: string, signal: AbortSignal): Promise<void>;
   /**
@@ -67,6 +70,7 @@ export interface RestorePolicy {
 
 const TIMEOUT_MS = 30_000;
 const RESTORE_TIMEOUT_MS = 600_000;
+const UPGRADE_STEP_TIMEOUT_MS = 300_000;
 
 export function connectControl(socket: string, clock: Clock, restores?: RestorePolicy): Control {
   const channel = new Channel(`unix://${socket}`, { clock });
@@ -134,6 +138,13 @@ export function connectControl(socket: string, clock: Clock, restores?: RestoreP
     },
     removeSnapshot: async (name) =>
       void (await channel.call(ControlService.removeSnapshot, { name }, options)),
+    async upgrade(source, progress, signal) {
+      const request = { source, timeoutMs: UPGRADE_STEP_TIMEOUT_MS };
+      for await (const { state, message } of channel.replies(ControlService.upgrade, request, {
+        signal,
+      }))
+        if (state === Progress_State.DONE || state === Progress_State.INFO) progress(message);
+    },
     async restoreSnapshot(name, signal) {
       const request = { name, timeoutMs: RESTORE_TIMEOUT_MS, discard: restores?.discard ?? false };
       try {

@@ -7,6 +7,8 @@ import { type Run, type RunDeps, runOnce } from "./run-once.ts";
 export interface Outcome extends Evaluation {
   experiment: Experiment;
   runs: Run[];
+  /** Names the components and their versions when the experiment began. */
+  distribution: string;
   /** The names of the cluster's failover shortcuts that were on when the experiment began. */
   failoverShortcuts: readonly string[];
   nodes: readonly { role: string }[];
@@ -30,7 +32,7 @@ export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<
   const first = spec.seed ?? Math.floor(deps.random.next() * SEEDS);
   const runs: Run[] = [];
   deps.print(`${metadata.name}${spec.description ? `: ${spec.description}` : ""}\n`);
-  const { failoverShortcuts, nodes } = await deps.control.status();
+  const { distribution, failoverShortcuts, nodes } = await deps.control.status();
   for (let i = 0; i < spec.runs && !runs.at(-1)?.aborted; i++) {
     const seed = first + i;
     if (spec.runs > 1) deps.print(`Run ${i + 1} of ${spec.runs}, seed ${seed}\n`);
@@ -47,5 +49,12 @@ export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<
   }
   const evaluations = runs.map((run) => evaluateRun(run, spec.expect));
   const isIncorrect = runs.some((run) => correctnessFailures(run).length > 0);
-  return { experiment, runs, failoverShortcuts, nodes, ...overall(evaluations, isIncorrect) };
+  return {
+    experiment,
+    runs,
+    distribution,
+    failoverShortcuts,
+    nodes,
+    ...overall(evaluations, isIncorrect),
+  };
 }

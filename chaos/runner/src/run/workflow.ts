@@ -15,6 +15,7 @@ import { runFault } from "./steps/fault.ts";
 import { runSchedule } from "./steps/schedule.ts";
 import { runStatusCheck } from "./steps/status-check.ts";
 import { runTask } from "./steps/task.ts";
+import { runUpgrade } from "./steps/upgrade.ts";
 
 export interface WorkflowResult {
   proofs: RunResult["proofs"];
@@ -155,6 +156,9 @@ class WorkflowRun {
         return [];
       case "Schedule":
         this.addProofs(template, await runSchedule(template.schedule!, template.deadline, deps));
+        return [];
+      case "Upgrade":
+        this.addProofs(template, await runUpgrade(template.upgrade!.to, deps));
         return [];
       default:
         this.addProofs(template, await runFault(template, deps));

@@ -187,7 +187,7 @@ export class SimulatedCluster {
     const fault = () => ({ id: "1", sinceMs, hits: this.faultEffects, effect: this.faultEffect });
 
     const control = {
-      status: async () => ({ nodes, components, failoverShortcuts: [] }),
+      status: async () => ({ nodes, components, distribution: "simulated", failoverShortcuts: [] }),
       leader: async () => this.etcdLeader,
       prepareFaults: async () => {},
       restoreSnapshot: async (name: string) => {

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
 import { createClient, loadKubeconfig } from "@flotilla/client";
-import { activeShortcuts, type Failover } from "@flotilla/cluster-spec";
+import { activeShortcuts, type Failover, getDistribution } from "@flotilla/cluster-spec";
 import { type ControlBackend, controlHandlers, FaultLeases, pinTarget } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
@@ -168,6 +168,7 @@ function statusOf(
     server,
     nodes,
     components: mergeComponents(snapshot),
+    distribution: getDistribution({}).description,
     failoverShortcuts: activeShortcuts({ failover }),
   };
 }

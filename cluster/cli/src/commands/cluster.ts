@@ -1,21 +1,37 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
+import { resolveSource } from "@flotilla/cluster-spec/releases.ts";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { ForeignDirectoryError, readOwnership } from "@flotilla/process/owned-directory.ts";
+import { ControlService } from "@flotilla/rpc/control";
 import type { Command } from "commander";
+import { display } from "../command-context.ts";
 import { type Context, targetsHostCluster } from "../context.ts";
 import { addContext, removeContexts } from "../context-files.ts";
 import { clusterExists, runRemoval } from "../daemon.ts";
 import { UsageError } from "../errors.ts";
 import { clustersIn } from "../select-cluster.ts";
 import { readSettings } from "../settings.ts";
-import { common } from "./common.ts";
+import { common, count } from "./common.ts";
 import { powerCommands } from "./power.ts";
 import { upCommand } from "./up.ts";
 
-/** Adds the cluster lifecycle commands: up, down, start and stop. */
+/** Adds the cluster lifecycle commands: up, upgrade, down, start and stop. */
 export function clusterCommands(program: Command, context: Context): void {
   upCommand(program, context);
+
+  common(program.command("upgrade <version|directory>"))
+    .summary("Upgrade a cluster that was created with --upstream")
+    .description(
+      "Upgrades etcd, the API server, the controller manager and the scheduler of one node after another, and then kube-proxy. It refuses to skip or undo a minor version. Repeat the command to resume an interrupted upgrade.",
+    )
+    .option("--timeout <seconds>", "how long to wait for each component", count(1, 86_400), 300)
+    .action((source: string, options) =>
+      context.withCluster(options, ({ control }) => {
+        const request = { source: resolveSource(source, "."), timeoutMs: options.timeout * 1000 };
+        return control.callWithProgress(ControlService.upgrade, request, display(context));
+      }),
+    );
 
   common(program.command("down"))
     .summary("Delete a cluster and its data")

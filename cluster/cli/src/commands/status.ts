@@ -54,6 +54,7 @@ function toJson(status: StatusReply): object {
     state,
     server,
     services: servicesUrl(status),
+    distribution: status.distribution,
     failoverShortcuts: status.failoverShortcuts,
     nodes: nodes
       .filter(isReal)
@@ -119,6 +120,7 @@ function toText(status: StatusReply): string {
   return [
     `Cluster "${status.config?.name}" (${status.state}), API at ${status.server}${services && `, Services at ${services}`}\n`,
     status.config?.registry ? `Registry: localhost:${status.config.registry}\n` : "",
+    `Components: ${status.distribution}\n`,
     `Failover shortcuts: ${status.failoverShortcuts.join(", ") || "none"}\n\n`,
     table([["NODE", "ROLE", "ADDRESS", "STATE", "RUNTIME"], ...nodes]),
     "\n",

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { resolveSource } from "@flotilla/cluster-spec/releases.ts";
 import { ControlService } from "@flotilla/rpc/control";
 import { type Command, Option } from "commander";
 import { isInstallDisabled } from "../../bin/system-packages.mjs";
@@ -80,9 +81,9 @@ export function upCommand(program: Command, context: Context): void {
       "disk size of each node, such as 10Gi (default: the host's free space, up to 100Gi)",
     )
     .option(
-      "--etcd-binary <file>",
-      "path to an upstream etcd binary to run instead of Flotilla's etcd",
-      (file: string) => resolve(file),
+      "--upstream <version|directory>",
+      "run upstream's etcd, control plane and kube-proxy: the official images of a version such as 1.34.3, or a directory of binaries",
+      (source: string) => source && resolveSource(source, "."),
     )
     .addOption(
       new Option(
@@ -160,7 +161,7 @@ export function buildUpConfig(
     registry: options.registry === true ? "on" : (options.registry ?? ""),
     nodePorts: options.nodePorts ?? "",
     noInstall: isInstallDisabled(),
-    etcdBinary: options.etcdBinary ?? "",
+    upstream: options.upstream ?? "",
     grpcTransport: options.grpcTransport ?? "",
     tracing: options.tracing === true ? "on" : (options.tracing ?? ""),
     dockerEndpoint:

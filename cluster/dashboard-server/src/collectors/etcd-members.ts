@@ -1,4 +1,5 @@
 import { type ClusterSpec, listControlPlanes } from "@flotilla/cluster-spec";
+import { getDistribution } from "@flotilla/cluster-spec/distribution.ts";
 import { type Key, listEntries, type MemberEntry } from "@flotilla/recording";
 import { type Channel, Code, RpcError } from "@flotilla/rpc";
 import { MemberService, type RoleReply } from "@flotilla/rpc/control/member";
@@ -25,7 +26,7 @@ export interface MemberAccess {
 }
 
 interface EtcdCluster {
-  spec: Pick<ClusterSpec, "nodes" | "etcd">;
+  spec: Pick<ClusterSpec, "nodes" | "upstream">;
 }
 
 /**
@@ -77,10 +78,10 @@ export function members({
     if (newChanges.length > 0) seenMs.set(node, newChanges.at(-1)!.atMs);
   };
 
-  const pollMember = async (node: string, isUpstream: boolean) => {
+  const pollMember = async (node: string, hasExtensions: boolean) => {
     const key: Key<"member"> = `member/${node}`;
     try {
-      await (isUpstream || !faults.etcdPeer
+      await (!hasExtensions || !faults.etcdPeer
         ? pollUpstream(node)
         : pollFlotillaMember(node, faults as Required<MemberAccess>));
       timeouts.delete(node);
@@ -106,7 +107,8 @@ export function members({
     idleMs: 5000,
     poll({ spec }) {
       const nodes = listControlPlanes(spec).map(({ name }) => name);
-      for (const node of nodes) runner.run(node, () => pollMember(node, spec.etcd !== undefined));
+      const { etcdExtensions } = getDistribution(spec).capabilities;
+      for (const node of nodes) runner.run(node, () => pollMember(node, etcdExtensions));
       for (const [key] of [...listEntries(live.table, "member")])
         if (!nodes.includes(key.slice("member/".length))) live.delete(key);
     },

@@ -5,6 +5,7 @@ import type { NodeLayout } from "@flotilla/cluster-spec";
 import {
   apiServiceAddress,
   type ClusterSpec,
+  getDistribution,
   getNodeAddresses,
   listControlPlanes,
   type NodeSpec,
@@ -160,6 +161,8 @@ function writeConf(
  * start at different offsets to spread the load.
  */
 function grpcServers(spec: ClusterSpec, node: NodeSpec): string[] {
+  if (!getDistribution(spec).capabilities.grpcApi) return [];
+
   const all = listControlPlanes(spec);
   const localIndex = all.findIndex((each) => each.name === node.name);
   const first = localIndex >= 0 ? localIndex : Number(node.address.split(".")[3]) % all.length;

@@ -1,10 +1,12 @@
 /** Turns a `flotilla up` request into a cluster spec, and stores it. Start with `up-request.ts`. */
 
 export { type DownCause, type DownNodes, findDownByUser, recordDown } from "./down-nodes.ts";
+export { installRelease } from "./install-release.ts";
 export { loadClusterFile } from "./load-cluster-file.ts";
 export {
   dialRegistries,
   persistProxies,
+  pullForCluster,
   type RegistryAccess,
   withClusterNoProxy,
 } from "./registry-access.ts";
@@ -16,4 +18,3 @@ export {
   writeState,
 } from "./state-file.ts";
 export { checkFlags, initialSpec, parseUpRequest } from "./up-request.ts";
-export { upstreamEtcd } from "./upstream-etcd.ts";

@@ -1,8 +1,17 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { hasErrorCode } from "@flotilla/base";
-import { DNS_DOMAIN, listAllRanges, type Network } from "@flotilla/cluster-spec";
-import { type Dial, dialDirectly, type Proxies, readProxies } from "@flotilla/oci";
+import { type Clock, hasErrorCode } from "@flotilla/base";
+import { DNS_DOMAIN, type Layout, listAllRanges, type Network } from "@flotilla/cluster-spec";
+import {
+  type Dial,
+  dialDirectly,
+  ImageStore,
+  type Proxies,
+  type PullProgress,
+  pullImage,
+  readProxies,
+  type StoredImage,
+} from "@flotilla/oci";
 import { replaceFile } from "@flotilla/process";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 
@@ -32,6 +41,32 @@ export function dialRegistries({ proxies, isInContainer }: RegistryAccess): Dial
         ? new Error(NOT_THE_HOST, { cause: error })
         : error;
     });
+}
+
+/**
+ * Pulls an image into the store that the clusters share, with the user's mirrors and credentials.
+ * @throws ImageError
+ */
+export function pullForCluster(
+  layout: Layout,
+  { registries, clock }: { registries: RegistryAccess; clock: Clock },
+  name: string,
+  onProgress?: (progress: PullProgress) => void,
+): Promise<StoredImage> {
+  const store = new ImageStore(layout.imageStore, clock);
+  const config = {
+    registriesFile: layout.registriesFile,
+    dockerConfigFile: registries.dockerConfig,
+    arch: process.arch,
+  };
+  return pullImage(
+    store,
+    { clock, dial: dialRegistries(registries) },
+    config,
+    name,
+    undefined,
+    onProgress,
+  );
 }
 
 /** Adds the cluster's CIDRs and DNS domains to NO_PROXY, since a proxy can't reach them. */

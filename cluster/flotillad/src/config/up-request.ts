@@ -59,7 +59,7 @@ export async function parseUpRequest(config: ClusterConfig): Promise<ChangeReque
     registry: parseRegistryOption(config.registry, file),
     nodePorts: parseNodePorts(config.nodePorts),
     noInstall: config.noInstall,
-    etcdBinary: config.etcdBinary || file?.etcdBinary,
+    upstream: config.upstream || file?.upstream,
     grpcTransport: grpcTransportOf(config.grpcTransport) ?? file?.grpcTransport,
     tracing: requestedTracing(config.tracing, file),
     cloud:

@@ -9,17 +9,10 @@ import {
   type ProcessImage,
   removeImage,
 } from "@flotilla/cri/images.ts";
-import {
-  ImageStore,
-  loadArchive,
-  type PullProgress,
-  prune,
-  pullImage,
-  type StoredImage,
-} from "@flotilla/oci";
+import { ImageStore, loadArchive, type PullProgress, prune, type StoredImage } from "@flotilla/oci";
 import { run } from "@flotilla/process/command.ts";
 import type { AddImageRequest, Image, PruneImagesReply } from "@flotilla/rpc/control";
-import { dialRegistries, type RegistryAccess } from "../config/index.ts";
+import { pullForCluster, type RegistryAccess } from "../config/index.ts";
 import type { Driver } from "../nodes/index.ts";
 import type { ContainerdImages } from "./containerd-images.ts";
 
@@ -100,14 +93,7 @@ export class Images {
 
   async pull(name: string, onProgress: (progress: PullProgress) => void): Promise<Image> {
     if (this.containerd) return this.containerd.pull(name);
-    const { registries, clock } = this.deps;
-    const config = {
-      registriesFile: this.layout.registriesFile,
-      dockerConfigFile: registries.dockerConfig,
-      arch: process.arch,
-    };
-    const deps = { clock, dial: dialRegistries(registries) };
-    return fromStore(await pullImage(this.store, deps, config, name, undefined, onProgress));
+    return fromStore(await pullForCluster(this.layout, this.deps, name, onProgress));
   }
 
   async load(path: string): Promise<Image[]> {

@@ -1,4 +1,4 @@
-import { controlHandlers, unaryHandler } from "@flotilla/control";
+import { controlHandlers, Steps, streamHandler, unaryHandler } from "@flotilla/control";
 import type { Handlers } from "@flotilla/rpc";
 import type { ControlService } from "@flotilla/rpc/control";
 import { NodeAgentService } from "@flotilla/rpc/node";
@@ -25,6 +25,9 @@ export const flotilladHandlers = (
   ...imageHandlers(daemon),
   ...snapshotHandlers(daemon),
   ...cloudHandlers(daemon),
+  upgrade: streamHandler((request, send, canceled) =>
+    daemon.upgrade(request, new Steps(daemon.deps.clock, send), canceled),
+  ),
   installChaos: unaryHandler(() => {
     daemon.installChaos();
     return {};

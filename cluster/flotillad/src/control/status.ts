@@ -2,6 +2,7 @@ import { Events, isConditionTrue, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import {
   activeShortcuts,
+  getDistribution,
   getNodeAddresses,
   listControlPlanes,
   listWorkers,
@@ -43,6 +44,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
         .map((node) => ({ ...node, role: "worker", address: "", runtime: "hollow" })),
     ],
     components: describeComponents(found, leaders, unready),
+    distribution: getDistribution(spec).description,
     failoverShortcuts: activeShortcuts(spec),
     warnings: [...disk, ...policies, ...cluster.hollow.warnings()],
   };
@@ -63,7 +65,7 @@ export const cloudInstances = (cluster: Cluster): CloudNode[] =>
 
 export function describeConfig(cluster: Cluster): StatusReply["config"] {
   const { spec } = cluster;
-  const etcdBinary = spec.etcd?.binary ?? "";
+  const upstream = getDistribution(spec).releases[0]?.version ?? "";
   const {
     name,
     runtime,
@@ -92,7 +94,7 @@ export function describeConfig(cluster: Cluster): StatusReply["config"] {
     configFile: "",
     configDir: "",
     flags,
-    etcdBinary,
+    upstream,
     cloudZones,
     federation: spec.federation === true,
   };

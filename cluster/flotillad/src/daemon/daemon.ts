@@ -19,6 +19,7 @@ import {
   Progress_State,
   type RestoreSnapshotRequest,
   type SaveSnapshotRequest,
+  type UpgradeRequest,
 } from "@flotilla/rpc/control";
 import { PowerRequest_Action } from "@flotilla/rpc/node";
 import type { Supervised } from "@flotilla/supervisor";
@@ -47,6 +48,7 @@ import { forContainers } from "./up/container-request.ts";
 import { createSpec } from "./up/create.ts";
 import { type PreflightDeps, warnAboutHost } from "./up/preflight.ts";
 import { updateSpec } from "./up/update.ts";
+import { upgradeCluster } from "./up/upgrade.ts";
 import type { Startup } from "./up/wait.ts";
 import { hollowNodesReady, waitForHollowNodes } from "./up/wait-hollow.ts";
 import { waitForPods } from "./up/wait-pods.ts";
@@ -328,6 +330,19 @@ export class Daemon {
     this.current = this.newCluster({ spec, desired: "running", down: [], forwards: [], ...rest });
     this.current.save();
     return this.current;
+  }
+
+  /** Upgrades upstream's components, or resumes that. */
+  upgrade(
+    { source, timeoutMs }: UpgradeRequest,
+    steps: Steps,
+    canceled: AbortSignal,
+  ): Promise<void> {
+    const startup = this.newStartup(timeoutMs, steps);
+    const signal = AbortSignal.any([canceled, startup.signal]);
+    return this.mutex.runExclusive(() =>
+      upgradeCluster(this.cluster(), this.deps, { ...startup, signal, source }),
+    );
   }
 
   /** @param node empty for the whole cluster */

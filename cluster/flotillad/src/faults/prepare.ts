@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import {
+  getDistribution,
   getHostAddress,
   HOST_NAME,
   listControlPlanes,
@@ -122,9 +123,9 @@ async function etcdFault(
     throw new UsageError(`no etcd member runs on "${node}"; they run on ${members.join(", ")}`);
   if (!faults) throw new UsageError("an etcd fault needs at least one of disk, network and clock");
 
-  const { etcd } = cluster.spec;
+  const { etcdExtensions } = getDistribution(cluster.spec).capabilities;
   const { disk, network, clock: skew } = faults;
-  if (etcd && skew && !disk && !network && skew.driftPpm === 0) {
+  if (!etcdExtensions && skew && !disk && !network && skew.driftPpm === 0) {
     const value = {
       target: `etcd@${node}`,
       pod: undefined,
@@ -133,9 +134,9 @@ async function etcdFault(
     };
     return prepareFault(cluster, deps, id, { kind: { $case: "clock", value } });
   }
-  if (etcd)
+  if (!etcdExtensions)
     throw new UsageError(
-      `this cluster runs upstream etcd ${etcd.version}, and only Flotilla's etcd supports disk faults`,
+      "only Flotilla's etcd has disk faults and clock drift, and this cluster runs upstream's",
     );
 
   const runs = async () =>

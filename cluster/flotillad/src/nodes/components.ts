@@ -1,4 +1,4 @@
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { getuid } from "node:process";
 import {
   type ClusterSpec,
@@ -23,6 +23,7 @@ import type { RegistryAccess } from "../config/index.ts";
 import { containerdPaths, findBinary } from "./containerd.ts";
 import type { Driver } from "./driver.ts";
 import { KUBELET_DEFAULTS, splitKubeletSettings } from "./kubelet-config.ts";
+import { splitLabels } from "./labels.ts";
 import { hostPathMappings, type NodeView } from "./node-view.ts";
 import { nodeCgroup } from "./resources.ts";
 
@@ -61,10 +62,7 @@ export interface NodeContext {
  * of PATH stay visible.
  */
 export function getNodeView({ spec, node, layout, install }: NodeContext): NodeView {
-  const binDirs = [
-    ...install.path.split(":").filter((dir) => dir.startsWith("/run/")),
-    ...(spec.etcd ? [dirname(spec.etcd.binary)] : []),
-  ];
+  const binDirs = install.path.split(":").filter((dir) => dir.startsWith("/run/"));
   return {
     paths: layout.node(node.name),
     required: [layout.state, ...getInstallDirs(install), ...binDirs],
@@ -212,16 +210,10 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
   // nodes.
   const { sharesFileSystem } = context.driver.capabilities;
   const isControlPlane = node.role === "control-plane";
-  const role = isControlPlane
-    ? "node-role.kubernetes.io/control-plane"
-    : "node-role.kubernetes.io/worker";
   const pki = (name: string) => join(paths.kubelet, "pki", name);
   const taints =
     node.taints ?? (isControlPlane ? ["node-role.kubernetes.io/control-plane:NoSchedule"] : []);
-  const labels = [
-    `${role}=`,
-    ...Object.entries(node.labels ?? {}).map(([key, value]) => `${key}=${value}`),
-  ];
+  const labels = Object.entries(splitLabels(spec, node).registered).map((pair) => pair.join("="));
 
   // The kubelet and the runtimes see the host's paths, as the Docker daemon does. The kubelet
   // translates those that users write.
@@ -244,7 +236,7 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
     `--client-ca-file=${join(paths.pki, "ca.crt")}`,
     `--tls-cert-file=${pki("kubelet.crt")}`,
     `--tls-private-key-file=${pki("kubelet.key")}`,
-    `--node-labels=${labels.join(",")}`,
+    ...(labels.length > 0 ? [`--node-labels=${labels.join(",")}`] : []),
     ...(taints.length > 0 ? [`--register-with-taints=${taints.join(",")}`] : []),
     `--host-path-mounts=${mounts.join(",")}`,
     ...(node.readOnlyMounts ? [`--read-only-host-paths=${node.readOnlyMounts.join(",")}`] : []),

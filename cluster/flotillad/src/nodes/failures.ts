@@ -24,7 +24,7 @@ const PERIOD_MS = 1000;
  * They then exit and restart, as upstream's do. The cluster is healthy, so this doesn't count as a
  * failure.
  */
-const LEASE_LOST = /leaderelection lost$/;
+const LEASE_LOST = /leaderelection lost"?$/i;
 
 /** Detects crash-looping components while a user waits for the cluster. */
 export class CrashLoopDetector {
@@ -84,6 +84,8 @@ export function lastError(log: string): string | undefined {
   for (const line of log.trimEnd().split("\n").reverse()) {
     const plain = /^(?:Error|flag provided but not defined): ?.*$/.exec(line)?.[0];
     if (plain) return plain;
+    const klog = /^[EF]\d{4} [^\]]*\] (.*)$/.exec(line)?.[1];
+    if (klog) return klog;
     if (!line.startsWith("{")) continue;
     const entry = parseLine(line);
     if (entry?.level !== "error" && entry?.level !== "fatal") continue;

@@ -18,6 +18,7 @@ export { ComponentFailedError, CrashLoopDetector, lastError } from "./failures.t
 export { describeNodes, HollowNodes, notOnHollowNode } from "./hollow-nodes.ts";
 export { createHollowProcess, HOLLOW_COMPONENT, hollowLogFile } from "./hollow-process.ts";
 export { KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT } from "./kubelet-config.ts";
+export { splitLabels } from "./labels.ts";
 export { natScript } from "./nat.ts";
 export { NetnsDriver } from "./netns.ts";
 export { type ComponentStatus, NodeHandle } from "./node-handle.ts";

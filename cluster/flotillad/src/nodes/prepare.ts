@@ -1,8 +1,9 @@
 import { mkdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import {
   type ClusterSpec,
   cloudAddress,
+  getDistribution,
   isWithin,
   KUBERNETES_DIRECTORIES,
   NODE_PATHS,
@@ -97,12 +98,13 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   const writer = manifestWriter(layout);
   for (const pod of controlPlanePods(spec, node, NODE_PATHS)) {
     const name = `${pod.component}.yaml`;
+    const binary = getDistribution(spec).findBinary(pod.component, node.name);
     const volumes = [
       ...componentVolumes(pod.component),
       ...(tracing ? tracingVolumes(pod.component) : []),
-      ...extraVolumes(pod, node, installDirs),
+      ...extraVolumes(pod, node, binary ? [dirname(binary.path)] : installDirs),
     ];
-    const text = staticPodManifest(pod, componentImage(pod.component, spec), volumes);
+    const text = staticPodManifest(pod, componentImage(pod.component, spec, node.name), volumes);
 
     switch (writer.put(name, text, restore)) {
       case "edited":

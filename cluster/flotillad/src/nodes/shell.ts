@@ -1,7 +1,12 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort, shellQuote, unlessErrorCode } from "@flotilla/base";
-import { listControlPlanes, NODE_PATHS, type NodeLayout } from "@flotilla/cluster-spec";
+import {
+  getDistribution,
+  listControlPlanes,
+  NODE_PATHS,
+  type NodeLayout,
+} from "@flotilla/cluster-spec";
 import { bundleScript, etcdctlScript } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { NodeShellReply } from "@flotilla/rpc/control";
 import type { Command } from "@flotilla/rpc/node";
@@ -82,6 +87,7 @@ function toolScripts(context: NodeContext): Record<(typeof SHELL_TOOLS)[number],
   const nodeTool = (name: string) =>
     bundleScript(install, "node-tools", layout.agentSocket(node.name), node.name, name);
   const etcdctl = findBinary("etcdctl", install.path);
+  const etcd = getDistribution(spec).findBinary("etcd", context.node.name);
   const crictl = findBinary("crictl", install.path);
   const defaults = Object.entries(etcdctlEnv(context, NODE_PATHS)).map(([variable, value]) =>
     defaultUnlessGiven(variable, value),
@@ -93,11 +99,9 @@ function toolScripts(context: NodeContext): Record<(typeof SHELL_TOOLS)[number],
     etcdctl: etcdctlScript(install, {
       program: etcdctl,
       setup: defaults,
-      restoresOwnFormat: !spec.etcd,
+      restoresOwnFormat: !etcd,
     }),
-    etcdutl: spec.etcd
-      ? upstreamEtcdutl(spec.etcd.binary, install.path)
-      : bundleScript(install, "etcdutl"),
+    etcdutl: etcd ? upstreamEtcdutl(etcd.path, install.path) : bundleScript(install, "etcdutl"),
     crictl: crictl ? forward(crictl) : bundleScript(install, "crictl"),
     // Never upstream's: its other commands would change the host.
     kubeadm: bundleScript(

@@ -186,7 +186,7 @@ async function unpack(
     file.cloud ||
     file.hollowPools ||
     file.tracing ||
-    file.etcdBinary ||
+    file.upstream ||
     file.runtime ||
     file.apiPort ||
     file.servicesPort ||
@@ -237,7 +237,7 @@ export function cloneRequest(
     "--config": requested.file,
     "--cloud": requested.cloud,
     "--federation": requested.federation,
-    "--etcd-binary": requested.etcdBinary,
+    "--upstream": requested.upstream,
     [`--runtime ${requested.runtime}`]: (requested.runtime ?? "process") !== "process",
     [`--control-planes ${requested.controlPlanes}`]:
       (requested.controlPlanes ?? counts.controlPlanes) !== counts.controlPlanes,

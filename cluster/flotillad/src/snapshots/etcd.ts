@@ -1,8 +1,10 @@
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { siBytes } from "@flotilla/base";
+import { type Clock, siBytes } from "@flotilla/base";
 import {
   type ClusterSpec,
   componentEnv,
+  getDistribution,
   type Install,
   listControlPlanes,
   type NodeSpec,
@@ -18,10 +20,11 @@ import {
   MaintenanceService,
   RangeRequest,
 } from "@flotilla/rpc/etcd";
-import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
+import { formatKeyLines, type KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 import { etcdDataDirectory } from "./node-files.ts";
 import { TIED_TO_PARENT } from "./owner.ts";
+import { buildDatabase } from "./upstream-etcd.ts";
 
 /** flotillad has all keys in memory, several times. */
 export const MAX_ETCD_BYTES = 256 * 2 ** 20;
@@ -97,34 +100,52 @@ export async function highestRevision(
 }
 
 /**
+ * Writes the keys in the format that the cluster's etcd restores.
+ * @param directory an empty directory
+ * @returns the command for `writeMember`
+ */
+export async function prepareRestore(
+  { clock, install }: { clock: Clock; install: Install },
+  spec: ClusterSpec,
+  keys: readonly KeyLine[],
+  directory: string,
+): Promise<string[]> {
+  // During an upgrade, both versions can read the files of the older one.
+  const [release] = getDistribution(spec).releases;
+  if (release) return buildDatabase(clock, release, keys, directory);
+
+  const file = join(directory, "keys.jsonl");
+  writeFileSync(file, formatKeyLines(keys));
+  return [
+    ...nodeCommand(install, "etcdutl"),
+    "snapshot",
+    "restore",
+    file,
+    "--experimental-format=jsonl",
+  ];
+}
+
+/**
  * Creates a member's data directory.
- * @param keys the file with the keys
+ * @param restore the result of `prepareRestore`
  * @param root has the node's files
  */
 export async function writeMember(
   install: Install,
   spec: ClusterSpec,
   node: NodeSpec,
-  keys: string,
+  restore: readonly string[],
   root: string,
 ): Promise<void> {
   const peerUrl = ({ address }: NodeSpec) => `https://${address}:2380`;
   const flags = [
-    "--experimental-format=jsonl",
     `--data-dir=${join(root, etcdDataDirectory(root))}`,
     `--name=${node.name}`,
     `--initial-advertise-peer-urls=${peerUrl(node)}`,
     `--initial-cluster=${listControlPlanes(spec).map((member) => `${member.name}=${peerUrl(member)}`)}`,
     `--initial-cluster-token=${spec.name}`,
   ];
-  const argv = [
-    ...TIED_TO_PARENT,
-    ...nodeCommand(install, "etcdutl"),
-    "snapshot",
-    "restore",
-    keys,
-    ...flags,
-  ];
+  const argv = [...TIED_TO_PARENT, ...restore, ...flags];
   await run(argv, { env: componentEnv(install) }).catch((error) => {
     if (!(error instanceof CommandError) || !error.printed) throw error;
     throw new Error(`etcdutl: ${error.printed.split("\n").at(-1)}`, { cause: error });

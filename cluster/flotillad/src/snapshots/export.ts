@@ -1,7 +1,7 @@
 import { existsSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { siBytes } from "@flotilla/base";
-import { getHollowCount } from "@flotilla/cluster-spec";
+import { getDistribution, getHollowCount } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { ImageStore } from "@flotilla/oci";
@@ -32,6 +32,8 @@ export async function exportSnapshot(
       "Docker has this cluster's images, so an export would be incomplete. Create a cluster with --runtime process",
     );
   }
+  if (!getDistribution(spec).capabilities.exports)
+    throw new UsageError("only snapshots of Flotilla's own components can be exported");
   if (getHollowCount(spec) > 0)
     throw new UsageError(
       "a snapshot with hollow nodes can't be exported. Remove them, and save another one",

@@ -3,7 +3,7 @@
 // cluster.json, and `finish` replaces the files. If flotillad is killed after that, the next one
 // calls `finish` again, which then copies the snapshot itself.
 
-import { rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, errorMessage, withTimeout } from "@flotilla/base";
 import {
@@ -16,12 +16,12 @@ import {
 } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { IrreversibleRestoreError, UsageError } from "@flotilla/control/errors.ts";
-import { formatKeyLines, type KeyLine } from "@flotilla/rpc/etcd/key-lines";
+import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { NodeAgentService as Agent, PowerRequest_Action } from "@flotilla/rpc/node";
 import type { Cluster } from "../cluster/index.ts";
 import type { NodeHandle } from "../nodes/index.ts";
 import { imageDeps, type SnapshotDeps } from "./deps.ts";
-import { highestRevision } from "./etcd.ts";
+import { highestRevision, prepareRestore } from "./etcd.ts";
 import { restoreImages } from "./images.ts";
 import { replacedFiles } from "./node-files.ts";
 import { restoredKeys } from "./restored-keys.ts";
@@ -285,12 +285,13 @@ export class Restore {
     if (nodes.length === 0) return;
     const { clock, install, layout, store, writeMember } = this.deps;
     const { snapshot } = this;
-    const keysFile = join(layout.run, "restored-keys.jsonl");
+    const scratch = join(layout.run, "restore");
+    rmSync(scratch, { recursive: true, force: true });
+    mkdirSync(scratch, { mode: 0o700 });
 
     try {
-      writeFileSync(keysFile, formatKeyLines(restoredKeys(this.keys, afterRevision, clock.now())), {
-        mode: 0o600,
-      });
+      const keys = restoredKeys(this.keys, afterRevision, clock.now());
+      const restore = await prepareRestore(this.deps, snapshot.spec, keys, scratch);
       await onAllNodes(nodes, canceled, async (handle, signal) => {
         const node =
           snapshot.spec.nodes.find(({ name }) => name === handle.name) ?? handle.context.node;
@@ -305,14 +306,14 @@ export class Restore {
             install,
             snapshot.spec,
             node,
-            keysFile,
+            restore,
             join(layout.node(node.name).root, STAGING),
           );
       });
 
       for (const { name } of nodes) this.staged.add(name);
     } finally {
-      rmSync(keysFile, { force: true });
+      rmSync(scratch, { recursive: true, force: true });
     }
   }
 }

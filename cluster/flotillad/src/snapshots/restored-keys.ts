@@ -8,7 +8,7 @@ import { editObjects, getKeyPath, listObjects } from "./objects.ts";
  * expire.
  */
 const STALE_LEASE =
-  /^(masterleases\/.*|leases\/kube-system\/(kube-scheduler|kube-controller-manager))$/;
+  /^(masterleases\/.*|leases\/kube-system\/(kube-scheduler|kube-controller-manager|addon-controllers))$/;
 const READY_CONDITIONS = ["Ready", "ContainersReady"];
 
 /**

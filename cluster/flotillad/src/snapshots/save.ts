@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { type Clock, raceAbort, raceTimeout, retry, rfc3339, siBytes } from "@flotilla/base";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
+import { getDistribution } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Channel } from "@flotilla/rpc";
@@ -22,14 +23,12 @@ import { externalVolumes, volumeImages } from "./volumes.ts";
 const FREEZE_TIMEOUT_MS = 45_000;
 
 /** Returns why a cluster can't have snapshots, or undefined if it can. */
-export function snapshotProblem(
-  { cloud, federation, etcd, runtime }: ClusterSpec,
-  isRoot: boolean,
-): string | undefined {
+export function snapshotProblem(spec: ClusterSpec, isRoot: boolean): string | undefined {
+  const { cloud, federation, runtime } = spec;
   if (cloud) return "the cloud's instances, disks and load balancers are outside of the nodes";
   if (federation) return "a federation's workloads are in its member clusters";
-  if (etcd)
-    return "only Flotilla's etcd can be restored from one, and this cluster has --etcd-binary";
+  if (getDistribution(spec).releases.some(({ restoreTool }) => !restoreTool))
+    return "upstream's binaries must include etcdutl 3.5.10 or later";
   if (runtime === "containerd")
     return "containerd's images can't be saved. Create a cluster with --runtime process or docker";
   if (runtime === "docker" && !isRoot)

@@ -1,4 +1,5 @@
 import {
+  APIServices,
   ClusterRoleBindings,
   ClusterRoles,
   type ConfigMap,
@@ -21,6 +22,7 @@ import {
 } from "@flotilla/api";
 import { type Clock, readJson, retry } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
+import { getDistribution } from "../distribution.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { autoscaler, autoscalerAccount, cloudDisk, diskClass, diskDriver } from "./cloud.ts";
 import { ClusterTaintPolicies, failoverPolicy, federationApi } from "./federation/index.ts";
@@ -46,7 +48,13 @@ import {
   runtimeClass,
 } from "./objects.ts";
 import { planAddon } from "./plan.ts";
-import { federationPermissions, permissions } from "./rbac.ts";
+import { createLeasePermissions, federationPermissions, permissions } from "./rbac.ts";
+import {
+  ADDON_CONTROLLERS,
+  createStandaloneDaemonSets,
+  METRICS_API,
+  METRICS_SERVICE,
+} from "./standalone.ts";
 import { standardStorageClass } from "./storage-class.ts";
 
 /**
@@ -83,6 +91,15 @@ const cloudAddons = (config: AddonConfig): Addon[] => [
   addon(Deployments, autoscaler(config)),
 ];
 
+const standaloneAddons = (config: AddonConfig): Addon[] => [
+  ...createLeasePermissions(ADDON_CONTROLLERS).map((object) =>
+    addon(RBAC_TYPES[object.kind]!, object),
+  ),
+  ...createStandaloneDaemonSets(config).map((object) => addon(DaemonSets, object)),
+  addon(Services, METRICS_SERVICE),
+  addon(APIServices, METRICS_API),
+];
+
 /**
  * The addons of a cluster, like those of kubeadm's addon phase. Groups are applied in order, and
  * the objects of a group concurrently. Those that cluster startup waits for come first.
@@ -116,6 +133,7 @@ const clusterAddons = (config: AddonConfig): Addon[][] => [
   ],
   config.spec.multiHost ? [addon(DaemonSets, podNetwork(config))] : [],
   [addon(DaemonSets, kubeProxy(config)), addon(Deployments, dnsDeployment(config))],
+  getDistribution(config.spec).capabilities.builtInAddons ? [] : standaloneAddons(config),
   [
     addon(StorageClasses, standardStorageClass(config)),
     ...(config.spec.cloud ? cloudAddons(config) : []),

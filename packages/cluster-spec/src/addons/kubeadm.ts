@@ -1,6 +1,7 @@
 import type { ConfigMap } from "@flotilla/api";
-import { GIT_VERSION, joinHostPort } from "@flotilla/base";
+import { joinHostPort } from "@flotilla/base";
 import { stringify } from "yaml";
+import { getDistribution } from "../distribution.ts";
 import { rangesText } from "../network.ts";
 import { type ClusterSpec, DNS_DOMAIN } from "../spec.ts";
 import { configMap } from "./objects.ts";
@@ -27,6 +28,7 @@ export const kubeadmConfig = ({
   network,
   multiHost,
   failover,
+  upstream,
 }: ClusterSpec): ConfigMap =>
   configMap("kubeadm-config", "kube-system", {
     ...(multiHost?.encryptPodNetwork ? { [POD_NETWORK.key]: POD_NETWORK.encrypted } : {}),
@@ -40,7 +42,7 @@ export const kubeadmConfig = ({
         : joinHostPort(loadBalancer, 6443),
       etcd: { local: { dataDir: "/var/lib/etcd" } },
       kind: "ClusterConfiguration",
-      kubernetesVersion: GIT_VERSION,
+      kubernetesVersion: getDistribution({ upstream }).gitVersion,
       networking: {
         dnsDomain: DNS_DOMAIN,
         podSubnet: rangesText(network, "podSubnet"),

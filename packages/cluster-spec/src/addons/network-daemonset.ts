@@ -26,13 +26,13 @@ export function networkDaemon(name: string, pod: object, container: Container): 
       template: {
         metadata: { labels },
         spec: {
+          nodeSelector: { "kubernetes.io/os": "linux" },
           ...pod,
           automountServiceAccountToken: false,
           hostNetwork: true,
           priorityClassName: "system-node-critical",
           affinity: NOT_ON_HOLLOW_NODES,
           tolerations: [{ operator: "Exists" }],
-          nodeSelector: { "kubernetes.io/os": "linux" },
           terminationGracePeriodSeconds: 5,
           containers: [{ env: [nodeName], securityContext: { privileged: true }, ...container }],
         },

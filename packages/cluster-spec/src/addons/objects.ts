@@ -1,6 +1,7 @@
 import type { ConfigMap, DaemonSet, Deployment, Service } from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
 import { escapeContainerArg, urlHost } from "@flotilla/base";
+import { getDistribution } from "../distribution.ts";
 import { failoverFlags } from "../failover.ts";
 import { withFlags } from "../flags.ts";
 import { largeClusterEnv } from "../install.ts";
@@ -60,7 +61,7 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
     image: config.image("kube-proxy"),
     env: [nodeName, ...heap],
     args: withFlags(
-      [
+      getDistribution(config.spec).adaptArgs("kube-proxy", [
         `--kubeconfig=${access.kubeconfig}`,
         "--hostname-override=$(NODE_NAME)",
         `--service-cluster-ip-range=${rangesText(config.spec.network, "serviceSubnet")}`,
@@ -76,7 +77,7 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
           : [
               `--metrics-bind-address=${getFamilies(config.spec.network).includes("IPv6") ? "[::]" : "0.0.0.0"}:10249`,
             ]),
-      ],
+      ]),
       failoverFlags(config.spec, "kube-proxy"),
       config.spec.flags["kube-proxy"],
     ),

@@ -266,6 +266,22 @@ export const podNetworkPermissions = () => objectsOf(POD_NETWORK);
 /** Returns the roles of Flotilla's components, each followed by the binding that grants it. */
 export const permissions = (config: PermissionOptions = {}) => grants(config).flatMap(objectsOf);
 
+/** The addon's controllers elect their leader with the controller manager's credentials. */
+export const createLeasePermissions = (lease: string) =>
+  objectsOf({
+    name: `flotilla:${lease}`,
+    namespace: SYSTEM,
+    subject: user("system:kube-controller-manager"),
+    rules: [
+      {
+        apiGroups: ["coordination.k8s.io"],
+        resources: ["leases"],
+        resourceNames: [lease],
+        verbs: ["get", "update"],
+      },
+    ],
+  });
+
 /** In a federation, users can distribute objects of any kind. */
 export const federationPermissions = () =>
   objectsOf({

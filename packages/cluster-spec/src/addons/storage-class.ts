@@ -1,4 +1,5 @@
 import type { StorageClass } from "@flotilla/api";
+import { getDistribution } from "../distribution.ts";
 import type { AddonConfig } from "./objects.ts";
 
 /**
@@ -25,7 +26,12 @@ export function standardStorageClass(
       nodePath: config.spec?.multiHost
         ? "/var/lib/flotilla/volumes"
         : `${config.nodesDir}/$(NODE_NAME)/var/lib/volumes`,
-      helperImage: config.image("kube-proxy"),
+      // Parameters are immutable, so this must be an image that no upgrade replaces.
+      helperImage: config.image(
+        getDistribution(config.spec ?? {}).capabilities.builtInAddons
+          ? "kube-proxy"
+          : "addon-controllers",
+      ),
       ...((storage === "disk" || storage === "volumes") && { fsType: "ext4" }),
     },
     reclaimPolicy: "Delete",

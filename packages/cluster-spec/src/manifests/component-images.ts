@@ -3,21 +3,26 @@ import { dirname, join } from "node:path";
 import { addImage, normalizeImage } from "@flotilla/cri/images.ts";
 import { replaceFile } from "@flotilla/process";
 import {
-  componentCommand,
-  componentEnv,
-  getBundlePath,
-  type Install,
-  VERSION_TAG,
-} from "../install.ts";
+  type Binary,
+  DISTRIBUTED_COMPONENTS,
+  type DistributionSpec,
+  findInRelease,
+  getDistribution,
+} from "../distribution.ts";
+import { componentEnv, getBundlePath, type Install, nodeCommand, VERSION_TAG } from "../install.ts";
 import { KUBERNETES_DIRECTORIES } from "../node-paths.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { CONTROL_PLANE_COMPONENTS } from "./control-plane.ts";
 import { bundleScript, etcdctlScript } from "./tool-scripts.ts";
 
-export const componentImage = (component: string, { etcd }: Pick<ClusterSpec, "etcd">): string =>
-  component === "etcd" && etcd
-    ? `flotilla/upstream-etcd:${etcd.version}`
+const formatImage = (component: string, binary?: Binary): string =>
+  binary
+    ? `flotilla/upstream-${component}:v${binary.version}`
     : `flotilla/${component}:${VERSION_TAG}`;
+
+/** @param node matters during an upgrade */
+export const componentImage = (component: string, spec: DistributionSpec, node?: string): string =>
+  formatImage(component, getDistribution(spec).findBinary(component, node));
 
 /**
  * The components that run as pods in every cluster, including on nodes joined with upstream
@@ -26,6 +31,7 @@ export const componentImage = (component: string, { etcd }: Pick<ClusterSpec, "e
 export const ADDON_COMPONENTS = ["kube-proxy", "kube-dns", "ingress", "overlay"];
 const CONTROL_PLANE = ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"];
 const CLOUD = ["cloud-controller-manager", "cloud-disk", "cluster-autoscaler"];
+const STANDALONE = ["addon-controllers", "network-policy", "resource-metrics"];
 const COMPONENTS = [...CONTROL_PLANE, ...ADDON_COMPONENTS, ...CLOUD, "federation", "workload"];
 
 export const isComponentImage = (name: string): boolean =>
@@ -41,14 +47,29 @@ export async function registerComponentImages(
   spec: ClusterSpec,
 ): Promise<void> {
   const tools = writeEtcdTools(join(dirname(dir), "tools"), install);
+  const { capabilities, releases } = getDistribution(spec);
+  const own = capabilities.builtInAddons ? COMPONENTS : [...COMPONENTS, ...STANDALONE];
+  const programs = [
+    ...own.map((component) => ({ component, binary: undefined })),
+    ...releases.flatMap((release) =>
+      DISTRIBUTED_COMPONENTS.map((component) => ({
+        component,
+        binary: findInRelease(release, component),
+      })),
+    ),
+  ];
+  // Two releases may have the same etcd.
+  const images = new Map(programs.map((each) => [formatImage(each.component, each.binary), each]));
+
   await Promise.all(
-    COMPONENTS.map((component) => {
+    [...images].map(([name, { component, binary }]) => {
       const env = componentEnv(install, component, spec);
-      if (component === "etcd") env["PATH"] = `${tools}:${env["PATH"]}`;
+      if (component === "etcd")
+        env["PATH"] = `${binary ? dirname(binary.path) : tools}:${env["PATH"]}`;
       return addImage(dir, {
-        name: componentImage(component, spec),
+        name,
         rootfs: "/",
-        entrypoint: componentCommand(component, install, spec),
+        entrypoint: binary ? [binary.path] : nodeCommand(install, component),
         env: Object.entries(env).map(([key, value]) => `${key}=${value}`),
         // Anyone who can start a container on the node's root file system can read the cluster's
         // keys.
@@ -72,7 +93,7 @@ function writeEtcdTools(dir: string, install: Install): string {
 }
 
 export const bundlesNeeded = (): string[] => [
-  ...COMPONENTS.map(getBundlePath),
+  ...[...COMPONENTS, ...STANDALONE].map(getBundlePath),
   "node-agent",
   "kubelet",
   "container-runtime",

@@ -37,8 +37,11 @@ test("every etcd member's --initial-cluster lists all members", () => {
 });
 
 test("upstream's etcd gets only flags that it knows", () => {
-  const etcd = { binary: "/usr/bin/etcd", version: "3.5.0" };
-  const builtin = argsOf("etcd").filter((arg) => !argsOf("etcd", { ...SPEC, etcd }).includes(arg));
+  const release = { version: "1.34.3", etcdVersion: "3.6.5", directory: "/bin" };
+  const upstream = { sources: [], release };
+  const builtin = argsOf("etcd").filter(
+    (arg) => !argsOf("etcd", { ...SPEC, upstream }).includes(arg),
+  );
   assert.deepEqual(builtin, ["--experimental-fault-injection=true"]);
 });
 

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
+import { getDistribution } from "../distribution.ts";
 import { failoverArgs } from "../failover.ts";
 import { type ComponentName, withFlags } from "../flags.ts";
 import { largeClusterEnv } from "../install.ts";
@@ -59,7 +60,10 @@ export function controlPlanePods(
     const pod = { ...base, env: largeClusterEnv(base.component, getNodeCount(spec)) };
     const component = pod.component as ComponentName;
     const args = withFlags(
-      [...pod.args, ...tracingArgs(spec, component, layout)],
+      getDistribution(spec).adaptArgs(component, [
+        ...pod.args,
+        ...tracingArgs(spec, component, layout),
+      ]),
       spec.flags[component],
     );
     if (!tracing || !READS_TRACING_FILE.includes(component)) return { ...pod, args };
@@ -112,7 +116,7 @@ function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod 
       `--initial-cluster=${initial.join(",")}`,
       "--initial-cluster-state=new",
       ...failoverArgs(spec, "etcd"),
-      ...(spec.etcd || spec.multiHost ? [] : ["--experimental-fault-injection=true"]),
+      ...(spec.multiHost ? [] : ["--experimental-fault-injection=true"]),
       `--initial-cluster-token=${spec.name}`,
       `--listen-metrics-urls=http://${joinHostPort(metricsAddress(spec), 2381)}`,
       `--cert-file=${pki("server.crt")}`,

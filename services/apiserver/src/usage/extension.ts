@@ -19,6 +19,9 @@ const DISCOVERY = {
   ],
 };
 
+/** It publishes no schemas, but the API server would log a missing document every minute. */
+const OPENAPI = { swagger: "2.0", info: { title: API_VERSION, version: "v1beta1" }, paths: {} };
+
 interface ExtensionDeps {
   client: Pick<ApiClient, "list">;
   collector: Pick<UsageCollector, "read">;
@@ -39,6 +42,7 @@ export async function serveMetrics(
       "the server does not allow this method on the requested resource",
     );
   if (pathname === `/apis/${API_VERSION}`) return DISCOVERY;
+  if (pathname === "/openapi/v2") return OPENAPI;
 
   const match = PATH.exec(pathname);
   if (!match) throw apiError("NotFound", "the server could not find the requested resource");

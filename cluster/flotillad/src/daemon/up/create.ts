@@ -2,13 +2,15 @@ import type { Clock, Logger } from "@flotilla/base";
 import {
   type ChangeRequest,
   type ClusterSpec,
+  getDistribution,
   type Layout,
+  type Release,
   validateSpec,
 } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import type { ClusterConfig } from "@flotilla/rpc/control";
 import { claimSharedImages } from "../../cluster/index.ts";
-import { checkFlags, type RegistryAccess, upstreamEtcd } from "../../config/index.ts";
+import { checkFlags, installRelease, type RegistryAccess } from "../../config/index.ts";
 import { type Finding, formatFinding } from "../../doctor/index.ts";
 import {
   checkResources,
@@ -42,7 +44,7 @@ export async function createSpec(
   deps: UpDeps,
   options: CreateOptions,
 ): Promise<ClusterSpec> {
-  const { clock, driver, install, log } = deps;
+  const { clock, driver, log } = deps;
   const { requested, steps } = options;
 
   const { spec, runtimeNote, findings } = await chooseSpec(layout, deps, options);
@@ -51,7 +53,7 @@ export async function createSpec(
 
   spec.nodeStorage = await chooseNodeStorage(layout, spec, driver.capabilities, log);
   checkResources(spec, thisHost(layout));
-  await checkFlags(spec, install, layout);
+  await chooseDistribution(layout, deps, spec, options);
 
   if (spec.registryPort)
     await ensureRegistryBinary(layout, deps, { noInstall: requested.noInstall, steps });
@@ -63,19 +65,38 @@ export async function createSpec(
   return spec;
 }
 
-/** Chooses the runtime, the etcd, and CIDRs that no other cluster has. */
-async function chooseSpec(
+/** Chooses the runtime, and CIDRs that no other cluster has. */
+function chooseSpec(
   layout: Layout,
   deps: UpDeps,
   { config, requested, rangeClaims }: CreateOptions,
 ) {
   const reserved = deps.driver.capabilities.usesHostNetwork ? [] : ENGINE_POOLS;
-  const planned = await rangeClaims.choose((claimed) =>
+  return rangeClaims.choose((claimed) =>
     planCluster(layout, config, requested, deps, [...reserved, ...claimed]),
   );
+}
 
-  if (requested.etcdBinary) planned.spec.etcd = await upstreamEtcd(requested.etcdBinary);
-  return planned;
+/** Installs upstream's binaries if they are requested, and lets the components check their flags. */
+async function chooseDistribution(
+  layout: Layout,
+  deps: UpDeps,
+  spec: ClusterSpec,
+  { requested: { upstream: source }, steps }: CreateOptions,
+): Promise<void> {
+  if (!source) return checkFlags(spec, deps.install, layout);
+
+  const sources = [source];
+  const check = (release: Release) => {
+    const candidate = { ...spec, upstream: { sources, release } };
+    validateSpec(candidate);
+    return checkFlags(candidate, deps.install, layout);
+  };
+  spec.upstream = {
+    sources,
+    release: await installRelease(layout, deps, { source, steps, check }),
+  };
+  steps.info(`Components: ${getDistribution(spec).description}`);
 }
 
 function requireUsableHost(findings: readonly Finding[]): void {
@@ -86,7 +107,6 @@ function requireUsableHost(findings: readonly Finding[]): void {
 }
 
 function reportChoices(spec: ClusterSpec, runtimeNote: string, steps: Steps): void {
-  if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.binary})`);
   steps.info(`Runtime: ${spec.runtime}${runtimeNote && ` (${runtimeNote})`}`);
   if (spec.nodeStorage?.kind === "directory") {
     steps.info(

@@ -14,6 +14,8 @@ interface RolloutOptions {
   clock: Clock;
   steps: Steps;
   timeoutMs: number;
+  /** Called when the static pods have restarted. It rejects to roll them back. */
+  verify?: () => Promise<void>;
 }
 
 /**
@@ -44,6 +46,7 @@ export async function rollOut(
       touched.push(name);
       await restartPods(cluster, node, options);
     }
+    await options.verify?.();
 
     const changed = running.filter((node) => settings.get(node) !== node.kubeletSettings);
     if (changed.length === 0) return;

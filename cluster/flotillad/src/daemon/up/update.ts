@@ -27,7 +27,11 @@ export async function updateSpec(
   const { layout } = cluster;
   const { spec, toRemove, flagged, refused } = planChange(cluster.spec, requested);
 
-  requireUneditedManifests(cluster, flagged);
+  requireUneditedManifests(
+    cluster,
+    flagged,
+    "these flags would have no effect. Set them in that file, or delete the file first",
+  );
   rejectImmutableChanges(cluster, refused, deps.driver);
   validateSpec(spec);
   checkResources(spec, thisHost(layout));
@@ -47,7 +51,12 @@ export async function updateSpec(
   return toRemove;
 }
 
-function requireUneditedManifests({ layout, spec }: Cluster, components: readonly string[]): void {
+/** @throws UsageError that ends with `consequence` */
+export function requireUneditedManifests(
+  { layout, spec }: Cluster,
+  components: readonly string[],
+  consequence: string,
+): void {
   const edited = listControlPlanes(spec).flatMap(({ name }) => {
     const paths = layout.node(name);
     return components
@@ -57,9 +66,7 @@ function requireUneditedManifests({ layout, spec }: Cluster, components: readonl
   });
   if (edited.length === 0) return;
 
-  throw new UsageError(
-    `${edited.join(", ")}: edited manually, so these flags would have no effect. Set them in that file, or delete the file first`,
-  );
+  throw new UsageError(`${edited.join(", ")}: edited manually, so ${consequence}`);
 }
 
 function rejectImmutableChanges(

@@ -1,4 +1,4 @@
-import { Deployments, isNotFound } from "@flotilla/api";
+import { Deployments, isNotFound, Nodes } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec, Install } from "@flotilla/cluster-spec";
@@ -6,7 +6,7 @@ import { DNS_DOMAIN, dnsAddress, listControlPlanes, listNodes } from "@flotilla/
 import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index.ts";
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
-import { describeNodes, drain, removeNode } from "../../nodes/index.ts";
+import { describeNodes, drain, removeNode, splitLabels } from "../../nodes/index.ts";
 import {
   nodesReady,
   pollUntil,
@@ -46,6 +46,7 @@ export async function waitUntilReady(
   await applyAddons(wait, client, install);
   for (const name of toRemove) await drainAndRemove(wait, client, name);
   await waitForNodes(wait, client);
+  await addRoleLabels(wait, client);
   await waitForDns(wait, client);
 }
 
@@ -110,6 +111,25 @@ async function waitForNodes(wait: Wait, client: ApiClient): Promise<void> {
   if (state.down.length > 0) {
     steps.info(
       `Not starting nodes that were stopped or killed manually: ${describeNodes(state.down)}; start with: flotilla start ${state.down[0]}`,
+    );
+  }
+}
+
+/** kubeadm's phase mark-control-plane. */
+async function addRoleLabels(
+  { cluster, clock, deadlineMs, checkAbort }: Wait,
+  client: ApiClient,
+): Promise<void> {
+  for (const node of listNodes(cluster.spec)) {
+    const labels = splitLabels(cluster.spec, node).added;
+    if (Object.keys(labels).length === 0 || cluster.state.down.includes(node.name)) continue;
+
+    const patch = { type: "merge", body: { metadata: { labels } } } as const;
+    await retryUnavailable(
+      clock,
+      deadlineMs,
+      () => client.patch(Nodes, node.name, patch),
+      checkAbort,
     );
   }
 }

@@ -1,3 +1,4 @@
+import { getDistribution } from "@flotilla/cluster-spec/distribution.ts";
 import { type ControlBackend, leaseHolder } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Key } from "@flotilla/recording";
@@ -106,6 +107,7 @@ async function statusOfCluster(playground: Playground): Promise<StatusReply> {
     components: listComponents(cluster)
       .map(getComponentStatus)
       .map((status) => ({ ...status, leader: isLeader(status) })),
+    distribution: getDistribution({}).description,
     failoverShortcuts: getShortcuts(spec.failover),
     warnings: [],
   };

@@ -131,7 +131,7 @@ export interface ClusterConfig {
   configFile: string;
   configDir: string;
   flags: FlagChange[];
-  etcdBinary: string;
+  upstream: string;
   servicesPort: number;
   cloudZones: string[];
   federation: boolean;
@@ -158,6 +158,11 @@ export interface FlagChange {
 
 export interface UpRequest {
   config: ClusterConfig | undefined;
+  timeoutMs: number;
+}
+
+export interface UpgradeRequest {
+  source: string;
   timeoutMs: number;
 }
 
@@ -221,6 +226,7 @@ export interface StatusReply {
   warnings: string[];
   failoverShortcuts: string[];
   census?: Census | undefined;
+  distribution: string;
 }
 
 export interface Census {
@@ -2087,7 +2093,7 @@ function createBaseClusterConfig(): ClusterConfig {
     configFile: "",
     configDir: "",
     flags: [],
-    etcdBinary: "",
+    upstream: "",
     servicesPort: 0,
     cloudZones: [],
     federation: false,
@@ -2133,8 +2139,8 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     for (const v of message.flags) {
       FlagChange.encode(v!, writer.uint32(82).fork()).join();
     }
-    if (message.etcdBinary !== "") {
-      writer.uint32(90).string(message.etcdBinary);
+    if (message.upstream !== "") {
+      writer.uint32(90).string(message.upstream);
     }
     if (message.servicesPort !== 0) {
       writer.uint32(96).int32(message.servicesPort);
@@ -2267,7 +2273,7 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
               break;
             }
 
-            message.etcdBinary = reader.string();
+            message.upstream = reader.string();
             continue;
           }
           case 12: {
@@ -2380,7 +2386,7 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     message.configFile = object.configFile ?? "";
     message.configDir = object.configDir ?? "";
     message.flags = object.flags?.map((e) => FlagChange.fromPartial(e)) || [];
-    message.etcdBinary = object.etcdBinary ?? "";
+    message.upstream = object.upstream ?? "";
     message.servicesPort = object.servicesPort ?? 0;
     message.cloudZones = object.cloudZones?.map((e) => e) || [];
     message.federation = object.federation ?? false;
@@ -2625,6 +2631,73 @@ export const UpRequest: MessageFns<UpRequest> = {
     message.config = (object.config !== undefined && object.config !== null)
       ? ClusterConfig.fromPartial(object.config)
       : undefined;
+    message.timeoutMs = object.timeoutMs ?? 0;
+    return message;
+  },
+};
+
+function createBaseUpgradeRequest(): UpgradeRequest {
+  return { source: "", timeoutMs: 0 };
+}
+
+export const UpgradeRequest: MessageFns<UpgradeRequest> = {
+  encode(message: UpgradeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.source !== "") {
+      writer.uint32(10).string(message.source);
+    }
+    if (message.timeoutMs !== 0) {
+      writer.uint32(16).int64(message.timeoutMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UpgradeRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUpgradeRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.source = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.timeoutMs = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<UpgradeRequest>): UpgradeRequest {
+    return UpgradeRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<UpgradeRequest>): UpgradeRequest {
+    const message = createBaseUpgradeRequest();
+    message.source = object.source ?? "";
     message.timeoutMs = object.timeoutMs ?? 0;
     return message;
   },
@@ -3162,6 +3235,7 @@ function createBaseStatusReply(): StatusReply {
     warnings: [],
     failoverShortcuts: [],
     census: undefined,
+    distribution: "",
   };
 }
 
@@ -3190,6 +3264,9 @@ export const StatusReply: MessageFns<StatusReply> = {
     }
     if (message.census !== undefined) {
       Census.encode(message.census, writer.uint32(66).fork()).join();
+    }
+    if (message.distribution !== "") {
+      writer.uint32(74).string(message.distribution);
     }
     return writer;
   },
@@ -3271,6 +3348,14 @@ export const StatusReply: MessageFns<StatusReply> = {
             message.census = Census.decode(reader, reader.uint32());
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.distribution = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3300,6 +3385,7 @@ export const StatusReply: MessageFns<StatusReply> = {
     message.census = (object.census !== undefined && object.census !== null)
       ? Census.fromPartial(object.census)
       : undefined;
+    message.distribution = object.distribution ?? "";
     return message;
   },
 };
@@ -9801,6 +9887,15 @@ export const ControlService = {
     responseSerialize: (value: Progress): Buffer => Buffer.from(Progress.encode(value).finish()),
     responseDeserialize: (value: Buffer): Progress => Progress.decode(value),
   },
+  upgrade: {
+    path: "/flotilla.control.v1.Control/Upgrade" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: UpgradeRequest): Buffer => Buffer.from(UpgradeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): UpgradeRequest => UpgradeRequest.decode(value),
+    responseSerialize: (value: Progress): Buffer => Buffer.from(Progress.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Progress => Progress.decode(value),
+  },
   stop: {
     path: "/flotilla.control.v1.Control/Stop" as const,
     requestStream: false as const,
@@ -10132,6 +10227,7 @@ export const ControlService = {
 
 export interface ControlServer extends UntypedServiceImplementation {
   up: handleServerStreamingCall<UpRequest, Progress>;
+  upgrade: handleServerStreamingCall<UpgradeRequest, Progress>;
   stop: handleServerStreamingCall<StopRequest, Progress>;
   start: handleServerStreamingCall<StartRequest, Progress>;
   status: handleUnaryCall<StatusRequest, StatusReply>;

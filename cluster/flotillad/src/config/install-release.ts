@@ -1,0 +1,162 @@
+// Copies upstream's binaries into a cluster's state directory, which all nodes see. The cluster then
+// depends neither on the user's directory nor on the image store.
+import { constants, existsSync, mkdirSync, renameSync, statSync } from "node:fs";
+import { chmod, copyFile } from "node:fs/promises";
+import { isAbsolute, join } from "node:path";
+import { type Clock, errorMessage } from "@flotilla/base";
+import {
+  DISTRIBUTED_COMPONENTS,
+  getOfficialImage,
+  type Layout,
+  type Release,
+  requireSupportedEtcd,
+  requireSupportedVersion,
+  SpecError,
+} from "@flotilla/cluster-spec";
+import type { Steps } from "@flotilla/control";
+import { ImageError, ImageStore, locate, resolveIn } from "@flotilla/oci";
+import { removeTree } from "@flotilla/process";
+import { capture, run } from "@flotilla/process/command.ts";
+import { pullForCluster, type RegistryAccess } from "./registry-access.ts";
+
+/** Optional. Up to etcd 3.5, both can restore a snapshot. */
+const ETCD_TOOLS = ["etcdutl", "etcdctl"];
+const IMAGE_BIN_DIR = "/usr/local/bin";
+const VERSION_TIMEOUT_MS = 60_000;
+
+interface InstallDeps {
+  clock: Clock;
+  registries: RegistryAccess;
+}
+
+interface InstallOptions {
+  /** A version, or the absolute path of a directory. */
+  source: string;
+  steps: Steps;
+  /** May try the binaries, and throws to refuse them. Nothing is installed then. */
+  check: (release: Release) => Promise<void>;
+}
+
+/**
+ * Installs a release from its official images or from a directory.
+ * @throws SpecError if it can't be had, is incomplete, or isn't supported
+ */
+export async function installRelease(
+  layout: Layout,
+  deps: InstallDeps,
+  { source, steps, check }: InstallOptions,
+): Promise<Release> {
+  const files = isAbsolute(source)
+    ? findInDirectory(source)
+    : await findInImages(layout, deps, source, steps);
+
+  const staging = join(layout.state, "upstream.new");
+  await removeTree(staging);
+  mkdirSync(staging, { recursive: true });
+
+  try {
+    for (const [name, path] of files) {
+      await copyFile(path, join(staging, name), constants.COPYFILE_FICLONE);
+      await chmod(join(staging, name), 0o755);
+    }
+
+    const release = await inspectRelease(staging);
+    if (!isAbsolute(source) && release.version !== source)
+      throw new SpecError(`the images of Kubernetes ${source} contain version ${release.version}`);
+    await check(release);
+
+    // An existing directory may be in use, so its binaries stay.
+    const directory = join(layout.state, `upstream-${release.version}-${release.etcdVersion}`);
+    if (!existsSync(directory)) renameSync(staging, directory);
+    return { ...release, directory, restoreTool: await findRestoreTool(directory) };
+  } finally {
+    await removeTree(staging);
+  }
+}
+
+const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+
+/** Returns the paths of the programs by name. */
+function findInDirectory(directory: string): Map<string, string> {
+  if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory())
+    throw new SpecError(`${directory} is neither a directory nor a version such as 1.34.3`);
+
+  const exists = (name: string) => isFile(join(directory, name));
+  const missing = DISTRIBUTED_COMPONENTS.filter((name) => !exists(name));
+  if (missing.length > 0) throw new SpecError(`${directory} lacks ${missing.join(", ")}`);
+
+  const names = [...DISTRIBUTED_COMPONENTS, ...ETCD_TOOLS.filter(exists)];
+  return new Map(names.map((name) => [name, join(directory, name)]));
+}
+
+async function findInImages(
+  layout: Layout,
+  deps: InstallDeps,
+  version: string,
+  steps: Steps,
+): Promise<Map<string, string>> {
+  requireSupportedVersion(version);
+  const store = new ImageStore(layout.imageStore, deps.clock);
+  const pull = (name: string) =>
+    steps
+      .step("pull", `Pulling ${name}`, () => pullForCluster(layout, deps, name))
+      .catch((error) => {
+        if (!(error instanceof ImageError)) throw error;
+        throw new SpecError(`Kubernetes ${version} is not available: ${error.message}`, {
+          cause: error,
+        });
+      });
+
+  const files = new Map<string, string>();
+  // etcd comes last, because its image also exists for a version that doesn't.
+  for (const component of DISTRIBUTED_COMPONENTS.toReversed()) {
+    const image = getOfficialImage(component, version);
+    const layers = store.layersOf(store.find(image) ?? (await pull(image)));
+
+    for (const name of [component, ...(component === "etcd" ? ETCD_TOOLS : [])]) {
+      const path = locate(layers, resolveIn(layers, `${IMAGE_BIN_DIR}/${name}`));
+      if (path && isFile(path)) files.set(name, path);
+    }
+    if (!files.has(component)) throw new SpecError(`${image} lacks ${IMAGE_BIN_DIR}/${component}`);
+  }
+
+  return files;
+}
+
+async function inspectRelease(directory: string): Promise<Release> {
+  const versions = new Map<string, string>();
+  for (const name of DISTRIBUTED_COMPONENTS) versions.set(name, await readVersion(directory, name));
+
+  const version = versions.get("kube-apiserver") ?? "";
+  const etcdVersion = versions.get("etcd") ?? "";
+  requireSupportedVersion(version);
+  requireSupportedEtcd(etcdVersion);
+  for (const [name, other] of versions) {
+    if (name !== "etcd" && other !== version)
+      throw new SpecError(`${name} has version ${other}, but kube-apiserver has ${version}`);
+  }
+
+  return { version, etcdVersion, directory };
+}
+
+async function readVersion(directory: string, name: string): Promise<string> {
+  const argv = [join(directory, name), "--version"];
+  const text = await run(argv, { timeoutMs: VERSION_TIMEOUT_MS }).catch((error) => {
+    throw new SpecError(`${name} doesn't run on this host: ${errorMessage(error)}`, {
+      cause: error,
+    });
+  });
+
+  const version = /^(?:etcd Version: |Kubernetes v)(\d+\.\d+\.\d+[-.\w]*)/m.exec(text)?.[1];
+  if (version) return version;
+  throw new SpecError(`${name} is not upstream's: --version prints "${text.split("\n")[0]}"`);
+}
+
+async function findRestoreTool(directory: string): Promise<string | undefined> {
+  for (const name of ETCD_TOOLS.filter((each) => isFile(join(directory, each)))) {
+    const argv = [join(directory, name), "snapshot", "restore", "--help"];
+    const { stdout } = await capture(argv, { timeoutMs: VERSION_TIMEOUT_MS });
+    if (stdout.includes("--bump-revision")) return name;
+  }
+  return undefined;
+}

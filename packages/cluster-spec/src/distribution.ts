@@ -1,0 +1,174 @@
+/**
+ * A distribution provides etcd, the control plane and kube-proxy: Flotilla's own, or a release of
+ * upstream's. Nodes, kubelets and the other addons are always Flotilla's. This file has all
+ * differences between the two. Other code asks for a binary, a flag or a capability.
+ */
+import { FLOTILLA_VERSION, GIT_VERSION, KUBERNETES_VERSION } from "@flotilla/base";
+import { type FlagValues, withFlags } from "./flags.ts";
+
+/** In the order in which kubeadm upgrades them. */
+export const DISTRIBUTED_COMPONENTS = [
+  "etcd",
+  "kube-apiserver",
+  "kube-controller-manager",
+  "kube-scheduler",
+  "kube-proxy",
+] as const;
+
+/** Upstream's binaries, installed in a cluster's state directory. */
+export interface Release {
+  /** Such as "1.34.3". */
+  version: string;
+  etcdVersion: string;
+  directory: string;
+  /** The program in `directory` that can restore a snapshot with a higher revision, if any. */
+  restoreTool?: string;
+}
+
+export interface UpstreamSpec {
+  /** The values of `--upstream` and `flotilla upgrade` that have led here, the oldest first. */
+  sources: string[];
+  release: Release;
+  /** Set until an upgrade is complete. `done` lists instances such as "etcd@cp1". */
+  upgrade?: { release: Release; done: string[] };
+}
+
+export interface Binary {
+  path: string;
+  version: string;
+}
+
+export interface Distribution {
+  /** Names the components and their versions, for `flotilla status` and reports. */
+  readonly description: string;
+  /** Such as "v1.34.3". */
+  readonly gitVersion: string;
+  readonly capabilities: Capabilities;
+  /** The releases that are in use: none for Flotilla's bundles, and two during an upgrade. */
+  readonly releases: readonly Release[];
+  /** Returns undefined if a bundle of Flotilla runs this component. */
+  findBinary(component: string, node?: string): Binary | undefined;
+  /** Whether the components have a flag that Flotilla's have. */
+  hasFlag(name: string): boolean;
+  /** Converts the arguments for Flotilla's component, each of the form --name=value. */
+  adaptArgs(component: string, args: readonly string[]): string[];
+}
+
+interface Capabilities {
+  /** The API server serves flotilla.api.v1. Otherwise its clients use REST. */
+  grpcApi: boolean;
+  /** etcd injects faults into its disk, and records its elections. */
+  etcdExtensions: boolean;
+  /**
+   * The components provision volumes and load balancers, enforce NetworkPolicies and serve resource
+   * metrics. Otherwise addons do.
+   */
+  builtInAddons: boolean;
+  /** A kubelet may register its node with a role. Otherwise flotillad adds it, as kubeadm does. */
+  registersRoles: boolean;
+  /** Snapshots can be exported and cloned. */
+  exports: boolean;
+  /** The scheduler and the controller manager take a tracing configuration. */
+  tracing: boolean;
+}
+
+const FLOTILLA: Distribution = {
+  description: `Flotilla ${FLOTILLA_VERSION} (Kubernetes API ${KUBERNETES_VERSION.slice(1)})`,
+  gitVersion: GIT_VERSION,
+  capabilities: {
+    grpcApi: true,
+    etcdExtensions: true,
+    builtInAddons: true,
+    registersRoles: true,
+    exports: true,
+    tracing: true,
+  },
+  releases: [],
+  findBinary: () => undefined,
+  hasFlag: () => true,
+  adaptArgs: (_component, args) => [...args],
+};
+
+/** The flags that a cluster may set, and that upstream's components don't have. */
+const OWN_FLAGS = new Set([
+  "endpoint-lease-ttl",
+  "endpoint-retry",
+  "experimental-early-election",
+  "experimental-fault-injection",
+  "experimental-proposal-retry",
+  "grpc-port",
+  "load-balancer-addresses",
+]);
+
+const UPSTREAM_FLAGS: Record<string, FlagValues> = {
+  "kube-apiserver": {
+    "kubelet-preferred-address-types": "InternalIP,ExternalIP,Hostname",
+    // Snapshots read pods and volumes from etcd.
+    "storage-media-type": "application/json",
+  },
+  // Otherwise it exits until it is allowed to read this CA from a ConfigMap.
+  "kube-controller-manager": {
+    "requestheader-client-ca-file": "/etc/kubernetes/pki/front-proxy-ca.crt",
+  },
+  "kube-proxy": {
+    // The size of the conntrack table is a setting of the whole host.
+    "conntrack-max-per-core": "0",
+    "proxy-mode": "nftables",
+  },
+};
+
+/** Returns a component's binary in a release, or undefined if releases don't have it. */
+export function findInRelease(release: Release, component: string): Binary | undefined {
+  if (!DISTRIBUTED_COMPONENTS.some((name) => name === component)) return undefined;
+  const version = component === "etcd" ? release.etcdVersion : release.version;
+  return { path: `${release.directory}/${component}`, version };
+}
+
+/** Names an instance in `UpstreamSpec.upgrade`. kube-proxy has one DaemonSet for all nodes. */
+export const formatInstance = (component: string, node?: string): string =>
+  node ? `${component}@${node}` : component;
+
+export const describeRelease = ({ version, etcdVersion }: Release): string =>
+  `Kubernetes ${version} and etcd ${etcdVersion}`;
+
+function createUpstream({ release, upgrade }: UpstreamSpec): Distribution {
+  const hasFlag = (name: string) => !OWN_FLAGS.has(name);
+  const progress = upgrade ? `, partly upgraded to ${describeRelease(upgrade.release)}` : "";
+
+  return {
+    description: `upstream ${describeRelease(release)}${progress}, with the kubelets of Flotilla ${FLOTILLA_VERSION}`,
+    gitVersion: `v${release.version}`,
+    capabilities: {
+      grpcApi: false,
+      etcdExtensions: false,
+      builtInAddons: false,
+      registersRoles: false,
+      exports: false,
+      tracing: false,
+    },
+    releases: upgrade ? [release, upgrade.release] : [release],
+    findBinary: (component, node) =>
+      findInRelease(
+        upgrade?.done.includes(formatInstance(component, node)) ? upgrade.release : release,
+        component,
+      ),
+    hasFlag,
+    adaptArgs(component, args) {
+      const isKnown = (name: string) =>
+        hasFlag(name) && !(component === "kube-proxy" && name === "service-cluster-ip-range");
+      const known = args.filter((arg) => isKnown(arg.slice(2, arg.indexOf("="))));
+      // As with kubeadm, an API server only knows the local member, which is the first.
+      const stacked = known.map((arg) => arg.replace(/^(--etcd-servers=[^,]+).*/, "$1"));
+      return withFlags(stacked, UPSTREAM_FLAGS[component]);
+    },
+  };
+}
+
+/** The part of a cluster's spec that selects its distribution. */
+export interface DistributionSpec {
+  /** Undefined if the cluster runs Flotilla's components. */
+  upstream?: UpstreamSpec;
+}
+
+export const getDistribution = ({ upstream }: DistributionSpec): Distribution =>
+  upstream ? createUpstream(upstream) : FLOTILLA;
