@@ -6,6 +6,7 @@ const USAGE = `Usage:
   npm run compare -- api [FLAG...] [DIRECTORY...]    fuzz the API server against kube-apiserver
   npm run compare -- controllers [WORD...]           run scenarios on both controller managers and schedulers
   npm run compare -- kubelets [WORD...]              run pods on both kubelets
+  npm run compare -- failures [WORD...]              cause the same failures in both distributions
 
 Each has --help.`;
 const DIFFERENTIAL = "tests/upstream/differential/main.ts";
@@ -14,4 +15,6 @@ const [target, ...args] = process.argv.slice(2);
 if (target === "api") flushAndExit(await runMain("tests/upstream/api-fuzzer/main.ts", args));
 else if (target === "controllers") flushAndExit(await runMain(DIFFERENTIAL, args));
 else if (target === "kubelets") flushAndExit(await runMain(DIFFERENTIAL, ["--kubelets", ...args]));
+else if (target === "failures")
+  flushAndExit(await runMain("tests/upstream/failures/main.ts", args));
 else exitWithUsage(USAGE);
