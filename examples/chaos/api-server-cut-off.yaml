@@ -1,10 +1,10 @@
-# Partitions an API server from all etcd members. It must not silently serve stale data.
+# Pauses an etcd member. The API server on its node knows no other, so its clients must move on.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
   name: api-server-cut-off
 spec:
-  description: An API server can't reach etcd for 15 seconds.
+  description: An API server's etcd member doesn't respond for 15 seconds.
   load:
     - name: writes
       api: { verb: write }
@@ -12,20 +12,14 @@ spec:
     entry: cut
     templates:
       - name: cut
-        templateType: NetworkChaos
+        templateType: PodChaos
         deadline: 15s
-        networkChaos:
-          action: partition
-          direction: both
+        podChaos:
+          action: pod-pause
           mode: one
           selector:
             namespaces: [kube-system]
-            labelSelectors: { component: kube-apiserver }
-          target:
-            mode: all
-            selector:
-              namespaces: [kube-system]
-              labelSelectors: { component: etcd }
+            labelSelectors: { component: etcd }
   expect:
     longestGap: 20s
     watches: complete

@@ -17,7 +17,7 @@ export interface ClusterOptions {
   /** Called when a component has done something that no fault explains. */
   readonly onViolation: (what: string) => void;
   readonly bug: InjectedBug | undefined;
-  /** Whether etcd takes its failover shortcuts. */
+  /** Whether etcd and its clients take their failover shortcuts. */
   readonly fastFailover: boolean;
 }
 
@@ -62,6 +62,7 @@ export class Cluster {
       const program = apiServer({
         address: `10.0.0.${at + 1}`,
         etcdServers: rotated(etcdServers, at),
+        etcdFailover: fastFailover,
         nodes,
         tamper,
         onViolation,

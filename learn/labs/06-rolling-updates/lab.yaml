@@ -24,8 +24,8 @@ spec:
           containers:
           - name: web
             image: lab/web:v1
-            # A terminating pod keeps serving for one more second, until no node routes requests to it.
-            env: [{name: DRAIN, value: "1"}]
+            # A terminating pod keeps serving for two more seconds, until no node routes requests to it.
+            env: [{name: DRAIN, value: "2"}]
             readinessProbe: {httpGet: {path: /, port: 80}, periodSeconds: 1}
     EOF
     kubectl expose deployment $app --port=80 --type=NodePort

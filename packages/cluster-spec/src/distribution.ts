@@ -93,11 +93,13 @@ const FLOTILLA: Distribution = {
 const OWN_FLAGS = new Set([
   "endpoint-lease-ttl",
   "endpoint-retry",
+  "etcd-failover",
   "experimental-early-election",
   "experimental-fault-injection",
   "experimental-proposal-retry",
   "grpc-port",
   "load-balancer-addresses",
+  "min-sync-period",
 ]);
 
 const UPSTREAM_FLAGS: Record<string, FlagValues> = {
@@ -157,9 +159,7 @@ function createUpstream({ release, upgrade }: UpstreamSpec): Distribution {
       const isKnown = (name: string) =>
         hasFlag(name) && !(component === "kube-proxy" && name === "service-cluster-ip-range");
       const known = args.filter((arg) => isKnown(arg.slice(2, arg.indexOf("="))));
-      // As with kubeadm, an API server only knows the local member, which is the first.
-      const stacked = known.map((arg) => arg.replace(/^(--etcd-servers=[^,]+).*/, "$1"));
-      return withFlags(stacked, UPSTREAM_FLAGS[component]);
+      return withFlags(known, UPSTREAM_FLAGS[component]);
     },
   };
 }

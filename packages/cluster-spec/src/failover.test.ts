@@ -16,6 +16,7 @@ test("no shortcut is on by default, and fast failover turns on those of the clus
   assert.deepEqual(off(activeShortcuts({ failover: "fast", cloud })), ["short-cluster-timeouts"]);
   assert.deepEqual(off(activeShortcuts({ failover: "fast", federation: true })), [
     "endpoint-retry",
+    "short-proxy-sync",
     "short-autoscaler-delays",
   ]);
 });

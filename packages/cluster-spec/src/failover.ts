@@ -66,6 +66,18 @@ export const SHORTCUTS: readonly Shortcut[] = [
     flags: { "kube-proxy": { "endpoint-retry": ["false", "true"] } },
   },
   {
+    name: "etcd-failover",
+    effect:
+      "An API server knows all etcd members instead of only the local one. After an error or 1 s of silence it repeats a request on the next, also a write.",
+    flags: { "kube-apiserver": { "etcd-failover": ["false", "true"] } },
+  },
+  {
+    name: "short-proxy-sync",
+    effect:
+      "kube-proxy applies changes of endpoints every 10 ms instead of at most once a second, so a rollout without a preStop hook drops almost no requests.",
+    flags: { "kube-proxy": { "min-sync-period": ["1s", "10ms"] } },
+  },
+  {
     name: "short-apiserver-lease",
     effect:
       "A dead API server leaves the endpoints of the kubernetes Service within 6 s instead of 15 s.",
@@ -150,8 +162,9 @@ export interface FailoverSpec extends DistributionSpec {
 function canTake(spec: FailoverSpec, component: Tunable, flag: string): boolean {
   const { flags, cloud, federation } = spec;
   if (!getDistribution(spec).hasFlag(flag)) return false;
-  if (component === "kube-proxy")
-    return !federation && flags?.["kube-proxy"]?.["proxy-mode"] !== "nftables";
+  if (flag === "endpoint-retry" && flags?.["kube-proxy"]?.["proxy-mode"] === "nftables")
+    return false;
+  if (component === "kube-proxy") return !federation;
   if (component === "cloud-controller-manager" || component === "cluster-autoscaler")
     return cloud !== undefined;
   return component !== "federation" || federation === true;

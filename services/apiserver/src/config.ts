@@ -20,6 +20,7 @@ import { type CertificateFiles, Certificates, type CertificateTexts } from "./tl
 export interface Config {
   /** `maxHistory` is explained at EtcdConfig, in storage/etcd/client.ts. */
   etcd: {
+    failover?: boolean;
     servers: string[];
     tls: { ca?: string; cert?: string; key?: string };
     maxHistory?: number;
@@ -99,6 +100,7 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
   return {
     etcd: {
       servers: flags["etcd-servers"],
+      failover: flags["etcd-failover"],
       tls: await pem({
         ca: flags["etcd-cafile"],
         cert: flags["etcd-certfile"],

@@ -16,6 +16,11 @@ export const FLAGS = {
       default: [],
       help: "List of etcd servers to connect with (scheme://ip:port), comma separated.",
     },
+    "etcd-failover": {
+      type: "bool",
+      default: false,
+      help: "Use the next etcd server after a second of silence, and repeat writes whose outcome is unknown. Upstream does neither.",
+    },
     "etcd-cafile": {
       type: "string",
       help: "SSL Certificate Authority file used to secure etcd communication.",

@@ -30,7 +30,7 @@ export interface ProxyDeps {
 
 export interface ProxyConfig {
   nodeName: string;
-  /** Changes within this window are batched into one sync. */
+  /** As in upstream's BoundedFrequencyRunner, a change after a quiet period is synced at once. */
   minSyncPeriodMs: number;
   /** Full resync interval, needed because the node's addresses can change. */
   syncPeriodMs: number;
@@ -53,6 +53,7 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
   let pending: Timer | undefined;
   let periodic: Timer | undefined;
   let lastMs = 0;
+  let nextAllowedMs = 0;
   let unsubscribe: (() => void)[] = [];
   const changes = new EndpointChanges(clock.now());
 
@@ -87,11 +88,13 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
     deps.healthChecks.sync(checks, nodeInfo.nodePortAddresses);
 
     lastMs = clock.now();
+    nextAllowedMs = clock.monotonic() + config.minSyncPeriodMs;
     metrics.rules.set(rules.size);
     if (!forwarder.progress) onApplied();
   };
   const scheduleSync = () => {
-    if (periodic) pending ??= clock.setTimeout(sync, config.minSyncPeriodMs);
+    if (periodic)
+      pending ??= clock.setTimeout(sync, Math.max(0, nextAllowedMs - clock.monotonic()));
   };
 
   return {

@@ -82,8 +82,8 @@ const FLAGS = {
   },
   "min-sync-period": {
     type: "duration",
-    default: 10,
-    help: "changes within this period are batched into one sync",
+    default: 1000,
+    help: "the minimum interval between two syncs",
   },
   "sync-period": { type: "duration", default: 30_000, help: "interval between full resyncs" },
 } satisfies FlagSpecs;

@@ -11,15 +11,17 @@ import type { Balancer } from "./balancer.ts";
 const PERIOD_MS = { requests: 300, watches: 2000, none: 5000 };
 /** Timeout for /readyz. A GC pause or a load spike must not count as a failure. */
 const PROBE_TIMEOUT_MS = 2500;
+/** HAProxy's default of three failed checks, two seconds apart. */
+const MAX_WITHOUT_ETCD_MS = 6000;
 
-type ProbeResult = "ready" | "unready" | "broken" | "unreachable" | "timeout";
+type ProbeResult = "ready" | "unready" | "no etcd" | "broken" | "unreachable" | "timeout";
 /** These errors mean that nothing is listening at the address. */
 const UNREACHABLE_CODES = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH"];
 
 /**
  * Probes one API server's /readyz periodically. Its connections are closed if it is unreachable, or
- * if it times out while another one is ready. On a loaded host the only API server may be slow for
- * a while, and its clients then have to wait.
+ * if it times out or stays without etcd while another one is ready. Its watches would be stale. On
+ * a loaded host the only API server may be slow for a while, and its clients then have to wait.
  */
 export class Probe {
   /** Without a context, each attempt to connect would create one, with the host's CAs. */
@@ -31,6 +33,7 @@ export class Probe {
   });
   private timer: Timer | undefined;
   private stopped = false;
+  private withoutEtcdSinceMs: number | undefined;
   private readonly index: number;
   private readonly backends: Backends;
   private readonly balancer: Balancer;
@@ -57,10 +60,13 @@ export class Probe {
     void this.probe().then((health) => {
       if (this.stopped) return;
       const { host, port } = this.backends.get(this.index);
-      if (
-        health === "unreachable" ||
-        (health === "timeout" && this.backends.hasOtherReady(this.index))
-      )
+      const nowMs = this.clock.monotonic();
+      this.withoutEtcdSinceMs =
+        health === "no etcd" ? (this.withoutEtcdSinceMs ?? nowMs) : undefined;
+      const isStuck =
+        health === "timeout" || nowMs - (this.withoutEtcdSinceMs ?? nowMs) >= MAX_WITHOUT_ETCD_MS;
+
+      if (health === "unreachable" || (isStuck && this.backends.hasOtherReady(this.index)))
         this.balancer.closeConnections(this.index);
       if (this.backends.report(this.index, health === "ready" ? "ready" : "down")) {
         this.log.info("API server health changed", { host, port, health });
@@ -74,8 +80,11 @@ export class Probe {
     const { host, port } = this.backends.get(this.index);
     return new Promise((resolve) => {
       const req = request({ host, port, path: "/readyz", agent: this.agent }, (response) => {
-        response.resume();
-        response.on("end", () => done(response.statusCode === 200 ? "ready" : "unready"));
+        let failure: ProbeResult = "unready";
+        response.on("data", (chunk: Buffer) => {
+          if (chunk.includes("[-]etcd")) failure = "no etcd";
+        });
+        response.on("end", () => done(response.statusCode === 200 ? "ready" : failure));
         response.on("error", () => done("broken"));
       });
       const timer = this.clock.setTimeout(() => {

@@ -29,6 +29,8 @@ export interface Retention {
 const RETENTION = { compactionMs: 300_000, eventTtlSeconds: 3600 };
 
 export interface ApiServerOptions {
+  /** The shortcut `etcd-failover`, which is on by default here. */
+  readonly etcdFailover?: boolean;
   /** The address that the server advertises. */
   readonly address: string;
   /** The etcd endpoints. */
@@ -108,6 +110,7 @@ function configOf({
   nodes,
   retention,
   failover = "default",
+  etcdFailover = true,
 }: ApiServerOptions): Config {
   const flag = (name: string) => flagValue(failover, "kube-apiserver", name);
   const { compactionMs, eventTtlSeconds } = retention ?? RETENTION;
@@ -115,7 +118,8 @@ function configOf({
 
   return {
     etcd: {
-      servers: [...etcdServers],
+      servers: etcdFailover ? [...etcdServers] : etcdServers.slice(0, 1),
+      failover: etcdFailover,
       tls: {},
       ...(retention && { maxHistory: retention.maxHistory }),
     },

@@ -12,10 +12,13 @@ export type { Failover };
  * Shortcuts in code that the playground doesn't run: kube-proxy's relay, and the restarts of static
  * pods.
  */
-const UNAVAILABLE = ["endpoint-retry", "short-restart-backoff"];
+const UNAVAILABLE = ["endpoint-retry", "short-proxy-sync", "short-restart-backoff"];
+
+/** The playground has no load balancer that would lead clients away from a stuck API server. */
+const ALWAYS_ON = { "kube-apiserver": { "etcd-failover": "true" } };
 
 export const getShortcuts = (failover: Failover): string[] =>
-  activeShortcuts({ failover }).filter((name) => !UNAVAILABLE.includes(name));
+  activeShortcuts({ failover, flags: ALWAYS_ON }).filter((name) => !UNAVAILABLE.includes(name));
 
 /**
  * Returns the value that a flag has in a real cluster with this failover mode. Durations are in

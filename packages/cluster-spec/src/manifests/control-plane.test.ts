@@ -45,8 +45,12 @@ test("upstream's etcd gets only flags that it knows", () => {
   assert.deepEqual(builtin, ["--experimental-fault-injection=true"]);
 });
 
-test("an API server lists its local etcd member first", () => {
-  const servers = argsOf("kube-apiserver").find((arg) => arg.startsWith("--etcd-servers="));
+test("an API server only knows its local etcd member, or with the shortcut lists it first", () => {
+  assert.ok(argsOf("kube-apiserver").includes("--etcd-servers=https://172.30.0.12:2379"));
+
+  const servers = argsOf("kube-apiserver", { ...SPEC, failover: "fast" }).find((arg) =>
+    arg.startsWith("--etcd-servers="),
+  );
   assert.equal(
     servers,
     "--etcd-servers=https://172.30.0.12:2379,https://172.30.0.11:2379,https://172.30.0.13:2379",

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
 import { getDistribution } from "../distribution.ts";
-import { failoverArgs } from "../failover.ts";
+import { activeShortcuts, failoverArgs } from "../failover.ts";
 import { type ComponentName, withFlags } from "../flags.ts";
 import { largeClusterEnv } from "../install.ts";
 import type { NodeLayout } from "../layout.ts";
@@ -145,10 +145,11 @@ function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod 
 
 function apiserver(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, name);
-  // The API server uses the first etcd member that responds, so the local member comes first.
-  const etcdServers = [node, ...listControlPlanes(spec).filter((m) => m.name !== node.name)].map(
-    (m) => `https://${m.address}:2379`,
-  );
+  // With kubeadm's stacked etcd, an API server only knows the local member.
+  const others = activeShortcuts(spec).includes("etcd-failover")
+    ? listControlPlanes(spec).filter(({ name }) => name !== node.name)
+    : [];
+  const etcdServers = [node, ...others].map((member) => `https://${member.address}:2379`);
   const address = nodeAddress(spec, node);
   const probe = (path: string) => ({ host: address, port: 6443, path, scheme: "HTTPS" as const });
 

@@ -33,6 +33,8 @@ export interface CallOptions {
   userAgent?: string | undefined;
   /** The Impersonate-* headers of the Kubernetes API, in lower case. */
   impersonation?: Readonly<Record<string, string>> | undefined;
+  /** Further headers, in lower case. */
+  metadata?: Readonly<Record<string, string>> | undefined;
   /** Aborting this signal fails the call with CANCELLED. */
   signal?: AbortSignal | undefined;
 }
@@ -149,20 +151,16 @@ export class Channel {
     method: ClientStreamMethod<Q, R>,
     message: (response: R) => void,
     onClose: (error: RpcError) => void,
+    options: Pick<CallOptions, "metadata"> = {},
   ): RequestStream<Q> {
     let canceled = false;
-    const stream = this.start(
-      method,
-      {},
-      {
-        onMessage: (bytes) => void (canceled || message(method.responseDeserialize(bytes))),
-        onClose: (error) =>
-          void (
-            canceled ||
-            onClose(error ?? new RpcError(Code.UNAVAILABLE, "the peer ended the stream"))
-          ),
-      },
-    );
+    const stream = this.start(method, options, {
+      onMessage: (bytes) => void (canceled || message(method.responseDeserialize(bytes))),
+      onClose: (error) =>
+        void (
+          canceled || onClose(error ?? new RpcError(Code.UNAVAILABLE, "the peer ended the stream"))
+        ),
+    });
     return {
       write: (request) => stream.write(frame(method.requestSerialize(request)), false),
       cancel: () => {
@@ -200,10 +198,9 @@ export class Channel {
     const { timeoutMs, signal } = options;
 
     const cached = this.headOf(method.path, options);
-    const head =
-      traceparent === undefined
-        ? cached
-        : { path: cached.path, metadata: { ...cached.metadata, traceparent } };
+    const extra =
+      traceparent === undefined ? options.metadata : { ...options.metadata, traceparent };
+    const head = extra ? { path: cached.path, metadata: { ...cached.metadata, ...extra } } : cached;
     if (timeoutMs === undefined && !signal) return connection.call(head, events);
 
     const activityCount = connection.activityCount;

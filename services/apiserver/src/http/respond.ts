@@ -3,6 +3,7 @@ import { promisify } from "node:util";
 import { constants, gzip } from "node:zlib";
 import { ApiError, apiError, errorWithoutReason, indentJson, type Status } from "@flotilla/api";
 import type { Logger } from "@flotilla/base";
+import { Code } from "@flotilla/rpc";
 import { isTooLarge } from "../storage/etcd/client.ts";
 
 const gzipAsync = promisify(gzip);
@@ -66,13 +67,21 @@ export async function send(
  */
 export function toStatus(error: unknown, log: Logger): Status {
   if (error instanceof ApiError) return error.status;
-  const { code, details, message } = error as { code?: number; details?: string; message?: string };
-  // gRPC's UNAVAILABLE and DEADLINE_EXCEEDED mean that etcd is unreachable. This isn't a bug, and
-  // the client may retry.
-  if (code === 14 || code === 4)
-    return apiError("ServiceUnavailable", `etcd is unavailable: ${details ?? message}`, {
-      retryAfterSeconds: 1,
-    }).status;
+  const { code, message } = error as { code?: number; message?: string };
+  // These come from etcd. As upstream, they have no Retry-After, which would make client-go repeat
+  // a write that may have been applied.
+  if (code === Code.DEADLINE_EXCEEDED)
+    return apiError(
+      "Timeout",
+      "Timeout: request did not complete within requested timeout - context deadline exceeded",
+      {},
+    ).status;
+  if (code === Code.UNAVAILABLE) {
+    const prefix = message?.startsWith("etcdserver: ")
+      ? ""
+      : "rpc error: code = Unavailable desc = ";
+    return errorWithoutReason(prefix + message).status;
+  }
   if (message && isTooLarge(error)) return errorWithoutReason(message).status;
   // Only a client's object that is nested too deeply can cause a stack overflow here.
   if (error instanceof RangeError && /call stack/.test(error.message)) {

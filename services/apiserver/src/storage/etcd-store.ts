@@ -29,6 +29,8 @@ const MAX_CACHE_SYNC_MS = 5_000;
  * it isn't ready.
  */
 const MAX_SILENCE_MS = 15_000;
+/** Upstream's default for --etcd-healthcheck-timeout and --etcd-readycheck-timeout. */
+const HEALTH_TIMEOUT_MS = 2_000;
 /** Under load, events are sent at most this often. So several changes share one write per watch. */
 const FLUSH_PERIOD_MS = 10;
 const MAX_WRITTEN = 1_000;
@@ -62,7 +64,7 @@ export class EtcdStore {
   private loaded = false;
   /** The error for all watches, once etcd is known to have been restored. */
   private restored: ApiError | undefined;
-  private readonly restoredListeners = new Set<(error: ApiError) => void>();
+  private readonly interruptListeners = new Set<(error?: ApiError) => void>();
   /**
    * The number of lists from etcd that have read objects of each resource. Most lists of clients
    * are served from the caches instead.
@@ -123,11 +125,14 @@ export class EtcdStore {
           for (const at of this.written.keys()) if (at <= revision) this.written.delete(at);
         this.pacer.changed();
       },
+      lostLeader: () => {
+        for (const listener of [...this.interruptListeners]) listener();
+      },
       rolledBack:
         onRestored &&
         ((reason) => {
           this.restored = apiError("Expired", `etcd was restored from a snapshot: ${reason}`);
-          for (const listener of [...this.restoredListeners]) listener(this.restored);
+          for (const listener of [...this.interruptListeners]) listener(this.restored);
           onRestored(reason);
         }),
     });
@@ -152,7 +157,9 @@ export class EtcdStore {
   get fault(): string | undefined {
     if (this.restored) return this.restored.message;
     if (!this.loaded) return "etcd is unavailable";
-    const { silenceMs } = this.feed;
+    const { silenceMs, unansweredMs } = this.feed;
+    if (unansweredMs > HEALTH_TIMEOUT_MS)
+      return "error getting data from etcd: context deadline exceeded";
     return silenceMs > MAX_SILENCE_MS
       ? `no response from etcd for ${Math.round(silenceMs / 1000)} s`
       : undefined;
@@ -207,14 +214,23 @@ export class EtcdStore {
     this.pendingFlushes.add(flush);
   }
 
+  /** @throws ApiError as upstream's Cacher does, while etcd refuses to be watched */
+  requireLeader(): void {
+    if (!this.feed.hasLeader)
+      throw apiError("TooManyRequests", "storage is (re)initializing", { retryAfterSeconds: 1 });
+  }
+
   /**
-   * The listener is called if etcd was restored from a snapshot. Its error makes clients relist.
-   * @throws ApiError Expired if that has happened already
+   * The listener must end its watch: with an error that makes clients relist if etcd was restored
+   * from a snapshot, and without one if the member has lost its leader, so that it would be stale.
+   * @throws ApiError if either has happened already
    */
-  onRestored(listener: (error: ApiError) => void): () => void {
+  onInterrupted(listener: (error?: ApiError) => void): () => void {
     if (this.restored) throw this.restored;
-    this.restoredListeners.add(listener);
-    return () => this.restoredListeners.delete(listener);
+    this.requireLeader();
+
+    this.interruptListeners.add(listener);
+    return () => this.interruptListeners.delete(listener);
   }
 
   /** Reads the latest version of a key from etcd itself, not from the cache. */

@@ -70,6 +70,7 @@ export async function retryUnavailable<T>(
     } catch (error) {
       if (isApiError(error, "ServiceUnavailable", "Timeout", "ServerTimeout", "TooManyRequests"))
         throw error;
+      if (isApiError(error) && /^(etcdserver|rpc error): /.test(error.message)) throw error;
       return { error };
     }
   };

@@ -1,11 +1,13 @@
 import { ConfigMaps, isNotFound } from "@flotilla/api";
-import { type Clock, withTimeout } from "@flotilla/base";
+import { type Clock, raceTimeout, withTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Probe, ProbeResult } from "@flotilla/exercises/labs";
 import type { Control } from "../lab/control.ts";
 import { repeat } from "./repeat.ts";
 
 const TIMEOUT_MS = 10_000;
+/** After this time, the next write starts. One that is stuck says nothing about the others. */
+const STUCK_WRITE_MS = 1000;
 /** The object that probes change. */
 const COUNTER = "lab-writes";
 /** Bounds the number of distinct response bodies that are counted. */
@@ -42,7 +44,9 @@ export class ProbeRun {
       }
       changed();
     };
-    void repeat(deps.clock, probe.everyMs, once, signal);
+    const onceUnlessStuck = async () =>
+      void (await raceTimeout(deps.clock, STUCK_WRITE_MS, once()));
+    void repeat(deps.clock, probe.everyMs, probe.write ? onceUnlessStuck : once, signal);
   }
 
   private succeeded(text: string): void {

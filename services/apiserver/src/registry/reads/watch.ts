@@ -48,6 +48,8 @@ async function planOf(ctx: ServerContext, call: Call, def: ResourceDefinition): 
   checkMatch(query, sendInitial);
   const revision = parseRevision(query.get("resourceVersion"));
   const filter = createFilter(def, call.info.namespace, call.info.name, query);
+
+  ctx.store.requireLeader();
   if (revision === undefined) await ctx.store.waitUntilFresh();
   else if (revision > 0 && isTrue(sendInitial)) await ctx.store.waitForRevision(revision);
   const initial = sendInitial !== null ? isTrue(sendInitial) : !revision;
@@ -115,14 +117,14 @@ function startWatch(
   const timers: Timer[] = [];
   let unsubscribe = () => {};
   let unsubscribeRetired = () => {};
-  let unsubscribeRestored = () => {};
+  let unsubscribeInterrupted = () => {};
   let stopped = false;
 
   const stop = () => {
     stopped = true;
     unsubscribe();
     unsubscribeRetired();
-    unsubscribeRestored();
+    unsubscribeInterrupted();
     for (const timer of timers) timer.cancel();
   };
 
@@ -177,8 +179,8 @@ function startWatch(
   };
 
   try {
-    unsubscribeRestored = ctx.store.onRestored(({ status }) => {
-      sink.error(status);
+    unsubscribeInterrupted = ctx.store.onInterrupted((error) => {
+      if (error) sink.error(error.status);
       closeWatch();
     });
     if (plan.initial) {
@@ -192,7 +194,7 @@ function startWatch(
     }
     unsubscribe = cache.subscribe(from, onChange, scopeOf(plan.filter));
   } catch (error) {
-    unsubscribeRestored();
+    unsubscribeInterrupted();
     if (!isApiError(error)) throw error;
     sink.error((error as ApiError).status);
     sink.end();

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { createClusterCas, issue } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
-import { type BidiStream, bind, startServer } from "@flotilla/rpc";
+import { type BidiStream, bind, Code, RpcError, startServer } from "@flotilla/rpc";
 import {
   KVService,
   type LeaseKeepAliveRequest,
@@ -11,6 +11,8 @@ import {
   LeaseService,
   RangeRequest,
   RangeResponse,
+  TxnRequest,
+  TxnResponse,
 } from "@flotilla/rpc/etcd";
 import { EtcdClient } from "./client.ts";
 
@@ -79,4 +81,47 @@ test("uses the next member if one doesn't respond", async () => {
     client.close();
     await server.stop();
   }
+});
+
+/** Returns a client of two members. One is down, and the other fails its first request. */
+async function connectToFailing(t: TestContext, failover: boolean): Promise<EtcdClient> {
+  let requests = 0;
+  const failOnce =
+    <T>(response: T) =>
+    () => {
+      if (requests++ === 0) throw new RpcError(Code.UNAVAILABLE, "etcdserver: request timed out");
+      return response;
+    };
+  const handlers = {
+    range: failOnce(RangeResponse.create({ count: 7 })),
+    txn: failOnce(TxnResponse.create()),
+  };
+  const server = await startServer({
+    address: "127.0.0.1:0",
+    services: [bind(KVService, handlers)],
+  });
+
+  const servers = ["http://127.0.0.1:1", `http://127.0.0.1:${server.port}`];
+  const client = new EtcdClient(systemClock, silentLogger, { servers, tls: {}, failover });
+  t.after(async () => {
+    client.close();
+    await server.stop();
+  });
+  return client;
+}
+
+test("a write waits for a connection, but is sent only once", async (t) => {
+  const client = await connectToFailing(t, false);
+  await assert.rejects(client.txn(TxnRequest.create()), /request timed out/);
+  assert.equal((await client.txn(TxnRequest.create())).attempts, 1);
+});
+
+test("a read is repeated", async (t) => {
+  const client = await connectToFailing(t, false);
+  assert.equal((await client.range(RangeRequest.create())).count, 7);
+});
+
+test("with the shortcut, a write is repeated too", async (t) => {
+  const client = await connectToFailing(t, true);
+  assert.ok((await client.txn(TxnRequest.create())).attempts > 1);
 });

@@ -4,7 +4,8 @@ import {
   Code,
   type Dial,
   hotPathDial,
-  type RpcError,
+  isUnsent,
+  RpcError,
   type TlsFiles,
   type UnaryMethod,
 } from "@flotilla/rpc";
@@ -28,6 +29,11 @@ export interface EtcdConfig {
    */
   servers: string[];
   tls: TlsFiles;
+  /**
+   * The shortcut `etcd-failover`: leave a member after a second of silence, and repeat writes whose
+   * outcome is unknown. Upstream's client does neither.
+   */
+  failover?: boolean;
   /** Opens the connections. By default they use real sockets. */
   dial?: Dial | undefined;
   tracer?: Tracer | undefined;
@@ -35,14 +41,12 @@ export interface EtcdConfig {
   maxHistory?: number;
 }
 
-/**
- * Timeout of the first attempts. It doubles after each round of all members. It matters only for
- * members that hang, since connections to a killed one fail immediately.
- */
+/** With `failover`, the timeout of the first attempts. It doubles after each round of all members. */
 const ATTEMPT_MS = 1_000;
 const MAX_ATTEMPT_MS = 5_000;
-/** Overall deadline for a request across all members, as with upstream's etcd client. */
-const MAX_CALL_MS = 15_000;
+/** Upstream's default --request-timeout, and the limit that its handlers set for writes. */
+const READ_TIMEOUT_MS = 60_000;
+const WRITE_TIMEOUT_MS = 34_000;
 const WARN_PERIOD_MS = 5_000;
 const ROUND_DELAY_MS = 25;
 const MAX_ROUND_DELAY_MS = 250;
@@ -95,20 +99,23 @@ class Endpoint {
 }
 
 /**
- * Sends requests to etcd, failing over to the next member on errors. All requests must therefore be
- * safe to retry, like reads and conditional transactions. If `attempts` is more than 1, an earlier
- * attempt may have been applied too.
+ * Sends requests to etcd with the retry policy of go.etcd.io/etcd/client/v3: a request waits for a
+ * connection, a read is repeated until its deadline, and a write is sent at most once. Only with
+ * `failover` can a write have more than one of `attempts`, and an earlier one may have been applied.
  */
 export class EtcdClient {
   private readonly clock: Clock;
   private readonly log: Logger;
   private readonly endpoints: Endpoint[];
+  private readonly failover: boolean;
   private current = 0;
+  private isClosed = false;
   private warnedMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock, log: Logger, config: EtcdConfig) {
     this.clock = clock;
     this.log = log;
+    this.failover = config.failover ?? false;
     this.endpoints = config.servers.map((address) => new Endpoint(address, config, clock));
   }
 
@@ -121,7 +128,7 @@ export class EtcdClient {
   }
 
   txn(request: TxnRequest): Promise<{ response: TxnResponse; attempts: number }> {
-    return this.call(KVService.txn, request);
+    return this.call(KVService.txn, request, { isWrite: true });
   }
 
   /** Deletes the history before `revision`. It is not an error if that is already deleted. */
@@ -186,7 +193,9 @@ export class EtcdClient {
       if (open) onClose(error);
       open = false;
     };
-    const stream = channel.stream(WatchService.watch, onResponse, fail);
+    // A member without a leader would stay silent. This is clientv3's WithRequireLeader.
+    const metadata = this.failover ? undefined : { hasleader: "true" };
+    const stream = channel.stream(WatchService.watch, onResponse, fail, { metadata });
     stream.write(WatchRequest.create({ requestUnion: { $case: "createRequest", value: create } }));
     return {
       address,
@@ -207,6 +216,7 @@ export class EtcdClient {
   }
 
   close(): void {
+    this.isClosed = true;
     for (const endpoint of this.endpoints) endpoint.channel.close();
   }
 
@@ -225,23 +235,34 @@ export class EtcdClient {
   private async call<Q, R>(
     method: UnaryMethod<Q, R>,
     request: Q,
+    { isWrite = false } = {},
   ): Promise<{ response: R; attempts: number }> {
-    const deadline = this.clock.monotonic() + MAX_CALL_MS;
-    for (let attempts = 1; ; attempts++) {
-      const endpoint = this.endpoint;
-      const round = Math.floor((attempts - 1) / this.endpoints.length);
+    const { clock, endpoints, failover } = this;
+    const deadlineMs = clock.monotonic() + (isWrite ? WRITE_TIMEOUT_MS : READ_TIMEOUT_MS);
+    let attempts = 1;
+
+    for (let failures = 0; ; ) {
+      const { channel, address } = this.endpoint;
+      const round = Math.floor(failures / endpoints.length);
+      // In whole seconds, because the channel caches its headers by timeout.
+      const remainingMs = Math.ceil((deadlineMs - clock.monotonic()) / 1000) * 1000;
+      if (remainingMs <= 0) throw new RpcError(Code.DEADLINE_EXCEEDED, "context deadline exceeded");
+      const timeoutMs = failover ? Math.min(ATTEMPT_MS * 2 ** round, MAX_ATTEMPT_MS) : remainingMs;
+
       try {
-        const timeoutMs = Math.min(ATTEMPT_MS * 2 ** round, MAX_ATTEMPT_MS);
-        const response = await endpoint.channel.call(method, request, { timeoutMs });
-        return { response, attempts };
+        return { response: await channel.call(method, request, { timeoutMs }), attempts };
       } catch (error) {
-        const { code, message } = error as RpcError;
-        if (!RETRIABLE.has(code) || this.clock.monotonic() >= deadline) throw error;
-        this.failOver(endpoint.address);
-        this.report(attempts, endpoint.address, message);
-        if (attempts % this.endpoints.length === 0)
-          await sleep(this.clock, Math.min(ROUND_DELAY_MS * 2 ** round, MAX_ROUND_DELAY_MS));
+        if (!isOutcomeUnknown(error) || this.isClosed) throw error;
+        this.failOver(address);
+        if (!isUnsent(error)) {
+          if (isWrite && !failover) throw error;
+          attempts++;
+        }
+        this.report(++failures, address, (error as RpcError).message);
       }
+
+      if (failures % endpoints.length === 0)
+        await sleep(clock, Math.min(ROUND_DELAY_MS * 2 ** round, MAX_ROUND_DELAY_MS));
     }
   }
 }

@@ -151,3 +151,24 @@ for (const write of [WRITE, "compacted"] as const) {
     });
   });
 }
+
+test("a member without a leader is reported after 30 s, until it accepts a watch again", async (t) => {
+  const clock = new FakeClock();
+  const lostLeader = t.mock.fn();
+  const watch = t.mock.fn<FeedClient["watch"]>(() => ({ address: "", cancel() {} }));
+  const range = async () => RangeResponse.create({ header: { revision: 10 } });
+  const sink = { load() {}, put() {}, remove() {}, reached() {}, lostLeader };
+  const feed = new Feed({ range, watch, failOver() {} }, clock, silentLogger, sink);
+  await feed.start();
+  t.after(() => feed.stop());
+
+  for (let i = 0; i < 2; i++) {
+    assert.equal(feed.hasLeader, true);
+    watch.mock.calls.at(-1)?.arguments[2](new Error("etcdserver: no leader"));
+    await clock.advanceAsync(16_000);
+  }
+  assert.deepEqual([feed.hasLeader, lostLeader.mock.callCount()], [false, 1]);
+
+  watch.mock.calls.at(-1)?.arguments[1](WatchResponse.create({ created: true }));
+  assert.equal(feed.hasLeader, true);
+});

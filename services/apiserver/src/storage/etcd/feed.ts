@@ -23,6 +23,8 @@ export interface FeedSink {
    * snapshot. The feed has stopped by then. Without this callback, restores aren't detected.
    */
   rolledBack?: ((reason: string) => void) | undefined;
+  /** Called when `hasLeader` becomes false. */
+  lostLeader?(): void;
 }
 
 const PAGE = 2_000;
@@ -40,6 +42,8 @@ const PROBE_PERIOD_MS = 2_000;
  */
 const MAX_LAG_CHECKS = 3;
 const LAG_CHECK_PERIOD_MS = 100;
+/** How long upstream's Cacher retries a watch that fails (MaxInternalErrorRetryDuration). */
+const MAX_LEADERLESS_MS = 30_000;
 const FIRST_KEY = Buffer.from(ETCD_PREFIX);
 const KEYS_END = prefixEnd(ETCD_PREFIX);
 
@@ -71,8 +75,13 @@ export class Feed {
    */
   private lastWrite: KeyValue | undefined;
   private lastSyncedMs = 0;
+  /** When the oldest read of the revision was sent that etcd has not answered since. */
+  private askedMs: number | undefined;
+  private leaderlessTimer: Timer | undefined;
   private probes: Timer | undefined;
   revision = 0;
+  /** False from 30 s after etcd has ended the watch for lack of a leader, until it accepts one. */
+  hasLeader = true;
 
   constructor(client: FeedClient, clock: Clock, log: Logger, sink: FeedSink) {
     this.client = client;
@@ -106,12 +115,18 @@ export class Feed {
     const { state } = this;
     this.state = { phase: "stopped" };
     this.probes?.cancel();
+    this.leaderlessTimer?.cancel();
     if (state.phase === "watching") state.cancel();
   }
 
   /** Time since the feed was last confirmed to be in sync with etcd. */
   get silenceMs(): number {
     return this.clock.monotonic() - this.lastSyncedMs;
+  }
+
+  /** How long etcd has owed the answer to a linearizable read. */
+  get unansweredMs(): number {
+    return this.askedMs === undefined ? 0 : this.clock.monotonic() - this.askedMs;
   }
 
   /**
@@ -158,9 +173,12 @@ export class Feed {
    */
   private async currentRevision(): Promise<number> {
     const seen = this.revision;
+    this.askedMs ??= this.clock.monotonic();
     const revision = getRevision(
       await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true })),
     );
+    this.askedMs = undefined;
+
     if (revision < seen && this.sink.rolledBack)
       throw this.rollBack(`etcd is at revision ${revision}, but the cache is at ${seen}`);
     return revision;
@@ -241,12 +259,14 @@ export class Feed {
   private watch(): Promise<void> {
     return new Promise((resolve, reject) => {
       const onResponse = (response: WatchResponse) => {
+        this.foundLeader();
         if (!response.canceled) return this.apply(response);
         this.compacted = response.compactRevision > 0;
         watch.cancel();
         resolve();
       };
       const fail = (error: Error) => {
+        if (error.message === "etcdserver: no leader") this.missedLeader();
         this.client.failOver(watch.address);
         reject(error);
       };
@@ -261,6 +281,19 @@ export class Feed {
       };
       this.state = { phase: "watching", cancel, address: watch.address };
     });
+  }
+
+  private missedLeader(): void {
+    this.leaderlessTimer ??= this.clock.setTimeout(() => {
+      this.hasLeader = false;
+      this.sink.lostLeader?.();
+    }, MAX_LEADERLESS_MS);
+  }
+
+  private foundLeader(): void {
+    this.leaderlessTimer?.cancel();
+    this.leaderlessTimer = undefined;
+    this.hasLeader = true;
   }
 
   private apply(response: WatchResponse): void {

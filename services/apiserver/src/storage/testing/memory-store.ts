@@ -15,7 +15,8 @@ type Used = Pick<
   | "checkKept"
   | "waitForRevision"
   | "flushSoon"
-  | "onRestored"
+  | "onInterrupted"
+  | "requireLeader"
   | "read"
   | "swap"
   | "create"
@@ -55,7 +56,9 @@ export class MemoryStore implements Used {
   }
 
   /** This store is never restored. */
-  onRestored(): () => void {
+  requireLeader(): void {}
+
+  onInterrupted(): () => void {
     return () => {};
   }
 
