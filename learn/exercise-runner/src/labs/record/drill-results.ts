@@ -5,7 +5,7 @@ import {
   type DrillEntry,
   type Outcome,
   replayDrill,
-} from "@flotilla/exercises/drills";
+} from "@flotilla/exercises/drills/journal.ts";
 import { entryIn, isIntact } from "./chain.ts";
 import { isInOrder, type Report, type Results, withCopiesMarked } from "./results.ts";
 
