@@ -1,4 +1,5 @@
 import type { Entry } from "./entry.ts";
+import { isOutcomeUnknown } from "./etcd/client.ts";
 import type { EtcdStore } from "./etcd-store.ts";
 import { resourceOfKey } from "./keys.ts";
 
@@ -48,7 +49,9 @@ export async function compareAndSwap<T>(
       else if (newest || !outcome.unchanged) return outcome.result;
       else stored = await store.read(key);
     } catch (error) {
-      if (newest) throw error;
+      // If the write may have succeeded, a newer object may be its own result. A patch would then
+      // be applied twice.
+      if (newest || isOutcomeUnknown(error)) throw error;
       stored = await store.read(key);
       if (stored?.revision === seen?.revision) throw error;
     }
