@@ -106,6 +106,7 @@ cp deploy/flotilla.sh "$root/usr/local/bin/flotilla"
 printf 'root:x:0:0:root:/root:/bin/bash\nnobody:x:65534:65534:nobody:/:/bin/false\n' >"$root/etc/passwd"
 printf 'root:x:0:\nnogroup:x:65534:\n' >"$root/etc/group"
 printf 'PRETTY_NAME="Flotilla node"\nID=flotilla\n' >"$root/etc/os-release"
+printf 'icmp 1\ntcp 6\nudp 17\nipv6-icmp 58\nsctp 132\n' >"$root/etc/protocols"
 printf 'hosts: files dns\n' >"$root/etc/nsswitch.conf"
 [ -d /etc/ssl/certs ] && mkdir -p "$root/etc/ssl/certs" && cp -L /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs/" 2>/dev/null || true
 for nss in /lib/*/libnss_files.so.2 /lib/*/libnss_dns.so.2 /lib/*/libresolv.so.2; do [ -e "$nss" ] && cp -L --parents "/usr${nss#/usr}" "$root" 2>/dev/null || true; done

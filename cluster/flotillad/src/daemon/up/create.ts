@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import type { Clock, Logger } from "@flotilla/base";
 import {
   type ChangeRequest,
@@ -5,6 +6,7 @@ import {
   getDistribution,
   type Layout,
   type Release,
+  SpecError,
   validateSpec,
 } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
@@ -85,6 +87,10 @@ async function chooseDistribution(
   { requested: { upstream: source }, steps }: CreateOptions,
 ): Promise<void> {
   if (!source) return checkFlags(spec, deps.install, layout);
+
+  // Without it, nft lists protocols by number, and a restarted kube-proxy deletes its own rules.
+  if (!existsSync("/etc/protocols"))
+    throw new SpecError("upstream's kube-proxy needs /etc/protocols: sudo apt-get install netbase");
 
   const sources = [source];
   const check = (release: Release) => {
