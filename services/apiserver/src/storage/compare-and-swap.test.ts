@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { Code, RpcError } from "@flotilla/rpc";
 import { compareAndSwap } from "./compare-and-swap.ts";
 import type { EtcdStore } from "./etcd-store.ts";
+import { resourcePrefix } from "./keys.ts";
 
 /** etcd has a newer version than the cache. */
 const store = {
@@ -13,7 +14,7 @@ const store = {
 const updateAfter = (firstError: Error) =>
   compareAndSwap(
     store,
-    "/registry/pods/default/a",
+    `${resourcePrefix("pods", "default")}a`,
     async (stored) => {
       if (stored?.revision === 1) throw firstError;
       return { result: "repeated" };
