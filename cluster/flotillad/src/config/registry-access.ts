@@ -44,7 +44,7 @@ export function dialRegistries({ proxies, isInContainer }: RegistryAccess): Dial
 }
 
 /**
- * Pulls an image into the store that the clusters share, with the user's mirrors and credentials.
+ * Pulls an image into the shared image store, with the user's mirrors and credentials.
  * @throws ImageError
  */
 export function pullForCluster(
