@@ -63,7 +63,7 @@ FROM ${BASE_IMAGE}
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
     busybox ca-certificates catatonit crun curl docker-registry e2fsprogs iproute2 iptables iputils-ping netbase nftables libcap2-bin libfuse3-3 procps redis-server util-linux \
-    bash-completion bindfs fuse3 git jq less nano \
+    bash-completion bindfs fuse3 git jq less nano strace \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/* \
  && mkdir /opt/busybox && busybox --install -s /opt/busybox
 COPY --from=node /node /usr/local/bin/node

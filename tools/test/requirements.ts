@@ -62,6 +62,7 @@ const REQUIREMENTS = {
       slirp4netns: has("slirp4netns"),
       e2fsprogs: has("mkfs.ext4"),
       fuse3: has("fusermount3"),
+      strace: has("strace"),
     },
   },
   // Root runs the tests of rootless clusters as the user nobody.

@@ -7,6 +7,7 @@ import { startEtcdWatchFault } from "./etcd-watch/etcd-watch-fault.ts";
 import { startHttpFault } from "./http/http-fault.ts";
 import { startLinkFault } from "./link/link-fault.ts";
 import { startStressFault } from "./stress/stress-fault.ts";
+import { startSyncDelayFault } from "./sync-delay/sync-delay-fault.ts";
 
 type Kind = NonNullable<AgentTask["kind"]>;
 type Faults = { [Name in Kind["$case"]]: StartFault<Extract<Kind, { $case: Name }>["value"]> };
@@ -23,6 +24,7 @@ const FAULTS: Faults = {
   etcdWatch: startEtcdWatchFault,
   clock: startClockFault,
   damage: startDamageFault,
+  syncDelay: startSyncDelayFault,
 };
 
 export async function startFault(deps: FaultDeps, { kind }: AgentTask): Promise<RunningFault> {

@@ -134,9 +134,15 @@ async function etcdFault(
     };
     return prepareFault(cluster, deps, id, { kind: { $case: "clock", value } });
   }
+  const isOnlySlow = disk?.syncDelayMs && !disk.full && !disk.syncFailurePermille;
+  if (!etcdExtensions && isOnlySlow && !network && !skew) {
+    const preparation = { cluster: agentsOf(cluster, deps), clock, id };
+    const kind = { $case: "etcdSyncDelayMs", value: disk.syncDelayMs } as const;
+    return exclusively(await onNode(preparation, node, kind), [`the disk of etcd@${node}`]);
+  }
   if (!etcdExtensions)
     throw new UsageError(
-      "only Flotilla's etcd has disk faults and clock drift, and this cluster runs upstream's",
+      "only Flotilla's etcd can have a full or failing disk or clock drift, and this cluster runs upstream's",
     );
 
   const runs = async () =>

@@ -157,6 +157,14 @@ export const planEtcdWatch = async (value: EtcdWatchTask): Promise<AgentPlan> =>
   task: async () => ({ $case: "etcdWatch", value }),
 });
 
+export async function planEtcdSyncDelay(node: Node, delayMs: number): Promise<AgentPlan> {
+  const [etcd] = await namedComponents(node, ["etcd"]);
+  if (!etcd) throw new UsageError(`etcd@${node.config.name} doesn't run`);
+
+  const value = { target: etcd.main, delayMs };
+  return { identity: identify([etcd.main]), task: async () => ({ $case: "syncDelay", value }) };
+}
+
 /** Finds the running containers of a regular pod, or of components. */
 async function containersOf(
   node: Node,

@@ -12,6 +12,7 @@ import {
   planClock,
   planDamage,
   planDns,
+  planEtcdSyncDelay,
   planEtcdWatch,
   planHttp,
   planImpairment,
@@ -62,6 +63,8 @@ export async function createNodeFault(
       return inFaultAgent(() => planClock(node, kind.value, components));
     case "etcdWatch":
       return inFaultAgent(() => planEtcdWatch(kind.value));
+    case "etcdSyncDelayMs":
+      return inFaultAgent(() => planEtcdSyncDelay(node, kind.value));
     case "forwarded":
       return createForwardedFault(node, deps, id, kind.value);
     default:

@@ -19,6 +19,7 @@ export interface AgentTask {
     | { $case: "etcdWatch"; value: EtcdWatchTask }
     | { $case: "clock"; value: ClockTask }
     | { $case: "damage"; value: DamageTask }
+    | { $case: "syncDelay"; value: SyncDelayTask }
     | undefined;
 }
 
@@ -85,6 +86,11 @@ export interface ClockTask {
   offsetMs: number;
 }
 
+export interface SyncDelayTask {
+  target: TargetProcess | undefined;
+  delayMs: number;
+}
+
 export interface DamageTask {
   directory: string;
   volumePath: string;
@@ -134,6 +140,9 @@ export const AgentTask: MessageFns<AgentTask> = {
         break;
       case "damage":
         DamageTask.encode(message.kind.value, writer.uint32(66).fork()).join();
+        break;
+      case "syncDelay":
+        SyncDelayTask.encode(message.kind.value, writer.uint32(74).fork()).join();
         break;
     }
     return writer;
@@ -216,6 +225,14 @@ export const AgentTask: MessageFns<AgentTask> = {
             message.kind = { $case: "damage", value: DamageTask.decode(reader, reader.uint32()) };
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.kind = { $case: "syncDelay", value: SyncDelayTask.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -274,6 +291,12 @@ export const AgentTask: MessageFns<AgentTask> = {
       case "damage": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
           message.kind = { $case: "damage", value: DamageTask.fromPartial(object.kind.value) };
+        }
+        break;
+      }
+      case "syncDelay": {
+        if (object.kind?.value !== undefined && object.kind?.value !== null) {
+          message.kind = { $case: "syncDelay", value: SyncDelayTask.fromPartial(object.kind.value) };
         }
         break;
       }
@@ -1127,6 +1150,75 @@ export const ClockTask: MessageFns<ClockTask> = {
     const message = createBaseClockTask();
     message.processes = object.processes?.map((e) => TargetProcess.fromPartial(e)) || [];
     message.offsetMs = object.offsetMs ?? 0;
+    return message;
+  },
+};
+
+function createBaseSyncDelayTask(): SyncDelayTask {
+  return { target: undefined, delayMs: 0 };
+}
+
+export const SyncDelayTask: MessageFns<SyncDelayTask> = {
+  encode(message: SyncDelayTask, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.target !== undefined) {
+      TargetProcess.encode(message.target, writer.uint32(10).fork()).join();
+    }
+    if (message.delayMs !== 0) {
+      writer.uint32(16).uint32(message.delayMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SyncDelayTask {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSyncDelayTask();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.target = TargetProcess.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.delayMs = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<SyncDelayTask>): SyncDelayTask {
+    return SyncDelayTask.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SyncDelayTask>): SyncDelayTask {
+    const message = createBaseSyncDelayTask();
+    message.target = (object.target !== undefined && object.target !== null)
+      ? TargetProcess.fromPartial(object.target)
+      : undefined;
+    message.delayMs = object.delayMs ?? 0;
     return message;
   },
 };

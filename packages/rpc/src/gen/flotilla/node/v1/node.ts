@@ -292,6 +292,7 @@ export interface NodeFault {
     | { $case: "loss"; value: LossFault }
     | { $case: "impairment"; value: ImpairmentFault }
     | { $case: "forwarded"; value: Fault }
+    | { $case: "etcdSyncDelayMs"; value: number }
     | undefined;
 }
 
@@ -2916,6 +2917,9 @@ export const NodeFault: MessageFns<NodeFault> = {
       case "forwarded":
         Fault.encode(message.kind.value, writer.uint32(114).fork()).join();
         break;
+      case "etcdSyncDelayMs":
+        writer.uint32(120).uint32(message.kind.value);
+        break;
     }
     return writer;
   },
@@ -3013,6 +3017,14 @@ export const NodeFault: MessageFns<NodeFault> = {
             message.kind = { $case: "forwarded", value: Fault.decode(reader, reader.uint32()) };
             continue;
           }
+          case 15: {
+            if (tag !== 120) {
+              break;
+            }
+
+            message.kind = { $case: "etcdSyncDelayMs", value: reader.uint32() };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3078,6 +3090,12 @@ export const NodeFault: MessageFns<NodeFault> = {
       case "forwarded": {
         if (object.kind?.value !== undefined && object.kind?.value !== null) {
           message.kind = { $case: "forwarded", value: Fault.fromPartial(object.kind.value) };
+        }
+        break;
+      }
+      case "etcdSyncDelayMs": {
+        if (object.kind?.value !== undefined && object.kind?.value !== null) {
+          message.kind = { $case: "etcdSyncDelayMs", value: object.kind.value };
         }
         break;
       }
