@@ -12,7 +12,6 @@ import type { Log } from "./command.ts";
  */
 export function installClusterTools(log: Log): void {
   const manualCommand = installSystemPackages(log, {
-    conntrack: () => onPath("conntrack"),
     "busybox-static": () => onPath("busybox"),
   });
   if (!manualCommand) return;

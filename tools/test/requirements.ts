@@ -58,7 +58,6 @@ const REQUIREMENTS = {
   busybox: { packages: { "busybox-static": has("busybox") } },
   "node-tools": {
     packages: {
-      conntrack: has("conntrack"),
       slirp4netns: has("slirp4netns"),
       e2fsprogs: has("mkfs.ext4"),
       fuse3: has("fusermount3"),

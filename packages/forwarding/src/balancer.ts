@@ -2,7 +2,7 @@ import { BlockList } from "node:net";
 import { type Clock, deleteOldest } from "@flotilla/base";
 import { RETRY_TIMEOUTS_MS, SINGLE_TIMEOUT_MS, splitHostPort } from "./dial.ts";
 import { allBackends, type Rule } from "./rule.ts";
-import type { Gate, SourceAddresses, TrackedConnection } from "./types.ts";
+import type { ConnectionMonitor, Gate, SourceAddresses, TrackedConnection } from "./types.ts";
 
 /** How long an endpoint is deprioritized after it refused a connection or timed out. */
 const SUSPECT_MS = 5_000;
@@ -13,6 +13,7 @@ const AFFINITY_LIMIT = 10_000;
 
 export interface BalancerOptions {
   gate?: Gate;
+  monitor?: ConnectionMonitor;
   sourceAddresses?: SourceAddresses;
   /**
    * If true, a connection falls back to other endpoints, and an endpoint that has failed is avoided
@@ -49,12 +50,14 @@ export class Balancer {
   private readonly gate: Gate | undefined;
   private readonly addresses: SourceAddresses | undefined;
   private readonly protocol: "TCP" | "UDP";
-  private readonly retry: boolean;
+  readonly retry: boolean;
+  readonly monitor: ConnectionMonitor | undefined;
 
   constructor(clock: Clock, protocol: "TCP" | "UDP" = "TCP", deps: BalancerOptions = {}) {
     this.clock = clock;
     this.protocol = protocol;
     this.gate = deps.gate;
+    this.monitor = deps.monitor;
     this.addresses = deps.sourceAddresses;
     this.retry = deps.retry ?? false;
   }

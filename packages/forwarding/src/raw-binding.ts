@@ -4,7 +4,9 @@
  * (DEP0111). If it is missing or has changed, `raw` is null and kube-proxy uses `net`.
  */
 export interface Handle {
-  onread: (this: Handle) => void;
+  readonly fd: number;
+  /** May return another buffer for the following reads. */
+  onread: (this: Handle) => Uint8Array | undefined;
   onconnection: (status: number, client: Handle) => void;
   /** Port 0 lets the kernel choose one. */
   bind(address: string, port: number): number;

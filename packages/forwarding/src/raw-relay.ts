@@ -1,14 +1,24 @@
 import { type Handle, type Raw, UV_EOF } from "./raw-binding.ts";
 import type { TrackedConnection } from "./types.ts";
 
-/**
- * Buffer size for each direction. It is small enough for thousands of idle connections and large
- * enough for fast transfers.
- */
+/** Buffer size for each direction. It is small enough for thousands of idle connections. */
 const BUFFER_BYTES = 16_384;
 /** Maximum number of buffers that are kept for later connections. */
 const POOL_LIMIT = 512;
 const pool: Uint8Array[] = [];
+
+/** A direction borrows a large buffer while its reads would fill the small one. */
+const LARGE_BUFFER_BYTES = 262_144;
+const MAX_LARGE_BUFFERS = 128;
+const largePool: Uint8Array[] = [];
+let largeBuffers = 0;
+
+/** Returns undefined if all are in use. */
+function borrowLargeBuffer(): Uint8Array | undefined {
+  if (largePool.length > 0 || largeBuffers === MAX_LARGE_BUFFERS) return largePool.pop();
+  largeBuffers++;
+  return new Uint8Array(LARGE_BUFFER_BYTES);
+}
 
 /**
  * Relays data between two connected handles in both directions, propagating half-closes, resets and
@@ -22,8 +32,9 @@ export function relayRaw(
   client: Handle,
   backend: Handle,
   connection: TrackedConnection,
+  beforeClose: () => void,
 ): void {
-  const pair: Pair = { raw, connection, directions: [], ended: 0, closed: false };
+  const pair: Pair = { raw, connection, beforeClose, directions: [], ended: 0, closed: false };
   connection.abort = () => close(pair, true);
   const forward = new Direction(pair, client, backend);
   pair.directions.push(forward, new Direction(pair, backend, client));
@@ -33,6 +44,7 @@ export function relayRaw(
 interface Pair {
   raw: Raw;
   connection: TrackedConnection;
+  beforeClose: () => void;
   directions: Direction[];
   /** Number of directions that have read EOF. */
   ended: number;
@@ -42,6 +54,7 @@ interface Pair {
 class Direction {
   readonly from: Handle;
   private buffer: Uint8Array | undefined;
+  private largeBuffer: Uint8Array | undefined;
   private readonly pair: Pair;
   private readonly to: Handle;
   private writing = false;
@@ -57,7 +70,10 @@ class Direction {
     const buffer = pool.pop() ?? new Uint8Array(BUFFER_BYTES);
     this.buffer = buffer;
     from.useUserBuffer(buffer);
-    from.onread = () => this.read();
+    from.onread = () => {
+      this.read();
+      return this.largeBuffer ?? this.buffer;
+    };
   }
 
   start(): void {
@@ -77,7 +93,7 @@ class Direction {
     // If the previous write completed synchronously, its request was never used by libuv and can be
     // reused.
     const request = (this.request ??= pair.raw.writeRequest((status) => this.written(status)));
-    const data = count === BUFFER_BYTES ? this.buffer! : this.buffer!.subarray(0, count);
+    const data = (this.largeBuffer ?? this.buffer!).subarray(0, count);
     // Nagle's algorithm delays small packets until the previous ones are acknowledged. The first
     // packet is never delayed, so short connections can skip this system call.
     if (++this.writes === 2) this.to.setNoDelay(true);
@@ -87,7 +103,16 @@ class Direction {
       this.request = undefined;
       this.writing = true;
       this.from.readStop();
+    } else if (count >= BUFFER_BYTES) {
+      this.largeBuffer ??= borrowLargeBuffer();
+    } else {
+      this.returnLargeBuffer();
     }
+  }
+
+  private returnLargeBuffer(): void {
+    if (this.largeBuffer) largePool.push(this.largeBuffer);
+    this.largeBuffer = undefined;
   }
 
   private written(status: number): void {
@@ -115,12 +140,14 @@ class Direction {
     if (this.writing || !this.buffer) return;
     if (pool.length < POOL_LIMIT) pool.push(this.buffer);
     this.buffer = undefined;
+    this.returnLargeBuffer();
   }
 }
 
 function close(pair: Pair, reset: boolean): void {
   if (pair.closed) return;
   pair.closed = true;
+  pair.beforeClose();
   pair.connection.onClosed();
   const [forward, reverse] = pair.directions as [Direction, Direction];
   finish(forward, reverse, reset);
@@ -139,4 +166,4 @@ function finish(direction: Direction, opposite: Direction, reset: boolean): void
 }
 
 /** Node requires `onread` to be a function. */
-function ignore(): void {}
+function ignore(): undefined {}

@@ -5,7 +5,7 @@ import type { Counts } from "./counts.ts";
 import { splitHostPort } from "./dial.ts";
 import type { Handle, Raw } from "./raw-binding.ts";
 import { relayRaw } from "./raw-relay.ts";
-import type { Listening } from "./types.ts";
+import type { Listening, MonitoredConnection } from "./types.ts";
 
 const BACKLOG = 4096; // the kernel caps it at net.core.somaxconn
 const KEEP_ALIVE_SECONDS = 60;
@@ -59,31 +59,31 @@ function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, coun
       return;
     }
 
+    const { monitor } = balancer;
+    let monitored: MonitoredConnection | undefined;
+    const stopMonitoring = () => monitored && monitor?.remove(monitored);
+
     const connected = (backend: Handle | undefined) => {
       if (!backend) {
+        stopMonitoring();
         balancer.failed(target);
         attempt(index + 1);
         return;
       }
       balancer.succeeded(clientIp, target);
-      relayRaw(
-        raw,
-        client,
-        backend,
-        balancer.opened(() => peerOf(client).address ?? "", target),
-      );
+      const connection = balancer.opened(() => peerOf(client).address ?? "", target);
+      if (monitored) monitored.abort = () => connection.abort();
+      relayRaw(raw, client, backend, connection, stopMonitoring);
     };
 
-    balancer.source(clientIp, target, (address) =>
-      dial(
-        raw,
-        target,
-        address ? { address, port: clientPort } : undefined,
-        clock,
-        timeoutMs,
-        connected,
-      ),
-    );
+    balancer.source(clientIp, target, (address) => {
+      const from = address ? { address, port: clientPort } : undefined;
+      const backend = dial(raw, target, from, clock, timeoutMs, connected);
+      if (!backend || !monitor) return;
+      // A connection attempt ends by itself, so there is nothing to abort yet.
+      monitored = { client, backend, abort() {} };
+      monitor.add(monitored);
+    });
   };
 
   attempt(0);
@@ -97,6 +97,7 @@ interface Peer {
 /**
  * Connects to an endpoint, from a local address if one is given. Calls `done` once, with undefined
  * if the connection is refused or times out.
+ * @returns the connecting socket, or undefined if it has failed already
  */
 function dial(
   raw: Raw,
@@ -105,15 +106,14 @@ function dial(
   clock: Clock,
   timeoutMs: number,
   done: (backend: Handle | undefined) => void,
-): void {
+): Handle | undefined {
   let finished = false;
   const finish = (ok: boolean) => {
     if (finished) return;
     finished = true;
     timer.cancel();
-    // TCP keepalive on the client side is enough to detect dead connections.
-    if (!ok) socket?.close();
     done(ok ? socket : undefined);
+    if (!ok) socket?.close();
   };
   const timer = clock.setTimeout(() => finish(false), timeoutMs);
   const connect = (port: number) =>
@@ -122,6 +122,7 @@ function dial(
   // same endpoint.
   const socket = connect(from?.port ?? 0) ?? (from && connect(0));
   if (!socket) finish(false);
+  return socket;
 }
 
 /** Starts a nonblocking connect. Returns undefined if it fails immediately. */

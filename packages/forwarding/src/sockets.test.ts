@@ -1,5 +1,6 @@
 // Requires: linux
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import dgram from "node:dgram";
 import { once } from "node:events";
 import net from "node:net";
@@ -166,13 +167,16 @@ for (const [how, binding] of [
     const { port, route } = await setUp(t, "TCP", binding);
     const a = await backend(t, "");
     await route(a.address);
-    const size = 16 << 20;
-    const socket = net.connect({ port, host: HOST, allowHalfOpen: true });
-    socket.end(Buffer.alloc(size, "z"));
-    await delay(100);
-    let got = 0;
-    for await (const chunk of socket) got += chunk.length;
-    assert.equal(got, size + 1);
+    // Concurrent connections would notice if they shared a buffer.
+    const transfer = async () => {
+      const sent = randomBytes(8 << 20);
+      const socket = net.connect({ port, host: HOST, allowHalfOpen: true });
+      socket.end(sent);
+      await delay(100);
+      const received = Buffer.concat(await socket.toArray());
+      assert.ok(received.subarray(";".length).equals(sent));
+    };
+    await Promise.all([transfer(), transfer(), transfer()]);
   });
 
   test(`${how}: a gate filters a client's endpoints and can abort established connections`, async (t) => {

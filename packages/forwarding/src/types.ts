@@ -39,6 +39,20 @@ export interface Gate {
   opened(protocol: "TCP" | "UDP", client: () => string, backend: string): TrackedConnection;
 }
 
+/** The two sockets of a relayed TCP connection. The backend's may still be connecting. */
+export interface MonitoredConnection {
+  client: { readonly fd: number };
+  backend: { readonly fd: number };
+  abort(): void;
+}
+
+/** Gets access to the sockets of TCP connections. It needs the raw handles. */
+export interface ConnectionMonitor {
+  add(connection: MonitoredConnection): void;
+  /** Called before either socket is closed. */
+  remove(connection: MonitoredConnection): void;
+}
+
 /** Preserves the client's source IP, which endpoints see instead of the node's address. */
 export interface SourceAddresses {
   /**

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import dgram from "node:dgram";
 import { once } from "node:events";
 import { type TestContext, test } from "node:test";
-import { FakeClock, freePort } from "@flotilla/testing";
+import { setTimeout as delay } from "node:timers/promises";
+import { eventually, FakeClock, freePort } from "@flotilla/testing";
 import { Balancer } from "./balancer.ts";
 import { newCounts } from "./counts.ts";
 import { listenUdp } from "./udp.ts";
@@ -39,6 +40,8 @@ async function listener(t: TestContext, clock: FakeClock, backend: string) {
   const listening = await listenUdp("udp4", { address: HOST, port }, balancer, clock, newCounts());
   t.after(() => listening.close());
   return {
+    send: () => client.send("hello", port, HOST),
+    balancer,
     update(rule: Parameters<Balancer["update"]>[0]): void {
       balancer.update(rule);
       listening.changed();
@@ -76,4 +79,16 @@ test("a terminating endpoint keeps its flows while it is serving", async (t) => 
   assert.equal(await request(), first);
   update({ backends: [next], serving: [next] });
   assert.equal((await request()).split(" from ")[0], next);
+});
+
+test("a flow stays with an endpoint whose port is closed", async (t) => {
+  const closed = `${HOST}:${await freePort()}`;
+  const { send, balancer } = await listener(t, new FakeClock(), closed);
+  for (let i = 0; i < 3; i++) {
+    send();
+    await delay(20);
+  }
+
+  await eventually("there is a flow", () => [...balancer.connections].length > 0);
+  assert.deepEqual([...balancer.connections], [[closed, 1]]);
 });

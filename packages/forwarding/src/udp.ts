@@ -148,8 +148,9 @@ class UdpFlows {
       this.used(flow);
       this.server.send(reply, from.port, from.address);
     });
-    socket.on("error", () => {
-      // ICMP port unreachable from the endpoint, so the next datagram starts a new flow.
+    socket.on("error", (error: NodeJS.ErrnoException) => {
+      // Like a conntrack entry, a flow outlives ICMP errors such as "port unreachable".
+      if (error.syscall === "recvmsg" && !this.balancer.retry) return;
       this.balancer.failed(backend);
       this.drop(key, flow);
     });

@@ -76,6 +76,7 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
     const appliedChanges = changes.beginSync();
     const onApplied = () => {
       const nowMs = clock.now();
+      lastMs = nowMs;
       metrics.synced((clock.monotonic() - startMs) / 1000, nowMs / 1000);
       // The node's clock may be behind the one that has set the time.
       for (const { family, triggeredMs } of appliedChanges())
@@ -87,7 +88,6 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
     const checks = planHealthChecks(services.lister.list(), slices.lister.list(), config.nodeName);
     deps.healthChecks.sync(checks, nodeInfo.nodePortAddresses);
 
-    lastMs = clock.now();
     nextAllowedMs = clock.monotonic() + config.minSyncPeriodMs;
     metrics.rules.set(rules.size);
     if (!forwarder.progress) onApplied();

@@ -1,13 +1,16 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { formatCidr, getIpFamily, type Logger, mustParseCidr } from "@flotilla/base";
 import { canHaveAliases, createSockets, Listeners } from "@flotilla/forwarding";
 import { ip, makeLocal, runNft } from "@flotilla/forwarding/kernel.ts";
+import { deleteUdpFlows } from "@flotilla/linux/conntrack.ts";
 import { ClientAddresses } from "./client-addresses.ts";
+import { ROUTE_LOCALNET } from "./kernel-mode/index.ts";
 import { TABLE } from "./kernel-mode/render.ts";
 import type { Mode, ModeConfig, ModeDeps } from "./mode.ts";
 import { removeAll } from "./nft/script.ts";
 import { inCIDR, mainAddresses } from "./node-addresses.ts";
 import { ServiceNamespace } from "./service-network/namespace.ts";
+import { SilenceMonitor } from "./silence.ts";
 
 /** kube-proxy listens at the addresses of Services, and relays each connection to an endpoint. */
 export async function userspaceMode(
@@ -28,6 +31,7 @@ export async function userspaceMode(
     forwarder: new Listeners(sockets, {
       ...deps,
       retry,
+      monitor: new SilenceMonitor(deps),
       gate: policies.gate,
       ...(clients ? { sourceAddresses: clients.aliases } : {}),
     }),
@@ -57,8 +61,19 @@ async function cleanUpKernelMode(range: string, log: Logger): Promise<void> {
     () => false,
   );
   if (!hadRoute) return;
+
+  try {
+    // Without the rules, it would expose the ports on 127.0.0.1 to the local network.
+    if (family === "IPv4") writeFileSync(ROUTE_LOCALNET, "0");
+  } catch (error) {
+    log.warn("could not turn off route_localnet", { error });
+  }
   await runNft(removeAll(TABLE, [family === "IPv4" ? "ip" : "ip6"])).catch((error) =>
     log.warn("could not remove the rules of the nftables mode, if there are any", { error }),
+  );
+  // These flows would bypass the proxy, and keep their endpoints even after those are gone.
+  await deleteUdpFlows(({ destination }) => inCIDR(destination.host, range)).catch((error) =>
+    log.warn("could not clear the UDP conntrack entries of the nftables mode", { error }),
   );
 }
 

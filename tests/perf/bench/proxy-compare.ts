@@ -2,7 +2,9 @@
 // prints the results as JSON. It runs in its own network namespace, so the host's netfilter rules
 // don't apply.
 import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import net from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -92,11 +94,29 @@ async function compare(
   return { haproxy: median(rates.haproxy), ours: median(rates.ours) };
 }
 
+/** Returns the throughput of one upload, in Gbit/s. */
+async function upload(port: number): Promise<number> {
+  const socket = net.connect(port, "127.0.0.1");
+  const chunk = Buffer.alloc(1 << 20);
+  const endMs = performance.now() + SECONDS * 1000;
+  while (performance.now() < endMs) if (!socket.write(chunk)) await once(socket, "drain");
+
+  socket.end();
+  return (socket.bytesWritten * 8) / SECONDS / 1e9;
+}
+
 const runs = Number(process.argv[2]);
 const dir = mkdtempSync(join(tmpdir(), "flotilla-proxy-"));
 const children: ChildProcess[] = [];
 const start = (command: string, ...args: string[]) =>
   children.push(spawn(command, args, { stdio: ["ignore", "ignore", "inherit"] }));
+const startProxy = (port: number, backend: number) =>
+  start(
+    process.execPath,
+    fileURLToPath(new URL("./proxy-child.ts", import.meta.url)),
+    String(port),
+    `127.0.0.1:${backend}`,
+  );
 try {
   await ip("", "link set lo up");
   const backend = 8080;
@@ -107,17 +127,21 @@ try {
   writeFileSync(join(dir, "relay.cfg"), relayConfig(backend, haproxy));
   start("haproxy", "-db", "-q", "-f", join(dir, "backend.cfg"));
   start("haproxy", "-db", "-q", "-f", join(dir, "relay.cfg"));
-  start(
-    process.execPath,
-    fileURLToPath(new URL("./proxy-child.ts", import.meta.url)),
-    String(ours),
-    `127.0.0.1:${backend}`,
-  );
+  startProxy(ours, backend);
+  const sink = 8084;
+  const oursToSink = 8085;
+  net
+    .createServer((socket) => socket.resume())
+    .listen(sink, "127.0.0.1")
+    .unref();
+  startProxy(oursToSink, sink);
   for (const port of [backend, haproxy, ours]) await waitUntilServing(port);
   const userspace = {
     keepAlive: await compare(haproxy, ours, runs, true),
     connections: await compare(haproxy, ours, runs, false),
   };
+  const directGbps = await upload(sink);
+  const uploadGbps = await upload(oursToSink);
   // This comes last, since the kernel tracks all connections from now on, which would slow the
   // others down.
   await forwardByKernel(kernel, `127.0.0.1:${backend}`);
@@ -134,6 +158,8 @@ try {
       connectionsRps: round(userspace.connections.ours, 0),
       haproxyConnectionsRps: round(userspace.connections.haproxy, 0),
       connectionsRatio: ratio(userspace.connections.ours, userspace.connections.haproxy),
+      uploadGbps: round(uploadGbps),
+      directUploadGbps: round(directGbps),
       nftablesKeepAliveRatio: ratio(nftables.keepAlive, userspace.keepAlive.haproxy),
       nftablesConnectionsRatio: ratio(nftables.connections, userspace.connections.haproxy),
     }),

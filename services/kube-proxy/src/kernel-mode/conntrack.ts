@@ -1,38 +1,25 @@
-import type { Rule } from "@flotilla/forwarding";
-import { splitHostPort } from "@flotilla/forwarding/dial.ts";
-import { CommandError, run } from "@flotilla/process/command.ts";
+// Which UDP conntrack entries are stale (upstream: conntrack.CleanStaleEntries). An entry lives as
+// long as its client keeps sending, so it must be deleted for the client to get another endpoint.
+import { joinHostPort } from "@flotilla/base";
+import { allBackends, type Rule } from "@flotilla/forwarding";
+import type { UdpFlow } from "@flotilla/linux/conntrack.ts";
 
-/** What conntrack prints, with exit code 1, if no entry matched. */
-const NO_ENTRIES = /\b0 flow entries have been deleted/;
+/** The serving endpoints of each UDP address of a Service. All are written "ip:port". */
+export type ServingEndpoints = ReadonlyMap<string, ReadonlySet<string>>;
 
-/**
- * Deletes the UDP conntrack entries from a Service to these endpoints.
- * @throws Error if conntrack is not installed
- */
-export async function clearConntrackEntries(
-  { address, port }: Rule,
-  endpoints: readonly string[],
-): Promise<void> {
-  const family = address.includes(":") ? "ipv6" : "ipv4";
-  const service = [
-    "--delete",
-    "--family",
-    family,
-    "--proto",
-    "udp",
-    "--orig-dst",
-    address,
-    "--orig-port-dst",
-    String(port),
-  ];
-  for (const host of new Set(endpoints.map((endpoint) => splitHostPort(endpoint).host))) {
-    try {
-      await run(["conntrack", ...service, "--reply-src", host]);
-    } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
-      if (error.code === "ENOENT") throw new Error("conntrack is not installed", { cause: error });
-      if (!NO_ENTRIES.test(error.printed))
-        throw new Error(error.printed || error.message, { cause: error });
-    }
+/** As upstream, it omits Services without serving endpoints, whose clients stay where they are. */
+export function listServingEndpoints(rules: Iterable<Rule>): ServingEndpoints {
+  const serving = new Map<string, Set<string>>();
+  for (const rule of rules) {
+    if (rule.protocol !== "UDP") continue;
+    const endpoints = new Set([...allBackends(rule), ...(rule.serving ?? [])]);
+    if (endpoints.size > 0) serving.set(joinHostPort(rule.address, rule.port), endpoints);
   }
+  return serving;
+}
+
+/** A flow that began before its Service had rules is stale, too: it leads to no endpoint at all. */
+export function isStale({ destination, translated }: UdpFlow, serving: ServingEndpoints): boolean {
+  const endpoints = serving.get(joinHostPort(destination.host, destination.port));
+  return endpoints !== undefined && !endpoints.has(joinHostPort(translated.host, translated.port));
 }

@@ -1,16 +1,16 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { formatCidr, getIpFamily, mustParseCidr } from "@flotilla/base";
 import { ip, runNft } from "@flotilla/forwarding/kernel.ts";
+import { deleteUdpFlows } from "@flotilla/linux/conntrack.ts";
 import { BridgeRedirects } from "../bridge-redirects.ts";
 import type { Mode, ModeConfig, ModeDeps } from "../mode.ts";
 import { mainAddresses, nodeFamilies } from "../node-addresses.ts";
-import { clearConntrackEntries } from "./conntrack.ts";
 import { KernelForwarder } from "./kernel-forwarder.ts";
 
 /**
  * Lets packets from 127.0.0.1 be routed through other interfaces, which localhost NodePorts need.
  */
-const ROUTE_LOCALNET = "/proc/sys/net/ipv4/conf/all/route_localnet";
+export const ROUTE_LOCALNET = "/proc/sys/net/ipv4/conf/all/route_localnet";
 
 /**
  * The nftables proxy mode: the kernel forwards Service traffic, as in upstream's mode of the same
@@ -33,8 +33,8 @@ export function kernelMode(
       serviceRanges: serviceRanges(),
       bridgedRanges: redirects.missing.map(({ range }) => range),
     }),
-    clearConntrackEntries: (rule, endpoints) =>
-      clearConntrackEntries(rule, endpoints).catch((error: Error) => {
+    deleteUdpFlows: (matches) =>
+      deleteUdpFlows(matches).catch((error: Error) => {
         if (!lacksConntrack)
           log.warn("could not clear stale UDP conntrack entries", { error: error.message });
         lacksConntrack = true;

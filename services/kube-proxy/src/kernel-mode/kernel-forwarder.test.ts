@@ -2,11 +2,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger, sleep } from "@flotilla/base";
 import type { Rule } from "@flotilla/forwarding";
+import { splitHostPort } from "@flotilla/forwarding/dial.ts";
 import { FakeClock } from "@flotilla/testing";
 import { KernelForwarder } from "./kernel-forwarder.ts";
 
-/** Records the nft scripts, which fail while `kernel.fails` is set. */
-function setUp(protocol: Rule["protocol"] = "TCP") {
+/**
+ * Records the nft scripts, which fail while `kernel.fails` is set.
+ * @param flows where the conntrack entries for the Service lead
+ */
+function setUp(protocol: Rule["protocol"] = "TCP", flows: string[] = []) {
   const clock = new FakeClock();
   const scripts: string[] = [];
   const cleared: string[] = [];
@@ -19,7 +23,12 @@ function setUp(protocol: Rule["protocol"] = "TCP") {
       if (kernel.takesMs > 0) await sleep(clock, kernel.takesMs);
       if (kernel.fails) throw new Error("no such table");
     },
-    clearConntrackEntries: async (_, endpoints) => void cleared.push(...endpoints),
+    async deleteUdpFlows(matches) {
+      const destination = { host: "10.96.0.5", port: 80 };
+      cleared.push(
+        ...flows.filter((to) => matches({ destination, translated: splitHostPort(to) })),
+      );
+    },
     families: () => ["IPv4"],
     networkConfig: () => ({ podRanges: [], serviceRanges: [], bridgedRanges: [] }),
   });
@@ -67,7 +76,7 @@ test("a failure causes a full resync with only the newest rules", async () => {
 });
 
 test("UDP conntrack entries of a removed endpoint are cleared, even if the first sync failed", async () => {
-  const { clock, cleared, kernel, sync } = setUp("UDP");
+  const { clock, cleared, kernel, sync } = setUp("UDP", ["10.244.1.2:80"]);
   await sync("10.244.1.2:80");
   kernel.fails = true;
   await sync("10.244.1.3:80");
@@ -76,8 +85,25 @@ test("UDP conntrack entries of a removed endpoint are cleared, even if the first
   assert.deepEqual(cleared, ["10.244.1.2:80"]);
 });
 
+test("the first sync clears UDP entries that lead to a former endpoint or port, or to none", async () => {
+  const stale = ["10.244.1.9:80", "10.244.1.2:81", "10.96.0.5:80"];
+  const { cleared, sync } = setUp("UDP", ["10.244.1.2:80", ...stale]);
+  await sync("10.244.1.2:80");
+  assert.deepEqual(cleared, stale);
+});
+
+test("UDP clients stay on the last endpoint of a Service until there is another one", async () => {
+  const { cleared, sync } = setUp("UDP", ["10.244.1.2:80"]);
+  await sync("10.244.1.2:80");
+  await sync();
+  assert.deepEqual([...cleared], []);
+
+  await sync("10.244.1.3:80");
+  assert.deepEqual(cleared, ["10.244.1.2:80"]);
+});
+
 test("UDP clients stay on a terminating endpoint while it is serving", async () => {
-  const { clock, cleared, forwarder } = setUp("UDP");
+  const { clock, cleared, forwarder } = setUp("UDP", ["10.244.1.2:53"]);
   const old = "10.244.1.2:53";
   const next = "10.244.1.3:53";
 
@@ -90,8 +116,8 @@ test("UDP clients stay on a terminating endpoint while it is serving", async () 
             key: "a",
             protocol: "UDP",
             address: "10.96.0.5",
-            port: 53,
-            service: "d/a:53",
+            port: 80,
+            service: "d/a:80",
             backends,
             serving,
           },

@@ -1,8 +1,11 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Clock, IpFamily, Logger, Timer } from "@flotilla/base";
 import { allBackends, type Rule } from "@flotilla/forwarding";
+import type { UdpFlow } from "@flotilla/linux/conntrack.ts";
 import type { Progress } from "../mode.ts";
 import type { Ruleset } from "../nft/ruleset.ts";
 import { change } from "../nft/script.ts";
+import { isStale, listServingEndpoints, type ServingEndpoints } from "./conntrack.ts";
 import { EndpointNumbers } from "./endpoint-numbers.ts";
 import { endpointId, type NetworkConfig, render } from "./render.ts";
 
@@ -11,11 +14,8 @@ export interface KernelForwarderDeps {
   log: Logger;
   /** Runs an nft script. Rejects with nft's error message. */
   nft(script: string): Promise<void>;
-  /**
-   * Clears a Service's stale UDP conntrack entries for these endpoints ("ip:port"), so that clients
-   * get another one.
-   */
-  clearConntrackEntries(rule: Rule, endpoints: readonly string[]): Promise<void>;
+  /** Deletes the matching conntrack entries. */
+  deleteUdpFlows(matches: (flow: UdpFlow) => boolean): Promise<void>;
   /** Returns the node's IP families. */
   families(): IpFamily[];
   /** Returns the other inputs of the rules. */
@@ -37,11 +37,8 @@ export class KernelForwarder {
   private onApplied: (() => void) | undefined;
   /** The current kernel state, or undefined if it is unknown. */
   private applied: { rules: ReadonlyMap<string, Rule>; ruleset: Ruleset } | undefined;
-  /**
-   * The last rules written successfully. UDP conntrack entries still reflect them after a later
-   * write has failed.
-   */
-  private written: ReadonlyMap<string, Rule> | undefined;
+  /** The endpoints with which the conntrack table was last reconciled. */
+  private serving: ServingEndpoints = new Map();
   private lastUpdatedMs: number;
   /** Monotonic time since which rules have been pending without a successful write. */
   private waitingSinceMs: number | undefined;
@@ -89,12 +86,10 @@ export class KernelForwarder {
         ...networkConfig(),
       });
       const script = change(this.applied?.ruleset, ruleset);
-      const before = this.written;
 
       try {
         if (script) await nft(script);
         this.applied = { rules, ruleset };
-        this.written = rules;
         this.lastUpdatedMs = clock.now();
         onApplied?.();
 
@@ -107,7 +102,7 @@ export class KernelForwarder {
             ),
           ),
         );
-        for (const [key, rule] of before ?? []) await this.clearStaleFlows(rule, rules.get(key));
+        await this.clearStaleFlows(rules);
       } catch (error) {
         log.error("could not write the rules for Services, will retry", {
           error: (error as Error).message,
@@ -120,17 +115,11 @@ export class KernelForwarder {
     }
   }
 
-  /**
-   * A UDP conntrack entry lives as long as its client keeps sending, so stale ones must be deleted.
-   */
-  private async clearStaleFlows(rule: Rule, next: Rule | undefined): Promise<void> {
-    if (rule.protocol !== "UDP" || rule === next) return;
-    const existing = next ? mayHaveClients(next) : [];
-    const stale = mayHaveClients(rule).filter((backend) => !existing.includes(backend));
-    if (stale.length > 0) await this.deps.clearConntrackEntries(rule, stale);
+  private async clearStaleFlows(rules: ReadonlyMap<string, Rule>): Promise<void> {
+    const serving = listServingEndpoints(rules.values());
+    if (isDeepStrictEqual(serving, this.serving)) return;
+
+    await this.deps.deleteUdpFlows((flow) => isStale(flow, serving));
+    this.serving = serving;
   }
 }
-
-const mayHaveClients = (rule: Rule): string[] => [
-  ...new Set([...allBackends(rule), ...(rule.serving ?? [])]),
-];

@@ -8,10 +8,7 @@ import { promisify } from "node:util";
 const UNSHARE = process.getuid?.() === 0 ? ["--net"] : ["--user", "--map-root-user", "--net"];
 const SCRIPT_PATH = fileURLToPath(new URL("../testing/kernel-mode.ts", import.meta.url));
 const can = (...command: string[]) => spawnSync("unshare", [...UNSHARE, ...command]).status === 0;
-const skip =
-  can("nft", "list", "tables") && can("conntrack", "--version")
-    ? false
-    : "needs nft, conntrack and network namespaces";
+const skip = can("nft", "list", "tables") ? false : "needs nft and network namespaces";
 
 test("the kernel forwards connections to Services", { skip }, async () => {
   const { stdout } = await promisify(execFile)("unshare", [
