@@ -61,7 +61,7 @@ services:
     # Only this service builds it: Compose 2 builds all services at once, and the same image name twice fails.
     build: { context: ., dockerfile: deploy/Dockerfile }
     hostname: flotilla
-    command: ["up", "--control-planes=${FLOTILLA_CONTROL_PLANES:-3}", "--failover=${FLOTILLA_FAILOVER:-default}", "--upstream=${FLOTILLA_UPSTREAM:-}", "--api-port=${FLOTILLA_API_PORT:-6443}", "--services-port=${FLOTILLA_SERVICES_PORT:-7080}", "--registry=${FLOTILLA_REGISTRY_PORT:-5001}", "--node-ports=${FLOTILLA_NODE_PORTS:-30000}"]
+    command: ["up", "--control-planes=${FLOTILLA_CONTROL_PLANES:-3}", "--failover=${FLOTILLA_FAILOVER:-default}", "--proxy-mode=${FLOTILLA_PROXY_MODE:-}", "--upstream=${FLOTILLA_UPSTREAM:-}", "--api-port=${FLOTILLA_API_PORT:-6443}", "--services-port=${FLOTILLA_SERVICES_PORT:-7080}", "--registry=${FLOTILLA_REGISTRY_PORT:-5001}", "--node-ports=${FLOTILLA_NODE_PORTS:-30000}"]
     environment:
       FLOTILLAD_COMPOSE_CLUSTER: flotilla
       FLOTILLAD_COMPOSE_API_PORT: ${FLOTILLA_API_PORT:-6443}

@@ -5,6 +5,7 @@ metadata:
   name: dns-pod-killed
 spec:
   description: A cluster DNS pod is killed.
+  proxyMode: nftables
   steadyState:
     - name: dns
       dns: { name: kubernetes.default.svc.cluster.local }

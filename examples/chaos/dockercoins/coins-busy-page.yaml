@@ -5,6 +5,7 @@ metadata:
   name: coins-busy-page
 spec:
   description: The web UI is under CPU stress for ten seconds.
+  proxyMode: nftables
   steadyState:
     - name: page
       http: { service: { namespace: default, name: webui, path: /json } }

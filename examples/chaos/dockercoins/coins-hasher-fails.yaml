@@ -5,6 +5,7 @@ metadata:
   name: coins-hasher-fails
 spec:
   description: Requests to the hasher fail for ten seconds.
+  proxyMode: nftables
   steadyState:
     - name: page
       http: { service: { namespace: default, name: webui, path: /json } }

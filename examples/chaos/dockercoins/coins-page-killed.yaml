@@ -5,6 +5,7 @@ metadata:
   name: coins-page-killed
 spec:
   description: The web UI pod is killed.
+  proxyMode: nftables
   steadyState:
     - name: page
       http: { service: { namespace: default, name: webui, path: /json } }

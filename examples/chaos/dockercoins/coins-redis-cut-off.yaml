@@ -5,6 +5,7 @@ metadata:
   name: coins-redis-cut-off
 spec:
   description: Redis has no network for ten seconds.
+  proxyMode: nftables
   steadyState:
     - name: page
       http: { service: { namespace: default, name: webui, path: /json } }

@@ -5,6 +5,7 @@ metadata:
   name: coins-redis-frozen
 spec:
   description: Redis is paused for ten seconds.
+  proxyMode: nftables
   steadyState:
     - name: page
       http: { service: { namespace: default, name: webui, path: /json } }

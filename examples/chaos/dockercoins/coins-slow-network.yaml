@@ -5,6 +5,7 @@ metadata:
   name: coins-slow-network
 spec:
   description: Redis has high network latency for ten seconds.
+  proxyMode: nftables
   steadyState:
     - name: page
       http: { service: { namespace: default, name: webui, path: /json } }

@@ -5,6 +5,7 @@ metadata:
   name: coins-wrong-time
 spec:
   description: The web UI's clock is two days ahead for ten seconds.
+  proxyMode: nftables
   steadyState:
     - name: page
       http: { service: { namespace: default, name: webui, path: /json } }

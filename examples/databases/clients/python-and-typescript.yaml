@@ -4,6 +4,7 @@ kind: Experiment
 metadata: {name: python-and-typescript-clients}
 spec:
   description: An etcd member is killed while clients in Python and TypeScript use it.
+  proxyMode: nftables
   workloads:
     - name: python
       namespace: etcd

@@ -4,6 +4,7 @@ kind: Experiment
 metadata: {name: shell-client}
 spec:
   description: PostgreSQL's pod is killed while a shell script writes to it.
+  proxyMode: nftables
   workloads:
     - name: shell
       namespace: postgres

@@ -4,6 +4,7 @@ kind: Experiment
 metadata: {name: etcd-linearizable}
 spec:
   description: Each member is cut off in turn, then all are killed, then all lose power.
+  proxyMode: nftables
   steadyState:
     - {name: etcd, ready: {kind: StatefulSet, namespace: etcd, name: etcd}}
   workloads:

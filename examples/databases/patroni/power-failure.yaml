@@ -4,6 +4,7 @@ kind: Experiment
 metadata: {name: patroni-power-failure}
 spec:
   description: The primary's node loses power until a replica has taken over.
+  proxyMode: nftables
   steadyState:
     - {name: patroni, ready: {kind: StatefulSet, namespace: patroni, name: patroni}}
   roles:

@@ -5,6 +5,7 @@ kind: Experiment
 metadata: {name: patroni-primary-cut-off}
 spec:
   description: The primary is cut off from its replicas and the Kubernetes API, but not from its clients.
+  proxyMode: nftables
   steadyState:
     - {name: patroni, ready: {kind: StatefulSet, namespace: patroni, name: patroni}}
   roles:

@@ -4,6 +4,7 @@ kind: Experiment
 metadata: {name: postgres-fsync-fails}
 spec:
   description: Each fsync of the write-ahead log fails with EIO.
+  proxyMode: nftables
   steadyState:
     - {name: postgres, ready: {kind: StatefulSet, namespace: postgres, name: postgres}}
   workloads:

@@ -4,6 +4,7 @@ kind: Experiment
 metadata: {name: postgres-power-failure}
 spec:
   description: The server's node loses power.
+  proxyMode: nftables
   steadyState:
     - {name: postgres, ready: {kind: StatefulSet, namespace: postgres, name: postgres}}
   workloads:

@@ -4,6 +4,7 @@ kind: Experiment
 metadata: {name: postgres-process-killed}
 spec:
   description: The server's processes get SIGKILL.
+  proxyMode: nftables
   steadyState:
     - {name: postgres, ready: {kind: StatefulSet, namespace: postgres, name: postgres}}
   workloads:

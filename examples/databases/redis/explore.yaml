@@ -4,6 +4,7 @@ apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata: {name: redis-explore}
 spec:
+  proxyMode: nftables
   steadyState:
     - {name: redis, ready: {kind: StatefulSet, namespace: redis, name: redis}}
   roles:

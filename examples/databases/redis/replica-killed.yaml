@@ -4,6 +4,7 @@ kind: Experiment
 metadata: {name: redis-replica-killed}
 spec:
   description: A replica's pod is killed.
+  proxyMode: nftables
   steadyState:
     - {name: redis, ready: {kind: StatefulSet, namespace: redis, name: redis}}
   roles:

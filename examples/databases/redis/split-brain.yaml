@@ -4,6 +4,7 @@ kind: Experiment
 metadata: {name: redis-split-brain}
 spec:
   description: The primary is cut off from its replicas and their Sentinels, but not from its clients.
+  proxyMode: nftables
   steadyState:
     - {name: redis, ready: {kind: StatefulSet, namespace: redis, name: redis}}
   roles:

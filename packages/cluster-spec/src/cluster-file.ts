@@ -21,6 +21,7 @@ import {
   type Ranges,
   rangeProblem,
 } from "./network.ts";
+import { withProxyMode } from "./proxy-mode.ts";
 import { resolveSource } from "./releases.ts";
 import { quantityProblem, RESOURCE_NAMES } from "./resources.ts";
 import { CLUSTER_SCHEMA, type ClusterDoc, type NodeDoc, type TaintDoc } from "./schema.ts";
@@ -187,7 +188,10 @@ function validateRanges(
   if (pods) errors.invalid("networking.podSubnet", ranges.podSubnet, pods);
 }
 
-function flagsOf({ flags = {}, featureGates }: ClusterDoc, errors: FieldErrors): ComponentFlags {
+function flagsOf(
+  { flags = {}, featureGates, networking }: ClusterDoc,
+  errors: FieldErrors,
+): ComponentFlags {
   const specified = COMPONENT_NAMES.flatMap((name) => {
     const { field } = COMPONENTS[name];
     return flags[field]
@@ -199,7 +203,13 @@ function flagsOf({ flags = {}, featureGates }: ClusterDoc, errors: FieldErrors):
         ]
       : [];
   });
-  return withGates(Object.fromEntries(specified), featureGates ?? {});
+  const all = withGates(Object.fromEntries(specified), featureGates ?? {});
+
+  const mode = networking?.kubeProxyMode;
+  if (!mode) return all;
+  if ((all["kube-proxy"]?.["proxy-mode"] ?? mode) !== mode)
+    errors.invalid("networking.kubeProxyMode", mode, "conflicts with flags.kubeProxy.proxy-mode");
+  return withProxyMode(all, mode);
 }
 
 /** Sets the feature gates on every component except etcd, which has no such flag. */

@@ -70,6 +70,8 @@ interface Capabilities {
   exports: boolean;
   /** The scheduler and the controller manager take a tracing configuration. */
   tracing: boolean;
+  /** kube-proxy has a userspace mode, which is its default. */
+  userspaceProxy: boolean;
 }
 
 const FLOTILLA: Distribution = {
@@ -82,6 +84,7 @@ const FLOTILLA: Distribution = {
     registersRoles: true,
     exports: true,
     tracing: true,
+    userspaceProxy: true,
   },
   releases: [],
   findBinary: () => undefined,
@@ -147,6 +150,7 @@ function createUpstream({ release, upgrade }: UpstreamSpec): Distribution {
       registersRoles: false,
       exports: false,
       tracing: false,
+      userspaceProxy: false,
     },
     releases: upgrade ? [release, upgrade.release] : [release],
     findBinary: (component, node) =>

@@ -10,6 +10,7 @@
 import { parseDuration } from "@flotilla/base";
 import { type DistributionSpec, getDistribution } from "./distribution.ts";
 import type { ComponentFlags, ComponentName, FlagValues } from "./flags.ts";
+import { getProxyMode } from "./proxy-mode.ts";
 
 export const FAILOVER_MODES = ["default", "fast"] as const;
 export type Failover = (typeof FAILOVER_MODES)[number];
@@ -160,10 +161,9 @@ export interface FailoverSpec extends DistributionSpec {
 
 /** Whether a cluster runs a process that has the flag of a shortcut, and can act on it. */
 function canTake(spec: FailoverSpec, component: Tunable, flag: string): boolean {
-  const { flags, cloud, federation } = spec;
+  const { cloud, federation } = spec;
   if (!getDistribution(spec).hasFlag(flag)) return false;
-  if (flag === "endpoint-retry" && flags?.["kube-proxy"]?.["proxy-mode"] === "nftables")
-    return false;
+  if (flag === "endpoint-retry" && getProxyMode(spec) !== "userspace") return false;
   if (component === "kube-proxy") return !federation;
   if (component === "cloud-controller-manager" || component === "cluster-autoscaler")
     return cloud !== undefined;

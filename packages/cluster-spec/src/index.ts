@@ -69,6 +69,7 @@ export {
   NODE_PATHS,
   STAGING,
 } from "./node-paths.ts";
+export { getProxyMode, withKernelProxy } from "./proxy-mode.ts";
 export {
   getOfficialImage,
   hasSameMinors,

@@ -152,7 +152,6 @@ export function fromKindFile(text: string, what: string): string {
   const apis = Object.entries(runtimeConfig).map((pair) => pair.join("="));
   const flags: Record<string, object> =
     apis.length > 0 ? { apiServer: { "runtime-config": apis.join(",") } } : {};
-  if (networking.kubeProxyMode) flags["kubeProxy"] = { "proxy-mode": networking.kubeProxyMode };
   const nodes = kindNodes.map((node, i) => {
     // As in kubeadm, the first control plane node is initialized and configures the cluster. The
     // others join it.
@@ -187,6 +186,7 @@ export function fromKindFile(text: string, what: string): string {
       ipFamily,
       podSubnet,
       serviceSubnet,
+      kubeProxyMode: networking.kubeProxyMode || undefined,
       apiServerPort: apiServerPort > 0 ? apiServerPort : undefined,
     },
     featureGates,

@@ -236,6 +236,12 @@ export const CLUSTER_SCHEMA = z.strictObject({
         .describe(
           "The port on 127.0.0.1 that proxies to all Services. Defaults to 7080. If it is in use, the next free port is chosen.",
         ),
+      kubeProxyMode: z
+        .enum(["userspace", "nftables"])
+        .optional()
+        .describe(
+          "The [proxy mode](../guides/services.md#proxy-modes). Defaults to `userspace`, or to `nftables` with `upstream`.",
+        ),
       ipFamily: z
         .enum(["ipv4", "ipv6", "dual"])
         .optional()

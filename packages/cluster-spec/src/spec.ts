@@ -10,6 +10,7 @@ import {
   getNodeAddresses,
   type Network,
 } from "./network.ts";
+import { getProxyMode } from "./proxy-mode.ts";
 
 /** The container runtimes that a cluster can have. */
 export type Runtime = "docker" | "process" | "containerd";
@@ -168,13 +169,14 @@ export function validateSpec(spec: ClusterSpec): void {
 }
 
 function checkCapabilities(spec: ClusterSpec): void {
-  const { grpcApi, builtInAddons, tracing } = getDistribution(spec).capabilities;
+  const { grpcApi, builtInAddons, tracing, userspaceProxy } = getDistribution(spec).capabilities;
   const conflicts = {
     "--hollow-nodes": !grpcApi && getHollowCount(spec) > 0,
     "--grpc-transport": !grpcApi && spec.grpcTransport,
     "--cloud": !builtInAddons && spec.cloud,
     "--federation": !builtInAddons && spec.federation,
     "--tracing": !tracing && spec.tracing,
+    "--proxy-mode userspace": !userspaceProxy && getProxyMode(spec) === "userspace",
   };
 
   const [option] = Object.entries(conflicts).find(([, isSet]) => isSet) ?? [];

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import type { Pod } from "@flotilla/api";
 import { eventually, until } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { isAlive } from "../../support/run.ts";
@@ -14,6 +15,7 @@ apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata: {name: web-killed}
 spec:
+  proxyMode: nftables
   steadyState:
     - {name: web, ready: {kind: Deployment, namespace: default, name: web}}
   expect: {recovery: 5m}
@@ -42,13 +44,20 @@ test("a pod reaches a Service by its name", async () => {
   assert.equal(await until(() => cluster.kubectl("exec", "deploy/web", "--", ...get)), "hello\n");
 });
 
-test("an experiment kills a pod, and passes once it is replaced", async () => {
+test("an experiment kills a pod in nftables mode, and passes once it is replaced", async () => {
   const file = join(cluster.home, "experiment.yaml");
   writeFileSync(file, EXPERIMENT);
   const pods = await listPods();
+  const listProxies = async (): Promise<Pod[]> =>
+    (await cluster.json("get", "pods", "-n", "kube-system", "-l", "k8s-app=kube-proxy")).items;
+  const oldProxies = (await listProxies()).map(({ metadata }) => metadata.uid);
 
-  assert.match(await cluster.flotilla(["chaos", "run", file]), /^PASSED/m);
+  assert.match(await cluster.flotilla(["chaos", "run", file]), /^PASSED.*Proxy mode: nftables/ms);
   assert.notEqual(await listPods(), pods);
+
+  const proxies = await listProxies();
+  assert.equal(proxies.filter(({ metadata }) => !oldProxies.includes(metadata.uid)).length, 4);
+  assert.doesNotMatch(JSON.stringify(proxies), /nftables/);
 });
 
 test("after etcd's leader is killed, the Deployment still exists and can be scaled", async () => {

@@ -51,8 +51,7 @@ function suite(uid: number | undefined): void {
     // more.
     const options = [
       ...size,
-      "--kube-proxy-flag",
-      `proxy-mode=${proxyMode}`,
+      `--proxy-mode=${proxyMode}`,
       "--kubelet-flag",
       "max-container-restart-period=1s",
     ];

@@ -226,6 +226,7 @@ export function composeApp({
 
   return writeExperiment(name, {
     description: `A pod of ${namespace}/${app.name} ${describeAction(action)}${duration ? ` for ${duration}` : ""}.`,
+    proxyMode: "nftables",
     steadyState: ready.length > 0 ? ready : [pods],
     load,
     faults: podFault(action, duration, { namespaces: [namespace], labelSelectors: labels }),

@@ -83,6 +83,7 @@ export function composeDatabase(answers: DatabaseAnswers): string {
 
   return writeExperiment(name, {
     description: `In ${namespace}/${app.name}, ${describeFault(answers)}.`,
+    proxyMode: "nftables",
     steadyState: [
       ...workloads.filter((probe) => probe.name !== "pods"),
       { name: "pods", ready: { kind: "Pod", ...pods } },

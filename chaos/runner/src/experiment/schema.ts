@@ -349,6 +349,12 @@ const specFields = z.strictObject({
     .describe(
       "With `none`, kubelets restart crashed containers without exponential backoff during the experiment.",
     ),
+  proxyMode: z
+    .literal("nftables")
+    .optional()
+    .describe(
+      "Switches kube-proxy from userspace to this [proxy mode](../guides/services.md#proxy-modes) during the experiment, so that connections to Services fail as in production.",
+    ),
   snapshot: text
     .optional()
     .describe(

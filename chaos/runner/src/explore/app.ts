@@ -14,9 +14,11 @@ import {
 } from "../app.ts";
 import { requireConsent } from "../consent.ts";
 import { EXIT_CODES } from "../measure/verdict.ts";
+import { findCaveat } from "../report/conditions.ts";
 import { writeReport } from "../reports/files.ts";
 import { lastLog } from "../run/last-log.ts";
 import { lastView } from "../run/last-view.ts";
+import { runInProxyMode } from "../run/proxy-mode.ts";
 import { SEEDS } from "../run/run-all.ts";
 import { UndoSnapshots } from "../run/undo-snapshots.ts";
 import { type FileOutcome, runFile } from "../run-file.ts";
@@ -67,7 +69,7 @@ export async function createExplorer(deps: ChaosDeps, config: ExploreConfig): Pr
 type Deps = ChaosDeps & ClusterConnection & { signal: AbortSignal };
 
 async function explore(deps: Deps, config: ExploreConfig): Promise<number> {
-  const { clock, control, print, signal } = deps;
+  const { print } = deps;
   const { file } = config;
   if (!existsSync(file)) throw new Error(`${file}: no such file`);
   const outputDir = resolve(dirname(config.output));
@@ -84,12 +86,36 @@ async function explore(deps: Deps, config: ExploreConfig): Promise<number> {
   print(
     `Exploring ${metadata.name} with seed ${seed}${spec.faults ? ". Its own faults are not used" : ""}\n`,
   );
+
+  // Otherwise each run would switch the mode, and switch it back.
+  return runInProxyMode(spec.proxyMode, deps, (signal) =>
+    searchAndReport({ source, seed, output, privilegedRoles }, { ...deps, signal }, config),
+  );
+}
+
+interface Exploration {
+  source: Source;
+  seed: number;
+  /** The file that gets a failing schedule. */
+  output: string;
+  privilegedRoles: Awaited<ReturnType<typeof requireConsent>>;
+}
+
+async function searchAndReport(
+  { source, seed, output, privilegedRoles }: Exploration,
+  deps: Deps,
+  config: ExploreConfig,
+): Promise<number> {
+  const { clock, control, print, signal } = deps;
+  const { metadata, spec } = source.experiment;
+
   // The targets must be looked up in the state that the runs begin with.
   if (spec.snapshot) await restore(spec.snapshot, deps);
   const catalog = await findFaults(source, deps);
   const snapshot = spec.snapshot ?? (await saveSnapshot(metadata.name, deps));
 
   let failed: FileOutcome | undefined;
+  let caveat: string | undefined;
   const printEvents = config.isVerbose ? (text: string) => print(`          ${text}`) : () => {};
   const runDeps = {
     ...deps,
@@ -113,7 +139,11 @@ async function explore(deps: Deps, config: ExploreConfig): Promise<number> {
     },
     {
       ...deps,
-      run: (experiment, text) => runFile({ path: output, text, experiment }, runDeps),
+      async run(experiment, text) {
+        const result = await runFile({ path: output, text, experiment }, runDeps);
+        caveat ??= findCaveat(result.outcome);
+        return result;
+      },
       keep(text, result) {
         replaceFile(output, text);
         if (!failed)
@@ -124,6 +154,7 @@ async function explore(deps: Deps, config: ExploreConfig): Promise<number> {
       },
     },
   ).finally(unregister);
+  if (caveat) print(`  ${caveat}\n`);
 
   if (failed) {
     print(

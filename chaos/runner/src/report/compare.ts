@@ -9,6 +9,7 @@ export interface Result {
   experiment: string;
   distribution?: string;
   failoverShortcuts?: readonly string[];
+  proxyMode?: string;
   runs: { metrics: { [K in MetricName]?: number | null } }[];
 }
 
@@ -39,10 +40,11 @@ export function compare(
   ].join("");
 }
 
-/** Names the components and the failover shortcuts of each report that records them. */
+/** Names the components, proxy mode and failover shortcuts of each report that records them. */
 export const shortcutLines = (results: readonly Result[], names: readonly string[]): string[] =>
-  results.flatMap(({ distribution, failoverShortcuts }, i) => [
+  results.flatMap(({ distribution, failoverShortcuts, proxyMode }, i) => [
     ...(distribution ? [`Components in ${names[i]}: ${distribution}`] : []),
+    ...(proxyMode ? [`Proxy mode in ${names[i]}: ${proxyMode}`] : []),
     ...(failoverShortcuts
       ? [`Failover shortcuts in ${names[i]}: ${shortcutsText(failoverShortcuts)}`]
       : []),

@@ -20,14 +20,40 @@ type Condition = [label: string, text: string];
  */
 export const shortcutsText = (names: readonly string[]): string => names.join(", ") || "none";
 
+const USERSPACE_CAVEAT =
+  "Connections to Services went through the userspace proxy. Unlike in production, connecting to a dead endpoint succeeds at first, " +
+  "endpoints take turns, and connections end with kube-proxy. Set spec.proxyMode to nftables to rule that out.";
+
+/** An application's own connections are invisible here, so anything about one counts. */
+function mayUseServices({ spec }: Outcome["experiment"]): boolean {
+  const isAboutCluster = ({ ready }: (typeof spec.steadyState)[number]) =>
+    ready?.kind === "Node" || ready?.namespace === "kube-system";
+  return (
+    !spec.steadyState.every(isAboutCluster) ||
+    spec.load.some(({ http }) => http) ||
+    spec.workloads.length + spec.checks.length > 0 ||
+    spec.faults.templates.some(({ templateType }) => ["StatusCheck", "Task"].includes(templateType))
+  );
+}
+
+/** Returns what belongs next to the verdict if traffic has crossed the userspace proxy. */
+export const findCaveat = ({ proxyMode, experiment }: Outcome): string | undefined =>
+  proxyMode === "userspace" && mayUseServices(experiment) ? USERSPACE_CAVEAT : undefined;
+
 /** How close the cluster was to production. No verdict should be read without these. */
-export function fidelity({ distribution, failoverShortcuts, runs }: Outcome): Condition[] {
+export function fidelity({
+  distribution,
+  failoverShortcuts,
+  proxyMode,
+  runs,
+}: Outcome): Condition[] {
   const timing = failoverShortcuts.length > 0 ? "faster than production" : "kubeadm's timeouts";
   const power = unsyncedWrites(runs.flatMap(({ proofs }) => proofs));
   const conditions: Condition[] = [
     ["Components", distribution],
     ["Failover shortcuts", `${shortcutsText(failoverShortcuts)} (${timing})`],
   ];
+  if (proxyMode) conditions.push(["Proxy mode", proxyMode]);
   return power ? [...conditions, ["Power failure", power.text]] : conditions;
 }
 

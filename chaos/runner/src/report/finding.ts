@@ -1,6 +1,7 @@
 // The top of the HTML report, which the dashboard shows too.
 import type { MetricName } from "../measure/metrics.ts";
 import type { Outcome } from "../run/run-all.ts";
+import { findCaveat } from "./conditions.ts";
 import { escapeXml as e } from "./escape.ts";
 import { figures } from "./figures.ts";
 import { sentenceClass } from "./page.ts";
@@ -79,4 +80,9 @@ export function cardsHtml({ experiment, verdict, runs }: Outcome, { featured }: 
     });
 
   return `<div class="cards">${[...writes, ...cards].join("")}</div>`;
+}
+
+export function caveatHtml(outcome: Outcome): string {
+  const caveat = findCaveat(outcome);
+  return caveat ? `<p class="caption">${e(caveat)}</p>` : "";
 }

@@ -26,6 +26,7 @@ const shortest = {
 const outcome = {
   verdict: "failed",
   nodes: [],
+  proxyMode: "nftables",
   distribution: "upstream Kubernetes 1.34.3",
   failoverShortcuts: ["early-election", "endpoint-retry"],
   reasons: ["etcd is not linearizable: x: no order of the 2 operations explains the responses"],

@@ -5,7 +5,7 @@ import { conditions, replayCommand, type SourceFile } from "./conditions.ts";
 import { errorsHtml } from "./errors.ts";
 import { escapeXml as e } from "./escape.ts";
 import { figures } from "./figures.ts";
-import { cardsHtml, headlineHtml, reasonsHtml } from "./finding.ts";
+import { cardsHtml, caveatHtml, headlineHtml, reasonsHtml } from "./finding.ts";
 import { historySection } from "./history.ts";
 import { latencyHtml } from "./latency.ts";
 import { logsHtml } from "./logs.ts";
@@ -59,7 +59,7 @@ export function toHtml(outcome: Outcome, files: readonly SourceFile[], date: str
 <div class="masthead"><span class="badge">${verdict.toUpperCase()}</span><b>${e(name)}</b>${story.tally && `<span>${story.tally}</span>`}<time class="soft">${e(date.replace(/T(\d+:\d+).*/, " $1 UTC"))}</time></div>
 ${headlineHtml(story.headline)}
 <p class="lead">${e(experiment.spec.description ?? "")}</p>
-${reasonsHtml(story.others)}
+${reasonsHtml(story.others)}${caveatHtml(outcome)}
 ${cardsHtml(outcome, story)}
 </header>
 ${sections.join("")}`,

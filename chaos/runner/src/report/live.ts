@@ -5,7 +5,7 @@ import type { Experiment } from "../experiment/types.ts";
 import type { Outcome } from "../run/run-all.ts";
 import type { RunProgress } from "../run/run-once.ts";
 import { escapeXml as e } from "./escape.ts";
-import { cardsHtml, headlineHtml, reasonsHtml } from "./finding.ts";
+import { cardsHtml, caveatHtml, headlineHtml, reasonsHtml } from "./finding.ts";
 import { buildStory } from "./story.ts";
 import { VIEW_STYLE } from "./style.ts";
 import { timeline } from "./timeline.ts";
@@ -56,7 +56,7 @@ export class LiveReport {
     const story = buildStory(outcome);
     const { run, number } = story.featured;
     const tally = story.tally && `<p class="caption">${story.tally}. This is run ${number}.</p>`;
-    const finding = `<div class="${outcome.verdict}">${headlineHtml(story.headline)}${reasonsHtml(story.others)}</div>`;
+    const finding = `<div class="${outcome.verdict}">${headlineHtml(story.headline)}${reasonsHtml(story.others)}${caveatHtml(outcome)}</div>`;
     const operations = run.workloads.flatMap(({ anomalies }) =>
       anomalies.map((anomaly) => anomalyHtml(anomaly, false)),
     );

@@ -1,7 +1,7 @@
 import { latencies } from "../measure/latency.ts";
 import { METRICS, type MetricName } from "../measure/metrics.ts";
 import type { Outcome } from "../run/run-all.ts";
-import { shortcutsText } from "./conditions.ts";
+import { findCaveat, shortcutsText } from "./conditions.ts";
 import { escapeXml } from "./escape.ts";
 import { outputsText } from "./outputs.ts";
 import { buildStory } from "./story.ts";
@@ -12,7 +12,8 @@ import { anomaliesText, workloadJson } from "./workloads.ts";
  * happened.
  */
 export function toJson(outcome: Outcome, date: string): string {
-  const { experiment, verdict, reasons, runs, distribution, failoverShortcuts } = outcome;
+  const { experiment, verdict, reasons, runs, distribution, failoverShortcuts, proxyMode } =
+    outcome;
   const { headline, featured } = buildStory(outcome);
 
   const results = runs.map(
@@ -64,18 +65,13 @@ export function toJson(outcome: Outcome, date: string): string {
   const spec = JSON.parse(JSON.stringify(experiment.spec), (_name, value) =>
     typeof value === "string" ? featured.run.redact(value) : value,
   );
-  return `${JSON.stringify({ experiment: experiment.metadata.name, date, verdict, headline, reasons, distribution, failoverShortcuts, runs: results, spec }, null, 2)}\n`;
+  return `${JSON.stringify({ experiment: experiment.metadata.name, date, verdict, headline, caveat: findCaveat(outcome), reasons, distribution, failoverShortcuts, proxyMode, runs: results, spec }, null, 2)}\n`;
 }
 
 /** The JUnit XML report for CI systems. Each run is a test case. */
-export function toJUnit({
-  experiment,
-  verdict,
-  reasons,
-  runs,
-  distribution,
-  failoverShortcuts,
-}: Outcome): string {
+export function toJUnit(outcome: Outcome): string {
+  const { experiment, verdict, reasons, runs, distribution, failoverShortcuts, proxyMode } =
+    outcome;
   const name = escapeXml(experiment.metadata.name);
   const cases = runs.map(({ seed, metrics, observations: { series, endMs } }) => {
     const seconds =
@@ -88,11 +84,15 @@ export function toJUnit({
   });
   const kind = verdict === "failed" ? "failure" : "error";
   const details = [...reasons, anomaliesText(runs) + outputsText(runs)].join("\n").trimEnd();
-  const verdictCase =
+  const caveat = findCaveat(outcome);
+  const verdictBody = [
     verdict === "passed"
-      ? `    <testcase classname="${name}" name="verdict"/>`
-      : `    <testcase classname="${name}" name="verdict"><${kind} message="${escapeXml(verdict)}">${escapeXml(details)}</${kind}></testcase>`;
+      ? ""
+      : `<${kind} message="${escapeXml(verdict)}">${escapeXml(details)}</${kind}>`,
+    caveat ? `<system-out>${escapeXml(caveat)}</system-out>` : "",
+  ].join("");
+  const verdictCase = `    <testcase classname="${name}" name="verdict"${verdictBody ? `>${verdictBody}</testcase>` : "/>"}`;
   const counts = `tests="${runs.length + 1}" failures="${verdict === "failed" ? 1 : 0}" errors="${verdict === "passed" || verdict === "failed" ? 0 : 1}"`;
-  const properties = `    <properties><property name="distribution" value="${escapeXml(distribution)}"/><property name="failoverShortcuts" value="${escapeXml(shortcutsText(failoverShortcuts))}"/></properties>`;
+  const properties = `    <properties><property name="distribution" value="${escapeXml(distribution)}"/><property name="failoverShortcuts" value="${escapeXml(shortcutsText(failoverShortcuts))}"/><property name="proxyMode" value="${escapeXml(proxyMode)}"/></properties>`;
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${name}" ${counts}>\n${[properties, ...cases, verdictCase].join("\n")}\n  </testsuite>\n</testsuites>\n`;
 }

@@ -1,6 +1,6 @@
 import { format } from "../measure/verdict.ts";
 import type { Outcome } from "../run/run-all.ts";
-import { conditions, replayCommand, type SourceFile } from "./conditions.ts";
+import { conditions, findCaveat, replayCommand, type SourceFile } from "./conditions.ts";
 import { figures } from "./figures.ts";
 import { historyLine } from "./history.ts";
 import { listOutputs } from "./outputs.ts";
@@ -51,6 +51,7 @@ export function toMarkdown(outcome: Outcome, files: readonly SourceFile[]): stri
 
   const blocks = [
     `## ${verdict.toUpperCase()}: ${escaped(story.headline)}`,
+    escaped(findCaveat(outcome) ?? ""),
     `Experiment \`${experiment.metadata.name}\`${verdict === "passed" && story.tally ? `: ${story.tally}` : ""}. ${escaped(experiment.spec.description ?? "")}`.trim(),
     bullets([
       ...story.others,

@@ -1,6 +1,6 @@
 import { table } from "@flotilla/base";
 import type { Outcome } from "../run/run-all.ts";
-import { fidelity } from "./conditions.ts";
+import { fidelity, findCaveat } from "./conditions.ts";
 import { figures } from "./figures.ts";
 import { historyLine } from "./history.ts";
 import { latencyText } from "./latency.ts";
@@ -22,8 +22,10 @@ export function summary(outcome: Outcome): string {
     ),
   );
   const conditions = fidelity(outcome).map(([label, text]) => `${label}: ${text}`);
+  const caveat = findCaveat(outcome);
   return [
     `${verdict.toUpperCase()}: ${story.headline}\n`,
+    caveat ? `  ${caveat}\n` : "",
     ...[...story.others, ...runLines(story), ...histories, ...roleLines(runs), ...conditions].map(
       (line) => `  ${line}\n`,
     ),

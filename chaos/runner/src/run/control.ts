@@ -45,6 +45,11 @@ export interface Control {
    */
   openTunnel(address: string): Promise<string>;
   etcdAccess(): Promise<EtcdAccessReply>;
+  /**
+   * Keeps kube-proxy out of userspace mode until the hold is released or this process exits.
+   * @param signal cancels the switch, but doesn't end the hold
+   */
+  holdNftables(signal: AbortSignal): Promise<NftablesHold | "unsupported">;
   saveSnapshot(name: string, signal: AbortSignal): Promise<void>;
   removeSnapshot(name: string): Promise<void>;
   /** @param progress gets a line for each step that is complete */
@@ -61,6 +66,12 @@ export interface Control {
   close(): void;
 }
 
+interface NftablesHold {
+  /** Aborts if flotillad exits, which ends the hold. */
+  lost: AbortSignal;
+  release(): Promise<void>;
+}
+
 /** What happens to the state that a restore replaces. */
 export interface RestorePolicy {
   discard: boolean;
@@ -70,6 +81,7 @@ export interface RestorePolicy {
 
 const TIMEOUT_MS = 30_000;
 const RESTORE_TIMEOUT_MS = 600_000;
+const PROXY_SWITCH_TIMEOUT_MS = 150_000;
 const UPGRADE_STEP_TIMEOUT_MS = 300_000;
 
 export function connectControl(socket: string, clock: Clock, restores?: RestorePolicy): Control {
@@ -129,6 +141,7 @@ export function connectControl(socket: string, clock: Clock, restores?: RestoreP
       channel.call(ControlService.execInPod, request, {
         timeoutMs: request.timeoutMs + TIMEOUT_MS,
       }),
+    holdNftables: (signal) => holdNftables(channel, signal),
     async saveSnapshot(name, signal) {
       for await (const _ of channel.replies(
         ControlService.saveSnapshot,
@@ -165,4 +178,36 @@ export function connectControl(socket: string, clock: Clock, restores?: RestoreP
     },
     close: () => channel.close(),
   };
+}
+
+async function holdNftables(
+  channel: Channel,
+  signal: AbortSignal,
+): Promise<NftablesHold | "unsupported"> {
+  signal.throwIfAborted();
+  const stream = new AbortController();
+  const close = () => stream.abort();
+  const replies = channel.replies(ControlService.holdNftables, {}, { signal: stream.signal });
+
+  signal.addEventListener("abort", close);
+  try {
+    const { value: hold } = await replies.next();
+    if (!hold) throw new Error("kube-proxy was not switched to nftables mode");
+
+    const lost = new AbortController();
+    const onEnd = () => lost.abort(new Error("flotillad has exited, which ends the nftables mode"));
+    replies.next().then(onEnd, onEnd);
+
+    const release = async () => {
+      if (lost.signal.aborted) return;
+      const options = { timeoutMs: PROXY_SWITCH_TIMEOUT_MS };
+      await channel.call(ControlService.releaseNftables, hold, options).finally(close);
+    };
+    return { lost: lost.signal, release };
+  } catch (error) {
+    if (error instanceof RpcError && error.code === Code.UNIMPLEMENTED) return "unsupported";
+    throw error;
+  } finally {
+    signal.removeEventListener("abort", close);
+  }
 }

@@ -1,6 +1,7 @@
 import { type Random, seededRandom } from "@flotilla/base";
 import type { Experiment } from "../experiment/types.ts";
 import { correctnessFailures, type Evaluation, evaluateRun, overall } from "../measure/verdict.ts";
+import { runInProxyMode } from "./proxy-mode.ts";
 import { ReorderBuffer } from "./reorder-buffer.ts";
 import { type Run, type RunDeps, runOnce } from "./run-once.ts";
 
@@ -11,6 +12,8 @@ export interface Outcome extends Evaluation {
   distribution: string;
   /** The names of the cluster's failover shortcuts that were on when the experiment began. */
   failoverShortcuts: readonly string[];
+  /** kube-proxy's mode during the runs. */
+  proxyMode: string;
   nodes: readonly { role: string }[];
 }
 
@@ -27,12 +30,19 @@ export const SEEDS = 1_000_000;
  * Performs all runs of an experiment. Stops after an aborted run, since the cluster may be in a bad
  * state.
  */
-export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<Outcome> {
+export function runAll(experiment: Experiment, deps: RunAllDeps): Promise<Outcome> {
   const { metadata, spec } = experiment;
+  deps.print(`${metadata.name}${spec.description ? `: ${spec.description}` : ""}\n`);
+  return runInProxyMode(spec.proxyMode, deps, (signal) =>
+    performRuns(experiment, { ...deps, signal }),
+  );
+}
+
+async function performRuns(experiment: Experiment, deps: RunAllDeps): Promise<Outcome> {
+  const { spec } = experiment;
   const first = spec.seed ?? Math.floor(deps.random.next() * SEEDS);
   const runs: Run[] = [];
-  deps.print(`${metadata.name}${spec.description ? `: ${spec.description}` : ""}\n`);
-  const { distribution, failoverShortcuts, nodes } = await deps.control.status();
+  const { distribution, failoverShortcuts, proxyMode, nodes } = await deps.control.status();
   for (let i = 0; i < spec.runs && !runs.at(-1)?.aborted; i++) {
     const seed = first + i;
     if (spec.runs > 1) deps.print(`Run ${i + 1} of ${spec.runs}, seed ${seed}\n`);
@@ -54,6 +64,7 @@ export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<
     runs,
     distribution,
     failoverShortcuts,
+    proxyMode,
     nodes,
     ...overall(evaluations, isIncorrect),
   };

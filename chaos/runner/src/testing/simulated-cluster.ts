@@ -28,6 +28,8 @@ export class SimulatedCluster {
   readonly api = new FakeApiClient(this.clock);
   readonly database = new SimulatedDatabase(this.clock, this.api);
   readonly interrupt = new AbortController();
+  readonly holdLost = new AbortController();
+  proxyMode = "userspace";
   /** The latest sustained fault. */
   fault: Fault | undefined;
   /** Whether a fault has begun, and whether it still lasts. */
@@ -187,7 +189,20 @@ export class SimulatedCluster {
     const fault = () => ({ id: "1", sinceMs, hits: this.faultEffects, effect: this.faultEffect });
 
     const control = {
-      status: async () => ({ nodes, components, distribution: "simulated", failoverShortcuts: [] }),
+      status: async () => ({
+        nodes,
+        components,
+        distribution: "simulated",
+        failoverShortcuts: [],
+        proxyMode: this.proxyMode,
+      }),
+      holdNftables: async () => {
+        this.proxyMode = "nftables";
+        const release = async () => {
+          this.proxyMode = "userspace";
+        };
+        return { lost: this.holdLost.signal, release };
+      },
       leader: async () => this.etcdLeader,
       prepareFaults: async () => {},
       restoreSnapshot: async (name: string) => {

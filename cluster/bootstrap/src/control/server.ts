@@ -2,7 +2,12 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
 import { createClient, loadKubeconfig } from "@flotilla/client";
-import { activeShortcuts, type Failover, getDistribution } from "@flotilla/cluster-spec";
+import {
+  activeShortcuts,
+  type Failover,
+  getDistribution,
+  getProxyMode,
+} from "@flotilla/cluster-spec";
 import { type ControlBackend, controlHandlers, FaultLeases, pinTarget } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
@@ -169,6 +174,7 @@ function statusOf(
     nodes,
     components: mergeComponents(snapshot),
     distribution: getDistribution({}).description,
+    proxyMode: getProxyMode({}),
     failoverShortcuts: activeShortcuts({ failover }),
   };
 }

@@ -33,6 +33,14 @@ const gates = (text: string): string => {
   return text;
 };
 
+/** Compose passes an empty value if its variable isn't set. */
+function parseProxyMode(text: string): FlagChange[] {
+  if (text === "") return [];
+  if (text !== "userspace" && text !== "nftables")
+    throw new InvalidArgumentError("Use userspace or nftables.");
+  return [{ component: "kube-proxy", name: "proxy-mode", value: text, remove: false }];
+}
+
 /** Adds the options that configure a cluster's components. */
 export function componentOptions(command: Command): Command {
   for (const [option, component] of Object.entries(FLAG_OPTIONS)) {
@@ -43,6 +51,11 @@ export function componentOptions(command: Command): Command {
     );
   }
   return command
+    .option(
+      "--proxy-mode <mode>",
+      "how kube-proxy forwards Service traffic: userspace (the default), or nftables, which fails as in production",
+      parseProxyMode,
+    )
     .option("--feature-gates <gates>", "Name=true,Other=false for every component but etcd", gates)
     .option(
       "--config <file>",
@@ -52,7 +65,7 @@ export function componentOptions(command: Command): Command {
 
 /** Converts these options into the changes that flotillad expects. */
 export function componentChanges(options: Record<string, unknown>): FlagChange[] {
-  const changes = Object.keys(FLAG_OPTIONS).flatMap(
+  const changes = [...Object.keys(FLAG_OPTIONS), "proxy-mode"].flatMap(
     (option) => (options[camelCase(option)] as FlagChange[] | undefined) ?? [],
   );
   const value = options["featureGates"] as string | undefined;

@@ -55,6 +55,7 @@ function toJson(status: StatusReply): object {
     server,
     services: servicesUrl(status),
     distribution: status.distribution,
+    proxyMode: status.proxyMode,
     failoverShortcuts: status.failoverShortcuts,
     nodes: nodes
       .filter(isReal)
@@ -121,6 +122,7 @@ function toText(status: StatusReply): string {
     `Cluster "${status.config?.name}" (${status.state}), API at ${status.server}${services && `, Services at ${services}`}\n`,
     status.config?.registry ? `Registry: localhost:${status.config.registry}\n` : "",
     `Components: ${status.distribution}\n`,
+    status.proxyMode ? `Proxy mode: ${status.proxyMode}\n` : "",
     `Failover shortcuts: ${status.failoverShortcuts.join(", ") || "none"}\n\n`,
     table([["NODE", "ROLE", "ADDRESS", "STATE", "RUNTIME"], ...nodes]),
     "\n",

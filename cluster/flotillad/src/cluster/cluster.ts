@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { joinHostPort, retry, withTimeout } from "@flotilla/base";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
-import type { Layout } from "@flotilla/cluster-spec";
+import type { Layout, NodeSpec } from "@flotilla/cluster-spec";
 import {
   type ClusterSpec,
   describeSpec,
@@ -9,6 +9,7 @@ import {
   listControlPlanes,
   listNodes,
   nodeAddress,
+  withKernelProxy,
 } from "@flotilla/cluster-spec";
 import type { Leaders, Steps } from "@flotilla/control";
 import { leaseHolder } from "@flotilla/control";
@@ -124,6 +125,8 @@ export class Cluster {
    * kubeconfig may be missing or out of date.
    */
   isPrepared = false;
+  /** Set by `NftablesHolds`. */
+  isNftablesHeld = false;
 
   constructor(layout: Layout, state: ClusterState, deps: ClusterDeps) {
     this.layout = layout;
@@ -174,6 +177,11 @@ export class Cluster {
 
   get spec(): ClusterSpec {
     return this.state.spec;
+  }
+
+  /** The spec, with the proxy mode that experiments currently ask for. */
+  get effectiveSpec(): ClusterSpec {
+    return this.isNftablesHeld ? withKernelProxy(this.spec) : this.spec;
   }
 
   all(): NodeHandle[] {
@@ -391,13 +399,17 @@ export class Cluster {
     )
       return;
 
-    const target = joinHostPort(nodeAddress(this.spec, node), PROXY_HEALTH_PORT);
-    const check = () =>
-      withTimeout(clock, 1000, (signal) =>
-        getInside(this.layout.forwardSocket, target, "/livez", signal),
-      );
+    const check = () => this.checkProxy(node);
     await retry(clock, { timeoutMs: PROXY_WAIT_MS, intervalMs: 250 }, check).catch((error) =>
       this.deps.log.debug("kube-proxy is not live", { node: name, error }),
+    );
+  }
+
+  /** Rejects unless the node's kube-proxy has applied its rules. */
+  async checkProxy(node: NodeSpec): Promise<void> {
+    const target = joinHostPort(nodeAddress(this.spec, node), PROXY_HEALTH_PORT);
+    await withTimeout(this.deps.clock, 1000, (signal) =>
+      getInside(this.layout.forwardSocket, target, "/livez", signal),
     );
   }
 

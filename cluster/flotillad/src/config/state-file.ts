@@ -33,6 +33,8 @@ export interface ClusterState {
   forwards: Forward[];
   /** Whether the Chaos Mesh controller is installed. */
   chaos?: boolean;
+  /** kube-proxy may be in an experiment's mode instead of the spec's. */
+  mustRestoreProxyMode?: true;
   /** The snapshot that is being restored. No node may start until it is. */
   restoring?: string | undefined;
   /** etcd's revisions are higher than this since the last restore. */

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { controlHandlers, Steps, streamHandler, unaryHandler } from "@flotilla/control";
 import type { Handlers } from "@flotilla/rpc";
 import type { ControlService } from "@flotilla/rpc/control";
@@ -28,6 +29,14 @@ export const flotilladHandlers = (
   upgrade: streamHandler((request, send, canceled) =>
     daemon.upgrade(request, new Steps(daemon.deps.clock, send), canceled),
   ),
+  holdNftables: streamHandler(async (_request, send, closed) => {
+    send({ id: await daemon.nftablesHolds.acquire(closed) });
+    if (!closed.aborted) await once(closed, "abort");
+  }),
+  releaseNftables: unaryHandler(async ({ id }) => {
+    await daemon.nftablesHolds.release(id);
+    return {};
+  }),
   installChaos: unaryHandler(() => {
     daemon.installChaos();
     return {};

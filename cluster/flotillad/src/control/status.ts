@@ -4,6 +4,7 @@ import {
   activeShortcuts,
   getDistribution,
   getNodeAddresses,
+  getProxyMode,
   listControlPlanes,
   listWorkers,
   nodeAddress,
@@ -45,7 +46,8 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     ],
     components: describeComponents(found, leaders, unready),
     distribution: getDistribution(spec).description,
-    failoverShortcuts: activeShortcuts(spec),
+    proxyMode: spec.federation ? "" : getProxyMode(cluster.effectiveSpec),
+    failoverShortcuts: activeShortcuts(cluster.effectiveSpec),
     warnings: [...disk, ...policies, ...cluster.hollow.warnings()],
   };
 }

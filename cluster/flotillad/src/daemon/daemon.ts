@@ -42,11 +42,13 @@ import {
   saveSnapshot,
   writeMember,
 } from "../snapshots/index.ts";
+import { NftablesHolds } from "./nftables-holds.ts";
 import { RangeClaims } from "./range-claims.ts";
 import { checkContainers } from "./up/container-checks.ts";
 import { forContainers } from "./up/container-request.ts";
 import { createSpec } from "./up/create.ts";
 import { type PreflightDeps, warnAboutHost } from "./up/preflight.ts";
+import { switchProxyMode } from "./up/proxy-mode.ts";
 import { updateSpec } from "./up/update.ts";
 import { upgradeCluster } from "./up/upgrade.ts";
 import type { Startup } from "./up/wait.ts";
@@ -126,6 +128,7 @@ export class Daemon {
   private starting = new AbortController();
   private readonly rangeClaims: RangeClaims;
   readonly faults: ClusterFaults;
+  readonly nftablesHolds: NftablesHolds;
   readonly snapshots: SnapshotDeps;
 
   constructor(layout: Layout, deps: DaemonDeps, host = HOST) {
@@ -141,6 +144,14 @@ export class Daemon {
     else if (existsSync(join(layout.state, "nodes")))
       throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
     this.faults = host.createFaults(layout, () => this.cluster(), deps);
+    this.nftablesHolds = new NftablesHolds({
+      ...deps,
+      getCluster: () => this.running(),
+      runExclusive: (change) => this.mutex.runExclusive(change),
+      switchMode: (cluster, canceled = this.released.signal) =>
+        switchProxyMode(cluster, deps, AbortSignal.any([canceled, this.starting.signal])),
+      released: this.released.signal,
+    });
     this.snapshots = {
       ...deps,
       layout,
@@ -180,6 +191,7 @@ export class Daemon {
     await discardStaged(clock, cluster.all());
     await cluster.hollow.start();
     await this.faults.healOrphans();
+    void this.nftablesHolds.syncEventually();
     await cluster
       .openPorts()
       .catch((error) => log.warn("could not open the host ports", { error }));

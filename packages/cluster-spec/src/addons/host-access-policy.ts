@@ -3,6 +3,7 @@ import type { DaemonSet, Deployment } from "@flotilla/api";
 import type { AddonContainer, HostAccessPolicy } from "@flotilla/cri/host-access.ts";
 import type { Install } from "../install.ts";
 import type { Layout } from "../layout.ts";
+import { withKernelProxy } from "../proxy-mode.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { ingressDeployment } from "./ingress.ts";
 import { createAddonConfig } from "./install.ts";
@@ -26,6 +27,8 @@ export function createHostAccessPolicy(
     volumesDir: volumes,
     addons: [
       ...describeContainers(kubeProxy(config), node, []),
+      // An experiment may switch the proxy mode.
+      ...describeContainers(kubeProxy({ ...config, spec: withKernelProxy(config.spec) }), node, []),
       ...describeContainers(dnsDeployment(config), node, dnsHostDirs(config)),
       ...describeContainers(ingressDeployment(config), node, [...config.installDirs]),
     ],

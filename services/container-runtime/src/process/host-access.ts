@@ -128,7 +128,8 @@ function matchAddon(
   { config, image }: GuardedContainer,
   podDir: string,
 ): AddonContainer {
-  const addon = policy.addons.find((each) => each.image === image.name);
+  const variants = policy.addons.filter((each) => each.image === image.name);
+  const addon = variants.find(({ args }) => isDeepStrictEqual(args, config.args)) ?? variants[0];
   if (!addon) deny(`the image ${image.name}, which has the host's files,`);
 
   const { command, args, workingDir, envs, mounts, linux } = config;

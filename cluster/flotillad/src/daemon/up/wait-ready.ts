@@ -2,11 +2,18 @@ import { Deployments, isNotFound, Nodes } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec, Install } from "@flotilla/cluster-spec";
-import { DNS_DOMAIN, dnsAddress, listControlPlanes, listNodes } from "@flotilla/cluster-spec";
+import {
+  DNS_DOMAIN,
+  dnsAddress,
+  getProxyMode,
+  listControlPlanes,
+  listNodes,
+} from "@flotilla/cluster-spec";
 import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index.ts";
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
 import { describeNodes, drain, removeNode, splitLabels } from "../../nodes/index.ts";
+import { readProxyMode, replaceProxies } from "./proxy-mode.ts";
 import {
   nodesReady,
   pollUntil,
@@ -37,16 +44,24 @@ export async function waitUntilReady(
 ): Promise<void> {
   const deadlineMs = clock.monotonic() + timeoutMs;
   const checkAbort = abortCheck(cluster, signal);
-  const wait = { cluster, spec: cluster.spec, clock, steps, deadlineMs, checkAbort };
+  const wait = { cluster, spec: cluster.effectiveSpec, clock, steps, deadlineMs, checkAbort };
 
   requireControlPlane(cluster);
   await waitForApi(wait);
 
   const client = cluster.apiClient();
+  const readMode = () =>
+    retryUnavailable(clock, deadlineMs, () => readProxyMode(client), checkAbort);
+  const modeBefore = await readMode();
   await applyAddons(wait, client, install);
   for (const name of toRemove) await drainAndRemove(wait, client, name);
   await waitForNodes(wait, client);
   await addRoleLabels(wait, client);
+  if (modeBefore && modeBefore !== (await readMode())) {
+    await steps.step("proxy-mode", `Switching kube-proxy to ${getProxyMode(wait.spec)} mode`, () =>
+      replaceProxies(cluster, clock, deadlineMs, checkAbort),
+    );
+  }
   await waitForDns(wait, client);
 }
 

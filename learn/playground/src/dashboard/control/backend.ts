@@ -108,6 +108,7 @@ async function statusOfCluster(playground: Playground): Promise<StatusReply> {
       .map(getComponentStatus)
       .map((status) => ({ ...status, leader: isLeader(status) })),
     distribution: getDistribution({}).description,
+    proxyMode: "",
     failoverShortcuts: getShortcuts(spec.failover),
     warnings: [],
   };

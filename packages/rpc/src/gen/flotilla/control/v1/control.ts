@@ -166,6 +166,16 @@ export interface UpgradeRequest {
   timeoutMs: number;
 }
 
+export interface HoldNftablesRequest {
+}
+
+export interface NftablesHold {
+  id: number;
+}
+
+export interface ReleaseNftablesReply {
+}
+
 export interface StopRequest {
   node: string;
 }
@@ -227,6 +237,7 @@ export interface StatusReply {
   failoverShortcuts: string[];
   census?: Census | undefined;
   distribution: string;
+  proxyMode: string;
 }
 
 export interface Census {
@@ -2703,6 +2714,147 @@ export const UpgradeRequest: MessageFns<UpgradeRequest> = {
   },
 };
 
+function createBaseHoldNftablesRequest(): HoldNftablesRequest {
+  return {};
+}
+
+export const HoldNftablesRequest: MessageFns<HoldNftablesRequest> = {
+  encode(_: HoldNftablesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): HoldNftablesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseHoldNftablesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<HoldNftablesRequest>): HoldNftablesRequest {
+    return HoldNftablesRequest.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<HoldNftablesRequest>): HoldNftablesRequest {
+    const message = createBaseHoldNftablesRequest();
+    return message;
+  },
+};
+
+function createBaseNftablesHold(): NftablesHold {
+  return { id: 0 };
+}
+
+export const NftablesHold: MessageFns<NftablesHold> = {
+  encode(message: NftablesHold, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== 0) {
+      writer.uint32(8).int32(message.id);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NftablesHold {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNftablesHold();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.id = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<NftablesHold>): NftablesHold {
+    return NftablesHold.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<NftablesHold>): NftablesHold {
+    const message = createBaseNftablesHold();
+    message.id = object.id ?? 0;
+    return message;
+  },
+};
+
+function createBaseReleaseNftablesReply(): ReleaseNftablesReply {
+  return {};
+}
+
+export const ReleaseNftablesReply: MessageFns<ReleaseNftablesReply> = {
+  encode(_: ReleaseNftablesReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReleaseNftablesReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReleaseNftablesReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ReleaseNftablesReply>): ReleaseNftablesReply {
+    return ReleaseNftablesReply.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<ReleaseNftablesReply>): ReleaseNftablesReply {
+    const message = createBaseReleaseNftablesReply();
+    return message;
+  },
+};
+
 function createBaseStopRequest(): StopRequest {
   return { node: "" };
 }
@@ -3236,6 +3388,7 @@ function createBaseStatusReply(): StatusReply {
     failoverShortcuts: [],
     census: undefined,
     distribution: "",
+    proxyMode: "",
   };
 }
 
@@ -3267,6 +3420,9 @@ export const StatusReply: MessageFns<StatusReply> = {
     }
     if (message.distribution !== "") {
       writer.uint32(74).string(message.distribution);
+    }
+    if (message.proxyMode !== "") {
+      writer.uint32(82).string(message.proxyMode);
     }
     return writer;
   },
@@ -3356,6 +3512,14 @@ export const StatusReply: MessageFns<StatusReply> = {
             message.distribution = reader.string();
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.proxyMode = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3386,6 +3550,7 @@ export const StatusReply: MessageFns<StatusReply> = {
       ? Census.fromPartial(object.census)
       : undefined;
     message.distribution = object.distribution ?? "";
+    message.proxyMode = object.proxyMode ?? "";
     return message;
   },
 };
@@ -9896,6 +10061,25 @@ export const ControlService = {
     responseSerialize: (value: Progress): Buffer => Buffer.from(Progress.encode(value).finish()),
     responseDeserialize: (value: Buffer): Progress => Progress.decode(value),
   },
+  holdNftables: {
+    path: "/flotilla.control.v1.Control/HoldNftables" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: HoldNftablesRequest): Buffer => Buffer.from(HoldNftablesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): HoldNftablesRequest => HoldNftablesRequest.decode(value),
+    responseSerialize: (value: NftablesHold): Buffer => Buffer.from(NftablesHold.encode(value).finish()),
+    responseDeserialize: (value: Buffer): NftablesHold => NftablesHold.decode(value),
+  },
+  releaseNftables: {
+    path: "/flotilla.control.v1.Control/ReleaseNftables" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: NftablesHold): Buffer => Buffer.from(NftablesHold.encode(value).finish()),
+    requestDeserialize: (value: Buffer): NftablesHold => NftablesHold.decode(value),
+    responseSerialize: (value: ReleaseNftablesReply): Buffer =>
+      Buffer.from(ReleaseNftablesReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ReleaseNftablesReply => ReleaseNftablesReply.decode(value),
+  },
   stop: {
     path: "/flotilla.control.v1.Control/Stop" as const,
     requestStream: false as const,
@@ -10228,6 +10412,8 @@ export const ControlService = {
 export interface ControlServer extends UntypedServiceImplementation {
   up: handleServerStreamingCall<UpRequest, Progress>;
   upgrade: handleServerStreamingCall<UpgradeRequest, Progress>;
+  holdNftables: handleServerStreamingCall<HoldNftablesRequest, NftablesHold>;
+  releaseNftables: handleUnaryCall<NftablesHold, ReleaseNftablesReply>;
   stop: handleServerStreamingCall<StopRequest, Progress>;
   start: handleServerStreamingCall<StartRequest, Progress>;
   status: handleUnaryCall<StatusRequest, StatusReply>;
