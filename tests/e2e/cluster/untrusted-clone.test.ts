@@ -6,7 +6,10 @@ import { chmodSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import type { Container, PodSpec } from "@flotilla/api";
+import { clusterLayout } from "@flotilla/cluster-spec";
+import { systemClock } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
+import { connectControl } from "../../../chaos/runner/src/run/control.ts";
 import { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";
 import { createClaim, pinnedPod, shell } from "../../support/power-failure.ts";
@@ -298,5 +301,17 @@ describe("a clone without --allow-host-access", () => {
 
     await clone.fastKubectl("delete", "pod/new", "pvc/new");
     await eventually("the volume is deleted", () => readdirSync(volumesDir).length === 1);
+  });
+
+  test("lets an experiment switch the proxy mode", async (t) => {
+    const { controlSocket } = clusterLayout(join(clone.stateDir, clone.name));
+    const control = connectControl(controlSocket, systemClock);
+    t.after(() => control.close());
+
+    await control.holdNftables(t.signal);
+    const proxies = ["get", "pods", "-n", "kube-system", "-l", "k8s-app=kube-proxy"];
+    const [{ spec, status }] = (await clone.json(...proxies)).items;
+    assert.ok(spec.containers[0].args.includes("--proxy-mode=nftables"));
+    assert.equal(status.phase, "Running");
   });
 });
