@@ -71,8 +71,9 @@ class Direction {
     this.buffer = buffer;
     from.useUserBuffer(buffer);
     from.onread = () => {
+      const before = this.largeBuffer;
       this.read();
-      return this.largeBuffer ?? this.buffer;
+      return this.largeBuffer === before ? undefined : (this.largeBuffer ?? this.buffer);
     };
   }
 

@@ -31,6 +31,7 @@ export async function runInProxyMode<T>(
   try {
     return await run(isSwitched ? AbortSignal.any([signal, hold.lost]) : signal);
   } finally {
+    if (isSwitched && hold.lost.aborted) print(`${errorMessage(hold.lost.reason)}\n`);
     await hold
       .release()
       .catch((error) =>
