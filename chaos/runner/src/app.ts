@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { type Clock, rfc3339, sleep } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
@@ -66,17 +66,17 @@ export interface ChaosDeps extends BaseDeps, Pick<ConsentDeps, "prompt"> {
 const readFile = (path: string) => readFileSync(path, "utf8");
 
 /** Connects to one API server. */
-export function connectApi(clock: Clock, kubeconfig: string): ApiClient {
+export function connectApi(clock: Clock, kubeconfig: string, socket?: string): ApiClient {
   const config = loadKubeconfig(kubeconfig, readFile);
   return createRestClient(
-    { clock, readFile, http: createNodeHttp(config.server, config.tls) },
+    { clock, readFile, http: createNodeHttp(config.server, config.tls, socket) },
     config,
   );
 }
 
 /**
- * Connects to a cluster. The client neither retries nor fails over, so that every failure is
- * counted.
+ * Connects to a cluster. The clients of loads neither retry nor fail over, so that every failure is
+ * counted. Observers use the relay's socket for tools, which multi-host clusters don't have.
  */
 export function connectCluster(
   clock: Clock,
@@ -86,6 +86,8 @@ export function connectCluster(
 ): ClusterConnection {
   const config = loadKubeconfig(kubeconfig, readFile);
   const connect = () => connectApi(clock, kubeconfig);
+  const socket = join(dirname(controlSocket), "api.sock");
+  const observer = connectApi(clock, kubeconfig, existsSync(socket) ? socket : undefined);
   const api = connect();
   const control = connectControl(controlSocket, clock, restores);
   const logs = createNodeHttp(config.server, config.tls);
@@ -124,7 +126,7 @@ export function connectCluster(
     );
 
   return {
-    api,
+    api: observer,
     control,
     requests: {
       api,
@@ -137,6 +139,7 @@ export function connectCluster(
       env,
     },
     close() {
+      observer.close();
       api.close();
       control.close();
       logs.close();

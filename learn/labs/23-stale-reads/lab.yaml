@@ -14,7 +14,7 @@ spec:
   # and is paused until all clients have failed over: only processes that start later connect to it again.
   setUp: |
     rm -f worker
-    flotilla up --kubelet-flag feature-gates=WatchListClient=false >/dev/null 2>&1
+    flotilla up --kubelet-flag feature-gates=WatchListClient=false --kubelet-flag api-failover=true >/dev/null 2>&1
     plane="$(kubectl get nodes -l node-role.kubernetes.io/control-plane -o jsonpath='{.items[0].metadata.name}')"
     kubectl apply -f - <<EOF
     apiVersion: v1
@@ -79,11 +79,14 @@ spec:
     first="$(sed -n 's/.*- \(.*\):6444$/\1/p' "../nodes/$worker/etc/kubernetes/kubelet.conf" | head -n 1)"
     behind="$(kubectl get nodes -o wide | awk -v address="$first" '$6 == address { print $1 }')"
     flotilla chaos inject stale-reads "$behind" --for 3h
-    flotilla chaos inject pause "kube-apiserver@$behind" --for 20s
-    sleep 20
+    flotilla chaos inject pause "kube-apiserver@$behind" --for 30s
+    sleep 30
     kubectl wait pod "kube-apiserver-$behind" -n kube-system --for=condition=Ready=false --timeout=120s
   cleanUp: |
-    if test -f worker; then kubectl uncordon "$(cat worker)"; fi
+    if test -f worker; then
+      kubectl uncordon "$(cat worker)"
+      flotilla up --kubelet-flag api-failover- >/dev/null 2>&1
+    fi
   steps:
     - name: look
       record:

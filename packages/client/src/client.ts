@@ -13,6 +13,8 @@ import type { KubeObject, ResourceType, Stored } from "@flotilla/api";
  * resourceVersion.
  */
 export interface ApiClient {
+  /** See `ClientConfig`. Informers, leader election and heartbeats take their timing from it. */
+  readonly followsClientGo?: boolean | undefined;
   /**
    * Reads one object.
    * @throws ApiError NotFound

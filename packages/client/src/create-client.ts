@@ -5,7 +5,7 @@ import type { ApiClient } from "./client.ts";
 import type { TokenSource } from "./credentials.ts";
 import { createGrpcClient } from "./grpc/api-client.ts";
 import type { ServerPool } from "./grpc/servers.ts";
-import type { ClientConfig, ReadFile } from "./kubeconfig.ts";
+import type { ClientConfig, ReadFile, TlsConfig } from "./kubeconfig.ts";
 import type { ClientMetrics } from "./metrics.ts";
 import { createRestClient } from "./rest/api-client.ts";
 import type { HttpTransport } from "./rest/http-transport.ts";
@@ -30,19 +30,30 @@ export interface ClientDeps {
   tracer?: Tracer | undefined;
 }
 
+export interface ClientOptions extends ClientConfig {
+  /** Creates the transport for REST. The default is a pool of HTTP/1.1 connections. */
+  createHttp?: (server: string, tls: TlsConfig, clock: Clock) => HttpTransport;
+}
+
 /**
  * Creates a gRPC client if the kubeconfig names gRPC servers, otherwise a REST client. Kinds of
  * extension servers always use REST.
  */
-export function createClient(deps: ClientDeps, config: ClientConfig): ApiClient {
+export function createClient(deps: ClientDeps, config: ClientOptions): ApiClient {
   const rest = () =>
     createRestClient(
-      { ...deps, http: deps.http ?? createNodeHttp(config.server, config.tls) },
+      {
+        ...deps,
+        http:
+          deps.http ??
+          config.createHttp?.(config.server, config.tls, deps.clock) ??
+          createNodeHttp(config.server, config.tls),
+      },
       config,
     );
-  return config.grpcServers.length > 0
-    ? withExtensions(createGrpcClient(deps, config), rest)
-    : rest();
+  const client =
+    config.grpcServers.length > 0 ? withExtensions(createGrpcClient(deps, config), rest) : rest();
+  return { ...client, followsClientGo: config.followsClientGo };
 }
 
 /**

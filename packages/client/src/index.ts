@@ -1,5 +1,11 @@
 export { CacheSyncWaiter } from "./cache-sync.ts";
 export type * from "./client.ts";
+export { withRequestTimeout } from "./client-go.ts";
+export {
+  API_FAILOVER_FLAG,
+  configureComponent,
+  LOAD_BALANCER_GRPC_PORT,
+} from "./component-config.ts";
 export { type ClientDeps, createClient } from "./create-client.ts";
 export { createAuthFilter } from "./delegated-access/auth-filter.ts";
 export {

@@ -9,6 +9,11 @@ export interface ClientConfig {
   server: string;
   /** Addresses ("host:port") of servers with flotilla.api.v1. If empty, REST is used. */
   grpcServers: string[];
+  /**
+   * Whether timeouts, retries and backoff are client-go's, as they must be in components. Otherwise
+   * the client recovers as soon as it can, which suits tools.
+   */
+  followsClientGo?: boolean;
   tls: TlsConfig;
   credentials: Credentials;
   /** The context's namespace. */

@@ -1,6 +1,7 @@
-import { isExpired, type ResourceType, type Stored } from "@flotilla/api";
+import { isApiError, isExpired, type ResourceType, type Stored } from "@flotilla/api";
 import { Backoff, type Clock, type Logger, type Random, sleep } from "@flotilla/base";
 import type { ApiClient } from "./client.ts";
+import { ConnectionError, getRetryDelayMs, MAX_RETRIES } from "./client-go.ts";
 
 export interface ReflectorDeps {
   client: ApiClient;
@@ -48,16 +49,15 @@ const PAGE_ITEMS = 1_000;
 const WATCH_TIMEOUT_SECONDS = 300;
 /** If a watch closes sooner than this without events, the next attempt backs off. */
 const HOT_LOOP_MS = 1_000;
-/**
- * Restarted servers are available again within a second or two, and controllers should notice that
- * soon.
- */
+/** For tools, and for components until their first list, so that a cluster starts quickly. */
 const BACKOFF = { initialMs: 50, maxMs: 1_500, jitter: 0.5 };
+const CLIENT_GO_BACKOFF = { initialMs: 800, maxMs: 30_000, jitter: 1 };
+const CLIENT_GO_RESET_MS = 120_000;
 
 /**
  * The Reflector (client-go's ListAndWatch): keeps a sink in sync with the server by listing the
  * objects and then watching from that resourceVersion. A closed watch is resumed from the last
- * version seen. It relists only if the server no longer has that version (Expired).
+ * version seen. It relists if the server no longer has that version (Expired).
  */
 export async function reflect<T>(
   deps: ReflectorDeps,
@@ -72,6 +72,7 @@ export async function reflect<T>(
   // consistent read.
   let from = consistentRead ? "" : "0";
   let version: string | undefined;
+  let recovery: ClientGoRecovery | undefined;
 
   while (!signal.aborted) {
     const openedMs = clock.monotonic();
@@ -82,6 +83,7 @@ export async function reflect<T>(
         version = await listAll(deps.client, type, filter, from, sink, signal);
         if (signal.aborted) return;
         backoff.reset("");
+        if (deps.client.followsClientGo) recovery ??= new ClientGoRecovery(deps);
       }
 
       const events = deps.client.watch(type, {
@@ -105,10 +107,22 @@ export async function reflect<T>(
 
       // The server closed the watch normally. Reopen it immediately, unless it was too short-lived.
       if (!progressed && clock.monotonic() - openedMs < HOT_LOOP_MS)
-        await sleep(clock, backoff.next(""), signal);
+        await sleep(clock, recovery?.backOff() ?? backoff.next(""), signal);
     } catch (error) {
       if (signal.aborted) return;
-      if (progressed || clock.monotonic() - openedMs >= HOT_LOOP_MS) backoff.reset("");
+      const wasOpen = progressed || clock.monotonic() - openedMs >= HOT_LOOP_MS;
+      if (wasOpen) backoff.reset("");
+
+      if (recovery) {
+        log.debug("watch broke", { resource: type.resource, why: (error as Error).message });
+        const resumeMs = version === undefined ? undefined : recovery.planResume(error, wasOpen);
+        if (resumeMs === undefined) {
+          version = undefined;
+          from = "";
+        }
+        await sleep(clock, resumeMs ?? recovery.backOff(), signal);
+        continue;
+      }
 
       if (isExpired(error)) {
         log.debug("watch expired, listing again", { resource: type.resource });
@@ -120,6 +134,41 @@ export async function reflect<T>(
       } else log.debug("watch broke", { resource: type.resource, why: (error as Error).message });
       await sleep(clock, backoff.next(""), signal);
     }
+  }
+}
+
+/** Decides when client-go's reflector would continue after an error. */
+class ClientGoRecovery {
+  private readonly clock: Clock;
+  private readonly backoff: Backoff;
+  private resetMs: number;
+  private retries = 0;
+
+  constructor({ clock, random }: ReflectorDeps) {
+    this.clock = clock;
+    this.backoff = new Backoff(CLIENT_GO_BACKOFF, random);
+    this.resetMs = clock.monotonic();
+  }
+
+  /** Returns the next delay. Only time resets it, not success. */
+  backOff(): number {
+    if (this.clock.monotonic() - this.resetMs > CLIENT_GO_RESET_MS) {
+      this.backoff.reset("");
+      this.resetMs = this.clock.monotonic();
+    }
+    this.retries = 0;
+    return this.backoff.next("");
+  }
+
+  /** Returns the delay after which a failed watch is resumed, or undefined if it takes a list. */
+  planResume(error: unknown, wasOpen: boolean): number | undefined {
+    const isBroken = error instanceof ConnectionError;
+    if (wasOpen) this.retries = 0;
+    if (wasOpen && isBroken && error.wasConnected) return 0;
+
+    const retryMs = getRetryDelayMs("GET", error);
+    if (retryMs !== undefined && this.retries++ < MAX_RETRIES) return retryMs;
+    return isBroken || isApiError(error, "TooManyRequests") ? this.backOff() : undefined;
   }
 }
 

@@ -144,7 +144,7 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
 
   const settingsOf = ({ flags, tracing }: ClusterSpec, name: ComponentName) => [
     flags[name] ?? {},
-    name === "kube-proxy" ? undefined : tracing,
+    name === "kube-proxy" || name === "relay" ? undefined : tracing,
   ];
   const flagged = COMPONENT_NAMES.filter(
     (name) => !isDeepStrictEqual(settingsOf(before, name), settingsOf(spec, name)),

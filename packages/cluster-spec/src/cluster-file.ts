@@ -212,11 +212,11 @@ function flagsOf(
   return withProxyMode(all, mode);
 }
 
-/** Sets the feature gates on every component except etcd, which has no such flag. */
+/** Sets the feature gates on every component except etcd and the relay, which have no such flag. */
 export function withGates(flags: ComponentFlags, gates: Record<string, boolean>): ComponentFlags {
   const value = Object.entries(gates).map(([name, on]) => `${name}=${on}`);
   if (value.length === 0) return flags;
-  const names = COMPONENT_NAMES.filter((name) => name !== "etcd");
+  const names = COMPONENT_NAMES.filter((name) => name !== "etcd" && name !== "relay");
   return {
     ...flags,
     ...Object.fromEntries(

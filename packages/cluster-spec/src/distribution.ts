@@ -94,6 +94,7 @@ const FLOTILLA: Distribution = {
 
 /** The flags that a cluster may set, and that upstream's components don't have. */
 const OWN_FLAGS = new Set([
+  "api-failover",
   "endpoint-lease-ttl",
   "endpoint-retry",
   "etcd-failover",

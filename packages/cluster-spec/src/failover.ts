@@ -22,6 +22,7 @@ export type Failover = (typeof FAILOVER_MODES)[number];
 export type Tunable =
   | ComponentName
   | "control-plane-kubelet"
+  | "kube-dns"
   | "cloud-controller-manager"
   | "cluster-autoscaler"
   | "federation";
@@ -47,6 +48,8 @@ const LEASES = {
   "leader-elect-retry-period": ["2s", "500ms"],
 } as const;
 
+const API_FAILOVER = { "api-failover": ["false", "true"] } as const;
+
 export const SHORTCUTS: readonly Shortcut[] = [
   {
     name: "early-election",
@@ -71,6 +74,18 @@ export const SHORTCUTS: readonly Shortcut[] = [
     effect:
       "An API server knows all etcd members instead of only the local one. After an error or 1 s of silence it repeats a request on the next, also a write.",
     flags: { "kube-apiserver": { "etcd-failover": ["false", "true"] } },
+  },
+  {
+    name: "api-failover",
+    effect:
+      "Components know all API servers instead of only the local one or the load balancer. They leave a silent one after 6 s instead of 45 s, repeat requests on the next, and reopen watches within 2 s instead of up to a minute. A leader stops as soon as its lease may have expired.",
+    flags: {
+      "kube-scheduler": API_FAILOVER,
+      "kube-controller-manager": API_FAILOVER,
+      kubelet: API_FAILOVER,
+      "kube-proxy": API_FAILOVER,
+      "kube-dns": API_FAILOVER,
+    },
   },
   {
     name: "short-proxy-sync",
@@ -126,6 +141,20 @@ export const SHORTCUTS: readonly Shortcut[] = [
     flags: { "control-plane-kubelet": { "max-container-restart-period": ["5m", "20s"] } },
   },
   {
+    name: "eager-load-balancers",
+    effect:
+      "The load balancers drop a server after one failed check instead of three, try another if one doesn't accept a connection, and close the connections to a failed API server.",
+    flags: {
+      relay: {
+        inter: ["2s", "1s"],
+        fall: ["3", "1"],
+        rise: ["2", "1"],
+        redispatch: ["false", "true"],
+        "shutdown-sessions": ["false", "true"],
+      },
+    },
+  },
+  {
     name: "short-autoscaler-delays",
     effect:
       "With `--cloud`, the autoscaler scans every 2 s instead of 10 s, and removes unneeded nodes after 1 minute instead of 10.",
@@ -156,6 +185,7 @@ export interface FailoverSpec extends DistributionSpec {
   readonly failover: Failover;
   readonly flags?: ComponentFlags;
   readonly cloud?: object;
+  readonly multiHost?: object;
   readonly federation?: true;
 }
 
@@ -164,6 +194,8 @@ function canTake(spec: FailoverSpec, component: Tunable, flag: string): boolean 
   const { cloud, federation } = spec;
   if (!getDistribution(spec).hasFlag(flag)) return false;
   if (flag === "endpoint-retry" && getProxyMode(spec) !== "userspace") return false;
+  // Hosts have the user's own load balancer, and their kubeconfigs name only one server.
+  if (spec.multiHost && (component === "relay" || flag === "api-failover")) return false;
   if (component === "kube-proxy") return !federation;
   if (component === "cloud-controller-manager" || component === "cluster-autoscaler")
     return cloud !== undefined;

@@ -1,11 +1,12 @@
-/** The components whose flags users may set. The names are those that `flotilla status` shows. */
+/** The components whose flags users may set. The relay has both load balancers. */
 export type ComponentName =
   | "etcd"
   | "kube-apiserver"
   | "kube-controller-manager"
   | "kube-scheduler"
   | "kubelet"
-  | "kube-proxy";
+  | "kube-proxy"
+  | "relay";
 
 export type FlagValues = Record<string, string>;
 export type ComponentFlags = Partial<Record<ComponentName, FlagValues>>;
@@ -111,6 +112,16 @@ export const COMPONENTS: Record<ComponentName, Component> = {
       ...owned(SUBNET, "cluster-cidr", "service-cluster-ip-range"),
       ...owned(ACCESS, "kubeconfig"),
       ...owned(ADDRESS, "hostname-override"),
+    },
+  },
+  relay: {
+    option: "load-balancer-flag",
+    field: "loadBalancer",
+    owned: {
+      ...owned(ADDRESS, "backends", "listen", "listen-fd"),
+      ...owned(ADDRESS, "grpc-listen", "dns-listen", "registry-listen"),
+      ...owned(DIRECTORY, "api-socket", "dns-socket", "forward-socket"),
+      ...owned(DIRECTORY, "registry-socket", "services-socket"),
     },
   },
 };

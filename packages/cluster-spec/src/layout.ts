@@ -18,6 +18,8 @@ export interface Layout {
   scope: string | undefined;
   clusterFile: string;
   controlSocket: string;
+  /** Socket through which Flotilla's own tools reach a working API server. */
+  apiSocket: string;
   forwardSocket: string;
   dnsSocket: string;
   /** The nodes' resolv.conf(5), for pods with dnsPolicy Default. */
@@ -105,6 +107,7 @@ export function clusterLayout(state: string): Layout {
     scope,
     clusterFile: join(state, "cluster.json"),
     controlSocket: join(run, "control.sock"),
+    apiSocket: join(run, "api.sock"),
     forwardSocket: join(run, "forward.sock"),
     dnsSocket: join(run, "dns.sock"),
     resolvConf: join(run, "resolv.conf"),

@@ -10,10 +10,10 @@ import { captures, formatDuration, groupBy, parseDuration } from "@flotilla/base
  */
 export type FlagSpec = (
   | { type: "string"; default?: string; help: string; oneOf?: readonly string[] }
-  | { type: "int"; default?: number; help: string }
+  | { type: "int"; default?: number; min?: number; help: string }
   | { type: "float"; default?: number; help: string }
   | { type: "bool"; default?: boolean; help: string }
-  | { type: "duration"; default?: number; help: string }
+  | { type: "duration"; default?: number; min?: number; help: string }
   | {
       type: "list";
       default?: string[];
@@ -162,6 +162,8 @@ function merge(spec: FlagSpec, name: string, text: string, before: unknown): unk
       return text;
     case "int":
       if (!/^-?\d+$/.test(text)) throw invalid("must be an integer");
+      if (spec.min !== undefined && Number(text) < spec.min)
+        throw invalid(`must be at least ${spec.min}`);
       return Number(text);
     case "float":
       if (text.trim() === "" || Number.isNaN(Number(text))) throw invalid("must be a number");
@@ -172,6 +174,8 @@ function merge(spec: FlagSpec, name: string, text: string, before: unknown): unk
     case "duration": {
       const ms = parseDuration(text);
       if (ms === undefined) throw invalid('must be a duration such as "300ms" or "1m30s"');
+      if (spec.min !== undefined && ms < spec.min)
+        throw invalid(`must be at least ${formatDuration(spec.min)}`);
       return ms;
     }
     case "list": {

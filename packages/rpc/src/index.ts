@@ -5,6 +5,7 @@ export {
   type ChannelOptions,
   type RequestStream,
 } from "./client/channel.ts";
+export { keepAlive } from "./client/keepalive.ts";
 export type { TlsFiles, TlsOptions } from "./client/socket.ts";
 export type { Dial } from "./client/stream.ts";
 export { CODE_NAMES, goError } from "./code-names.ts";

@@ -1,10 +1,11 @@
 import { getIpFamily, type IpFamily, parseAddressRanges, parseCidr } from "@flotilla/base";
-import { DELEGATED_AUTH_FLAGS, leaderElectionFlags } from "@flotilla/client";
+import { API_FAILOVER_FLAG, DELEGATED_AUTH_FLAGS, leaderElectionFlags } from "@flotilla/client";
 import { FlagError, type FlagSpecs, type Flags } from "@flotilla/process";
 import { TRACING_FILE_FLAG } from "@flotilla/tracing/config-file.ts";
 import { defaultConfig, type ManagerConfig } from "./config.ts";
 
 export const FLAGS = {
+  ...API_FAILOVER_FLAG,
   kubeconfig: { type: "string", default: "", help: "path to the kubeconfig for the API server" },
   ...DELEGATED_AUTH_FLAGS,
   ...TRACING_FILE_FLAG,

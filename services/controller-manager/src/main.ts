@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import os from "node:os";
 import { uuid } from "@flotilla/base";
 import {
+  configureComponent,
   connectDelegatedAuth,
   createAccountClients,
   createClient,
@@ -40,7 +41,7 @@ await runMain(
 
 async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Component> {
   const access = {
-    ...loadKubeconfig(flags.kubeconfig, readFile),
+    ...configureComponent(loadKubeconfig(flags.kubeconfig, readFile), flags),
     userAgent: "kube-controller-manager",
   };
 

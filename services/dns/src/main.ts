@@ -2,7 +2,9 @@ import { readFileSync } from "node:fs";
 import { ConfigMaps } from "@flotilla/api";
 import { raceTimeout, unlessErrorCode } from "@flotilla/base";
 import {
+  API_FAILOVER_FLAG,
   type ClientConfig,
+  configureComponent,
   createClient,
   createEventRecorder,
   createInformerFactory,
@@ -19,6 +21,7 @@ import { listen } from "./server.ts";
 import { createExchange } from "./upstream.ts";
 
 const FLAGS = {
+  ...API_FAILOVER_FLAG,
   kubeconfig: {
     type: "string",
     default: "",
@@ -69,7 +72,10 @@ await runMain(
     const { log, clock } = deps;
     const client = createClient(
       { ...deps, readFile },
-      { ...clientConfig(flags.kubeconfig, flags.server), userAgent: "dns" },
+      {
+        ...configureComponent(clientConfig(flags.kubeconfig, flags.server), flags),
+        userAgent: "dns",
+      },
     );
     const factory = createInformerFactory({ ...deps, client });
     const informers = clusterInformers(factory);

@@ -2,7 +2,13 @@ import { readFileSync } from "node:fs";
 import os from "node:os";
 import { EndpointSlices, NetworkPolicies, Nodes, ServiceCIDRs, Services } from "@flotilla/api";
 import { raceTimeout } from "@flotilla/base";
-import { createClient, createInformerFactory, loadKubeconfig } from "@flotilla/client";
+import {
+  API_FAILOVER_FLAG,
+  configureComponent,
+  createClient,
+  createInformerFactory,
+  loadKubeconfig,
+} from "@flotilla/client";
 import { type FlagSpecs, runMain } from "@flotilla/process";
 import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
 import { registerBuildInfo } from "@flotilla/process/process-metrics.ts";
@@ -19,6 +25,7 @@ import { SERVICE_LINK } from "./service-network/namespace.ts";
 import { userspaceMode } from "./userspace-mode.ts";
 
 const FLAGS = {
+  ...API_FAILOVER_FLAG,
   kubeconfig: {
     type: "string",
     default: "",
@@ -95,7 +102,10 @@ const SUMMARY =
 
 await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
   const readFile = (path: string) => readFileSync(path, "utf8");
-  const config = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "kube-proxy" };
+  const config = {
+    ...configureComponent(loadKubeconfig(flags.kubeconfig, readFile), flags),
+    userAgent: "kube-proxy",
+  };
   const clientMetrics = new RestClientMetrics();
   const client = createClient({ ...deps, readFile, clientMetrics }, config);
   const informers = createInformerFactory({ ...deps, client });

@@ -1,3 +1,4 @@
+import { API_FAILOVER_FLAG } from "@flotilla/client";
 import { type FlagSpecs, featureGateProblem } from "@flotilla/process";
 import { settingsOfPairs, settingsProblem } from "@flotilla/tracing/settings.ts";
 import { VERIFICATION_POLICIES } from "./images/pull-records.ts";
@@ -9,6 +10,7 @@ export const KUBELET_FLAGS = {
     default: "",
     help: "file with a KubeletConfiguration (kubelet.config.k8s.io/v1beta1); flags take precedence over its fields",
   },
+  ...API_FAILOVER_FLAG,
   kubeconfig: {
     type: "string",
     default: "",

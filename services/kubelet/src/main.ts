@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import {
   type ClientConfig,
+  configureComponent,
   createClient,
   createInformerFactory,
   loadKubeconfig,
@@ -51,7 +52,10 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
 
   const clientMetrics = new RestClientMetrics();
   const connect = (client: ClientConfig) =>
-    createClient({ ...deps, readFile, clientMetrics }, { ...client, userAgent: "kubelet" });
+    createClient(
+      { ...deps, readFile, clientMetrics },
+      { ...configureComponent(client, flags), userAgent: "kubelet" },
+    );
   const wantsApi = flags.kubeconfig !== "";
   if (wantsApi && !existsSync(flags.kubeconfig) && flags["bootstrap-kubeconfig"]) {
     const shutdown = new AbortController();

@@ -1,5 +1,6 @@
 import { type Node, Nodes } from "@flotilla/api";
 import { REAL_NODES } from "@flotilla/api/hollow.ts";
+import { withRequestTimeout } from "@flotilla/client";
 import type { KubeletComponents } from "./components.ts";
 import type { KubeletConfig } from "./config.ts";
 import type { KubeletDeps } from "./deps.ts";
@@ -22,7 +23,12 @@ export function startNode(
   signal: AbortSignal,
 ): void {
   const { clock, log, api } = deps;
-  const { client, informers } = api;
+  const { informers } = api;
+  const heartbeatTimeoutMs = Math.min(
+    config.nodeStatusFrequencyMs,
+    config.leaseDurationSeconds * 1000,
+  );
+  const client = withRequestTimeout(api.client, clock, heartbeatTimeoutMs);
   const { node, network, workers, emitters, nodeEvents } = components;
   const onNode = (object: Node) => onNodeUpdate({ localNode: node, ...components }, object);
   const report = createReport(deps, components, port);

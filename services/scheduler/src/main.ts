@@ -2,6 +2,8 @@ import { readFileSync } from "node:fs";
 import os from "node:os";
 import { uuid } from "@flotilla/base";
 import {
+  API_FAILOVER_FLAG,
+  configureComponent,
   connectDelegatedAuth,
   createClient,
   createEventRecorder,
@@ -36,6 +38,7 @@ import { DEFAULT_PLUGINS } from "./plugins/index.ts";
 import { loadPlugin } from "./plugins/load.ts";
 
 const FLAGS = {
+  ...API_FAILOVER_FLAG,
   kubeconfig: { type: "string", default: "", help: "path to the kubeconfig for the API server" },
   ...DELEGATED_AUTH_FLAGS,
   config: {
@@ -100,7 +103,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
   const clientMetrics = new RestClientMetrics();
   const clientDeps = { ...deps, readFile, clientMetrics };
   const client = createClient(clientDeps, {
-    ...loadKubeconfig(kubeconfig, readFile),
+    ...configureComponent(loadKubeconfig(kubeconfig, readFile), flags),
     userAgent: "kube-scheduler",
   });
   const informers = createInformerFactory({ ...deps, client, dropManagedFields: true });
@@ -179,15 +182,15 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
 }
 
 /**
- * Schedules pods whenever this process holds the lease. Upstream's process exits if it loses the
- * lease. We stop scheduling and wait for the lease again, since a restart would only add a delay.
+ * Schedules pods once this process holds the lease. If it is lost, an unhandled rejection
+ * terminates the process, and its kubelet restarts it, as with upstream.
  */
 async function campaign(
   elector: LeaderElector,
   signal: AbortSignal,
   lead: (term: AbortSignal) => void,
 ): Promise<void> {
-  while ((await elector.run(signal, lead)) === "lost");
+  if ((await elector.run(signal, lead)) === "lost") throw new Error("leaderelection lost");
 }
 
 function servingPair(certFile: string, keyFile: string, { clock, random }: BaseDeps): KeyPair {

@@ -175,6 +175,6 @@ function statusOf(
     components: mergeComponents(snapshot),
     distribution: getDistribution({}).description,
     proxyMode: getProxyMode({}),
-    failoverShortcuts: activeShortcuts({ failover }),
+    failoverShortcuts: activeShortcuts({ failover, multiHost: {} }),
   };
 }

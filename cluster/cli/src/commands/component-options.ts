@@ -13,9 +13,12 @@ const FLAG_OPTIONS = {
   "etcd-flag": "etcd",
   "kubelet-flag": "kubelet",
   "kube-proxy-flag": "kube-proxy",
+  "load-balancer-flag": "relay",
 } as const;
 
-const WITH_GATES = Object.values(FLAG_OPTIONS).filter((component) => component !== "etcd");
+const WITH_GATES = Object.values(FLAG_OPTIONS).filter(
+  (component) => component !== "etcd" && component !== "relay",
+);
 
 /** Parses `name=value`, or `name-` to remove a flag, which is the syntax of kubectl label. */
 const flag =

@@ -44,7 +44,12 @@ export interface AgentCluster {
    * The host on the node network that has the load balancers, and the names that only it resolves.
    * Multi-host clusters have none.
    */
-  readonly gateway?: { faults: FaultHost; names: Readonly<Record<string, string>> };
+  readonly gateway?: {
+    faults: FaultHost;
+    names: Readonly<Record<string, string>>;
+    /** The nodes behind the load balancer for the API. */
+    controlPlanes: readonly string[];
+  };
 }
 
 /** @throws UsageError that lists the nodes, if there is no such node */

@@ -6,10 +6,8 @@ import type { Effect, InjectedFault } from "../faults/injected.ts";
 import { isIpOrCidr, isLossOnly, lossEffect } from "../faults/network-rules.ts";
 import { type AgentCluster, requireNode } from "./agent-node.ts";
 import { agentHost, DistributedFault, type FaultPart, totalHits } from "./distributed-fault.ts";
-import { divideNetworkFault } from "./network-parts.ts";
+import { divideNetworkFault, GATEWAY, listLoadBalancerFlows } from "./network-parts.ts";
 
-/** No node can have this name. */
-const GATEWAY = "the gateway";
 const INTERVAL_MS = 1000;
 
 /** @throws UsageError if a flow is invalid */
@@ -25,7 +23,11 @@ export async function networkFault(
     ...flow,
     addresses: await resolve(flow.addresses, gateway?.names ?? {}),
   }));
-  const fault = { ...requested, podFlows: await Promise.all(podFlows) };
+  const flows = [
+    ...requested.flows,
+    ...listLoadBalancerFlows(requested.flows, gateway?.controlPlanes ?? []),
+  ];
+  const fault = { ...requested, flows, podFlows: await Promise.all(podFlows) };
   const parts = (): FaultPart[] => {
     const nodes = cluster.nodes();
     const hosts = new Map(nodes.map(({ name, peerAddress }) => [name, peerAddress]));

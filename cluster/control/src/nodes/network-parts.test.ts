@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { NetworkFault } from "@flotilla/rpc/control";
-import { divideNetworkFault } from "./network-parts.ts";
+import { divideNetworkFault, GATEWAY, listLoadBalancerFlows } from "./network-parts.ts";
 
 const HOSTS = new Map(["cp1", "cp2", "gateway"].map((name) => [name, `mac of ${name}`]));
 
@@ -42,4 +42,14 @@ test("all hosts take part in isolating a node, including the gateway", () => {
 
 test("a peer without an interface selects no packets, rather than all", () => {
   assert.deepEqual(peersOf([{ from: "stopped", to: "cp2" }], { lossPermille: 1000 }), { cp2: [] });
+});
+
+test("a node that is cut off from all control plane nodes also loses their load balancer", () => {
+  const { flows } = NetworkFault.create({
+    flows: ["cp1", "cp2"].map((to) => ({ from: "worker1", to })),
+  });
+  assert.deepEqual(listLoadBalancerFlows(flows, ["cp1", "cp2"]), [
+    { from: "worker1", to: GATEWAY, toPorts: [6443, 10_443], fromPorts: [] },
+  ]);
+  assert.deepEqual(listLoadBalancerFlows(flows, ["cp1", "cp2", "cp3"]), []);
 });

@@ -1,6 +1,35 @@
+import { LOAD_BALANCER_GRPC_PORT } from "@flotilla/client";
 import type { Flow, NetworkFault } from "@flotilla/rpc/control";
 import type { NodeFault, PeerFlow } from "@flotilla/rpc/node";
 import { isLossOnly } from "../faults/network-rules.ts";
+
+/** No node can have this name. */
+export const GATEWAY = "the gateway";
+const API_PORTS = [6443, LOAD_BALANCER_GRPC_PORT];
+
+/**
+ * Returns the flows between the API's load balancer and each node that has flows with all control
+ * plane nodes. Without them, its kubelet would bypass the fault. Nodes don't know the gateway's
+ * address, so only the direction that the gateway implements takes effect.
+ */
+export function listLoadBalancerFlows(
+  flows: readonly Flow[],
+  controlPlanes: readonly string[],
+): Flow[] {
+  const links = flows.filter(
+    ({ from, to, toPorts, fromPorts }) => from && to && toPorts.length + fromPorts.length === 0,
+  );
+  const has = (from: string, to: string) =>
+    links.some((link) => link.from === from && link.to === to);
+
+  return links.flatMap((link) => {
+    if (link.to === controlPlanes[0] && controlPlanes.every((name) => has(link.from, name)))
+      return [{ ...link, to: GATEWAY, toPorts: API_PORTS }];
+    if (link.from === controlPlanes[0] && controlPlanes.every((name) => has(name, link.to)))
+      return [{ ...link, from: GATEWAY, fromPorts: API_PORTS }];
+    return [];
+  });
+}
 
 /** Hosts on the node network by name, with their `peerAddress`. */
 export type PeerAddresses = ReadonlyMap<string, string>;

@@ -8,5 +8,5 @@ export { getInside } from "./get-inside.ts";
 export { choosePort, type HeldPort, listeningDescriptor } from "./host-port.ts";
 export { publishLoadBalancers } from "./load-balancer/publish.ts";
 export { PortMappings } from "./port-mappings.ts";
-export { createRelay } from "./relay.ts";
+export { createRelay, startRelay } from "./relay.ts";
 export { ServiceForwards } from "./service-forwards.ts";

@@ -1,16 +1,22 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, joinHostPort, type Logger, type Random } from "@flotilla/base";
+import { LOAD_BALANCER_GRPC_PORT } from "@flotilla/client";
 import type { Layout } from "@flotilla/cluster-spec";
 import {
   type ClusterSpec,
   componentEnv,
+  failoverArgs,
   type Install,
   isIPv6Only,
   listControlPlanes,
   nodeCommand,
+  withFlags,
 } from "@flotilla/cluster-spec";
-import { type InheritedDescriptor, Supervised } from "@flotilla/supervisor";
+import { type InheritedDescriptor, inspect, Supervised } from "@flotilla/supervisor";
 import { type Driver, getMirrorAddress } from "../nodes/index.ts";
+
+const FIRST_FLAG = "--listen-fd=3";
 
 /**
  * Creates the relay's process, which load balances the API servers and forwards connections from
@@ -46,11 +52,13 @@ export function createRelay(
       argv: () => [
         ...driver.enterGateway(),
         ...nodeCommand(install, "relay"),
-        "--listen-fd=3",
+        FIRST_FLAG,
         ...(coversLoadBalancer() ? [] : [`--listen=${joinHostPort(spec().loadBalancer, 6443)}`]),
         `--backends=${listControlPlanes(spec())
           .map(({ address }) => `${address}:6443`)
           .join(",")}`,
+        `--grpc-listen=${joinHostPort(spec().loadBalancer, LOAD_BALANCER_GRPC_PORT)}`,
+        `--api-socket=${layout.apiSocket}`,
         `--forward-socket=${layout.forwardSocket}`,
         `--dns-listen=${joinHostPort(spec().loadBalancer, 53)}`,
         `--dns-socket=${layout.dnsSocket}`,
@@ -61,6 +69,7 @@ export function createRelay(
             ]
           : []),
         `--services-socket=${layout.servicesSocket}`,
+        ...withFlags(failoverArgs(spec(), "relay"), spec().flags.relay),
       ],
       env: componentEnv(install),
       logFile: join(layout.logs, "relay.log"),
@@ -69,4 +78,15 @@ export function createRelay(
     },
     deps,
   );
+}
+
+/** Starts or adopts the relay. One that runs with other flags is restarted. */
+export async function startRelay(relay: Supervised): Promise<void> {
+  const pid = relay.process?.pid;
+  const running = pid && inspect(() => readFileSync(`/proc/${pid}/cmdline`, "utf8"));
+  const argv = relay.spec.argv();
+  const flags = argv.slice(argv.indexOf(FIRST_FLAG));
+
+  if (running && !running.endsWith(`${flags.join("\0")}\0`)) await relay.stop(1000);
+  relay.start();
 }

@@ -144,7 +144,9 @@ function writeConf(
   pair: KeyPair,
 ): void {
   const { spec, node, layout, cas } = input;
-  const server = node.role === "control-plane" ? nodeAddress(spec, node) : spec.loadBalancer;
+  // As with kubeadm, addons use the load balancer on control plane nodes too.
+  const isLocal = node.role === "control-plane" && !["kube-proxy.conf", "dns.conf"].includes(name);
+  const server = isLocal ? nodeAddress(spec, node) : spec.loadBalancer;
   const options: KubeconfigOptions = {
     clusterName: spec.name,
     server: `https://${joinHostPort(server, 6443)}`,
@@ -157,8 +159,8 @@ function writeConf(
 }
 
 /**
- * Orders the API servers for a node's clients. Control plane nodes prefer the local one. Workers
- * start at different offsets to spread the load.
+ * Orders the API servers for the shortcut `api-failover`. Control plane nodes prefer the local one.
+ * Workers start at different offsets to spread the load.
  */
 function grpcServers(spec: ClusterSpec, node: NodeSpec): string[] {
   if (!getDistribution(spec).capabilities.grpcApi) return [];

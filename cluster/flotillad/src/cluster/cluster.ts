@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { joinHostPort, retry, withTimeout } from "@flotilla/base";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
+import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { Layout, NodeSpec } from "@flotilla/cluster-spec";
 import {
   type ClusterSpec,
@@ -35,6 +36,7 @@ import {
   listeningDescriptor,
   PortMappings,
   ServiceForwards,
+  startRelay,
 } from "../access/index.ts";
 import { adminKubeconfig, etcdCredentials } from "../certificates/index.ts";
 import { type ClusterState, type DownCause, recordDown, writeState } from "../config/index.ts";
@@ -244,13 +246,14 @@ export class Cluster {
     writeState(this.layout.clusterFile, this.state);
   }
 
-  /** Returns a client that connects to the API servers through the relay, as kubectl does. */
+  /** Returns a client that connects to the API servers through the relay's socket for tools. */
   apiClient(): ApiClient {
     const { clock, random, log } = this.deps;
     const readFile = (path: string) => readFileSync(path, "utf8");
     if (!this.client) {
       const config = loadKubeconfig(this.layout.adminKubeconfig, readFile);
-      this.client = createClient({ clock, random, log, readFile }, config);
+      const http = createNodeHttp(config.server, config.tls, this.layout.apiSocket);
+      this.client = createClient({ clock, random, log, readFile, http }, config);
       this.clientPort = Number(/:(\d+)$/.exec(config.server)?.[1]);
     }
     return this.client;
@@ -323,7 +326,7 @@ export class Cluster {
     return steps.step("nodes", `Starting ${description}`, async () => {
       await sandboxes;
       await this.updateRoutes();
-      this.relay.start();
+      await startRelay(this.relay);
       if (this.spec.cloud) this.cloud.start();
       await this.startNodes();
 

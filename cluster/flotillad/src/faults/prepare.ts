@@ -105,7 +105,11 @@ const agentsOf = (cluster: Cluster, { clock, gateway }: FaultDeps): AgentCluster
   nodes: () => cluster.all(),
   findTarget: (text) => findTarget(cluster, clock, text),
   api: () => cluster.apiClient(),
-  gateway: { faults: gateway, names: { [HOST_NAME]: getHostAddress(cluster.spec.network) } },
+  gateway: {
+    faults: gateway,
+    names: { [HOST_NAME]: getHostAddress(cluster.spec.network) },
+    controlPlanes: listControlPlanes(cluster.spec).map(({ name }) => name),
+  },
 });
 
 const exclusively = (injected: InjectedFault, exclusive: readonly string[]): InjectedFault =>

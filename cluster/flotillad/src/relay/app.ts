@@ -1,13 +1,16 @@
 import { rmSync } from "node:fs";
 import { connect, createServer, type ListenOptions, type Server, type Socket } from "node:net";
 import type { BaseDeps, Component } from "@flotilla/process";
-import { Backends, parseBackend } from "./backends.ts";
-import { Balancer } from "./balancer.ts";
+import { createApiServer, parseBackend } from "./backends.ts";
+import { Balancer, type Frontend } from "./balancer.ts";
 import { serveDnsForwarder } from "./dns-forwarder.ts";
 import { handleForward } from "./forward.ts";
+import type { BalancerSettings } from "./health.ts";
 import { Probe } from "./probe.ts";
 import { LoadBalancers } from "./services/load-balancers.ts";
 import { splice } from "./splice.ts";
+
+const API_GRPC_PORT = 6444;
 
 export interface RelayConfig {
   /**
@@ -22,6 +25,14 @@ export interface RelayConfig {
   listen: string[];
   /** Addresses (host:port) of the API servers. */
   backends: string[];
+  /** Address (host:port) on which to listen for connections to flotilla.api.v1. */
+  grpcListen?: string;
+  /**
+   * Path of a Unix socket that leads to the API, for Flotilla's own tools. They observe failures,
+   * so they are led away from a failed API server whatever the settings are.
+   */
+  apiSocket?: string;
+  settings: BalancerSettings;
   /** Path of the Unix socket that accepts `CONNECT host:port`. */
   forwardSocket?: string;
   /**
@@ -64,20 +75,24 @@ export async function createRelay(deps: BaseDeps, config: RelayConfig): Promise<
       server.listen(options, resolve);
     });
 
-  const probes: Probe[] = [];
-  if (config.backends.length > 0) {
-    const backends = new Backends(config.backends.map(parseBackend));
-    const balancer = new Balancer(backends, clock, log);
-    const handle = (socket: Socket) => balancer.handle(socket);
-    if (config.listenFd !== undefined) await listen({ fd: config.listenFd }, handle);
-    for (const address of config.listen) await listen(parseBackend(address), handle);
-    for (let i = 0; i < backends.size; i++)
-      probes.push(new Probe(i, backends, balancer, clock, log));
-    for (const probe of probes) probe.start();
-    balancer.onActive = () => {
-      for (const probe of probes) probe.probeNow();
-    };
+  const { settings } = config;
+  const apiServers = config.backends.map((address) => createApiServer(address, settings));
+  const balance = (options: Parameters<typeof listen>[0], frontend: Frontend) => {
+    const balancer = new Balancer(apiServers, frontend, clock, log);
+    return listen(options, (socket) => balancer.handle(socket));
+  };
+
+  if (config.apiSocket) {
+    rmSync(config.apiSocket, { force: true });
+    await balance({ path: config.apiSocket }, { redispatch: true, shutdownSessions: true });
   }
+  if (config.listenFd !== undefined) await balance({ fd: config.listenFd }, settings);
+  for (const address of config.listen) await balance(parseBackend(address), settings);
+  if (config.grpcListen)
+    await balance(parseBackend(config.grpcListen), { ...settings, port: API_GRPC_PORT });
+  const probes = apiServers.map((server) => new Probe(server, apiServers, settings, deps));
+  for (const probe of probes) probe.start();
+
   if (config.forwardSocket) {
     rmSync(config.forwardSocket, { force: true });
     await listen({ path: config.forwardSocket }, (socket) => handleForward(socket, clock));
@@ -90,7 +105,7 @@ export async function createRelay(deps: BaseDeps, config: RelayConfig): Promise<
   const dnsForwarder =
     config.dns &&
     (await serveDnsForwarder(clock, log, parseBackend(config.dns.listen), config.dns.socket));
-  const services = config.servicesSocket ? new LoadBalancers(deps) : undefined;
+  const services = config.servicesSocket ? new LoadBalancers(deps, settings) : undefined;
   if (config.servicesSocket) await services?.serve(config.servicesSocket);
   log.info("relaying", { listen: config.listen, backends: config.backends });
   return {

@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import { type Clock, errorMessage, type Logger, sleep } from "@flotilla/base";
-import type { Backends } from "./backends.ts";
+import type { ApiServer } from "./backends.ts";
+import type { BalancerSettings } from "./health.ts";
 import { dial, splice } from "./splice.ts";
 
 const DIAL_TIMEOUT_MS = 1000;
@@ -10,35 +11,26 @@ const DIAL_TIMEOUT_MS = 1000;
  */
 const CONNECT_DEADLINE_MS = 3000;
 const RETRY_INTERVAL_MS = 100;
+/** Without redispatch, HAProxy retries the same server three times, one second apart. */
+const TURNAROUND_MS = 1000;
 /**
  * After an outage of this length, no restart explains it, and clients are disconnected at once.
  * kubectl retries each request ten times, so it would otherwise hang for minutes.
  */
 const LONG_OUTAGE_MS = 30_000;
-/**
- * The API counts as in use for this time after the last request, because more requests are likely
- * to follow.
- */
-const IN_USE_MS = 10_000;
-/**
- * Below this total rate, clients are only sending keepalives and lease renewals. No user waits for
- * those, so they don't count as requests.
- */
-const IDLE_BYTES_PER_SECOND = 3_000;
-const SAMPLE_INTERVAL_MS = 1_000;
+
+export interface Frontend extends Pick<BalancerSettings, "redispatch" | "shutdownSessions"> {
+  /** The port of the API servers to connect to, if it isn't the one with the health checks. */
+  port?: number;
+}
 
 /**
- * A layer 4 load balancer for the API servers. It only copies bytes, so TLS is end to end.
- *
- * Owns the open connections to each backend, so that they can be closed when it becomes
- * unresponsive.
+ * One frontend of the layer 4 load balancer for the API servers. It only copies bytes, so TLS is
+ * end to end. If no server is up, it uses all of them, so that clients get their error messages.
  */
 export class Balancer {
-  private readonly open: Set<Socket>[];
-  /** When a client last connected, or a sample last showed request traffic. */
-  private requestedMs = Number.NEGATIVE_INFINITY;
-  /** The backends whose last dial has failed, and when a waiting client may next dial them. */
-  private readonly nextRetryMs = new Map<number, number>();
+  /** The servers whose last dial has failed, and when a waiting client may next dial them. */
+  private readonly nextRetryMs = new Map<ApiServer, number>();
   /**
    * "booting" until a backend has accepted a connection. `sinceMs` is when a client first found
    * none that does.
@@ -46,96 +38,83 @@ export class Balancer {
   private api: { state: "booting" | "up" } | { state: "down"; sinceMs: number } = {
     state: "booting",
   };
-  private sentBytes = 0;
-  private sampledMs = 0;
-  /** Called for the first connection after an idle period. */
-  onActive: () => void = () => {};
-  private readonly backends: Backends;
+  private turn = 0;
+  private readonly servers: readonly ApiServer[];
+  private readonly frontend: Frontend;
   private readonly clock: Clock;
   private readonly log: Logger;
 
-  constructor(backends: Backends, clock: Clock, log: Logger) {
-    this.backends = backends;
+  constructor(servers: readonly ApiServer[], frontend: Frontend, clock: Clock, log: Logger) {
+    this.servers = servers;
+    this.frontend = frontend;
     this.clock = clock;
     this.log = log;
-    this.open = Array.from({ length: backends.size }, () => new Set<Socket>());
-  }
-
-  /**
-   * The current activity, which determines how soon an unresponsive API server would be noticed:
-   * immediately with requests, later with only watches, and never without connections.
-   */
-  get activity(): "requests" | "watches" | "none" {
-    const nowMs = this.clock.monotonic();
-    const elapsedMs = nowMs - this.sampledMs;
-    if (elapsedMs >= SAMPLE_INTERVAL_MS) {
-      let sentBytes = 0;
-      for (const sockets of this.open)
-        for (const socket of sockets) sentBytes += socket.bytesWritten;
-      if ((sentBytes - this.sentBytes) / elapsedMs >= IDLE_BYTES_PER_SECOND / 1000)
-        this.requestedMs = nowMs;
-      this.sentBytes = sentBytes;
-      this.sampledMs = nowMs;
-    }
-    if (nowMs - this.requestedMs < IN_USE_MS) return "requests";
-    return this.open.some((sockets) => sockets.size > 0) ? "watches" : "none";
   }
 
   async handle(client: Socket): Promise<void> {
-    const first = this.activity !== "requests";
-    this.requestedMs = this.clock.monotonic();
-    if (first) this.onActive();
     client.on("error", () => client.destroy());
     client.pause();
+
+    const candidates = this.pickCandidates();
+    const intervalMs = candidates.length < this.servers.length ? TURNAROUND_MS : RETRY_INTERVAL_MS;
     const deadlineMs = this.clock.monotonic() + CONNECT_DEADLINE_MS;
     for (let isRetry = false; !client.destroyed; isRetry = true) {
-      for (const index of this.backends.candidates()) {
-        if (isRetry && !this.claimRetry(index)) continue;
-        const upstream = await this.tryDial(index);
+      for (const server of candidates) {
+        if (isRetry && !this.claimRetry(server)) continue;
+        const upstream = await this.tryDial(server);
         if (!upstream) continue;
+
         this.api = { state: "up" };
         if (client.destroyed) return void upstream.destroy();
-        this.open[index]!.add(upstream);
-        upstream.on("close", () => this.open[index]!.delete(upstream));
+        if (this.frontend.shutdownSessions) server.sessions.add(upstream);
+        upstream.on("close", () => server.sessions.delete(upstream));
         return splice(client, upstream);
       }
+
       const nowMs = this.clock.monotonic();
       if (this.api.state === "up" && !isRetry) this.api = { state: "down", sinceMs: nowMs };
       const isLongOutage = this.api.state === "down" && nowMs - this.api.sinceMs > LONG_OUTAGE_MS;
-      if (nowMs > deadlineMs || isLongOutage) return void client.destroy();
-      await sleep(this.clock, RETRY_INTERVAL_MS);
+      if (nowMs >= deadlineMs || isLongOutage) return void client.destroy();
+      await sleep(this.clock, intervalMs);
     }
+  }
+
+  /** Returns the servers that a new connection may try, in order. They take turns. */
+  private pickCandidates(): ApiServer[] {
+    const { redispatch } = this.frontend;
+    const up = this.servers.filter(({ health }) =>
+      redispatch ? health.isPassing : health.state === "up",
+    );
+    const pool = up.length > 0 ? up : this.servers;
+    const first = pool[this.turn++ % pool.length]!;
+
+    return redispatch || up.length === 0 ? [...new Set([first, ...up, ...this.servers])] : [first];
   }
 
   /**
    * While a cluster boots, a dozen clients wait. One attempt per interval tells all of them whether
    * a backend is still down.
    */
-  private claimRetry(index: number): boolean {
-    const dueMs = this.nextRetryMs.get(index);
+  private claimRetry(server: ApiServer): boolean {
+    const dueMs = this.nextRetryMs.get(server);
     if (dueMs === undefined) return true;
     const nowMs = this.clock.monotonic();
     if (nowMs < dueMs) return false;
-    this.nextRetryMs.set(index, nowMs + RETRY_INTERVAL_MS);
+    this.nextRetryMs.set(server, nowMs + RETRY_INTERVAL_MS);
     return true;
   }
 
-  private async tryDial(index: number): Promise<Socket | undefined> {
-    const { host, port } = this.backends.get(index);
+  private async tryDial(server: ApiServer): Promise<Socket | undefined> {
+    const { host } = server;
+    const { port = server.port } = this.frontend;
     try {
       const upstream = await dial(this.clock, host, port, DIAL_TIMEOUT_MS);
-      this.nextRetryMs.delete(index);
+      this.nextRetryMs.delete(server);
       return upstream;
     } catch (error) {
-      if (!this.nextRetryMs.has(index)) this.nextRetryMs.set(index, 0);
-      if (this.backends.report(index, "down"))
-        this.log.warn("API server is down", { host, port, error: errorMessage(error) });
+      if (!this.nextRetryMs.has(server)) this.nextRetryMs.set(server, 0);
+      this.log.debug("could not connect", { host, port, error: errorMessage(error) });
       return undefined;
     }
-  }
-
-  /** Closes all connections to an unresponsive backend. Their clients reconnect to another one. */
-  closeConnections(index: number): void {
-    for (const socket of this.open[index]!) socket.destroy();
   }
 }

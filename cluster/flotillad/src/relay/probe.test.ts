@@ -1,16 +1,33 @@
 import assert from "node:assert/strict";
 import { createServer as createHttpsServer } from "node:https";
-import { type AddressInfo, createServer } from "node:net";
+import { type AddressInfo, createServer, Socket } from "node:net";
 import { type TestContext, test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { createCa } from "@flotilla/pki";
 import { listenOn } from "@flotilla/process";
 import { eventually, FakeClock, freePort } from "@flotilla/testing";
-import { Backends } from "./backends.ts";
-import type { Balancer } from "./balancer.ts";
+import { createApiServer } from "./backends.ts";
+import { HAPROXY_DEFAULTS } from "./health.ts";
 import { Probe } from "./probe.ts";
 
 const LONG_MS = 10_000;
+
+/** Starts to probe an API server that has one session. */
+function startProbe(t: TestContext, clock: FakeClock, port: number, other?: "ready" | "down") {
+  const server = createApiServer(`127.0.0.1:${port}`, HAPROXY_DEFAULTS);
+  const session = new Socket();
+  server.sessions.add(session);
+  const peer = createApiServer("127.0.0.1:1", HAPROXY_DEFAULTS);
+  peer.health.record(other === "ready");
+
+  const probe = new Probe(server, other ? [server, peer] : [server], HAPROXY_DEFAULTS, {
+    clock,
+    log: silentLogger,
+  });
+  t.after(() => probe.stop());
+  probe.start();
+  return { session, reports: t.mock.method(server.health, "record").mock };
+}
 
 /**
  * Probes an API server once. Returns whether its connections were closed.
@@ -23,20 +40,10 @@ async function isCut(
   other?: "ready" | "down",
 ): Promise<boolean> {
   const clock = new FakeClock();
-  const host = "127.0.0.1";
-  const backends = new Backends([{ host, port }, ...(other ? [{ host, port: 1 }] : [])]);
-  if (other) backends.report(1, other);
-  let cut = false;
-  const balancer = {
-    activity: "requests",
-    closeConnections: () => void (cut = true),
-  } as unknown as Balancer;
-  const probe = new Probe(0, backends, balancer, clock, silentLogger);
-  t.after(() => probe.stop());
-  probe.start();
+  const { session, reports } = startProbe(t, clock, port, other);
   clock.advance(elapsedMs);
-  await eventually("the API server counts as down", () => backends.healthOf(0) === "down");
-  return cut;
+  await eventually("the probe has ended", () => reports.callCount() > 0);
+  return session.destroyed;
 }
 
 test("connections to an unresponsive API server are only closed if another one is ready", async (t) => {
@@ -63,18 +70,7 @@ test("connections are closed after six seconds without etcd, but not during a sh
   const listening = await listenOn(server, "127.0.0.1", 0);
   t.after(() => listening.close());
 
-  const backends = new Backends([listening.port, 1].map((port) => ({ host: "127.0.0.1", port })));
-  backends.report(1, "ready");
-  const reports = t.mock.method(backends, "report").mock;
-  const closeConnections = t.mock.fn();
-  const probe = new Probe(
-    0,
-    backends,
-    { closeConnections } as unknown as Balancer,
-    clock,
-    silentLogger,
-  );
-  t.after(() => probe.stop());
+  const { session, reports } = startProbe(t, clock, listening.port, "ready");
   const probeFor = async (durationMs: number) => {
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += 1000) {
       await eventually("a probe has ended", () => reports.callCount() > 0);
@@ -83,12 +79,11 @@ test("connections are closed after six seconds without etcd, but not during a sh
     }
   };
 
-  probe.start();
   await probeFor(LONG_MS);
   failing = "etcd";
   await probeFor(5000);
-  assert.equal(closeConnections.mock.callCount(), 0);
+  assert.equal(session.destroyed, false);
 
   await probeFor(4000);
-  assert.ok(closeConnections.mock.callCount() > 0);
+  assert.ok(session.destroyed);
 });

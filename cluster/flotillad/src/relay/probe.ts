@@ -1,16 +1,11 @@
 import { Agent, request } from "node:https";
 import { createSecureContext } from "node:tls";
 import type { Clock, Logger, Timer } from "@flotilla/base";
-import type { Backends } from "./backends.ts";
-import type { Balancer } from "./balancer.ts";
+import type { ApiServer } from "./backends.ts";
+import type { BalancerSettings } from "./health.ts";
 
-/**
- * Probe interval for a ready API server, by activity. Watches aren't urgent, and flotillad always
- * has one open. The first connection after an idle period triggers a probe immediately.
- */
-const PERIOD_MS = { requests: 300, watches: 2000, none: 5000 };
-/** Timeout for /readyz. A GC pause or a load spike must not count as a failure. */
-const PROBE_TIMEOUT_MS = 2500;
+/** The interval of checks until an API server is ready for the first time. */
+const STARTUP_INTERVAL_MS = 300;
 /** HAProxy's default of three failed checks, two seconds apart. */
 const MAX_WITHOUT_ETCD_MS = 6000;
 
@@ -19,7 +14,7 @@ type ProbeResult = "ready" | "unready" | "no etcd" | "broken" | "unreachable" | 
 const UNREACHABLE_CODES = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH"];
 
 /**
- * Probes one API server's /readyz periodically. Its connections are closed if it is unreachable, or
+ * Probes one API server's /readyz periodically. Its `sessions` are closed if it is unreachable, or
  * if it times out or stays without etcd while another one is ready. Its watches would be stale. On
  * a loaded host the only API server may be slow for a while, and its clients then have to wait.
  */
@@ -34,50 +29,50 @@ export class Probe {
   private timer: Timer | undefined;
   private stopped = false;
   private withoutEtcdSinceMs: number | undefined;
-  private readonly index: number;
-  private readonly backends: Backends;
-  private readonly balancer: Balancer;
+  private readonly server: ApiServer;
+  private readonly servers: readonly ApiServer[];
+  private readonly settings: BalancerSettings;
   private readonly clock: Clock;
   private readonly log: Logger;
 
-  constructor(index: number, backends: Backends, balancer: Balancer, clock: Clock, log: Logger) {
-    this.index = index;
-    this.backends = backends;
-    this.balancer = balancer;
-    this.clock = clock;
-    this.log = log;
-  }
-
-  /** Probes now instead of at the next interval. */
-  probeNow(): void {
-    if (!this.timer) return; // a probe is already in flight
-    this.timer.cancel();
-    this.start();
+  constructor(
+    server: ApiServer,
+    servers: readonly ApiServer[],
+    settings: BalancerSettings,
+    deps: { clock: Clock; log: Logger },
+  ) {
+    this.server = server;
+    this.servers = servers;
+    this.settings = settings;
+    this.clock = deps.clock;
+    this.log = deps.log;
   }
 
   start(): void {
-    this.timer = undefined;
-    void this.probe().then((health) => {
+    void this.probe().then((result) => {
       if (this.stopped) return;
-      const { host, port } = this.backends.get(this.index);
+
+      const { host, port, health, sessions } = this.server;
+      if (health.record(result === "ready"))
+        this.log.info("API server health changed", { host, port, health: result });
+
       const nowMs = this.clock.monotonic();
       this.withoutEtcdSinceMs =
-        health === "no etcd" ? (this.withoutEtcdSinceMs ?? nowMs) : undefined;
+        result === "no etcd" ? (this.withoutEtcdSinceMs ?? nowMs) : undefined;
       const isStuck =
-        health === "timeout" || nowMs - (this.withoutEtcdSinceMs ?? nowMs) >= MAX_WITHOUT_ETCD_MS;
+        result === "timeout" || nowMs - (this.withoutEtcdSinceMs ?? nowMs) >= MAX_WITHOUT_ETCD_MS;
 
-      if (health === "unreachable" || (isStuck && this.backends.hasOtherReady(this.index)))
-        this.balancer.closeConnections(this.index);
-      if (this.backends.report(this.index, health === "ready" ? "ready" : "down")) {
-        this.log.info("API server health changed", { host, port, health });
-      }
-      const periodMs = PERIOD_MS[health === "ready" ? this.balancer.activity : "requests"];
+      const hasOtherReady = this.servers.some((other) => other.health.isPassing);
+      if (result === "unreachable" || (isStuck && hasOtherReady))
+        for (const session of sessions) session.destroy();
+
+      const periodMs = health.state === "new" ? STARTUP_INTERVAL_MS : this.settings.interMs;
       this.timer = this.clock.setTimeout(() => this.start(), periodMs);
     });
   }
 
   private probe(): Promise<ProbeResult> {
-    const { host, port } = this.backends.get(this.index);
+    const { host, port } = this.server;
     return new Promise((resolve) => {
       const req = request({ host, port, path: "/readyz", agent: this.agent }, (response) => {
         let failure: ProbeResult = "unready";
@@ -90,7 +85,7 @@ export class Probe {
       const timer = this.clock.setTimeout(() => {
         done("timeout");
         req.destroy();
-      }, PROBE_TIMEOUT_MS);
+      }, this.settings.checkTimeoutMs);
       const done = (health: ProbeResult) => {
         timer.cancel();
         resolve(health);

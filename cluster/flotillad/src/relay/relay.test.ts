@@ -8,6 +8,7 @@ import { silentLogger } from "@flotilla/base";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { freePort } from "@flotilla/testing";
 import { createRelay } from "./app.ts";
+import { HAPROXY_DEFAULTS } from "./health.ts";
 
 const deps = { clock: systemClock, random: systemRandom, log: silentLogger };
 const dir = mkdtempSync(join(tmpdir(), "flotilla-relay-"));
@@ -36,13 +37,14 @@ function roundTrip(
   });
 }
 
-test("connections reach a live backend, whichever one is dead", async (t) => {
+test("while no backend is ready, connections reach one that listens", async (t) => {
   const dead = `127.0.0.1:${await freePort()}`;
   const live = await echo("live");
   const port = await freePort();
   const relay = await createRelay(deps, {
     listen: [`127.0.0.1:${port}`],
     backends: [dead, live.address],
+    settings: HAPROXY_DEFAULTS,
   });
   t.after(async () => {
     await relay.stop();
@@ -55,7 +57,12 @@ test("connections reach a live backend, whichever one is dead", async (t) => {
 test("CONNECT reaches any address, and reports failures", async (t) => {
   const target = await echo("target");
   const forwardSocket = join(dir, "forward.sock");
-  const relay = await createRelay(deps, { listen: [], backends: [], forwardSocket });
+  const relay = await createRelay(deps, {
+    listen: [],
+    backends: [],
+    forwardSocket,
+    settings: HAPROXY_DEFAULTS,
+  });
   t.after(async () => {
     await relay.stop();
     target.server.close();

@@ -9,13 +9,21 @@ import {
 export type { Failover };
 
 /**
- * Shortcuts in code that the playground doesn't run: kube-proxy's relay, and the restarts of static
- * pods.
+ * Shortcuts in code that the playground doesn't run: kube-proxy's relay, the restarts of static
+ * pods, and the load balancers.
  */
-const UNAVAILABLE = ["endpoint-retry", "short-proxy-sync", "short-restart-backoff"];
+const UNAVAILABLE = [
+  "endpoint-retry",
+  "short-proxy-sync",
+  "short-restart-backoff",
+  "eager-load-balancers",
+];
 
 /** The playground has no load balancer that would lead clients away from a stuck API server. */
-const ALWAYS_ON = { "kube-apiserver": { "etcd-failover": "true" } };
+const ALWAYS_ON = {
+  "kube-apiserver": { "etcd-failover": "true" },
+  kubelet: { "api-failover": "true" },
+};
 
 export const getShortcuts = (failover: Failover): string[] =>
   activeShortcuts({ failover, flags: ALWAYS_ON }).filter((name) => !UNAVAILABLE.includes(name));

@@ -3,6 +3,7 @@ import { Backoff, beforeFirst, type Clock, type Logger, type Random } from "@flo
 import type { Dial } from "@flotilla/rpc";
 import { ApiService, type ObjectReply, type ResourceRef, WatchRequest } from "@flotilla/rpc/api";
 import type { ApiClient, DeleteOptions, GetOptions, ListOptions, WriteOptions } from "../client.ts";
+import { createRetrier } from "../client-go.ts";
 import {
   addTypeMeta,
   decode,
@@ -40,6 +41,7 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
   const call: CallDeps = {
     clock: deps.clock,
     servers,
+    retrier: config.followsClientGo ? createRetrier(deps.clock) : undefined,
     backoff: () => new Backoff({ initialMs: 100, maxMs: 1_000, jitter: 0.5 }, deps.random),
     userAgent,
     impersonation: impersonationHeaders(config),

@@ -2,6 +2,7 @@ import { type ApiError, apiError } from "@flotilla/api";
 import { type Backoff, type Clock, sleep } from "@flotilla/base";
 import { type CallOptions, isUnsent, type RpcError, type UnaryMethod } from "@flotilla/rpc";
 import { ApiService } from "@flotilla/rpc/api";
+import { ConnectionError, REQUEST_TIMEOUT_MS, type Retrier } from "../client-go.ts";
 import type { TokenSource } from "../credentials.ts";
 import type { ClientMetrics } from "../metrics.ts";
 import { fromRpcError, getStatusCode, shouldFailOver } from "./errors.ts";
@@ -11,6 +12,8 @@ export interface CallDeps {
   clock: Clock;
   servers: ServerPool;
   backoff: () => Backoff<"call">;
+  /** Set if the client follows client-go. It then decides on all retries. */
+  retrier?: Retrier | undefined;
   tokens: TokenSource;
   userAgent: string;
   impersonation?: Record<string, string> | undefined;
@@ -29,12 +32,27 @@ const HTTP_METHODS = new Map<unknown, string>([
 ]);
 
 /**
+ * Makes a unary call.
+ * @throws ApiError
+ */
+export function callUnary<Q, R>(
+  deps: CallDeps,
+  idempotent: boolean,
+  method: UnaryMethod<Q, R>,
+  request: Q,
+  signal?: AbortSignal,
+): Promise<R> {
+  const send = () => sendUnary(deps, idempotent, method, request, signal);
+  return deps.retrier?.(HTTP_METHODS.get(method) ?? "GET", send, signal) ?? send();
+}
+
+/**
  * Sends a unary call, and fails over to the next server if one does not respond. A call that is not
  * idempotent is retried only if it was never sent. Each server is tried at most twice, with a short
  * backoff after all of them have failed.
  * @throws ApiError
  */
-export async function callUnary<Q, R>(
+async function sendUnary<Q, R>(
   deps: CallDeps,
   idempotent: boolean,
   method: UnaryMethod<Q, R>,
@@ -43,7 +61,7 @@ export async function callUnary<Q, R>(
 ): Promise<R> {
   const { clock, servers, metrics } = deps;
   const backoff = deps.backoff();
-  const attempts = servers.size * 2;
+  const attempts = deps.retrier ? 1 : servers.size * 2;
   const caller = await getCallerMetadata(deps);
   const httpMethod = HTTP_METHODS.get(method) ?? "GET";
 
@@ -60,7 +78,7 @@ export async function callUnary<Q, R>(
       try {
         const channel = await servers.ready();
         const reply = await channel.call(method, request, {
-          timeoutMs: TIMEOUT_MS,
+          timeoutMs: deps.retrier ? REQUEST_TIMEOUT_MS : TIMEOUT_MS,
           ...caller,
           signal,
         });
@@ -82,7 +100,7 @@ export async function callUnary<Q, R>(
         await sleep(clock, backoff.next("call"), signal);
     }
 
-    throw apiError("ServiceUnavailable", `no API server is available: ${last}`);
+    throw new ConnectionError(`no API server is available: ${last}`);
   } finally {
     metrics?.finished(httpMethod, host, (clock.monotonic() - startedMs) / 1000);
   }

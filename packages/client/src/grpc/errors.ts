@@ -1,9 +1,9 @@
 import { ApiError, apiError, type Status, type StatusReason } from "@flotilla/api";
 import { Code, grpcToApiStatus, RpcError } from "@flotilla/rpc";
+import { ConnectionError } from "../client-go.ts";
 
 /** Reasons for errors without a Status, which happen if a server dies before it can send one. */
 const REASON_OF_CODE: Partial<Record<Code, StatusReason>> = {
-  [Code.UNAVAILABLE]: "ServiceUnavailable",
   [Code.DEADLINE_EXCEEDED]: "Timeout",
   [Code.CANCELLED]: "ServiceUnavailable",
   [Code.UNAUTHENTICATED]: "Unauthorized",
@@ -28,6 +28,7 @@ export function fromRpcError(error: RpcError): ApiError {
   const isTooLarge =
     error.code === Code.RESOURCE_EXHAUSTED && error.message.includes("message larger than max");
   if (isTooLarge) return apiError("RequestEntityTooLarge", error.message);
+  if (error.code === Code.UNAVAILABLE) return new ConnectionError(error.message);
   return apiError(REASON_OF_CODE[error.code] ?? "InternalError", error.message);
 }
 

@@ -1,6 +1,7 @@
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import type { Clock, Logger, Tracer } from "@flotilla/base";
 import { Channel, type Dial, hotPathDial, type TlsOptions } from "@flotilla/rpc";
+import { HANDSHAKE_TIMEOUT_MS, HEALTH_CHECK } from "../client-go.ts";
 import type { ClientConfig, TlsConfig } from "../kubeconfig.ts";
 
 /**
@@ -30,6 +31,7 @@ export class ServerPool {
   private readonly channels: (Channel | undefined)[];
   private readonly addresses: string[];
   private readonly connect: (address: string) => Channel;
+  private readonly connectTimeoutMs: number;
   private readonly clock: Clock;
   private readonly log: Logger;
   /** The last failed attempt to connect to each server, by index. */
@@ -40,15 +42,16 @@ export class ServerPool {
 
   constructor(
     deps: { clock: Clock; log: Logger; dial?: Dial; tracer?: Tracer | undefined },
-    { grpcServers, server, tls }: ClientConfig,
+    { grpcServers, server, tls, followsClientGo }: ClientConfig,
   ) {
     this.clock = deps.clock;
     this.log = deps.log;
+    this.connectTimeoutMs = followsClientGo ? HANDSHAKE_TIMEOUT_MS : MAX_CONNECT_MS;
     this.addresses = grpcServers;
     this.channels = grpcServers.map(() => undefined);
     const options = {
       clock: deps.clock,
-      keepalive: KEEPALIVE,
+      keepalive: followsClientGo ? HEALTH_CHECK : KEEPALIVE,
       dial: deps.dial ?? hotPathDial,
       tracer: deps.tracer,
     };
@@ -77,7 +80,7 @@ export class ServerPool {
     if (failure && this.clock.monotonic() - failure.atMs < REDIAL_MS) throw failure.error;
     const channel = (this.channels[index] ??= this.connect(this.addresses[index]!));
     try {
-      await channel.ready(MAX_CONNECT_MS);
+      await channel.ready(this.connectTimeoutMs);
     } catch (error) {
       this.failures.set(index, { error, atMs: this.clock.monotonic() });
       throw error;

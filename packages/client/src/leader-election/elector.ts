@@ -1,6 +1,7 @@
 import { isAlreadyExists, isConflict, isNotFound, type Lease, Leases } from "@flotilla/api";
 import { type Clock, jitter, type Logger, type Random, raceTimeout, sleep } from "@flotilla/base";
 import type { ApiClient } from "../client.ts";
+import { withRequestTimeout } from "../client-go.ts";
 import { decide, heldLease, type Observation, observe, releasedLease } from "./lease-record.ts";
 
 export interface ElectionConfig {
@@ -27,6 +28,7 @@ const RELEASE_TIMEOUT_MS = 2_000;
  * remaining lease duration. If it takes longer, the lease is left to expire.
  */
 const SHUTDOWN_FRACTION = 1 / 2;
+const MIN_REQUEST_TIMEOUT_MS = 1_000;
 const RETRY_JITTER = 1.2;
 /** If a leader still runs this long after its lease has expired, it is stuck. */
 const MAX_EXPIRED_MS = 20_000;
@@ -46,6 +48,8 @@ const MAX_STARTUP_MS = 30_000;
  *                   ╰───────────────── leaseDuration ────────────────────╯
  *
  * 2. renewDeadline < leaseDuration, so we stop before another process may start.
+ *
+ * client-go doesn't guarantee the first, so it doesn't hold for a client that follows client-go.
  */
 export class LeaderElector {
   private readonly deps: ElectionDeps;
@@ -66,7 +70,8 @@ export class LeaderElector {
     if (config.renewDeadlineMs <= config.retryPeriodMs * RETRY_JITTER) {
       throw new Error("renewDeadline must be greater than retryPeriod*JitterFactor");
     }
-    this.deps = deps;
+    const timeoutMs = Math.max(config.renewDeadlineMs / 2, MIN_REQUEST_TIMEOUT_MS);
+    this.deps = { ...deps, client: withRequestTimeout(deps.client, deps.clock, timeoutMs) };
     this.config = config;
   }
 
@@ -123,7 +128,8 @@ export class LeaderElector {
     signal.addEventListener("abort", stop, { once: true });
     const finished = Promise.resolve(lead(term.signal)).then(() => true);
 
-    await this.renewLoop(signal);
+    if (this.deps.client.followsClientGo) await this.renewLikeClientGo(signal);
+    else await this.renewLoop(signal);
 
     this.leading = false;
     signal.removeEventListener("abort", stop);
@@ -184,6 +190,29 @@ export class LeaderElector {
     }
   }
 
+  /**
+   * Each renewal has the whole renew deadline from its first attempt, even if another process holds
+   * the lease by then. A leader that was paused therefore works on beside its successor.
+   */
+  private async renewLikeClientGo(signal: AbortSignal): Promise<void> {
+    const { clock } = this.deps;
+    const { retryPeriodMs, renewDeadlineMs } = this.config;
+
+    for (;;) {
+      await sleep(clock, retryPeriodMs, signal);
+      const deadlineMs = clock.monotonic() + renewDeadlineMs;
+
+      for (;;) {
+        const startedMs = clock.monotonic();
+        if (signal.aborted || startedMs >= deadlineMs) return;
+        if (await this.tryAcquireOrRenew(deadlineMs - startedMs, signal)) break;
+
+        const waitMs = Math.min(startedMs + retryPeriodMs, deadlineMs) - clock.monotonic();
+        if (waitMs > 0) await sleep(clock, waitMs, signal);
+      }
+    }
+  }
+
   /** Tries to acquire or renew the lease, for at most `limitMs`. Returns whether we hold it. */
   private async tryAcquireOrRenew(limitMs: number, signal: AbortSignal): Promise<boolean> {
     const attempt = new AbortController();
@@ -212,9 +241,10 @@ export class LeaderElector {
       // without reading it first.
       if (!this.leading || !before) {
         // An old version from the server's cache does no harm: a write that is based on it fails
-        // with a conflict.
+        // with a conflict. client-go reads from etcd all the same.
+        const resourceVersion = client.followsClientGo ? undefined : "0";
         before = await client
-          .get(Leases, name, { namespace, resourceVersion: "0", signal })
+          .get(Leases, name, { namespace, resourceVersion, signal })
           .catch(ignoreNotFound);
         if (signal.aborted) return false;
         this.hasReadLease = true;

@@ -1,5 +1,6 @@
 import { ApiError, apiError, REASON_CODES, type Status, type StatusReason } from "@flotilla/api";
 import type { Clock, Tracer } from "@flotilla/base";
+import { ConnectionError, createRetrier, REQUEST_TIMEOUT_MS, type Retrier } from "../client-go.ts";
 import { decode, encode } from "../codec.ts";
 import { bearerToken, impersonationHeaders, type TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
@@ -10,6 +11,8 @@ export interface RestDeps {
   http: HttpTransport;
   tokens: TokenSource;
   userAgent: string;
+  /** Set if the client follows client-go. */
+  retrier?: Retrier | undefined;
   impersonation?: Record<string, string> | undefined;
   /** Undefined if requests are not recorded. */
   metrics?: { recorder: ClientMetrics; clock: Clock; host: string } | undefined;
@@ -26,7 +29,7 @@ export function restDeps(
     clientMetrics?: ClientMetrics;
     tracer?: Tracer | undefined;
   },
-  { server, credentials, userAgent = "flotilla", impersonate }: ClientConfig,
+  { server, credentials, userAgent = "flotilla", impersonate, followsClientGo }: ClientConfig,
 ): RestDeps {
   const tokens = deps.tokens ?? { current: bearerToken(credentials, deps), invalidate() {} };
   const metrics = deps.clientMetrics && {
@@ -38,6 +41,7 @@ export function restDeps(
     http: deps.http,
     tokens,
     userAgent,
+    retrier: followsClientGo ? createRetrier(deps.clock) : undefined,
     impersonation: impersonationHeaders({ impersonate }),
     metrics,
     tracer: deps.tracer,
@@ -61,10 +65,12 @@ export interface RestCall {
  * @throws ApiError
  */
 export async function callRest<R>(deps: RestDeps, call: RestCall): Promise<R> {
-  const { metrics } = deps;
+  const { metrics, retrier } = deps;
   const startedMs = metrics?.clock.monotonic() ?? 0;
   try {
-    const response = await open(deps, call, TIMEOUT_MS);
+    const response = await (retrier
+      ? retrier(call.method, () => open(deps, call, REQUEST_TIMEOUT_MS), call.signal)
+      : open(deps, call, TIMEOUT_MS));
     return decode<R>(await readAll(response));
   } finally {
     metrics?.recorder.finished(
@@ -109,7 +115,7 @@ export async function open(
     });
   } catch (error) {
     metrics?.recorder.attempted(call.method, metrics.host, undefined);
-    throw apiError("ServiceUnavailable", (error as Error).message);
+    throw new ConnectionError((error as Error).message, { cause: error });
   }
 
   metrics?.recorder.attempted(call.method, metrics.host, response.status);
@@ -139,7 +145,7 @@ async function readAll(response: HttpResponse): Promise<Buffer> {
   try {
     for await (const chunk of response.body) chunks.push(chunk);
   } catch (error) {
-    throw apiError("ServiceUnavailable", (error as Error).message);
+    throw new ConnectionError((error as Error).message, { cause: error });
   }
   return Buffer.concat(chunks);
 }

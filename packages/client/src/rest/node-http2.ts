@@ -1,5 +1,8 @@
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from "node:http2";
 import { createSecureContext } from "node:tls";
+import type { Clock } from "@flotilla/base";
+import { keepAlive } from "@flotilla/rpc";
+import { HANDSHAKE_TIMEOUT_MS, HEALTH_CHECK } from "../client-go.ts";
 import type { TlsConfig } from "../kubeconfig.ts";
 import type { HttpRequest, HttpResponse, HttpTransport } from "./http-transport.ts";
 
@@ -12,7 +15,7 @@ const MAX_STREAMS = 100;
  * the others have no stream left.
  * @throws Error if the server's URL isn't https
  */
-export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
+export function createNodeHttp2(server: string, tls: TlsConfig, clock: Clock): HttpTransport {
   const base = new URL(server);
   if (base.protocol !== "https:")
     throw new Error(`the API server must use HTTPS, but its address is ${server}`);
@@ -32,6 +35,7 @@ export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
     const added = { session: connect(base.origin, options), streams: 0 };
     // The streams report the connection's error.
     added.session.on("error", () => {}).on("close", () => connections.delete(added));
+    checkHealth(added.session, clock);
     connections.add(added);
     return added;
   };
@@ -57,6 +61,30 @@ export function createNodeHttp2(server: string, tls: TlsConfig): HttpTransport {
       for (const { session } of connections) session.destroy();
     },
   };
+}
+
+/** Destroys a session whose handshake takes too long, or whose server falls silent. */
+function checkHealth(session: ClientHttp2Session, clock: Clock): void {
+  const close = (error: Error) => session.destroy(error);
+  const handshake = clock.setTimeout(
+    () => close(new Error("TLS handshake timeout")),
+    HANDSHAKE_TIMEOUT_MS,
+  );
+  session.once("close", () => handshake.cancel());
+
+  session.once("connect", (_, socket) => {
+    handshake.cancel();
+    const connection = {
+      get activityCount() {
+        return socket.bytesRead;
+      },
+      ping(onAck: () => void) {
+        if (!session.destroyed) session.ping((error) => error || onAck());
+      },
+      close,
+    };
+    session.once("close", keepAlive(connection, clock, HEALTH_CHECK));
+  });
 }
 
 function exchange(

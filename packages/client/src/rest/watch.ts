@@ -1,5 +1,6 @@
-import { ApiError, apiError } from "@flotilla/api";
+import { ApiError } from "@flotilla/api";
 import type { WatchEvent } from "../client.ts";
+import { ConnectionError } from "../client-go.ts";
 import { decode } from "../codec.ts";
 import { decodeEvent } from "../watch-event.ts";
 import { open, type RestDeps } from "./call.ts";
@@ -39,7 +40,7 @@ export async function* restWatch<T>(
   } catch (error) {
     if (signal?.aborted) return;
     if (error instanceof ApiError) throw error;
-    throw apiError("ServiceUnavailable", (error as Error).message);
+    throw new ConnectionError((error as Error).message, { cause: error });
   } finally {
     signal?.removeEventListener("abort", abort);
     abortController.abort();

@@ -2,7 +2,7 @@ import type { ConfigMap, DaemonSet, Deployment, Service } from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
 import { escapeContainerArg, urlHost } from "@flotilla/base";
 import { getDistribution } from "../distribution.ts";
-import { failoverFlags } from "../failover.ts";
+import { failoverArgs, failoverFlags } from "../failover.ts";
 import { withFlags } from "../flags.ts";
 import { largeClusterEnv } from "../install.ts";
 import { getFamilies, isIPv6Only, rangesText } from "../network.ts";
@@ -142,6 +142,7 @@ export function dnsDeployment(config: AddonConfig): Deployment {
                   ? `--server=https://${urlHost(apiServiceAddress(config.spec))}`
                   : `--kubeconfig=${escapeContainerArg(config.nodesDir)}/$(NODE_NAME)/etc/kubernetes/dns.conf`,
                 `--domain=${DNS_DOMAIN}`,
+                ...failoverArgs(config.spec, "kube-dns"),
                 ...(isIPv6Only(config.spec.network) ? ["--bind-address=::"] : []),
                 ...(config.spec.deniesHostAccess ? ["--corefile-local-files=false"] : []),
                 ...(config.upstreamDns ? [`--upstream=${config.upstreamDns}`] : []),

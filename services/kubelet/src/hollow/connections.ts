@@ -45,7 +45,8 @@ export function connect(
       grpcServers: [...grpcServers.slice(first), ...grpcServers.slice(0, first)],
     });
   });
-  const http = pools.length === 0 ? createNodeHttp2(kubeconfig.server, kubeconfig.tls) : undefined;
+  const http =
+    pools.length === 0 ? createNodeHttp2(kubeconfig.server, kubeconfig.tls, deps.clock) : undefined;
 
   const tokens = { current: bearerToken(kubeconfig.credentials, deps), invalidate() {} };
   let clients = 0;

@@ -3,7 +3,10 @@ import { type Clock, type Logger, rfc3339Micro, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 
 const NAMESPACE = "kube-node-lease";
+/** Until the first renewal, and with `--api-failover`. Otherwise the backoff is upstream's. */
 const RETRY_MS = 500;
+const INITIAL_BACKOFF_MS = 200;
+const MAX_BACKOFF_MS = 7_000;
 /** A lasting failure is logged again at this interval, so that the end of the log shows it. */
 const LOG_INTERVAL_MS = 7_000;
 
@@ -18,10 +21,12 @@ export async function runLease(
   signal: AbortSignal,
 ): Promise<void> {
   let lease: Lease | undefined;
+  let backoffMs: number | undefined;
   let loggedMs = Number.NEGATIVE_INFINITY;
   while (!signal.aborted) {
     try {
       lease = await renew(deps, name, durationSeconds, lease);
+      if (deps.client.followsClientGo) backoffMs = INITIAL_BACKOFF_MS;
       await sleep(deps.clock, (durationSeconds * 1000) / 4, signal);
     } catch (error) {
       lease = undefined;
@@ -29,7 +34,8 @@ export async function runLease(
         loggedMs = deps.clock.monotonic();
         deps.log.warn("could not renew the node lease", { error: (error as Error).message });
       }
-      await sleep(deps.clock, RETRY_MS, signal);
+      await sleep(deps.clock, backoffMs ?? RETRY_MS, signal);
+      backoffMs &&= Math.min(2 * backoffMs, MAX_BACKOFF_MS);
     }
   }
 }

@@ -12,6 +12,7 @@ import {
 import { makeLocal, runNft } from "@flotilla/forwarding/kernel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { parseBackend } from "../backends.ts";
+import type { BalancerSettings } from "../health.ts";
 import { httpHealthCheck, NodeHealth } from "./node-health.ts";
 
 interface LoadBalancersDeps {
@@ -33,16 +34,20 @@ export class LoadBalancers {
   private rules: readonly LoadBalancerRule[] = [];
   private server: Server | undefined;
 
-  constructor(deps: LoadBalancersDeps) {
+  constructor(deps: LoadBalancersDeps, settings: BalancerSettings) {
     this.log = deps.log;
     const sourceAddresses = new ClientAliases({ ...deps, nft: runNft, makeLocal });
-    // Like HAProxy with `option redispatch`, the load balancer tries another node.
     this.listeners = new Listeners(createSockets(deps.clock, newCounts()), {
       ...deps,
       sourceAddresses,
-      retry: true,
+      retry: settings.redispatch,
     });
-    this.health = new NodeHealth(deps.clock, () => this.sync(), httpHealthCheck(deps.clock));
+    this.health = new NodeHealth(
+      deps.clock,
+      settings,
+      () => this.sync(),
+      httpHealthCheck(deps.clock, settings.checkTimeoutMs),
+    );
   }
 
   async serve(path: string): Promise<void> {

@@ -9,6 +9,7 @@ import { silentLogger } from "@flotilla/base";
 import type { LoadBalancerRule } from "@flotilla/forwarding";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { eventually, FakeClock, freePort } from "@flotilla/testing";
+import { HAPROXY_DEFAULTS } from "../health.ts";
 import { LoadBalancers, planRules } from "./load-balancers.ts";
 import { NodeHealth } from "./node-health.ts";
 
@@ -38,13 +39,25 @@ test("nodes that fail their health check get no connections, unless all of them 
   ]);
 });
 
-test("a node is unhealthy after two failed checks, and healthy after one that succeeds", async () => {
+test("a node is unhealthy after three failed checks in a row, and healthy after two that succeed", async () => {
   const clock = new FakeClock();
-  const codes: (number | Error)[] = [503, new Error("no response"), 200];
-  const changes: boolean[] = [];
+  const codes: (number | Error)[] = [
+    200,
+    503,
+    200,
+    503,
+    new Error("no response"),
+    503,
+    200,
+    200,
+    200,
+  ];
+  const changes: [number, boolean][] = [];
+  const startMs = clock.monotonic();
   const health: NodeHealth = new NodeHealth(
     clock,
-    () => changes.push(health.isHealthy("a:1")),
+    HAPROXY_DEFAULTS,
+    () => changes.push([clock.monotonic() - startMs, health.isHealthy("a:1")]),
     async () => {
       const code = codes.shift()!;
       if (typeof code === "number") return code;
@@ -52,15 +65,16 @@ test("a node is unhealthy after two failed checks, and healthy after one that su
     },
   );
   health.watch(new Set(["a:1"]));
-  await clock.advanceAsync(5_000);
-  assert.deepEqual(changes, []);
-  await clock.advanceAsync(1_000);
-  assert.deepEqual(changes, [false]);
-  await clock.advanceAsync(5_000);
-  assert.deepEqual(changes, [false, true]);
+  await clock.advanceAsync(0);
+  await clock.advanceAsync(15_000);
+  assert.deepEqual(changes, [
+    [0, true],
+    [10_000, false],
+    [14_000, true],
+  ]);
   health.watch(new Set());
   await clock.advanceAsync(10_000);
-  assert.deepEqual(codes, [], "without addresses nothing is checked");
+  assert.deepEqual(codes, [200], "without addresses nothing is checked");
 });
 
 test("the relay listens for a Service when it gets the rule, and stops when the rule is removed", async (t) => {
@@ -71,11 +85,14 @@ test("the relay listens for a Service when it gets the rule, and stops when the 
   );
   await new Promise((resolve) => backend.once("listening", resolve));
 
-  const balancers = new LoadBalancers({
-    clock: systemClock,
-    random: systemRandom,
-    log: silentLogger,
-  });
+  const balancers = new LoadBalancers(
+    {
+      clock: systemClock,
+      random: systemRandom,
+      log: silentLogger,
+    },
+    HAPROXY_DEFAULTS,
+  );
   await balancers.serve(join(dir, "services.sock"));
   const control = connect(join(dir, "services.sock"));
   t.after(() => {
@@ -121,11 +138,14 @@ test("the relay listens for a Service when it gets the rule, and stops when the 
 test("the relay survives a flotillad that disconnects before reading the response", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-services-"));
   const path = join(dir, "services.sock");
-  const balancers = new LoadBalancers({
-    clock: systemClock,
-    random: systemRandom,
-    log: silentLogger,
-  });
+  const balancers = new LoadBalancers(
+    {
+      clock: systemClock,
+      random: systemRandom,
+      log: silentLogger,
+    },
+    HAPROXY_DEFAULTS,
+  );
   await balancers.serve(path);
   t.after(() => {
     balancers.stop();

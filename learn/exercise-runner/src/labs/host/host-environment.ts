@@ -91,10 +91,14 @@ export class HostLabEnvironment<Config extends HostConfig = LabRunnerConfig>
     if (!this.openApi) {
       const readFile = (path: string) => readFileSync(path, "utf8");
       const config = loadKubeconfig(this.adminFile, readFile);
-      this.openApi = createRestClient(
-        { clock: this.deps.clock, readFile, http: createNodeHttp(config.server, config.tls) },
-        config,
+      // Checks must not stay with an API server that the learner has broken.
+      const socket = join(this.config.stateDir, "run/api.sock");
+      const http = createNodeHttp(
+        config.server,
+        config.tls,
+        existsSync(socket) ? socket : undefined,
       );
+      this.openApi = createRestClient({ clock: this.deps.clock, readFile, http }, config);
     }
     return this.openApi;
   }
