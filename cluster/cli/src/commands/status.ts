@@ -113,7 +113,8 @@ function toText(status: StatusReply): string {
   const components = status.components.map((c) => [
     `${c.component}@${c.node}`,
     c.pid ? String(c.pid) : "-",
-    c.state,
+    // Without a process ID, only the API has reported on it, and it may not be running at all.
+    c.state === "not ready" && c.pid ? "running, not ready" : c.state,
     String(c.restarts),
     c.leader ? "leader" : "",
   ]);
