@@ -81,7 +81,7 @@ test("a comment explains each cast that the compiler cannot check", () => {
   );
 });
 
-test("the API server defines its etcd keys in one file", () => {
+test("the API server takes its etcd keys from etcd-keys.ts", () => {
   const withKeys = sources().filter(
     ({ workspace, text }) =>
       workspace === "services/apiserver" &&
@@ -89,7 +89,7 @@ test("the API server defines its etcd keys in one file", () => {
   );
   assert.deepEqual(
     withKeys.map(({ path }) => path),
-    ["services/apiserver/src/storage/keys.ts"],
+    [],
   );
 });
 

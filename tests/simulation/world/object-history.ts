@@ -1,9 +1,9 @@
 import type { KubeObject } from "@flotilla/api";
+import { ETCD_PREFIX, resourceOfKey, resourcePrefix } from "@flotilla/api/etcd-keys.ts";
 import type { WatchedEvent } from "@flotilla/checkers";
 import { Oracle } from "@flotilla/etcd/oracle";
 import type { SimMember, Simulator } from "@flotilla/etcd/virtual";
 
-const REGISTRY = "/registry/";
 /** Changes of these kinds are shown in the trace. */
 const TRACED = new Set([
   "pods",
@@ -53,7 +53,7 @@ export class ObjectHistory {
 
   /** Returns all changes of a kind, such as "pods". */
   changes(resource: string): WatchedEvent[] {
-    const prefix = `${REGISTRY}${resource}/`;
+    const prefix = resourcePrefix(resource);
     return this.history.filter(({ key }) => key.startsWith(prefix));
   }
 
@@ -67,15 +67,16 @@ export class ObjectHistory {
   }
 
   private trace({ type, key, mod, value = "", prev }: WatchedEvent): void {
-    const [resource = "", ...name] = key.slice(REGISTRY.length).split("/");
-    if (!key.startsWith(REGISTRY) || !TRACED.has(resource)) return;
+    const resource = resourceOfKey(key);
+    if (!key.startsWith(ETCD_PREFIX) || !TRACED.has(resource)) return;
+    const name = key.slice(resourcePrefix(resource).length);
     const done = type === "delete" ? "gone" : prev === null ? "created" : "changed";
     const [, phase] = /"phase":"(\w+)"/.exec(value) ?? [];
     const terminating = value.includes('"deletionTimestamp"') ? "ending" : undefined;
     const state = [phase, terminating].filter((word) => word !== undefined).join(", ");
     this.simulator.note(
       "etcd",
-      `${mod} ${resource}/${name.join("/")} ${done}${state && type === "put" ? ` (${state})` : ""}`,
+      `${mod} ${resource}/${name} ${done}${state && type === "put" ? ` (${state})` : ""}`,
     );
   }
 }

@@ -34,7 +34,7 @@ import type { SnapshotDeps } from "./deps.ts";
 import { MAX_ETCD_BYTES } from "./etcd.ts";
 import { type ExportFile, parseExportFile } from "./export-file.ts";
 import { clusterHostAccess } from "./host-access.ts";
-import { requireReadable } from "./objects.ts";
+import { requireReadable, upgradeKeys } from "./objects.ts";
 import { runUnpack, runVerify } from "./run-archive.ts";
 import { usableSpaceBytes } from "./space.ts";
 import { type Snapshot, snapshotPaths } from "./store.ts";
@@ -168,7 +168,7 @@ async function unpack(
   rmSync(join(target, MANIFEST));
 
   const exported = parseExportFile(readFileSync(join(target, DESCRIPTION), "utf8"));
-  const keys = parseKeyLines(readFileSync(paths.keys));
+  const keys = upgradeKeys(parseKeyLines(readFileSync(paths.keys)));
   requireReadable(keys);
   // Loaded lazily, because nothing else in flotillad needs the validation of all kinds.
   (await import("./validate-objects.ts")).validateObjects(keys);

@@ -70,8 +70,8 @@ export function clonedKeys(exported: readonly KeyLine[], relocation: Relocation)
     if (!hasDisks) delete parameters["fsType"];
   });
 
-  edit<Node>("nodes/", ({ status }) => delete status?.addresses);
-  edit<Service>("services/", ({ status }) => delete status?.loadBalancer?.ingress);
+  edit<Node>("minions/", ({ status }) => delete status?.addresses);
+  edit<Service>("services/specs/", ({ status }) => delete status?.loadBalancer?.ingress);
   edit<ConfigMap>("configmaps/", (map) => {
     if (map.metadata.name === "kube-root-ca.crt") map.data = { "ca.crt": ca };
   });

@@ -6,7 +6,7 @@ import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { clonedKeys } from "./cloned-keys.ts";
 import { clusterHostAccess } from "./host-access.ts";
 import { imageNames } from "./images.ts";
-import { decodeObject, getKeyPath, requireReadable } from "./objects.ts";
+import { decodeObject, getKeyPath, requireReadable, upgradeKeys } from "./objects.ts";
 import { readyPods, restoredKeys } from "./restored-keys.ts";
 import { externalVolumes, volumeImages } from "./volumes.ts";
 
@@ -198,4 +198,10 @@ test("a cluster's mounts and flags are reported", () => {
     "node cp1: a mount of /",
     "the kubelet of cp1: the flag --config",
   ]);
+});
+
+test("an earlier version's export gets the current keys, under which it is validated", () => {
+  const legacy = [key("nodes/a", {}), key("services/default/a", "k8s:enc:aesgcm:v1:key:data")];
+  assert.deepEqual(upgradeKeys(legacy).map(getKeyPath), ["minions/a", "services/default/a"]);
+  assert.throws(() => upgradeKeys([...legacy, key("minions/a", {})]), /it has both/);
 });

@@ -1,12 +1,11 @@
-// Reads and edits API objects in etcd's keys. The API server stores them as JSON, at
-// /registry/RESOURCE/[NAMESPACE/]NAME.
+// Reads and edits API objects in etcd's keys. The API server stores them as JSON.
 
 import { jsonText, type KubeObject, type PodSpec } from "@flotilla/api";
+import { ETCD_PREFIX, findLegacyKeys } from "@flotilla/api/etcd-keys.ts";
 import { readJson } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 
-const PREFIX = "/registry/";
 const ENCRYPTED = "k8s:enc:";
 
 /**
@@ -15,7 +14,7 @@ const ENCRYPTED = "k8s:enc:";
  */
 export function getKeyPath({ key }: KeyLine): string {
   const text = key.toString();
-  return text.startsWith(PREFIX) ? text.slice(PREFIX.length) : "";
+  return text.startsWith(ETCD_PREFIX) ? text.slice(ETCD_PREFIX.length) : "";
 }
 
 /** Returns undefined unless the key has an API object that isn't encrypted. */
@@ -53,6 +52,23 @@ export function editObjects<T = KubeObject>(
 
 export const isEncrypted = ({ value }: KeyLine): boolean =>
   value.toString("latin1", 0, ENCRYPTED.length) === ENCRYPTED;
+
+/**
+ * Moves the objects of an earlier version's snapshot to their current keys. Encrypted ones are left
+ * to the API server, which can encrypt them again.
+ * @throws Error if an object has both keys
+ */
+export function upgradeKeys(keys: readonly KeyLine[]): KeyLine[] {
+  const existing = new Set(keys.map(({ key }) => key.toString()));
+  const targets = findLegacyKeys([...existing]);
+
+  return keys.map((line) => {
+    const target = targets.get(line.key.toString());
+    if (target === undefined || isEncrypted(line)) return line;
+    if (existing.has(target)) throw new Error(`it has both ${line.key} and ${target}`);
+    return { ...line, key: Buffer.from(target) };
+  });
+}
 
 /** @throws UsageError if the objects that tell what a snapshot consists of can't be read */
 export function requireReadable(keys: readonly KeyLine[]): void {

@@ -19,7 +19,7 @@ test("what an API server stores is accepted", () => {
     metadata,
     spec: { containers, ephemeralContainers: [{ name: "debug", image: "app:1" }] },
   });
-  validate("example.com.widgets", { metadata, spec: 1 });
+  validate("example.com/widgets", { metadata, spec: 1 });
   validate("secrets", "k8s:enc:aesgcm:v1:key:data");
   validate("allocations", "");
 });
@@ -50,7 +50,7 @@ const INVALID: [resource: string, object: object | string, error: RegExp][] = [
     { metadata, addressType: "IPv4", endpoints: [{ addresses: ["x"] }] },
     /addresses\[0\]/,
   ],
-  ["example.com.widgets", { metadata: { ...metadata, uid: "../.." } }, /must be a UUID/],
+  ["example.com/widgets", { metadata: { ...metadata, uid: "../.." } }, /must be a UUID/],
 ];
 
 for (const [resource, object, error] of INVALID) {

@@ -9,6 +9,7 @@ import {
   type ResourceDefinition,
   type WriteContext,
 } from "@flotilla/api";
+import { resourceOfKey, resourcePrefix } from "@flotilla/api/etcd-keys.ts";
 import { FieldErrors, invalidError } from "@flotilla/api/field-error.ts";
 import { validateMeta } from "@flotilla/api/meta/validate.ts";
 import { errorMessage } from "@flotilla/base";
@@ -39,7 +40,7 @@ export function validateObjects(keys: readonly KeyLine[]): void {
 
   for (const line of keys) {
     const path = getKeyPath(line);
-    const [resource = ""] = path.split("/");
+    const resource = path && resourceOfKey(line.key.toString());
     const definition = definitions.get(resource);
     const isCustom = resource.includes(".");
     if (!(definition || isCustom) || isEncrypted(line)) continue;
@@ -71,7 +72,7 @@ function validateObject(
     errors,
   );
   if (!UUID.test(uid)) errors.invalid("metadata.uid", uid, "must be a UUID");
-  if (getKeyPath(line) !== [resource, namespace, name].filter(Boolean).join("/"))
+  if (line.key.toString() !== resourcePrefix(resource, namespace) + name)
     errors.invalid("metadata.name", name, "must match the key");
   if (definition) validateFields(definition, object, errors);
 

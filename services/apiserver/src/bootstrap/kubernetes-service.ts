@@ -120,6 +120,7 @@ export class KubernetesService {
         kind: "Endpoints",
         apiVersion: "v1",
         metadata: { name: this.advertised.address },
+        subsets: [{ addresses: [{ ip: this.advertised.address }] }],
       }),
     );
     const current = await store.read(this.key);

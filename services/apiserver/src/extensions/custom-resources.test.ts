@@ -67,7 +67,7 @@ test("a deleted CRD remains until its instances are deleted, and is then removed
     metadata: { name: "held", namespace: "a", finalizers: ["example.com/x"] },
   };
   store.seed(
-    "example.com.foos",
+    "example.com/foos",
     { ...instance, metadata: { name: "free", namespace: "a" } },
     withFinalizer,
   );

@@ -15,7 +15,7 @@ import { writeOptions } from "../registry/options.ts";
 import type { Call } from "../request/call.ts";
 import { aggregate, conflict, describeMismatch, failedPrecondition } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
-import { getStorageKey, upstreamKey } from "../storage/keys.ts";
+import { formatKey, getStorageKey } from "../storage/keys.ts";
 import { admitUnstored, decodeSubresource, trackSender } from "./admit.ts";
 
 const BINDING = { schema: "core/v1.Binding", group: "", version: "v1", kind: "Binding" };
@@ -69,7 +69,7 @@ export async function bindPod(
       throw failedPrecondition(
         pods,
         name,
-        upstreamKey(pods, getStorageKey(pods, namespace, name), options.dryRun),
+        formatKey(getStorageKey(pods, namespace, name), options.dryRun),
         unmet,
       );
 

@@ -8,6 +8,11 @@ const ETCD_SECONDS = [
   60,
 ];
 
+/** Upstream's label for "example.com/widgets" is "widgets.example.com". */
+const toLabels = (storageResource: string) => ({
+  resource: storageResource.split("/").reverse().join("."),
+});
+
 /**
  * Registers metrics about stored objects and watches, with upstream's names. Their values are
  * computed when the metrics are read.
@@ -23,7 +28,8 @@ export function registerStorageMetrics(registry: Registry, store: EtcdStore): vo
       registers,
       collect() {
         this.reset();
-        for (const resource of store.resources.keys()) this.set({ resource }, value(resource));
+        for (const resource of store.resources.keys())
+          this.set(toLabels(resource), value(resource));
       },
     });
 
@@ -45,7 +51,7 @@ export function registerStorageMetrics(registry: Registry, store: EtcdStore): vo
     registers,
     collect() {
       this.reset();
-      for (const [resource, count] of store.lists) this.inc({ resource }, count);
+      for (const [resource, count] of store.lists) this.inc(toLabels(resource), count);
     },
   });
 }

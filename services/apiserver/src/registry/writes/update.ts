@@ -31,7 +31,7 @@ import type { RequestInfo } from "../../request/request-info.ts";
 import type { Attempt } from "../../storage/compare-and-swap.ts";
 import type { Entry } from "../../storage/entry.ts";
 import { findHook } from "../../storage/hooks.ts";
-import { getStorageKey, upstreamKey } from "../../storage/keys.ts";
+import { formatKey, getStorageKey } from "../../storage/keys.ts";
 import { toServedEntry } from "../../storage/views.ts";
 import { type ServerContext, writeContext } from "../context.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
@@ -96,7 +96,7 @@ export async function update(
       throw uidMismatch(
         def,
         name,
-        upstreamKey(def, getStorageKey(def, namespace, name), options.dryRun),
+        formatKey(getStorageKey(def, namespace, name), options.dryRun),
         uid,
         "",
       );
@@ -149,7 +149,7 @@ async function attemptUpdate(
   await pace();
 
   const { dryRun } = options;
-  checkPreconditions(def, object, upstreamKey(def, stored.key, dryRun), old, call.info);
+  checkPreconditions(def, object, formatKey(stored.key, dryRun), old, call.info);
   const context = writeContext(ctx, namespace, call);
   const attributes = admissionAttributes(call, {
     operation: "UPDATE",

@@ -52,8 +52,6 @@ function groupResourceOf(storageResource: string): GroupResource {
   for (const { storage } of BUILTIN_RESOURCES)
     if (storage?.resource === storageResource)
       return { group: storage.group, resource: storage.resource };
-  const dot = storageResource.lastIndexOf(".");
-  return dot < 0
-    ? { group: "", resource: storageResource }
-    : { group: storageResource.slice(0, dot), resource: storageResource.slice(dot + 1) };
+  const [resource = "", group = ""] = storageResource.split("/").reverse();
+  return { group, resource };
 }
