@@ -89,7 +89,7 @@ test("a deleted CRD remains until its instances are deleted, and is then removed
     /create not allowed while/,
   );
   assert.deepEqual(
-    [...store.cache("example.com.foos").scan("")].map((entry) => [
+    [...store.cache("example.com/foos").scan("")].map((entry) => [
       entry.name,
       entry.object.metadata.deletionTimestamp !== undefined,
     ]),
@@ -100,7 +100,7 @@ test("a deleted CRD remains until its instances are deleted, and is then removed
     "InstanceDeletionInProgress",
   );
 
-  store.unseed("example.com.foos", "held", "a");
+  store.unseed("example.com/foos", "held", "a");
   await run(10_000);
   assert.equal(cachedObject(store, CRDS, "", name), undefined);
   assert.equal(served("foos"), undefined);

@@ -4,7 +4,7 @@ import { apiFixture, host, serveHosts } from "../testing/api.ts";
 
 const MAPS = "/api/v1/namespaces/ns/configmaps";
 const HOSTS = "/apis/example.com/v2/namespaces/ns/hosts";
-const PREFIX = "example.com.hosts";
+const PREFIX = "example.com/hosts";
 
 const map = (name: string, labels = {}, namespace = "ns") => ({
   kind: "ConfigMap",

@@ -4,7 +4,7 @@ import { apiFixture, host, serveHosts } from "../testing/api.ts";
 
 const MAPS = "/api/v1/namespaces/ns/configmaps?watch=true";
 const HOSTS = "/apis/example.com/v2/namespaces/ns/hosts?watch=true";
-const PREFIX = "example.com.hosts";
+const PREFIX = "example.com/hosts";
 
 const map = (name: string, app = "x") => ({
   kind: "ConfigMap",

@@ -10,7 +10,7 @@ const key = (fill: number, bytes = 32) => Buffer.alloc(bytes, fill).toString("ba
 const groupResources: Record<string, { group: string; resource: string }> = {
   secrets: { group: "", resource: "secrets" },
   deployments: { group: "apps", resource: "deployments" },
-  "example.com.widgets": { group: "example.com", resource: "widgets" },
+  "example.com/widgets": { group: "example.com", resource: "widgets" },
 };
 const groupResourceOf = (storageResource: string) => groupResources[storageResource]!;
 const config = (resources: string[], ...providers: unknown[]) =>
@@ -76,7 +76,7 @@ test("a rule can name single resources, all resources of a group, or all resourc
   assert.deepEqual(sealedBy(["*."]), ["secrets"]);
   assert.deepEqual(sealedBy(["*.apps", "widgets.example.com"]), [
     "deployments",
-    "example.com.widgets",
+    "example.com/widgets",
   ]);
   assert.deepEqual(sealedBy(["*.*"]), Object.keys(groupResources));
 });
