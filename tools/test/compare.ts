@@ -7,6 +7,7 @@ const USAGE = `Usage:
   npm run compare -- controllers [WORD...]           run scenarios on both controller managers and schedulers
   npm run compare -- kubelets [WORD...]              run pods on both kubelets
   npm run compare -- failures [WORD...]              cause the same failures in both distributions
+  npm run compare -- flags                           record upstream's flags for their test
 
 Each has --help.`;
 const DIFFERENTIAL = "tests/upstream/differential/main.ts";
@@ -17,4 +18,5 @@ else if (target === "controllers") flushAndExit(await runMain(DIFFERENTIAL, args
 else if (target === "kubelets") flushAndExit(await runMain(DIFFERENTIAL, ["--kubelets", ...args]));
 else if (target === "failures")
   flushAndExit(await runMain("tests/upstream/failures/main.ts", args));
+else if (target === "flags") flushAndExit(await runMain("tests/upstream/flags/record.ts", args));
 else exitWithUsage(USAGE);

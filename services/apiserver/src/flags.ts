@@ -273,7 +273,7 @@ export const FLAGS = {
     },
     "kubelet-preferred-address-types": {
       type: "list",
-      default: ["InternalIP", "Hostname", "ExternalIP"],
+      default: ["InternalIP", "ExternalIP", "Hostname"],
       help: "Node address types to use, in order.",
     },
     "proxy-client-cert-file": {

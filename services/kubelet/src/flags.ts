@@ -244,6 +244,7 @@ export const KUBELET_FLAGS = {
       "nodefs.available<10%",
       "nodefs.inodesFree<5%",
       "imagefs.available<15%",
+      "imagefs.inodesFree<5%",
     ],
     help: "evict pods immediately while less than this is available; 0% turns a signal off",
   },

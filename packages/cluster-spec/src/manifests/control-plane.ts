@@ -179,7 +179,6 @@ function apiserver(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): Stati
       "--requestheader-username-headers=X-Remote-User",
       "--secure-port=6443",
       "--grpc-port=6444",
-      "--livez-grace-period=1h", // startup can't complete before etcd has a leader
       "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
       `--service-account-key-file=${pki("sa.pub")}`,
       `--service-account-signing-key-file=${pki("sa.key")}`,
@@ -317,5 +316,9 @@ function federation(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): Sta
 
 function healthProbes(port: number, scheme: "HTTP" | "HTTPS" = "HTTPS"): StaticPod["probes"] {
   const http = { host: "127.0.0.1", port, path: "/healthz", scheme };
-  return { liveness: httpProbe(http, LIVENESS), readiness: httpProbe(http, CONTROLLER_READINESS) };
+  return {
+    startup: httpProbe(http, STARTUP),
+    liveness: httpProbe(http, LIVENESS),
+    readiness: httpProbe(http, CONTROLLER_READINESS),
+  };
 }
