@@ -53,6 +53,14 @@ test("a node that was marked unreachable reports Ready at its next status update
   await clock.advance(10_000);
   assert.equal(readiness(await client.get(Nodes, "n1")), "True");
 
+  let attempts = 0;
+  agent["update"] = () => Promise.reject(new Error(`refused ${++attempts} times`));
+  for (let step = 0; step < 150; step++) {
+    clock.advance(100);
+    await new Promise(setImmediate);
+  }
+  assert.equal(attempts, 5, "a failed update is attempted five times in each period");
+
   stop.abort();
   await running;
 });

@@ -16,7 +16,9 @@ import { type NodeReport, nodeStatus, PRESSURES, statusChanged, statusPatch } fr
  * The wait before another attempt to reach the API server. It is short, because the control plane
  * may be starting on this node.
  */
-const REGISTER_RETRY_MS = 200;
+const RETRY_MS = 200;
+/** After this many failed updates, a registered node waits for its next period, as upstream. */
+const MAX_ATTEMPTS = 5;
 /** How often a status without changes is written (upstream's nodeStatusReportFrequency). */
 const REPORT_PERIOD_MS = 300_000;
 
@@ -78,16 +80,19 @@ export class NodeStatusUpdater {
   }
 
   async run(periodMs: number, signal: AbortSignal): Promise<void> {
+    let failures = 0;
     while (!signal.aborted) {
       this.wakeUp = new AbortController();
       let delayMs = periodMs;
       try {
         if (!this.node) await this.registerNode();
         await this.update();
+        failures = 0;
       } catch (error) {
         if (isNotFound(error)) this.node = undefined; // the node was deleted, so it registers again
         this.deps.log.debug("node status not written", { error: (error as Error).message });
-        delayMs = REGISTER_RETRY_MS;
+        failures++;
+        if (!this.node || failures % MAX_ATTEMPTS !== 0) delayMs = RETRY_MS;
       }
       await sleep(this.deps.clock, delayMs, this.wakeUp.signal, signal);
     }

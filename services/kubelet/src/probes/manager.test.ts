@@ -12,6 +12,7 @@ import { createProbeClient } from "./client.ts";
 import { ProbeManager } from "./manager.ts";
 
 const starved = async () => false;
+const SYSTEM_POD = { metadata: { uid: "u", namespace: "kube-system" } } as Pod;
 
 test("a container that failed its liveness probe isn't probed again while it terminates", async () => {
   const clock = new FakeClock();
@@ -80,7 +81,7 @@ test("a command that can't be run is reported, but doesn't affect the probe resu
   probes.close();
 });
 
-test("a container is ready as soon as it listens, and only the regular probes before count as failures", async (t) => {
+test("at boot, a system container is ready as soon as it listens, and only the regular probes before count as failures", async (t) => {
   const clock = new FakeClock();
   const port = await freePort();
   const failures: string[] = [];
@@ -110,7 +111,7 @@ test("a container is ready as soon as it listens, and only the regular probes be
     await eventually(what, check);
   };
 
-  probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "127.0.0.1", clock.now());
+  probes.add(SYSTEM_POD, container, "id", "127.0.0.1", clock.now());
   await at(0, "the first probe has failed", () => failures.length === 1);
 
   // Two extra probes fail as well. If they counted, the container would have reached its threshold.
@@ -212,4 +213,40 @@ test("a failed probe counts even if its timer fires a moment early, as Node's ti
   }
   assert.deepEqual([exitCodes, probes.liveness("id")], [[], false]);
   probes.close();
+});
+
+test("other containers, and restarted ones, are probed when upstream probes them", async () => {
+  const clock = new FakeClock();
+  const timesMs: number[] = [];
+  const tcpConnect = async () => {
+    timesMs.push(clock.now());
+    throw new Error("refused");
+  };
+  const probes = new ProbeManager({
+    clock,
+    random: seededRandom(1),
+    probeClient: { ...createProbeClient(new FakeRuntime()), tcpConnect },
+    starved,
+    changed() {},
+    event() {},
+  });
+
+  const listProbeSeconds = async (pod: Pod, name: string, initialDelaySeconds = 0) => {
+    const startMs = clock.now();
+    const readinessProbe = { tcpSocket: { port: 80 }, periodSeconds: 10, initialDelaySeconds };
+    probes.add(pod, { name, readinessProbe }, "id", "10.0.0.1", startMs);
+    for (let step = 0; step <= 150; step++) {
+      clock.advance(step === 0 ? 0 : 100);
+      await new Promise(setImmediate);
+    }
+    probes.remove("id");
+    return timesMs.splice(0).map((atMs) => (atMs - startMs) / 1000);
+  };
+
+  const userPod = { metadata: { uid: "v", namespace: "default" } } as Pod;
+  assert.deepEqual(await listProbeSeconds(userPod, "a"), [0, 1, 11]);
+  assert.deepEqual(await listProbeSeconds(userPod, "b", 5), [11]);
+  assert.ok((await listProbeSeconds(SYSTEM_POD, "a")).includes(0.1));
+  assert.deepEqual(await listProbeSeconds(SYSTEM_POD, "a"), [0, 1, 11], "a restart");
+  assert.deepEqual(await listProbeSeconds(SYSTEM_POD, "b"), [0, 1, 11], "after the boot");
 });

@@ -17,11 +17,18 @@ import {
 const KINDS: ProbeKind[] = ["startup", "liveness", "readiness"];
 
 /**
- * A process needs some time before it listens. If every probe waited for its period, a container
- * would become ready up to a period late. So in a container's first seconds, a failed startup or
- * readiness network probe is followed by extra ones after 100, 200, 400 ms and so on. They only
- * count if they succeed, so thresholds and events match upstream.
+ * Upstream probes the readiness of a new container in the pod's next two syncs, which are up to one
+ * relist of the runtime apart. The period begins after these.
  */
+const SECOND_PROBE_MS = 1_000;
+
+/**
+ * A cluster would boot up to a period later if its own pods waited for their next probes. So while
+ * the kubelet starts the pods in kube-system, a failed startup or readiness network probe in a
+ * container's first seconds is followed by extra ones after 100, 200, 400 ms and so on. They only
+ * count if they succeed.
+ */
+const BOOT_MS = 60_000;
 const EXTRA_PROBES_MS = 10_000;
 const FIRST_EXTRA_MS = 100;
 
@@ -55,6 +62,8 @@ interface ProbeWorker {
   dueMs: number;
   /** Time from the last extra probe to the next one. */
   extraMs: number;
+  /** Whether the next probe is the first of the two that upstream triggers for a new container. */
+  isTriggered: boolean;
   timer?: Timer;
 }
 
@@ -65,6 +74,7 @@ interface ProbedContainer {
   podIP: string;
   startedAtMs: number;
   workers: ProbeWorker[];
+  hasExtraProbes: boolean;
   stopped: boolean;
 }
 
@@ -82,10 +92,14 @@ export interface PreviousStatus {
 export class ProbeManager implements ProbeResults {
   private readonly deps: ProbeDeps;
   private readonly probed = new Map<string, ProbedContainer>();
+  private readonly bootEndMs: number;
+  /** The containers that have had extra probes, as "POD_UID/NAME". */
+  private readonly booted = new Set<string>();
   private closed = false;
 
   constructor(deps: ProbeDeps) {
     this.deps = deps;
+    this.bootEndMs = deps.clock.monotonic() + BOOT_MS;
   }
 
   /**
@@ -106,7 +120,8 @@ export class ProbeManager implements ProbeResults {
       if (!spec) return [];
       const state = initialState(kind);
       if (before.ready || (before.started && kind === "startup")) state.result = true;
-      return [{ kind, spec, state, dueMs: 0, extraMs: FIRST_EXTRA_MS } as ProbeWorker];
+      const isTriggered = kind === "readiness" && !before.started && !spec.initialDelaySeconds;
+      return [{ kind, spec, state, isTriggered, dueMs: 0, extraMs: FIRST_EXTRA_MS } as ProbeWorker];
     });
     if (workers.length === 0) return;
     const probed: ProbedContainer = {
@@ -116,6 +131,7 @@ export class ProbeManager implements ProbeResults {
       podIP,
       startedAtMs,
       workers,
+      hasExtraProbes: this.claimExtraProbes(pod, container),
       stopped: false,
     };
     this.probed.set(containerId, probed);
@@ -166,12 +182,26 @@ export class ProbeManager implements ProbeResults {
     return this.probed.get(id)?.workers.find((w) => w.kind === kind)?.state.result;
   }
 
+  private claimExtraProbes({ metadata }: Pod, { name }: Container): boolean {
+    const key = `${metadata.uid}/${name}`;
+    const isBooting = this.deps.clock.monotonic() < this.bootEndMs;
+    if (!isBooting || metadata.namespace !== "kube-system" || this.booted.has(key)) return false;
+
+    this.booted.add(key);
+    return true;
+  }
+
   private firstDelayMs(probed: ProbedContainer, worker: ProbeWorker, adopted: boolean): number {
     const { initialMs, periodMs } = schedule(worker.spec);
     const sinceMs = this.deps.clock.now() - probed.startedAtMs;
+    // Upstream skips the probes within the initial delay, and doesn't add one at its end.
+    const firstMs =
+      worker.kind === "readiness" && sinceMs < initialMs && initialMs > 0
+        ? SECOND_PROBE_MS + Math.ceil((initialMs - SECOND_PROBE_MS) / periodMs) * periodMs
+        : initialMs;
     // After a kubelet restart all probes would run at the same time, so they are spread over their
     // period.
-    return Math.max(0, initialMs - sinceMs) + (adopted ? this.deps.random.next() * periodMs : 0);
+    return Math.max(0, firstMs - sinceMs) + (adopted ? this.deps.random.next() * periodMs : 0);
   }
 
   private arm(
@@ -253,10 +283,14 @@ export class ProbeManager implements ProbeResults {
           this.arm(probed, other, this.firstDelayMs(probed, other, false));
     }
 
-    const isNew = this.deps.clock.now() - probed.startedAtMs < EXTRA_PROBES_MS;
+    const isRepeated = worker.isTriggered && !worker.state.result;
+    worker.isTriggered = false;
+
+    const isNew =
+      probed.hasExtraProbes && this.deps.clock.now() - probed.startedAtMs < EXTRA_PROBES_MS;
     if (!result.success && isNew && worker.kind !== "liveness" && !worker.spec.exec)
       return this.armExtra(probed, worker, nowMs);
-    this.arm(probed, worker, periodMs);
+    this.arm(probed, worker, isRepeated ? SECOND_PROBE_MS : periodMs);
   }
 
   private armExtra(probed: ProbedContainer, worker: ProbeWorker, nowMs: number): void {
