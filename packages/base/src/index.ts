@@ -27,6 +27,7 @@ export * from "./retry.ts";
 export * from "./shell.ts";
 export * from "./split.ts";
 export * from "./table.ts";
+export * from "./throttle.ts";
 export * from "./timeout.ts";
 export type * from "./tracer.ts";
 export * from "./version.ts";

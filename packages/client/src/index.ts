@@ -22,6 +22,7 @@ export { createInformerFactory } from "./informer-factory.ts";
 export * from "./kubeconfig.ts";
 export * from "./leader-election/elector.ts";
 export * from "./leader-election/flags.ts";
+export * from "./rate-limit.ts";
 export type { ReflectorDeps } from "./reflector.ts";
 export type { HttpRequest, HttpResponse, HttpTransport } from "./rest/http-transport.ts";
 export { createPathReader, type PathReader } from "./rest/reader.ts";

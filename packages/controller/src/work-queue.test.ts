@@ -282,3 +282,29 @@ test("changes during a key's cooldown are batched until it ends, and other keys 
   await clock.advanceAsync(1);
   assert.equal(queue.length, 1);
 });
+
+test("the backoff ends at 1,000 s, and a key is dropped after its last retry", async () => {
+  const clock = new FakeClock();
+  const q = new WorkQueue({ clock, random: seededRandom(1) }, { maxRetries: 20 });
+
+  for (let retry = 0; retry < 20; retry++) {
+    q.addRateLimited("a");
+    clock.advance(Math.min(5 * 2 ** retry, 1_000_000) - 1);
+    assert.equal(q.length, 0);
+    clock.advance(1);
+    assert.equal(q.length, 1);
+    q.done((await q.take())!);
+  }
+
+  q.addRateLimited("a");
+  clock.advance(2_000_000);
+  assert.equal(q.length, 0);
+});
+
+test("after 100 retries at once, a queue makes 10 per second", () => {
+  const clock = new FakeClock();
+  const q = new WorkQueue({ clock, random: seededRandom(1) });
+  for (let key = 0; key < 200; key++) q.addRateLimited(String(key));
+  clock.advance(1_050);
+  assert.equal(q.length, 110);
+});

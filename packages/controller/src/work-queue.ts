@@ -1,4 +1,4 @@
-import { Backoff, type Clock, type Random, type Timer } from "@flotilla/base";
+import { Backoff, type Clock, type Random, Throttle, type Timer } from "@flotilla/base";
 import { HotLoopDetector } from "./hot-loop-detector.ts";
 
 /** Records the metrics of one queue. */
@@ -19,16 +19,16 @@ export interface QueueOptions {
   /** Initial and maximum backoff of `addRateLimited`. */
   initialMs?: number;
   maxMs?: number;
+  /** After this many retries, a key is dropped until it is added again. By default it never is. */
+  maxRetries?: number;
   /** Called if a key is throttled after `times` consecutive immediate requeues. */
   slowed?(key: string, times: number): void;
   metrics?: QueueMetrics | undefined;
 }
 
-/**
- * Upstream waits up to 1000 s. A shorter limit lets users see a cluster recover soon after its
- * repair.
- */
-const DEFAULTS = { initialMs: 5, maxMs: 30_000 };
+/** client-go's DefaultControllerRateLimiter: a backoff for each key, and a limit for all keys. */
+const DEFAULTS = { initialMs: 5, maxMs: 1_000_000 };
+const RETRY_RATE = { perSecond: 10, burst: 100 };
 /**
  * Node's timers hold 31 bits and fire at once if the delay is longer. A key with a longer delay is
  * reconciled early instead.
@@ -50,6 +50,8 @@ const BURST = 32;
 export class WorkQueue {
   private readonly clock: Clock;
   private readonly backoff: Backoff;
+  private readonly retryRate: Throttle;
+  private readonly maxRetries: number;
   private readonly hotLoops = new HotLoopDetector();
   private readonly slowed: QueueOptions["slowed"];
   private readonly metrics: QueueOptions["metrics"];
@@ -70,7 +72,9 @@ export class WorkQueue {
 
   constructor(deps: { clock: Clock; random: Random }, options: QueueOptions = {}) {
     this.clock = deps.clock;
-    const { slowed, metrics, ...delays } = options;
+    const { slowed, metrics, maxRetries = Number.POSITIVE_INFINITY, ...delays } = options;
+    this.maxRetries = maxRetries;
+    this.retryRate = new Throttle(deps.clock, RETRY_RATE);
     this.metrics = metrics;
     this.slowed = slowed;
     this.backoff = new Backoff({ ...DEFAULTS, ...delays }, deps.random);
@@ -100,8 +104,13 @@ export class WorkQueue {
 
   /** Adds a key that failed. Each failure doubles the delay until `forget` is called. */
   addRateLimited(key: string): void {
+    if (this.failures(key) >= this.maxRetries) {
+      this.forget(key);
+      return;
+    }
+
     this.metrics?.retried();
-    this.addAfter(key, this.backoff.next(key));
+    this.addAfter(key, Math.max(this.backoff.next(key), this.retryRate.reserve()));
   }
 
   failures(key: string): number {

@@ -3,10 +3,12 @@ import { test } from "node:test";
 import { type Deployment, Deployments, Leases, Pods, ReplicaSets } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
+import { defaultFlags } from "@flotilla/process";
 import { FakeClock } from "@flotilla/testing";
 import { createControllerManager } from "./app.ts";
 import { defaultConfig } from "./config.ts";
 import { CONTROLLERS, selectControllers } from "./controllers.ts";
+import { buildManagerConfig, FLAGS } from "./flags.ts";
 
 test("--controllers accepts names, old names, a minus sign and a star, and rejects unknown names", () => {
   const names = (...expected: string[]) => selectControllers(expected).map((c) => c.name);
@@ -119,4 +121,36 @@ test("only one of two managers is active, and the other takes over when it stops
 
   second.stop.abort();
   assert.equal(await second.done, "stopped");
+});
+
+test("a controller sends 30 requests at once, then 20 per second, and none after it has stopped", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  const stop = new AbortController();
+  const readPath = () => Promise.reject(new Error("no metrics"));
+  const { manager } = createControllerManager(
+    { clock, random: seededRandom(1), log: silentLogger, client: api, readPath },
+    buildManagerConfig({ ...defaultFlags(FLAGS), controllers: ["replicaset"] }, () => ""),
+  );
+  const countPodsAfter = async (durationMs: number) => {
+    for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += 10) {
+      clock.advance(10);
+      await new Promise(setImmediate);
+    }
+    return (await api.list(Pods)).items.length;
+  };
+
+  const labels = { app: "a" };
+  const template = { metadata: { labels }, spec: { containers: [{ name: "c", image: "i" }] } };
+  api.seed(ReplicaSets, {
+    metadata: { name: "a", namespace: "default" },
+    spec: { replicas: 200, selector: { matchLabels: labels }, template },
+  });
+  const done = manager.run(stop.signal);
+
+  const count = await countPodsAfter(2_000);
+  stop.abort();
+  assert.ok(count > 60 && count <= 70, `${count} pods`);
+  assert.equal(await countPodsAfter(2_000), count);
+  await done;
 });

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Random, Tracer } from "@flotilla/base";
-import type { ApiAccess } from "@flotilla/client";
+import { type ApiAccess, withRateLimit } from "@flotilla/client";
 import { Manager, type Reconciler } from "@flotilla/controller";
 import type { Registry } from "prom-client";
 import type { ManagerConfig } from "./config.ts";
@@ -39,14 +39,21 @@ export function createControllerManager(
     onStoppedLeading: () => metrics.leader(false),
   });
   const shared = { ...deps, informers: manager.informers, config, metrics: metrics.reconcilers };
-  for (const { name, account, start } of selectControllers(config.controllers)) {
+  for (const { name, account, rateFactors, start } of selectControllers(config.controllers)) {
     manager.add(name, (signal) => {
       const access = account === undefined ? undefined : deps.accessOf?.(account);
       const recorder = (component: string) => manager.eventRecorder({ component }, access?.client);
+      const client = access?.client ?? deps.client;
+      const limit = config.rateLimit && {
+        perSecond: config.rateLimit.perSecond * (rateFactors?.perSecond ?? 1),
+        burst: config.rateLimit.burst * (rateFactors?.burst ?? 1),
+      };
+
       const reconcilers: Reconciler[] = [];
       start({
         ...shared,
         ...access,
+        client: limit ? withRateLimit(client, deps.clock, limit, signal) : client,
         signal,
         recorder,
         started: (reconciler) => reconcilers.push(reconciler),

@@ -1,7 +1,10 @@
 import type { AddressRange, IpFamily } from "@flotilla/base";
+import type { RateLimit } from "@flotilla/client";
 
 /** The manager's settings, named after upstream's flags. All times are in milliseconds. */
 export interface ManagerConfig {
+  /** Applies to the requests of each controller separately. */
+  rateLimit?: RateLimit;
   /** Value of `--controllers`: names of controllers, "-name" to disable one, "*" for all. */
   controllers: string[];
   /** Number of parallel workers of each controller. */

@@ -6,10 +6,12 @@ import {
   type InformerFactory,
   type InformerSync,
   type PathReader,
+  type RateLimit,
   splitKey,
 } from "@flotilla/client";
 import { Reconciler, type ReconcilerDeps, type ReconcilerOptions } from "@flotilla/controller";
 import type { ManagerConfig } from "./config.ts";
+import { RETRIES } from "./retries.ts";
 
 /** The dependencies of every controller's reconcile loop. */
 export interface LoopDeps extends ReconcilerDeps {
@@ -51,6 +53,8 @@ export interface ControllerDefinition {
    * `--use-service-account-credentials`. Without one, it acts as the controller manager itself.
    */
   account?: string;
+  /** Upstream multiplies --kube-api-qps and --kube-api-burst by these for some controllers. */
+  rateFactors?: RateLimit;
   start(context: ControllerContext): void;
 }
 
@@ -75,6 +79,7 @@ export function startReconciler(
   options: LoopOptions,
 ): Reconciler {
   const reconciler = new Reconciler(context, {
+    queue: RETRIES[options.name],
     ...options,
     reads,
     reconcile: traced(context, options),

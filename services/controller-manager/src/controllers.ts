@@ -138,12 +138,14 @@ export const CONTROLLERS: ControllerDefinition[] = [
     name: "namespace-controller",
     alias: "namespace",
     account: "namespace-controller",
+    rateFactors: { perSecond: 20, burst: 100 },
     start: startNamespaceController,
   },
   {
     name: "garbage-collector-controller",
     alias: "garbagecollector",
     account: "generic-garbage-collector",
+    rateFactors: { perSecond: 2, burst: 1 },
     start: startGarbageCollector,
   },
   {

@@ -1,5 +1,11 @@
 import { getIpFamily, type IpFamily, parseAddressRanges, parseCidr } from "@flotilla/base";
-import { API_FAILOVER_FLAG, DELEGATED_AUTH_FLAGS, leaderElectionFlags } from "@flotilla/client";
+import {
+  API_FAILOVER_FLAG,
+  DELEGATED_AUTH_FLAGS,
+  leaderElectionFlags,
+  rateLimitFlags,
+  readRateLimit,
+} from "@flotilla/client";
 import { FlagError, type FlagSpecs, type Flags } from "@flotilla/process";
 import { TRACING_FILE_FLAG } from "@flotilla/tracing/config-file.ts";
 import { defaultConfig, type ManagerConfig } from "./config.ts";
@@ -9,6 +15,7 @@ export const FLAGS = {
   kubeconfig: { type: "string", default: "", help: "path to the kubeconfig for the API server" },
   ...DELEGATED_AUTH_FLAGS,
   ...TRACING_FILE_FLAG,
+  ...rateLimitFlags({ perSecond: 20, burst: 30 }),
   "requestheader-client-ca-file": {
     type: "string",
     default: "",
@@ -218,6 +225,7 @@ export function buildManagerConfig(
 
   return {
     controllers: flags.controllers,
+    rateLimit: readRateLimit(flags),
     concurrentSyncs: {
       deployment: flags["concurrent-deployment-syncs"],
       replicaSet: flags["concurrent-replicaset-syncs"],

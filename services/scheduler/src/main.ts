@@ -14,6 +14,9 @@ import {
   LeaderElector,
   leaderElectionFlags,
   loadKubeconfig,
+  rateLimitFlags,
+  readRateLimit,
+  withRateLimit,
 } from "@flotilla/client";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import {
@@ -75,6 +78,7 @@ const FLAGS = {
   },
   "tls-private-key-file": { type: "string", default: "", help: "private key for --tls-cert-file" },
   ...leaderElectionFlags("kube-scheduler"),
+  ...rateLimitFlags({ perSecond: 50, burst: 100 }),
   ...TRACING_FILE_FLAG,
 } satisfies FlagSpecs;
 
@@ -118,8 +122,12 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
     return created;
   };
 
+  const rateLimit = readRateLimit({
+    "kube-api-qps": document?.clientConnection?.qps || flags["kube-api-qps"],
+    "kube-api-burst": document?.clientConnection?.burst || flags["kube-api-burst"],
+  });
   const scheduler = createScheduler(
-    { ...deps, client, informers, recorder },
+    { ...deps, client: withRateLimit(client, deps.clock, rateLimit), informers, recorder },
     {
       profiles: configuration?.profiles ?? [plainProfile(flags["scheduler-name"], plugins)],
       ...(document

@@ -30,7 +30,11 @@ interface Candidate {
 }
 
 const CANDIDATES: Record<string, Candidate> = {
-  ours: { implementation: "ours", managerFlags: MANAGER_FLAGS, schedulerFlags: [] },
+  ours: {
+    implementation: "ours",
+    managerFlags: [...MANAGER_FLAGS, ...HIGH_QPS_FLAGS],
+    schedulerFlags: HIGH_QPS_FLAGS,
+  },
   upstream: { implementation: "upstream", managerFlags: MANAGER_FLAGS, schedulerFlags: [] },
   upstreamRaised: {
     implementation: "upstream",

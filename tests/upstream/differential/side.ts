@@ -15,7 +15,7 @@ const MANAGER_FLAGS = [
   "--horizontal-pod-autoscaler-sync-period=2s",
   "--terminated-pod-gc-threshold=1000",
 ];
-const UPSTREAM_FLAGS = ["--kube-api-qps=1000", "--kube-api-burst=1000"];
+const HIGH_QPS_FLAGS = ["--kube-api-qps=1000", "--kube-api-burst=1000"];
 
 export const nodeObject = (
   name: string,
@@ -80,11 +80,10 @@ export class Side {
       );
     }
 
-    const flags = implementation === "upstream" ? UPSTREAM_FLAGS : [];
     const controllers = Controllers.start(server, {
       implementation,
-      managerFlags: [...MANAGER_FLAGS, ...flags],
-      schedulerFlags: flags,
+      managerFlags: [...MANAGER_FLAGS, ...HIGH_QPS_FLAGS],
+      schedulerFlags: HIGH_QPS_FLAGS,
     });
     // Kills all child processes even if this one crashes.
     process.once("exit", () =>

@@ -9,3 +9,7 @@ hollowNodePools:
   - name: hollow
     count: 1000
     taints: []
+flags:
+  # Large clusters need more than the default 20 and 50 requests a second.
+  controllerManager: {kube-api-qps: 5000, kube-api-burst: 5000}
+  scheduler: {kube-api-qps: 5000, kube-api-burst: 5000}

@@ -14,3 +14,6 @@ flags:
   apiServer:
     default-not-ready-toleration-seconds: 10
     default-unreachable-toleration-seconds: 10
+  # Large clusters need more than the default 20 and 50 requests a second.
+  controllerManager: {kube-api-qps: 5000, kube-api-burst: 5000}
+  scheduler: {kube-api-qps: 5000, kube-api-burst: 5000}

@@ -1,8 +1,8 @@
 import type { Clock, Timer } from "@flotilla/base";
+import { Throttle } from "@flotilla/base";
 import type { AuditBackend, Sink } from "./backend.ts";
 import type { AuditEvent } from "./event.ts";
 import type { ReportLoss } from "./losses.ts";
-import { Throttle } from "./throttle.ts";
 
 export interface BatchOptions {
   /** Number of events that can wait. Further events are lost. */

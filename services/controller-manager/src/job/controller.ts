@@ -25,7 +25,6 @@ import { JobView } from "./view.ts";
 
 /** Pods of a Job often finish together. This delay batches them into one reconciliation. */
 const BATCH_MS = 100;
-const RETRY = { initialMs: 1_000, maxMs: 60_000 };
 
 /** Runs pods until each Job is complete, and counts their successes and failures. */
 export function startJobController(
@@ -42,7 +41,6 @@ export function startJobController(
   const controller = startReconciler(context, [jobs, pods], {
     name: "job",
     workers: context.config.concurrentSyncs.job,
-    queue: RETRY,
     traces: { kind: "Job", lister: jobs.lister },
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);

@@ -26,6 +26,8 @@ import { planSlices, type SliceWrite } from "./slice-plan.ts";
 import { TriggerTimeTracker, withLastChange } from "./trigger-times.ts";
 
 const FAILED = "FailedToUpdateEndpointSlices";
+/** A deleted slice is replaced after upstream's endpointSliceChangeMinSyncDelay. */
+const MIN_SYNC_DELAY_MS = 1_000;
 
 /** Updates the EndpointSlices of each service with a selector. */
 export function startEndpointSliceController(
@@ -95,7 +97,8 @@ export function startEndpointSliceController(
       for (const key of sliceOwner(slice)) expectations.creationObserved(key);
     },
   });
-  controller.watch(slices, sliceOwner);
+  controller.watch(slices, sliceOwner, { on: ["add", "update"] });
+  controller.watch(slices, sliceOwner, { on: ["delete"], debounceMs: MIN_SYNC_DELAY_MS });
   // As upstream, the deletion of a node alone changes no slice. Its pods may still be serving, and
   // its kubelet may register it again.
   controller.watch(nodes, () => awaitingNodes, { on: ["add"] });

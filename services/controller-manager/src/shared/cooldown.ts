@@ -6,7 +6,7 @@ const MAX_MS = 1_000;
 /**
  * Returns the cooldown after a reconciliation whose cost grows with the number of pods or nodes.
  * While these start, each of them would otherwise cause another one, and the total cost would be
- * quadratic. Upstream gets this batching from its clients' rate limits.
+ * quadratic.
  */
 export const cooldownForMs = (objects: number): number =>
   objects < MIN_OBJECTS ? 0 : Math.min(objects * MS_PER_OBJECT, MAX_MS);

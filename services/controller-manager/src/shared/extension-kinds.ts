@@ -28,6 +28,8 @@ export class ExtensionKinds extends DynamicTypes {
     this.discovered = promise;
     const reconciler = startReconciler(context, [services], {
       name: `${controller}_discovery`,
+      // Upstream repeats discovery at this interval.
+      queue: { maxMs: 30_000 },
       workers: 1,
       reconcile: async () => {
         const known = services.lister.list();

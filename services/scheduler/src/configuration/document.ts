@@ -33,7 +33,7 @@ export interface ExtenderDocument {
 }
 
 export interface ConfigurationDocument {
-  clientConnection?: { kubeconfig?: string };
+  clientConnection?: { kubeconfig?: string; qps?: number; burst?: number };
   leaderElection?: {
     leaderElect?: boolean;
     leaseDuration?: string;

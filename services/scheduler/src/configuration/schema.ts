@@ -80,7 +80,7 @@ export const CONFIGURATION_SCHEMA: JsonSchema = object(
     kind: { ...text, enum: ["KubeSchedulerConfiguration"] },
     // The number of upstream's threads. It has no effect, since a single thread decides here.
     parallelism: integer(1),
-    clientConnection: object({ kubeconfig: text }),
+    clientConnection: object({ kubeconfig: text, qps: { type: "number" }, burst: integer(0) }),
     leaderElection: object({
       leaderElect: flag,
       leaseDuration: duration,

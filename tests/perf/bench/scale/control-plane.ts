@@ -4,11 +4,8 @@ import { cpuMs } from "../api-load.ts";
 import { BenchApiServer } from "../api-server.ts";
 import { round } from "../measure.ts";
 
-/**
- * With its default rate limits, upstream would create 20 pods and bind 50 a second. Flotilla's
- * components have no such limits.
- */
-const HIGH_QPS_FLAGS = ["--kube-api-qps=5000", "--kube-api-burst=5000"];
+/** With the default rate limits, both sides would create 20 pods and bind 50 a second. */
+export const HIGH_QPS_FLAGS = ["--kube-api-qps=5000", "--kube-api-burst=5000"];
 /**
  * A saturated API server can delay the lease renewals so much that pods would be evicted, and the
  * run would never end.
@@ -51,13 +48,12 @@ export class ControlPlane {
 
   startControllers(components: Controllers["components"]): void {
     const { implementation, nodes, server } = this;
-    const flags = implementation === "upstream" ? HIGH_QPS_FLAGS : [];
     const options = {
       implementation,
       nodes,
       components,
-      managerFlags: [...MANAGER_FLAGS, ...flags],
-      schedulerFlags: flags,
+      managerFlags: [...MANAGER_FLAGS, ...HIGH_QPS_FLAGS],
+      schedulerFlags: HIGH_QPS_FLAGS,
       nodeFlags: NODE_FLAGS,
     };
     this.controllers = Controllers.start(server, options);

@@ -1,6 +1,7 @@
 // Measures a whole cluster with thousands of hollow nodes: its start, its idle cost, and the start
 // of ten pods on each node. Upstream's kubemark needs a process for each node, so there is nothing
 // to compare with on one host.
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Node } from "@flotilla/api";
 import { HOLLOW_LABEL } from "@flotilla/api/hollow.ts";
@@ -11,6 +12,7 @@ import { ApiAccess } from "../api-access.ts";
 import { leaders } from "../herd-watch.ts";
 import { percentile, round, timedSeconds } from "../measure.ts";
 import { clusterUsage, total, type Usage } from "../usage.ts";
+import { HIGH_QPS_FLAGS } from "./control-plane.ts";
 
 const PODS_PER_NODE = 10;
 const REPLICAS = 500;
@@ -32,8 +34,11 @@ export async function runHollow(nodes: number, controlPlanes: number) {
       "--hollow-nodes",
       String(nodes),
     ];
+    const limits = ["--controller-manager-flag", "--scheduler-flag"].flatMap((option) =>
+      HIGH_QPS_FLAGS.flatMap((flag) => [option, flag.slice(2)]),
+    );
     const readySeconds = await timedSeconds(() =>
-      cluster.flotilla(["up", ...size], { timeoutMs: PODS_TIMEOUT_MS }),
+      cluster.flotilla(["up", ...size, ...limits], { timeoutMs: PODS_TIMEOUT_MS }),
     );
     const usage = used([], clusterUsage(cluster));
     const start = {

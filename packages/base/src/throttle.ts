@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, sleep } from "./clock.ts";
 
 /**
  * A token bucket, as in client-go's flowcontrol. It lets `burst` calls pass at once, and after that
@@ -19,11 +19,14 @@ export class Throttle {
     this.filledMs = clock.monotonic();
   }
 
-  /**
-   * Resolves when a token is available, or immediately when the signal aborts. Only one caller may
-   * wait at a time.
-   */
-  async take(signal: AbortSignal): Promise<void> {
+  /** Resolves when a token is available, or immediately when the signal aborts. */
+  async take(signal?: AbortSignal): Promise<void> {
+    const delayMs = this.reserve();
+    if (delayMs > 0) await sleep(this.clock, delayMs, signal);
+  }
+
+  /** Takes a token, and returns the milliseconds until it may be used. */
+  reserve(): number {
     const now = this.clock.monotonic();
     this.tokens = Math.min(
       this.burst,
@@ -31,6 +34,6 @@ export class Throttle {
     );
     this.filledMs = now;
     this.tokens--;
-    if (this.tokens < 0) await sleep(this.clock, (-this.tokens / this.perSecond) * 1000, signal);
+    return Math.max(0, (-this.tokens / this.perSecond) * 1000);
   }
 }
