@@ -18,10 +18,10 @@ spec:
 
     - name: predict
       predict:
-        - {name: one, is: recorded.oneTime, within: 0.2, unit: seconds}
+        - {name: one, is: recorded.oneTime, within: 0.3, unit: seconds}
         - {name: two, is: recorded.twoTime, within: 0.3, unit: seconds}
         - {name: replaced, is: recorded.replaced}
-      solution: answer one=0.1 two=0.5 replaced=no
+      solution: answer one=0.8 two=1 replaced=no
 
     - name: one
       probes: [{name: writes, everyMs: 10, write: true}]

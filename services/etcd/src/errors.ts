@@ -70,6 +70,12 @@ export const ERRORS = {
     Code.UNAVAILABLE,
     "etcdserver: request timed out, possibly due to previous leader failure",
   ],
+  timeoutConnectionLost: [
+    Code.UNAVAILABLE,
+    "etcdserver: request timed out, possibly due to connection lost",
+  ],
+  /** No leader took the proposal in time. clientv3 repeats even a write after this error. */
+  notProposed: [Code.DEADLINE_EXCEEDED, "context deadline exceeded"],
   badTransferee: [Code.FAILED_PRECONDITION, "etcdserver: bad leader transferee"],
   unhealthy: [Code.UNAVAILABLE, "etcdserver: unhealthy cluster"],
   corrupt: [Code.DATA_LOSS, "etcdserver: corrupt cluster"],

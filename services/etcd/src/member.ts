@@ -12,7 +12,6 @@ import { SimpleTokens } from "./auth/simple-tokens.ts";
 import { autoCompact } from "./auto-compaction.ts";
 import type { InitialState } from "./bootstrap.ts";
 import { HeaderWriter } from "./codec/kv-responses.ts";
-import { DiskStallDetector, successor } from "./node/disk-stall.ts";
 import { LeaseExpiry } from "./node/lease-times.ts";
 import { servePeers } from "./node/peer-service.ts";
 import { publishedDataIds } from "./node/published-data-ids.ts";
@@ -20,6 +19,7 @@ import { Replica } from "./node/replica.ts";
 import { serveRole } from "./node/role-service.ts";
 import { Snapshots } from "./node/snapshots.ts";
 import type { PublishEntry } from "./node/state-machine.ts";
+import { successor } from "./node/successor.ts";
 import { tickBatchSize, tickIntervalMs } from "./node/tick.ts";
 import { Ticker } from "./node/ticker.ts";
 import type { EtcdConfig } from "./options.ts";
@@ -105,7 +105,7 @@ export function createMember(deps: MemberDeps, config: EtcdConfig, start: Initia
 
   const clients = serveClients(deps, config, start, components);
   const members = servePeerApi(deps, start, components);
-  replica.events = replicaEvents(deps, config, components, () => members.disconnectRemoved());
+  replica.events = replicaEvents(deps, components, () => members.disconnectRemoved());
 
   let compaction: { cancel(): void } | undefined;
   return {
@@ -197,13 +197,11 @@ function createSnapshots(
 /** Returns the handlers for the replica's events. */
 function replicaEvents(
   deps: MemberDeps,
-  config: EtcdConfig,
   components: Components,
   membersChanged: () => void,
 ): Replica["events"] {
   const { clock } = deps;
   const { replica, snapshots } = components;
-  const stalls = new DiskStallDetector(config.electionMs);
   const expiry = new LeaseExpiry(replica, clock.monotonic());
   return {
     sendSnapshot: (message) => snapshots.send(message),
@@ -214,10 +212,7 @@ function replicaEvents(
     },
     membersChanged,
     leaderChanged: deps.leaderChanged,
-    ticked: (nowMs) => {
-      if (stalls.check(nowMs, replica.node)) transferOnDiskStall(replica, deps.log);
-      expiry.check(nowMs);
-    },
+    ticked: (nowMs) => expiry.check(nowMs),
     removed: () =>
       void clock.setTimeout(
         () => deps.exit("the member has been permanently removed from the cluster"),
@@ -312,16 +307,6 @@ function servePeerApi(
 
   serveRole(router, replica);
   return { router, disconnectRemoved: () => service.disconnectRemoved() };
-}
-
-/** Transfers leadership, because this member's disk is stalled. */
-function transferOnDiskStall(replica: Replica, log: Logger): void {
-  const to = successor(replica.node);
-  if (to === undefined || !replica.node.transferLeader(to)) return;
-  log.warn("disk is stalled, transferring leadership", {
-    to: replica.stateMachine.members.get(to)?.name ?? to,
-  });
-  replica.schedule();
 }
 
 /**

@@ -61,10 +61,11 @@ export function propose(
   payload: Buffer,
   decoded: unknown,
   done: (result: Result | Error) => void,
+  call?: UnaryCall,
 ): void {
   const callback = c.tracer ? traceProposal(c.tracer, c.replica, done) : done;
-  if (authInfo.user === "") c.replica.propose(kind, payload, decoded, callback);
-  else c.replica.propose("signed", sign(authInfo, kind, payload), decoded, callback);
+  if (authInfo.user === "") c.replica.propose(kind, payload, decoded, callback, call);
+  else c.replica.propose("signed", sign(authInfo, kind, payload), decoded, callback, call);
 }
 
 /**

@@ -41,13 +41,10 @@ export function serveKv(router: Router, c: ApiContext): void {
     respond: (r: Result) => void,
   ) => {
     if (request.length > c.limits.maxRequestBytes) throw rpcError("requestTooLarge");
+    const done = (result: Result | Error) =>
+      result instanceof Error ? call.fail(result) : respond(result);
     // The log keeps the payload in memory, so the payload must not share the connection's buffer.
-    c.access.run(call, (authInfo) =>
-      propose(c, authInfo, kind, request, decoded, (result) => {
-        if (result instanceof Error) call.fail(result);
-        else respond(result);
-      }),
-    );
+    c.access.run(call, (authInfo) => propose(c, authInfo, kind, request, decoded, done, call));
   };
 
   /**

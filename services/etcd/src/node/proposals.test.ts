@@ -17,6 +17,8 @@ function fake(
   return { term, propose, got } as unknown as RawNode & { got: number[] };
 }
 
+const explain = (startMs: number) => new Error(`sent at ${startMs}`);
+
 const submit = (p: Proposals, out: unknown[], nowMs = 0) =>
   p.submit("put", Buffer.from("x"), undefined, nowMs, (r) => out.push(r));
 
@@ -58,12 +60,12 @@ test("a client gets an error when its deadline has passed", () => {
   submit(p, out);
   p.flush(fake(2, "forwarded"));
   submit(p, out, 10);
-  p.expire(REQUEST_TIMEOUT_MS - 1, 2);
+  p.expire(REQUEST_TIMEOUT_MS - 1, explain);
   assert.equal(out.length, 0);
-  p.expire(REQUEST_TIMEOUT_MS + 10, 3);
+  p.expire(REQUEST_TIMEOUT_MS + 10, explain);
   assert.deepEqual(
     out.map((e) => e.message),
-    Array(2).fill("etcdserver: request timed out, possibly due to previous leader failure"),
+    ["context deadline exceeded", "sent at 0"],
   );
 });
 
@@ -91,12 +93,12 @@ test("a proposal that is submitted when another one fails isn't lost", () => {
   const out: unknown[] = [];
   // A member publishes its URLs like this until it succeeds.
   p.submit("publish", Buffer.from("x"), undefined, 0, () => submit(p, out, REQUEST_TIMEOUT_MS));
-  p.expire(REQUEST_TIMEOUT_MS, 2);
+  p.expire(REQUEST_TIMEOUT_MS, explain);
   const leader = fake(2, "appended");
   p.flush(leader);
   assert.deepEqual(leader.got, [2]);
 
-  p.submit("lease-expire", Buffer.from("x"), undefined, 0, () => submit(p, out), 1);
+  p.submit("lease-expire", Buffer.from("x"), undefined, 0, () => submit(p, out), { onlyTerm: 1 });
   const next = fake(3, "appended");
   p.flush(next);
   assert.deepEqual(next.got, [4], "the third one was only for the leader of term 1");
@@ -111,6 +113,19 @@ test("a retried proposal keeps its deadline", () => {
   p.flush(fake(3, "forwarded"));
   p.termStarted(3);
   p.flush(fake(3, "forwarded"));
-  p.expire(REQUEST_TIMEOUT_MS, 3);
+  p.expire(REQUEST_TIMEOUT_MS, explain);
   assert.equal(out.length, 1);
+});
+
+test("a proposal whose client gave up while there was no leader is never sent", () => {
+  const p = new Proposals(1, 0);
+  const caller = { canceled: false };
+  p.submit("put", Buffer.from("x"), undefined, 0, () => {}, { caller });
+  submit(p, []);
+  p.flush(fake(2, "no-leader"));
+
+  caller.canceled = true;
+  const leader = fake(3, "appended");
+  p.flush(leader);
+  assert.deepEqual(leader.got, [2]);
 });

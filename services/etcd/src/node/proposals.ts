@@ -10,6 +10,11 @@ import type { ConfEntry, Result } from "./state-machine.ts";
 export const REQUEST_TIMEOUT_MS = 7000;
 const MAX_WAITING = 20_000;
 
+/** The call that waits for a proposal. Once it is canceled, the proposal is no longer sent. */
+export interface Caller {
+  readonly canceled: boolean;
+}
+
 export interface Pending {
   readonly sequence: number;
   readonly kind: "normal" | "conf";
@@ -23,6 +28,7 @@ export interface Pending {
    * Otherwise it fails.
    */
   readonly onlyTerm?: number | undefined;
+  readonly caller?: Caller | undefined;
   readonly done: (result: Result | Error) => void;
 }
 
@@ -63,14 +69,13 @@ export class Proposals {
     return this.queue.length > 0;
   }
 
-  /** @param onlyTerm see `Pending.onlyTerm` */
   submit(
     kind: CommandKind,
     payload: Buffer,
     decoded: unknown,
     nowMs: number,
     done: (result: Result | Error) => void,
-    onlyTerm?: number,
+    { onlyTerm, caller }: Pick<Pending, "onlyTerm" | "caller"> = {},
   ): void {
     if (this.size >= MAX_WAITING) return done(rpcError("tooManyRequests"));
     const sequence = ++this.next;
@@ -83,6 +88,7 @@ export class Proposals {
       deadlineMs: nowMs + REQUEST_TIMEOUT_MS,
       sentTerm: 0,
       onlyTerm,
+      caller,
       done,
     });
   }
@@ -117,6 +123,9 @@ export class Proposals {
     const mayBeSent = (p: Pending) =>
       p.onlyTerm === undefined || (role === "leader" && term === p.onlyTerm);
     for (const p of this.takeQueued((p) => !mayBeSent(p))) p.done(rpcError("notLeader"));
+    for (const p of this.takeQueued((p) => p.caller?.canceled === true))
+      this.fail(p, rpcError("notProposed"));
+
     const normal = this.queue.filter((p) => p.kind === "normal");
     this.send(node, normal, kept);
     for (const p of this.queue) if (p.kind === "conf") this.send(node, [p], kept);
@@ -158,14 +167,15 @@ export class Proposals {
     }
   }
 
-  expire(nowMs: number, currentTerm: number): void {
+  /** @param explain returns the error for a proposal that was submitted at `startMs`, and sent */
+  expire(nowMs: number, explain: (startMs: number) => Error): void {
     for (const p of this.takeQueued((p) => p.deadlineMs <= nowMs))
-      this.fail(p, rpcError("timeoutLeaderFail"));
+      this.fail(p, rpcError(p.kind === "normal" ? "notProposed" : "timeout"));
     // They aren't sorted by age: a requeued proposal comes after newer ones.
     for (const p of this.waiting.values()) {
       if (p.deadlineMs > nowMs) continue;
       this.waiting.delete(p.sequence);
-      this.fail(p, rpcError(p.sentTerm < currentTerm ? "timeoutLeaderFail" : "timeout"));
+      this.fail(p, explain(p.deadlineMs - REQUEST_TIMEOUT_MS));
     }
   }
 

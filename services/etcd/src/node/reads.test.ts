@@ -62,3 +62,17 @@ test("a read that starts when another one fails is served", () => {
   reads.release(1);
   assert.deepEqual(responses, ["again: served"]);
 });
+
+test("an unanswered request is repeated, and a late response to the first one counts", () => {
+  const { reads, node, responses, read } = setup();
+  read("a", 0);
+  for (const nowMs of [0, 499, 500]) {
+    reads.tick(nowMs);
+    reads.flush(node, nowMs);
+  }
+  assert.deepEqual(node.requested, [1, 1]);
+
+  reads.indexed(1, 5);
+  reads.release(5);
+  assert.deepEqual(responses, ["a: served"]);
+});

@@ -9,7 +9,8 @@ interface Waiting {
   readonly deadlineMs: number;
 }
 
-const RETRY_MS = 250;
+/** etcd's readIndexRetryTime. */
+const RETRY_MS = 500;
 
 /**
  * Batches linearizable reads into rounds, with one ReadIndex each. Reads that arrive during a round
@@ -29,8 +30,15 @@ export class Reads {
     this.queue.push({ run, deadlineMs: nowMs + REQUEST_TIMEOUT_MS });
   }
 
+  /**
+   * Starts a round, or repeats the request of one that got no response. It keeps its id, so that
+   * the late response of a slow leader still counts.
+   */
   flush(node: RawNode, nowMs: number): void {
-    if (this.queue.length === 0 || this.round) return;
+    const { round } = this;
+    if (round && nowMs - round.sentMs >= RETRY_MS && node.readIndex(round.id)) round.sentMs = nowMs;
+
+    if (this.queue.length === 0 || round) return;
     const id = ++this.next;
     if (!node.readIndex(id)) return;
     this.round = { id, reads: this.queue, sentMs: nowMs };
@@ -52,21 +60,17 @@ export class Reads {
   }
 
   /**
-   * Retries a round that got no response, since the leader may be down, and fails the reads whose
-   * deadline has passed. Confirmed reads have a deadline too: a member that was partitioned after
-   * the confirmation may never receive the entries that they wait for.
+   * Fails the reads whose deadline has passed. Confirmed reads have a deadline too: a member that
+   * was partitioned after the confirmation may never receive the entries that they wait for.
    */
   tick(nowMs: number): void {
-    if (this.round && nowMs - this.round.sentMs >= RETRY_MS) this.restart();
-    if (this.queue.length === 0 && this.confirmed.length === 0) return;
-    const late = [...this.confirmed.flatMap((c) => c.reads), ...this.queue].filter(
-      (r) => r.deadlineMs <= nowMs,
-    );
+    const late = this.listWaiting().filter((r) => r.deadlineMs <= nowMs);
     if (late.length === 0) return;
     const inTime = (reads: Waiting[]) => reads.filter((r) => r.deadlineMs > nowMs);
     this.confirmed = this.confirmed
       .map(({ index, reads }) => ({ index, reads: inTime(reads) }))
       .filter((c) => c.reads.length > 0);
+    if (this.round) this.round.reads = inTime(this.round.reads);
     this.queue = inTime(this.queue);
     for (const r of late) r.run(rpcError("timeout"));
   }
@@ -79,14 +83,14 @@ export class Reads {
   }
 
   failAll(error: Error): void {
-    const all = [
-      ...this.queue,
-      ...(this.round?.reads ?? []),
-      ...this.confirmed.flatMap((c) => c.reads),
-    ];
+    const all = this.listWaiting();
     this.queue = [];
     this.round = undefined;
     this.confirmed = [];
     for (const r of all) r.run(error);
+  }
+
+  private listWaiting(): Waiting[] {
+    return [...this.confirmed.flatMap((c) => c.reads), ...(this.round?.reads ?? []), ...this.queue];
   }
 }

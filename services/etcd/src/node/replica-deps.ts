@@ -22,9 +22,8 @@ export interface ReplicaDeps {
 export interface ReplicaConfig {
   readonly electionMs: number;
   /**
-   * Shortens the first election after a start. The members of a new cluster, and a sole voter,
-   * campaign as soon as a quorum is connected. Others then skip `advanceTicks` of their election
-   * timeout, as etcd's do.
+   * Shortens the first election after a start. The members of a new cluster campaign as soon as a
+   * quorum is connected. Others skip `advanceTicks` of their election timeout, as etcd's do.
    */
   readonly tickAdvance: boolean;
   readonly advanceTicks: number;

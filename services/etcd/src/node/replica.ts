@@ -12,7 +12,7 @@ import { type CommandKind, decodeCommand } from "../codec/command.ts";
 import { rpcError, toRpcError } from "../errors.ts";
 import { Outbox } from "../peer/outbox.ts";
 import { campaignDelayMs, ELECTION_MS, quorumConnected } from "./early-election.ts";
-import { Proposals } from "./proposals.ts";
+import { type Caller, Proposals } from "./proposals.ts";
 import { RaftTrace } from "./raft-trace.ts";
 import { Reads } from "./reads.ts";
 import { RemovalTracker } from "./removal-tracker.ts";
@@ -31,12 +31,14 @@ const MAX_READYS_PER_TURN = 16;
  * peers and the state machine.
  *
  * Each iteration handles everything that has arrived since the last one. All new proposals become
- * one append, all messages to a member become one frame, and all Readys that wait for the disk
- * share one fsync. Invariants:
+ * one append, all messages to a member become one frame, and all new entries share one fsync.
+ * Invariants:
  * 1. Messages in `afterPersist` (votes and acknowledgments) are sent only after their Ready is
  *    durable.
  * 2. A write is acknowledged to its client only after it has been committed and applied.
  * 3. This class makes no decisions: RawNode owns replication, and StateMachine the state.
+ * 4. As in etcd, the loop waits for each write to the WAL. Meanwhile, this member sends and applies
+ *    nothing, so a leader's slow disk delays all requests, and a stalled one causes an election.
  */
 export class Replica {
   readonly node: RawNode;
@@ -50,6 +52,8 @@ export class Replica {
   private readonly self: NodeId;
   private scheduled = false;
   private stopped = false;
+  /** A write is "stalled" from the first tick during it. Like Go's ticker, it drops later ones. */
+  private disk: "idle" | "writing" | "stalled" = "idle";
   private roundMs = 0;
   private candidateRounds = 0;
   /** The leader whose process is known to have exited. */
@@ -58,6 +62,9 @@ export class Replica {
   private leads = false;
   /** When this member last voted for another one (monotonic time). */
   private votedMs = Number.NEGATIVE_INFINITY;
+  /** When this member last became the leader, and when it last connected to each peer. */
+  private electedMs = Number.NEGATIVE_INFINITY;
+  private readonly connectedMs = new Map<NodeId, number>();
   private readonly config: ReplicaConfig;
   /**
    * How the first election after this member's start is shortened. "none" once that is done, or a
@@ -82,13 +89,12 @@ export class Replica {
     this.reads = new Reads(boot);
     this.config = config;
 
-    const isUncontested =
-      deps.node.term <= BOOTSTRAP_TERM || quorumConnected(this.self, deps.node.conf, () => false);
     if (!config.tickAdvance) this.headStart = "none";
-    else this.headStart = isUncontested ? "campaign" : "advance";
+    else this.headStart = deps.node.term <= BOOTSTRAP_TERM ? "campaign" : "advance";
 
     deps.peers.events = {
-      up: () => {
+      up: (id) => {
+        this.connectedMs.set(id, deps.clock.monotonic());
         this.maybeCampaignEarly();
         this.schedule();
       },
@@ -143,9 +149,10 @@ export class Replica {
     payload: Buffer,
     decoded: unknown,
     done: (result: Result | Error) => void,
+    caller?: Caller,
   ): void {
     if (this.stopped) return done(rpcError("stopped"));
-    this.proposals.submit(kind, payload, decoded, this.deps.clock.monotonic(), done);
+    this.proposals.submit(kind, payload, decoded, this.deps.clock.monotonic(), done, { caller });
     this.schedule();
   }
 
@@ -159,14 +166,9 @@ export class Replica {
     done: (result: Result | Error) => void,
   ): void {
     if (this.stopped || this.node.role !== "leader") return done(rpcError("notLeader"));
-    this.proposals.submit(
-      kind,
-      payload,
-      undefined,
-      this.deps.clock.monotonic(),
-      done,
-      this.node.term,
-    );
+    this.proposals.submit(kind, payload, undefined, this.deps.clock.monotonic(), done, {
+      onlyTerm: this.node.term,
+    });
     this.schedule();
   }
 
@@ -228,11 +230,16 @@ export class Replica {
       // etcd forwards proposals until its election timeout expires, although they are lost.
       this.proposals.flush(node);
     }
-    for (let n = 0; n < MAX_READYS_PER_TURN && node.hasReady(); n++) this.handle(node.ready());
+    for (let n = 0; n < MAX_READYS_PER_TURN && this.canHandleReady(); n++)
+      this.handle(node.ready());
     this.detectLeaderChange();
     stateMachine.watch.publish();
     const lagging = stateMachine.watch.lagging > 0 && stateMachine.watch.catchUp();
-    if (lagging || node.hasReady()) this.schedule();
+    if (lagging || this.canHandleReady()) this.schedule();
+  }
+
+  private canHandleReady(): boolean {
+    return this.disk === "idle" && this.node.hasReady();
   }
 
   /** Drops the leader's read lease if ticks were missed, because it may have expired unnoticed. */
@@ -279,17 +286,17 @@ export class Replica {
     // membership change: otherwise, after a restart, this member might request votes from former
     // members.
     const hasConfChange = ready.committed.some((entry) => entry.kind === "conf");
-    if (!ready.mustSync && !hasConfChange && wal.idle) return done();
+    if (!ready.mustSync && !hasConfChange) return done();
+
     const hardState = hasConfChange ? this.node.hardState : ready.hardState;
     const restored = ready.snapshot && { index: ready.snapshot.index, term: ready.snapshot.term };
-    wal.append(
-      { hardState, entries: ready.entries, restored, sync: ready.mustSync || hasConfChange },
-      () => {
-        if (this.stopped) return;
-        done();
-        this.schedule();
-      },
-    );
+    this.disk = "writing";
+    wal.append({ hardState, entries: ready.entries, restored, sync: true }, () => {
+      if (this.stopped) return;
+      this.disk = "idle";
+      done();
+      this.schedule();
+    });
   }
 
   private send(messages: readonly Message[]): void {
@@ -356,14 +363,17 @@ export class Replica {
   }
 
   private tick(ticks: number, passedMs: number): void {
-    for (let n = 0; n < ticks; n++) this.trace.tick();
+    if (this.disk === "stalled") this.node.dropLease();
+    else for (let n = 0; n < ticks; n++) this.trace.tick();
+    if (this.disk === "writing") this.disk = "stalled";
+
     const nowMs = this.deps.clock.monotonic();
     this.events.ticked(nowMs);
     this.roundMs += passedMs;
     if (this.roundMs >= ROUND_MS) {
       this.roundMs = 0;
       this.maybeCampaignEarly();
-      this.proposals.expire(nowMs, this.node.term);
+      this.proposals.expire(nowMs, (startMs) => this.explainTimeout(startMs));
     }
     this.reads.tick(nowMs);
     if (
@@ -374,6 +384,21 @@ export class Replica {
       this.schedule();
   }
 
+  /** Follows etcd's parseProposeCtxErr, in which only the new leader blames the previous one. */
+  private explainTimeout(startMs: number): Error {
+    const { node, electedMs } = this;
+    if (startMs < electedMs && startMs > electedMs - 2 * this.config.electionMs)
+      return rpcError("timeoutLeaderFail");
+    if (node.leader === NONE) return rpcError("timeout");
+
+    const stayedConnected = (id: NodeId) =>
+      this.deps.peers.isUp(id) && (this.connectedMs.get(id) ?? startMs) <= startMs;
+    const isConnected = this.leads
+      ? quorumConnected(this.self, node.conf, stayedConnected)
+      : stayedConnected(node.leader);
+    return rpcError(isConnected ? "timeout" : "timeoutConnectionLost");
+  }
+
   private detectLeaderChange(): void {
     const { node, deps } = this;
     this.trace.observe();
@@ -382,8 +407,10 @@ export class Replica {
     const leads = node.role === "leader";
     if (leads !== this.leads) {
       this.leads = leads;
-      if (leads) this.stateMachine.lessor.promote(deps.clock.monotonic(), this.config.electionMs);
-      else this.stateMachine.lessor.demote();
+      if (leads) {
+        this.electedMs = deps.clock.monotonic();
+        this.stateMachine.lessor.promote(this.electedMs, this.config.electionMs);
+      } else this.stateMachine.lessor.demote();
     }
 
     if (node.leader === this.leader) return;
@@ -435,13 +462,12 @@ export class Replica {
       this.campaignIn(campaignDelayMs(this.self, node.conf, node.leader, deps.random));
   }
 
+  /** Like etcd's adjustTicks, this waits for two peers, unless there are none. */
   private maybeAdvanceTicks(): void {
-    const { node, deps } = this;
-    if (
-      this.headStart !== "advance" ||
-      !quorumConnected(this.self, node.conf, (id) => deps.peers.isUp(id))
-    )
-      return;
+    if (this.headStart !== "advance") return;
+    const peers = this.node.conf.voters.filter((id) => id !== this.self);
+    if (peers.length > 0 && peers.filter((id) => this.deps.peers.isUp(id)).length < 2) return;
+
     this.headStart = "none";
     for (let n = 0; n < this.config.advanceTicks; n++) this.trace.tick();
   }

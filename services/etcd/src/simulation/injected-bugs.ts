@@ -110,12 +110,12 @@ const BUGS = {
   "a member that drops proposals that are retried after a timeout": {
     member({ replica: { proposals } }) {
       const expire = proposals.expire.bind(proposals);
-      proposals.expire = (nowMs, term) => {
+      proposals.expire = (nowMs, explain) => {
         const { submit } = proposals;
         proposals.submit = () => {};
         // The timeouts come early, because few faults of the simulation last as long as the real
         // ones.
-        expire(nowMs + 5000, term);
+        expire(nowMs + 5000, explain);
         proposals.submit = submit;
       };
     },

@@ -107,11 +107,6 @@ export class Wal {
     };
   }
 
-  /** True if nothing is being written. */
-  get idle(): boolean {
-    return !this.busy;
-  }
-
   append(batch: WalBatch, done: () => void): void {
     if (this.failed) return;
     const { pending } = this;

@@ -8,14 +8,11 @@ const NAMES = ["m1", "m2", "m3"];
 const SEEDS = [1, 2, 3, 4, 5];
 const STEP_MS = 10;
 
-/**
- * Kills the leader and sends one write to a follower. Returns how long the election and the write
- * took, in virtual time.
- */
-async function killLeader(seed: number, fastFailover: boolean) {
+/** Starts a cluster in virtual time, and waits until it is idle. */
+async function startCluster(seed: number, fastFailover = false, names = NAMES) {
   const simulator = new Simulator(seed);
   const network = new SimNetwork(simulator);
-  const initialCluster = NAMES.map((name) => `${name}=http://${name}:2380`).join(",");
+  const initialCluster = names.map((name) => `${name}=http://${name}:2380`).join(",");
   const options = {
     initialCluster,
     state: "new",
@@ -24,7 +21,7 @@ async function killLeader(seed: number, fastFailover: boolean) {
     onViolation: assert.fail,
     fastFailover,
   } as const;
-  const members = NAMES.map((name) => new SimMember(simulator, network, { ...options, name }));
+  const members = names.map((name) => new SimMember(simulator, network, { ...options, name }));
 
   const leader = () => members.find((member) => member.running?.replica.isLeader);
   const elapsedMs = async (sinceMs: number, isDone: () => unknown) => {
@@ -36,22 +33,35 @@ async function killLeader(seed: number, fastFailover: boolean) {
   const firstElectionMs = await elapsedMs(0, leader);
   await simulator.run(2000, () => {});
 
-  leader()?.stop("killed", false);
+  /** Writes through each of these members at once. The results are added as they arrive. */
+  const write = (through: SimMember[]) => {
+    const results: string[] = [];
+    const put = new Writer().latin1(0x0a, "key").finish();
+    for (const member of through)
+      member.running?.replica.propose("put", put, undefined, (result) => {
+        results.push(result instanceof Error ? result.message : "ok");
+      });
+    return results;
+  };
+
+  const first = leader()!;
+  const followers = members.filter((member) => member !== first);
+  return { simulator, first, followers, leader, elapsedMs, firstElectionMs, write };
+}
+
+/** Kills the leader and sends one write to each follower. */
+async function killLeader(seed: number, fastFailover: boolean) {
+  const cluster = await startCluster(seed, fastFailover);
+  const { simulator, elapsedMs, firstElectionMs } = cluster;
+  cluster.first.stop("killed", false);
   const killedMs = simulator.nowMs;
   // By now the followers know that the connection is broken.
   await simulator.run(STEP_MS, () => {});
 
-  let write: string | undefined;
-  const put = new Writer().latin1(0x0a, "key").finish();
-  members
-    .find((member) => member.running)
-    ?.running?.replica.propose("put", put, undefined, (result) => {
-      write = result instanceof Error ? result.message : "ok";
-    });
-
-  const electionMs = await elapsedMs(killedMs, leader);
-  const writeMs = await elapsedMs(killedMs, () => write);
-  return { firstElectionMs, electionMs, writeMs, write };
+  const writes = cluster.write(cluster.followers);
+  const electionMs = await elapsedMs(killedMs, cluster.leader);
+  const writeMs = await elapsedMs(killedMs, () => writes.length === 2);
+  return { firstElectionMs, electionMs, writeMs, writes: writes.sort() };
 }
 
 test("by default, followers wait for the election timeout, and a write to the dead leader times out, as in etcd", async () => {
@@ -62,11 +72,9 @@ test("by default, followers wait for the election timeout, and a write to the de
     // The timeout counts from the last heartbeat, and a split vote repeats it.
     assert.ok(result.electionMs >= 800 && result.electionMs < 4500, context);
     assert.ok(result.writeMs >= REQUEST_TIMEOUT_MS, context);
-    assert.equal(
-      result.write,
-      "etcdserver: request timed out, possibly due to previous leader failure",
-      context,
-    );
+    const timeout = "etcdserver: request timed out";
+    const hint = result.electionMs < 2000 ? ", possibly due to previous leader failure" : "";
+    assert.deepEqual(result.writes, [timeout, timeout + hint], context);
   }
 });
 
@@ -74,8 +82,30 @@ test("with the shortcuts, a new leader is elected at once, and the write succeed
   for (const seed of SEEDS) {
     const result = await killLeader(seed, true);
     assert.ok(
-      result.write === "ok" && result.writeMs < 500,
+      result.writes.join() === "ok,ok" && result.writeMs < 500,
       `seed ${seed}: ${JSON.stringify(result)}`,
     );
   }
+});
+
+test("writes wait for the leader's slow disk, but not for a follower's", async () => {
+  for (const isLeader of [true, false]) {
+    const { simulator, first, followers, elapsedMs, write } = await startCluster(1);
+    (isLeader ? first : followers[0]!).disk.slowness = 200;
+
+    const results = write(followers.slice(1));
+    const writeMs = await elapsedMs(simulator.nowMs, () => results.length);
+    assert.deepEqual(results, ["ok"]);
+    assert.equal(writeMs > 50, isLeader, `${writeMs} ms`);
+  }
+});
+
+test("after a restart, even a sole member waits for the rest of its election timeout", async () => {
+  const { simulator, first, leader, elapsedMs } = await startCluster(1, false, ["m1"]);
+  first.stop("killed", false);
+  first.start();
+  await elapsedMs(simulator.nowMs, () => first.running);
+
+  const electionMs = await elapsedMs(simulator.nowMs, leader);
+  assert.ok(electionMs >= 100 && electionMs < 1300, `${electionMs} ms`);
 });
