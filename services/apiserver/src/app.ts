@@ -7,6 +7,9 @@ import { startGrpc } from "./grpc/server.ts";
 import { startHttp } from "./http/server.ts";
 import { Certificates } from "./tls/certificates.ts";
 
+/** The time that a shutdown may take, apart from its delay and the draining of requests. */
+const MAX_CLEANUP_MS = 10_000;
+
 export interface ApiServer extends Component {
   readonly port: number;
   readonly grpcPort: number;
@@ -60,6 +63,7 @@ export async function createApiServer(
     port: http.port,
     grpcPort: grpc?.port ?? 0,
     bootstrapped: core.start(),
+    shutdownTimeoutMs: config.shutdownDelayMs + requestTimeoutMs + MAX_CLEANUP_MS,
     async stop() {
       certificates.stop();
       await core.leave();

@@ -200,10 +200,10 @@ export function createCore(deps: CoreDeps, config: Config): Core {
       // From here on /readyz fails. The delay lets load balancers notice and route requests
       // elsewhere.
       readiness.shuttingDown = true;
-      if (config.shutdownDelayMs > 0) await sleep(clock, config.shutdownDelayMs);
+      const delay = config.shutdownDelayMs > 0 && sleep(clock, config.shutdownDelayMs);
+      await Promise.all([controllers.stop(), delay]);
       storage.stop();
       authentication.stop();
-      await controllers.stop();
     },
     async close() {
       await audit?.close();

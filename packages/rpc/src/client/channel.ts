@@ -15,6 +15,8 @@ export interface ChannelOptions {
   readonly userAgent?: string | undefined;
   /** Sends keepalive pings to detect dead peers. */
   readonly keepalive?: KeepaliveOptions;
+  /** Whether a call that times out closes a connection that was silent meanwhile. Default: true. */
+  readonly closeAfterTimeout?: boolean;
   /**
    * Opens the connections. By default grpc-js does; etcd and flotilla.api.v1 are called through
    * `hotPathDial`.
@@ -218,6 +220,7 @@ export class Channel {
     const expire = () => {
       deadlineError = new RpcError(Code.DEADLINE_EXCEEDED, `no response within ${timeoutMs} ms`);
       stream.cancel();
+      if (this.options.closeAfterTimeout === false) return;
       // If the connection has received nothing since the call started, the peer may be dead, so
       // later calls get a new connection.
       // A local peer can't vanish without closing its socket, but a Unix socket with TLS is a

@@ -12,7 +12,7 @@ import { Reconciler, type Result, selfKey } from "@flotilla/controller";
 import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import type { Call } from "../request/call.ts";
-import { noSuchPath } from "../request/errors.ts";
+import { noSuchPath, PlainTextError } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
 import type { RequestInfo } from "../request/request-info.ts";
 import { cachedChanges, cachedEvents, cachedObject, cachedObjects } from "../storage/cached.ts";
@@ -124,7 +124,8 @@ export class Aggregator {
     const remote =
       root === "apis" && group && version ? this.byName.get(`${version}.${group}`) : undefined;
     if (!remote) return undefined;
-    if (!remote.available) throw apiError("ServiceUnavailable", "service unavailable");
+    if (!remote.available)
+      throw new PlainTextError(apiError("ServiceUnavailable", "service unavailable"));
 
     // The extension server would resolve a name that contains a slash to a different path than the
     // one authorized here.

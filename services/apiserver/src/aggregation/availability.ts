@@ -51,7 +51,7 @@ export function checkServiceEndpoints(
     ? undefined
     : unavailable(
         "MissingEndpoints",
-        `endpoints for ${serviceRef} have no addresses with port name ${JSON.stringify(found.name ?? "")}`,
+        `endpointslices for ${serviceRef} have no addresses with port name ${JSON.stringify(found.name ?? "")}`,
       );
 }
 

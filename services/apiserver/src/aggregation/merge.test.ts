@@ -136,7 +136,7 @@ test("availability has upstream's order of checks, and its messages", () => {
     [
       service,
       [slice(false)],
-      'MissingEndpoints: endpoints for service/s in "n" have no addresses with port name "https"',
+      'MissingEndpoints: endpointslices for service/s in "n" have no addresses with port name "https"',
     ],
     [service, [slice(true)], "ask"],
     [{ spec: { type: "ExternalName" } } as never, [], "ask"],

@@ -25,7 +25,7 @@ import {
 import type { Call } from "../request/call.ts";
 import { methodNotAllowed, noSuchPath } from "../request/errors.ts";
 import type { Reply } from "../request/reply.ts";
-import { type HealthCheck, healthReply } from "./health.ts";
+import { type HealthCheck, healthReply, runProbes } from "./health.ts";
 import { buildSwagger, type SwaggerDeps } from "./swagger.ts";
 import { versionDocument } from "./version.ts";
 
@@ -67,8 +67,10 @@ export class Documents {
     // Without the lookbehind, many slashes in the middle would take quadratic time.
     const path = call.info.path.replace(/(?<!\/)\/+$/, "") || "/";
     const { checks } = this.sources;
-    if (/^\/(healthz|livez|readyz)(\/|$)/.test(path))
+    if (/^\/(healthz|livez|readyz)(\/|$)/.test(path)) {
+      await runProbes(path, checks, call.query);
       return healthReply(path, checks, call.query, this.health);
+    }
 
     if (path === "/metrics") {
       const { metrics } = this.sources;

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { PostStartHooks } from "../bootstrap/post-start-hooks.ts";
 import { Readiness } from "../bootstrap/readiness.ts";
-import type { EtcdStore } from "../storage/etcd-store.ts";
-import { healthReply } from "./health.ts";
+import { EtcdStore } from "../storage/etcd-store.ts";
+import { healthReply, runProbes } from "./health.ts";
 import { healthChecks } from "./health-checks.ts";
 
 test("unfinished post-start hooks fail /readyz immediately, and /livez after the grace period", () => {
@@ -23,4 +24,18 @@ test("unfinished post-start hooks fail /readyz immediately, and /livez after the
   assert.deepEqual([codeOf("/readyz"), codeOf("/livez")], [200, 200]);
   store.fault = "no leader";
   assert.deepEqual([codeOf("/livez"), codeOf("/livez", "exclude=etcd")], [500, 200]);
+});
+
+test("a health check waits two seconds for etcd, unless it excludes etcd", async () => {
+  const clock = new FakeClock();
+  const store = new EtcdStore(clock, silentLogger, { servers: ["http://unused:1"], tls: {} });
+  store["load"](1, []);
+  store["client"].range = () => new Promise(() => {});
+  const checks = healthChecks(store, new Readiness(clock), new PostStartHooks(clock, 0));
+  await runProbes("/livez", checks, new URLSearchParams("exclude=etcd"));
+
+  const probed = runProbes("/readyz/etcd-readiness", checks, new URLSearchParams());
+  clock.advance(2000);
+  await probed;
+  assert.equal(store.fault, "error getting data from etcd: context deadline exceeded");
 });

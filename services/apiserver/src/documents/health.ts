@@ -5,6 +5,21 @@ import type { Reply } from "../request/reply.ts";
 export interface HealthCheck extends NamedCheck {
   /** The endpoints that run this check. */
   on: readonly ("healthz" | "livez" | "readyz")[];
+  /** Fetches the state that `check` reports. */
+  probe?(): Promise<void>;
+}
+
+/** Runs the probes of the checks that a request selects. */
+export async function runProbes(
+  path: string,
+  checks: readonly HealthCheck[],
+  query: URLSearchParams,
+): Promise<void> {
+  const [, endpoint, only] = path.split("/");
+  const selected = checks
+    .filter(({ on }) => on.some((each) => each === endpoint))
+    .filter(({ name }) => (only ? name === only : !query.has("exclude", name)));
+  await Promise.all(selected.map((check) => check.probe?.()));
 }
 
 /**

@@ -10,7 +10,7 @@ import {
   type Random,
 } from "@flotilla/base";
 import type { Call } from "../request/call.ts";
-import { NoSuchPathError } from "../request/errors.ts";
+import { PlainTextError } from "../request/errors.ts";
 import { type Format, negotiate } from "../request/negotiate.ts";
 import type { Reply, StreamResponse } from "../request/reply.ts";
 import { isLongRunning } from "../request/request-info.ts";
@@ -41,15 +41,11 @@ export interface HttpHandlerDeps {
 
 type Handler = (call: Call) => Promise<Reply>;
 
-const PAGE_NOT_FOUND = { contentType: "text/plain; charset=utf-8", body: "404 page not found\n" };
-
 /** Converts HTTP requests to calls for the handler, and its replies to HTTP responses. */
 export class HttpHandler {
   private readonly deps: HttpHandlerDeps;
   private readonly config: HttpHandlerConfig;
   private readonly handler: Handler;
-  /** Callbacks that close the open watches. */
-  private readonly watches = new Set<() => void>();
   private running = 0;
   private stopping = false;
   /**
@@ -65,18 +61,14 @@ export class HttpHandler {
     this.handler = handler;
   }
 
-  /** Whether requests are in flight, excluding watches and streams. */
+  /** Whether requests are in flight, including watches, but not upgraded connections. */
   get busy(): boolean {
     return this.running > 0;
   }
 
-  /**
-   * Gracefully closes all watches. From now on, each response makes its client close the
-   * connection.
-   */
+  /** From now on, each response makes its client close the connection. */
   drain(): void {
     this.stopping = true;
-    for (const closeWatch of this.watches) closeWatch();
   }
 
   async request(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -84,7 +76,11 @@ export class HttpHandler {
     this.latest[request.httpVersionMajor] = response;
 
     const disconnection = new Disconnection();
-    response.on("close", () => disconnection.signalDisconnect());
+    this.running++;
+    response.once("close", () => {
+      this.running--;
+      disconnection.signalDisconnect();
+    });
     response.on("error", () => {});
 
     const call = createHttpCall(request, disconnection, this.deps);
@@ -101,7 +97,6 @@ export class HttpHandler {
     const timer = isLongRunning(call)
       ? undefined
       : clock.setTimeout(() => this.timeOut(request, response, call, disconnection), limitMs);
-    if (timer) this.running++;
 
     try {
       if (timer && requestedMs === undefined) rejectInvalidTimeout(call);
@@ -114,7 +109,7 @@ export class HttpHandler {
       if (response.headersSent) response.destroy();
       else {
         const { contentType, body } =
-          error instanceof NoSuchPathError ? PAGE_NOT_FOUND : renderStatus(status, call.accept);
+          error instanceof PlainTextError ? error : renderStatus(status, call.accept);
         this.discardBody(request, response);
         await send(request, response, status.code, contentType, body, {
           ...headersOf(call),
@@ -123,7 +118,6 @@ export class HttpHandler {
       }
     } finally {
       timer?.cancel();
-      if (timer) this.running--;
     }
   }
 
@@ -188,7 +182,7 @@ export class HttpHandler {
       now: () => clock.now(),
       headers: headersOf(call),
     };
-    return writeWatch(response, reply.definition, reply.source, options, this.watches);
+    return writeWatch(response, reply.definition, reply.source, options);
   }
 
   async upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { test } from "node:test";
-import { send, warningHeaders } from "./respond.ts";
+import { silentLogger } from "@flotilla/base";
+import { Code, RpcError } from "@flotilla/rpc";
+import { send, toStatus, warningHeaders } from "./respond.ts";
 
 /** Returns the body that a client gets for a small JSON document. */
 async function responseBody(
@@ -39,4 +41,13 @@ test("warnings over the total size limit are truncated, and the last ones are dr
     warningHeaders(warnings)["Warning"],
     warnings.slice(0, 16).map((text) => `299 - "${text.slice(0, 256)}"`),
   );
+});
+
+test("etcd's errors reach clients unchanged, and without a reason", () => {
+  const text = "etcdserver: mvcc: database space exceeded";
+  const { code, reason, message } = toStatus(
+    new RpcError(Code.RESOURCE_EXHAUSTED, text),
+    silentLogger,
+  );
+  assert.deepEqual([code, reason, message], [500, undefined, text]);
 });

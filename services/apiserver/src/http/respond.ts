@@ -76,11 +76,12 @@ export function toStatus(error: unknown, log: Logger): Status {
       "Timeout: request did not complete within requested timeout - context deadline exceeded",
       {},
     ).status;
+  if (message?.startsWith("etcdserver: ")) return errorWithoutReason(message).status;
   if (code === Code.UNAVAILABLE) {
-    const prefix = message?.startsWith("etcdserver: ")
-      ? ""
-      : "rpc error: code = Unavailable desc = ";
-    return errorWithoutReason(prefix + message).status;
+    const description = message?.includes("keepalive")
+      ? "keepalive ping failed to receive ACK within timeout"
+      : `error reading from server: ${message?.replace("the connection was lost", "EOF")}`;
+    return errorWithoutReason(`rpc error: code = Unavailable desc = ${description}`).status;
   }
   if (message && isTooLarge(error)) return errorWithoutReason(message).status;
   // Only a client's object that is nested too deeply can cause a stack overflow here.

@@ -32,16 +32,14 @@ function secureContextOptions(
 export interface HttpServer {
   port: number;
   /**
-   * Stops accepting connections, closes watches, drains in-flight requests, and then closes all
-   * connections.
+   * Stops accepting connections and requests. Like Go's Server.Shutdown upstream, it then waits up
+   * to the request timeout for those in flight, including watches, and closes all connections.
    */
   stop(): Promise<void>;
 }
 
 /** Limit for the request line and headers together, as in Go's net/http. */
 const MAX_HEADER_BYTES = 1024 * 1024;
-/** How long to wait for running requests when the server stops. */
-const MAX_DRAIN_MS = 5_000;
 const DRAIN_POLL_MS = 20;
 
 /** Serves the Kubernetes API by HTTP/1.1 and HTTP/2 over TLS. */
@@ -112,7 +110,7 @@ export async function startHttp(
       httpHandler.drain();
 
       for (
-        const deadlineMs = clock.monotonic() + MAX_DRAIN_MS;
+        const deadlineMs = clock.monotonic() + config.requestTimeoutMs;
         httpHandler.busy && clock.monotonic() < deadlineMs;
       )
         await sleep(clock, DRAIN_POLL_MS);

@@ -41,14 +41,12 @@ export interface WatchWriterOptions {
 /**
  * Streams a watch as JSON lines or protobuf frames. Resolves when the client or the server has
  * closed it.
- * @param open holds a callback that gracefully closes the watch, while the watch is open
  */
 export function writeWatch(
   response: StreamResponse,
   def: ResourceDefinition,
   source: WatchSource,
   options: WatchWriterOptions,
-  open: Set<() => void>,
 ): Promise<void> {
   const { media } = options.format;
   const contentType =
@@ -66,15 +64,8 @@ export function writeWatch(
     const sink = new ResponseSink(response, def, options);
     const stop = source.start(sink);
 
-    const closeWatch = () => {
-      stop();
-      sink.end();
-    };
-    open.add(closeWatch);
-
     response.on("error", () => {});
     response.on("close", () => {
-      open.delete(closeWatch);
       stop();
       resolve();
     });

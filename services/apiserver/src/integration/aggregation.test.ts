@@ -107,9 +107,9 @@ test("a missing service makes the group unavailable", async () => {
   );
   await available("False ServiceNotFound");
   assert.match(await run("get", "apiservice", NAME), /default\/nowhere +False \(ServiceNotFound\)/);
-  const { status, json } = await admin.request("/apis/widgets.example.com/v1/widgets");
+  const { status, text } = await admin.request("/apis/widgets.example.com/v1/widgets");
   assert.equal(status, 503);
-  assert.equal(json.reason, "ServiceUnavailable");
+  assert.equal(text, "service unavailable\n");
   await admin.delete(`${API_SERVICES}/${NAME}`);
 });
 

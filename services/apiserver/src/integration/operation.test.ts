@@ -6,7 +6,7 @@ import { after, before, describe, test } from "node:test";
 import { connect } from "node:tls";
 import { issue } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
-import { eventually } from "@flotilla/testing";
+import { eventually, until } from "@flotilla/testing";
 import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
 import { Rest } from "./rest.ts";
@@ -299,14 +299,24 @@ describe("an API server in operation", () => {
     assert.equal((await rest.call("GET", "/version")).status, 200, "open connections stay");
   });
 
-  test("on shutdown the server fails readiness, closes watches gracefully, and drains in-flight requests", async () => {
-    const watch = rest.watch(`${PATH}?watch=1`, () => false);
+  test("on shutdown the server fails readiness, stops listening, and waits for its watches", async () => {
+    const startMs = performance.now();
+    const watch = rest.watch(`${PATH}?watch=1&timeoutSeconds=5`, () => false);
     await new Promise((resolve) => setTimeout(resolve, 200));
     const stopped = harness.kill(0, "SIGTERM");
     let ready = 200;
     while (ready === 200) ready = (await rest.call("GET", "/readyz")).status;
     assert.equal(ready, 500);
-    assert.equal((await watch).ended, true);
+
+    await until(() =>
+      rest.call("GET", "/version").then(
+        () => false,
+        ({ code }) => code === "ECONNREFUSED",
+      ),
+    );
+    await watch;
+    assert.ok(performance.now() - startMs > 4900, "the watch lasts until its own timeout");
     await stopped;
+    assert.equal(harness.exitCode(0), 0);
   });
 });

@@ -40,14 +40,14 @@ check(
   "10.2:8443",
 );
 check(
-  "no ready pod",
+  "no ready pod and no cluster IP",
   seeded({ ports, selector: {} }, slice(false, 8443, "10.1")),
   443,
   'no endpoints available for service "s"',
 );
 check(
-  "a cluster IP without selector",
-  seeded({ ports, clusterIP: "10.96.0.9" }),
+  "a cluster IP without a ready pod",
+  seeded({ ports, selector: {}, clusterIP: "10.96.0.9" }),
   443,
   "10.96.0.9:443",
 );

@@ -8,10 +8,10 @@ export interface Address {
 
 /**
  * Returns an address of a Service that this process can reach. This is a ready pod, chosen at
- * random, since cluster IPs work only on nodes with a kube-proxy. The cluster IP is returned only
- * for Services without pods and selector.
- * @throws Error with upstream's message if the service or the port doesn't exist, or no pod is
- *   ready
+ * random, since cluster IPs work only on nodes with a kube-proxy. Without a ready pod it is the
+ * cluster IP, which upstream always dials, so that the connection fails as it does there.
+ * @throws Error with upstream's message if the service or the port doesn't exist, or a headless
+ *   service has no ready pod
  */
 export function serviceEndpoint(
   store: Pick<CacheReader, "cache">,
@@ -26,7 +26,7 @@ export function serviceEndpoint(
     throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
   const pods = readyAddresses(store, namespace, name, servicePort.name ?? "");
   if (pods.length > 0) return randomItem(random, pods);
-  if (!spec.clusterIP || spec.clusterIP === "None" || spec.selector) {
+  if (!spec.clusterIP || spec.clusterIP === "None") {
     throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);
   }
   return { host: spec.clusterIP, port };

@@ -75,16 +75,24 @@ export const invalidName = (name: string, problems: readonly string[]): string =
   `invalid resource name ${JSON.stringify(name)}: [${problems.join(" ")}]`;
 
 /**
- * The error for a path that doesn't exist. As in upstream, HTTP clients get plain text instead of a
- * Status, so that kubectl prints a message that names the requested resource.
+ * An error that HTTP clients get as plain text instead of a Status, as in upstream. kubectl then
+ * prints a message of its own, which names the requested resource.
  */
-export class NoSuchPathError extends ApiError {
-  constructor() {
-    super(apiError("NotFound", "the server could not find the requested resource", {}).status);
+export class PlainTextError extends ApiError {
+  readonly contentType = "text/plain; charset=utf-8";
+  readonly body: string;
+
+  constructor(error: ApiError, text = error.message) {
+    super(error.status);
+    this.body = `${text}\n`;
   }
 }
 
-export const noSuchPath = (): ApiError => new NoSuchPathError();
+export const noSuchPath = (): ApiError =>
+  new PlainTextError(
+    apiError("NotFound", "the server could not find the requested resource", {}),
+    "404 page not found",
+  );
 
 const BUILT_IN: ReadonlySet<string> = new Set(BUILTIN_RESOURCES.map(({ group }) => group));
 

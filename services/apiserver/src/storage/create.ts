@@ -25,12 +25,12 @@ export function createStorage(
   deps: BaseDeps & { dial?: Dial; onEtcdRestored?: (reason: string) => void },
   { etcd, compactionMs, encryption }: StorageConfig,
 ): Storage {
-  const { clock, log, dial, tracer } = deps;
+  const { clock, log, random, dial, tracer } = deps;
   const encrypted = createEncryption(deps, encryption);
   const store = new EtcdStore(
     clock,
     log,
-    { ...etcd, dial, tracer },
+    { ...etcd, dial, random, tracer },
     encrypted?.transformer,
     deps.onEtcdRestored,
   );

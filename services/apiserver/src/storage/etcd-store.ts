@@ -1,5 +1,5 @@
 import { type ApiError, apiError, isApiError } from "@flotilla/api";
-import { type Clock, type Logger, Mutex } from "@flotilla/base";
+import { type Clock, type Logger, Mutex, raceTimeout } from "@flotilla/base";
 import { RangeRequest } from "@flotilla/rpc/etcd";
 import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 import type { Transformer } from "./encryption/transformer.ts";
@@ -63,6 +63,8 @@ export class EtcdStore {
   readonly revokeLease = (lease: string): Promise<void> => this.client.revokeLease(lease);
   private readonly pacer: FlushPacer;
   private loaded = false;
+  private probedMs = Number.NEGATIVE_INFINITY;
+  private probeError: string | undefined;
   /** The error for all watches, once etcd is known to have been restored. */
   private restored: ApiError | undefined;
   private readonly interruptListeners = new Set<(error?: ApiError) => void>();
@@ -155,13 +157,30 @@ export class EtcdStore {
     return this.loaded;
   }
 
+  /** Updates `fault` by reading from etcd. As upstream, it does so at most once a second. */
+  async probe(): Promise<void> {
+    const { clock } = this;
+    if (!this.loaded || clock.monotonic() - this.probedMs < HEALTH_TIMEOUT_MS / 2) return;
+    this.probedMs = clock.monotonic();
+
+    const read = this.client.range(RangeRequest.create({ key: Buffer.from(ETCD_PREFIX) })).then(
+      () => undefined,
+      (error: Error) => error.message,
+    );
+    this.probeError = await raceTimeout(
+      clock,
+      HEALTH_TIMEOUT_MS,
+      read,
+      () => "context deadline exceeded",
+    );
+  }
+
   /** The etcd health problem for /readyz, or undefined if it is healthy. */
   get fault(): string | undefined {
     if (this.restored) return this.restored.message;
     if (!this.loaded) return "etcd is unavailable";
-    const { silenceMs, unansweredMs } = this.feed;
-    if (unansweredMs > HEALTH_TIMEOUT_MS)
-      return "error getting data from etcd: context deadline exceeded";
+    if (this.probeError) return `error getting data from etcd: ${this.probeError}`;
+    const { silenceMs } = this.feed;
     return silenceMs > MAX_SILENCE_MS
       ? `no response from etcd for ${Math.round(silenceMs / 1000)} s`
       : undefined;
@@ -216,9 +235,14 @@ export class EtcdStore {
     this.pendingFlushes.add(flush);
   }
 
+  /** While this is false, upstream's Cacher is not ready, and serves no stale reads. */
+  get hasLeader(): boolean {
+    return this.feed.hasLeader;
+  }
+
   /** @throws ApiError as upstream's Cacher does, while etcd refuses to be watched */
   requireLeader(): void {
-    if (!this.feed.hasLeader)
+    if (!this.hasLeader)
       throw apiError("TooManyRequests", "storage is (re)initializing", { retryAfterSeconds: 1 });
   }
 

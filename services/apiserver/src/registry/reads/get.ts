@@ -32,7 +32,7 @@ export async function getEntry(
   resourceVersion?: string | null,
 ): Promise<Entry> {
   const revision = parseRevision(resourceVersion);
-  if (revision === undefined) await ctx.store.waitUntilFresh();
+  if (revision === undefined || !ctx.store.hasLeader) await ctx.store.waitUntilFresh();
   else if (revision > 0) await ctx.store.waitForRevision(revision);
   const entry = getCache(ctx, def).get(getStorageKey(def, namespace, name));
   if (!entry) throw notFound(def, name);

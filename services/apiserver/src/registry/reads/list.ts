@@ -107,7 +107,9 @@ async function planOf(
     return { revision: 0, exact: false, after: filter.prefix + after, limit };
   }
 
-  if (revision === undefined) await ctx.store.waitUntilFresh();
+  // While its cache isn't ready, upstream passes only the cheap lists on to etcd.
+  if (limit === 0 || !filter.empty) ctx.store.requireLeader();
+  if (revision === undefined || !ctx.store.hasLeader) await ctx.store.waitUntilFresh();
   else if (revision > 0) await ctx.store.waitForRevision(revision);
   // resourceVersion=0 means that any version will do. As in upstream's watch cache, such a list
   // comes in one page.

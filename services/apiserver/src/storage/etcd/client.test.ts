@@ -3,7 +3,15 @@ import { type TestContext, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { createClusterCas, issue } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
-import { type BidiStream, bind, Code, RpcError, startServer } from "@flotilla/rpc";
+import {
+  type BidiStream,
+  bind,
+  Code,
+  type Dial,
+  hotPathDial,
+  RpcError,
+  startServer,
+} from "@flotilla/rpc";
 import {
   KVService,
   type LeaseKeepAliveRequest,
@@ -14,6 +22,7 @@ import {
   TxnRequest,
   TxnResponse,
 } from "@flotilla/rpc/etcd";
+import { FakeClock } from "@flotilla/testing";
 import { EtcdClient } from "./client.ts";
 
 const env = { nowMs: Date.now(), random: systemRandom };
@@ -84,12 +93,16 @@ test("uses the next member if one doesn't respond", async () => {
 });
 
 /** Returns a client of two members. One is down, and the other fails its first request. */
-async function connectToFailing(t: TestContext, failover: boolean): Promise<EtcdClient> {
+async function connectToFailing(
+  t: TestContext,
+  failover: boolean,
+  error = new RpcError(Code.UNAVAILABLE, "etcdserver: request timed out"),
+): Promise<EtcdClient> {
   let requests = 0;
   const failOnce =
     <T>(response: T) =>
     () => {
-      if (requests++ === 0) throw new RpcError(Code.UNAVAILABLE, "etcdserver: request timed out");
+      if (requests++ === 0) throw error;
       return response;
     };
   const handlers = {
@@ -124,4 +137,43 @@ test("a read is repeated", async (t) => {
 test("with the shortcut, a write is repeated too", async (t) => {
   const client = await connectToFailing(t, true);
   assert.ok((await client.txn(TxnRequest.create())).attempts > 1);
+});
+
+test("a write is repeated if etcd had no leader to propose it to", async (t) => {
+  const error = new RpcError(Code.DEADLINE_EXCEEDED, "context deadline exceeded");
+  const client = await connectToFailing(t, false, error);
+  assert.equal((await client.txn(TxnRequest.create())).attempts, 1);
+});
+
+test("once a member was connected, attempts to reconnect back off as in gRPC", async (t) => {
+  const server = await startServer({ address: "127.0.0.1:0", services: [seven] });
+  t.after(() => server.stop());
+
+  const clock = new FakeClock();
+  let target = "http://127.0.0.1:1";
+  const dials: { atMs: number; connection: ReturnType<Dial> }[] = [];
+  const dial: Dial = (_, tls, events) => {
+    const connection = hotPathDial(target, tls, events);
+    dials.push({ atMs: clock.monotonic(), connection });
+    return connection;
+  };
+  const client = new EtcdClient(clock, silentLogger, { servers: [target], tls: {}, dial });
+  t.after(() => client.close());
+
+  /** Opens a watch every 100 ms while the member is down. Returns when connections were tried. */
+  const listAttempts = async (durationMs: number) => {
+    target = "http://127.0.0.1:1";
+    dials.splice(0).at(-1)?.connection.close();
+    const startMs = clock.monotonic();
+    for (; clock.monotonic() < startMs + durationMs; clock.advance(100))
+      await new Promise((resolve) => client.watch({}, () => {}, resolve));
+    return dials.map(({ atMs }) => atMs - startMs);
+  };
+  assert.deepEqual(await listAttempts(300), [0, 100, 200]);
+
+  for (let outage = 0; outage < 2; outage++) {
+    target = `http://127.0.0.1:${server.port}`;
+    await client.range(RangeRequest.create());
+    assert.deepEqual(await listAttempts(9300), [0, 1000, 2600, 5200]);
+  }
 });

@@ -1,14 +1,5 @@
-import { type Clock, type Logger, sleep, type Tracer } from "@flotilla/base";
-import {
-  Channel,
-  Code,
-  type Dial,
-  hotPathDial,
-  isUnsent,
-  RpcError,
-  type TlsFiles,
-  type UnaryMethod,
-} from "@flotilla/rpc";
+import { type Clock, type Logger, sleep } from "@flotilla/base";
+import { Code, isUnsent, RpcError, type UnaryMethod } from "@flotilla/rpc";
 import {
   KVService,
   LeaseService,
@@ -21,22 +12,14 @@ import {
   type WatchResponse,
   WatchService,
 } from "@flotilla/rpc/etcd";
+import { Endpoint, type EndpointConfig } from "./endpoint.ts";
 
-export interface EtcdConfig {
+export interface EtcdConfig extends EndpointConfig {
   /**
    * Addresses such as "https://host:2379". A member is used until it fails, beginning with the
    * first one.
    */
   servers: string[];
-  tls: TlsFiles;
-  /**
-   * The shortcut `etcd-failover`: leave a member after a second of silence, and repeat writes whose
-   * outcome is unknown. Upstream's client does neither.
-   */
-  failover?: boolean;
-  /** Opens the connections. By default they use real sockets. */
-  dial?: Dial | undefined;
-  tracer?: Tracer | undefined;
   /** How many changes per resource are kept for watches that reconnect. By default 2,000. */
   maxHistory?: number;
 }
@@ -67,6 +50,12 @@ const RETRIABLE = new Set<Code>([
 export const isOutcomeUnknown = (error: unknown): boolean =>
   RETRIABLE.has((error as RpcError).code);
 
+/** Whether etcd gave up waiting for a leader. The channel's own timeouts have another message. */
+function isNotProposed(error: unknown): boolean {
+  const { code, message } = error as RpcError;
+  return code === Code.DEADLINE_EXCEEDED && message === "context deadline exceeded";
+}
+
 /** Whether etcd rejected a write because of its size. */
 export function isTooLarge(error: unknown): boolean {
   const { code, message } = error as RpcError;
@@ -83,25 +72,11 @@ export interface EtcdWatch {
   cancel(): void;
 }
 
-class Endpoint {
-  readonly address: string;
-  readonly channel: Channel;
-
-  constructor(address: string, { tls, dial, tracer }: EtcdConfig, clock: Clock) {
-    this.address = address;
-    this.channel = new Channel(address.includes("://") ? address : `http://${address}`, {
-      clock,
-      tls,
-      dial: dial ?? hotPathDial,
-      tracer,
-    });
-  }
-}
-
 /**
  * Sends requests to etcd with the retry policy of go.etcd.io/etcd/client/v3: a request waits for a
- * connection, a read is repeated until its deadline, and a write is sent at most once. Only with
- * `failover` can a write have more than one of `attempts`, and an earlier one may have been applied.
+ * connection, a read is repeated until its deadline, and a write only if etcd had no leader to
+ * propose it to. Only with `failover` can a write have more than one of `attempts`, and an earlier
+ * one may have been applied.
  */
 export class EtcdClient {
   private readonly clock: Clock;
@@ -159,7 +134,9 @@ export class EtcdClient {
    * Rejects if the member doesn't respond.
    */
   keepAlive(id: string): Promise<number> {
-    const { channel, address } = this.endpoint;
+    const { channel, address, backoffError } = this.endpoint;
+    if (backoffError) return Promise.reject(backoffError);
+
     return new Promise((resolve, reject) => {
       const done = (result: number | Error) => {
         limit.cancel();
@@ -186,13 +163,18 @@ export class EtcdClient {
     data: (response: WatchResponse) => void,
     onClose: (error: Error) => void,
   ): EtcdWatch {
-    const { channel, address } = this.endpoint;
+    const { channel, address, backoffError } = this.endpoint;
     let open = true;
     const onResponse = (response: WatchResponse) => void (open && data(response));
     const fail = (error: Error) => {
       if (open) onClose(error);
       open = false;
     };
+    if (backoffError) {
+      queueMicrotask(() => fail(backoffError));
+      return { address, cancel: () => void (open = false) };
+    }
+
     // A member without a leader would stay silent. This is clientv3's WithRequireLeader.
     const metadata = this.failover ? undefined : { hasleader: "true" };
     const stream = channel.stream(WatchService.watch, onResponse, fail, { metadata });
@@ -242,7 +224,7 @@ export class EtcdClient {
     let attempts = 1;
 
     for (let failures = 0; ; ) {
-      const { channel, address } = this.endpoint;
+      const { channel, address, backoffError } = this.endpoint;
       const round = Math.floor(failures / endpoints.length);
       // In whole seconds, because the channel caches its headers by timeout.
       const remainingMs = Math.ceil((deadlineMs - clock.monotonic()) / 1000) * 1000;
@@ -250,11 +232,12 @@ export class EtcdClient {
       const timeoutMs = failover ? Math.min(ATTEMPT_MS * 2 ** round, MAX_ATTEMPT_MS) : remainingMs;
 
       try {
+        if (backoffError) throw backoffError;
         return { response: await channel.call(method, request, { timeoutMs }), attempts };
       } catch (error) {
         if (!isOutcomeUnknown(error) || this.isClosed) throw error;
         this.failOver(address);
-        if (!isUnsent(error)) {
+        if (!backoffError && !isUnsent(error) && !isNotProposed(error)) {
           if (isWrite && !failover) throw error;
           attempts++;
         }

@@ -77,8 +77,6 @@ export class Feed {
    */
   private lastWrite: KeyValue | undefined;
   private lastSyncedMs = 0;
-  /** When the oldest read of the revision was sent that etcd has not answered since. */
-  private askedMs: number | undefined;
   private leaderlessTimer: Timer | undefined;
   private probes: Timer | undefined;
   revision = 0;
@@ -126,11 +124,6 @@ export class Feed {
     return this.clock.monotonic() - this.lastSyncedMs;
   }
 
-  /** How long etcd has owed the answer to a linearizable read. */
-  get unansweredMs(): number {
-    return this.askedMs === undefined ? 0 : this.clock.monotonic() - this.askedMs;
-  }
-
   /**
    * Reads etcd's current revision, and waits until all changes up to it have been delivered.
    * @param wait waits for a revision, and resolves to false or rejects on timeout
@@ -175,11 +168,9 @@ export class Feed {
    */
   private async currentRevision(): Promise<number> {
     const seen = this.revision;
-    this.askedMs ??= this.clock.monotonic();
     const revision = getRevision(
       await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true })),
     );
-    this.askedMs = undefined;
 
     if (revision < seen && this.sink.rolledBack)
       throw this.rollBack(`etcd is at revision ${revision}, but the cache is at ${seen}`);

@@ -16,6 +16,7 @@ type Used = Pick<
   | "waitForRevision"
   | "flushSoon"
   | "onInterrupted"
+  | "hasLeader"
   | "requireLeader"
   | "read"
   | "swap"
@@ -56,6 +57,8 @@ export class MemoryStore implements Used {
   }
 
   /** This store is never restored. */
+  hasLeader = true;
+
   requireLeader(): void {}
 
   onInterrupted(): () => void {
