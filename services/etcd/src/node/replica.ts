@@ -73,6 +73,11 @@ export class Replica {
   private headStart: "campaign" | "advance" | "none";
   /** Whether the connection to the current leader has broken. */
   private leaderDisconnected = false;
+  /**
+   * What became of the leader of a term. In etcd, one that has only stepped down keeps the proposals
+   * that it still receives, and passes them to its successor. Here their senders do that.
+   */
+  private formerLeader: { term: number; fate: "exited" | "stepped-down" } | undefined;
   private campaignTimer: Timer | undefined;
   private readonly removal: RemovalTracker;
   private readonly outbox = new Outbox((messages) => {
@@ -102,6 +107,7 @@ export class Replica {
         this.node.reportUnreachable(id);
         if (id !== this.node.leader) return;
         this.leaderDisconnected = true;
+        if (refused) this.formerLeader = { term: this.node.term, fate: "exited" };
         if (config.earlyElection && refused && id !== this.deadLeader) this.onLeaderExit(id);
       },
       removed: (by) => this.removal.rejectedBy(by),
@@ -207,7 +213,17 @@ export class Replica {
   step(messages: readonly Message[]): void {
     if (this.stopped) return;
     this.detectPause();
-    for (const m of messages) this.trace.step(m);
+    for (const m of messages) {
+      const { leader, term } = this.node;
+      if (
+        m.type === "pre-vote" &&
+        m.from === leader &&
+        m.term > term &&
+        this.formerLeader?.term !== term
+      )
+        this.formerLeader = { term, fate: "stepped-down" };
+      this.trace.step(m);
+    }
     this.schedule();
   }
 
@@ -314,8 +330,10 @@ export class Replica {
     const { stateMachine } = this;
     stateMachine.applied = entry.index;
     if (entry.term > stateMachine.appliedTerm) {
+      const { term, fate } = this.formerLeader ?? {};
+      const arePassedOn = term === stateMachine.appliedTerm && fate === "stepped-down";
       stateMachine.appliedTerm = entry.term;
-      if (this.config.proposalRetry) this.proposals.termStarted(entry.term);
+      if (this.config.proposalRetry || arePassedOn) this.proposals.termStarted(entry.term);
     }
     if (entry.kind === "conf") return this.applyConf(entry);
     if (entry.data.length === 0) return;

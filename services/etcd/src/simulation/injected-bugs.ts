@@ -23,7 +23,7 @@ const RAFT =
  * as voting twice in a term, are tested in packages/raft, where a run takes a fiftieth of the time.
  */
 const BUGS = {
-  "a vote for an older log": { rules: { isUpToDate: () => true }, seed: 11, found: RAFT },
+  "a vote for an older log": { rules: { isUpToDate: () => true }, seed: 15, found: RAFT },
   "an acknowledgment before the fsync": {
     disk: (disk) => {
       disk.fakeSync = true;
@@ -61,7 +61,7 @@ const BUGS = {
         if (!replica.isLeader) throw new Error("not leader");
       };
     },
-    seed: 114,
+    seed: 299,
     found: /has lost lease/,
   },
   "a page of a list that is read at another revision": {

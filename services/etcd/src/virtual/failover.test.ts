@@ -109,3 +109,15 @@ test("after a restart, even a sole member waits for the rest of its election tim
   const electionMs = await elapsedMs(simulator.nowMs, leader);
   assert.ok(electionMs >= 100 && electionMs < 1300, `${electionMs} ms`);
 });
+
+test("writes that were forwarded to a leader that has stepped down reach its successor", async () => {
+  const { simulator, first, followers, elapsedMs, write } = await startCluster(1);
+  for (const member of followers) member.pause();
+  await simulator.run(5000, () => {});
+  assert.equal(first.running?.replica.isLeader, false);
+
+  for (const member of followers) member.resume();
+  const results = write(followers);
+  await elapsedMs(simulator.nowMs, () => results.length === 2);
+  assert.deepEqual(results, ["ok", "ok"]);
+});
