@@ -128,6 +128,11 @@ export class TestCluster {
     });
   }
 
+  /** Runs `flotilla etcdctl`, which passes all of its arguments on. */
+  etcdctl(args: string[], options: RunOptions = {}): Promise<Result> {
+    return run(...this.command(["etcdctl", ...args]), { ...options, env: this.environment });
+  }
+
   kubectl(...args: string[]): Promise<string> {
     return ok(kubectl(), args, { env: this.forKubectl });
   }
@@ -269,12 +274,17 @@ export class TestCluster {
    * Returns what `flotilla status` shows. It calls flotillad directly, which takes much less CPU
    * time than the CLI.
    */
-  async status(): Promise<StatusReply> {
+  status(): Promise<StatusReply> {
+    return this.withControl((control) => control.call(ControlService.status, {}));
+  }
+
+  /** Runs `use` with a connection to flotillad. */
+  async withControl<T>(use: (control: Channel) => Promise<T>): Promise<T> {
     const channel = new Channel(`unix://${join(this.stateDir, this.name, "run/control.sock")}`, {
       clock: systemClock,
     });
     try {
-      return await channel.call(ControlService.status, {});
+      return await use(channel);
     } finally {
       channel.close();
     }

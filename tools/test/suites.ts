@@ -14,6 +14,7 @@ export const SUITES = {
     "every cause of the drills with its shortcuts, and 200 random combinations, in virtual time and in a real cluster",
   engine: "a Docker engine that shares nothing with the client, as Docker Desktop's",
   envtest: "the binaries of `flotilla envtest`, started as controller-runtime starts them",
+  failures: "a few failures, against the recording of what upstream's clients see",
   federation: "several clusters under one API",
   "getting-started": "the commands of docs/getting-started.md, and three public tutorials",
   helm: "the Helm chart, installed in a Flotilla cluster",

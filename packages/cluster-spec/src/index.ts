@@ -19,6 +19,7 @@ export {
   type Failover,
   failoverArgs,
   failoverFlags,
+  SHORTCUTS,
 } from "./failover.ts";
 export {
   COMPONENT_NAMES,
