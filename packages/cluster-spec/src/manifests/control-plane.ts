@@ -191,9 +191,8 @@ function apiserver(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): Stati
     ],
     requests: { cpu: "250m" },
     probes: {
-      // Restarting API servers while etcd has no leader would only slow down recovery.
-      startup: httpProbe(probe("/livez?exclude=etcd"), STARTUP),
-      liveness: httpProbe(probe("/livez?exclude=etcd"), LIVENESS),
+      startup: httpProbe(probe("/livez"), STARTUP),
+      liveness: httpProbe(probe("/livez"), LIVENESS),
       readiness: httpProbe(probe("/readyz"), READINESS),
     },
   };

@@ -22,6 +22,8 @@ test("unfinished post-start hooks fail /readyz immediately, and /livez after the
   assert.equal(codeOf("/livez"), 500);
   hooks.finish(...hooks.names);
   assert.deepEqual([codeOf("/readyz"), codeOf("/livez")], [200, 200]);
+  Object.assign(store, { staleness: "no response" });
+  assert.deepEqual([codeOf("/readyz"), codeOf("/livez")], [500, 200]);
   store.fault = "no leader";
   assert.deepEqual([codeOf("/livez"), codeOf("/livez", "exclude=etcd")], [500, 200]);
 });

@@ -19,15 +19,15 @@ export function healthChecks(
     },
     { name, on: ["livez"], check: () => (hooks.isLive(hook) ? undefined : "not finished") },
   ];
-  const etcd = { probe: () => store.probe(), check: () => store.fault };
+  const probe = () => store.probe();
 
   return [
     { name: "ping", on: ALL, check: () => undefined },
     // Upstream's check detects a blocked log. Here, that would block the whole process, including
     // this response.
     { name: "log", on: ALL, check: () => undefined },
-    { name: "etcd", on: ALL, ...etcd },
-    { name: "etcd-readiness", on: ["readyz"], ...etcd },
+    { name: "etcd", on: ALL, probe, check: () => store.fault },
+    { name: "etcd-readiness", on: ["readyz"], probe, check: () => store.fault ?? store.staleness },
     {
       name: "informer-sync",
       on: ["readyz"],

@@ -175,11 +175,15 @@ export class EtcdStore {
     );
   }
 
-  /** The etcd health problem for /readyz, or undefined if it is healthy. */
+  /** The etcd health problem for /livez and /readyz, or undefined if it is healthy. */
   get fault(): string | undefined {
     if (this.restored) return this.restored.message;
     if (!this.loaded) return "etcd is unavailable";
-    if (this.probeError) return `error getting data from etcd: ${this.probeError}`;
+    return this.probeError && `error getting data from etcd: ${this.probeError}`;
+  }
+
+  /** Set while the caches get no changes. It only affects /readyz. */
+  get staleness(): string | undefined {
     const { silenceMs } = this.feed;
     return silenceMs > MAX_SILENCE_MS
       ? `no response from etcd for ${Math.round(silenceMs / 1000)} s`

@@ -56,11 +56,11 @@ export class MemoryStore implements Used {
     this.pendingFlushes.add(flush);
   }
 
-  /** This store is never restored. */
   hasLeader = true;
 
   requireLeader(): void {}
 
+  /** This store is never restored. */
   onInterrupted(): () => void {
     return () => {};
   }
