@@ -171,4 +171,17 @@ test("a member without a leader is reported after 30 s, until it accepts a watch
 
   watch.mock.calls.at(-1)?.arguments[1](WatchResponse.create({ created: true }));
   assert.equal(feed.hasLeader, true);
+
+  // Short outages count as one if they are less than a minute apart.
+  for (const [pauseMs, hasLeader] of [
+    [0, true],
+    [61_000, true],
+    [40_000, false],
+  ] as const) {
+    await clock.advanceAsync(pauseMs);
+    watch.mock.calls.at(-1)?.arguments[2](new Error("etcdserver: no leader"));
+    await clock.advanceAsync(2_000);
+    assert.equal(feed.hasLeader, hasLeader);
+    watch.mock.calls.at(-1)?.arguments[1](WatchResponse.create({ created: true }));
+  }
 });

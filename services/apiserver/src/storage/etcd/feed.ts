@@ -46,6 +46,8 @@ const MAX_LAG_CHECKS = 3;
 const LAG_CHECK_PERIOD_MS = 100;
 /** How long upstream's Cacher retries a watch that fails (MaxInternalErrorRetryDuration). */
 const MAX_LEADERLESS_MS = 30_000;
+/** That time only starts anew after a minute without such a failure. */
+const LEADERLESS_RESET_MS = 60_000;
 const FIRST_KEY = Buffer.from(ETCD_PREFIX);
 const KEYS_END = prefixEnd(ETCD_PREFIX);
 
@@ -78,6 +80,8 @@ export class Feed {
   private lastWrite: KeyValue | undefined;
   private lastSyncedMs = 0;
   private leaderlessTimer: Timer | undefined;
+  /** When etcd first and last refused the watch for lack of a leader. */
+  private refusals: { firstMs: number; lastMs: number } | undefined;
   private probes: Timer | undefined;
   revision = 0;
   /** False from 30 s after etcd has ended the watch for lack of a leader, until it accepts one. */
@@ -279,13 +283,20 @@ export class Feed {
   }
 
   private missedLeader(): void {
+    const nowMs = this.clock.monotonic();
+    const { refusals } = this;
+    const isRecent = refusals && nowMs - refusals.lastMs < LEADERLESS_RESET_MS;
+    this.refusals = { firstMs: isRecent ? refusals.firstMs : nowMs, lastMs: nowMs };
+
+    const leftMs = Math.max(0, this.refusals.firstMs + MAX_LEADERLESS_MS - nowMs);
     this.leaderlessTimer ??= this.clock.setTimeout(() => {
       this.hasLeader = false;
       this.sink.lostLeader?.();
-    }, MAX_LEADERLESS_MS);
+    }, leftMs);
   }
 
   private foundLeader(): void {
+    if (!this.hasLeader) this.refusals = undefined;
     this.leaderlessTimer?.cancel();
     this.leaderlessTimer = undefined;
     this.hasLeader = true;
