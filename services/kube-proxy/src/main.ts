@@ -6,6 +6,7 @@ import {
   API_FAILOVER_FLAG,
   configureComponent,
   createClient,
+  createEventRecorder,
   createInformerFactory,
   loadKubeconfig,
 } from "@flotilla/client";
@@ -208,6 +209,9 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
   // can't be listed.
   void raceTimeout(deps.clock, POLICY_WAIT_MS, policies.start()).then(() => {
     if (stopped.signal.aborted) return;
+    const events = createEventRecorder({ ...deps, client }, { component: "kube-proxy" });
+    events.event({ kind: "Node", name: nodeName, uid: nodeName }, "Normal", "Starting", "");
+
     mode.prepare();
     return proxy.start();
   });
