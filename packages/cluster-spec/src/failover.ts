@@ -54,7 +54,7 @@ export const SHORTCUTS: readonly Shortcut[] = [
   {
     name: "early-election",
     effect:
-      "etcd's followers campaign as soon as the leader refuses connections, instead of after an election timeout of 1 to 2 s.",
+      "etcd's followers campaign as soon as the leader refuses connections, instead of after an election timeout of 1 to 2 s. After a partition, members reconnect instead of waiting for TCP's next retransmission.",
     flags: { etcd: { "experimental-early-election": ["false", "true"] } },
   },
   {

@@ -64,6 +64,7 @@ export async function createEtcd(
     urls: config.advertisePeerUrls,
     clusterId,
     dataId: start.dataId,
+    reconnectsEarly: config.earlyElection,
     clock,
     log,
     tls: peerTls,

@@ -4,14 +4,14 @@ import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { systemClock } from "@flotilla/process/system-clock.ts";
 import { Listener, Router } from "@flotilla/rpc/transport";
-import { until } from "@flotilla/testing";
+import { FakeClock, until } from "@flotilla/testing";
 import { rpcError } from "../errors.ts";
 import { readBatch } from "./codec.ts";
-import { PEER_PATH, Peer } from "./peer.ts";
+import { PEER_PATH, Peer, type PeerOptions } from "./peer.ts";
 
 const message = { type: "timeout-now", from: 1, to: 2, term: 3 } as const;
 
-function open(port: number, calls: string[]): Peer {
+function open(port: number, calls: string[], options?: Partial<PeerOptions>): Peer {
   const events = {
     up: () => void calls.push("up"),
     down: (refused: boolean) => void calls.push(refused ? "refused" : "down"),
@@ -23,6 +23,7 @@ function open(port: number, calls: string[]): Peer {
     tls: () => undefined,
     headers: {},
     events,
+    ...options,
   });
 }
 
@@ -74,12 +75,14 @@ test("a member that missed its removal learns of it from another member", async 
   }
 });
 
-test("a connection to an unresponsive peer is closed", async () => {
+test("with the shortcut, a connection to an unresponsive peer is closed", async () => {
   const sockets: Socket[] = [];
   const silentServer = createServer((socket) => void sockets.push(socket.on("error", () => {})));
   await new Promise<void>((resolve) => silentServer.listen(0, "127.0.0.1", resolve));
   const calls: string[] = [];
-  const peer = open((silentServer.address() as { port: number }).port, calls);
+  const peer = open((silentServer.address() as { port: number }).port, calls, {
+    reconnectsEarly: true,
+  });
   try {
     await until(() => calls.includes("down"));
     assert.ok(!calls.includes("refused"));
@@ -87,6 +90,26 @@ test("a connection to an unresponsive peer is closed", async () => {
     peer.close();
     for (const s of sockets) s.destroy();
     silentServer.close();
+  }
+});
+
+test("a connection outlasts a silence of two minutes, except with the shortcut", async (t) => {
+  const router = new Router(1 << 20);
+  router.streaming(`${PEER_PATH}/Exchange`, (call) => call.open());
+  const listener = new Listener(router, { request: (_q, r) => r.end() }, undefined);
+  await listener.listen(0, "127.0.0.1");
+  t.after(() => listener.close());
+
+  for (const reconnectsEarly of [false, true]) {
+    const clock = new FakeClock();
+    const peer = open(listener.port, [], { clock, reconnectsEarly });
+    await until(() => peer.isUp);
+
+    // No response can arrive during this call.
+    clock.advance(120_000);
+    const { isUp } = peer;
+    peer.close();
+    assert.equal(isUp, !reconnectsEarly);
   }
 });
 

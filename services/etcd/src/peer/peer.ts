@@ -18,12 +18,14 @@ const RETRY_MS_FIRST = 15;
 const MAX_RETRY_MS = 250;
 /** A connection that lasted less than this counts as failed, and the next attempt backs off. */
 const STEADY_MS = 200;
-/**
- * If a peer's node loses power, its connections stay half-open, and TCP would retransmit for
- * minutes. So a connection is closed when pings go unanswered for too long.
- */
 const PING_INTERVAL_MS = 2000;
-const KEEPALIVE_TIMEOUT_MS = 4500;
+/**
+ * A connection is closed when pings go unanswered for this long. etcd means to do so after 5 s, but
+ * in effect relies on Go's TCP keepalive. So after a partition, members wait for TCP's next
+ * retransmission, which can take as long as the partition did.
+ */
+const MAX_SILENCE_MS = 165_000;
+const EARLY_MAX_SILENCE_MS = 4500;
 const CONNECT_TIMEOUT_MS = 1000;
 /**
  * When the peer has just connected to this member, an outgoing connection that was idle or pending
@@ -153,7 +155,9 @@ export class Peer {
     if (state.kind === "connecting") return state.connection.close();
     if (state.kind !== "up") return;
     this.scheduleKeepalive(PING_INTERVAL_MS);
-    if (nowMs - state.lastActiveMs > KEEPALIVE_TIMEOUT_MS) return state.connection.close();
+
+    const maxSilenceMs = this.options.reconnectsEarly ? EARLY_MAX_SILENCE_MS : MAX_SILENCE_MS;
+    if (nowMs - state.lastActiveMs > maxSilenceMs) return state.connection.close();
     state.connection.ping(() => {
       state.lastActiveMs = this.options.clock.monotonic();
       this.traffic.roundTrip.observe((state.lastActiveMs - nowMs) / 1000);
@@ -219,6 +223,8 @@ export interface PeerOptions {
   readonly log: Logger;
   /** Called for each new connection, because certificates may change. */
   readonly tls: () => TlsOptions | undefined;
+  /** Part of the shortcut `early-election`. */
+  readonly reconnectsEarly?: boolean;
   readonly headers: Record<string, string>;
   readonly events: PeerEvents;
 }

@@ -12,6 +12,7 @@ export interface PeersOptions {
   readonly urls: readonly string[];
   readonly clusterId: string;
   readonly dataId: string | undefined;
+  readonly reconnectsEarly: boolean;
   readonly clock: Clock;
   readonly log: Logger;
   readonly tls: () => TlsOptions | undefined;
@@ -56,6 +57,7 @@ export class Peers implements PeerTransport {
         clock,
         log: log.with({ peer: m.name || id }),
         tls,
+        reconnectsEarly: this.options.reconnectsEarly,
         headers,
         events,
       });
