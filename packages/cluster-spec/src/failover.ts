@@ -96,7 +96,7 @@ export const SHORTCUTS: readonly Shortcut[] = [
   {
     name: "short-apiserver-lease",
     effect:
-      "A dead API server leaves the endpoints of the kubernetes Service within 6 s instead of 15 s.",
+      "A dead API server leaves the endpoints of the kubernetes Service within 10 s instead of 25 s.",
     flags: { "kube-apiserver": { "endpoint-lease-ttl": ["15s", "6s"] } },
   },
   {

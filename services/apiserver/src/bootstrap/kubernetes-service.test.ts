@@ -43,6 +43,15 @@ test("the endpoints are the running servers, and a server that stops is removed 
   store.unseed("endpoints", "kubernetes", "default");
   await run(11_000);
   assert.deepEqual(published(), ["10.0.0.1", "10.0.0.2"], "deleted Endpoints are recreated");
+
+  store.seed("masterleases", { metadata: { name: "10.0.0.3" } });
+  await run(100);
+  store.unseed("masterleases", "10.0.0.3");
+  await run(1_000);
+  assert.equal(published().length, 3, "an expired lease is noticed in the next period");
+  await run(10_000);
+  assert.equal(published().length, 2);
+
   // The last server has to remove itself, since no other one is left that could write the
   // endpoints.
   for (const [controllers, one, left] of [

@@ -27,7 +27,7 @@ export interface Advertised {
   port: number;
   /** The service CIDRs. The first address of the first CIDR belongs to the Service `kubernetes`. */
   serviceRanges: readonly IpRange[];
-  /** Time after which the address of a killed server disappears from the endpoints. */
+  /** Time after which the lease of a killed server expires. */
   leaseTtlSeconds: number;
 }
 
@@ -56,18 +56,18 @@ export class KubernetesService {
     await this.ensureService();
     await this.refresh();
 
+    const refreshMs = Math.round(this.advertised.leaseTtlSeconds * 1000 * REFRESH_FRACTION);
     const endpoints = new Reconciler(ctx, {
       name: "kubernetes-endpoints",
       reconcile: async () => {
         await this.writeEndpoints();
-        // Users can change or delete the endpoints, so they are resynced periodically.
-        return { requeueAfterMs: ENSURE_MS };
+        // As upstream, an expired lease or a user's change is only noticed in the next period.
+        return { requeueAfterMs: Math.min(refreshMs, ENSURE_MS) };
       },
     });
-    endpoints.watch(cachedEvents(ctx.store, "masterleases"), () => NAME);
+    endpoints.watch(cachedEvents(ctx.store, "masterleases"), () => NAME, { on: ["add", "update"] });
     endpoints.start(signal);
 
-    const refreshMs = Math.round(this.advertised.leaseTtlSeconds * 1000 * REFRESH_FRACTION);
     this.loops = [
       endpoints,
       repeat(ctx, signal, {
