@@ -60,8 +60,14 @@ export async function startProcesses(
   const stdin = record.config.stdin ? openStdin(record.id, dir, uid) : undefined;
 
   let consoleSocket: ConsoleSocket | undefined;
+  let heldOutput: number | undefined;
   try {
-    if (bundle && terminal) consoleSocket = new ConsoleSocket(`${dir}/${CONSOLE_SOCKET}`);
+    if (bundle && terminal) {
+      consoleSocket = new ConsoleSocket(`${dir}/${CONSOLE_SOCKET}`);
+      // If the container exits before the relay starts, the pipe's reader would get EOF too early.
+      heldOutput = openSync(getPipePath(`${dir}/stdout`), "r+");
+    }
+
     const monitor = startMonitor(context, record, plan, stdin);
     monitor.on("exit", events.onExit);
 
@@ -76,6 +82,7 @@ export async function startProcesses(
     return { wrapper, main, crun: bundle && child, relay: relay && identify(relay.pid) };
   } finally {
     consoleSocket?.close();
+    if (heldOutput !== undefined) closeSync(heldOutput);
     if (stdin !== undefined) closeSync(stdin);
   }
 }
