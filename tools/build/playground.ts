@@ -110,11 +110,14 @@ const nodeShims: Plugin = {
         : undefined,
     );
 
-    // These files of prom-client are for process metrics.
-    build.onResolve({ filter: /^\.\/lib\/(defaultMetrics|pushgateway|cluster)$/ }, ({ path }) => ({
-      path,
-      namespace: "empty",
-    }));
+    // These files of prom-client are for process metrics, and for summaries, which nothing uses.
+    build.onResolve(
+      { filter: /^\.\/lib\/(defaultMetrics|pushgateway|cluster|summary)$/ },
+      ({ path }) => ({
+        path,
+        namespace: "empty",
+      }),
+    );
     build.onLoad({ filter: /.*/, namespace: "empty" }, () => ({
       contents: "module.exports = {};",
       loader: "js",
