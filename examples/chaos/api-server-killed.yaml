@@ -8,6 +8,7 @@ spec:
   load:
     - name: writes
       api: { verb: write }
+      clients: 6 # each keeps its connection, so fewer could miss the server that fails
   faults:
     entry: kill
     templates:

@@ -1,4 +1,4 @@
-# Pauses one API server for ten seconds, then kills another. Clients must hardly notice, because the load balancer avoids both.
+# Pauses one API server for ten seconds, then kills another. Their clients see errors until the load balancer notices, but the API must stay available.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
@@ -8,6 +8,7 @@ spec:
   load:
     - name: writes
       api: { verb: write }
+      clients: 6 # each keeps its connection, so fewer could miss the server that fails
     - name: reads
       api: { verb: read }
   faults:
