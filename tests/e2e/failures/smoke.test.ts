@@ -31,7 +31,10 @@ for (const [scenario, client] of Object.entries(SAMPLE)) {
     const lowest = Math.min(...upstream.map(({ figures }) => figures[share] ?? Number.NaN));
     assert.ok(Number(seen.figures[share]) >= lowest / 2, details);
 
-    const expected = upstream.flatMap(({ errors }) => errors);
+    // The userspace proxy has accepted a connection before its endpoint refuses it.
+    const expected = upstream
+      .flatMap(({ errors }) => errors)
+      .map((error) => error.replace("service: ECONNREFUSED", "service: ECONNRESET"));
     const ours = seen.errors.filter((error) => error.startsWith(`${client}: `));
     assert.ok(
       ours.some((error) => expected.includes(error)),
