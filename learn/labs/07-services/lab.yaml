@@ -33,7 +33,7 @@ spec:
     - name: ask
       probes: [{name: site, everyMs: 20, http: {service: "$app"}}]
       record:
-        - {name: requests, value: probe.site.ok, when: probe.site.ok >= 60 && probe.site.answers.size() > 1}
+        - {name: requests, value: probe.site.ok, when: probe.site.ok >= 500 && probe.site.answers.size() > 1}
         - name: share
           value: 100.0 * double(probe.site.answers[probe.site.answers.map(text, text)[0]]) / double(probe.site.ok)
       ask:

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { Balancer } from "./balancer.ts";
 import type { Gate, SourceAddresses } from "./types.ts";
@@ -14,6 +15,15 @@ function balancer(backends: string[], affinityMs?: number, retry = false) {
 test("balances connections round-robin", () => {
   const { first } = balancer(["a", "b", "c"]);
   assert.deepEqual([first(), first(), first(), first()], ["a", "b", "c", "a"]);
+});
+
+test("a random choice is even on average, but can hit one endpoint many times in a row", () => {
+  const b = new Balancer(new FakeClock(), "TCP", { chooseBy: seededRandom(1) });
+  b.update({ backends: ["a", "b"] });
+  const chosen = Array.from({ length: 1000 }, () => b.candidates("x")[0]).join("");
+
+  assert.ok(Math.abs(chosen.replaceAll("b", "").length - 500) < 50);
+  assert.match(chosen, /aaaaa/);
 });
 
 test("counts the connections of each backend until it is removed", () => {

@@ -1,5 +1,5 @@
 import { BlockList } from "node:net";
-import { type Clock, deleteOldest } from "@flotilla/base";
+import { type Clock, deleteOldest, type Random, randomInt } from "@flotilla/base";
 import { RETRY_TIMEOUTS_MS, SINGLE_TIMEOUT_MS, splitHostPort } from "./dial.ts";
 import { allBackends, type Rule } from "./rule.ts";
 import type { ConnectionMonitor, Gate, SourceAddresses, TrackedConnection } from "./types.ts";
@@ -21,6 +21,8 @@ export interface BalancerOptions {
    * nftables.
    */
   retry?: boolean;
+  /** Chooses endpoints at random, as iptables and nftables do. By default they take turns. */
+  chooseBy?: Random;
 }
 
 interface Affinity {
@@ -47,6 +49,7 @@ export class Balancer {
   private sticky: Map<string, Affinity> | undefined;
   private served: Map<string, number> | undefined;
   private readonly clock: Clock;
+  private readonly random: Random | undefined;
   private readonly gate: Gate | undefined;
   private readonly addresses: SourceAddresses | undefined;
   private readonly protocol: "TCP" | "UDP";
@@ -56,6 +59,7 @@ export class Balancer {
   constructor(clock: Clock, protocol: "TCP" | "UDP" = "TCP", deps: BalancerOptions = {}) {
     this.clock = clock;
     this.protocol = protocol;
+    this.random = deps.chooseBy;
     this.gate = deps.gate;
     this.monitor = deps.monitor;
     this.addresses = deps.sourceAddresses;
@@ -161,7 +165,7 @@ export class Balancer {
         : this.backends;
     const count = backends.length;
     if (count <= 1) return backends;
-    const start = this.cursor++ % count;
+    const start = this.random ? randomInt(this.random, count) : this.cursor++ % count;
     let order = start === 0 ? backends : [...backends.slice(start), ...backends.slice(0, start)];
     if (this.suspects?.size) order = suspectsLast(order, this.suspects, this.clock.monotonic());
     const sticky = this.stickyBackend(clientIp);

@@ -31,6 +31,7 @@ export async function userspaceMode(
     forwarder: new Listeners(sockets, {
       ...deps,
       retry,
+      chooseBy: deps.random,
       monitor: new SilenceMonitor(deps),
       gate: policies.gate,
       ...(clients ? { sourceAddresses: clients.aliases } : {}),

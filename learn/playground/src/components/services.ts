@@ -1,4 +1,5 @@
 import type { EndpointSlice, Service } from "@flotilla/api";
+import { randomItem } from "@flotilla/base";
 import { createInformerFactory } from "@flotilla/client";
 import type { EndpointCount } from "@flotilla/dashboard-server/core.ts";
 import {
@@ -36,7 +37,7 @@ export class ServiceNetwork implements ServiceRoutes {
   private readonly policies = new PolicyEnforcer();
   private clusterState: ClusterState | undefined;
   private readonly rules = new Map<string, Rules>();
-  private readonly roundRobinIndexes = new Map<string, number>();
+  private choose = (_endpoints: readonly string[]): string | undefined => undefined;
   private readonly forwarded = new Map<string, EndpointCount>();
 
   constructor(nodes: readonly Node[], servers: readonly string[]) {
@@ -54,6 +55,7 @@ export class ServiceNetwork implements ServiceRoutes {
     for (const informer of [informers.services, informers.slices])
       informer.subscribe({ add: changed, update: changed, delete: changed });
     this.read = () => [informers.services.lister.list(), informers.slices.lister.list()];
+    this.choose = (endpoints) => randomItem(random, endpoints);
     this.clusterState = createClusterState(informers);
     factory.start(new AbortController().signal);
     this.policies.start(process, client);
@@ -74,9 +76,7 @@ export class ServiceNetwork implements ServiceRoutes {
     const rule = this.rulesOf(servingNode).get(`TCP ${address}:${port}`);
     if (!rule) return undefined;
     const backends = rule.internal?.backends ?? rule.backends;
-    const nextIndex = this.roundRobinIndexes.get(rule.key) ?? 0;
-    this.roundRobinIndexes.set(rule.key, nextIndex + 1);
-    const endpoint = backends[nextIndex % backends.length];
+    const endpoint = backends.length > 1 ? this.choose(backends) : backends[0];
     if (endpoint === undefined) return "none";
     const key = `${rule.service} ${endpoint}`;
     this.forwarded.set(key, {
