@@ -23,8 +23,11 @@ import { TRACKING_FINALIZER } from "./pods.ts";
 import { JobProgress } from "./progress.ts";
 import { JobView } from "./view.ts";
 
-/** Pods of a Job often finish together. This delay batches them into one reconciliation. */
-const BATCH_MS = 100;
+/**
+ * Pods of a Job often finish together. This delay, upstream's SyncJobBatchPeriod, batches them into
+ * one reconciliation.
+ */
+const BATCH_MS = 1_000;
 
 /** Runs pods until each Job is complete, and counts their successes and failures. */
 export function startJobController(

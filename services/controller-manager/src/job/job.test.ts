@@ -155,6 +155,7 @@ test("a pod failure policy can ignore a failure or fail the job immediately", as
   assert.equal(w.alive().length, 2);
 
   await w.end(42);
+  await w.run(1_000);
   assert.deepEqual(w.conditions(), [
     "FailureTarget=True PodFailurePolicy",
     "Failed=True PodFailurePolicy",

@@ -5,7 +5,6 @@ import {
   isNotFound,
   type Namespace,
   Namespaces,
-  Pods,
   type Stored,
 } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
@@ -19,11 +18,12 @@ import { deletionConditions } from "./plan.ts";
 /** The built-in finalizer in spec.finalizers. */
 const FINALIZER = "kubernetes";
 /**
- * Limits for the interval at which remaining objects with finalizers or a grace period are checked
- * again. It grows with the time since the deletion, because each check lists all kinds, and some
- * namespaces wait for days.
+ * Upstream's delay after each change of a terminating namespace. It lets all API servers learn of
+ * the deletion, so that none still admits objects when the content is deleted.
  */
-const REQUEUE_MS = { min: 1_000, max: 8_000 };
+const DELETION_GRACE_MS = 5_000;
+/** Until remaining objects are checked again. Upstream waits this long for finalizers. */
+const REQUEUE_MS = 8_000;
 /**
  * Retry interval while discovery of an extension server fails. Its recovery usually causes an event
  * sooner.
@@ -36,7 +36,6 @@ export function startNamespaceController(
 ): void {
   const { client, clock, informers, readPath } = context;
   const namespaces = informers.informer(Namespaces);
-  const pods = informers.informer(Pods);
   const custom = new CustomTypes(context);
   const apiServices = informers.informer(APIServices);
 
@@ -67,9 +66,7 @@ export function startNamespaceController(
       if (!current) return;
 
       if (failures.length > 0 || remaining.some((r) => r.count > 0))
-        return {
-          requeueAfterMs: requeueDelayMs(namespace.metadata.deletionTimestamp, clock.now()),
-        };
+        return { requeueAfterMs: REQUEUE_MS };
       if (stale.length > 0) return { requeueAfterMs: DISCOVERY_RETRY_MS };
 
       const finalizers = (current.spec?.finalizers ?? []).filter((f) => f !== FINALIZER);
@@ -82,23 +79,14 @@ export function startNamespaceController(
     },
   });
 
-  const terminating = (namespace: Namespace | undefined) =>
-    namespace?.metadata.deletionTimestamp ? namespace.metadata.name : undefined;
-  controller.watch(namespaces, terminating);
+  const terminating = ({ metadata }: Namespace) =>
+    metadata.deletionTimestamp ? metadata.name : undefined;
+  controller.watch(namespaces, terminating, { debounceMs: DELETION_GRACE_MS });
   controller.watch(
     apiServices,
     () => namespaces.lister.list().flatMap((each) => terminating(each) ?? []),
-    { on: ["update", "delete"] },
+    { on: ["update", "delete"], debounceMs: DELETION_GRACE_MS },
   );
-  // Namespaces usually wait for their last pod, so its deletion triggers the next check.
-  controller.watch(pods, ({ metadata }) => terminating(namespaces.lister.get(metadata.namespace)), {
-    on: ["delete"],
-  });
-}
-
-function requeueDelayMs(deletionTimestamp: string, nowMs: number): number {
-  const elapsedMs = nowMs - Date.parse(deletionTimestamp);
-  return Math.min(Math.max(elapsedMs / 10, REQUEUE_MS.min), REQUEUE_MS.max);
 }
 
 /** Writes the conditions. Returns the updated namespace, or undefined if it no longer exists. */

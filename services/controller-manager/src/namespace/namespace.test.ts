@@ -56,7 +56,7 @@ test("an extension server that is down blocks a namespace, which reports why, un
   ]);
   assert.equal(namespace?.status?.conditions?.length, 5);
   await c.api.delete(APIServices, NAME);
-  await c.run(1_000);
+  await c.run(6_000);
   assert.deepEqual(c.api.all(Namespaces)[0]?.spec?.finalizers ?? [], []);
   c.stop.abort();
 });

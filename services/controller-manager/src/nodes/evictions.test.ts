@@ -8,7 +8,7 @@ import { startControllers } from "../testing/controllers.ts";
 import { startTaintEvictionController } from "./eviction-controller.ts";
 import { planEviction } from "./eviction-plan.ts";
 import { decideEviction } from "./evictions.ts";
-import { NOT_READY, planTaints, UNREACHABLE } from "./taints.ts";
+import { UNREACHABLE } from "./taints.ts";
 import { EvictionRateLimiter, ZoneSizes } from "./zones.ts";
 
 const node = (status: string, labels = {}): Node =>
@@ -47,14 +47,12 @@ test("nodes with the label exclude-disruption don't count for the health of the 
   assert.equal(taintOf(excluded("Unknown")), UNREACHABLE);
 });
 
-test("tolerationSeconds keeps counting when a NotReady node becomes unreachable", () => {
-  const before = { key: NOT_READY, effect: "NoExecute", timeAdded: rfc3339(0) };
-  const taints = planTaints(
-    { ...node("Unknown"), spec: { taints: [before] } },
-    UNREACHABLE,
-    200_000,
-  );
-  assert.deepEqual(taints?.at(-1), { ...before, key: UNREACHABLE });
+test("tolerationSeconds counts from when this process saw the taint, not from its timeAdded", () => {
+  const old = { ...taint, timeAdded: rfc3339(0) };
+  assert.deepEqual(planEviction(pod(briefly), [old], 200_000, 200_000), {
+    kind: "evict",
+    atMs: 203_000,
+  });
 });
 
 test("only the first toleration that matches a taint counts", () => {

@@ -1,4 +1,4 @@
-import { findCondition, type Node } from "@flotilla/api";
+import { findCondition, type Node, type Taint } from "@flotilla/api";
 import type { Readiness } from "./health.ts";
 import { evictionTaint, NOT_READY, UNREACHABLE } from "./taints.ts";
 import {
@@ -20,7 +20,7 @@ export interface EvictionDecision {
   waitMs: number;
 }
 
-const TAINTS = [NOT_READY, UNREACHABLE];
+export const NO_CHANGE: EvictionDecision = { taint: "keep", waitMs: Number.POSITIVE_INFINITY };
 
 /** Decides whether a node must get a NoExecute taint now. */
 export function decideEviction(
@@ -33,14 +33,14 @@ export function decideEviction(
   const now = (taint: EvictionDecision["taint"]) => ({ taint, waitMs: Number.POSITIVE_INFINITY });
   const desired = evictionTaint(readiness);
   // A new node runs no pods yet.
-  if (!findCondition(node.status?.conditions, "Ready")) return now("keep");
+  if (!findCondition(node.status?.conditions, "Ready")) return NO_CHANGE;
   if (!desired) return now(undefined);
   // If no node is ready, this controller is probably partitioned from them, so it evicts no pods
   // (upstream's master disruption mode).
   if (zones.areAllDown) return now(undefined);
   // A node that changes from not-ready to unreachable doesn't count towards the eviction rate
   // again.
-  if (TAINTS.some((taint) => hasNoExecuteTaint(node, taint))) return now(desired);
+  if (hasEvictionTaint(node.spec?.taints)) return now(desired);
   const zone = getZone(node);
   const size = zones.of(zone);
   const token = limiter.take(
@@ -54,5 +54,8 @@ export function decideEviction(
   return token === true ? now(desired) : { taint: "keep", waitMs: token };
 }
 
-const hasNoExecuteTaint = (node: Node, key: string): boolean =>
-  (node.spec?.taints ?? []).some((t) => t.key === key && t.effect === "NoExecute");
+/** Whether one of these taints evicts pods because their node is not ready or unreachable. */
+export const hasEvictionTaint = (taints: readonly Taint[] = []): boolean =>
+  taints.some(
+    ({ key, effect }) => effect === "NoExecute" && (key === NOT_READY || key === UNREACHABLE),
+  );

@@ -15,7 +15,7 @@ import type { ManagerConfig } from "../config.ts";
 import { type Needs, startReconciler } from "../context.ts";
 import { nodeIndex } from "../shared/indexes.ts";
 import { planBetaLabels } from "./beta-labels.ts";
-import { decideEviction } from "./evictions.ts";
+import { decideEviction, hasEvictionTaint, NO_CHANGE } from "./evictions.ts";
 import { evaluateNodeHealth, type HealthPlan, type Heartbeat } from "./health.ts";
 import { recordNodeEvents } from "./node-events.ts";
 import { PodReadinessMarker } from "./pod-readiness.ts";
@@ -34,6 +34,9 @@ type Settings = ZoneSettings &
  * Detects unresponsive nodes. It marks these nodes and their pods as not ready and taints the
  * nodes, so that the scheduler avoids them and the taint eviction controller evicts their pods.
  * Owns the last heartbeats of the nodes and the eviction rate limiter of each zone.
+ *
+ * Upstream checks all nodes in a pass once per monitor period, and only then changes NoExecute
+ * taints. Here a node takes part only in the passes that can affect it.
  */
 export function startNodeLifecycleController(
   context: Needs<"client" | "informers" | "recorder", keyof Settings>,
@@ -44,6 +47,8 @@ export function startNodeLifecycleController(
   const pods = informers.informer(Pods, { indexers: nodeIndex });
   const leases = informers.informer(Leases);
   const heartbeats = new Map<string, Heartbeat>();
+  /** When each node is next due for a pass, by the monotonic clock. */
+  const dueMs = new Map<string, number>();
   const marks = new PodReadinessMarker(context, recorder);
   const zones = new ZoneSizes();
   const limiter = new EvictionRateLimiter(clock);
@@ -52,6 +57,10 @@ export function startNodeLifecycleController(
     startupMs: config.nodeStartupGracePeriodMs,
   };
 
+  const startedMs = clock.monotonic();
+  const periodMs = config.nodeMonitorPeriodMs;
+  const findNextPass = (afterMs: number) => afterMs + periodMs - ((afterMs - startedMs) % periodMs);
+
   const controller = startReconciler(context, [nodes, pods, leases], {
     name: "node_lifecycle",
     workers: 4,
@@ -59,6 +68,7 @@ export function startNodeLifecycleController(
       const node = nodes.lister.get(name);
       if (!node) {
         heartbeats.delete(name);
+        dueMs.delete(name);
         marks.forget(name);
         return;
       }
@@ -74,17 +84,23 @@ export function startNodeLifecycleController(
         await marks.mark(name, pods.lister.byIndex("node", name));
       else marks.forget(name);
 
-      const eviction = decideEviction(current, plan.readiness, zones, limiter, config);
+      const isPass =
+        plan.conditions !== undefined || time.monotonicMs >= (dueMs.get(name) ?? Infinity);
+      const eviction = isPass
+        ? decideEviction(current, plan.readiness, zones, limiter, config)
+        : NO_CHANGE;
       const taints = planTaints(current, eviction.taint, clock.now());
       if (taints) await writeTaints(client, current, taints);
 
-      // Nothing can happen to a ready node before its grace period ends. Upstream notices that one
-      // monitor period later on average.
-      const graceLeftMs = plan.heartbeat.seenMs + grace.monitorMs - time.monotonicMs;
-      if (plan.readiness === "True")
-        return { requeueAfterMs: graceLeftMs + config.nodeMonitorPeriodMs };
-      // Check again when the node could be evicted, but at the latest after the monitor period.
-      return { requeueAfterMs: Math.min(config.nodeMonitorPeriodMs, eviction.waitMs) };
+      // Nothing can happen to a healthy node before its grace period ends.
+      const isHealthy =
+        plan.readiness === "True" && !hasEvictionTaint(taints ?? current.spec?.taints);
+      const passMs = findNextPass(
+        isHealthy ? plan.heartbeat.seenMs + grace.monitorMs : time.monotonicMs,
+      );
+      const nextMs = Math.min(passMs, time.monotonicMs + eviction.waitMs);
+      dueMs.set(name, nextMs);
+      return { requeueAfterMs: nextMs - clock.monotonic() };
     },
   });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Leases, type Node, Nodes, type Pod, Pods, type Taint } from "@flotilla/api";
-import { formatCidr, rangesOverlap, rfc3339, rfc3339Micro } from "@flotilla/base";
+import { formatCidr, rangesOverlap, rfc3339Micro } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { startControllers } from "../testing/controllers.ts";
@@ -208,27 +208,26 @@ test("a new node keeps the taint of the API server until it reports that it is r
   assert.deepEqual(planTaints({ ...node("n"), spec: { taints } }, undefined, 0), []);
 });
 
-test("the toleration time counts from the moment when both taint and pod exist", () => {
-  const addedMs = Date.UTC(2025, 0, 1);
-  const taint = {
-    key: "node.kubernetes.io/unreachable",
-    effect: "NoExecute",
-    timeAdded: rfc3339(addedMs),
+test("only NoExecute taints evict", () => {
+  const taint = { key: "node.kubernetes.io/unreachable", effect: "NoSchedule" };
+  assert.deepEqual(planEviction(pod("p", "n"), [taint], 0, 0), { kind: "stay" });
+});
+
+test("NoSchedule taints follow a node's condition at once, and NoExecute taints in the next pass", async () => {
+  const c = await cluster();
+  const report = async (ready: string, waitMs: number) => {
+    const n1 = c.api.all(Nodes).find((n) => n.metadata.name === "n1")!;
+    await c.api.updateStatus(Nodes, { ...n1, status: node("n1", ready).status });
+    await c.run(waitMs);
+    return c.taints("n1");
   };
-  const old = pod("p", "n", forSeconds(300));
-  assert.deepEqual(planEviction(old, [taint], addedMs + 5_000, addedMs + 5_000), {
-    kind: "evict",
-    atMs: addedMs + 300_000,
-  });
-  const young = {
-    ...old,
-    metadata: { ...old.metadata, creationTimestamp: rfc3339(addedMs + 60_000) },
-  };
-  assert.deepEqual(planEviction(young, [taint], 0, addedMs + 60_000), {
-    kind: "evict",
-    atMs: addedMs + 360_000,
-  });
-  assert.deepEqual(planEviction(old, [{ ...taint, effect: "NoSchedule" }], 0, 0), { kind: "stay" });
+  await c.run(1_000);
+
+  assert.equal(await report("False", 1_000), "not-ready:NoSchedule");
+  assert.equal(await report("False", 4_000), "not-ready:NoExecute not-ready:NoSchedule");
+  assert.equal(await report("True", 1_000), "not-ready:NoExecute");
+  assert.equal(await report("True", 4_000), "");
+  c.stop.abort();
 });
 
 test("a taint without timeAdded evicts pods, too", async () => {

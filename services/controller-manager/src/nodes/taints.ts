@@ -73,13 +73,8 @@ export function planTaints(
   const added: Taint[] = noSchedule
     .filter((key) => !has(key, "NoSchedule"))
     .map((key) => ({ key, effect: "NoSchedule", timeAdded }));
-  // Tolerations count from timeAdded. If it were reset, a node that flaps between the two taints
-  // would never have its pods evicted.
-  const since =
-    current.find((t) => t.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(t.key))?.timeAdded ??
-    timeAdded;
   if (evict && evict !== "keep" && !has(evict, "NoExecute"))
-    added.push({ key: evict, effect: "NoExecute", timeAdded: since });
+    added.push({ key: evict, effect: "NoExecute", timeAdded });
 
   const kept = current.filter(shouldKeep);
   return added.length === 0 && kept.length === current.length ? undefined : [...kept, ...added];

@@ -243,7 +243,9 @@ test("a deleted namespace is emptied before it disappears, and its conditions te
     { metadata: { name: "held", namespace: "ns", finalizers: ["x/y"] } },
   );
   c.api.seed(ConfigMaps, { metadata: { name: "elsewhere", namespace: "other" } });
-  await c.run();
+  await c.run(4_000);
+  assert.equal(c.api.all(ConfigMaps).length, 3, "upstream waits five seconds");
+  await c.run(2_000);
 
   const condition = (type: string) =>
     c.api.all(Namespaces)[0]!.status!.conditions!.find((x) => x.type === type)!;
@@ -262,7 +264,7 @@ test("a deleted namespace is emptied before it disappears, and its conditions te
     { type: "merge", body: { metadata: { finalizers: null } } },
     { namespace: "ns" },
   );
-  await c.run(1_500);
+  await c.run(8_000);
   assert.deepEqual(c.api.all(Namespaces), [], "its last finalizer was removed");
   assert.deepEqual(
     c.api.all(ConfigMaps).map((m) => m.metadata.name),
