@@ -4,6 +4,7 @@ export * from "./backoff.ts";
 export * from "./base64.ts";
 export * from "./captures.ts";
 export * from "./clock.ts";
+export * from "./cluster-start.ts";
 export { ConnectionLimiter } from "./connection-limits.ts";
 export { type Deferred, deferred } from "./deferred.ts";
 export * from "./dns-failure.ts";

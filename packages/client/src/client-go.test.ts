@@ -20,13 +20,18 @@ const CONFIG: ClientConfig = {
   credentials: { kind: "none" },
 };
 const DEFAULT_FLAGS = { "api-failover": false };
+const LEASE_TIMES = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
 
 async function* stream(body: object) {
   yield encode(body);
 }
 
 /** Connects a component to a server that responds with `respond`, and records when it is asked. */
-function setUp(t: TestContext, respond: (request: HttpRequest, count: number) => Promise<object>) {
+function setUp(
+  t: TestContext,
+  respond: (request: HttpRequest, count: number) => Promise<object>,
+  isClusterStarting = false,
+) {
   const clock = new FakeClock();
   const startMs = clock.monotonic();
   const timesMs: number[] = [];
@@ -40,14 +45,17 @@ function setUp(t: TestContext, respond: (request: HttpRequest, count: number) =>
 
   const random = { next: () => 0, bytes: (length: number) => new Uint8Array(length) };
   const deps = { clock, random, log: silentLogger, readFile: () => "", http };
-  const client = createClient(deps, configureComponent(CONFIG, DEFAULT_FLAGS));
+  const client = createClient(
+    deps,
+    configureComponent(CONFIG, DEFAULT_FLAGS, { isClusterStarting }),
+  );
   return { ...deps, client, timesMs, signal: t.signal };
 }
 
 test("a component only uses the host in its kubeconfig, unless it has --api-failover", () => {
   const grpcServers = ["cp1:6444", "cp2:6444"];
   const listServers = (server: string, flags = DEFAULT_FLAGS) =>
-    configureComponent({ ...CONFIG, server, grpcServers }, flags).grpcServers;
+    configureComponent({ ...CONFIG, server, grpcServers }, flags, {}).grpcServers;
 
   assert.deepEqual(listServers("https://cp2:6443"), ["cp2:6444"]);
   assert.deepEqual(listServers("https://[fd00::1]:6443"), ["[fd00::1]:10443"]);
@@ -86,6 +94,38 @@ test("a refused watch backs off from 800 ms to 30 s", async (t) => {
   assert.deepEqual(deps.timesMs, [0, 0, 800, 2400, 5600, 12_000, 24_800, 50_400, 80_400]);
 });
 
+test("a component that starts without the API backs off, unless the whole cluster is starting", async (t) => {
+  const listAttemptsMs = async (isClusterStarting: boolean) => {
+    const refuse = () => Promise.reject(new Error("connect ECONNREFUSED"));
+    const deps = setUp(t, refuse, isClusterStarting);
+    void reflect(deps, Pods, {}, { replace() {}, apply() {} }, deps.signal);
+    await deps.clock.advanceAsync(3_000);
+    return deps.timesMs;
+  };
+
+  assert.deepEqual(await listAttemptsMs(false), [0, 800, 2400]);
+  assert.deepEqual(await listAttemptsMs(true), [0, 50, 150, 350, 750, 1550]);
+});
+
+for (const [releaseOnCancel, holder] of [
+  [true, ""],
+  [false, "a"],
+] as const) {
+  test(`after a shutdown with releaseOnCancel=${releaseOnCancel}, the lease's holder is "${holder}"`, async (t) => {
+    let lease = { metadata: { name: "x" }, spec: { holderIdentity: "" } };
+    const deps = setUp(
+      t,
+      async ({ body }) => (lease = body ? JSON.parse(String(Buffer.from(body))) : lease),
+    );
+    const config = { namespace: "n", name: "x", identity: "a", ...LEASE_TIMES, releaseOnCancel };
+    const elector = new LeaderElector(deps, config);
+
+    const stop = new AbortController();
+    assert.equal(await elector.run(stop.signal, () => stop.abort()), "stopped");
+    assert.equal(lease.spec.holderIdentity, holder);
+  });
+}
+
 test("a leader gives a silent server two attempts of 5 s, and then loses its lease", async (t) => {
   const deps = setUp(t, async ({ signal }, count) => {
     if (count <= 2) return { metadata: { name: "x" }, spec: {} };
@@ -93,8 +133,12 @@ test("a leader gives a silent server two attempts of 5 s, and then loses its lea
       signal?.addEventListener("abort", () => reject(signal.reason)),
     );
   });
-  const times = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
-  const elector = new LeaderElector(deps, { namespace: "n", name: "x", identity: "a", ...times });
+  const elector = new LeaderElector(deps, {
+    namespace: "n",
+    name: "x",
+    identity: "a",
+    ...LEASE_TIMES,
+  });
 
   const result = elector.run(deps.signal, () => {});
   await until(() => elector.isLeader());

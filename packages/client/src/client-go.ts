@@ -33,21 +33,21 @@ export type Retrier = <R>(
 ) => Promise<R>;
 
 /**
- * Repeats reads whose connection broke, and any request that is rejected with Retry-After. Nothing
- * is repeated before the first success, so that a cluster's start isn't delayed.
+ * Repeats reads whose connection broke, and any request that is rejected with Retry-After.
+ * @param isClusterStarting if set, nothing is repeated before the first success
  */
-export function createRetrier(clock: Clock): Retrier {
-  let hasSucceeded = false;
+export function createRetrier(clock: Clock, isClusterStarting = false): Retrier {
+  let isStarting = isClusterStarting;
 
   return async (method, send, signal) => {
     for (let retries = 0; ; retries++) {
       try {
         const response = await send();
-        hasSucceeded = true;
+        isStarting = false;
         return response;
       } catch (error) {
         const delayMs = getRetryDelayMs(method, error);
-        if (!hasSucceeded || delayMs === undefined || retries === MAX_RETRIES) throw error;
+        if (isStarting || delayMs === undefined || retries === MAX_RETRIES) throw error;
 
         await sleep(clock, delayMs, signal);
         if (signal?.aborted) throw error;

@@ -15,6 +15,7 @@ import type { KubeObject, ResourceType, Stored } from "@flotilla/api";
 export interface ApiClient {
   /** See `ClientConfig`. Informers, leader election and heartbeats take their timing from it. */
   readonly followsClientGo?: boolean | undefined;
+  readonly isClusterStarting?: boolean | undefined;
   /**
    * Reads one object.
    * @throws ApiError NotFound

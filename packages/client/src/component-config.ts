@@ -20,6 +20,7 @@ export const API_FAILOVER_FLAG = {
 export function configureComponent(
   config: ClientConfig,
   flags: { "api-failover": boolean },
+  { isClusterStarting = false }: { isClusterStarting?: boolean },
 ): ClientOptions {
   if (flags["api-failover"]) return config;
 
@@ -30,6 +31,7 @@ export function configureComponent(
   return {
     ...config,
     followsClientGo: true,
+    isClusterStarting,
     // All requests share one connection, so they stay with one API server.
     ...(protocol === "https:" && { createHttp: createNodeHttp2 }),
     grpcServers: config.grpcServers.length > 0 ? [address] : [],

@@ -53,7 +53,8 @@ export function createClient(deps: ClientDeps, config: ClientOptions): ApiClient
     );
   const client =
     config.grpcServers.length > 0 ? withExtensions(createGrpcClient(deps, config), rest) : rest();
-  return { ...client, followsClientGo: config.followsClientGo };
+  const { followsClientGo, isClusterStarting } = config;
+  return { ...client, followsClientGo, isClusterStarting };
 }
 
 /**

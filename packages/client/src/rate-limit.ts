@@ -49,6 +49,7 @@ export function withRateLimit(
 
   return {
     followsClientGo: client.followsClientGo,
+    isClusterStarting: client.isClusterStarting,
     get: (type, ...rest) => send(() => client.get(type, ...rest)),
     list: (type, ...rest) => send(() => client.list(type, ...rest)),
     watch: (type, ...rest) => client.watch(type, ...rest),

@@ -49,7 +49,7 @@ const PAGE_ITEMS = 1_000;
 const WATCH_TIMEOUT_SECONDS = 300;
 /** If a watch closes sooner than this without events, the next attempt backs off. */
 const HOT_LOOP_MS = 1_000;
-/** For tools, and for components until their first list, so that a cluster starts quickly. */
+/** For tools, and for the components of a starting cluster until their first list. */
 const BACKOFF = { initialMs: 50, maxMs: 1_500, jitter: 0.5 };
 const CLIENT_GO_BACKOFF = { initialMs: 800, maxMs: 30_000, jitter: 1 };
 const CLIENT_GO_RESET_MS = 120_000;
@@ -72,7 +72,8 @@ export async function reflect<T>(
   // consistent read.
   let from = consistentRead ? "" : "0";
   let version: string | undefined;
-  let recovery: ClientGoRecovery | undefined;
+  const { followsClientGo, isClusterStarting } = deps.client;
+  let recovery = followsClientGo && !isClusterStarting ? new ClientGoRecovery(deps) : undefined;
 
   while (!signal.aborted) {
     const openedMs = clock.monotonic();
@@ -83,7 +84,7 @@ export async function reflect<T>(
         version = await listAll(deps.client, type, filter, from, sink, signal);
         if (signal.aborted) return;
         backoff.reset("");
-        if (deps.client.followsClientGo) recovery ??= new ClientGoRecovery(deps);
+        if (followsClientGo) recovery ??= new ClientGoRecovery(deps);
       }
 
       const events = deps.client.watch(type, {
@@ -116,7 +117,7 @@ export async function reflect<T>(
       if (recovery) {
         log.debug("watch broke", { resource: type.resource, why: (error as Error).message });
         const resumeMs = version === undefined ? undefined : recovery.planResume(error, wasOpen);
-        if (resumeMs === undefined) {
+        if (resumeMs === undefined && version !== undefined) {
           version = undefined;
           from = "";
         }

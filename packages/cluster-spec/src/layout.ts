@@ -43,6 +43,8 @@ export interface Layout {
    * clusters.
    */
   starts: string;
+  /** File that exists while `flotilla up` or `start` waits for the cluster. Kubelets check it. */
+  startingFile: string;
   /** File in which the user sets mirrors and certificates of registries. */
   registriesFile: string;
   run: string;
@@ -119,6 +121,7 @@ export function clusterLayout(state: string): Layout {
     mirrorToken: join(state, "mirror-token"),
     imageStore: join(dirname(state), ".images"),
     starts: startSlotsDir(),
+    startingFile: join(run, "starting"),
     registriesFile: join(dirname(state), "registries.yaml"),
     run,
     namespaces: join(run, "ns"),

@@ -1,4 +1,11 @@
-import { type Clock, GIT_VERSION, type Logger, type Random, type Tracer } from "@flotilla/base";
+import {
+  CLUSTER_STARTING_ENV,
+  type Clock,
+  GIT_VERSION,
+  type Logger,
+  type Random,
+  type Tracer,
+} from "@flotilla/base";
 import { featureGateProblem } from "./feature-gates.ts";
 import {
   FlagError,
@@ -31,6 +38,8 @@ export interface BaseDeps {
 export interface MainDeps extends BaseDeps {
   /** The component's /statusz and /flagz endpoints. */
   zPages: ZPages;
+  /** See `CLUSTER_STARTING_ENV`. */
+  isClusterStarting?: boolean;
 }
 
 export interface Component {
@@ -91,6 +100,7 @@ export async function runMain<const S extends FlagSpecs>(
       random: systemRandom,
       log,
       zPages,
+      isClusterStarting: process.env[CLUSTER_STARTING_ENV] === "true",
     });
     stopOnSignal(component, log);
   } catch (error) {

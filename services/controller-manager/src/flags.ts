@@ -210,6 +210,11 @@ export const FLAGS = {
   "concurrent-namespace-syncs": { type: "int", default: 10, help: "number of namespace workers" },
   "concurrent-gc-syncs": { type: "int", default: 20, help: "number of garbage collector workers" },
   ...leaderElectionFlags("kube-controller-manager"),
+  "leader-elect-release-on-cancel": {
+    type: "bool",
+    default: false,
+    help: "Release the lease on a graceful shutdown, as the scheduler does. Upstream has no such flag.",
+  },
 } satisfies FlagSpecs;
 
 export type ManagerFlags = Flags<typeof FLAGS>;

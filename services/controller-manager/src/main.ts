@@ -41,7 +41,7 @@ await runMain(
 
 async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Component> {
   const access = {
-    ...configureComponent(loadKubeconfig(flags.kubeconfig, readFile), flags),
+    ...configureComponent(loadKubeconfig(flags.kubeconfig, readFile), flags, deps),
     userAgent: "kube-controller-manager",
   };
 
@@ -82,7 +82,9 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
       checks,
     }));
 
-  const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
+  const election = electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`);
+  const releaseOnCancel = flags["leader-elect-release-on-cancel"];
+  const running = manager.start(election && { ...election, releaseOnCancel });
   return {
     async stop() {
       server?.close();

@@ -73,7 +73,7 @@ await runMain(
     const client = createClient(
       { ...deps, readFile },
       {
-        ...configureComponent(clientConfig(flags.kubeconfig, flags.server), flags),
+        ...configureComponent(clientConfig(flags.kubeconfig, flags.server), flags, deps),
         userAgent: "dns",
       },
     );

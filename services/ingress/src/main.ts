@@ -1,10 +1,17 @@
 import { readFileSync } from "node:fs";
-import { createClient, inClusterConfig, loadKubeconfig } from "@flotilla/client";
+import {
+  API_FAILOVER_FLAG,
+  configureComponent,
+  createClient,
+  inClusterConfig,
+  loadKubeconfig,
+} from "@flotilla/client";
 import { type FlagSpecs, runMain, servePages } from "@flotilla/process";
 import { createIngress } from "./app.ts";
 import { createMetrics } from "./metrics.ts";
 
 const FLAGS = {
+  ...API_FAILOVER_FLAG,
   kubeconfig: {
     type: "string",
     default: "",
@@ -52,7 +59,7 @@ await runMain(
 
     const client = createClient(
       { ...deps, readFile },
-      { ...access, userAgent: "flotilla-ingress" },
+      { ...configureComponent(access, flags, deps), userAgent: "flotilla-ingress" },
     );
 
     const metrics = createMetrics();

@@ -104,7 +104,7 @@ const SUMMARY =
 await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
   const readFile = (path: string) => readFileSync(path, "utf8");
   const config = {
-    ...configureComponent(loadKubeconfig(flags.kubeconfig, readFile), flags),
+    ...configureComponent(loadKubeconfig(flags.kubeconfig, readFile), flags, deps),
     userAgent: "kube-proxy",
   };
   const clientMetrics = new RestClientMetrics();

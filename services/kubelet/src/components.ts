@@ -32,7 +32,7 @@ export function createComponents(deps: KubeletDeps, config: KubeletConfig, shutd
 
 /** The sources of state: the node, its runtime, and the desired pods. */
 function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: AbortSignal) {
-  const { clock, random, log, runtime, host, api } = deps;
+  const { clock, log, runtime, host, api } = deps;
   const { nodeName } = config;
   const emitters = createEmitters();
   const node = new LocalNode(host, config);
@@ -46,7 +46,7 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
     }),
   );
   const status = new StatusManager(
-    { clock, random, log, client: api?.client, apiPod: (pod) => podManager.apiPod(pod) },
+    { clock, log, client: api?.client, apiPod: (pod) => podManager.apiPod(pod) },
     shutdown,
     config.statusDelayMs,
   );
@@ -55,7 +55,7 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
     deps.recorder ??
     (api &&
       createEventRecorder(
-        { client: api.client, clock, log },
+        { client: api.unlimitedClient ?? api.client, clock, log },
         { component: "kubelet", host: nodeName },
       ));
   const nodeEvents = createNodeEvents(recorder, nodeName);

@@ -35,7 +35,7 @@ export function createWorkerDeps(
   config: KubeletConfig,
   parts: WorkerComponents,
 ): WorkerDeps {
-  const { clock, random, log, host, runtime, api, metrics } = deps;
+  const { clock, random, log, host, runtime, api, metrics, isClusterStarting } = deps;
   const { emitters, node, runtimeWatch, plugins } = parts;
   const { rootDirectory } = config;
   const pulled = host.files.checkpoint<never>(join(rootDirectory, "image_manager/pulled"));
@@ -45,7 +45,7 @@ export function createWorkerDeps(
     clock,
     random,
     probeClient: host.probeClient,
-    starved: host.isStarved,
+    isClusterStarting,
     changed: (uid) => emitters.pod.send(uid),
     probed: (result) => metrics?.probed(result),
     event: (pod, container, reason, message) =>
@@ -83,6 +83,7 @@ export function createWorkerDeps(
     defaultRuntimeHandler: config.defaultRuntimeHandler,
     staticPodRuntimeHandler: config.staticPodRuntimeHandler,
     syncPeriodMs: config.syncFrequencyMs,
+    isClusterStarting,
     tracer: deps.tracer,
     metrics,
   };

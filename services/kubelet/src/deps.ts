@@ -12,5 +12,12 @@ export interface KubeletDeps extends BaseDeps {
   /** By default, events are written to the API server. */
   recorder?: EventRecorder | undefined;
   /** Undefined if there is no API server. The kubelet runs only static pods then. */
-  api?: { client: ApiClient; informers: InformerFactory };
+  api?: {
+    client: ApiClient;
+    informers: InformerFactory;
+    /** For heartbeats and events, if `client` has a rate limit. */
+    unlimitedClient?: ApiClient;
+  };
+  /** Whether `flotilla up` or `start` is waiting for the cluster right now. */
+  isClusterStarting?: () => boolean;
 }

@@ -1,4 +1,4 @@
-import { API_FAILOVER_FLAG } from "@flotilla/client";
+import { API_FAILOVER_FLAG, rateLimitFlags } from "@flotilla/client";
 import { type FlagSpecs, featureGateProblem } from "@flotilla/process";
 import { settingsOfPairs, settingsProblem } from "@flotilla/tracing/settings.ts";
 import { VERIFICATION_POLICIES } from "./images/pull-records.ts";
@@ -11,6 +11,12 @@ export const KUBELET_FLAGS = {
     help: "file with a KubeletConfiguration (kubelet.config.k8s.io/v1beta1); flags take precedence over its fields",
   },
   ...API_FAILOVER_FLAG,
+  ...rateLimitFlags({ perSecond: 50, burst: 100 }),
+  "cluster-starting-file": {
+    type: "string",
+    default: "",
+    help: "while this file exists, the cluster's own components start without upstream's backoff",
+  },
   kubeconfig: {
     type: "string",
     default: "",

@@ -5,6 +5,8 @@ import {
   createClient,
   createInformerFactory,
   loadKubeconfig,
+  readRateLimit,
+  withRateLimit,
 } from "@flotilla/client";
 import { type Component, type MainDeps, runMain } from "@flotilla/process";
 import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
@@ -50,11 +52,15 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   const cpus = config.nodeCgroup ? readNodeLimits(config.nodeCgroup).cpus : undefined;
   const runtime = cpus ? withCpuQuotaCap(runtimes, cpus) : runtimes;
 
+  const isClusterStarting = () => existsSync(flags["cluster-starting-file"]);
   const clientMetrics = new RestClientMetrics();
   const connect = (client: ClientConfig) =>
     createClient(
       { ...deps, readFile, clientMetrics },
-      { ...configureComponent(client, flags), userAgent: "kubelet" },
+      {
+        ...configureComponent(client, flags, { isClusterStarting: isClusterStarting() }),
+        userAgent: "kubelet",
+      },
     );
   const wantsApi = flags.kubeconfig !== "";
   if (wantsApi && !existsSync(flags.kubeconfig) && flags["bootstrap-kubeconfig"]) {
@@ -67,11 +73,23 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
 
   const kubeconfig = wantsApi ? loadKubeconfig(flags.kubeconfig, readFile) : undefined;
   const client = kubeconfig && connect(kubeconfig);
-  const api = client && { client, informers: createInformerFactory({ ...deps, client }) };
+  const api = client && {
+    client: withRateLimit(client, deps.clock, readRateLimit(flags)),
+    unlimitedClient: client,
+    informers: createInformerFactory({ ...deps, client }),
+  };
 
   const bindMount = flags["mount-subpaths"] ? systemBindMount : undefined;
   const kubelet = await createKubelet(
-    { ...deps, runtime, exec: systemExec, bindMount, faultfs: flags.faultfs, api },
+    {
+      ...deps,
+      runtime,
+      exec: systemExec,
+      bindMount,
+      faultfs: flags.faultfs,
+      api,
+      isClusterStarting,
+    },
     config,
   );
   clientMetrics.register(kubelet.metrics.registry);

@@ -28,7 +28,7 @@ export function startNode(
     config.nodeStatusFrequencyMs,
     config.leaseDurationSeconds * 1000,
   );
-  const client = withRequestTimeout(api.client, clock, heartbeatTimeoutMs);
+  const client = withRequestTimeout(api.unlimitedClient ?? api.client, clock, heartbeatTimeoutMs);
   const { node, network, workers, emitters, nodeEvents } = components;
   const onNode = (object: Node) => onNodeUpdate({ localNode: node, ...components }, object);
   const report = createReport(deps, components, port);

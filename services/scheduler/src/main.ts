@@ -107,7 +107,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
   const clientMetrics = new RestClientMetrics();
   const clientDeps = { ...deps, readFile, clientMetrics };
   const client = createClient(clientDeps, {
-    ...configureComponent(loadKubeconfig(kubeconfig, readFile), flags),
+    ...configureComponent(loadKubeconfig(kubeconfig, readFile), flags, deps),
     userAgent: "kube-scheduler",
   });
   const informers = createInformerFactory({ ...deps, client, dropManagedFields: true });

@@ -1,4 +1,5 @@
 import { mkdirSync, readFileSync } from "node:fs";
+import { Leases } from "@flotilla/api";
 import { joinHostPort, retry, withTimeout } from "@flotilla/base";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
@@ -64,6 +65,7 @@ import { EtcdLeaderFinder } from "./leaders.ts";
  * starts.
  */
 const CONTAINER_WAIT_MS = 20_000;
+const LEASE_DELETION_MS = 1_000;
 const PROXY_WAIT_MS = 30_000;
 const PROXY_HEALTH_PORT = 10256;
 
@@ -513,6 +515,7 @@ export class Cluster {
   async stop(): Promise<void> {
     await this.hollow.stop();
     await Promise.all(this.all().map((node) => node.powerOff(PowerRequest_Action.QUIESCE)));
+    await this.deleteManagerLease();
     await Promise.all(this.all().map((node) => node.powerOff(PowerRequest_Action.SHUT_DOWN)));
     await Promise.all(this.all().map((node) => node.stopAgent()));
     await Promise.all([this.relay.stop(1000), this.cloud.stop(1000), this.registry.stop()]);
@@ -529,6 +532,20 @@ export class Cluster {
       return;
     await this.removeContainers();
     await unmountAll(this.layout.state, this.deps.log);
+  }
+
+  /**
+   * A controller manager keeps its lease when it exits, so the next start would have to wait for
+   * that. All of them must have stopped.
+   */
+  private async deleteManagerLease(): Promise<void> {
+    const { clock, log } = this.deps;
+    await withTimeout(clock, LEASE_DELETION_MS, async (signal) =>
+      this.apiClient().delete(Leases, "kube-controller-manager", {
+        namespace: "kube-system",
+        signal,
+      }),
+    ).catch((error) => log.debug("could not delete the controller manager's lease", { error }));
   }
 
   private async removeContainers(): Promise<void> {

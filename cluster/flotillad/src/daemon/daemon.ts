@@ -49,6 +49,7 @@ import { forContainers } from "./up/container-request.ts";
 import { createSpec } from "./up/create.ts";
 import { type PreflightDeps, warnAboutHost } from "./up/preflight.ts";
 import { switchProxyMode } from "./up/proxy-mode.ts";
+import { clearStarting, markStarting } from "./up/starting-file.ts";
 import { updateSpec } from "./up/update.ts";
 import { upgradeCluster } from "./up/upgrade.ts";
 import type { Startup } from "./up/wait.ts";
@@ -182,6 +183,7 @@ export class Daemon {
   private async resumeOnce(): Promise<void> {
     const { clock, log } = this.deps;
     const cluster = this.current;
+    clearStarting(this.layout);
     await this.snapshots.store
       .removeGarbage()
       .catch((error) => log.warn("could not delete an incomplete snapshot", { error }));
@@ -277,6 +279,7 @@ export class Daemon {
     const { deps, host } = this;
 
     saveDesiredState(cluster, "running");
+    using _starting = markStarting(this.layout);
     await this.startProcesses(cluster, options);
     if (!deps.driver.capabilities.managesNodes) await checkContainers(cluster);
     await startServices(cluster, options.steps);

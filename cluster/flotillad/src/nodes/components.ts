@@ -151,12 +151,10 @@ function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
 /**
  * A node with a disk size has upstream's eviction thresholds. Any other may be on a host disk that
  * is nearly full of the user's files, where a threshold of 10 % would immediately evict all pods.
- * The pressure transition period is 30 seconds instead of upstream's five minutes.
  */
-const evictionFlags = ({ spec, node }: NodeContext): string[] => [
-  `--eviction-hard=memory.available<100Mi,${getResources(spec, node).disk ? "nodefs.available<10%,nodefs.inodesFree<5%" : "nodefs.available<50Mi"}`,
-  "--eviction-pressure-transition-period=30s",
-];
+const evictionFlag = ({ spec, node }: NodeContext): string =>
+  `--eviction-hard=memory.available<100Mi,${getResources(spec, node).disk ? "nodefs.available<10%,nodefs.inodesFree<5%" : "nodefs.available<50Mi"}`;
+
 /**
  * The kubelet only garbage collects containerd's images. Docker's images belong to the user, and
  * the process runtime collects its own.
@@ -223,6 +221,7 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
   return [
     `--kubeconfig=${join(paths.kubernetes, "kubelet.conf")}`,
     `--hostname-override=${node.name}`,
+    `--cluster-starting-file=${context.layout.startingFile}`,
     `--node-ip=${getNodeAddresses(spec.network, node.address).join(",")}`,
     ...(isIPv6Only(spec.network) ? ["--address=::"] : []),
     `--root-dir=${paths.kubelet}`,
@@ -253,7 +252,7 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
     ...(spec.dockerCgroupProblem
       ? []
       : [`--node-cgroup=/${sharesFileSystem ? nodeCgroup(context.layout, node) : ""}`]),
-    ...evictionFlags(context),
+    evictionFlag(context),
     ...imageGcFlags(spec.runtime),
     ...(isControlPlane
       ? [...failoverArgs(spec, "control-plane-kubelet"), "--static-pod-runtime-handler=process"]

@@ -41,7 +41,9 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
   const call: CallDeps = {
     clock: deps.clock,
     servers,
-    retrier: config.followsClientGo ? createRetrier(deps.clock) : undefined,
+    retrier: config.followsClientGo
+      ? createRetrier(deps.clock, config.isClusterStarting)
+      : undefined,
     backoff: () => new Backoff({ initialMs: 100, maxMs: 1_000, jitter: 0.5 }, deps.random),
     userAgent,
     impersonation: impersonationHeaders(config),

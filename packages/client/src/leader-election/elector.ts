@@ -12,6 +12,8 @@ export interface ElectionConfig {
   leaseDurationMs: number;
   renewDeadlineMs: number;
   retryPeriodMs: number;
+  /** If false, a successor has to wait for the lease even after a graceful shutdown. */
+  releaseOnCancel?: boolean;
 }
 
 export interface ElectionDeps {
@@ -109,7 +111,9 @@ export class LeaderElector {
     const { log, clock, random } = this.deps;
     const { retryPeriodMs, renewDeadlineMs, leaseDurationMs } = this.config;
 
-    const startupEndMs = clock.monotonic() + MAX_STARTUP_MS;
+    const { followsClientGo, isClusterStarting } = this.deps.client;
+    const startupEndMs =
+      clock.monotonic() + (followsClientGo && !isClusterStarting ? 0 : MAX_STARTUP_MS);
     while (!(await this.tryAcquireOrRenew(renewDeadlineMs, signal))) {
       const retry = new AbortController();
       if (!this.hasReadLease && clock.monotonic() < startupEndMs) void this.retryIfNoLease(retry);
@@ -128,7 +132,7 @@ export class LeaderElector {
     signal.addEventListener("abort", stop, { once: true });
     const finished = Promise.resolve(lead(term.signal)).then(() => true);
 
-    if (this.deps.client.followsClientGo) await this.renewLikeClientGo(signal);
+    if (followsClientGo) await this.renewLikeClientGo(signal);
     else await this.renewLoop(signal);
 
     this.leading = false;
@@ -289,6 +293,8 @@ export class LeaderElector {
 
   /** Releases the lease if we hold it, so that the next leader needn't wait until it expires. */
   private async release(): Promise<"stopped"> {
+    if (this.config.releaseOnCancel === false) return "stopped";
+
     const { client, clock, log } = this.deps;
     const { namespace, name, identity } = this.config;
     const write = async () => {

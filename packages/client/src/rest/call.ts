@@ -29,7 +29,14 @@ export function restDeps(
     clientMetrics?: ClientMetrics;
     tracer?: Tracer | undefined;
   },
-  { server, credentials, userAgent = "flotilla", impersonate, followsClientGo }: ClientConfig,
+  {
+    server,
+    credentials,
+    userAgent = "flotilla",
+    impersonate,
+    followsClientGo,
+    isClusterStarting,
+  }: ClientConfig,
 ): RestDeps {
   const tokens = deps.tokens ?? { current: bearerToken(credentials, deps), invalidate() {} };
   const metrics = deps.clientMetrics && {
@@ -41,7 +48,7 @@ export function restDeps(
     http: deps.http,
     tokens,
     userAgent,
-    retrier: followsClientGo ? createRetrier(deps.clock) : undefined,
+    retrier: followsClientGo ? createRetrier(deps.clock, isClusterStarting) : undefined,
     impersonation: impersonationHeaders({ impersonate }),
     metrics,
     tracer: deps.tracer,

@@ -31,6 +31,8 @@ export const FLAG_OF: Readonly<Record<string, string>> = {
   imageGCLowThresholdPercent: "image-gc-low-threshold",
   cgroupRoot: "cgroup-root",
   maxPods: "max-pods",
+  kubeAPIQPS: "kube-api-qps",
+  kubeAPIBurst: "kube-api-burst",
   podCIDR: "pod-cidr",
   rotateCertificates: "rotate-certificates",
   resolvConf: "resolv-conf",

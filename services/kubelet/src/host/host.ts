@@ -29,8 +29,6 @@ export interface Host extends NodeHardware {
   readonly restartFaults: RestartFaults;
   /** Limits how many containers start at the same time. */
   readonly startSlots: Slots;
-  /** Whether processes have mostly waited for a CPU during the last seconds. */
-  isStarved(): Promise<boolean>;
   /** @param changed called when devices are added or removed, or their health changes */
   createDevices(changed: () => void): Devices;
   /** Returns the CSI and DRA plugins, or undefined if the host can't run any. */

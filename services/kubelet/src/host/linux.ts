@@ -14,7 +14,6 @@ import { readMachineInfo, readResources } from "../node/machine-info.ts";
 import { PodNetwork } from "../node/network.ts";
 import { createNodePlugins } from "../plugins/node-plugins.ts";
 import { createProbeClient } from "../probes/client.ts";
-import { isStarved } from "../probes/starved.ts";
 import { runStaticPods } from "../sources/static-pods.ts";
 import { sharedSlots } from "../starts/slots.ts";
 import { FaultFs } from "../volumes/faultfs.ts";
@@ -61,7 +60,6 @@ export function createLinuxHost(
       },
     ),
     probeClient: createProbeClient(runtime),
-    isStarved,
     restartFaults: restartFaultsIn(rootDirectory),
     startSlots: sharedSlots(log, config.starts.dir, config.starts.count),
     createDevices: (changed) =>

@@ -3,7 +3,7 @@ import { type Clock, type Logger, rfc3339Micro, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 
 const NAMESPACE = "kube-node-lease";
-/** Until the first renewal, and with `--api-failover`. Otherwise the backoff is upstream's. */
+/** While the cluster starts, and with `--api-failover`. Otherwise the backoff is upstream's. */
 const RETRY_MS = 500;
 const INITIAL_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 7_000;
@@ -21,12 +21,13 @@ export async function runLease(
   signal: AbortSignal,
 ): Promise<void> {
   let lease: Lease | undefined;
-  let backoffMs: number | undefined;
+  const { followsClientGo, isClusterStarting } = deps.client;
+  let backoffMs = followsClientGo && !isClusterStarting ? INITIAL_BACKOFF_MS : undefined;
   let loggedMs = Number.NEGATIVE_INFINITY;
   while (!signal.aborted) {
     try {
       lease = await renew(deps, name, durationSeconds, lease);
-      if (deps.client.followsClientGo) backoffMs = INITIAL_BACKOFF_MS;
+      if (followsClientGo) backoffMs = INITIAL_BACKOFF_MS;
       await sleep(deps.clock, (durationSeconds * 1000) / 4, signal);
     } catch (error) {
       lease = undefined;

@@ -11,7 +11,6 @@ import { FakeRuntime } from "../testing/fake-runtime.ts";
 import { createProbeClient } from "./client.ts";
 import { ProbeManager } from "./manager.ts";
 
-const starved = async () => false;
 const SYSTEM_POD = { metadata: { uid: "u", namespace: "kube-system" } } as Pod;
 
 test("a container that failed its liveness probe isn't probed again while it terminates", async () => {
@@ -25,7 +24,6 @@ test("a container that failed its liveness probe isn't probed again while it ter
     clock,
     random: seededRandom(1),
     probeClient: createProbeClient(runtime),
-    starved,
     changed() {},
     event,
   });
@@ -56,7 +54,6 @@ test("a command that can't be run is reported, but doesn't affect the probe resu
     clock,
     random: seededRandom(1),
     probeClient: createProbeClient(runtime),
-    starved,
     changed() {},
     event,
   });
@@ -81,7 +78,7 @@ test("a command that can't be run is reported, but doesn't affect the probe resu
   probes.close();
 });
 
-test("at boot, a system container is ready as soon as it listens, and only the regular probes before count as failures", async (t) => {
+test("while the cluster starts, a system container is ready as soon as it listens, and only the regular probes before count as failures", async (t) => {
   const clock = new FakeClock();
   const port = await freePort();
   const failures: string[] = [];
@@ -92,7 +89,7 @@ test("at boot, a system container is ready as soon as it listens, and only the r
     clock,
     random: seededRandom(1),
     probeClient: createProbeClient(new FakeRuntime()),
-    starved,
+    isClusterStarting: () => true,
     changed() {},
     event,
     probed: ({ success }) => results.push(success),
@@ -135,7 +132,6 @@ test("a container that has passed its startup probe still counts as started whil
     clock,
     random: seededRandom(1),
     probeClient: createProbeClient(new FakeRuntime()),
-    starved,
     changed() {},
     event() {},
   });
@@ -156,7 +152,6 @@ test("a readiness probe waits for its initial delay, even if the startup probe s
     clock,
     random: seededRandom(1),
     probeClient,
-    starved,
     changed() {},
     event() {},
   });
@@ -196,7 +191,6 @@ test("a failed probe counts even if its timer fires a moment early, as Node's ti
     clock,
     random: seededRandom(1),
     probeClient: createProbeClient(runtime),
-    starved,
     changed() {},
     event() {},
   });
@@ -215,7 +209,8 @@ test("a failed probe counts even if its timer fires a moment early, as Node's ti
   probes.close();
 });
 
-test("other containers, and restarted ones, are probed when upstream probes them", async () => {
+test("other containers, and later ones, are probed when upstream probes them", async () => {
+  let isClusterStarting = true;
   const clock = new FakeClock();
   const timesMs: number[] = [];
   const tcpConnect = async () => {
@@ -226,7 +221,7 @@ test("other containers, and restarted ones, are probed when upstream probes them
     clock,
     random: seededRandom(1),
     probeClient: { ...createProbeClient(new FakeRuntime()), tcpConnect },
-    starved,
+    isClusterStarting: () => isClusterStarting,
     changed() {},
     event() {},
   });
@@ -247,6 +242,7 @@ test("other containers, and restarted ones, are probed when upstream probes them
   assert.deepEqual(await listProbeSeconds(userPod, "a"), [0, 1, 11]);
   assert.deepEqual(await listProbeSeconds(userPod, "b", 5), [11]);
   assert.ok((await listProbeSeconds(SYSTEM_POD, "a")).includes(0.1));
-  assert.deepEqual(await listProbeSeconds(SYSTEM_POD, "a"), [0, 1, 11], "a restart");
-  assert.deepEqual(await listProbeSeconds(SYSTEM_POD, "b"), [0, 1, 11], "after the boot");
+
+  isClusterStarting = false;
+  assert.deepEqual(await listProbeSeconds(SYSTEM_POD, "b"), [0, 1, 11]);
 });

@@ -1,9 +1,8 @@
 import type { Container } from "@flotilla/api";
-import type { Random, Timer } from "@flotilla/base";
+import type { Clock, Random, Timer } from "@flotilla/base";
 import type { ProbeResults } from "../actions/compute.ts";
 import type { Pod } from "../pods/pod.ts";
 import { type ProbeClient, runProbe } from "./handler.ts";
-import { runWithStarvationRetry, type StarvationRetryDeps } from "./starvation-retry.ts";
 import {
   getProbe,
   initialState,
@@ -23,12 +22,11 @@ const KINDS: ProbeKind[] = ["startup", "liveness", "readiness"];
 const SECOND_PROBE_MS = 1_000;
 
 /**
- * A cluster would boot up to a period later if its own pods waited for their next probes. So while
- * the kubelet starts the pods in kube-system, a failed startup or readiness network probe in a
- * container's first seconds is followed by extra ones after 100, 200, 400 ms and so on. They only
- * count if they succeed.
+ * `flotilla up` would take up to a period longer if the pods in kube-system waited for their next
+ * probes. So while the cluster starts, a failed startup or readiness network probe in a container's
+ * first seconds is followed by extra ones after 100, 200, 400 ms and so on. They only count if they
+ * succeed.
  */
-const BOOT_MS = 60_000;
 const EXTRA_PROBES_MS = 10_000;
 const FIRST_EXTRA_MS = 100;
 
@@ -40,9 +38,11 @@ export interface ProbeOutcome {
   success: boolean;
 }
 
-export interface ProbeDeps extends StarvationRetryDeps {
+export interface ProbeDeps {
+  clock: Clock;
   random: Random;
   probeClient: ProbeClient;
+  isClusterStarting?: (() => boolean) | undefined;
   /** Called when a probe result has changed, so the pod needs a sync. */
   changed(uid: string): void;
   event(
@@ -92,14 +92,10 @@ export interface PreviousStatus {
 export class ProbeManager implements ProbeResults {
   private readonly deps: ProbeDeps;
   private readonly probed = new Map<string, ProbedContainer>();
-  private readonly bootEndMs: number;
-  /** The containers that have had extra probes, as "POD_UID/NAME". */
-  private readonly booted = new Set<string>();
   private closed = false;
 
   constructor(deps: ProbeDeps) {
     this.deps = deps;
-    this.bootEndMs = deps.clock.monotonic() + BOOT_MS;
   }
 
   /**
@@ -131,7 +127,8 @@ export class ProbeManager implements ProbeResults {
       podIP,
       startedAtMs,
       workers,
-      hasExtraProbes: this.claimExtraProbes(pod, container),
+      hasExtraProbes:
+        pod.metadata.namespace === "kube-system" && this.deps.isClusterStarting?.() === true,
       stopped: false,
     };
     this.probed.set(containerId, probed);
@@ -182,15 +179,6 @@ export class ProbeManager implements ProbeResults {
     return this.probed.get(id)?.workers.find((w) => w.kind === kind)?.state.result;
   }
 
-  private claimExtraProbes({ metadata }: Pod, { name }: Container): boolean {
-    const key = `${metadata.uid}/${name}`;
-    const isBooting = this.deps.clock.monotonic() < this.bootEndMs;
-    if (!isBooting || metadata.namespace !== "kube-system" || this.booted.has(key)) return false;
-
-    this.booted.add(key);
-    return true;
-  }
-
   private firstDelayMs(probed: ProbedContainer, worker: ProbeWorker, adopted: boolean): number {
     const { initialMs, periodMs } = schedule(worker.spec);
     const sinceMs = this.deps.clock.now() - probed.startedAtMs;
@@ -235,9 +223,7 @@ export class ProbeManager implements ProbeResults {
       return this.arm(probed, worker, Math.min(periodMs, 1000));
     if (worker.kind === "startup" && startup === true) return;
 
-    const result = await runWithStarvationRetry(this.deps, timeoutMs, (ms) =>
-      runProbe(this.deps.probeClient, worker.spec, probed, ms),
-    );
+    const result = await runProbe(this.deps.probeClient, worker.spec, probed, timeoutMs);
     if (probed.stopped || !probed.workers.includes(worker)) return;
     if (!result) return this.arm(probed, worker, periodMs);
 

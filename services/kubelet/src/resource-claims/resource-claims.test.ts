@@ -19,11 +19,12 @@ import { DraManager } from "./manager.ts";
 
 const DRIVER = "toy.example.com";
 
-async function setUp(t: TestContext, fails?: (call: string) => string) {
+async function setUp(t: TestContext, fails?: (call: string) => string, driverName = DRIVER) {
   const k = await startHarness({ config: { podCIDRs: ["10.244.3.0/24"] } });
   t.after(() => k.stop());
-  const driver = await startClaimDriver(join(k.root, "kubelet"), DRIVER, fails);
+  const driver = await startClaimDriver(join(k.root, "kubelet"), driverName, fails);
   t.after(() => driver.stop());
+  await eventually("the driver", () => driver.registered());
 
   const results = [{ request: "one", driver: DRIVER, pool: "n1", device: "gpu-0" }];
   const reservedFor = ["a", "b"].map((name) => ({ resource: "pods", name, uid: `uid-${name}` }));
@@ -49,7 +50,16 @@ async function setUp(t: TestContext, fails?: (call: string) => string) {
     } as never);
   };
 
-  return { ...k, driver, pod };
+  /** Updates the pod until it runs, since the kubelet would only retry it after ten seconds. */
+  const retryUntilRunning = (name: string) =>
+    eventually(`${name} to run`, async () => {
+      const body = { metadata: { annotations: { retried: String(performance.now()) } } };
+      const options = { namespace: "default" };
+      const { status } = await k.api.patch(Pods, name, { type: "merge", body }, options);
+      return status?.phase === "Running";
+    });
+
+  return { ...k, driver, pod, retryUntilRunning };
 }
 
 // Each test has a separate kubelet and mostly waits for it.
@@ -140,10 +150,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
       ),
     );
     problem = "";
-    await eventually(
-      "a to run",
-      () => w.api.all(Pods).find((p) => p.metadata.name === "a")?.status?.phase === "Running",
-    );
+    await w.retryUntilRunning("a");
     assert.ok(
       failures().some((m) => /pod .*stranger.* is not allowed to use ResourceClaim gpu/.test(m!)),
     );
@@ -201,8 +208,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
   });
 
   test("a pod whose driver never registered can be deleted", async (t) => {
-    const w = await setUp(t);
-    await w.driver.stop();
+    const w = await setUp(t, undefined, "other.example.com");
     w.api.seed(Pods, w.pod("a"));
     await eventually("the reason", () =>
       w
@@ -216,12 +222,11 @@ describe("DRA resource claims", { concurrency: true }, () => {
   test("if a driver's new instance exits, the previous one is used again", async (t) => {
     const w = await setUp(t);
     const root = join(w.root, "kubelet");
-    await eventually("the driver", () => w.driver.registered());
     const next = await startClaimDriver(root, DRIVER, undefined, "-2");
     await eventually("its new instance", () => next.registered());
     await next.stop();
     w.api.seed(Pods, w.pod("a"));
-    await eventually("a to run", () => w.api.all(Pods)[0]?.status?.phase === "Running");
+    await w.retryUntilRunning("a");
     assert.deepEqual([w.driver.calls, next.calls], [["prepare gpu"], []]);
   });
 

@@ -14,13 +14,7 @@ const NO_DEVICES: Devices = {
 
 type Hardware = Pick<
   Host,
-  | "machineInfo"
-  | "oomScoreAdjMin"
-  | "network"
-  | "startSlots"
-  | "isStarved"
-  | "createDevices"
-  | "createPlugins"
+  "machineInfo" | "oomScoreAdjMin" | "network" | "startSlots" | "createDevices" | "createPlugins"
 >;
 
 /**
@@ -44,7 +38,6 @@ export const simulatedHardware = (node: string): Hardware => ({
   network: { problem: () => undefined, serves: () => true, async update() {} },
   // Starting a container takes no CPU here, so any number can start at once.
   startSlots: { tryAcquire: () => () => {} },
-  isStarved: async () => false,
   createDevices: () => NO_DEVICES,
   createPlugins: () => undefined,
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { apiError } from "@flotilla/api";
-import { seededRandom, silentLogger } from "@flotilla/base";
+import { silentLogger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { FakeClock } from "@flotilla/testing";
 import type { Pod } from "../pods/pod.ts";
@@ -29,7 +29,7 @@ async function attempts(error: Error): Promise<number> {
   // The writer only patches.
   const client = { patch } as unknown as ApiClient;
   const writer = new StatusManager(
-    { random: seededRandom(1), clock, log: silentLogger, client, apiPod: () => POD },
+    { clock, log: silentLogger, client, apiPod: () => POD },
     end.signal,
   );
   writer.set(POD, { phase: "Running" });
@@ -48,9 +48,9 @@ test("the status of a pod is no longer written once another pod has its name", a
   assert.equal(await attempts(apiError("Invalid", "field is immutable", { causes })), 1);
 });
 
-test("the status of a pod is written again after other errors", async () => {
+test("the status of a pod is written again every ten seconds after other errors", async () => {
   const count = await attempts(apiError("ServiceUnavailable", "no API server responds"));
-  assert.ok(count > 10 && count < 30, `${count} attempts in a minute`);
+  assert.equal(count, 6);
 });
 
 test("a status that another client changes during a write is written again", async () => {
@@ -78,7 +78,6 @@ test("a status that another client changes during a write is written again", asy
   const client = { patch } as unknown as ApiClient;
   const writer = new StatusManager(
     {
-      random: seededRandom(1),
       clock,
       log: silentLogger,
       client,
@@ -114,7 +113,7 @@ test("a client that keeps changing a pod's status is corrected every ten seconds
   };
   const client = { patch } as unknown as ApiClient;
   const writer = new StatusManager(
-    { random: seededRandom(1), clock, log: silentLogger, client, apiPod: () => shown },
+    { clock, log: silentLogger, client, apiPod: () => shown },
     new AbortController().signal,
   );
 
@@ -144,7 +143,7 @@ test("a write removes the kubelet's stale conditions and IPs, and preserves othe
   const client = { patch } as unknown as ApiClient;
   const apiPod = (): Pod => ({ ...POD, status: shown });
   const writer = new StatusManager(
-    { random: seededRandom(1), clock: new FakeClock(), log: silentLogger, client, apiPod },
+    { clock: new FakeClock(), log: silentLogger, client, apiPod },
     new AbortController().signal,
   );
 

@@ -1,23 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { isApiError, isNotFound, type PodStatus, Pods } from "@flotilla/api";
-import {
-  Backoff,
-  type Clock,
-  type Logger,
-  type Random,
-  readJson,
-  sleep,
-  type Timer,
-} from "@flotilla/base";
+import { type Clock, type Logger, readJson, sleep, type Timer } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { isStaticPod, isTerminalPhase, type Pod, podKey } from "../pods/pod.ts";
 import { DISRUPTION_TARGET, KUBELET_CONDITIONS } from "./conditions.ts";
 
-/**
- * All pods of a node fail together when the API server is down, and must not flood it with retries
- * when it recovers.
- */
-const RETRY = { initialMs: 300, maxMs: 5_000, jitter: 0.5 };
+/** As upstream, failed writes are repeated with this period, and whenever any status changes. */
+const SYNC_PERIOD_MS = 10_000;
 /**
  * The minimum interval between two corrections of the same pod, as upstream. It prevents a hot loop
  * with a client that keeps overwriting the status.
@@ -26,7 +15,6 @@ const CORRECTION_MS = 10_000;
 
 export interface StatusManagerDeps {
   clock: Clock;
-  random: Random;
   log: Logger;
   client?: ApiClient;
   /** Returns the API's object for a pod of this node. For a static pod this is its mirror pod. */
@@ -61,6 +49,8 @@ export class StatusManager {
   private readonly entries = new Map<string, Entry>();
   private readonly shutdown: AbortSignal;
   private readonly delayMs: number;
+  /** Exists while failed writes wait. */
+  private nextSync: { done: Promise<void>; early: AbortController } | undefined;
 
   /** @param delayMs how long a write waits for further changes */
   constructor(deps: StatusManagerDeps, shutdown: AbortSignal, delayMs = 0) {
@@ -93,6 +83,7 @@ export class StatusManager {
     } else {
       this.entries.set(pod.metadata.uid, { pod, status, correctedMs: Number.NEGATIVE_INFINITY });
     }
+    this.nextSync?.early.abort();
     this.scheduleWrite(pod.metadata.uid);
   }
 
@@ -171,7 +162,6 @@ export class StatusManager {
 
   private async write(entry: Entry): Promise<void> {
     if (this.delayMs > 0) await sleep(this.deps.clock, this.delayMs);
-    const retries = new Backoff(RETRY, this.deps.random);
 
     while (!this.shutdown.aborted && this.entries.get(entry.pod.metadata.uid) === entry) {
       const target = this.deps.apiPod(entry.pod);
@@ -201,10 +191,23 @@ export class StatusManager {
           pod: podKey(entry.pod),
           error: (error as Error).message,
         });
-        await sleep(this.deps.clock, retries.next(""), this.shutdown);
+        await this.waitForNextSync();
       }
       if (entry.status === entry.written) return;
     }
+  }
+
+  private waitForNextSync(): Promise<void> {
+    if (!this.nextSync) {
+      const { clock } = this.deps;
+      const early = new AbortController();
+      const waitMs = SYNC_PERIOD_MS - (clock.monotonic() % SYNC_PERIOD_MS);
+      const done = sleep(clock, waitMs, this.shutdown, early.signal).then(() => {
+        this.nextSync = undefined;
+      });
+      this.nextSync = { done, early };
+    }
+    return this.nextSync.done;
   }
 
   private async patch(target: Pod, base: PodStatus, status: PodStatus): Promise<Pod> {

@@ -114,6 +114,7 @@ export interface WorkerDeps {
   staticPodRuntimeHandler: string;
   /** The longest time between two syncs of a pod (upstream's --sync-frequency). */
   syncPeriodMs: number;
+  isClusterStarting?: (() => boolean) | undefined;
   /** Undefined if tracing is off. */
   tracer?: Tracer | undefined;
   /** Undefined if metrics are disabled. */

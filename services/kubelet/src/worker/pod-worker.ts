@@ -1,5 +1,5 @@
 import { getTraceparent } from "@flotilla/api";
-import { sleep, type Tracer } from "@flotilla/base";
+import { jitter, sleep, type Tracer } from "@flotilla/base";
 import { formatError, PodRejectionError, SyncError } from "../errors.ts";
 import { getGracePeriod, isStaticPod, type Pod } from "../pods/pod.ts";
 import type { PodFailure } from "../status/generate.ts";
@@ -11,8 +11,13 @@ import { createSyncState, publish } from "./publish.ts";
 import type { PendingResize } from "./resize/order.ts";
 import { syncPod } from "./sync.ts";
 
-const RETRY_INITIAL_MS = 500;
-const MAX_RETRY_MS = 10_000;
+/** Upstream's delays after a failed sync (completeWork in pod_workers.go). */
+const BACKOFF_MS = 10_000;
+const TRANSIENT_BACKOFF_MS = 1_000;
+const BACKOFF_JITTER = 0.5;
+/** Upstream's volume manager retries mounts itself (goroutinemap/exponentialbackoff). */
+const MOUNT_BACKOFF = { initialMs: 500, maxMs: 122_000 };
+const CLUSTER_START_RETRY_MS = 500;
 /** Debounces the status updates of a terminating pod. */
 const STATUS_DEBOUNCE_MS = 200;
 
@@ -62,7 +67,7 @@ export class PodWorker {
   private current = new AbortController();
   private dirty = true;
   private removed = false;
-  private failures = 0;
+  private mountFailures = 0;
   /** The reason for the next sync, for the metrics. */
   private nextSync: PodOperation = "create";
 
@@ -149,7 +154,7 @@ export class PodWorker {
       let delayMs: number;
       try {
         delayMs = await (this.deps.tracer ? this.tracedStep(this.deps.tracer) : this.step());
-        this.failures = 0;
+        this.mountFailures = 0;
       } catch (error) {
         delayMs = this.failed(error);
       }
@@ -341,24 +346,19 @@ export class PodWorker {
       return 0;
     }
 
-    if (
-      this.current.signal.aborted &&
-      this.phase.kind === "terminating" &&
-      !(error instanceof SyncError)
-    )
-      this.failures = 0;
-    this.failures++;
-
-    if (error instanceof SyncError) {
-      this.deps.events.emit(this.pod, "Warning", error.reason, error.message);
-      // The network may be ready soon, so the wait doesn't get longer here.
-      if (error.reason === "NetworkNotReady") this.failures = 1;
-    }
-
+    const reason = error instanceof SyncError ? error.reason : undefined;
+    if (reason) this.deps.events.emit(this.pod, "Warning", reason, formatError(error));
     this.deps.log.warn("pod could not be synced", {
       pod: `${this.pod.metadata.namespace}/${this.pod.metadata.name}`,
       error: formatError(error),
     });
-    return Math.min(RETRY_INITIAL_MS * 2 ** (this.failures - 1), MAX_RETRY_MS);
+
+    const { random, isClusterStarting } = this.deps;
+    if (isClusterStarting?.()) return CLUSTER_START_RETRY_MS;
+    if (reason === "FailedMount" || reason === "FailedMapVolume")
+      return Math.min(MOUNT_BACKOFF.initialMs * 2 ** this.mountFailures++, MOUNT_BACKOFF.maxMs);
+
+    const delayMs = reason === "NetworkNotReady" ? TRANSIENT_BACKOFF_MS : BACKOFF_MS;
+    return jitter(random, delayMs, BACKOFF_JITTER);
   }
 }

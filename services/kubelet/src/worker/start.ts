@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Container, EphemeralContainer, Secret, Service } from "@flotilla/api";
-import { raceAbort } from "@flotilla/base";
+import { CLUSTER_STARTING_ENV, raceAbort } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
 import type * as cri from "@flotilla/rpc/cri";
 import { containerConfig } from "../containers/container-config.ts";
@@ -9,7 +9,7 @@ import { ANNOTATION } from "../cri/labels.ts";
 import { latest, type ObservedContainer, type ObservedPod } from "../cri/observed.ts";
 import { resolveEnv } from "../env/resolve.ts";
 import { formatError, getRuntimeMessage, StartError } from "../errors.ts";
-import { allStatuses, isCritical, type Pod, usesHostNetwork } from "../pods/pod.ts";
+import { allStatuses, isCritical, isStaticPod, type Pod, usesHostNetwork } from "../pods/pod.ts";
 import type { PodStarts } from "../starts/pod-starts.ts";
 import { type MountedVolume, volumeGroups } from "../volumes/manager.ts";
 import {
@@ -209,6 +209,8 @@ async function buildConfig(
     volumes: context.volumes,
     variableInFile: deps.host.files.variableInFile,
   });
+
+  if (isStaticPod(pod) && deps.isClusterStarting?.()) env.set(CLUSTER_STARTING_ENV, "true");
 
   const { hostname, domain } = getHostname(pod, deps.node.name, deps.node.clusterDomain);
   const hosts = hostsFile(pod, context.podIPs, hostname, domain, deps.node.hostsFile());
