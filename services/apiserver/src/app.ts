@@ -25,7 +25,7 @@ export interface ApiServer extends Component {
  * `bootstrapped`).
  */
 export async function createApiServer(
-  deps: MainDeps & Pick<CoreDeps, "onEtcdRestored">,
+  deps: MainDeps & Pick<CoreDeps, "onEtcdRestored" | "onEtcdUnavailable">,
   config: Config,
 ): Promise<ApiServer> {
   const certificates = new Certificates(deps, config.tls.files, config.tls.texts);
@@ -67,7 +67,7 @@ export async function createApiServer(
     async stop() {
       certificates.stop();
       await core.leave();
-      await Promise.all([http.stop(), grpc?.stop()]);
+      await Promise.all([http.stop(), grpc?.stop(requestTimeoutMs), core.endWatches()]);
       await core.close();
     },
   };

@@ -63,6 +63,9 @@ export interface Config {
   goawayChance: number;
   livezGracePeriodMs: number;
   shutdownDelayMs: number;
+  /** 0 means that a shutdown doesn't end watches. */
+  watchTerminationMs: number;
+  routesToEndpoints: boolean;
   fairness: boolean;
   encryption: { path: string; text: string; reload: boolean } | undefined;
   audit: AuditConfig;
@@ -150,6 +153,8 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
     goawayChance: chance(flags["goaway-chance"]),
     livezGracePeriodMs: flags["livez-grace-period"],
     shutdownDelayMs: flags["shutdown-delay-duration"],
+    watchTerminationMs: flags["shutdown-watch-termination-grace-period"],
+    routesToEndpoints: flags["enable-aggregator-routing"],
     fairness: flags["enable-priority-and-fairness"],
     encryption: await encryptionOf(flags),
     audit: await auditConfig(flags, deps.clock),

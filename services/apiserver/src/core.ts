@@ -24,6 +24,7 @@ import { createLimits } from "./fairness/create.ts";
 import { RequestMetrics, servedBy } from "./http/metrics.ts";
 import { createServiceNetwork } from "./network/create.ts";
 import { serviceHook } from "./network/service-hook.ts";
+import { createClusterIpResolver, createEndpointResolver } from "./network/service-resolver.ts";
 import type { ServerContext } from "./registry/context.ts";
 import type { Call, User } from "./request/call.ts";
 import type { Reply } from "./request/reply.ts";
@@ -39,6 +40,9 @@ import type { Certificates } from "./tls/certificates.ts";
 import { UsageCollector } from "./usage/collector.ts";
 import type { Cryptography } from "./validation/certificate-checks.ts";
 
+/** Upstream's dialTimeout in storagebackend/factory. */
+const ETCD_START_TIMEOUT_MS = 20_000;
+
 export interface CoreDeps extends MainDeps {
   /** Opens connections to etcd. By default they use real sockets. */
   dial?: Dial;
@@ -47,6 +51,8 @@ export interface CoreDeps extends MainDeps {
    * restore goes unnoticed.
    */
   onEtcdRestored?: (reason: string) => void;
+  /** Called if etcd doesn't respond soon after the start. Without it, the server keeps waiting. */
+  onEtcdUnavailable?: () => void;
   /** Creates the kubelet client. By default it uses real sockets. */
   kubelets?: (findNode: FindNode, config: KubeletConfig) => KubeletClient;
   /** Forwards requests for the subresource `proxy`. By default it uses real sockets. */
@@ -85,6 +91,8 @@ export interface Core {
    * still served.
    */
   leave(): Promise<void>;
+  /** Ends the watches, if --shutdown-watch-termination-grace-period is set. */
+  endWatches(): Promise<void>;
   /** Releases everything else. The listening sockets must have been closed before. */
   close(): Promise<void>;
 }
@@ -110,7 +118,15 @@ export function createCore(deps: CoreDeps, config: Config): Core {
   const metrics = requestMetrics.registry;
 
   // Admission and the registry.
-  const admission = buildAdmission(deps, config, { store, definitions, authorizer, metrics });
+  const resolveService = config.routesToEndpoints
+    ? createEndpointResolver(store, random)
+    : createClusterIpResolver(store);
+  const admission = buildAdmission(
+    deps,
+    config,
+    { store, definitions, authorizer, metrics },
+    resolveService,
+  );
   const network = createServiceNetwork(deps, config, store);
   const hooks = new Map([
     ["services", serviceHook(network)],
@@ -127,6 +143,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     authorizer,
     admission,
     hooks,
+    resolveService,
     minRequestTimeoutSeconds,
     metrics: { queue: registerWorkQueueMetrics(metrics) },
   };
@@ -159,7 +176,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     definitions,
     aggregator,
     metrics,
-    checks: healthChecks(store, readiness, startHooks),
+    checks: healthChecks(clock, store, readiness, startHooks),
     zPages: deps.zPages,
     serverAddress,
     issuer: tokens.discovery(`https://${serverAddress}`),
@@ -190,6 +207,10 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     authenticate: (call) => readiness.admit(call).then(() => authenticator.authenticate(call)),
     metrics: requestMetrics,
     start() {
+      const { onEtcdUnavailable } = deps;
+      if (onEtcdUnavailable)
+        void store.ping(ETCD_START_TIMEOUT_MS).then((error) => error && onEtcdUnavailable());
+
       storage.start();
       authentication.start();
       const started = begin();
@@ -204,6 +225,9 @@ export function createCore(deps: CoreDeps, config: Config): Core {
       await Promise.all([controllers.stop(), delay]);
       storage.stop();
       authentication.stop();
+    },
+    async endWatches() {
+      if (config.watchTerminationMs > 0) await store.endWatches(config.watchTerminationMs);
     },
     async close() {
       await audit?.close();

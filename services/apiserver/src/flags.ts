@@ -113,6 +113,16 @@ export const FLAGS = {
       default: 0,
       help: "Time to keep serving after the stop signal, while /readyz fails.",
     },
+    "shutdown-watch-termination-grace-period": {
+      type: "duration",
+      default: 0,
+      help: "Time within which a shutdown ends all watches. With 0, they delay it for up to --request-timeout.",
+    },
+    "enable-aggregator-routing": {
+      type: "bool",
+      default: false,
+      help: "Connect to the endpoints of webhooks and extension API servers instead of their cluster IPs.",
+    },
   }),
   ...flagSection("Auditing", AUDIT_FLAGS),
   ...flagSection("Traces", TRACING_FILE_FLAG),

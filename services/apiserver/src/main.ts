@@ -21,9 +21,17 @@ await runMain(
       });
       deps.clock.setTimeout(() => process.exit(1), EXIT_DELAY_MS);
     };
+    const onEtcdUnavailable = () => {
+      if (deps.isClusterStarting) return;
+      deps.log.error(
+        "Error creating leases: error creating storage factory: context deadline exceeded",
+      );
+      process.exit(255);
+    };
+
     const config = await readConfig(flags, deps);
     return startTraced(deps, { name: "apiserver" }, readTracingFile(flags), (deps) =>
-      createApiServer({ ...deps, onEtcdRestored }, config),
+      createApiServer({ ...deps, onEtcdRestored, onEtcdUnavailable }, config),
     );
   },
 );

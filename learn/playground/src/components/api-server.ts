@@ -153,6 +153,8 @@ function configOf({
     goawayChance: 0,
     livezGracePeriodMs: 0,
     shutdownDelayMs: 0,
+    watchTerminationMs: 0,
+    routesToEndpoints: false,
     fairness: true,
     encryption: undefined,
     audit: { policy: undefined, log: undefined, webhook: undefined },

@@ -18,19 +18,16 @@ import { nodeTracing, READS_TRACING_FILE, tracingArgs } from "../tracing.ts";
 import { auditFlags } from "./audit.ts";
 import { httpProbe, type StaticPod } from "./static-pod.ts";
 
-/**
- * Tolerates more than a minute of slowness, because processes on a small, busy host may be starved
- * of CPU.
- */
+/** kubeadm's timing, which tolerates more than a minute of slowness. */
 const LIVENESS = {
-  initialDelaySeconds: 15,
+  initialDelaySeconds: 10,
   periodSeconds: 10,
   timeoutSeconds: 15,
   failureThreshold: 8,
 };
-/** Detects startup quickly. The other probes begin after that. */
+/** kubeadm probes only every 10 s. No traffic depends on it, but `flotilla status` does. */
 const STARTUP = { periodSeconds: 2, timeoutSeconds: 15, failureThreshold: 120 };
-const READINESS = { periodSeconds: 5, timeoutSeconds: 15, failureThreshold: 2 };
+const READINESS = { periodSeconds: 1, timeoutSeconds: 15, failureThreshold: 3 };
 /**
  * For scheduler and controller manager. No Service depends on their readiness, but
  * `flotilla status` and `kubectl get pods` show it.
@@ -163,6 +160,8 @@ function apiserver(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): Stati
       "--authorization-mode=Node,RBAC",
       `--client-ca-file=${pki("ca.crt")}`,
       "--enable-admission-plugins=NodeRestriction",
+      // A federation runs no kube-proxy.
+      ...(spec.federation ? ["--enable-aggregator-routing=true"] : []),
       "--enable-bootstrap-token-auth=true",
       `--etcd-servers=${etcdServers.join(",")}`,
       `--etcd-cafile=${pki("etcd/ca.crt")}`,

@@ -49,7 +49,6 @@ export function staticPodManifest(
         priority: 2000001000,
         priorityClassName: "system-node-critical",
         securityContext: { seccompProfile: { type: "RuntimeDefault" } },
-        terminationGracePeriodSeconds: 10,
         containers: [
           {
             name: pod.component,

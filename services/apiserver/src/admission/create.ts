@@ -2,6 +2,7 @@ import type { Definitions } from "@flotilla/api";
 import type { BaseDeps } from "@flotilla/process";
 import type { Registry } from "prom-client";
 import type { Authorizer } from "../authz/authorizer.ts";
+import type { ServiceResolver } from "../network/service-resolver.ts";
 import { WebhookClient } from "../network/webhook-client.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import { type Admission, createAdmission, tracedAdmission } from "./admission.ts";
@@ -30,8 +31,9 @@ export function buildAdmission(
   deps: BaseDeps,
   config: AdmissionConfig,
   { metrics, ...components }: AdmissionComponents,
+  resolveService: ServiceResolver,
 ): Admission & { close(): void } {
-  const webhooks = new WebhookClient(components.store, deps.clock, deps.random, deps.tracer);
+  const webhooks = new WebhookClient(resolveService, deps.clock, deps.tracer);
   const plugins = enabledPlugins(
     {
       ...deps,

@@ -60,7 +60,7 @@ export class Aggregator {
 
   constructor(ctx: ServerContext, client: ProxyClient) {
     this.ctx = ctx;
-    this.client = new RemoteClient(ctx.store, ctx.random, client);
+    this.client = new RemoteClient(ctx.resolveService, client);
   }
 
   get remotes(): readonly RemoteVersion[] {

@@ -1,9 +1,8 @@
 import { request } from "node:https";
 import { gunzipSync } from "node:zlib";
 import { type APIService, apiError, isObject } from "@flotilla/api";
-import { type Random, readJson } from "@flotilla/base";
-import { type Address, serviceEndpoint } from "../network/service-endpoint.ts";
-import type { WatchCache } from "../storage/watch-cache.ts";
+import { readJson } from "@flotilla/base";
+import type { Address, ServiceResolver } from "../network/service-resolver.ts";
 import type { Destination } from "../streams/forward.ts";
 import { trustOptions } from "../tls/ca-bundle.ts";
 import { getService } from "./availability.ts";
@@ -21,13 +20,11 @@ const TIMEOUT_MS = 5_000;
  * Finds the addresses and TLS settings of extension servers, and fetches JSON documents from them.
  */
 export class RemoteClient {
-  private readonly store: { cache(resource: string): WatchCache };
-  private readonly random: Random;
+  private readonly resolveService: ServiceResolver;
   private readonly client: ProxyClient;
 
-  constructor(store: { cache(resource: string): WatchCache }, random: Random, client: ProxyClient) {
-    this.store = store;
-    this.random = random;
+  constructor(resolveService: ServiceResolver, client: ProxyClient) {
+    this.resolveService = resolveService;
     this.client = client;
   }
 
@@ -55,7 +52,7 @@ export class RemoteClient {
 
   private address(namespace: string, name: string, port: number): Address {
     try {
-      return serviceEndpoint(this.store, this.random, { namespace, name, port });
+      return this.resolveService({ namespace, name, port });
     } catch (error) {
       throw apiError("ServiceUnavailable", `service unavailable: ${(error as Error).message}`);
     }

@@ -12,7 +12,7 @@ test("unfinished post-start hooks fail /readyz immediately, and /livez after the
   const clock = new FakeClock();
   const store = { ready: true, fault: undefined as string | undefined };
   const hooks = new PostStartHooks(clock, 60_000);
-  const checks = healthChecks(store as EtcdStore, new Readiness(clock), hooks);
+  const checks = healthChecks(clock, store as EtcdStore, new Readiness(clock), hooks);
   const codeOf = (path: string, query = "") => {
     const reply = healthReply(path, checks, new URLSearchParams(query));
     return "code" in reply && reply.code;
@@ -33,11 +33,13 @@ test("a health check waits two seconds for etcd, unless it excludes etcd", async
   const store = new EtcdStore(clock, silentLogger, { servers: ["http://unused:1"], tls: {} });
   store["load"](1, []);
   store["client"].range = () => new Promise(() => {});
-  const checks = healthChecks(store, new Readiness(clock), new PostStartHooks(clock, 0));
+  const checks = healthChecks(clock, store, new Readiness(clock), new PostStartHooks(clock, 0));
   await runProbes("/livez", checks, new URLSearchParams("exclude=etcd"));
 
   const probed = runProbes("/readyz/etcd-readiness", checks, new URLSearchParams());
   clock.advance(2000);
   await probed;
-  assert.equal(store.fault, "error getting data from etcd: context deadline exceeded");
+  const check = (name: string) => checks.find((each) => each.name === name)?.check();
+  assert.equal(check("etcd-readiness"), "error getting data from etcd: context deadline exceeded");
+  assert.equal(check("etcd"), undefined, "each check has its own reads");
 });

@@ -1,12 +1,16 @@
+import type { Clock } from "@flotilla/base";
 import type { PostStartHooks } from "../bootstrap/post-start-hooks.ts";
 import type { Readiness } from "../bootstrap/readiness.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import type { HealthCheck } from "./health.ts";
 
 const ALL = ["healthz", "livez", "readyz"] as const;
+/** Upstream's default for --etcd-healthcheck-timeout and --etcd-readycheck-timeout. */
+const ETCD_TIMEOUT_MS = 2_000;
 
 /** Returns the checks of /healthz, /livez and /readyz, with upstream's names and in its order. */
 export function healthChecks(
+  clock: Clock,
   store: EtcdStore,
   readiness: Readiness,
   hooks: PostStartHooks,
@@ -19,15 +23,18 @@ export function healthChecks(
     },
     { name, on: ["livez"], check: () => (hooks.isLive(hook) ? undefined : "not finished") },
   ];
-  const probe = () => store.probe();
 
   return [
     { name: "ping", on: ALL, check: () => undefined },
     // Upstream's check detects a blocked log. Here, that would block the whole process, including
     // this response.
     { name: "log", on: ALL, check: () => undefined },
-    { name: "etcd", on: ALL, probe, check: () => store.fault },
-    { name: "etcd-readiness", on: ["readyz"], probe, check: () => store.fault ?? store.staleness },
+    { name: "etcd", on: ALL, ...createEtcdCheck(clock, store) },
+    {
+      name: "etcd-readiness",
+      on: ["readyz"],
+      ...createEtcdCheck(clock, store, () => store.staleness),
+    },
     {
       name: "informer-sync",
       on: ["readyz"],
@@ -41,4 +48,30 @@ export function healthChecks(
       check: () => (readiness.shuttingDown ? "process is shutting down" : undefined),
     },
   ];
+}
+
+/**
+ * As upstream, each check reads from etcd by itself, at most twice per timeout. In between, it
+ * reports the result of its newest read.
+ */
+function createEtcdCheck(
+  clock: Clock,
+  store: EtcdStore,
+  checkMore?: () => string | undefined,
+): Pick<HealthCheck, "probe" | "check"> {
+  let probedMs = Number.NEGATIVE_INFINITY;
+  let last: { startedMs: number; error?: string | undefined } = { startedMs: probedMs };
+
+  return {
+    async probe() {
+      const startedMs = clock.monotonic();
+      if (!store.ready || startedMs - probedMs < ETCD_TIMEOUT_MS / 2) return;
+      probedMs = startedMs;
+
+      const error = await store.ping(ETCD_TIMEOUT_MS);
+      if (startedMs > last.startedMs) last = { startedMs, error };
+    },
+    check: () =>
+      store.fault ?? (last.error ? `error getting data from etcd: ${last.error}` : checkMore?.()),
+  };
 }

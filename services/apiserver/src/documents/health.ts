@@ -9,7 +9,7 @@ export interface HealthCheck extends NamedCheck {
   probe?(): Promise<void>;
 }
 
-/** Runs the probes of the checks that a request selects. */
+/** Runs the probes of the checks that a request selects, one after another as upstream does. */
 export async function runProbes(
   path: string,
   checks: readonly HealthCheck[],
@@ -19,7 +19,7 @@ export async function runProbes(
   const selected = checks
     .filter(({ on }) => on.some((each) => each === endpoint))
     .filter(({ name }) => (only ? name === only : !query.has("exclude", name)));
-  await Promise.all(selected.map((check) => check.probe?.()));
+  for (const check of selected) await check.probe?.();
 }
 
 /**

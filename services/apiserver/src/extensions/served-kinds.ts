@@ -40,7 +40,7 @@ export class ServedKinds {
 
   constructor(ctx: ServerContext) {
     this.ctx = ctx;
-    this.webhooks = new WebhookClient(ctx.store, ctx.clock, ctx.random);
+    this.webhooks = new WebhookClient(ctx.resolveService, ctx.clock);
   }
 
   close(): void {

@@ -66,7 +66,7 @@ export class HttpHandler {
     return this.running > 0;
   }
 
-  /** From now on, each response makes its client close the connection. */
+  /** From now on, only long-running requests are served, and clients are told to reconnect. */
   drain(): void {
     this.stopping = true;
   }
@@ -99,6 +99,7 @@ export class HttpHandler {
       : clock.setTimeout(() => this.timeOut(request, response, call, disconnection), limitMs);
 
     try {
+      if (timer && this.stopping) throw shuttingDown();
       if (timer && requestedMs === undefined) rejectInvalidTimeout(call);
       const reply = await this.handler(call);
       await this.reply(request, response, call, reply);
@@ -289,6 +290,9 @@ function rejectInvalidTimeout({ query }: Call): void {
       `invalid timeout specified in the request URL - time: ${why} ${JSON.stringify(text)}`,
     );
 }
+
+const shuttingDown = () =>
+  apiError("ServiceUnavailable", "apiserver is shutting down", { retryAfterSeconds: 1 });
 
 const headersOf = (call: Call): Record<string, string | string[]> => {
   const headers: Record<string, string | string[]> = call.responseHeaders;

@@ -74,7 +74,7 @@ export class Harness {
     for (let replica = 0; replica < replicas; replica++) await this.ready(replica);
   }
 
-  private startEtcd(): void {
+  startEtcd(): void {
     const store = `http://127.0.0.1:${this.ports[0]}`;
     const peer = `http://127.0.0.1:${this.ports[1]}`;
     const command = this.options.store === "etcd" ? "etcd" : process.execPath;
@@ -90,11 +90,15 @@ export class Harness {
     ]);
   }
 
-  /** Kills etcd, runs `change` on its data directory, and restarts it. */
-  async restartEtcd(change: (dataDir: string) => void): Promise<void> {
+  async killEtcd(): Promise<void> {
     const exited = once(this.etcd!, "exit");
     this.etcd!.kill("SIGKILL");
     await exited;
+  }
+
+  /** Kills etcd, runs `change` on its data directory, and restarts it. */
+  async restartEtcd(change: (dataDir: string) => void): Promise<void> {
+    await this.killEtcd();
     change(join(this.dir, "data"));
     this.startEtcd();
   }
@@ -120,6 +124,8 @@ export class Harness {
       `--service-account-signing-key-file=${file("sa.key")}`,
       "--authorization-mode=Node,RBAC",
       "--allow-privileged=true",
+      // There is no kube-proxy.
+      "--enable-aggregator-routing=true",
       ...(this.options.flags?.(this.dir) ?? []),
     ]);
     this.replicas.set(replica, child);

@@ -4,6 +4,7 @@ import { after, before, describe, test } from "node:test";
 import { createCa, issue } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { MemoryStore } from "../storage/testing/memory-store.ts";
+import { createClusterIpResolver } from "./service-resolver.ts";
 import { WebhookClient } from "./webhook-client.ts";
 
 describe("the webhook client", () => {
@@ -15,7 +16,7 @@ describe("the webhook client", () => {
     env,
   );
   const caBundle = Buffer.from(issuer.cert).toString("base64");
-  const client = new WebhookClient(new MemoryStore(), systemClock, systemRandom);
+  const client = new WebhookClient(createClusterIpResolver(new MemoryStore()), systemClock);
   let requestCount = 0;
   const server = createServer({ cert: pair.cert, key: pair.key }, (request, response) => {
     requestCount++;

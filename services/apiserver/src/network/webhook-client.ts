@@ -1,16 +1,8 @@
 import { Agent, request as httpsRequest } from "node:https";
 import { isIP } from "node:net";
-import {
-  type Clock,
-  formatDuration,
-  joinHostPort,
-  type Random,
-  readJson,
-  type Tracer,
-} from "@flotilla/base";
-import type { WatchCache } from "../storage/watch-cache.ts";
+import { type Clock, formatDuration, joinHostPort, readJson, type Tracer } from "@flotilla/base";
 import { trustOptions } from "../tls/ca-bundle.ts";
-import { type Address, serviceEndpoint } from "./service-endpoint.ts";
+import type { Address, ServiceResolver } from "./service-resolver.ts";
 
 /** The address of a webhook, as in the clientConfig of admission and conversion configurations. */
 export interface WebhookTarget {
@@ -59,21 +51,14 @@ interface Exchange {
 
 /** Posts JSON to webhooks over TLS, with a connection pool for each webhook. */
 export class WebhookClient {
-  private readonly store: { cache(resource: string): WatchCache };
+  private readonly resolveService: ServiceResolver;
   private readonly clock: Clock;
-  private readonly random: Random;
   private readonly tracer: Tracer | undefined;
   private readonly agents = new Map<string, Agent>();
 
-  constructor(
-    store: { cache(resource: string): WatchCache },
-    clock: Clock,
-    random: Random,
-    tracer?: Tracer,
-  ) {
-    this.store = store;
+  constructor(resolveService: ServiceResolver, clock: Clock, tracer?: Tracer) {
+    this.resolveService = resolveService;
     this.clock = clock;
-    this.random = random;
     this.tracer = tracer;
   }
 
@@ -95,7 +80,7 @@ export class WebhookClient {
     let address: Address;
     try {
       address = target.service
-        ? serviceEndpoint(this.store, this.random, { port: 443, ...target.service })
+        ? this.resolveService({ port: 443, ...target.service })
         : { host: url.hostname.replace(/^\[|\]$/g, ""), port: Number(url.port || 443) };
     } catch (error) {
       throw fail("connection", (error as Error).message);
@@ -136,7 +121,7 @@ export class WebhookClient {
         agent: this.agentOf(target, url.hostname),
         host: address.host,
         port: address.port,
-        // The connection goes to a pod's address, but the certificate must be valid for the
+        // The connection goes to an IP address, but the certificate must be valid for the
         // service's name.
         servername: isIP(url.hostname.replace(/^\[|\]$/g, "")) ? "" : url.hostname,
         method: "POST",

@@ -1,6 +1,6 @@
 import { apiError, type Node, type Pod, type Service } from "@flotilla/api";
 import { randomItem } from "@flotilla/base";
-import { type Address, readyAddresses } from "../network/service-endpoint.ts";
+import { type Address, readyAddresses } from "../network/service-resolver.ts";
 import type { ServerContext } from "../registry/context.ts";
 import { getEntry } from "../registry/reads/get.ts";
 import type { ProxyName } from "./target.ts";

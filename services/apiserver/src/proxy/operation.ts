@@ -1,4 +1,4 @@
-import type { Address } from "../network/service-endpoint.ts";
+import type { Address } from "../network/service-resolver.ts";
 import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
 import type { Call } from "../request/call.ts";

@@ -10,6 +10,7 @@ import {
 import type { ReconcilerMetrics } from "@flotilla/controller";
 import type { Admission } from "../admission/admission.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
+import type { ServiceResolver } from "../network/service-resolver.ts";
 import type { Call } from "../request/call.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import type { StoreHooks } from "../storage/hooks.ts";
@@ -30,6 +31,10 @@ export interface ServerContext {
    */
   readonly authorizer: Pick<Authorizer, "authorize">;
   readonly hooks: StoreHooks;
+  /** Finds webhooks and extension API servers. */
+  readonly resolveService: ServiceResolver;
+  /** In the context of a client's write, this aborts when the client disconnects. */
+  readonly signal?: AbortSignal;
   /** For the work queues of the server's controllers. */
   readonly metrics?: ReconcilerMetrics;
   /**

@@ -68,9 +68,10 @@ export async function dispatch(
   const scoped: Call = info.namespace === namespace ? call : withNamespace(call, namespace);
   const operation = operationOf(special, scoped, def);
   if (def.deprecation) call.warnings.push(def.deprecation);
+  const context = isMutating(info) ? { ...ctx, signal: call.signal } : ctx;
   if (def.withoutHidden && info.subresource === "")
-    return withoutHiddenFields(def, info.verb, await operation(ctx, scoped, def));
-  return operation(ctx, scoped, def);
+    return withoutHiddenFields(def, info.verb, await operation(context, scoped, def));
+  return operation(context, scoped, def);
 }
 
 /**

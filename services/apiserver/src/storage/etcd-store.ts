@@ -1,5 +1,5 @@
 import { type ApiError, apiError, isApiError } from "@flotilla/api";
-import { type Clock, type Logger, Mutex, raceTimeout } from "@flotilla/base";
+import { type Clock, type Logger, Mutex, raceTimeout, Throttle } from "@flotilla/base";
 import { RangeRequest } from "@flotilla/rpc/etcd";
 import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 import type { Transformer } from "./encryption/transformer.ts";
@@ -30,8 +30,8 @@ const MAX_CACHE_SYNC_MS = 5_000;
  * it isn't ready.
  */
 const MAX_SILENCE_MS = 15_000;
-/** Upstream's default for --etcd-healthcheck-timeout and --etcd-readycheck-timeout. */
-const HEALTH_TIMEOUT_MS = 2_000;
+/** Upstream's shutdown ends at least this many watches per second. */
+const MIN_WATCH_TERMINATION_RATE = 200;
 /** Under load, events are sent at most this often. So several changes share one write per watch. */
 const FLUSH_PERIOD_MS = 10;
 const MAX_WRITTEN = 1_000;
@@ -63,8 +63,6 @@ export class EtcdStore {
   readonly revokeLease = (lease: string): Promise<void> => this.client.revokeLease(lease);
   private readonly pacer: FlushPacer;
   private loaded = false;
-  private probedMs = Number.NEGATIVE_INFINITY;
-  private probeError: string | undefined;
   /** The error for all watches, once etcd is known to have been restored. */
   private restored: ApiError | undefined;
   private readonly interruptListeners = new Set<(error?: ApiError) => void>();
@@ -157,29 +155,18 @@ export class EtcdStore {
     return this.loaded;
   }
 
-  /** Updates `fault` by reading from etcd. As upstream, it does so at most once a second. */
-  async probe(): Promise<void> {
-    const { clock } = this;
-    if (!this.loaded || clock.monotonic() - this.probedMs < HEALTH_TIMEOUT_MS / 2) return;
-    this.probedMs = clock.monotonic();
-
+  /** Reads from etcd. Resolves to the reason if that fails or takes too long. */
+  ping(timeoutMs: number): Promise<string | undefined> {
     const read = this.client.range(RangeRequest.create({ key: Buffer.from(ETCD_PREFIX) })).then(
       () => undefined,
       (error: Error) => error.message,
     );
-    this.probeError = await raceTimeout(
-      clock,
-      HEALTH_TIMEOUT_MS,
-      read,
-      () => "context deadline exceeded",
-    );
+    return raceTimeout(this.clock, timeoutMs, read, () => "context deadline exceeded");
   }
 
-  /** The etcd health problem for /livez and /readyz, or undefined if it is healthy. */
+  /** Why the caches can't be used at all, or undefined if they can. */
   get fault(): string | undefined {
-    if (this.restored) return this.restored.message;
-    if (!this.loaded) return "etcd is unavailable";
-    return this.probeError && `error getting data from etcd: ${this.probeError}`;
+    return this.restored?.message ?? (this.loaded ? undefined : "etcd is unavailable");
   }
 
   /** Set while the caches get no changes. It only affects /readyz. */
@@ -261,6 +248,20 @@ export class EtcdStore {
 
     this.interruptListeners.add(listener);
     return () => this.interruptListeners.delete(listener);
+  }
+
+  /** Ends the open watches within `graceMs`, spread out so that they don't all reconnect at once. */
+  async endWatches(graceMs: number): Promise<void> {
+    const listeners = [...this.interruptListeners];
+    const perSecond = Math.max((1000 * listeners.length) / graceMs, MIN_WATCH_TERMINATION_RATE);
+    const throttle = new Throttle(this.clock, { perSecond, burst: 1 });
+
+    await Promise.all(
+      listeners.map(async (listener) => {
+        await throttle.take();
+        if (this.interruptListeners.has(listener)) listener();
+      }),
+    );
   }
 
   /** Reads the latest version of a key from etcd itself, not from the cache. */
@@ -352,6 +353,7 @@ export class EtcdStore {
    * Writes a key only if it still has this revision, where 0 means that it doesn't exist.
    * @param auxiliaryWrites are changed together with the key. If one of them has another revision
    *   than expected, nothing is written
+   * @param signal cancels the write, unless etcd has proposed it already
    */
   async swap(
     key: string,
@@ -359,6 +361,7 @@ export class EtcdStore {
     value: Buffer,
     lease = NO_LEASE,
     auxiliaryWrites: readonly AuxiliaryWrite[] = [],
+    signal?: AbortSignal,
   ): Promise<WriteResult> {
     const sealed = this.seal(key, value);
     const request = buildGuardedTxn([
@@ -369,7 +372,7 @@ export class EtcdStore {
     const { response, attempts } = await this.measured(
       revision === 0 ? "create" : "update",
       key,
-      this.client.txn(request),
+      this.client.txn(request, signal),
     );
     if (response.succeeded)
       return {
@@ -398,12 +401,17 @@ export class EtcdStore {
     key: string,
     revision: number,
     auxiliaryWrites: readonly AuxiliaryWrite[] = [],
+    signal?: AbortSignal,
   ): Promise<{ ok: true; revision: number } | { ok: false; current: Entry | undefined }> {
     const request = buildGuardedTxn([
       { key, revision, value: undefined },
       ...auxiliaryWrites.map((one) => this.sealed(one)),
     ]);
-    const { response, attempts } = await this.measured("delete", key, this.client.txn(request));
+    const { response, attempts } = await this.measured(
+      "delete",
+      key,
+      this.client.txn(request, signal),
+    );
     if (response.succeeded) return { ok: true, revision: getRevision(response) };
     const current = getCurrentValue(response);
     if (attempts > 1 && !current) return { ok: true, revision: getRevision(response) };

@@ -2,6 +2,7 @@ import { builtinDefinitions } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { alwaysAllow } from "../../authz/authorizer.ts";
+import { createEndpointResolver } from "../../network/service-resolver.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { MemoryStore } from "../../storage/testing/memory-store.ts";
 import type { ServerContext, SyncedServerContext } from "../context.ts";
@@ -26,6 +27,7 @@ export function serverFixture() {
       close() {},
     } as unknown as ServerContext["admission"],
     hooks: new Map(),
+    resolveService: createEndpointResolver(store, seededRandom(1)),
     minRequestTimeoutSeconds: 1,
   } satisfies ServerContext as ServerContext as SyncedServerContext; // the caches of this store are always filled
 

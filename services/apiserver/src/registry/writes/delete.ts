@@ -200,6 +200,8 @@ export async function deleteObject(
         stored.revision,
         await storedBytes(def, object),
         stored.lease,
+        [],
+        ctx.signal,
       );
       if (!marked.ok) return { newer: marked.current };
       if (action === "mark")

@@ -41,7 +41,7 @@ interface Write {
  * @returns the newer entry on a conflict
  */
 export async function writeObject(
-  ctx: Pick<ServerContext, "store" | "hooks">,
+  ctx: Pick<ServerContext, "store" | "hooks" | "signal">,
   def: ResourceDefinition,
   object: KubeObject,
   { stored, old, reservation, mayDropManagers, draft }: Write = {},
@@ -61,7 +61,7 @@ export async function writeObject(
 
     const bytes = await storedBytes(def, complete);
     const write = (together: readonly AuxiliaryWrite[]) =>
-      store.swap(key, revision, bytes, lease, together);
+      store.swap(key, revision, bytes, lease, together, ctx.signal);
     return withAuxiliaryWrites(store, auxiliaryWrites, (together) =>
       reservation ? confirming(reservation, write(together)) : write(together),
     );
@@ -83,7 +83,7 @@ export async function writeObject(
  *   object first
  */
 export function removeObject(
-  ctx: Pick<ServerContext, "store" | "hooks">,
+  ctx: Pick<ServerContext, "store" | "hooks" | "signal">,
   def: ResourceDefinition,
   { key, revision }: Entry,
   object: KubeObject,
@@ -92,7 +92,7 @@ export function removeObject(
   return retryOnRecordConflict(store, revision, async () => {
     const auxiliaryWrites = (await findHook(ctx.hooks, def)?.beforeRemove?.(object)) ?? [];
     return withAuxiliaryWrites(store, auxiliaryWrites, (together) =>
-      store.remove(key, revision, together),
+      store.remove(key, revision, together, ctx.signal),
     );
   });
 }

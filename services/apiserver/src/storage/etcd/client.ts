@@ -102,8 +102,12 @@ export class EtcdClient {
     return this.call(KVService.range, request).then((r) => r.response);
   }
 
-  txn(request: TxnRequest): Promise<{ response: TxnResponse; attempts: number }> {
-    return this.call(KVService.txn, request, { isWrite: true });
+  /** @throws RpcError CANCELLED if `signal` aborts. The write may still be applied then */
+  txn(
+    request: TxnRequest,
+    signal?: AbortSignal,
+  ): Promise<{ response: TxnResponse; attempts: number }> {
+    return this.call(KVService.txn, request, { isWrite: true, signal });
   }
 
   /** Deletes the history before `revision`. It is not an error if that is already deleted. */
@@ -217,13 +221,15 @@ export class EtcdClient {
   private async call<Q, R>(
     method: UnaryMethod<Q, R>,
     request: Q,
-    { isWrite = false } = {},
+    { isWrite = false, signal }: { isWrite?: boolean; signal?: AbortSignal | undefined } = {},
   ): Promise<{ response: R; attempts: number }> {
     const { clock, endpoints, failover } = this;
     const deadlineMs = clock.monotonic() + (isWrite ? WRITE_TIMEOUT_MS : READ_TIMEOUT_MS);
     let attempts = 1;
 
     for (let failures = 0; ; ) {
+      if (signal?.aborted) throw new RpcError(Code.CANCELLED, "context canceled");
+
       const { channel, address, backoffError } = this.endpoint;
       const round = Math.floor(failures / endpoints.length);
       // In whole seconds, because the channel caches its headers by timeout.
@@ -233,9 +239,9 @@ export class EtcdClient {
 
       try {
         if (backoffError) throw backoffError;
-        return { response: await channel.call(method, request, { timeoutMs }), attempts };
+        return { response: await channel.call(method, request, { timeoutMs, signal }), attempts };
       } catch (error) {
-        if (!isOutcomeUnknown(error) || this.isClosed) throw error;
+        if (!isOutcomeUnknown(error) || this.isClosed || signal?.aborted) throw error;
         this.failOver(address);
         if (!backoffError && !isUnsent(error) && !isNotProposed(error)) {
           if (isWrite && !failover) throw error;
