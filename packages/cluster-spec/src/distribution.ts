@@ -102,6 +102,7 @@ const OWN_FLAGS = new Set([
   "experimental-fault-injection",
   "experimental-proposal-retry",
   "grpc-port",
+  "leader-elect-release-on-cancel",
   "load-balancer-addresses",
   "min-sync-period",
 ]);

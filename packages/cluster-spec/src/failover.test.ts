@@ -44,7 +44,7 @@ test("upstream's components and the nftables mode get no flags for shortcuts, an
   const upstream = { sources: [], release };
   const spec = { failover: "fast", upstream } as const;
   assert.deepEqual([...failoverArgs(spec, "etcd"), ...failoverArgs(spec, "kube-proxy")], []);
-  assert.equal(activeShortcuts(spec)[0], "short-leader-leases");
+  assert.equal(activeShortcuts(spec)[0], "early-watch-termination");
 
   const flags = { "kube-proxy": { "proxy-mode": "nftables" } };
   assert.ok(!activeShortcuts({ failover: "fast", flags }).includes("endpoint-retry"));

@@ -23,6 +23,7 @@ export type Tunable =
   | ComponentName
   | "control-plane-kubelet"
   | "kube-dns"
+  | "ingress"
   | "cloud-controller-manager"
   | "cluster-autoscaler"
   | "federation";
@@ -85,6 +86,7 @@ export const SHORTCUTS: readonly Shortcut[] = [
       kubelet: API_FAILOVER,
       "kube-proxy": API_FAILOVER,
       "kube-dns": API_FAILOVER,
+      ingress: API_FAILOVER,
     },
   },
   {
@@ -100,18 +102,26 @@ export const SHORTCUTS: readonly Shortcut[] = [
     flags: { "kube-apiserver": { "endpoint-lease-ttl": ["15s", "6s"] } },
   },
   {
+    name: "early-watch-termination",
+    effect:
+      "An API server that shuts down ends its watches. Otherwise they keep it from being replaced until the kubelet kills it, after 30 s.",
+    flags: { "kube-apiserver": { "shutdown-watch-termination-grace-period": ["0s", "1s"] } },
+  },
+  {
     name: "short-leader-leases",
-    effect: "A standby scheduler or controller manager takes over after 4 s instead of 15 s.",
+    effect:
+      "A standby scheduler or controller manager takes over after 4 s instead of 15 s. A controller manager that shuts down releases its lease, as the scheduler always does.",
     flags: {
       "kube-scheduler": LEASES,
-      "kube-controller-manager": LEASES,
+      "kube-controller-manager": { ...LEASES, "leader-elect-release-on-cancel": ["false", "true"] },
       "cloud-controller-manager": LEASES,
       federation: LEASES,
     },
   },
   {
     name: "short-node-timeouts",
-    effect: "A silent node becomes NotReady after 4 s instead of 50 s.",
+    effect:
+      "A silent node becomes NotReady after 4 s instead of 50 s, and its pressure conditions end after 30 s instead of 5 minutes.",
     flags: {
       "kube-controller-manager": {
         "node-monitor-grace-period": ["50s", "4s"],
@@ -121,6 +131,7 @@ export const SHORTCUTS: readonly Shortcut[] = [
       kubelet: {
         "node-status-update-frequency": ["10s", "1s"],
         "node-lease-duration-seconds": ["40", "4"],
+        "eviction-pressure-transition-period": ["5m", "30s"],
       },
     },
   },
@@ -239,9 +250,12 @@ export function activeShortcuts(spec: FailoverSpec): string[] {
   ).map(({ name }) => name);
 }
 
-/** A boolean flag is faster if it is on, and a duration or a number of seconds if it is shorter. */
+/**
+ * A boolean flag is faster if it is on, and a duration or a number of seconds if it is shorter. A
+ * default of 0 means that there is no limit.
+ */
 function isFaster(value: string, upstream: string): boolean {
   if (upstream === "false") return /^(1|t|true)$/i.test(value);
   const amountOf = (text: string) => parseDuration(text) ?? Number(text);
-  return amountOf(value) < amountOf(upstream);
+  return amountOf(upstream) === 0 ? amountOf(value) > 0 : amountOf(value) < amountOf(upstream);
 }

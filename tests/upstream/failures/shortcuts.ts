@@ -22,6 +22,7 @@ export const WITNESSES: Record<string, Witness> = {
     scenario: "apiserver-killed",
     row: "kubernetes Service: shrinks, at s",
   },
+  "early-watch-termination": { scenario: "apiserver-shut-down", row: "watch: EOF, at s" },
   "short-leader-leases": { scenario: "scheduler-killed", row: "kube-scheduler: new leader, at s" },
   "short-node-timeouts": { scenario: "node-partitioned", row: "node: Ready=Unknown, at s" },
   "short-tolerations": { scenario: "node-power-failure", row: "pod: terminating, at s" },

@@ -7,6 +7,7 @@ import {
 } from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
 import { urlHost } from "@flotilla/base";
+import { failoverArgs } from "../failover.ts";
 import { isIPv6Only } from "../network.ts";
 import { apiServiceAddress } from "../spec.ts";
 import { addonMounts } from "./host-path-mounts.ts";
@@ -111,6 +112,7 @@ export function ingressDeployment(config: AddonConfig): Deployment {
                 `--apiserver-host=https://${urlHost(apiServiceAddress(config.spec))}`,
                 `--publish-service=${NAMESPACE}/${NAME}`,
                 ...(isIPv6Only(config.spec.network) ? ["--bind-address=::"] : []),
+                ...failoverArgs(config.spec, "ingress"),
               ],
               volumeMounts,
               resources: { requests: { cpu: "100m", memory: "90Mi" } },
