@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { type Node, Nodes } from "@flotilla/api";
 import { silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
@@ -10,7 +10,7 @@ import { NodeStatusUpdater } from "./status-updater.ts";
 const readiness = (node: Node) =>
   node.status?.conditions?.find(({ type }) => type === "Ready")?.status;
 
-test("a node that was marked unreachable reports Ready at its next status update", async () => {
+async function start(t: TestContext) {
   const clock = new FakeClock();
   const client = new FakeApiClient(clock);
   const report = async (): Promise<NodeReport> => ({
@@ -35,9 +35,20 @@ test("a node that was marked unreachable reports Ready at its next status update
     true,
   );
 
-  const stop = new AbortController();
-  const running = agent.run(10_000, stop.signal);
-  await clock.advance(1_000);
+  void agent.run(10_000, t.signal);
+  await clock.advanceAsync(1_000);
+  return { clock, client, agent };
+}
+
+test("a deleted node is not registered again", async (t) => {
+  const { clock, client } = await start(t);
+  await client.delete(Nodes, "n1");
+  await clock.advanceAsync(600_000);
+  assert.deepEqual(client.all(Nodes), []);
+});
+
+test("a node that was marked unreachable reports Ready at its next status update", async (t) => {
+  const { clock, client, agent } = await start(t);
   assert.equal(readiness(await client.get(Nodes, "n1")), "True");
 
   const body = {
@@ -50,7 +61,7 @@ test("a node that was marked unreachable reports Ready at its next status update
   );
   assert.equal(readiness(await client.get(Nodes, "n1")), "Unknown");
 
-  await clock.advance(10_000);
+  await clock.advanceAsync(10_000);
   assert.equal(readiness(await client.get(Nodes, "n1")), "True");
 
   let attempts = 0;
@@ -60,7 +71,4 @@ test("a node that was marked unreachable reports Ready at its next status update
     await new Promise(setImmediate);
   }
   assert.equal(attempts, 5, "a failed update is attempted five times in each period");
-
-  stop.abort();
-  await running;
 });

@@ -2,7 +2,6 @@ import {
   findCondition,
   isAlreadyExists,
   isConditionTrue,
-  isNotFound,
   jsonEqual,
   type Node,
   Nodes,
@@ -12,11 +11,9 @@ import type { ApiClient } from "@flotilla/client";
 import { labelChanges, type NodeIdentity, newNode } from "./registration.ts";
 import { type NodeReport, nodeStatus, PRESSURES, statusChanged, statusPatch } from "./status.ts";
 
-/**
- * The wait before another attempt to reach the API server. It is short, because the control plane
- * may be starting on this node.
- */
 const RETRY_MS = 200;
+/** Registration backs off to this delay, as upstream, unless the whole cluster is starting. */
+const MAX_REGISTRATION_BACKOFF_MS = 7_000;
 /** After this many failed updates, a registered node waits for its next period, as upstream. */
 const MAX_ATTEMPTS = 5;
 /** How often a status without changes is written (upstream's nodeStatusReportFrequency). */
@@ -39,7 +36,10 @@ export interface NodeStatusUpdaterDeps {
   onNode(node: Node): void;
 }
 
-/** Registers this node as a Node object and keeps its status up to date. */
+/**
+ * Registers this node as a Node object and keeps its status up to date. As upstream, it registers
+ * only once, so a deleted Node stays away until the kubelet restarts.
+ */
 export class NodeStatusUpdater {
   private readonly deps: NodeStatusUpdaterDeps;
   private readonly identity: NodeIdentity;
@@ -80,21 +80,36 @@ export class NodeStatusUpdater {
   }
 
   async run(periodMs: number, signal: AbortSignal): Promise<void> {
+    await this.registerEventually(signal);
+
     let failures = 0;
     while (!signal.aborted) {
       this.wakeUp = new AbortController();
       let delayMs = periodMs;
       try {
-        if (!this.node) await this.registerNode();
         await this.update();
         failures = 0;
       } catch (error) {
-        if (isNotFound(error)) this.node = undefined; // the node was deleted, so it registers again
-        this.deps.log.debug("node status not written", { error: (error as Error).message });
-        failures++;
-        if (!this.node || failures % MAX_ATTEMPTS !== 0) delayMs = RETRY_MS;
+        if (++failures % MAX_ATTEMPTS !== 0) delayMs = RETRY_MS;
+        else
+          this.deps.log.warn("Unable to update node status", { error: (error as Error).message });
       }
       await sleep(this.deps.clock, delayMs, this.wakeUp.signal, signal);
+    }
+  }
+
+  private async registerEventually(signal: AbortSignal): Promise<void> {
+    const { client, clock, log } = this.deps;
+    const backsOff = client.followsClientGo && !client.isClusterStarting;
+
+    for (let delayMs = RETRY_MS; !signal.aborted; ) {
+      try {
+        return await this.registerNode();
+      } catch (error) {
+        log.debug("node not registered", { error: (error as Error).message });
+      }
+      await sleep(clock, delayMs, signal);
+      if (backsOff) delayMs = Math.min(2 * delayMs, MAX_REGISTRATION_BACKOFF_MS);
     }
   }
 

@@ -110,7 +110,7 @@ async function drainAndRemove(wait: Wait, client: ApiClient, name: string): Prom
     if (!cluster.state.down.includes(name)) await drain(client, clock, name, deadlineMs);
     await removeNode(client, name);
     await cluster.remove(name);
-    await removeNode(client, name); // its kubelet may have registered it again before exiting
+    await removeNode(client, name); // its kubelet may have restarted and registered it again
   });
 }
 
