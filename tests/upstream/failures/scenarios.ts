@@ -120,10 +120,11 @@ async function fillEtcd({ cluster }: Stage): Promise<void> {
 
 /** The steps of etcd's maintenance guide. */
 async function reclaimSpace({ cluster }: Stage): Promise<void> {
-  const { header } = JSON.parse((await cluster.etcdctl(["del", "filler", "-w", "json"])).stdout);
-  await cluster.etcdctl(["compact", "--physical", String(header.revision)]);
-  await cluster.etcdctl(["defrag", "--cluster"]);
-  await cluster.etcdctl(["alarm", "disarm"]);
+  const etcdctl = (...args: string[]) => cluster.flotilla(["etcdctl", ...args]);
+  const { header } = JSON.parse(await etcdctl("del", "filler", "-w", "json"));
+  await etcdctl("compact", "--physical", String(header.revision));
+  await etcdctl("defrag", "--cluster");
+  await etcdctl("alarm", "disarm");
 }
 
 const ETCD_FAULTS = {

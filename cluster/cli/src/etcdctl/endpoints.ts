@@ -168,28 +168,24 @@ export function addEndpointCommands(program: Command, add: Add): void {
       )
       .join("");
   };
-  add(alarm, "list", "Lists all alarms", async ({ client, print }) =>
-    print(
-      alarms(
-        await client.call(MaintenanceService.alarm, {
-          action: AlarmRequest_AlarmAction.GET,
-          memberID: "0",
-          alarm: 0,
-        }),
-      ),
-    ),
+  const listAlarms = ({ client }: Session) =>
+    client.call(MaintenanceService.alarm, {
+      action: AlarmRequest_AlarmAction.GET,
+      memberID: "0",
+      alarm: AlarmType.NONE,
+    });
+
+  add(alarm, "list", "Lists all alarms", async (session) =>
+    session.print(alarms(await listAlarms(session))),
   );
-  add(alarm, "disarm", "Disarms all alarms", async ({ client, print }) =>
-    print(
-      alarms(
-        await client.call(MaintenanceService.alarm, {
-          action: AlarmRequest_AlarmAction.DEACTIVATE,
-          memberID: "0",
-          alarm: 0,
-        }),
-      ),
-    ),
-  );
+  // etcd only disarms an alarm that the request names.
+  add(alarm, "disarm", "Disarms all alarms", async (session) => {
+    const action = AlarmRequest_AlarmAction.DEACTIVATE;
+    for (const each of (await listAlarms(session)).alarms)
+      session.print(
+        alarms(await session.client.call(MaintenanceService.alarm, { ...each, action })),
+      );
+  });
 }
 
 function statusCells({

@@ -216,5 +216,8 @@ export function addKeyCommands(program: Command, add: Add): void {
       await client.call(KVService.compact, { revision: Number(text), physical: physical === true });
       print(`compacted revision ${text}\n`);
     },
-  ).option("--physical", "wait for compaction to physically remove all old revisions");
+  )
+    // etcd's maintenance guide uses this prefix.
+    .alias("compact")
+    .option("--physical", "wait for compaction to physically remove all old revisions");
 }

@@ -55,9 +55,9 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
     if (action === 0) return reply(c, call, rpc.AlarmResponse, { alarms: alarms() });
     stateMachine.auth.requireAdmin(authInfo);
     const targets =
-      memberID === "0"
-        ? alarms().filter((a) => alarm === 0 || a.alarm === alarm)
-        : [{ memberID, alarm }];
+      action === 1
+        ? [{ memberID, alarm }]
+        : alarms().filter((each) => each.memberID === memberID && each.alarm === alarm);
     for (const target of targets) {
       const entry = { memberId: Number(target.memberID), alarm: target.alarm, on: action === 1 };
       await new Promise<void>((resolve, reject) => {
