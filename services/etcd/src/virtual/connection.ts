@@ -128,7 +128,9 @@ export class SimConnection implements Connection {
     this.onClosed();
     const { caller, callee } = this.wire;
     const error = this.established ? cause : new UnsentError(cause);
-    caller(() => this.onClose(error));
+    // A paused caller runs this after `onClose` has been cleared.
+    const { onClose } = this;
+    caller(() => onClose(error));
     for (const client of [...this.open]) {
       caller(() => client.over(error));
       callee(() => client.server.over());
