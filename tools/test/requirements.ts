@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { fuseProblem } from "@flotilla/linux/fuse/session.ts";
 import { findKubectl, hasPinnedClients, installClients } from "@flotilla/testing/clients.ts";
-import { noFirefox } from "@flotilla/testing/firefox.ts";
+import { findFirefox } from "@flotilla/testing/firefox.ts";
 import {
   installPackages,
   isInstallDisabled,
@@ -105,7 +105,7 @@ const REQUIREMENTS = {
   },
   firefox: {
     provide: (log) => installIfAvailable(log, "firefox-esr"),
-    isMet: () => !noFirefox,
+    isMet: () => findFirefox() !== undefined,
     remedy: "sudo apt-get install firefox-esr",
   },
   "python-client": {

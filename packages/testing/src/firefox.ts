@@ -3,7 +3,11 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-const BINARY = ["/usr/bin/firefox-esr", "/usr/bin/firefox"].find((path) => existsSync(path));
+/** Returns the path of Firefox, if it is installed. */
+export const findFirefox = (): string | undefined =>
+  ["/usr/bin/firefox-esr", "/usr/bin/firefox"].find((path) => existsSync(path));
+
+const BINARY = findFirefox();
 /** Why tests with Firefox are skipped, or false. */
 export const noFirefox = BINARY ? false : "needs firefox";
 
