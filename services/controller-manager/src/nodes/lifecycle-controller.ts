@@ -7,15 +7,15 @@ import {
   Nodes,
   Pods,
   type Stored,
-  type Taint,
 } from "@flotilla/api";
+import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { selfKey } from "@flotilla/controller";
 import type { ManagerConfig } from "../config.ts";
 import { type Needs, startReconciler } from "../context.ts";
 import { nodeIndex } from "../shared/indexes.ts";
 import { planBetaLabels } from "./beta-labels.ts";
-import { decideEviction, hasEvictionTaint, NO_CHANGE } from "./evictions.ts";
+import { decideEviction, type EvictionDecision, hasEvictionTaint, NO_CHANGE } from "./evictions.ts";
 import { evaluateNodeHealth, type HealthPlan, type Heartbeat } from "./health.ts";
 import { recordNodeEvents } from "./node-events.ts";
 import { PodReadinessMarker } from "./pod-readiness.ts";
@@ -78,7 +78,8 @@ export function startNodeLifecycleController(
       const plan = evaluateNodeHealth(node, lease, heartbeats.get(name), grace, time);
       heartbeats.set(name, plan.heartbeat);
 
-      const current = await updateNode(client, node, plan);
+      // Upstream's order: the conditions, the NoSchedule taints, the pods, the NoExecute taints.
+      const current = await updateTaints(context, await updateNode(client, node, plan), "keep");
       const posted = findCondition(current.status?.conditions, "Ready") !== undefined;
       if (posted && plan.readiness === "Unknown")
         await marks.mark(name, pods.lister.byIndex("node", name));
@@ -89,12 +90,10 @@ export function startNodeLifecycleController(
       const eviction = isPass
         ? decideEviction(current, plan.readiness, zones, limiter, config)
         : NO_CHANGE;
-      const taints = planTaints(current, eviction.taint, clock.now());
-      if (taints) await writeTaints(client, current, taints);
+      const { spec } = await updateTaints(context, current, eviction.taint);
 
       // Nothing can happen to a healthy node before its grace period ends.
-      const isHealthy =
-        plan.readiness === "True" && !hasEvictionTaint(taints ?? current.spec?.taints);
+      const isHealthy = plan.readiness === "True" && !hasEvictionTaint(spec?.taints);
       const passMs = findNextPass(
         isHealthy ? plan.heartbeat.seenMs + grace.monitorMs : time.monotonicMs,
       );
@@ -150,13 +149,16 @@ async function updateNode(
     : current;
 }
 
-async function writeTaints(
-  client: ApiClient,
-  { metadata: { name, resourceVersion } }: Stored<Node>,
-  taints: Taint[],
-): Promise<void> {
-  await client.patch(Nodes, name, {
-    type: "merge",
-    body: { metadata: { resourceVersion }, spec: { taints } },
-  });
+/** Writes the node's taints, if they have changed. Returns the updated node. */
+async function updateTaints(
+  { client, clock }: { client: ApiClient; clock: Clock },
+  node: Stored<Node>,
+  evict: EvictionDecision["taint"],
+): Promise<Stored<Node>> {
+  const taints = planTaints(node, evict, clock.now());
+  if (!taints) return node;
+
+  const { name, resourceVersion } = node.metadata;
+  const body = { metadata: { resourceVersion }, spec: { taints } };
+  return client.patch(Nodes, name, { type: "merge", body });
 }
