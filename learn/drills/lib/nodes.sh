@@ -37,10 +37,14 @@ until_exited() {
 }
 
 # edit_manifest COMPONENT SED_SCRIPT: edits /etc/kubernetes/manifests/COMPONENT.yaml with sed on each control plane node.
+# An API server takes 30 s to exit, so all manifests are edited before it waits.
 edit_manifest() {
   on_control_planes "
-    old=\$(crictl -r unix:///run/cri.sock ps -q --name '^$1\$')
-    sed -i '$2' /etc/kubernetes/manifests/$1.yaml
+    crictl -r unix:///run/cri.sock ps -q --name '^$1\$' >/run/.flotilla-old
+    sed -i '$2' /etc/kubernetes/manifests/$1.yaml"
+  on_control_planes "
+    old=\$(cat /run/.flotilla-old)
+    rm /run/.flotilla-old
     $(until_exited '$old')"
 }
 
