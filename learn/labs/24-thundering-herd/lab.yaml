@@ -140,5 +140,5 @@ spec:
         - {name: backAgain, value: "true", when: "now > at.killedAgain + 5.0 && output.endsWith(' ' + string(my.shepherds))"}
         - {name: listsAgain, value: "int(output.split(' ')[0])"}
       solution: |
-        answer again=0
+        answer again=$shepherds
         flotilla kill "$(flotilla status | sed -n 's/^\(kube-apiserver@[a-z0-9]*\) .*/\1/p' | head -1)"

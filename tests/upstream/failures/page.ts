@@ -23,7 +23,11 @@ export function writePage(): void {
 
 export function formatResults(): string {
   const scenarios = Object.keys(SCENARIOS).map(formatScenario);
-  return `## Shortcuts\n${formatShortcuts()}\n## Scenarios\n${scenarios.join("\n")}`;
+  return [
+    `## Summary\n${formatSummary()}`,
+    `## Shortcuts\n${formatShortcuts()}`,
+    `## Scenarios\n${scenarios.join("\n")}`,
+  ].join("\n");
 }
 
 const formatTable = (head: string[], rows: string[][]): string =>
@@ -31,6 +35,30 @@ const formatTable = (head: string[], rows: string[][]): string =>
 
 const emphasize = (row: { flotilla: string; isAlike: boolean }): string =>
   row.isAlike ? row.flotilla : `**${row.flotilla}**`;
+
+/** For each scenario, how many observations are alike. */
+function formatSummary(): string {
+  const rows = Object.keys(SCENARIOS).map((scenario) => {
+    const upstream = readRuns("upstream", scenario);
+    const cells = SIDES.slice(1).map(({ side }) => {
+      const runs = readRuns(side, scenario);
+      if (runs.length === 0 || upstream.length === 0) return "";
+
+      const all = compareRuns(upstream, runs);
+      const alike = all.filter(({ isAlike }) => isAlike).length;
+      const count = emphasize({
+        flotilla: `${alike} of ${all.length}`,
+        isAlike: alike === all.length,
+      });
+      return `${count} (runs: ${runs.length})`;
+    });
+    return [`[${scenario}](#${scenario})`, String(upstream.length), ...cells];
+  });
+  return formatTable(
+    ["Scenario", "Upstream's runs", "Alike in Flotilla", "In nftables mode"],
+    rows,
+  );
+}
 
 function formatShortcuts(): string {
   const rows = Object.entries(WITNESSES).map(([name, witness]) => {

@@ -76,6 +76,16 @@ test("a write that waits for etcd is dropped when its client gives up", async (t
   );
 });
 
+test("a watch can't resume from before the server's start", async (t) => {
+  const { harness, rest } = await start(t);
+  const { resourceVersion } = await rest.list(Namespaces);
+  await rest.create(Namespaces, { metadata: { name: "missed" } });
+  await harness.restart(0);
+
+  const events = rest.watch(Namespaces, { resourceVersion });
+  await assert.rejects(events[Symbol.asyncIterator]().next(), /too old resource version/);
+});
+
 test("a server that starts without etcd exits", async (t) => {
   const { harness, readFile } = await start(t);
   await harness.killEtcd();

@@ -276,11 +276,13 @@ export class EtcdStore {
 
   /**
    * Lets watches of `resource` begin after `revision`, although the cache doesn't go back that far,
-   * by reading etcd's history. This fills all caches at once, since after a restart all clients
-   * reconnect.
+   * by reading etcd's history. This fills all caches at once, since clients tend to reconnect
+   * together. As upstream, no watch can resume from before this server's start.
    * @throws ApiError Expired if etcd has compacted these changes, or if there are too many
    */
-  backfillHistory(resource: string, revision: number): Promise<void> {
+  async backfillHistory(resource: string, revision: number): Promise<void> {
+    if (revision < this.loadRevision) return;
+
     const run = async () => {
       const to = this.cache(resource).forgottenRevision;
       if (revision >= to) return;
