@@ -75,7 +75,7 @@ for (const store of ["ours", "etcd"] as const) {
       );
     });
 
-    test("a replica that started later can serve watches and lists of earlier revisions", async () => {
+    test("changes that the cache has dropped can be watched, and a replica that started later lists earlier revisions", async () => {
       const created = await rest.call("POST", PATH, configMap("old", { n: "0" }, { app: "x" }));
       const at = created.body.metadata.resourceVersion;
       for (let n = 1; n <= 3; n++)
@@ -84,7 +84,12 @@ for (const store of ["ours", "etcd"] as const) {
           `${PATH}/old`,
           configMap("old", { n: String(n) }, n === 2 ? {} : { app: "x" }),
         );
-      await harness.restart(1);
+      // The cache keeps at least 2,000 changes, and drops the older ones in batches.
+      const flood = "/api/v1/namespaces/kube-public/configmaps";
+      for (let n = 0; n < 2_300; n += 50) {
+        const names = Array.from({ length: 50 }, (_, i) => `flood-${n + i}`);
+        await Promise.all(names.map((name) => rest.call("POST", flood, configMap(name))));
+      }
 
       const { events } = await rest.watch(
         `${PATH}?watch=1&resourceVersion=${at}`,
@@ -107,6 +112,7 @@ for (const store of ["ours", "etcd"] as const) {
         ["MODIFIED 1", "DELETED 1", "ADDED 3"],
       );
 
+      await harness.restart(1);
       const list = await rest.call(
         "GET",
         `${PATH}?resourceVersion=${at}&resourceVersionMatch=Exact`,
