@@ -73,8 +73,10 @@ export class Probe {
 
   private probe(): Promise<ProbeResult> {
     const { host, port } = this.server;
+    // /readyz reads from etcd twice, and a server that is merely slow must keep its sessions.
+    const path = this.settings.shutdownSessions ? "/readyz?exclude=etcd" : "/readyz";
     return new Promise((resolve) => {
-      const req = request({ host, port, path: "/readyz", agent: this.agent }, (response) => {
+      const req = request({ host, port, path, agent: this.agent }, (response) => {
         let failure: ProbeResult = "unready";
         response.on("data", (chunk: Buffer) => {
           if (chunk.includes("[-]etcd")) failure = "no etcd";
