@@ -1,4 +1,4 @@
-import { type Pod, Pods } from "@flotilla/api";
+import { isExpired, type Pod, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import type { Simulator } from "@flotilla/etcd/virtual";
 import type { ObjectHistory } from "../world/object-history.ts";
@@ -26,6 +26,8 @@ export class Watcher {
     for (;;) {
       await this.watch(this.simulator.pick(this.clients)).catch((error: Error) => {
         this.simulator.note(this.name, `lost its watch: ${error.message}`);
+        // A restarted server has no history, so an informer would relist too.
+        if (isExpired(error)) this.revision = 0;
       });
       await this.simulator.sleep(this.simulator.between(100, 1000));
     }
