@@ -48,20 +48,31 @@ const RUNS: HistoryOptions[] = [
   },
 ];
 
+const MAX_LENGTH_MS = 25_000;
+
 for (const options of RUNS) {
   test(`history of ${options.members} members, seed ${options.seed}: linearizable, nothing lost, watches complete`, async () => {
-    const { violations, undecided, recorder, events } = await runHistory(options);
-    assert.deepEqual(
-      violations,
-      [],
-      recorder.marks.map((m) => `${m.atMs.toFixed(0)} ${m.what}`).join("\n"),
-    );
-    assert.equal(undecided, undefined);
-    const completed = recorder.operations.filter((o) => o.output).length;
-    assert.ok(
-      completed > 30 && events > 10,
-      `${completed} responses, ${events} events: too few to say anything`,
-    );
+    // A starved host completes fewer operations in the same time, so it needs a longer run. Each
+    // run must be correct, however short it is.
+    for (let { lengthMs } = options; ; lengthMs *= 2) {
+      const { violations, undecided, recorder, events } = await runHistory({
+        ...options,
+        lengthMs,
+      });
+      assert.deepEqual(
+        violations,
+        [],
+        recorder.marks.map((m) => `${m.atMs.toFixed(0)} ${m.what}`).join("\n"),
+      );
+      assert.equal(undecided, undefined);
+
+      const completed = recorder.operations.filter((o) => o.output).length;
+      if (completed > 30 && events > 10) return;
+      assert.ok(
+        lengthMs < MAX_LENGTH_MS,
+        `${completed} responses, ${events} events: too few to say anything`,
+      );
+    }
   });
 }
 
