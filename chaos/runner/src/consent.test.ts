@@ -118,6 +118,7 @@ test("every way to the host is shown and needs consent", async () => {
         http: { url: "http://localhost/canary", method: "POST", criteria: { statusCode: "200" } },
       },
     }),
+    step({ templateType: "Upgrade", upgrade: { to: "/canary" } }),
     workload({ image: undefined }),
     workload({ namespace: "kube-system" }),
     ...["../outside", join(dir, "outside"), "link", ".env", "key"].map((file) =>

@@ -1,7 +1,7 @@
 // Lists what an experiment would do on the host. Nodes share the host's kernel and files, so some
 // pods count too.
 import { realpathSync, statSync } from "node:fs";
-import { basename, dirname, resolve } from "node:path";
+import { basename, dirname, isAbsolute, resolve } from "node:path";
 import type { Pod, PodSpec } from "@flotilla/api";
 import type { Role } from "./roles.ts";
 import type { ExperimentWithoutFaults } from "./types.ts";
@@ -87,7 +87,7 @@ export async function findHostAccess(
     addPod(`roles[${i}]`, role.namespace, privileges, role.command);
   }
 
-  for (const [i, { task, statusCheck }] of (spec.faults?.templates ?? []).entries()) {
+  for (const [i, { task, statusCheck, upgrade }] of (spec.faults?.templates ?? []).entries()) {
     if (task)
       addPod(
         `faults.templates[${i}]`,
@@ -97,6 +97,8 @@ export async function findHostAccess(
       );
     if (statusCheck?.http.method === "POST")
       add(`faults.templates[${i}]`, "sends a POST request from the host", statusCheck.http);
+    if (upgrade && isAbsolute(upgrade.to))
+      add(`faults.templates[${i}]`, "runs the programs in a directory of the host", upgrade.to);
   }
   return found;
 }
