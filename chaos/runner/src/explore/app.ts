@@ -14,11 +14,12 @@ import {
 } from "../app.ts";
 import { requireConsent } from "../consent.ts";
 import { EXIT_CODES } from "../measure/verdict.ts";
-import { findCaveat } from "../report/conditions.ts";
+import { fidelity, findCaveat } from "../report/conditions.ts";
 import { writeReport } from "../reports/files.ts";
 import { lastLog } from "../run/last-log.ts";
 import { lastView } from "../run/last-view.ts";
 import { runInProxyMode } from "../run/proxy-mode.ts";
+import type { Outcome } from "../run/run-all.ts";
 import { SEEDS } from "../run/run-all.ts";
 import { UndoSnapshots } from "../run/undo-snapshots.ts";
 import { type FileOutcome, runFile } from "../run-file.ts";
@@ -115,7 +116,7 @@ async function searchAndReport(
   const snapshot = spec.snapshot ?? (await saveSnapshot(metadata.name, deps));
 
   let failed: FileOutcome | undefined;
-  let caveat: string | undefined;
+  let first: Outcome | undefined;
   const printEvents = config.isVerbose ? (text: string) => print(`          ${text}`) : () => {};
   const runDeps = {
     ...deps,
@@ -141,7 +142,7 @@ async function searchAndReport(
       ...deps,
       async run(experiment, text) {
         const result = await runFile({ path: output, text, experiment }, runDeps);
-        caveat ??= findCaveat(result.outcome);
+        first ??= result.outcome;
         return result;
       },
       keep(text, result) {
@@ -154,7 +155,7 @@ async function searchAndReport(
       },
     },
   ).finally(unregister);
-  if (caveat) print(`  ${caveat}\n`);
+  if (first) printConditions(first, print);
 
   if (failed) {
     print(
@@ -169,6 +170,13 @@ async function searchAndReport(
     );
   else if (!failed && !spec.snapshot) await control.removeSnapshot(snapshot);
   return EXIT_CODES[verdict];
+}
+
+/** Prints what holds for all runs, and so leaves out what one of them has measured. */
+function printConditions(outcome: Outcome, print: Deps["print"]): void {
+  const caveat = findCaveat(outcome);
+  if (caveat) print(`  ${caveat}\n`);
+  for (const [label, text] of fidelity({ ...outcome, runs: [] })) print(`  ${label}: ${text}\n`);
 }
 
 /** @throws Error if there are none */

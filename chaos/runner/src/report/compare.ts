@@ -9,7 +9,9 @@ export interface Result {
   experiment: string;
   distribution?: string;
   failoverShortcuts?: readonly string[];
+  flags?: readonly string[];
   proxyMode?: string;
+  caveat?: string;
   runs: { metrics: { [K in MetricName]?: number | null } }[];
 }
 
@@ -40,11 +42,12 @@ export function compare(
   ].join("");
 }
 
-/** Names the components, proxy mode and failover shortcuts of each report that records them. */
+/** Names the components, flags, proxy mode and failover shortcuts of each report that records them. */
 export const shortcutLines = (results: readonly Result[], names: readonly string[]): string[] =>
-  results.flatMap(({ distribution, failoverShortcuts, proxyMode }, i) => [
+  results.flatMap(({ distribution, failoverShortcuts, flags = [], proxyMode, caveat }, i) => [
     ...(distribution ? [`Components in ${names[i]}: ${distribution}`] : []),
-    ...(proxyMode ? [`Proxy mode in ${names[i]}: ${proxyMode}`] : []),
+    ...(flags.length > 0 ? [`Flags in ${names[i]}: ${flags.join(", ")}`] : []),
+    ...(proxyMode ? [`Proxy mode in ${names[i]}: ${proxyMode}${caveat ? `. ${caveat}` : ""}`] : []),
     ...(failoverShortcuts
       ? [`Failover shortcuts in ${names[i]}: ${shortcutsText(failoverShortcuts)}`]
       : []),

@@ -22,7 +22,7 @@ export const shortcutsText = (names: readonly string[]): string => names.join(",
 
 const USERSPACE_CAVEAT =
   "Connections to Services went through the userspace proxy. Unlike in production, connecting to a dead endpoint succeeds at first, " +
-  "endpoints take turns, and connections end with kube-proxy. Set spec.proxyMode to nftables to rule that out.";
+  "and connections end with kube-proxy. Set spec.proxyMode to nftables to rule that out.";
 
 /** An application's own connections are invisible here, so anything about one counts. */
 function mayUseServices({ spec }: Outcome["experiment"]): boolean {
@@ -44,15 +44,18 @@ export const findCaveat = ({ proxyMode, experiment }: Outcome): string | undefin
 export function fidelity({
   distribution,
   failoverShortcuts,
+  flags,
   proxyMode,
   runs,
 }: Outcome): Condition[] {
-  const timing = failoverShortcuts.length > 0 ? "faster than production" : "kubeadm's timeouts";
+  const defaults = `kubeadm's timeouts${flags.length > 0 ? ", unless the flags change them" : ""}`;
+  const timing = failoverShortcuts.length > 0 ? "faster than production" : defaults;
   const power = unsyncedWrites(runs.flatMap(({ proofs }) => proofs));
   const conditions: Condition[] = [
     ["Components", distribution],
     ["Failover shortcuts", `${shortcutsText(failoverShortcuts)} (${timing})`],
   ];
+  if (flags.length > 0) conditions.push(["Flags", flags.join(", ")]);
   if (proxyMode) conditions.push(["Proxy mode", proxyMode]);
   return power ? [...conditions, ["Power failure", power.text]] : conditions;
 }

@@ -29,6 +29,7 @@ const outcome = {
   proxyMode: "nftables",
   distribution: "upstream Kubernetes 1.34.3",
   failoverShortcuts: ["early-election", "endpoint-retry"],
+  flags: [],
   reasons: ["etcd is not linearizable: x: no order of the 2 operations explains the responses"],
   experiment: {
     metadata: { name: "x" },
@@ -90,6 +91,16 @@ test("every format names the failover shortcuts that were on", () => {
     summary({ ...outcome, failoverShortcuts: [] }),
     /^ {2}Failover shortcuts: none \(kubeadm's timeouts\)$/m,
   );
+});
+
+test("a report doesn't claim kubeadm's timeouts for a cluster with the user's flags", () => {
+  const flags = ["etcd --election-timeout=100"];
+  const tuned = { ...outcome, failoverShortcuts: [], flags };
+  assert.match(
+    summary(tuned),
+    /unless the flags change them\)\n {2}Flags: etcd --election-timeout=100$/m,
+  );
+  assert.deepEqual(JSON.parse(toJson(tuned, "")).flags, flags);
 });
 
 test("the page is self-contained, escapes text, and draws linearizability violations", () => {

@@ -8,10 +8,12 @@ import { type Run, type RunDeps, runOnce } from "./run-once.ts";
 export interface Outcome extends Evaluation {
   experiment: Experiment;
   runs: Run[];
-  /** Names the components and their versions when the experiment began. */
+  /** Names the components and their versions when the runs began. */
   distribution: string;
-  /** The names of the cluster's failover shortcuts that were on when the experiment began. */
+  /** The names of the cluster's failover shortcuts that were on then. */
   failoverShortcuts: readonly string[];
+  /** The flags that the user had set, such as "etcd --election-timeout=500". */
+  flags: readonly string[];
   /** kube-proxy's mode during the runs. */
   proxyMode: string;
   nodes: readonly { role: string }[];
@@ -42,7 +44,12 @@ async function performRuns(experiment: Experiment, deps: RunAllDeps): Promise<Ou
   const { spec } = experiment;
   const first = spec.seed ?? Math.floor(deps.random.next() * SEEDS);
   const runs: Run[] = [];
-  const { distribution, failoverShortcuts, proxyMode, nodes } = await deps.control.status();
+  // A snapshot brings its own release, flags and nodes.
+  let status = await deps.control.status();
+  const onRestore = async () => {
+    status = await deps.control.status();
+  };
+
   for (let i = 0; i < spec.runs && !runs.at(-1)?.aborted; i++) {
     const seed = first + i;
     if (spec.runs > 1) deps.print(`Run ${i + 1} of ${spec.runs}, seed ${seed}\n`);
@@ -51,12 +58,14 @@ async function performRuns(experiment: Experiment, deps: RunAllDeps): Promise<Ou
       deps.print(`  ${((atMs - beganMs) / 1000).toFixed(3).padStart(8)} s  ${text}\n`);
     });
     const progress = (text: string, atMs: number) => lines.add(text, atMs);
-    runs.push(
-      await runOnce(experiment, seed, { ...deps, random: seededRandom(seed), progress }).finally(
-        () => lines.flush(),
-      ),
-    );
+    const runDeps = { ...deps, random: seededRandom(seed), progress, onRestore };
+    runs.push(await runOnce(experiment, seed, runDeps).finally(() => lines.flush()));
   }
+
+  const { distribution, failoverShortcuts, proxyMode, nodes, config } = status;
+  const flags = (config?.flags ?? []).map(
+    ({ component, name, value }) => `${component} --${name}=${value}`,
+  );
   const evaluations = runs.map((run) => evaluateRun(run, spec.expect));
   const isIncorrect = runs.some((run) => correctnessFailures(run).length > 0);
   return {
@@ -64,6 +73,7 @@ async function performRuns(experiment: Experiment, deps: RunAllDeps): Promise<Ou
     runs,
     distribution,
     failoverShortcuts,
+    flags: flags.map((flag) => runs[0]?.redact(flag) ?? flag),
     proxyMode,
     nodes,
     ...overall(evaluations, isIncorrect),

@@ -70,6 +70,8 @@ export interface RunDeps {
   progress: (text: string, atMs: number) => void;
   /** Called when a run starts, with a function that returns what is known of it so far. */
   onStart?: (progress: () => RunProgress) => void;
+  /** Called when the experiment's snapshot has been restored. */
+  onRestore?: () => Promise<void>;
   /** Aborts when the user interrupts the run. */
   signal: AbortSignal;
 }
@@ -585,11 +587,12 @@ const consumesCpu = (injection: Injection): boolean =>
  */
 async function startFromSnapshot(
   name: string,
-  { clock, control, progress, signal }: RunDeps,
+  { clock, control, progress, onRestore, signal }: RunDeps,
   load: HostLoad,
 ): Promise<void> {
   progress(`restoring snapshot ${name}`, clock.monotonic());
   await control.restoreSnapshot(name, signal).finally(load.suspend());
+  await onRestore?.();
 }
 
 /** Disables the restart backoff of the kubelets on real nodes. */

@@ -20,6 +20,14 @@ test("each run starts from the snapshot", async () => {
   assert.deepEqual(calls, ["seeded", "fault", "seeded", "fault"]);
 });
 
+test("the report describes the cluster that the snapshot has brought back", async () => {
+  const cluster = new SimulatedCluster();
+  cluster.onRestore = () => {
+    cluster.proxyMode = "nftables";
+  };
+  assert.equal((await cluster.run(spec)).proxyMode, "nftables");
+});
+
 test("if the snapshot can't be restored, no fault is injected", async () => {
   const cluster = new SimulatedCluster();
   cluster.onRestore = () => {
