@@ -79,6 +79,7 @@ test("edits keep large integers and encrypted values", () => {
   );
   requireReadable(saved);
   assert.throws(() => requireReadable([key("pods/default/a", texts[1])]), /need to read pods/);
+  assert.throws(() => requireReadable([key("persistentvolumes/a", "k8s\0\n")]), /as protobuf/);
 });
 
 test("volumes are found on their nodes, and those elsewhere are external", () => {

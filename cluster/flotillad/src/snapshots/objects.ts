@@ -7,6 +7,7 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 
 const ENCRYPTED = "k8s:enc:";
+const PROTOBUF = "k8s\0";
 
 /**
  * Returns a key without the API server's prefix, such as "pods/default/web", or "" if it belongs to
@@ -50,8 +51,10 @@ export function editObjects<T = KubeObject>(
   });
 }
 
-export const isEncrypted = ({ value }: KeyLine): boolean =>
-  value.toString("latin1", 0, ENCRYPTED.length) === ENCRYPTED;
+const hasPrefix = ({ value }: KeyLine, prefix: string): boolean =>
+  value.toString("latin1", 0, prefix.length) === prefix;
+
+export const isEncrypted = (line: KeyLine): boolean => hasPrefix(line, ENCRYPTED);
 
 /**
  * Moves the objects of an earlier version's snapshot to their current keys. Encrypted ones are left
@@ -72,13 +75,14 @@ export function upgradeKeys(keys: readonly KeyLine[]): KeyLine[] {
 
 /** @throws UsageError if the objects that tell what a snapshot consists of can't be read */
 export function requireReadable(keys: readonly KeyLine[]): void {
-  const found = keys.find(
-    (line) => /^(pods|persistentvolumes)\//.test(getKeyPath(line)) && isEncrypted(line),
-  );
-  if (found)
-    throw new UsageError(
-      `snapshots need to read ${getKeyPath(found).split("/")[0]}, which this cluster encrypts at rest`,
-    );
+  for (const line of keys) {
+    const resource = /^(pods|persistentvolumes)\//.exec(getKeyPath(line))?.[1];
+    if (!resource) continue;
+
+    const prefix = `snapshots need to read ${resource}, which this cluster`;
+    if (isEncrypted(line)) throw new UsageError(`${prefix} encrypts at rest`);
+    if (hasPrefix(line, PROTOBUF)) throw new UsageError(`${prefix} stores as protobuf`);
+  }
 }
 
 /** Pod specs of custom resources are rarely deeper than 6 levels. */

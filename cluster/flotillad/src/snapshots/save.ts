@@ -36,6 +36,11 @@ export function snapshotProblem(spec: ClusterSpec, isRoot: boolean): string | un
   return undefined;
 }
 
+function requireSnapshots(spec: ClusterSpec, isRoot: boolean): void {
+  const problem = snapshotProblem(spec, isRoot);
+  if (problem) throw new UsageError(`this cluster can't have snapshots: ${problem}`);
+}
+
 /**
  * Saves a running cluster. If it fails or is canceled, the cluster runs on, and nothing remains of
  * the snapshot.
@@ -49,8 +54,8 @@ export async function saveSnapshot(
   canceled: AbortSignal,
 ): Promise<void> {
   const { clock, layout, store } = deps;
-  const problem = snapshotProblem(cluster.spec, deps.isRoot);
-  if (problem) throw new UsageError(`this cluster can't have snapshots: ${problem}`);
+  requireSnapshots(cluster.spec, deps.isRoot);
+
   const write = async (paths: SnapshotPaths) => {
     const etcd = await deps.etcdClient(await findLeader(clock, cluster));
     const keys = await steps.step("save", "Pausing the nodes to copy etcd and the volumes", () =>
@@ -84,6 +89,7 @@ export async function saveUndoSnapshot(
   const { clock, layout, store } = deps;
   if (cluster.state.desired !== "running" || cluster.state.restoring)
     throw new UsageError("the cluster is not running");
+  requireSnapshots(cluster.spec, deps.isRoot);
 
   const etcd = await deps.etcdClient(await findLeader(clock, cluster));
   // A restore doesn't touch the data of external volumes. It does replace the target's images, even
