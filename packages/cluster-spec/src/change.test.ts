@@ -96,3 +96,12 @@ test("a file is authoritative: nodes are matched by name, and flags missing from
     "nodes: the control planes are cp1, cp2, cp3 and cannot become cp1",
   ]);
 });
+
+test("another release of upstream is left to an upgrade", () => {
+  const release = { version: "1.34.3", etcdVersion: "3.6.5", directory: "/new" };
+  const before = { ...SPEC, upstream: { sources: ["1.33.4", "/bin"], release } };
+  const plan = (upstream: string) => planChange(before, { flags: [], upstream });
+
+  for (const known of ["1.33.4", "/bin", "1.34.3"]) assert.equal(plan(known).upgradeTo, undefined);
+  assert.deepEqual([plan("1.35.0").upgradeTo, plan("1.35.0").refused], ["1.35.0", []]);
+});

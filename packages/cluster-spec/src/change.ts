@@ -58,6 +58,8 @@ export interface Change {
   /** Components that must be restarted because their flags changed. */
   flagged: ComponentName[];
   refused: string[];
+  /** Another release that is requested. Only `flotilla upgrade` changes that. */
+  upgradeTo: string | undefined;
 }
 
 export function changeFlags(flags: ComponentFlags, changes: readonly FlagChange[]): ComponentFlags {
@@ -88,8 +90,9 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   immutable("runtime", before.runtime, file?.runtime);
   // Compose and cluster files keep asking for the version that a cluster had before an upgrade.
   const { sources = [], release } = before.upstream ?? {};
-  if (!sources.some((source) => source === request.upstream))
-    immutable("--upstream", release?.version ?? "not set", request.upstream);
+  const isKnown = [...sources, release?.version].includes(request.upstream);
+  const upgradeTo = release && !isKnown ? request.upstream : undefined;
+  if (!release) immutable("--upstream", "not set", request.upstream);
   immutable("--grpc-transport", before.grpcTransport ?? "builtin", request.grpcTransport);
 
   if (before.federation && request.workers)
@@ -150,7 +153,7 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
     (name) => !isDeepStrictEqual(settingsOf(before, name), settingsOf(spec, name)),
   );
 
-  return { spec, toRemove, flagged, refused };
+  return { spec, toRemove, flagged, refused, upgradeTo };
 }
 
 /** Adds workers until there are `workers`, or marks the last ones for removal if there are more. */

@@ -29,8 +29,11 @@ export interface UpstreamSpec {
   /** The values of `--upstream` and `flotilla upgrade` that have led here, the oldest first. */
   sources: string[];
   release: Release;
-  /** Set until an upgrade is complete. `done` lists instances such as "etcd@cp1". */
-  upgrade?: { release: Release; done: string[] };
+  /**
+   * Set until an upgrade is complete. `instances` has those that were upgraded, such as "etcd@cp1".
+   * Their releases differ if the upgrade was resumed with another one.
+   */
+  upgrade?: { release: Release; instances: Record<string, Release> };
 }
 
 export interface Binary {
@@ -44,7 +47,7 @@ export interface Distribution {
   /** Such as "v1.34.3". */
   readonly gitVersion: string;
   readonly capabilities: Capabilities;
-  /** The releases that are in use: none for Flotilla's bundles, and two during an upgrade. */
+  /** The releases that are in use: none for Flotilla's bundles, and more during an upgrade. */
   readonly releases: readonly Release[];
   /** Returns undefined if a bundle of Flotilla runs this component. */
   findBinary(component: string, node?: string): Binary | undefined;
@@ -154,12 +157,9 @@ function createUpstream({ release, upgrade }: UpstreamSpec): Distribution {
       tracing: false,
       userspaceProxy: false,
     },
-    releases: upgrade ? [release, upgrade.release] : [release],
+    releases: upgrade ? [release, ...Object.values(upgrade.instances), upgrade.release] : [release],
     findBinary: (component, node) =>
-      findInRelease(
-        upgrade?.done.includes(formatInstance(component, node)) ? upgrade.release : release,
-        component,
-      ),
+      findInRelease(upgrade?.instances[formatInstance(component, node)] ?? release, component),
     hasFlag,
     adaptArgs(component, args) {
       const isKnown = (name: string) =>

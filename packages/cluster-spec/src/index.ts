@@ -72,6 +72,7 @@ export {
 } from "./node-paths.ts";
 export { getProxyMode, withKernelProxy } from "./proxy-mode.ts";
 export {
+  getMinor,
   getOfficialImage,
   hasSameMinors,
   requireAllowedUpgrade,

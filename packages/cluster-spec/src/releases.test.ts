@@ -22,11 +22,27 @@ test("an upgrade neither skips nor undoes a minor version", () => {
   assert.throws(() => requireAllowedUpgrade(OLD, { etcdVersion: "3.6.5" }), /etcd .* to 3.5 first/);
 });
 
+test("etcd 3.6 needs a recent 3.5, and API servers stay within three versions of the kubelets", () => {
+  const upgradeEtcd = (etcdVersion: string) =>
+    requireAllowedUpgrade({ ...OLD, etcdVersion }, { etcdVersion: "3.6.5" });
+  upgradeEtcd("3.5.20");
+  assert.throws(() => upgradeEtcd("3.5.19"), /3.5.20 or later first/);
+
+  requireSupportedVersion("1.39.0");
+  assert.throws(() => requireSupportedVersion("1.40.0"), /too new .* use 1.39 or earlier/);
+});
+
 test("during an upgrade, only the instances that are done have the new image", () => {
-  const upgrade = { release: { ...OLD, version: "1.34.3" }, done: ["kube-apiserver@cp1"] };
+  const release = { ...OLD, version: "1.34.3" };
+  const instances = {
+    "kube-apiserver@cp1": release,
+    "kube-scheduler@cp1": { ...OLD, version: "1.34.0" },
+  };
+  const upgrade = { release, instances };
   const spec = { upstream: { sources: [], release: OLD, upgrade } };
 
   assert.match(componentImage("kube-apiserver", spec, "cp1"), /:v1.34.3$/);
+  assert.match(componentImage("kube-scheduler", spec, "cp1"), /:v1.34.0$/);
   assert.match(componentImage("kube-apiserver", spec, "cp2"), /:v1.33.4$/);
   assert.match(componentImage("kube-proxy", spec), /:v1.33.4$/);
   assert.equal(componentImage("kube-dns", spec), componentImage("kube-dns", {}));

@@ -1,15 +1,21 @@
 // Which of upstream's releases a cluster can run, and which it can upgrade to.
 import { resolve } from "node:path";
+import { KUBERNETES_VERSION } from "@flotilla/base";
 import type { Release } from "./distribution.ts";
 import { SpecError } from "./spec.ts";
 
 const OLDEST_MINOR = 32;
 const OLDEST_ETCD_MINOR = 4;
+/** How many minor versions an API server may be ahead of a kubelet. */
+const MAX_KUBELET_SKEW = 3;
+/** Earlier ones may have stored a promoted member as a learner, on which 3.6 fails to start. */
+const OLDEST_ETCD_PATCH_BEFORE_3_6 = 20;
 const REGISTRY = "registry.k8s.io";
 
 type Versions = Pick<Release, "version" | "etcdVersion">;
 
-const getMinor = (version: string): number => Number(version.split(".")[1]);
+export const getMinor = (version: string): number => Number(version.split(".")[1]);
+const getPatch = (version: string): number => Number.parseInt(version.split(".")[2] ?? "", 10);
 
 export const hasSameMinors = (a: Versions, b: Versions): boolean =>
   getMinor(a.version) === getMinor(b.version) &&
@@ -28,6 +34,13 @@ export function requireSupportedVersion(version: string): void {
     throw new SpecError(`"${version}" is not a complete version of Kubernetes, such as 1.34.3`);
   if (getMinor(version) < OLDEST_MINOR)
     throw new SpecError(`Kubernetes ${version} is too old; use 1.${OLDEST_MINOR}.0 or later`);
+
+  const newest = getMinor(KUBERNETES_VERSION) + MAX_KUBELET_SKEW;
+  if (getMinor(version) > newest) {
+    throw new SpecError(
+      `Kubernetes ${version} is too new for kubelets of ${KUBERNETES_VERSION}; use 1.${newest} or earlier`,
+    );
+  }
 }
 
 /** @throws SpecError */
@@ -62,5 +75,12 @@ export function requireAllowedUpgrade(from: Versions, to: Partial<Versions>): vo
         `${name} can't skip a minor version from ${before} to ${after}; upgrade to ${next} first`,
       );
     }
+  }
+
+  const isToEtcd36 = getMinor(from.etcdVersion) === 5 && to.etcdVersion?.startsWith("3.6.");
+  if (isToEtcd36 && getPatch(from.etcdVersion) < OLDEST_ETCD_PATCH_BEFORE_3_6) {
+    throw new SpecError(
+      `etcd ${from.etcdVersion} can't be upgraded to ${to.etcdVersion}; upgrade to 3.5.${OLDEST_ETCD_PATCH_BEFORE_3_6} or later first`,
+    );
   }
 }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { DISTRIBUTED_COMPONENTS } from "@flotilla/cluster-spec";
@@ -94,7 +94,7 @@ spec:
 `,
   );
 
-  const output = await cluster.flotilla(["chaos", "run", file]);
+  const output = await cluster.flotilla(["chaos", "run", file, "--allow-host-commands"]);
   t.diagnostic(output);
   assert.match(output, /^PASSED/m);
   assert.deepEqual(await listVersions(), [CURRENT_RELEASE]);
@@ -103,6 +103,32 @@ spec:
 test("the original command of up still works, and changes nothing", async () => {
   await cluster.flotilla(["up", `--upstream=${previous}`]);
   assert.deepEqual(await listVersions(), [CURRENT_RELEASE]);
+});
+
+test("etcd's last member isn't rolled back to another minor version, and can be repaired", async () => {
+  const minor = Number(/etcd 3\.(\d+)/.exec((await cluster.status()).distribution)?.[1]) + 1;
+  const createRelease = (patch: number, failingMember: string) => {
+    const directory = join(cluster.home, `etcd-${patch}`);
+    mkdirSync(directory);
+    for (const name of readdirSync(current).filter((each) => each !== "etcd"))
+      symlinkSync(join(current, name), join(directory, name));
+    const script = `#!/bin/sh
+case "$*" in
+  --version) echo etcd Version: 3.${minor}.${patch} ;;
+  *--name=${failingMember}*) exit 1 ;;
+  *) exec ${join(current, "etcd")} "$@" ;;
+esac
+`;
+    writeFileSync(join(directory, "etcd"), script);
+    return directory;
+  };
+
+  await assert.rejects(
+    cluster.flotilla(["upgrade", createRelease(0, "cp3")]),
+    ({ message }) =>
+      /etcd on cp3 keeps crashing.*To resume/s.test(message) && !/rolled back/.test(message),
+  );
+  assert.match(await cluster.flotilla(["upgrade", createRelease(1, "none")]), /Upgraded to/);
 });
 
 test("a snapshot undoes the upgrade and later writes", { skip: skipSnapshots }, async () => {

@@ -1,5 +1,12 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -26,7 +33,7 @@ function setUp(t: TestContext, outputs: Record<string, string> = {}) {
   const steps = new Steps(systemClock, () => {});
   const install = (check = async () => {}) =>
     installRelease(layout, deps, { source, steps, check });
-  return { state: layout.state, install };
+  return { source, state: layout.state, install };
 }
 
 test("a release is copied into the cluster's directory", async (t) => {
@@ -40,6 +47,17 @@ test("a release is copied into the cluster's directory", async (t) => {
     restoreTool: "etcdctl",
   });
   assert.equal(readdirSync(directory).length, 7);
+});
+
+test("an installed release gains missing tools, and refuses other binaries of its version", async (t) => {
+  const { source, install } = setUp(t);
+  assert.equal((await install()).restoreTool, undefined);
+
+  writeFileSync(join(source, "etcdutl"), "#!/bin/sh\necho --bump-revision\n");
+  assert.equal((await install()).restoreTool, "etcdutl");
+
+  appendFileSync(join(source, "kube-scheduler"), "# repaired\n");
+  await assert.rejects(install(), /already has Kubernetes 1.34.3 .* a different kube-scheduler/);
 });
 
 for (const [outputs, error] of [

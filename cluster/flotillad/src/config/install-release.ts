@@ -1,11 +1,13 @@
 // Copies upstream's binaries into a cluster's state directory, which all nodes see. The cluster then
 // depends neither on the user's directory nor on the image store.
+import { createHash } from "node:crypto";
 import { constants, existsSync, mkdirSync, renameSync, statSync } from "node:fs";
-import { chmod, copyFile } from "node:fs/promises";
+import { chmod, copyFile, readFile } from "node:fs/promises";
 import { isAbsolute, join } from "node:path";
 import { type Clock, errorMessage } from "@flotilla/base";
 import {
   DISTRIBUTED_COMPONENTS,
+  describeRelease,
   getOfficialImage,
   type Layout,
   type Release,
@@ -65,13 +67,35 @@ export async function installRelease(
       throw new SpecError(`the images of Kubernetes ${source} contain version ${release.version}`);
     await check(release);
 
-    // An existing directory may be in use, so its binaries stay.
     const directory = join(layout.state, `upstream-${release.version}-${release.etcdVersion}`);
-    if (!existsSync(directory)) renameSync(staging, directory);
+    if (existsSync(directory)) await addMissingPrograms(staging, directory, release);
+    else renameSync(staging, directory);
     return { ...release, directory, restoreTool: await findRestoreTool(directory) };
   } finally {
     await removeTree(staging);
   }
+}
+
+/**
+ * Components and snapshots may use the installed programs, so none is replaced.
+ * @throws SpecError if one differs
+ */
+async function addMissingPrograms(from: string, to: string, release: Release): Promise<void> {
+  const hash = async (path: string) =>
+    createHash("sha256")
+      .update(await readFile(path))
+      .digest("hex");
+
+  for (const name of DISTRIBUTED_COMPONENTS) {
+    if ((await hash(join(from, name))) === (await hash(join(to, name)))) continue;
+    throw new SpecError(
+      `the cluster already has ${describeRelease(release)} with a different ${name}; use those binaries, or another patch release`,
+    );
+  }
+
+  for (const name of ETCD_TOOLS)
+    if (isFile(join(from, name)) && !isFile(join(to, name)))
+      renameSync(join(from, name), join(to, name));
 }
 
 const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile() === true;

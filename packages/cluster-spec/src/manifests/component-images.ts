@@ -15,10 +15,15 @@ import type { ClusterSpec } from "../spec.ts";
 import { CONTROL_PLANE_COMPONENTS } from "./control-plane.ts";
 import { bundleScript, etcdctlScript } from "./tool-scripts.ts";
 
+const UPSTREAM_PREFIX = "flotilla/upstream-";
+
 const formatImage = (component: string, binary?: Binary): string =>
   binary
-    ? `flotilla/upstream-${component}:v${binary.version}`
+    ? `${UPSTREAM_PREFIX}${component}:v${binary.version}`
     : `flotilla/${component}:${VERSION_TAG}`;
+
+/** Whether an image runs a binary of one of the cluster's releases. */
+export const isUpstreamImage = (name = ""): boolean => name.startsWith(UPSTREAM_PREFIX);
 
 /** @param node matters during an upgrade */
 export const componentImage = (component: string, spec: DistributionSpec, node?: string): string =>

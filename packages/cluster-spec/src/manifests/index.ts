@@ -7,6 +7,7 @@ export {
   ADDON_COMPONENTS,
   componentImage,
   isComponentImage,
+  isUpstreamImage,
   registerComponentImages,
 } from "./component-images.ts";
 export {

@@ -16,6 +16,8 @@ interface RolloutOptions {
   timeoutMs: number;
   /** Called when the static pods have restarted. It rejects to roll them back. */
   verify?: () => Promise<void>;
+  /** Keeps the new spec after a failure. */
+  isIrreversible?: boolean;
 }
 
 /**
@@ -61,6 +63,8 @@ export async function rollOut(
       () => Promise.all(changed.map((node) => restartKubelet(cluster, clock, node))),
     );
   } catch (error) {
+    if (options.isIrreversible) throw error;
+
     cluster.change(before);
     await configureAll();
     for (const name of touched) cluster.prepare(name, false);

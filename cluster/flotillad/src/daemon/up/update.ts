@@ -25,7 +25,12 @@ export async function updateSpec(
   { requested, steps, timeoutMs }: Startup & { requested: ChangeRequest },
 ): Promise<string[]> {
   const { layout } = cluster;
-  const { spec, toRemove, flagged, refused } = planChange(cluster.spec, requested);
+  const { spec, toRemove, flagged, refused, upgradeTo } = planChange(cluster.spec, requested);
+  if (upgradeTo) {
+    throw new UsageError(
+      `cluster "${spec.name}" has another release. Start it with the previous value of --upstream, and run: flotilla upgrade ${upgradeTo} --name ${spec.name}`,
+    );
+  }
 
   requireUneditedManifests(
     cluster,

@@ -1,12 +1,15 @@
 // Upgrades upstream's components as `kubeadm upgrade apply` and `kubeadm upgrade node` do. Progress
 // is part of the cluster's spec, so the same command resumes an interrupted upgrade.
+import assert from "node:assert/strict";
 import { isAbsolute } from "node:path";
-import { DaemonSets, isConditionTrue, isNotFound, Pods } from "@flotilla/api";
+import { type DaemonSet, DaemonSets, isConditionTrue, isNotFound, Pods } from "@flotilla/api";
+import { errorMessage } from "@flotilla/base";
 import {
   type ClusterSpec,
   DISTRIBUTED_COMPONENTS,
   describeRelease,
   formatInstance,
+  getMinor,
   hasSameMinors,
   listControlPlanes,
   type Release,
@@ -14,7 +17,11 @@ import {
   type UpstreamSpec,
 } from "@flotilla/cluster-spec";
 import { installAddons } from "@flotilla/cluster-spec/addons/index.ts";
-import { componentImage, registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
+import {
+  componentImage,
+  isUpstreamImage,
+  registerComponentImages,
+} from "@flotilla/cluster-spec/manifests/index.ts";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import { checkFlags, installRelease } from "../../config/index.ts";
@@ -25,6 +32,11 @@ import { pollUntil, readyzOnNode, retryUnavailable, type Startup } from "./wait.
 
 const STATIC_PODS = DISTRIBUTED_COMPONENTS.filter((name) => name !== "kube-proxy");
 const POLL_INTERVAL_MS = 250;
+
+interface StaticPod {
+  component: string;
+  node: string;
+}
 
 type UpgradeOptions = Startup & {
   /** A version, or the absolute path of a directory. */
@@ -43,32 +55,88 @@ export async function upgradeCluster(
   const { source, steps, signal } = options;
   const upstream = requireUpgradable(cluster);
   const release = await installTarget(cluster, deps, upstream, options);
+  if (upstream.release.restoreTool && !release.restoreTool)
+    steps.info(
+      "These binaries lack etcdutl, so the cluster will no longer be able to save snapshots",
+    );
 
-  const done = new Set(upstream.upgrade?.done);
-  const getSpec = (): ClusterSpec => ({
-    ...cluster.spec,
-    upstream: { ...upstream, upgrade: { release, done: [...done] } },
-  });
-  await registerComponentImages(cluster.layout.images, deps.install, getSpec());
-
-  for (const { name } of listControlPlanes(cluster.spec)) {
-    for (const component of STATIC_PODS) {
-      await waitForControlPlane(cluster, deps, options);
-      signal.throwIfAborted();
-      done.add(formatInstance(component, name));
-      const verify = () => waitForStaticPod(cluster, deps, { ...options, component, node: name });
-      await rollOut(cluster, getSpec(), { ...options, clock: deps.clock, verify });
-    }
-  }
-
-  // kube-proxy must not be newer than any API server.
-  done.add("kube-proxy");
-  cluster.change(getSpec());
+  // kube-proxy comes last, because it must not be newer than any API server.
   const upgraded = { sources: [...upstream.sources, source], release };
-  await upgradeAddons(cluster, deps, { ...cluster.spec, upstream: upgraded }, options);
+  try {
+    await upgradeStaticPods(cluster, deps, release, options);
+    cluster.change(withUpgraded(cluster.spec, release, ["kube-proxy"]));
+    await upgradeAddons(cluster, deps, { ...cluster.spec, upstream: upgraded }, options);
+  } catch (error) {
+    if (signal.aborted || !cluster.spec.upstream?.upgrade) throw error;
+    throw new Error(
+      `${errorMessage(error)}
+The cluster is partly upgraded. To resume, repeat the command, if need be with another patch release`,
+      { cause: error },
+    );
+  }
 
   cluster.change({ ...cluster.spec, upstream: upgraded });
   steps.info(`Upgraded to ${describeRelease(release)}`);
+}
+
+/** Returns a spec in which these instances, such as "etcd@cp1", run the release. */
+function withUpgraded(spec: ClusterSpec, release: Release, names: string[]): ClusterSpec {
+  const upstream = spec.upstream ?? assert.fail("only upstream's components are upgraded");
+  const instances = { ...upstream.upgrade?.instances };
+  for (const name of names) instances[name] = release;
+  return { ...spec, upstream: { ...upstream, upgrade: { release, instances } } };
+}
+
+async function upgradeStaticPods(
+  cluster: Cluster,
+  deps: UpDeps,
+  release: Release,
+  options: UpgradeOptions,
+): Promise<void> {
+  const { layout, spec: before } = cluster;
+  await registerComponentImages(layout.images, deps.install, withUpgraded(before, release, []));
+
+  const pods = listControlPlanes(before).flatMap(({ name }) =>
+    STATIC_PODS.map((component) => ({ component, node: name })),
+  );
+  // When its last member has a new minor version, etcd converts its data, and refuses the old one.
+  const lastEtcd = pods.findLast(({ component }) => component === "etcd");
+  const convertsData =
+    getMinor(before.upstream?.release.etcdVersion ?? "") !== getMinor(release.etcdVersion);
+
+  const replace = (pod: StaticPod) =>
+    rollOut(
+      cluster,
+      withUpgraded(cluster.spec, release, [formatInstance(pod.component, pod.node)]),
+      {
+        ...options,
+        clock: deps.clock,
+        verify: () => waitForStaticPod(cluster, deps, { ...options, ...pod }),
+        isIrreversible: convertsData && pod === lastEtcd,
+      },
+    );
+
+  for (const pod of pods) if (await isLeftDown(cluster, release, pod)) await replace(pod);
+
+  for (const pod of pods) {
+    await waitForControlPlane(cluster, deps, options);
+    options.signal.throwIfAborted();
+    await replace(pod);
+  }
+}
+
+/** Whether a pod is down with the release of an earlier attempt. Waiting for it wouldn't help. */
+async function isLeftDown(
+  cluster: Cluster,
+  release: Release,
+  { component, node }: StaticPod,
+): Promise<boolean> {
+  const earlier = cluster.spec.upstream?.upgrade?.instances[formatInstance(component, node)];
+  if (!earlier || earlier.directory === release.directory) return false;
+
+  return (await cluster.components()).some(
+    (each) => each.component === component && each.node === node && each.state !== "running",
+  );
 }
 
 function requireUpgradable(cluster: Cluster): UpstreamSpec {
@@ -135,7 +203,7 @@ async function waitForControlPlane(
 async function waitForStaticPod(
   cluster: Cluster,
   { clock }: UpDeps,
-  { component, node, timeoutMs }: { component: string; node: string; timeoutMs: number },
+  { component, node, timeoutMs }: StaticPod & { timeoutMs: number },
 ): Promise<void> {
   const name = `${component}-${node}`;
   const image = componentImage(component, cluster.spec, node);
@@ -163,18 +231,26 @@ async function upgradeAddons(
   const apply = () => installAddons(client, clock, spec, cluster.layout, install);
   for (const message of await retryUnavailable(clock, deadlineMs, apply)) steps.info(message);
 
+  const findProxy = () =>
+    client.get(DaemonSets, "kube-proxy", { namespace: "kube-system" }).catch((error) => {
+      if (!isNotFound(error)) throw error;
+      return undefined;
+    });
+  const getImage = (proxy?: DaemonSet) => proxy?.spec?.template.spec?.containers[0]?.image;
+
+  // Addons that the user has changed or deleted are left alone.
+  const image = componentImage("kube-proxy", spec);
+  const actual = getImage(await retryUnavailable(clock, deadlineMs, findProxy));
+  if (actual !== image) {
+    if (!isUpstreamImage(actual)) return;
+    throw new Error(
+      `the DaemonSet kube-proxy was edited manually, so upgrade it with: kubectl -n kube-system set image daemonset/kube-proxy kube-proxy=${image}`,
+    );
+  }
+
   const checkRollout = async () => {
-    const proxy = await client
-      .get(DaemonSets, "kube-proxy", { namespace: "kube-system" })
-      .catch((error) => {
-        if (!isNotFound(error)) throw error;
-      });
-    // The user has changed or deleted it, which one of the messages says.
-    if (
-      !proxy ||
-      proxy.spec?.template.spec?.containers[0]?.image !== componentImage("kube-proxy", spec)
-    )
-      return true;
+    const proxy = await findProxy();
+    if (!proxy) return true;
 
     const { metadata, status } = proxy;
     const counts = [status?.updatedNumberScheduled, status?.numberAvailable];
