@@ -12,6 +12,8 @@ const LOCATIONS: Record<string, string> = {
 };
 const server = createServer((request, response) => {
   if (request.url === "/endless") return void response.write("x".repeat(20_000));
+  if (request.url === "/reset") return void request.socket.resetAndDestroy();
+  if (request.url === "/close") return void request.socket.end();
   if (request.url === "/headers") return void response.end(JSON.stringify(request.headersDistinct));
   const location = LOCATIONS[request.url!];
   response.writeHead(location ? 302 : 503, location ? { location } : {}).end(request.url);
@@ -36,6 +38,14 @@ test("a probe follows redirects to the same host, but not to others", async () =
 test("a probe doesn't wait for the end of a long response", async () => {
   const { status, body } = await get("/endless");
   assert.deepEqual([status, body.length], [200, 10 * 1024]);
+});
+
+test("a connection that ends without a response has Go's errors", async () => {
+  await assert.rejects(
+    get("/reset"),
+    /": read tcp 127.0.0.1:\d+->127.0.0.1:\d+: read: connection reset by peer$/,
+  );
+  await assert.rejects(get("/close"), /": EOF$/);
 });
 
 test("all values of a header are sent, however it is spelled, but only the first Host", async () => {

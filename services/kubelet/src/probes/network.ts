@@ -63,8 +63,9 @@ function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpResult> {
   return new Promise((resolve, reject) => {
     const agent = target.scheme === "https" ? secure : (false as const);
     const options = { headers: allHeaders(target), agent, rejectUnauthorized: false, signal };
+    let connection: string | undefined;
     const fail = (error: Error) =>
-      reject(new Error(`Get "${url}": ${describeRequestError(target, error)}`));
+      reject(new Error(`Get "${url}": ${describeRequestError(target, connection, error)}`));
 
     const request = (target.scheme === "https" ? https : http).get(url, options, (response) => {
       const chunks: Buffer[] = [];
@@ -89,6 +90,13 @@ function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpResult> {
     });
 
     request.on("error", fail);
+    // A socket that has been reset no longer knows its addresses.
+    request.once("socket", (socket) =>
+      socket.once("connect", () => {
+        const local = joinHostPort(socket.localAddress ?? "", socket.localPort ?? 0);
+        connection = `${local}->${joinHostPort(target.host, target.port)}`;
+      }),
+    );
   });
 }
 
@@ -102,13 +110,21 @@ function allHeaders({ headers, repeated = [] }: HttpTarget): Record<string, stri
   return Object.fromEntries(entries);
 }
 
-function describeRequestError({ host, port }: HttpTarget, error: Error): string {
+/** @param connection such as "10.0.0.1:40000->10.0.0.2:80", once it has been established */
+function describeRequestError(
+  { host, port }: HttpTarget,
+  connection: string | undefined,
+  error: NodeJS.ErrnoException,
+): string {
   if (error.name === "AbortError" || error.name === "TimeoutError") {
     return "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
   }
   // OpenSSL reports one of these, depending on its version, if it receives plain text instead of a
   // handshake.
   if (/wrong version number|packet length too long/.test(error.message)) return NOT_HTTPS;
+  // Node.js gives an orderly close before the response this code too, but no system call.
+  if (connection && error.code === "ECONNRESET")
+    return error.syscall ? `read tcp ${connection}: read: connection reset by peer` : "EOF";
   return `dial tcp ${joinHostPort(host, port)}: ${reason(error)}`;
 }
 
