@@ -16,6 +16,7 @@ import { asStored } from "@flotilla/client/fake/index.ts";
 import { startControllers } from "../testing/controllers.ts";
 import { startEndpointsController } from "./endpoints-controller.ts";
 import { planEndpoints } from "./endpoints-plan.ts";
+import { FailedWrites } from "./failed-writes.ts";
 import { startMirroringController } from "./mirroring-controller.ts";
 import { startEndpointSliceController } from "./slice-controller.ts";
 import { type EndpointGroup, planSlices } from "./slice-plan.ts";
@@ -438,4 +439,37 @@ test("a rejected slice is reported on its service", async () => {
     `Error updating Endpoint Slices for Service default/web: ${why}`,
   );
   c.stop.abort();
+});
+
+test("a conflict with another writer is reported, and the write is repeated", async () => {
+  const c = setup();
+  c.api.seed(Services, service());
+  await c.run();
+
+  let isContested = true;
+  for (const resource of ["endpoints", "endpointslices"])
+    c.api.react("update", resource, () => {
+      if (isContested) throw apiError("Conflict", "modified");
+      return undefined;
+    });
+  c.api.seed(Pods, pod("a", "10.0.0.1", true));
+  await c.run();
+  const events = c.api.all(Events).map((e) => `${e.involvedObject.kind} ${e.reason}: ${e.message}`);
+  assert.match(
+    events.sort().join("\n"),
+    /^Endpoints FailedToUpdateEndpoint: Failed to update endpoint default\/web: modified\nService FailedToUpdateEndpointSlices: .* modified$/,
+  );
+
+  isContested = false;
+  await c.run(60_000);
+  assert.deepEqual([c.endpoints(), c.slices()], [['[[["10.0.0.1"],null,[8080]]]'], ["10.0.0.1"]]);
+  c.stop.abort();
+});
+
+test("a conflict with the controller's own last write is not reported", () => {
+  const failures = new FailedWrites();
+  const cached = {};
+  failures.markOverwritten(cached);
+  assert.equal(failures.shouldReport(apiError("Conflict", "modified"), cached), false);
+  assert.equal(failures.shouldReport(apiError("Forbidden", "denied"), cached), true);
 });

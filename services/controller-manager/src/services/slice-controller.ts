@@ -1,17 +1,10 @@
-import {
-  EndpointSlices,
-  isConflict,
-  isNotFound,
-  Nodes,
-  type Pod,
-  Pods,
-  Services,
-} from "@flotilla/api";
+import { EndpointSlices, isNotFound, Nodes, type Pod, Pods, Services } from "@flotilla/api";
 import { hasLength } from "@flotilla/base";
 import { type ApiClient, splitKey } from "@flotilla/client";
-import { ControllerExpectations, isNamespaceTerminating } from "@flotilla/controller";
+import { ControllerExpectations } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { cooldownForMs } from "../shared/cooldown.ts";
+import { FailedWrites } from "./failed-writes.ts";
 import { isSelecting } from "./pod-endpoints.ts";
 import { selectedPods, selectorIndex, watchServices } from "./service-triggers.ts";
 import {
@@ -41,6 +34,7 @@ export function startEndpointSliceController(
   const expectations = new ControllerExpectations(clock);
   const triggers = new TriggerTimeTracker();
   const recorder = context.recorder("endpoint-slice-controller");
+  const failures = new FailedWrites();
   const nodeOf = (name: string) => nodes.lister.get(name);
   /**
    * Services with a pod whose node is missing. It may only be late in the cache, or register again.
@@ -83,7 +77,10 @@ export function startEndpointSliceController(
       });
 
       await writeSlices(client, allowedFor(service, writes), key, expectations, (write, error) => {
-        if (!isTransient(error))
+        const cached = existing.find(({ metadata }) => metadata.name === write.slice.metadata.name);
+        if (!error) {
+          if (cached) failures.markOverwritten(cached);
+        } else if (failures.shouldReport(error, cached))
           recorder.event(service, "Warning", FAILED, rejectionMessage(key, write, error));
       });
       triggers.written(key, service, selected);
@@ -127,13 +124,6 @@ function rejectionMessage(
 const failureMessage = (service: string, why: string): string =>
   `Error updating Endpoint Slices for Service ${service}: ${why}`;
 
-/**
- * Whether a write has only failed because the cache is stale or the namespace is terminating. This
- * needs no event.
- */
-const isTransient = (error: unknown): boolean =>
-  isConflict(error) || isNotFound(error) || isNamespaceTerminating(error);
-
 export function sliceOwner(slice: {
   metadata: { labels?: Record<string, string>; namespace?: string };
 }): string[] {
@@ -156,14 +146,14 @@ export function allowedFor(
 
 /**
  * Writes slices sequentially, until a write fails.
- * @param failed called with that write before its error is thrown
+ * @param onDone called after each write, with its error before that is thrown
  */
 export async function writeSlices(
   client: ApiClient,
   writes: SliceWrite[],
   key: string,
   expectations: ControllerExpectations,
-  failed?: (write: SliceWrite, error: Error) => void,
+  onDone?: (write: SliceWrite, error?: Error) => void,
 ): Promise<void> {
   for (const write of writes) {
     const { kind, slice } = write;
@@ -179,8 +169,9 @@ export async function writeSlices(
     } catch (error) {
       if (kind === "delete" && isNotFound(error)) continue;
       if (kind === "create") expectations.creationObserved(key);
-      failed?.(write, error as Error);
+      onDone?.(write, error as Error);
       throw error;
     }
+    onDone?.(write);
   }
 }
