@@ -93,6 +93,6 @@ export function toJUnit(outcome: Outcome): string {
   ].join("");
   const verdictCase = `    <testcase classname="${name}" name="verdict"${verdictBody ? `>${verdictBody}</testcase>` : "/>"}`;
   const counts = `tests="${runs.length + 1}" failures="${verdict === "failed" ? 1 : 0}" errors="${verdict === "passed" || verdict === "failed" ? 0 : 1}"`;
-  const properties = `    <properties><property name="distribution" value="${escapeXml(distribution)}"/><property name="failoverShortcuts" value="${escapeXml(shortcutsText(failoverShortcuts))}"/><property name="proxyMode" value="${escapeXml(proxyMode)}"/></properties>`;
+  const properties = `    <properties><property name="distribution" value="${escapeXml(distribution)}"/><property name="failoverShortcuts" value="${escapeXml(shortcutsText(failoverShortcuts))}"/><property name="flags" value="${escapeXml(outcome.flags.join(", "))}"/><property name="proxyMode" value="${escapeXml(proxyMode)}"/></properties>`;
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${name}" ${counts}>\n${[properties, ...cases, verdictCase].join("\n")}\n  </testsuite>\n</testsuites>\n`;
 }

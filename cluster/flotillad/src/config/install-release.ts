@@ -160,7 +160,7 @@ async function inspectRelease(directory: string): Promise<Release> {
       throw new SpecError(`${name} has version ${other}, but kube-apiserver has ${version}`);
   }
 
-  return { version, etcdVersion, directory };
+  return { version, etcdVersion, directory, restoreTool: await findRestoreTool(directory) };
 }
 
 async function readVersion(directory: string, name: string): Promise<string> {

@@ -9,6 +9,7 @@ import {
   DISTRIBUTED_COMPONENTS,
   describeRelease,
   formatInstance,
+  getDistribution,
   getMinor,
   hasSameMinors,
   listControlPlanes,
@@ -36,6 +37,7 @@ const POLL_INTERVAL_MS = 250;
 interface StaticPod {
   component: string;
   node: string;
+  address: string;
 }
 
 type UpgradeOptions = Startup & {
@@ -57,7 +59,7 @@ export async function upgradeCluster(
   const release = await installTarget(cluster, deps, upstream, options);
   if (upstream.release.restoreTool && !release.restoreTool)
     steps.info(
-      "These binaries lack etcdutl, so the cluster will no longer be able to save snapshots",
+      "These binaries lack etcdutl, which snapshots need. To add it later, repeat the command",
     );
 
   // kube-proxy comes last, because it must not be newer than any API server.
@@ -69,8 +71,7 @@ export async function upgradeCluster(
   } catch (error) {
     if (signal.aborted || !cluster.spec.upstream?.upgrade) throw error;
     throw new Error(
-      `${errorMessage(error)}
-The cluster is partly upgraded. To resume, repeat the command, if need be with another patch release`,
+      `${errorMessage(error)}. The cluster is partly upgraded. To resume, repeat the command, if need be with another patch release`,
       { cause: error },
     );
   }
@@ -93,51 +94,53 @@ async function upgradeStaticPods(
   release: Release,
   options: UpgradeOptions,
 ): Promise<void> {
-  const { layout, spec: before } = cluster;
-  await registerComponentImages(layout.images, deps.install, withUpgraded(before, release, []));
+  const { layout, spec } = cluster;
+  await registerComponentImages(layout.images, deps.install, withUpgraded(spec, release, []));
 
-  const pods = listControlPlanes(before).flatMap(({ name }) =>
-    STATIC_PODS.map((component) => ({ component, node: name })),
+  const pods = listControlPlanes(spec).flatMap(({ name, address }) =>
+    STATIC_PODS.map((component) => ({ component, node: name, address })),
   );
-  // When its last member has a new minor version, etcd converts its data, and refuses the old one.
   const lastEtcd = pods.findLast(({ component }) => component === "etcd");
-  const convertsData =
-    getMinor(before.upstream?.release.etcdVersion ?? "") !== getMinor(release.etcdVersion);
 
-  const replace = (pod: StaticPod) =>
-    rollOut(
-      cluster,
-      withUpgraded(cluster.spec, release, [formatInstance(pod.component, pod.node)]),
-      {
-        ...options,
-        clock: deps.clock,
-        verify: () => waitForStaticPod(cluster, deps, { ...options, ...pod }),
-        isIrreversible: convertsData && pod === lastEtcd,
-      },
-    );
+  function replace(pod: StaticPod): Promise<void> {
+    options.signal.throwIfAborted();
 
-  for (const pod of pods) if (await isLeftDown(cluster, release, pod)) await replace(pod);
+    // When its last member has a new minor version, etcd converts its data, and refuses the old one.
+    const { version = "" } = getDistribution(cluster.spec).findBinary("etcd", pod.node) ?? {};
+    const isIrreversible = pod === lastEtcd && getMinor(version) !== getMinor(release.etcdVersion);
+
+    const next = withUpgraded(cluster.spec, release, [formatInstance(pod.component, pod.node)]);
+    const verify = () => waitForStaticPod(cluster, deps, { ...options, ...pod });
+    return rollOut(cluster, next, { ...options, clock: deps.clock, verify, isIrreversible });
+  }
+
+  // Waiting doesn't help a pod that the release of an earlier attempt has left broken.
+  for (const pod of pods) {
+    const earlier = spec.upstream?.upgrade?.instances[formatInstance(pod.component, pod.node)];
+    if (!earlier || earlier.directory === release.directory) continue;
+
+    const isBroken =
+      !(await isRunning(cluster, pod)) || (pod === lastEtcd && !(await isServing(cluster, pod)));
+    if (isBroken) await replace(pod);
+  }
 
   for (const pod of pods) {
     await waitForControlPlane(cluster, deps, options);
-    options.signal.throwIfAborted();
     await replace(pod);
   }
 }
 
-/** Whether a pod is down with the release of an earlier attempt. Waiting for it wouldn't help. */
-async function isLeftDown(
-  cluster: Cluster,
-  release: Release,
-  { component, node }: StaticPod,
-): Promise<boolean> {
-  const earlier = cluster.spec.upstream?.upgrade?.instances[formatInstance(component, node)];
-  if (!earlier || earlier.directory === release.directory) return false;
-
-  return (await cluster.components()).some(
-    (each) => each.component === component && each.node === node && each.state !== "running",
+const isRunning = async (cluster: Cluster, { component, node }: StaticPod): Promise<boolean> =>
+  (await cluster.components()).some(
+    (each) => each.component === component && each.node === node && each.state === "running",
   );
-}
+
+/** Whether the API server on a pod's node is ready. It isn't without that node's etcd. */
+const isServing = ({ layout, ca }: Cluster, { address }: StaticPod): Promise<boolean> =>
+  readyzOnNode(layout.forwardSocket, address, ca).then(
+    () => true,
+    () => false,
+  );
 
 function requireUpgradable(cluster: Cluster): UpstreamSpec {
   const { upstream } = cluster.spec;
@@ -168,7 +171,8 @@ function installTarget(
     // Another patch release may replace one that has failed.
     if (upgrade && !hasSameMinors(release, upgrade.release))
       throw new UsageError(`finish the upgrade to ${describeRelease(upgrade.release)} first`);
-    if (!upgrade && target === describeRelease(current))
+    const addsRestoreTool = release.restoreTool && !current.restoreTool;
+    if (!upgrade && target === describeRelease(current) && !addsRestoreTool)
       throw new UsageError(`the cluster already runs ${target}`);
 
     requireAllowedUpgrade(current, release);
