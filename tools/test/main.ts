@@ -43,7 +43,7 @@ Options:
 
 Suites:
 ${Object.entries(SUITES)
-  .map(([name, covers]) => `  ${name.padEnd(12)}${covers}`)
+  .map(([name, covers]) => `  ${name.padEnd(17)}${covers}`)
   .join("\n")}`;
 
 const log: Log = (line) => console.log(`\n=== ${line}`);
