@@ -128,7 +128,8 @@ esac
     ({ message }) =>
       /etcd on cp3 keeps crashing.*To resume/s.test(message) && !/rolled back/.test(message),
   );
-  assert.match(await cluster.flotilla(["upgrade", createRelease(1, "none")]), /Upgraded to/);
+  await cluster.flotilla(["upgrade", createRelease(1, "none")]);
+  assert.ok((await cluster.status()).distribution.includes(`etcd 3.${minor}.1, with`));
 });
 
 test("a snapshot undoes the upgrade and later writes", { skip: skipSnapshots }, async () => {
