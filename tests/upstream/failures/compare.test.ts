@@ -5,7 +5,8 @@ import { SHORTCUTS } from "@flotilla/cluster-spec";
 import { compareRuns, type Observation, summarize } from "./compare.ts";
 import { trackStates, WORKLOAD_SUBJECTS } from "./milestones.ts";
 import { formatResults, PAGE } from "./page.ts";
-import { WITNESSES } from "./shortcuts.ts";
+import { readRuns } from "./recordings.ts";
+import { findEvidence, WITNESSES } from "./shortcuts.ts";
 
 function findDifferences(upstream: Partial<Observation>[], flotilla: Partial<Observation>) {
   const complete = (run: object) => ({ figures: {}, errors: [], milestones: {}, ...run });
@@ -65,6 +66,13 @@ test("a scenario catches each shortcut of a component that upstream has", () => 
     uncaught.flatMap(({ flags }) => Object.keys(flags)),
     ["cluster-autoscaler", "federation"],
   );
+});
+
+test("in the recorded runs, each shortcut makes its observation differ", () => {
+  for (const [name, witness] of Object.entries(WITNESSES)) {
+    assert.ok(readRuns(name, witness.scenario).length > 0, `${name} has not been recorded`);
+    assert.ok(!findEvidence(witness, readRuns("upstream"), readRuns(name)).isAlike, name);
+  }
 });
 
 test("the results page shows the recorded runs", () => {
