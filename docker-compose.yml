@@ -25,7 +25,7 @@ x-node: &node
   depends_on: [flotilla]
   healthcheck: { test: [CMD, /opt/flotilla/start.sh, is-ready], interval: 5s, start_period: "${FLOTILLA_TIMEOUT:-120}s" }
   volumes: [state:/var/lib/flotilla]
-  environment: { KUBECONFIG: /root/.kube/config }
+  environment: { KUBECONFIG: /run/flotilla/node/admin.conf }
   labels: { io.flotilla.cluster: "no" }
 
 x-monitoring: &monitoring

@@ -147,12 +147,9 @@ case "${1:-up}" in
     whole_cluster "$@" ${FLOTILLA_TRACING:+"--tracing=$FLOTILLA_TRACING"} ${FLOTILLA_RUNTIME:+"--runtime=$FLOTILLA_RUNTIME"} ${FLOTILLA_FROM:+"--from=$FLOTILLA_FROM"}
     ;;
   agent)
-    [ -d /etc/flotilla ] || ln -sfT "$SETTINGS" /etc/flotilla
-    trust_ca
-    # As in `flotilla ssh`. The image's KUBECONFIG names a port of the container `flotilla`.
-    mkdir -p /root/.kube && ln -sf "$FLOTILLA_HOME/flotilla/nodes/cp1/etc/kubernetes/admin.conf" /root/.kube/config
-    single_node node --max-semi-space-size=4 --max-old-space-size=64 --use-openssl-ca \
-      /opt/flotilla/dist/node-agent.mjs --container --name="$2" --socket-dir="$AGENTS"
+    # The agent gives this container the node's root file system. It keeps the image and the volume in a mount namespace of its own.
+    single_node unshare --mount --propagation=unchanged node --max-semi-space-size=4 --max-old-space-size=64 --use-openssl-ca \
+      /opt/flotilla/dist/node-agent.mjs --container-pid=$$ --name="$2" --socket-dir="$AGENTS"
     ;;
   wait-until-up)
     until [ -e $IS_UP ]; do
@@ -161,8 +158,8 @@ case "${1:-up}" in
     done
     ;;
   is-ready)
-    read -r name </etc/hostname
-    [ -e $IS_UP ] || [ -e "$AGENTS/$name.ready" ]
+    # The last one is for a container that isn't a node of the cluster, and so still has the volume.
+    [ -e $IS_UP ] || [ -e /run/flotilla/node/ready ] || [ -e "$AGENTS/$(cat /etc/hostname)/ready" ]
     ;;
   pod-node)
     shift

@@ -218,7 +218,6 @@ async function installAddons(
 ): Promise<void> {
   const params = {
     spec,
-    nodesDir: "",
     image: (component: string) => componentImage(component, spec),
     installDirs: getInstallDirs(hostInstall(layout)),
     dnsReplicas: DNS_REPLICAS,

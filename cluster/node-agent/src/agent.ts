@@ -1,5 +1,6 @@
-import { closeSync, openSync, rmSync } from "node:fs";
-import { sleep, unlessErrorCode } from "@flotilla/base";
+import { closeSync, mkdirSync, openSync, rmSync } from "node:fs";
+import { dirname } from "node:path";
+import { sleep, type Timer, unlessErrorCode } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { streamHandler, toGrpc, unaryHandler } from "@flotilla/control/grpc-errors.ts";
 import { sendDescriptor } from "@flotilla/linux/console.ts";
@@ -10,6 +11,7 @@ import {
   type NodeConfig,
   type NodeStatus,
   NodeStatus_Power,
+  PowerRequest_Action,
 } from "@flotilla/rpc/node";
 import { FaultAgent } from "./faults/fault-agent.ts";
 import { LocalFaults } from "./faults/fault-host.ts";
@@ -23,6 +25,8 @@ import { NodeFiles } from "./snapshots/files.ts";
 import { Freezer } from "./snapshots/freezer.ts";
 
 const HEARTBEAT_MS = 1000;
+/** The time for `reboot` and its shell to exit before the node shuts down. */
+const REPLY_MS = 200;
 /**
  * How often a watch reads the state of known processes, and how often it asks the container runtime
  * for new ones.
@@ -47,6 +51,8 @@ export class Agent {
   private readonly deps: AgentDeps;
   private configured: Configured | undefined;
   private server: RunningServer | undefined;
+  private toolsServer: Promise<RunningServer | undefined> | undefined;
+  private crashTimer: Timer | undefined;
   private sequence = 0;
 
   constructor(deps: AgentDeps) {
@@ -74,7 +80,9 @@ export class Agent {
   /** Heals all faults and stops serving. The node keeps running. */
   async close(): Promise<void> {
     await this.configured?.faults.healAll();
+    this.crashTimer?.cancel();
     this.node?.close();
+    await (await this.toolsServer)?.stop();
     await this.server?.stop();
   }
 
@@ -155,7 +163,42 @@ export class Agent {
       (fault) => createNodeFault(node, { clock: deps.clock, agent: faultAgent }, fault),
       deps,
     );
+
+    this.crashTimer = deps.clock.setInterval(
+      () => this.inBackground(node.power.restartIfCrashed()),
+      HEARTBEAT_MS,
+    );
+    const socket = config.rootFileSystem?.toolsSocket;
+    if (socket) {
+      this.toolsServer = this.serveTools(socket, node).catch(
+        (error) => void deps.log.error("systemctl and reboot can't reach the agent", { error }),
+      );
+    }
+
     return { node, faultAgent, faults, files: new NodeFiles(node, deps) };
+  }
+
+  /** Serves the node's own `systemctl` and `reboot`. No other call is available on the node. */
+  private async serveTools(socket: string, node: Node): Promise<RunningServer> {
+    const handlers: Handlers<typeof NodeAgentService> = {
+      services: unaryHandler(async (request) => ({
+        services: await this.runningNode().services.control(request),
+      })),
+      // It responds first, because the caller is one of the processes that will be terminated.
+      power: unaryHandler(({ action }) => {
+        if (action !== PowerRequest_Action.REBOOT && action !== PowerRequest_Action.SHUT_DOWN)
+          throw new UsageError("a node can only reboot itself, or shut itself down");
+        this.deps.clock.setTimeout(() => this.inBackground(node.power.perform(action)), REPLY_MS);
+        return this.status();
+      }),
+    };
+    mkdirSync(dirname(socket), { recursive: true });
+    rmSync(socket, { force: true });
+    return startServer({ address: `unix:${socket}`, services: [bind(NodeAgentService, handlers)] });
+  }
+
+  private inBackground(action: Promise<void>): void {
+    action.catch((error) => this.deps.log.error("could not switch the node's power", { error }));
   }
 
   private require(): Configured {

@@ -1,9 +1,10 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { sleep } from "@flotilla/base";
-import type { BaseDeps, Component } from "@flotilla/process";
+import type { Component } from "@flotilla/process";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Agent } from "./agent.ts";
+import type { AgentDeps } from "./node/node.ts";
 
 const DIRECTORY_POLL_MS = 100;
 /** A container's engine has its own, shorter timeout. */
@@ -14,7 +15,7 @@ const SHUTDOWN_TIMEOUT_MS = 3_600_000;
  * other keeps running, and the next agent adopts its services.
  * @throws Error if another agent serves this socket
  */
-export async function createNodeAgent(deps: BaseDeps, socket: string): Promise<Component> {
+export async function createNodeAgent(deps: AgentDeps, socket: string): Promise<Component> {
   const { clock, log } = deps;
   // The directory is in the cluster's state, which only flotillad may create.
   if (!existsSync(dirname(socket)))

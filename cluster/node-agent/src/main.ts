@@ -20,28 +20,29 @@ await runMain(
       default: "",
       help: "the directory with the sockets of all agents of the cluster",
     },
-    container: {
-      type: "bool",
-      default: false,
-      help: "this container is the node, and gets its name as hostname. A name without a number gets the container's number in its Compose service",
+    "container-pid": {
+      type: "int",
+      default: 0,
+      help: "this container is the node, and this is its main process, whose root file system is replaced by the node's. The node's name becomes the hostname. A name without a number gets the container's number in its Compose service",
     },
   },
   async (flags, deps) => {
     if (!flags.name || !flags["socket-dir"])
       throw new Error("--name and --socket-dir are required");
     setSessionPriority(NICE);
+    const containerPid = flags["container-pid"];
     const name =
-      flags.container && !/\d$/.test(flags.name)
+      containerPid && !/\d$/.test(flags.name)
         ? flags.name + (await lookUpReplicaNumber(deps.clock))
         : flags.name;
-    if (flags.container) {
+    if (containerPid) {
       for (const file of ["/proc/sys/kernel/hostname", "/etc/hostname"])
         writeFileSync(file, `${name}\n`);
       // flotillad writes it for the container's health check
-      rmSync(join(flags["socket-dir"], `${name}.ready`), { force: true });
+      rmSync(join(flags["socket-dir"], name, "ready"), { force: true });
     }
     return createNodeAgent(
-      { ...deps, log: deps.log.with({ node: name }) },
+      { ...deps, containerPid, log: deps.log.with({ node: name }) },
       join(flags["socket-dir"], `${name}.sock`),
     );
   },

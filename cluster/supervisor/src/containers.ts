@@ -1,6 +1,5 @@
-import type { Clock } from "@flotilla/base";
 import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
-import { Channel } from "@flotilla/rpc";
+import type { Channel } from "@flotilla/rpc";
 import { type ContainerStatus, RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
 import { loggedComponents } from "./logs.ts";
 
@@ -26,14 +25,15 @@ const TIMEOUT_MS = 2000;
  * first response, components are inferred from their log directories.
  */
 export class SystemContainers {
-  private readonly channel: Channel;
+  private readonly channel: Pick<Channel, "call">;
   private readonly podLogs: string;
   private last: ContainerInfo[] | undefined;
   /** Cache of started containers by ID. Their pid never changes, so each is only inspected once. */
   private started = new Map<string, ContainerInfo>();
 
-  constructor(socket: string, podLogs: string, clock: Clock) {
-    this.channel = new Channel(`unix://${socket}`, { clock });
+  /** @param channel must report pids as this process sees them */
+  constructor(channel: Pick<Channel, "call">, podLogs: string) {
+    this.channel = channel;
     this.podLogs = podLogs;
   }
 
@@ -57,10 +57,6 @@ export class SystemContainers {
       attempt,
       main: isAlive(main) ? main : undefined,
     }));
-  }
-
-  close(): void {
-    this.channel.close();
   }
 
   private async fetch(): Promise<ContainerInfo[]> {

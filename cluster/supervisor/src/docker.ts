@@ -16,6 +16,7 @@ interface DockerVersion extends DaemonApiVersions {
 interface DockerInfo {
   OperatingSystem: string;
   CgroupDriver: string;
+  DockerRootDir: string;
   SecurityOptions?: string[] | null;
 }
 

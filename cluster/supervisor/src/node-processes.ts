@@ -1,5 +1,5 @@
 import { type ProcessId, readNamespaceId, readStat } from "@flotilla/process/proc.ts";
-import { allPids, runsBinaryIn } from "./owner.ts";
+import { allPids, runsBinary } from "./owner.ts";
 
 /**
  * Finds all processes on a node: components, containers and users' shells. It only reads /proc, so
@@ -18,7 +18,7 @@ export function nodeProcesses(network: string | undefined, runtimeDir: string): 
   // host.
   const notPods = [readNamespaceId("self", "net"), readNamespaceId(1, "net"), undefined];
   const holders = processes.filter(
-    ({ pid, network }) => !notPods.includes(network) && runsBinaryIn(pid, runtimeDir),
+    ({ pid, network }) => !notPods.includes(network) && runsBinary(pid, `${runtimeDir}/pause`),
   );
   const networks = new Set(holders.map((holder) => holder.network));
   networks.add(network);

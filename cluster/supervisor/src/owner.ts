@@ -1,4 +1,5 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
+import { basename } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
 import { PROCESS_GONE_OR_FOREIGN } from "@flotilla/process/proc.ts";
 
@@ -58,14 +59,10 @@ export function hasOtherRecord(pid: number, recordFile: string): boolean {
 export const seesDirectory = (pid: number, path: string, directory: string): boolean =>
   isSameFile(`/proc/${pid}/root${path}`, directory);
 
-/**
- * Whether a process runs a binary inside of `directory`, and not one at the same path in a
- * container.
- */
-export function runsBinaryIn(pid: number, directory: string): boolean {
-  const binary = inspect(() => readlinkSync(`/proc/${pid}/exe`));
-  if (!binary?.startsWith(`${directory}/`)) return false;
-  return isSameFile(`/proc/${pid}/exe`, binary) || seesDirectory(pid, directory, directory);
+/** Whether a process runs this file, at whichever path it sees it. */
+export function runsBinary(pid: number, file: string): boolean {
+  const binary = inspect(() => readlinkSync(`/proc/${pid}/exe`)) ?? "";
+  return basename(binary) === basename(file) && isSameFile(`/proc/${pid}/exe`, file);
 }
 
 function isSameFile(first: string, second: string): boolean {

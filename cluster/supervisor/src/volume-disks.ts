@@ -1,4 +1,4 @@
-import { realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { type Clock, type Logger, retry, unlessErrorCode } from "@flotilla/base";
 import { findLoopDevice } from "@flotilla/linux/disk-image.ts";
 import { discardUnsyncedWrites, loopDeviceAt } from "@flotilla/linux/loop-device.ts";
@@ -36,7 +36,7 @@ export class VolumeDisks {
   /** Discards all writes that haven't reached the images. All I/O fails until `remount`. */
   cutPower(): void {
     for (const [image, path] of this.mounted()) {
-      discardUnsyncedWrites(path, image);
+      discardUnsyncedWrites(path, loopDeviceAt(path)?.image ?? image);
       this.failedImages.push(image);
     }
   }
@@ -68,8 +68,11 @@ export class VolumeDisks {
     );
     return new Map(
       mounts.flatMap(({ path }) => {
-        const image = loopDeviceAt(path)?.image;
-        return image !== undefined && isOwn(image) ? [[image, path] as const] : [];
+        const name = loopDeviceAt(path)?.image;
+        if (name === undefined) return [];
+        // The kernel names an image by its path in the mount namespace that has opened it.
+        const image = isOwn(name) ? name : directory + name;
+        return existsSync(image) ? [[image, path] as const] : [];
       }),
     );
   }

@@ -107,7 +107,10 @@ has_identity() {
 back_up_etcd() {
   on_control_planes 'mkdir -p /var/lib/etcd-backup'
   flotilla ssh "$controlPlane" 'etcdctl --endpoints=https://127.0.0.1:2379 --command-timeout=1m snapshot save /var/lib/etcd-backup/snapshot.db'
-  on_control_planes "[ \$NODE_NAME = $controlPlane ] || cp \$NODE_ROOT/../$controlPlane/var/lib/etcd-backup/snapshot.db /var/lib/etcd-backup"
+  for each_node in $controlPlanes; do
+    [ "$each_node" = "$controlPlane" ] ||
+      flotilla ssh "$controlPlane" 'cat /var/lib/etcd-backup/snapshot.db' | flotilla ssh "$each_node" 'cat >/var/lib/etcd-backup/snapshot.db'
+  done
 }
 
 # pinned_pod_is_ready: whether the pod of the symptom pinned-pod-down runs on its node. Evicted pods that are left over don't count.
@@ -137,7 +140,7 @@ wait_for_kubelets() {
 save_node_files() {
   on_nodes "$1" '
     umask 077
-    tar -czf /run/.flotilla-state -C "$NODE_ROOT" etc/kubernetes etc/cni/net.d etc/default/kubelet var/lib/kubelet/config.yaml'
+    tar -czf /run/.flotilla-state -C / etc/kubernetes etc/cni/net.d etc/default/kubelet var/lib/kubelet/config.yaml'
 }
 
 # restore_node_files NODES: reverts what a cause and the learner have changed in those files, and restarts the components that read them.
@@ -149,7 +152,7 @@ restore_node_files() {
     rm -rf $saved
     mkdir -m 700 $saved
     tar -xzpf /run/.flotilla-state -C $saved
-    cd "$NODE_ROOT"
+    cd /
     changed=
     for path in etc/kubernetes etc/cni/net.d etc/default/kubelet var/lib/kubelet/config.yaml; do
       if [ -e $path ] && ! diff -rq $saved/$path $path >/dev/null 2>&1; then changed="$changed $path"; fi

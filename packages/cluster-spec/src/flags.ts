@@ -98,11 +98,6 @@ export const COMPONENTS: Record<ComponentName, Component> = {
         "cni-conf-dir",
       ),
       ...owned(ACCESS, "kubeconfig"),
-      ...owned(
-        "set extraMounts of a node in a cluster file instead",
-        "host-path-mounts",
-        "read-only-host-paths",
-      ),
     },
   },
   "kube-proxy": {

@@ -64,9 +64,10 @@ export {
   toIpv6,
 } from "./network.ts";
 export {
-  getHostPath,
+  FLOTILLA_PATHS,
   isWithin,
-  KUBERNETES_DIRECTORIES,
+  locateOnNode,
+  NODE_INSTALL,
   NODE_PATHS,
   STAGING,
 } from "./node-paths.ts";

@@ -22,16 +22,18 @@ export interface Layout {
   apiSocket: string;
   forwardSocket: string;
   dnsSocket: string;
-  /** The nodes' resolv.conf(5), for pods with dnsPolicy Default. */
-  resolvConf: string;
+  /** Directory that all nodes can read. */
+  shared: string;
+  /** Directory with upstream's binaries, in a subdirectory for each release. */
+  releases: string;
   /** Socket on which the relay receives the rules for LoadBalancer Services. */
   servicesSocket: string;
   /** Directory with the records and volumes of the simulated cloud. */
   cloud: string;
   /** Directory with the images and the configuration of the cluster's own registry. */
   registry: string;
-  /** Socket through which nodes connect to registries, which their own network can't reach. */
-  registrySocket: string;
+  /** Socket on which flotillad pulls and removes images for the nodes. */
+  imagesSocket: string;
   /** Socket of the registry mirror from which containerd on each node pulls images. */
   mirrorSocket: string;
   /** File with the token that the mirror requires. */
@@ -52,6 +54,8 @@ export interface Layout {
   /** Directory with the sockets of the nodes' agents. */
   agents: string;
   agentSocket(node: string): string;
+  /** Directory with what only this node can read, but not change: its tools, and their socket. */
+  nodeTools(node: string): string;
   pki: string;
   images: string;
   logs: string;
@@ -98,6 +102,7 @@ function userScope(name: string): string | undefined {
 
 export function clusterLayout(state: string): Layout {
   const run = join(state, "run");
+  const shared = join(run, "shared");
   const id = createHash("sha1").update(state).digest("hex").slice(0, 8);
   const name = `flotilla-${basename(state)}-${id}`;
   const scope = userScope(name);
@@ -112,21 +117,23 @@ export function clusterLayout(state: string): Layout {
     apiSocket: join(run, "api.sock"),
     forwardSocket: join(run, "forward.sock"),
     dnsSocket: join(run, "dns.sock"),
-    resolvConf: join(run, "resolv.conf"),
+    shared,
+    releases: join(state, "releases"),
     servicesSocket: join(run, "services.sock"),
     cloud: join(state, "cloud"),
     registry: join(state, "registry"),
-    registrySocket: join(run, "registry.sock"),
+    imagesSocket: join(shared, "images.sock"),
     mirrorSocket: join(run, "mirror.sock"),
     mirrorToken: join(state, "mirror-token"),
     imageStore: join(dirname(state), ".images"),
     starts: startSlotsDir(),
-    startingFile: join(run, "starting"),
+    startingFile: join(shared, "starting"),
     registriesFile: join(dirname(state), "registries.yaml"),
     run,
     namespaces: join(run, "ns"),
     agents: join(run, "agents"),
     agentSocket: (node) => join(run, "agents", `${node}.sock`),
+    nodeTools: (node) => join(run, "agents", node),
     pki: join(state, "pki"),
     images: join(state, "images"),
     logs: join(state, "logs"),

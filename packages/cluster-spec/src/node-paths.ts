@@ -1,14 +1,44 @@
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
+import type { Install } from "./install.ts";
 import { type NodeLayout, nodeLayout } from "./layout.ts";
 
 /** A node's paths as its components and its shell see them. They are kubeadm's. */
 export const NODE_PATHS: NodeLayout = nodeLayout("/");
 
-/**
- * The directories that hold the files of Kubernetes. On a node of `flotilla up`, they are in the
- * node's directory on the host.
- */
-export const KUBERNETES_DIRECTORIES = ["/etc/kubernetes", "/var/lib", "/var/log"];
+/** Where a node that shares its host with others has Flotilla's own files. They are read-only. */
+export const FLOTILLA_PATHS = {
+  /** These two have all the others. */
+  installation: "/opt/flotilla",
+  run: "/run/flotilla",
+  releases: "/opt/flotilla/releases",
+  /** Programs from the user's PATH, such as kubectl. */
+  programs: "/opt/flotilla/programs",
+  /** The commands of the components' images, such as kube-apiserver. */
+  commands: "/opt/flotilla/commands",
+  /** The same directories as in `Layout`. */
+  images: "/run/flotilla/images",
+  imageStore: "/run/flotilla/image-store",
+  shared: "/run/flotilla/shared",
+  nodeTools: "/run/flotilla/node",
+  /** On control plane nodes in the cloud: the credentials of the cluster autoscaler. */
+  autoscaler: "/run/flotilla/autoscaler",
+  /** The only writable one. It has empty lock files. */
+  starts: "/run/flotilla/starts",
+} as const;
+
+const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/** Flotilla's installation on such a node. */
+export const NODE_INSTALL: Install = {
+  node: `${FLOTILLA_PATHS.installation}/bin/node`,
+  dist: `${FLOTILLA_PATHS.installation}/dist`,
+  // Flotilla's image has small tools such as vi in the last directory.
+  path: `${FLOTILLA_PATHS.installation}/bin:${FLOTILLA_PATHS.programs}:${SYSTEM_PATH}:/opt/busybox`,
+};
+
+/** Returns the path at which nodes have a program of an upstream release. */
+export const locateOnNode = (program: string): string =>
+  join(FLOTILLA_PATHS.releases, basename(dirname(program)), basename(program));
 
 /**
  * The subdirectory of a node's directory in which a snapshot's files are staged before they replace
@@ -19,13 +49,3 @@ export const STAGING = ".staging";
 /** Whether an absolute, normalized path is `directory` or inside it. */
 export const isWithin = (path: string, directory: string): boolean =>
   path === directory || path.startsWith(`${directory}/`);
-
-/**
- * Returns the host's path of a file that a component on the node calls `path`. The cluster's state
- * has the same path for both.
- */
-export const getHostPath = (layout: NodeLayout, path: string): string =>
-  KUBERNETES_DIRECTORIES.some((directory) => isWithin(path, directory)) &&
-  !isWithin(path, join(layout.root, "../.."))
-    ? join(layout.root, path)
-    : path;

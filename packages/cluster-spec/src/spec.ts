@@ -49,6 +49,8 @@ export interface ClusterSpec extends DistributionSpec {
   /** The address at which nodes reach the API servers' load balancer. */
   loadBalancer: string;
   dockerEndpoint: string;
+  /** The Docker daemon's data directory, which has the logs of its containers. */
+  dockerRootDir?: string;
   network: Network;
   /**
    * The user's flags for components. They take precedence over the flags that the cluster itself

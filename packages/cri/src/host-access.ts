@@ -21,11 +21,6 @@ export interface AddonContainer {
   args: string[];
   env: Record<string, string>;
   privileged: boolean;
-  /**
-   * Directories of the host that the runtime mounts read-only at the same paths, so that the pod
-   * needs no hostPath volumes.
-   */
-  hostDirs: string[];
 }
 
 /**

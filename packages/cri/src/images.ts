@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { chmod, mkdir, mkdtemp, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { hasErrorCode, parseSavedJson } from "@flotilla/base";
 import { criErrors } from "./errors.ts";
 
@@ -32,19 +32,10 @@ export interface ProcessImage {
   volumes?: string[];
   /** The namespaces whose pods may use the image. Without it, all pods may. */
   namespaces?: string[];
-  /**
-   * For an image with the rootfs "/", on a node that shares its host with others: directories such
-   * as /var/lib of which the node has its own. Containers are started through the script
-   * `ENTER_NODE`, which mounts them, and the volumes in them.
-   */
-  nodeDirectories?: string[];
 }
 
-/**
- * A shell script in the runtime's --root-dir: `enter-node [ro|rw SOURCE TARGET]... -- COMMAND...`.
- * The node's creator provides it.
- */
-export const ENTER_NODE = "enter-node";
+/** The directory in --root-dir where a runtime that can't write to the image store pins images. */
+export const IMAGE_USES = "image-uses";
 
 /** Returns the directories that make up the rootfs, topmost first. */
 export const getRootfsLayers = (image: ProcessImage): readonly string[] =>
@@ -98,7 +89,6 @@ export async function addImage(
     ...(image.stopSignal ? { stopSignal: image.stopSignal } : {}),
     ...(image.volumes?.length ? { volumes: image.volumes } : {}),
     ...(image.namespaces ? { namespaces: image.namespaces } : {}),
-    ...(image.nodeDirectories ? { nodeDirectories: image.nodeDirectories } : {}),
   };
   if (!(await isDirectory(entry.rootfs)))
     throw criErrors.invalid(`image "${entry.name}": rootfs ${entry.rootfs} is not a directory`);
@@ -109,10 +99,11 @@ export async function addImage(
   const before = readEntry(imageDir);
   // Images are re-registered on every cluster start. Skip the write if unchanged, so that a full
   // disk doesn't prevent startup.
-  if (before?.id === idOf(entry) && before.sizeBytes === sizeBytes) return before;
+  const stored = { ...entry, rootfs: relocatable(imageDir, entry.rootfs) };
+  if (before?.id === idOf(stored) && before.sizeBytes === sizeBytes) return before;
 
   const temporary = join(imageDir, `image.json.${process.pid}`);
-  await writeFile(temporary, `${JSON.stringify({ ...entry, sizeBytes }, null, 2)}\n`);
+  await writeFile(temporary, `${JSON.stringify({ ...stored, sizeBytes }, null, 2)}\n`);
   await rename(temporary, join(imageDir, "image.json"));
 
   const unpacked = (await readdir(imageDir))
@@ -121,8 +112,12 @@ export async function addImage(
   for (const old of unpacked)
     if (old !== entry.rootfs) await rm(old, { recursive: true, force: true });
 
-  return { ...entry, sizeBytes, id: idOf(entry) };
+  return { ...entry, sizeBytes, id: idOf(stored) };
 }
+
+/** Nodes mount the registry at another path, so files in it are named relative to their entry. */
+const relocatable = (imageDir: string, rootfs: string): string =>
+  dirname(rootfs) === imageDir ? basename(rootfs) : rootfs;
 
 /**
  * Returns all images, sorted by name. Reads synchronously, because the kubelet polls every few
@@ -172,7 +167,7 @@ function readEntry(imageDir: string): StoredImage | undefined {
     const { sizeBytes = 0, ...entry } = parseSavedJson(
       readFileSync(join(imageDir, "image.json"), "utf8"),
     );
-    return { ...entry, sizeBytes, id: idOf(entry) };
+    return { ...entry, rootfs: resolve(imageDir, entry.rootfs), sizeBytes, id: idOf(entry) };
   } catch (error) {
     if (!hasErrorCode(error, "ENOENT", "ENOTDIR") && !(error instanceof SyntaxError)) throw error;
     return undefined; // the entry is being written, was removed, or isn't an image

@@ -58,7 +58,7 @@ function terminalOf(pid: number): string | undefined {
         const index = /^tty-index:\s*(\d+)$/m.exec(
           readFileSync(`/proc/${holder}/fdinfo/${fd}`, "utf8"),
         );
-        if (index) return `/dev/pts/${index[1]}`;
+        if (index) return `/proc/${holder}/root/dev/pts/${index[1]}`;
       }
     } catch {
       // the process has exited, or is closing a file descriptor

@@ -6,12 +6,15 @@ import { declare, setns, syscall } from "./syscalls.ts";
 
 /** Flags of mount(2). */
 export const MS = {
+  RDONLY: 1,
   NOSUID: 2,
   NODEV: 4,
   NOEXEC: 8,
+  REMOUNT: 0x20,
   BIND: 0x1000,
   REC: 0x4000,
   SLAVE: 0x80000,
+  SHARED: 0x100000,
 } as const;
 
 const AT_FDCWD = -100;
@@ -25,6 +28,7 @@ const MOVE_MOUNT_F_EMPTY_PATH = 4;
 const O_CLOEXEC = 0x80000;
 const O_PATH = 0x200000;
 const OPEN_TREE_CLONE = 1;
+const OWN_NAMESPACE = "/proc/thread-self/ns/mnt";
 const RESOLVE_NO_SYMLINKS = 4n;
 /** In the order of their bits. */
 const STATVFS_FLAGS = ["ro", "nosuid", "nodev", "noexec"] as const;
@@ -41,6 +45,9 @@ const libc = {
   statvfs: declare("int", "statvfs", ["const char *", "void *"]),
   unshare: declare("int", "unshare", ["int"]),
   fchdir: declare("int", "fchdir", ["int"]),
+  chdir: declare("int", "chdir", ["const char *"]),
+  chroot: declare("int", "chroot", ["const char *"]),
+  pivot_root: declare("int", "pivot_root", ["const char *", "const char *"]),
 };
 
 /** Whether the kernel is at least this version. */
@@ -63,6 +70,15 @@ export function mountFlags(path: string): MountFlag[] {
   return STATVFS_FLAGS.filter((_, bit) => ((result[9] ?? 0n) >> BigInt(bit)) & 1n);
 }
 
+/** Makes one mount read-only, without those below it. */
+export function remountReadOnly(target: string): void {
+  const kept = mountFlags(target).reduce(
+    (all, flag) => all | (1 << STATVFS_FLAGS.indexOf(flag)),
+    0,
+  );
+  mount("", target, "", MS.REMOUNT | MS.BIND | MS.RDONLY | kept);
+}
+
 /** Unmounts at once. The file system lives on until nothing uses it any more. */
 export function detachMount(target: string): void {
   libc.umount2(target, MNT_DETACH);
@@ -73,26 +89,52 @@ export function detachMount(target: string): void {
  * `code` starts. It must be synchronous, or everything else in this process would run there too.
  * Shared mounts still propagate in both directions until `code` changes that.
  */
-export function inNewMountNamespace<T>(code: () => T): T {
-  const original = openSync("/proc/thread-self/ns/mnt", "r");
-  let workdir: number | undefined;
+export const inNewMountNamespace = <T>(code: () => T): T =>
+  inMountNamespace(OWN_NAMESPACE, () => {
+    libc.unshare(CLONE_NEWNS);
+    return code();
+  });
+
+/**
+ * Runs `code` in a mount namespace, starting in its root directory. It must be synchronous.
+ * @param file such as /proc/PID/ns/mnt
+ */
+export function inMountNamespace<T>(file: string, code: () => T): T {
+  using descriptors = new DisposableStack();
+  const open = (path: string, flags: string | number) =>
+    descriptors.adopt(openSync(path, flags), closeSync);
+  const original = open(OWN_NAMESPACE, "r");
+  const workdir = open("/proc/thread-self/cwd", O_PATH);
+  const target = open(file, "r");
+
+  // This fails if there would be no way back: in a user namespace that doesn't own its mount
+  // namespace.
+  libc.unshare(CLONE_FS);
+  setns(original, CLONE_NEWNS);
   try {
-    workdir = openSync("/proc/thread-self/cwd", O_PATH);
-    // This fails if there would be no way back: in a user namespace that doesn't own its mount
-    // namespace.
-    libc.unshare(CLONE_FS);
-    setns(original, CLONE_NEWNS);
-    try {
-      libc.unshare(CLONE_NEWNS);
-      return code();
-    } finally {
-      setns(original, CLONE_NEWNS);
-      libc.fchdir(workdir);
-    }
+    setns(target, CLONE_NEWNS);
+    return code();
   } finally {
-    closeSync(original);
-    if (workdir !== undefined) closeSync(workdir);
+    setns(original, CLONE_NEWNS);
+    libc.fchdir(workdir);
   }
+}
+
+/** Changes this thread's root directory until `inMountNamespace` returns. Only call it in there. */
+export function changeRoot(directory: string): void {
+  libc.chdir(directory);
+  libc.chroot(".");
+}
+
+/**
+ * Makes a mount the root of this mount namespace and of its processes, and detaches all mounts that
+ * aren't below it; see pivot_root(2). Only call it in `inMountNamespace`.
+ */
+export function pivotRoot(directory: string): void {
+  libc.chdir(directory);
+  libc.pivot_root(".", ".");
+  detachMount(".");
+  libc.chdir("/");
 }
 
 export interface TreeOptions {
@@ -174,6 +216,7 @@ export function mountOverlay(
   target: string,
   lower: readonly string[],
   writable?: { upper: string; work: string },
+  options: readonly string[] = [],
 ): void {
   const descriptors: number[] = [];
   const shortPath = (path: string) => {
@@ -185,7 +228,8 @@ export function mountOverlay(
     const upper = writable
       ? `,upperdir=${shortPath(writable.upper)},workdir=${shortPath(writable.work)}`
       : "";
-    mount("overlay", target, "overlay", 0, `lowerdir=${lower.map(shortPath).join(":")}${upper}`);
+    const layers = `lowerdir=${lower.map(shortPath).join(":")}${upper}`;
+    mount("overlay", target, "overlay", 0, [layers, ...options].join(","));
   } finally {
     for (const descriptor of descriptors) closeSync(descriptor);
   }

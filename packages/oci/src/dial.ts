@@ -1,4 +1,4 @@
-import { createServer, type IncomingMessage, request, type Server } from "node:http";
+import { type IncomingMessage, request } from "node:http";
 import { connect, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectTls } from "node:tls";
@@ -32,17 +32,6 @@ export function dialDirectly(proxies: Proxies): Dial {
       openTunnel(open, host, port, headers),
     );
   };
-}
-
-/**
- * Tunnels connections through another process, for nodes whose network can't reach registries.
- * @param unixSocket the socket on which the other process runs `serveDial`
- */
-export function dialThrough(unixSocket: string): Dial {
-  return (host, port, secure) =>
-    opened(connect(unixSocket), "connect").then((socket) =>
-      openTunnel(socket, host, port, { "flotilla-secure": String(secure) }),
-    );
 }
 
 /**
@@ -104,28 +93,4 @@ function openTunnel(
     });
     call.end();
   });
-}
-
-/** Makes connections for processes whose own network can't reach registries. */
-export function serveDial(dial: Dial): Server {
-  const server = createServer((_request, response) => response.writeHead(405).end());
-  server.on("connect", (request: IncomingMessage, client: Duplex, head: Buffer) => {
-    client.on("error", () => client.destroy());
-    const [, host = "", port = ""] = /^\[?([^\]]*)\]?:(\d+)$/.exec(request.url ?? "") ?? [];
-    dial(host, Number(port), request.headers["flotilla-secure"] === "true").then(
-      (upstream) => {
-        upstream.on("error", () => client.destroy());
-        upstream.on("close", () => client.destroy());
-        client.on("close", () => upstream.destroy());
-        client.write("HTTP/1.1 200 Connected\r\n\r\n");
-        if (head.length > 0) upstream.write(head);
-        client.pipe(upstream);
-        upstream.pipe(client);
-      },
-      // If a name has several addresses, the error has only a code.
-      ({ message, code = "" }: NodeJS.ErrnoException) =>
-        client.end(`HTTP/1.1 502 ${(message || code).replace(/[^\x20-\x7e]/g, " ")}\r\n\r\n`),
-    );
-  });
-  return server;
 }

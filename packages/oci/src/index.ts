@@ -1,10 +1,9 @@
 export { loadArchive } from "./archive.ts";
 export { copyStack } from "./copy.ts";
-export { type Dial, dialDirectly, dialThrough, serveDial, untilAborted } from "./dial.ts";
+export { type Dial, dialDirectly } from "./dial.ts";
 export { type Credentials, matchingAuths } from "./docker-config.ts";
 export { ImageError, type ImageErrorKind } from "./errors.ts";
 export {
-  collectByDiskUse,
   DEFAULT_IMAGE_GC_POLICY,
   type ImageGCPolicy,
   prune,
@@ -16,3 +15,9 @@ export { type PullConfig, type PullProgress, pullImage } from "./pull.ts";
 export { canonicalName, parseImageReference } from "./reference.ts";
 export { locate, resolveIn } from "./stack.ts";
 export { ImageStore, type StoredImage } from "./store.ts";
+export {
+  connectStoreWriter,
+  createStoreWriter,
+  type StoreWriter,
+  serveStoreWriter,
+} from "./store-writer.ts";

@@ -1,17 +1,20 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, beforeEach, test } from "node:test";
 import { zstdCompressSync } from "node:zlib";
 import type { Clock } from "@flotilla/base";
-import { dialDirectly, dialThrough, serveDial, untilAborted } from "./dial.ts";
+import { silentLogger } from "@flotilla/base";
+import { dialDirectly, untilAborted } from "./dial.ts";
 import type { Credentials } from "./docker-config.ts";
 import { collectByDiskUse, prune } from "./image-gc.ts";
 import { readProxies } from "./proxy.ts";
 import { pullImage } from "./pull.ts";
 import { locate } from "./stack.ts";
 import { ImageStore } from "./store.ts";
+import { connectStoreWriter, createStoreWriter, serveStoreWriter } from "./store-writer.ts";
 import { computeDigest, createLayer, createTestImage } from "./testing/images.ts";
 import { startRegistry, type TestRegistry } from "./testing/registry.ts";
 
@@ -266,14 +269,39 @@ test("a canceled pull closes its connections and opens no new ones", { skip }, a
   assert.equal(count(/blobs/), 1);
 });
 
-test("connections can be made by another process on a unix socket", { skip }, async () => {
+test("another process pulls for one that can only read the store, and respects its uses", {
+  skip,
+}, async (t) => {
   registry.push("far:1", createTestImage([await createLayer(["a"])]));
-  const socket = join(dir, "dial.sock");
-  const server = serveDial(dial);
-  await new Promise<void>((resolve) => server.listen(socket, resolve));
-  await pull("far:1", undefined, dialThrough(socket));
-  server.close();
-  server.closeAllConnections();
+  const socket = join(dir, "images.sock");
+  const config = {
+    registriesFile: join(dir, "none"),
+    dockerConfigFile: join(dir, "none"),
+    arch: process.arch,
+    collection: { highPercent: 101, lowPercent: 100, minUnusedMs: 0 },
+  };
+  const server = serveStoreWriter(
+    createStoreWriter(store, { clock, log: silentLogger, dial }, config),
+  );
+  await once(server.listen(socket), "listening");
+  t.after(() => server.close());
+  const writer = connectStoreWriter(socket);
+  const pullRemotely = (name: string) =>
+    writer.pull(`${registry.host}/${name}`, undefined, new AbortController().signal);
+
+  await assert.rejects(pullRemotely("missing:1"), { name: "ImageError", kind: "not-found" });
+  const image = await pullRemotely("far:1");
+
+  const usesDir = join(dir, "uses-of-node");
+  const reader = new ImageStore(store.dir, clock, usesDir);
+  store.addReader(usesDir, dir);
+  assert.ok(reader.use("c1", image, "/only/on/the/node"));
+  await writer.remove(image.name);
+  assert.deepEqual([store.find(image.name), store.isComplete(image)], [undefined, true]);
+
+  reader.release("c1");
+  await store.collect();
+  assert.ok(!store.isComplete(image));
 });
 
 test("images in use are kept, and others are removed, least recently used first, until enough space is free", {

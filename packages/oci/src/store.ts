@@ -68,6 +68,7 @@ const PRIVATE = 0o700;
  * - `layers/<name>.json`: written last and removed first, so it marks the layer as complete
  * - `images/<hash>.json`: an image, keyed by the hash of its name
  * - `uses/<container>.json`: the layers that a container uses
+ * - `readers/<hash>.json`: where a process that can't write to the store keeps such files
  * - `partial/`: incomplete downloads
  * - `load-<random>/`: an archive that is being loaded
  * - `locks/`
@@ -81,10 +82,13 @@ const PRIVATE = 0o700;
 export class ImageStore {
   readonly dir: string;
   private readonly clock: Clock;
+  private readonly usesDir: string | undefined;
 
-  constructor(dir: string, clock: Clock) {
+  /** @param usesDir is for a process that can't write to the store; see `addReader` */
+  constructor(dir: string, clock: Clock, usesDir?: string) {
     this.dir = dir;
     this.clock = clock;
+    this.usesDir = usesDir;
   }
 
   /** Returns the absolute paths of an image's layers, the topmost first. */
@@ -204,7 +208,7 @@ export class ImageStore {
    * the meantime.
    */
   use(containerId: string, image: StoredImage, stateDir: string): boolean {
-    this.write(this.ensurePath("uses", `${containerId}.json`), {
+    this.write(this.useFile(containerId), {
       id: image.id,
       stack: image.stack,
       stateDir,
@@ -214,13 +218,27 @@ export class ImageStore {
       this.release(containerId);
       return false;
     }
-    const now = new Date(this.clock.now());
-    utimesSync(file, now, now); // images that were used recently are removed last
+    if (!this.usesDir) this.markUsed(file);
     return true;
   }
 
   release(containerId: string): void {
-    rmSync(join(this.dir, "uses", `${containerId}.json`), { force: true });
+    rmSync(this.useFile(containerId), { force: true });
+  }
+
+  /**
+   * Makes the store respect the uses that another process records in `usesDir`, as long as
+   * `stateDir` exists. Idempotent.
+   */
+  addReader(usesDir: string, stateDir: string): void {
+    const file = join(this.dir, "readers", `${hashOf(usesDir)}.json`);
+    if (!existsSync(file)) this.write(file, { usesDir, stateDir } satisfies Reader);
+  }
+
+  /** Notes which images are in use now, because readers can't. */
+  markUsedImages(): void {
+    const used = new Set(this.uses().map(({ id }) => id));
+    for (const { id, name } of this.list()) if (used.has(id)) this.markUsed(this.fileOf(name));
   }
 
   /** Lists the images that no container uses, least recently used first. */
@@ -289,26 +307,42 @@ export class ImageStore {
     }
   }
 
+  /** Images that were used recently are removed last. */
+  private markUsed(file: string): void {
+    const now = new Date(this.clock.now());
+    utimesSync(file, now, now);
+  }
+
   private uses(): Use[] {
-    return this.records("uses").flatMap((file) => {
-      const use = readJson<Use>(file);
-      if (use && !isMissing(use.stateDir)) return use;
-      rmSync(file, { force: true }); // the container's cluster was removed
+    const ofReaders = this.readLive<Reader>("readers").flatMap(({ usesDir }) =>
+      listRecords(usesDir).flatMap((file) => readJson<Use>(file) ?? []),
+    );
+    return [...this.readLive<Use>("uses"), ...ofReaders];
+  }
+
+  /** Reads records, and deletes those whose cluster was removed. */
+  private readLive<T extends { stateDir: string }>(kind: "uses" | "readers"): T[] {
+    return this.records(kind).flatMap((file) => {
+      const record = readJson<T>(file);
+      if (record && !isMissing(record.stateDir)) return [record];
+      rmSync(file, { force: true });
       return [];
     });
+  }
+
+  private useFile(containerId: string): string {
+    return join(this.usesDir ?? join(this.dir, "uses"), `${containerId}.json`);
   }
 
   private fileOf(name: string): string {
     return join(this.dir, "images", `${hashOf(canonicalName(name))}.json`);
   }
 
-  private records(kind: "images" | "uses"): string[] {
-    const dir = join(this.dir, kind);
-    const names = unlessErrorCode(["ENOENT"], () => readdirSync(dir)) ?? [];
-    return names.filter((name) => /^[0-9a-f]+\.json$/.test(name)).map((name) => join(dir, name));
+  private records(kind: "images" | "uses" | "readers"): string[] {
+    return listRecords(join(this.dir, kind));
   }
 
-  private ensurePath(kind: "layers" | "locks" | "partial" | "uses", name = ""): string {
+  private ensurePath(kind: "layers" | "locks" | "partial", name = ""): string {
     mkdirSync(join(this.dir, kind), { recursive: true, mode: PRIVATE });
     return join(this.dir, kind, name);
   }
@@ -326,6 +360,17 @@ interface Use {
   id: string;
   stack: string[];
   stateDir: string;
+}
+
+interface Reader {
+  usesDir: string;
+  stateDir: string;
+}
+
+/** A reader's disk may have failed, and then none of its containers runs. */
+function listRecords(dir: string): string[] {
+  const names = unlessErrorCode(["ENOENT", "ENOTDIR", "EIO"], () => readdirSync(dir)) ?? [];
+  return names.filter((name) => /^[0-9a-f]+\.json$/.test(name)).map((name) => join(dir, name));
 }
 
 function readJson<T>(file: string): T | undefined {

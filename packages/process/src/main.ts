@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import {
   CLUSTER_STARTING_ENV,
   type Clock,
@@ -5,6 +6,7 @@ import {
   type Logger,
   type Random,
   type Tracer,
+  unlessErrorCode,
 } from "@flotilla/base";
 import { featureGateProblem } from "./feature-gates.ts";
 import {
@@ -84,6 +86,7 @@ export async function runMain<const S extends FlagSpecs>(
 
   const flags = readFlags(command, summary, all, expand);
   const log = createLogger(command, flags.v as number);
+  setProcessName(command);
   tuneLargeHeap();
 
   const crash = (error: unknown) => {
@@ -150,4 +153,11 @@ function stopOnSignal(component: Component, log: Logger): void {
   };
   process.on("SIGTERM", () => stop("SIGTERM"));
   process.on("SIGINT", () => stop("SIGINT"));
+}
+
+/** Sets the name that `pgrep` and `top` use. Unlike `process.title`, it keeps the arguments. */
+function setProcessName(command: string): void {
+  unlessErrorCode(["ENOENT", "EACCES", "EROFS"], () =>
+    writeFileSync("/proc/self/comm", command.replace(/^flotilla-/, "")),
+  );
 }

@@ -7,6 +7,7 @@ import {
   type PodNetwork,
   serveCri,
 } from "@flotilla/cri";
+import type { NodeOnHost } from "./docker/node-paths.ts";
 import { createProcessBackend, type ProcessConfig } from "./process/backend.ts";
 
 export interface ContainerRuntimeDeps {
@@ -25,6 +26,7 @@ export interface ContainerRuntimeConfig extends ProcessConfig {
   /** The handler for pods that don't specify one. "" means the first of `handlers`. */
   defaultHandler: string;
   dockerEndpoint: string;
+  node: NodeOnHost;
   /** Labels of every Docker container. */
   labels: Record<string, string>;
   pauseImage: string;
@@ -38,10 +40,14 @@ export async function createContainerRuntime(
   const [first] = config.handlers;
   if (first === undefined)
     throw criErrors.invalid("--handlers needs at least one of process and docker");
+  if (config.node.root && config.handlers.includes("process"))
+    throw criErrors.invalid("the handler process runs on the node, so it has no --node-root");
+
   const network = createPodNetwork({
     confDir: config.cniConfDir,
     binDirs: config.cniBinDirs,
     builtin: builtinPlugins,
+    nodeRoot: config.node.root,
   });
   const backends: Backend[] = [];
   for (const handler of config.handlers)

@@ -36,10 +36,10 @@ export const FLAGS = {
     default: "/root/.docker/config.json",
     help: "file in which `docker login` keeps its credentials; read at each pull",
   },
-  "registry-dial-socket": {
+  "image-writer-socket": {
     type: "string",
     default: "",
-    help: "unix socket of a process that makes the connections to registries, where this process's own network does not reach them",
+    help: "unix socket of a process that pulls and removes images, if --image-dir and --image-store are read-only",
   },
   "image-gc-high-threshold": {
     type: "int",
@@ -81,11 +81,6 @@ export const FLAGS = {
     default: "",
     help: "handler of pods that name none; by default the first of --handlers",
   },
-  "pid-namespace": {
-    type: "string",
-    default: "",
-    help: "file of the PID namespace for containers of the handler process; by default they are in that of this process",
-  },
   "host-access-policy": {
     type: "string",
     default: "",
@@ -95,6 +90,21 @@ export const FLAGS = {
     type: "string",
     default: "unix:///var/run/docker.sock",
     help: "where the Docker daemon listens",
+  },
+  "node-root": {
+    type: "string",
+    default: "",
+    help: "for the handler docker, which runs on the Docker daemon's host: the directory that is the node's /",
+  },
+  "node-mounts": {
+    type: "map",
+    default: {},
+    help: "with --node-root: paths of the node at which others of the host are mounted, such as /data=/home/me/data",
+  },
+  "node-read-only-mounts": {
+    type: "list",
+    default: [],
+    help: "those of --node-mounts that are read-only, by their paths on the node",
   },
   labels: {
     type: "map",
@@ -119,7 +129,7 @@ export function pullSettings(flags: Flags<typeof FLAGS>, proxies: Proxies): Pull
     storeDir: flags["image-store"],
     registriesFile: flags["registries-config"],
     dockerConfigFile: flags["docker-config"],
-    dialSocket: flags["registry-dial-socket"],
+    writerSocket: flags["image-writer-socket"],
     proxies,
     collection: {
       ...DEFAULT_IMAGE_GC_POLICY,

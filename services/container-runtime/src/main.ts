@@ -17,7 +17,11 @@ await runMain("flotilla-container-runtime", SUMMARY, FLAGS, (flags, deps) =>
     streamingAddress: flags["streaming-bind-address"],
     cgroupParent: flags["cgroup-parent"],
     snapshotter: flags.snapshotter,
-    pidNamespace: flags["pid-namespace"],
+    node: {
+      root: flags["node-root"],
+      mounts: flags["node-mounts"],
+      readOnlyMounts: flags["node-read-only-mounts"],
+    },
     hostAccessPolicy: flags["host-access-policy"],
     handlers: flags.handlers,
     defaultHandler: flags["default-handler"],

@@ -19,10 +19,6 @@ export interface KubeletConfig {
   rootDirectory: string;
   podLogsDirectory: string;
   cniConfDirectory: string;
-  /** Maps paths on this node to paths on its host. */
-  hostPathMounts: Record<string, string>;
-  /** The keys of `hostPathMounts` that are read-only. */
-  readOnlyHostPaths: readonly string[];
   /**
    * If set, pods from the API get no storage of the host, except for PersistentVolumes that are
    * subdirectories of this one.

@@ -47,16 +47,6 @@ export const KUBELET_FLAGS = {
     default: "",
     help: "directory of static pod manifests, or one manifest",
   },
-  "host-path-mounts": {
-    type: "map",
-    default: {},
-    help: "node paths that map to other paths on its host, e.g. /data=/home/me/data; for hostPath volumes and the paths in --config",
-  },
-  "read-only-host-paths": {
-    type: "list",
-    default: [],
-    help: "those of --host-path-mounts that are read-only, by their node paths",
-  },
   "confine-volumes-to": {
     type: "string",
     default: "",

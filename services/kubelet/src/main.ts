@@ -1,4 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import {
   type ClientConfig,
   configureComponent,
@@ -16,6 +17,7 @@ import { createKubelet } from "./app.ts";
 import { bootstrap } from "./bootstrap/bootstrap.ts";
 import { getExpiry, renewCertificate } from "./bootstrap/renew.ts";
 import { readNodeLimits } from "./cgroups/node-cgroup.ts";
+import type { KubeletConfig } from "./config.ts";
 import { buildKubeletConfig, type KubeletFlags } from "./configuration/from-flags.ts";
 import { withConfigFile } from "./configuration/read.ts";
 import { withCpuQuotaCap } from "./cri/cpu-quota-cap.ts";
@@ -27,6 +29,21 @@ import { KUBELET_FLAGS } from "./flags.ts";
 import { systemBindMount } from "./volumes/sub-path-mount.ts";
 
 const readFile = (path: string): string => readFileSync(path, "utf8");
+
+/**
+ * Tells the node's agent how long to wait when the node shuts down, as upstream's kubelet tells
+ * systemd-logind.
+ */
+function announceShutdownDelay({ rootDirectory, shutdownSteps }: KubeletConfig, { log }: MainDeps) {
+  const file = join(rootDirectory, "shutdown-delay-seconds");
+  const seconds = shutdownSteps.reduce((sum, step) => sum + step.periodSeconds, 0);
+  try {
+    if (seconds > 0) writeFileSync(file, `${seconds}\n`);
+    else rmSync(file, { force: true });
+  } catch (error) {
+    log.warn("the node may shut down before its pods have terminated", { error });
+  }
+}
 
 async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   const config = await buildKubeletConfig(flags, deps);
@@ -94,6 +111,7 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   );
   clientMetrics.register(kubelet.metrics.registry);
 
+  announceShutdownDelay(config, deps);
   // Init systems send this signal when the node is shutting down.
   process.on(
     "SIGPWR",

@@ -88,7 +88,6 @@ export class ClientPods {
       const desired = clientPod(workload, client, {
         experiment,
         name,
-        install: workloadHost.install,
         clusterDns,
       });
       this.pods.push({ desired, observed: await api.create(Pods, desired) });
@@ -112,7 +111,7 @@ export class ClientPods {
         ? withTimeout(clock, API_TIMEOUT_MS, (signal) => api.create(Pods, pod.desired, { signal }))
         : pod.observed,
     );
-    const command = execCommand(this.workload, pod.observed, workloadHost.install);
+    const command = execCommand(this.workload, pod.observed);
     return workloadHost.spawnOnNode(pod.observed.spec?.nodeName ?? "", command, output);
   }
 

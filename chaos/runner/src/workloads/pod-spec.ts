@@ -2,16 +2,10 @@
 // there and replaced without changing the pod's IP address, with which they would escape a
 // partition.
 
-import { basename, dirname } from "node:path";
+import { basename } from "node:path";
 import type { Pod } from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
-import {
-  DNS_DOMAIN,
-  getInstallDirs,
-  type Install,
-  nodeCommand,
-  WORKLOAD_IMAGE,
-} from "@flotilla/cluster-spec";
+import { DNS_DOMAIN, WORKLOAD_IMAGE } from "@flotilla/cluster-spec";
 import { BUILT_IN_CLIENTS, type WorkloadSpec } from "../experiment/workload-types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import { EXPERIMENT_LABEL } from "../watch/loads.ts";
@@ -49,19 +43,15 @@ export interface PodContext {
   experiment: string;
   /** The name of the Secret, and the prefix of the pods' names. */
   name: string;
-  install: Install;
   clusterDns: string;
 }
 
 /** @param client counts from 0 */
 export function clientPod(workload: WorkloadSpec, client: number, context: PodContext): Pod {
   const { image, nodes = [], files = [] } = workload;
-  const { name, install } = context;
+  const { name } = context;
   const labels = ownerLabels(context.experiment, workload);
   const nodeName = nodes[client % nodes.length];
-  const hostDirs = image
-    ? []
-    : getInstallDirs(install).map((path, i) => ({ name: `host-${i}`, path }));
   const items = files.map((file, i) => ({ key: fileKey(i), path: basename(file) }));
   const hasFiles = files.length > 0;
 
@@ -72,16 +62,12 @@ export function clientPod(workload: WorkloadSpec, client: number, context: PodCo
     ...(hasFiles && { workingDir: FILES_DIRECTORY }),
     env: [
       { name: "FLOTILLA_CLIENT", value: String(client) },
-      ...(image ? [] : [{ name: "PATH", value: `${dirname(install.node)}:${install.path}` }]),
       ...workload.env.map((variable, i) => ({
         name: `${workload.command ? "" : VARIABLE_PREFIX}${variable.name}`,
         valueFrom: { secretKeyRef: { name, key: envKey(i) } },
       })),
     ],
-    volumeMounts: [
-      ...hostDirs.map((dir) => ({ name: dir.name, mountPath: dir.path, readOnly: true })),
-      ...(hasFiles ? [{ name: "files", mountPath: FILES_DIRECTORY }] : []),
-    ],
+    volumeMounts: hasFiles ? [{ name: "files", mountPath: FILES_DIRECTORY }] : [],
   };
 
   return {
@@ -92,15 +78,9 @@ export function clientPod(workload: WorkloadSpec, client: number, context: PodCo
     },
     spec: {
       containers: [container],
-      volumes: [
-        ...hostDirs.map((dir) => ({
-          name: dir.name,
-          hostPath: { path: dir.path, type: "Directory" as const },
-        })),
-        ...(hasFiles
-          ? [{ name: "files", secret: { secretName: name, items, defaultMode: 0o555 } }]
-          : []),
-      ],
+      volumes: hasFiles
+        ? [{ name: "files", secret: { secretName: name, items, defaultMode: 0o555 } }]
+        : [],
       ...(nodeName && { nodeName }),
       ...(!image && onNodeFileSystem(workload.namespace, context.clusterDns)),
       automountServiceAccountToken: false,
@@ -141,11 +121,11 @@ function onNodeFileSystem(
  * The command that starts a client's process, for its node's shell.
  * @throws Error if the pod isn't running
  */
-export function execCommand(workload: WorkloadSpec, pod: Pod, install: Install): string[] {
+export function execCommand(workload: WorkloadSpec, pod: Pod): string[] {
   const [status] = pod.status?.containerStatuses ?? [];
   const id = status?.state?.running && status.containerID?.replace(/^.*:\/\//, "");
   if (!id) throw new Error(`the pod ${pod.metadata.name} isn't running`);
-  // With containerd, the process runtime isn't crictl's default.
+  // With Docker or containerd, the process runtime isn't crictl's default.
   const endpoint = workload.image ? [] : ["--runtime-endpoint", "unix:///run/cri.sock"];
   return [
     "crictl",
@@ -153,11 +133,11 @@ export function execCommand(workload: WorkloadSpec, pod: Pod, install: Install):
     "exec",
     "-i",
     id,
-    ...(workload.command ?? builtInCommand(workload, install)),
+    ...(workload.command ?? builtInCommand(workload)),
   ];
 }
 
-function builtInCommand(workload: WorkloadSpec, install: Install): string[] {
+function builtInCommand(workload: WorkloadSpec): string[] {
   const client = BUILT_IN_CLIENTS.find((name) => name in workload);
   const { model, singlePrimary = false } = workload;
   const settings = {
@@ -170,8 +150,5 @@ function builtInCommand(workload: WorkloadSpec, install: Install): string[] {
   const declared = new Set(workload.env.map(({ name }) => name));
   const addPrefix = (reference: string, name: string) =>
     declared.has(name) ? `$(${VARIABLE_PREFIX}${name})` : reference;
-  return [
-    ...nodeCommand(install, "workload"),
-    JSON.stringify(settings).replace(/\$\((\w+)\)/g, addPrefix),
-  ];
+  return ["workload", JSON.stringify(settings).replace(/\$\((\w+)\)/g, addPrefix)];
 }

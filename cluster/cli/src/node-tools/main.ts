@@ -40,6 +40,7 @@ const deps: NodeToolDeps = {
   printErr: (text) => void process.stderr.write(text),
   services: async (action, name) =>
     (await agent.call(NodeAgentService.services, { action, name })).services,
+  power: async (action) => void (await agent.call(NodeAgentService.power, { action })),
   readLog,
   writeFile(file, text) {
     mkdirSync(dirname(file), { recursive: true });

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import {
   NodeServiceRequest_Action as Action,
   NodeService,
+  PowerRequest_Action as Power,
   NodeService_State as State,
 } from "@flotilla/rpc/node";
 import { Journal } from "./journal.ts";
@@ -40,7 +41,7 @@ const reader = (text: (file: string) => string): NodeToolDeps["readLog"] => {
 };
 
 async function run(tool: string, ...argv: string[]) {
-  const result = { text: "", actions: [] as [Action, string][] };
+  const result = { text: "", actions: [] as [Action, string][], power: [] as Power[] };
   const print = (text: string) => {
     result.text += text;
   };
@@ -49,6 +50,7 @@ async function run(tool: string, ...argv: string[]) {
     nowMs: () => NOW_MS,
     print,
     printErr: print,
+    power: async (action) => void result.power.push(action),
     async services(action, name) {
       if (action !== Action.LIST) result.actions.push([action, name]);
       return [RUNTIME, KUBELET];
@@ -129,4 +131,21 @@ test("timestamps are parsed as in systemd.time(7)", () => {
   assert.equal(parseTimestamp("-1h 30min", NOW_MS), NOW_MS - 5_400_000);
   assert.equal(parseTimestamp("2026-01-02 15:04", NOW_MS), new Date(2026, 0, 2, 15, 4).getTime());
   assert.throws(() => parseTimestamp("3 moons ago", NOW_MS), /Failed to parse timestamp/);
+});
+
+test("reboot, poweroff, shutdown and systemctl switch the node's power", async () => {
+  const commands = {
+    reboot: [Power.REBOOT],
+    "systemctl reboot": [Power.REBOOT],
+    "shutdown -r now": [Power.REBOOT],
+    poweroff: [Power.SHUT_DOWN],
+    "shutdown -h now": [Power.SHUT_DOWN],
+    "shutdown -h +5": [],
+    "reboot --unknown": [],
+  };
+  for (const [command, expected] of Object.entries(commands)) {
+    const [tool = "", ...argv] = command.split(" ");
+    const { code, power } = await run(tool, ...argv);
+    assert.deepEqual([code, power], [expected.length > 0 ? 0 : 1, expected], command);
+  }
 });

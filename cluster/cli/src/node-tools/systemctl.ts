@@ -5,6 +5,7 @@ import {
 } from "@flotilla/rpc/node";
 import { Command } from "commander";
 import { Journal, shortLine } from "./journal.ts";
+import { POWER_COMMANDS } from "./power.ts";
 import {
   findUnit,
   getDescription,
@@ -212,6 +213,13 @@ export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => voi
     .action(async () => {
       for (const service of await list()) deps.writeFile(unitPath(service), unitFile(service));
     });
+
+  for (const [name, { action, summary }] of Object.entries(POWER_COMMANDS)) {
+    program
+      .command(name)
+      .summary(summary)
+      .action(() => deps.power(action));
+  }
 
   const listUnits = async () => {
     const { all, type } = program.opts();

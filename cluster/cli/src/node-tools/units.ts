@@ -1,4 +1,8 @@
-import type { NodeService, NodeServiceRequest_Action } from "@flotilla/rpc/node";
+import type {
+  NodeService,
+  NodeServiceRequest_Action,
+  PowerRequest_Action,
+} from "@flotilla/rpc/node";
 
 export interface LogChunk {
   data: Buffer;
@@ -22,6 +26,8 @@ export interface NodeToolDeps {
    * node.
    */
   services: (action: NodeServiceRequest_Action, name: string) => Promise<NodeService[]>;
+  /** Resolves once the agent has accepted the request. */
+  power: (action: PowerRequest_Action) => Promise<void>;
   /** Returns a file's bytes from `offset` on. A missing file is empty. */
   readLog: (file: string, offset: number) => LogChunk;
   writeFile: (file: string, text: string) => void;
@@ -31,6 +37,7 @@ export interface NodeToolDeps {
 const DESCRIPTIONS: Record<string, string> = {
   kubelet: "kubelet: The Kubernetes Node Agent",
   containerd: "containerd container runtime",
+  "cri-docker": "CRI interface for the host's Docker engine",
   "container-runtime": "Flotilla's container runtime",
 };
 

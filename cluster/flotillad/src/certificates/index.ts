@@ -2,4 +2,9 @@
 export { adminKubeconfig, contextName } from "./admin-kubeconfig.ts";
 export { type EtcdCredentials, etcdCredentials, loadCas } from "./ca.ts";
 export { hollowKubeconfig } from "./hollow-kubeconfig.ts";
-export { credentialFiles, listCertificateNames, writeNodeCredentials } from "./node-files.ts";
+export {
+  credentialFiles,
+  formatAdminKubeconfig,
+  listCertificateNames,
+  writeNodeCredentials,
+} from "./node-files.ts";

@@ -128,6 +128,16 @@ export function listCertificateNames(
   return { node: name, address, extra: [...others, apiServiceAddress(spec), spec.loadBalancer] };
 }
 
+/** Returns an administrator's kubeconfig that works on any node. */
+export const formatAdminKubeconfig = (spec: ClusterSpec, cas: ClusterCas, env: IssueEnv): string =>
+  kubeconfigYaml({
+    clusterName: spec.name,
+    server: `https://${joinHostPort(spec.loadBalancer, 6443)}`,
+    caCert: cas.ca.cert,
+    user: "kubernetes-admin",
+    credentials: issueAdmin(cas, env),
+  });
+
 function writeFrontProxy({ layout, cas, env }: NodeCredentialsInput): void {
   replaceFile(join(layout.pki, "front-proxy-ca.crt"), cas.frontProxyCa.cert);
   writeKeyPair(join(layout.pki, "front-proxy-client"), issueFrontProxy(cas, env));

@@ -67,7 +67,8 @@ export async function installRelease(
       throw new SpecError(`the images of Kubernetes ${source} contain version ${release.version}`);
     await check(release);
 
-    const directory = join(layout.state, `upstream-${release.version}-${release.etcdVersion}`);
+    const directory = join(layout.releases, `${release.version}-etcd-${release.etcdVersion}`);
+    mkdirSync(layout.releases, { recursive: true });
     if (existsSync(directory)) await addMissingPrograms(staging, directory, release);
     else renameSync(staging, directory);
     return { ...release, directory, restoreTool: await findRestoreTool(directory) };

@@ -4,6 +4,9 @@ import { type ClusterSpec, readSpec } from "@flotilla/cluster-spec";
 import { replaceFile } from "@flotilla/process";
 import { DamagedFileError } from "../errors.ts";
 
+/** In format 2, each node has its own root file system. */
+const FORMAT = 2;
+
 /** A host port that forwards to a node port, or to the port of a Service that has none. */
 export type Forward = { port: number; nodePort: number } | { port: number; inside: ServicePort };
 
@@ -51,7 +54,9 @@ export function readState(file: string): ClusterState | undefined {
   if (!existsSync(file)) return undefined;
   const text = readFileSync(file, "utf8");
   try {
-    const state = parseSavedJson(text) as ClusterState;
+    const { format, ...state } = parseSavedJson(text) as ClusterState & { format?: number };
+    if (format !== FORMAT)
+      throw new Error("another version of Flotilla has created it, whose nodes have other files");
     return { ...state, spec: readSpec(state.spec) };
   } catch (error) {
     throw new DamagedFileError(file, error as Error);
@@ -59,5 +64,5 @@ export function readState(file: string): ClusterState | undefined {
 }
 
 export function writeState(file: string, state: ClusterState): void {
-  replaceFile(file, `${JSON.stringify(state, null, 2)}\n`);
+  replaceFile(file, `${JSON.stringify({ format: FORMAT, ...state }, null, 2)}\n`);
 }

@@ -17,7 +17,6 @@ import {
   type FlagValues,
   flagProblem,
   getGateway,
-  getHostPath,
   type Install,
   inSubnet,
   isWithin,
@@ -190,14 +189,17 @@ function componentCheck(install: Install, spec: ClusterSpec, layout: Layout): Fl
   // paths of a control plane node's files.
   const [node] = listControlPlanes(spec);
   const mounts = Object.entries(node?.mounts ?? {}).sort(([a], [b]) => b.length - a.length);
-  const onHost = (value: string) => {
+  const onHost = (name: string, value: string) => {
     const [path, hostPath] = mounts.find(([mount]) => isWithin(value, mount)) ?? [];
     if (path && hostPath) return hostPath + value.slice(path.length);
-    return node ? getHostPath(layout.node(node.name), value) : value;
+    // A value such as /healthz may be no file at all.
+    const isFile =
+      node && value.startsWith("/") && /-(file|config|path|dir)$|kubeconfig$/.test(name);
+    return isFile ? layout.node(node.name).root + value : value;
   };
   return async (component: ComponentName, flags: FlagValues) => {
     const args = Object.entries(flags).map(
-      ([name, value]) => `--${name}=${component === "kubelet" ? value : onHost(value)}`,
+      ([name, value]) => `--${name}=${component === "kubelet" ? value : onHost(name, value)}`,
     );
     try {
       await run([...componentCommand(component, install, spec), ...args, "--help"], {

@@ -1,4 +1,4 @@
-import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Node, Nodes } from "@flotilla/api";
 import { type Clock, withTimeout } from "@flotilla/base";
@@ -21,7 +21,7 @@ export function isReadySince({ status }: Node, sinceMs: number): boolean {
 }
 
 /**
- * Keeps a file `<name>.ready` next to the socket of each agent whose Node is Ready. The containers'
+ * Keeps a file `ready` among the tools of each node whose Node is Ready. The containers'
  * health checks test for it.
  */
 export class Readiness {
@@ -35,7 +35,11 @@ export class Readiness {
 
   async update(cluster: Cluster): Promise<void> {
     const { clock } = this;
-    const fileOf = (name: string) => join(cluster.layout.agents, `${name}.ready`);
+    const fileOf = (name: string) => join(cluster.layout.nodeTools(name), "ready");
+    const mark = (name: string) => {
+      mkdirSync(cluster.layout.nodeTools(name), { recursive: true });
+      writeFileSync(fileOf(name), "");
+    };
     const running = cluster.all().filter(({ state }) => state === "running");
     const keep = (names: readonly string[]) => {
       for (const name of this.ready)
@@ -60,13 +64,13 @@ export class Readiness {
       return object && isReadySince(object, startedMs);
     });
     keep(ready.map(({ name }) => name));
-    for (const { name } of ready) writeFileSync(fileOf(name), "");
+    for (const { name } of ready) mark(name);
 
     // With FLOTILLA_CONTROL_PLANES=1, the containers cp2 and cp3 are idle, and
     // `docker compose up --wait` must not wait for them.
     const controlPlanes = readdirSync(cluster.layout.agents).flatMap(
       (file) => /^(cp\d+)\.sock$/.exec(file)?.[1] ?? [],
     );
-    for (const name of controlPlanes) if (!cluster.node(name)) writeFileSync(fileOf(name), "");
+    for (const name of controlPlanes) if (!cluster.node(name)) mark(name);
   }
 }

@@ -1,6 +1,6 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import type { Clock } from "@flotilla/base";
-import { isWithin, type Layout } from "@flotilla/cluster-spec";
+import type { Layout } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import {
   addImage,
@@ -62,15 +62,18 @@ export class Images {
     return toMessage(stored);
   }
 
-  /**
-   * Returns a directory with the files of `path` that the nodes can read. In containers, they only
-   * see the cluster's volume.
-   */
+  /** Returns a copy of a directory, because nodes don't see the host's files. "/" is their own. */
   private async share(name: string, path: string): Promise<string> {
-    if (this.deps.driver.capabilities.sharesFileSystem || isWithin(path, this.layout.state))
-      return path;
+    if (path === "/") return path;
     const copy = await createUnpackDir(this.layout.images, name);
-    await run(["cp", "--archive", "--no-target-directory", path, copy]).catch((error) => {
+    await run([
+      "cp",
+      "--archive",
+      "--reflink=auto",
+      "--no-target-directory",
+      `${path}/`,
+      copy,
+    ]).catch((error) => {
       rmSync(copy, { recursive: true, force: true });
       throw error;
     });

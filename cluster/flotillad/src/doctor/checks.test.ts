@@ -55,6 +55,7 @@ function docker(more: Partial<DockerEngineFacts>): Partial<HostFacts> {
     apiVersion: "1.44",
     operatingSystem: "Debian",
     cgroupDriver: "systemd",
+    rootDir: "/var/lib/docker",
     ...usable,
     ...more,
   };

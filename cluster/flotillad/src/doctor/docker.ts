@@ -27,6 +27,7 @@ export async function inspectDocker(
       apiVersion: negotiateApiVersion(version),
       operatingSystem: info?.OperatingSystem ?? "",
       cgroupDriver: info?.CgroupDriver ?? "",
+      rootDir: info?.DockerRootDir ?? "",
       isRootless: info?.SecurityOptions?.includes("name=rootless") ?? false,
       sharesKernel: version.KernelVersion === local.kernel,
       sharesPidsAndPaths: info === undefined || (await sharesPidsAndPaths(docker, local)),

@@ -74,6 +74,8 @@ export interface DockerEngineFacts {
   /** Such as "Ubuntu 24.04 LTS" or "Docker Desktop". */
   operatingSystem: string;
   cgroupDriver: string;
+  /** Its data directory, such as /var/lib/docker. */
+  rootDir: string;
   isRootless: boolean;
   /** Whether the engine runs on this host's kernel, and not in a virtual machine. */
   sharesKernel: boolean;

@@ -30,7 +30,7 @@ test("the DNS and registry sockets accept connections until closed, and can be r
 
   const accepting = () =>
     Promise.all(
-      [layout.dnsSocket, layout.registrySocket].map(
+      [layout.dnsSocket, layout.imagesSocket].map(
         (path) =>
           new Promise<boolean>((resolve) => {
             const socket = connect(path, () => resolve(true));

@@ -1,10 +1,18 @@
+import { mkdirSync } from "node:fs";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
-import { serveDial } from "@flotilla/oci";
+import type { ClusterSpec, Layout, Network } from "@flotilla/cluster-spec";
+import { findImage } from "@flotilla/cri/images.ts";
+import {
+  createStoreWriter,
+  DEFAULT_IMAGE_GC_POLICY,
+  ImageStore,
+  serveStoreWriter,
+} from "@flotilla/oci";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { publishLoadBalancers } from "../access/index.ts";
 import { dialRegistries, type RegistryAccess, withClusterNoProxy } from "../config/index.ts";
+import { IMAGE_GC } from "../nodes/index.ts";
 import { serveHostDns } from "./host-dns.ts";
 import { openMirror } from "./registry-mirror.ts";
 
@@ -17,7 +25,7 @@ interface HostServicesDeps {
 
 /**
  * The services that flotillad itself provides to a running cluster: it resolves external names,
- * dials registries, and sends the rules for LoadBalancer Services to the relay.
+ * pulls images, and sends the rules for LoadBalancer Services to the relay.
  */
 export class HostServices {
   private readonly layout: Layout;
@@ -42,14 +50,7 @@ export class HostServices {
     const { layout, deps } = this;
     try {
       this.running.push(await serveHostDns(layout.dnsSocket, deps.clock, hostAddress));
-      const dial = serveDial(
-        dialRegistries({
-          ...deps.registries,
-          proxies: withClusterNoProxy(network, deps.registries.proxies),
-        }),
-      );
-      this.running.push(dial);
-      await listenUnix(dial, layout.registrySocket);
+      await this.serveImages(network);
       if (runtime === "containerd")
         this.running.push(await openMirror(layout, deps.registries, deps.random));
       if (cloud) return; // the cloud provider sends the load balancer rules to the relay itself
@@ -59,6 +60,37 @@ export class HostServices {
       this.close();
       throw error;
     }
+  }
+
+  /** Nodes can only read images, and have neither the user's credentials nor the host's network. */
+  private async serveImages(network: Network): Promise<void> {
+    const { layout, deps } = this;
+    const { registries } = deps;
+    const proxies = withClusterNoProxy(network, registries.proxies);
+    const writer = createStoreWriter(
+      new ImageStore(layout.imageStore, deps.clock),
+      { ...deps, dial: dialRegistries({ ...registries, proxies }) },
+      {
+        registriesFile: layout.registriesFile,
+        dockerConfigFile: registries.dockerConfig,
+        arch: process.arch,
+        collection: { ...DEFAULT_IMAGE_GC_POLICY, ...IMAGE_GC },
+      },
+    );
+    const server = serveStoreWriter({
+      ...writer,
+      async remove(reference) {
+        const registered = await findImage(layout.images, reference);
+        if (!registered) return writer.remove(reference);
+        throw new Error(
+          `all nodes share this image, which can't be pulled again; remove it with: flotilla image rm ${registered.name}`,
+        );
+      },
+    });
+
+    this.running.push(writer, server);
+    mkdirSync(layout.shared, { recursive: true });
+    await listenUnix(server, layout.imagesSocket);
   }
 
   close(): void {

@@ -1,17 +1,19 @@
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { getuid } from "node:process";
 import {
   type ClusterSpec,
   componentEnv,
   DNS_DOMAIN,
   dnsAddress,
+  FLOTILLA_PATHS,
   failoverArgs,
-  getInstallDirs,
   getNodeAddresses,
   getResources,
   type Install,
   isIPv6Only,
   type Layout,
+  NODE_INSTALL,
+  NODE_PATHS,
   type NodeLayout,
   type NodeSpec,
   nodeCommand,
@@ -20,12 +22,12 @@ import {
 } from "@flotilla/cluster-spec";
 import { ServiceConfig } from "@flotilla/rpc/node";
 import type { RegistryAccess } from "../config/index.ts";
-import { containerdPaths, findBinary } from "./containerd.ts";
+import { containerdPaths } from "./containerd.ts";
 import type { Driver } from "./driver.ts";
 import { KUBELET_DEFAULTS, splitKubeletSettings } from "./kubelet-config.ts";
 import { splitLabels } from "./labels.ts";
-import { hostPathMappings, type NodeView } from "./node-view.ts";
 import { nodeCgroup } from "./resources.ts";
+import { describeRoot, locateCniPlugins } from "./root-file-system.ts";
 
 /**
  * Labels on every Docker container of a cluster. `flotilla kill` and `flotilla down` find the
@@ -58,19 +60,6 @@ export interface NodeContext {
 }
 
 /**
- * Returns what a node sees of the file system. NixOS has its binaries in /run, so those directories
- * of PATH stay visible.
- */
-export function getNodeView({ spec, node, layout, install }: NodeContext): NodeView {
-  const binDirs = install.path.split(":").filter((dir) => dir.startsWith("/run/"));
-  return {
-    paths: layout.node(node.name),
-    required: [layout.state, ...getInstallDirs(install), ...binDirs],
-    usesDocker: spec.runtime === "docker",
-  };
-}
-
-/**
  * Returns the processes that a node's agent supervises: the container runtimes and the kubelet. The
  * kubelet starts everything else.
  */
@@ -81,70 +70,106 @@ export function nodeServices(context: NodeContext): ServiceConfig[] {
   const service = (name: string, argv: string[], more: Partial<ServiceConfig> = {}) =>
     ServiceConfig.create({
       name,
-      command: { argv, env: componentEnv(install, name, spec) },
+      command: { argv, env: componentEnv(more.runsOnHost ? install : NODE_INSTALL, name, spec) },
       logFile: join(paths.logs, `${name}.log`),
       recordFile: join(paths.run, `${name}.json`),
       disabledFile: join(paths.root, "etc/systemd/system", `${name}.service.disabled`),
       ...more,
     });
 
-  const containerd = () => [
-    findBinary("containerd", install.path) ?? "containerd",
-    "--config",
-    containerdPaths(paths).config,
-  ];
+  const runtimes = {
+    process: () => [],
+    containerd: () => [
+      service("containerd", ["containerd", "--config", containerdPaths(NODE_PATHS).config]),
+    ],
+    docker: () => [
+      service(
+        "cri-docker",
+        [...nodeCommand(install, "container-runtime"), ...dockerArgs(context)],
+        {
+          runsOnHost: true,
+        },
+      ),
+    ],
+  };
 
   return [
-    ...(spec.runtime === "containerd" ? [service("containerd", containerd())] : []),
-    service(
-      "container-runtime",
-      [...nodeCommand(install, "container-runtime"), ...runtimeArgs(context, paths)],
-      {
-        pidNamespaceFlag: "--pid-namespace",
-      },
-    ),
-    service("kubelet", [...nodeCommand(install, "kubelet"), ...kubeletArgs(context, paths)], {
-      joinsPidNamespace: true,
+    ...runtimes[spec.runtime](),
+    service("container-runtime", [
+      ...nodeCommand(NODE_INSTALL, "container-runtime"),
+      ...runtimeArgs(context),
+    ]),
+    service("kubelet", [...nodeCommand(NODE_INSTALL, "kubelet"), ...kubeletArgs(context)], {
       environmentFile: paths.root + KUBELET_DEFAULTS,
       argumentsVariable: "KUBELET_EXTRA_ARGS",
     }),
   ];
 }
 
+/** Returns the socket of the runtime that runs pods without a RuntimeClass. */
+export const getPodRuntimeSocket = ({ runtime }: ClusterSpec, paths: NodeLayout): string =>
+  ({
+    process: paths.criSocket,
+    containerd: containerdPaths(paths).socket,
+    docker: join(paths.run, "cri-docker.sock"),
+  })[runtime];
+
+/** Returns the directories in which a node's runtimes look for CNI plugins. */
+export const listCniBinDirs = ({ cniBinDir }: Pick<NodeContext, "cniBinDir">): string[] => [
+  "/opt/cni/bin",
+  ...locateCniPlugins(cniBinDir).map(({ target }) => target),
+];
+
 /**
  * Unused images are only removed when the disk is 95 % full. The host's disk may be nearly full of
  * the user's own files, and with the kubelet's default of 85 %, images would then be removed as
  * soon as no pod uses them.
  */
-const IMAGE_GC_FLAGS = ["--image-gc-high-threshold=95", "--image-gc-low-threshold=90"];
+export const IMAGE_GC = { highPercent: 95, lowPercent: 90 };
 
-/** It is outside the node's directory, so no snapshot can replace it. */
-export const hostAccessPolicyFile = ({ layout, node }: NodeContext): string =>
-  join(layout.run, "host-access", `${node.name}.json`);
+/** It is among the node's tools, so no snapshot can replace it. */
+export const HOST_ACCESS_POLICY = "host-access.json";
 
-function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
-  const args = [
-    `--listen=unix://${paths.criSocket}`,
+function runtimeArgs(context: NodeContext): string[] {
+  const { spec, node, layout } = context;
+  return [
+    `--listen=unix://${NODE_PATHS.criSocket}`,
+    `--root-dir=${NODE_PATHS.cri}`,
+    `--cni-bin-dir=${listCniBinDirs(context).join(":")}`,
+    `--cgroup-parent=${nodeCgroup(layout, node)}`,
+    `--image-dir=${FLOTILLA_PATHS.images}`,
+    `--image-store=${FLOTILLA_PATHS.imageStore}`,
+    `--image-writer-socket=${join(FLOTILLA_PATHS.shared, basename(layout.imagesSocket))}`,
+    ...(spec.deniesHostAccess
+      ? [`--host-access-policy=${join(FLOTILLA_PATHS.nodeTools, HOST_ACCESS_POLICY)}`]
+      : []),
+  ];
+}
+
+/** Docker's adapter runs on the host, as its daemon does, and translates the node's paths. */
+function dockerArgs(context: NodeContext): string[] {
+  const { spec, node, layout } = context;
+  const paths = layout.node(node.name);
+  const { base, mounts } = describeRoot(context);
+  const all = [
+    ...base.map(({ path }) => ({ source: path, target: path, readOnly: true })),
+    ...mounts,
+  ];
+  const readOnly = all.filter((mount) => mount.readOnly).map(({ target }) => target);
+
+  return [
+    "--handlers=docker",
+    `--listen=unix://${getPodRuntimeSocket(spec, paths)}`,
     `--root-dir=${paths.cri}`,
     `--cni-conf-dir=${paths.cniConf}`,
     `--cni-bin-dir=${context.cniBinDir}`,
-    `--image-dir=${context.layout.images}`,
-    `--cgroup-parent=${nodeCgroup(context.layout, context.node)}`,
-    `--image-store=${context.layout.imageStore}`,
-    `--registries-config=${context.layout.registriesFile}`,
+    `--cgroup-parent=${nodeCgroup(layout, node)}`,
     `--docker-config=${context.registries.dockerConfig}`,
-    `--registry-dial-socket=${context.layout.registrySocket}`,
-    ...(context.spec.deniesHostAccess
-      ? [`--host-access-policy=${hostAccessPolicyFile(context)}`]
-      : []),
-    ...IMAGE_GC_FLAGS,
-  ];
-  if (context.spec.runtime !== "docker") return args;
-  return [
-    ...args,
-    `--docker-endpoint=${context.spec.dockerEndpoint}`,
-    "--handlers=docker,process",
+    `--docker-endpoint=${spec.dockerEndpoint}`,
     `--labels=${nodeContainerLabels(context)}`,
+    `--node-root=${paths.root}`,
+    `--node-mounts=${all.map(({ source, target }) => `${target}=${source}`).join(",")}`,
+    `--node-read-only-mounts=${readOnly.join(",")}`,
   ];
 }
 
@@ -157,22 +182,27 @@ const evictionFlag = ({ spec, node }: NodeContext): string =>
 
 /**
  * The kubelet only garbage collects containerd's images. Docker's images belong to the user, and
- * the process runtime collects its own.
+ * flotillad collects those of the process runtime.
  */
 const imageGcFlags = (runtime: ClusterSpec["runtime"]): string[] =>
-  runtime === "containerd" ? IMAGE_GC_FLAGS : ["--image-gc-high-threshold=100"];
+  runtime === "containerd"
+    ? [
+        `--image-gc-high-threshold=${IMAGE_GC.highPercent}`,
+        `--image-gc-low-threshold=${IMAGE_GC.lowPercent}`,
+      ]
+    : ["--image-gc-high-threshold=100"];
 
 /**
- * containerd can't run processes in the node's own filesystem, which the cluster's components
- * require, so they use a second runtime.
+ * Docker and containerd can't run processes in the node's own file system, which the cluster's
+ * components require, so those use a second runtime.
  */
-function runtimeEndpoints({ spec, node, layout }: NodeContext, paths: NodeLayout): string[] {
-  if (spec.runtime !== "containerd")
-    return [`--container-runtime-endpoint=unix://${paths.criSocket}`];
+function runtimeEndpoints({ spec, node, layout }: NodeContext): string[] {
   return [
-    `--container-runtime-endpoint=unix://${containerdPaths(paths).socket}`,
-    `--runtime-handler-endpoints=process=unix://${paths.criSocket}`,
-    `--cgroup-root=/${nodeCgroup(layout, node)}`,
+    `--container-runtime-endpoint=unix://${getPodRuntimeSocket(spec, NODE_PATHS)}`,
+    ...(spec.runtime === "process"
+      ? []
+      : [`--runtime-handler-endpoints=process=unix://${NODE_PATHS.criSocket}`]),
+    ...(spec.runtime === "containerd" ? [`--cgroup-root=/${nodeCgroup(layout, node)}`] : []),
   ];
 }
 
@@ -188,21 +218,20 @@ const needsSubPathMounts = ({ spec }: NodeContext): boolean =>
  * /etc/default/kubelet come last. If the user's --config replaces that file, all settings are
  * flags.
  */
-function kubeletArgs(context: NodeContext, paths: NodeLayout): string[] {
-  const settings = kubeletSettings(context, paths);
+function kubeletArgs(context: NodeContext): string[] {
+  const settings = kubeletSettings(context);
   const hasOwnConfig = "config" in { ...context.spec.flags.kubelet, ...context.node.kubeletFlags };
-  const flags = hasOwnConfig ? settings : splitKubeletSettings(settings, paths).flags;
+  const flags = hasOwnConfig ? settings : splitKubeletSettings(settings).flags;
   return withFlags(flags, context.spec.flags.kubelet, context.node.kubeletFlags);
 }
 
 /** Returns the text of the kubelet's config.yaml. */
-export function kubeletConfig(context: NodeContext): string {
-  const paths = context.layout.node(context.node.name);
-  return splitKubeletSettings(kubeletSettings(context, paths), paths).config;
-}
+export const kubeletConfig = (context: NodeContext): string =>
+  splitKubeletSettings(kubeletSettings(context)).config;
 
-function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
+function kubeletSettings(context: NodeContext): string[] {
   const { node, spec } = context;
+  const paths = NODE_PATHS;
 
   // The root cgroup of a container has its limits, and only the volume is shared with the other
   // nodes.
@@ -213,32 +242,22 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
     node.taints ?? (isControlPlane ? ["node-role.kubernetes.io/control-plane:NoSchedule"] : []);
   const labels = Object.entries(splitLabels(spec, node).registered).map((pair) => pair.join("="));
 
-  // The kubelet and the runtimes see the host's paths, as the Docker daemon does. The kubelet
-  // translates those that users write.
-  const allMounts = { ...hostPathMappings(getNodeView(context)), ...node.mounts };
-  const mounts = Object.entries(allMounts).map(([path, hostPath]) => `${path}=${hostPath}`);
-
   return [
     `--kubeconfig=${join(paths.kubernetes, "kubelet.conf")}`,
     `--hostname-override=${node.name}`,
-    `--cluster-starting-file=${context.layout.startingFile}`,
+    `--cluster-starting-file=${join(FLOTILLA_PATHS.shared, basename(context.layout.startingFile))}`,
     `--node-ip=${getNodeAddresses(spec.network, node.address).join(",")}`,
     ...(isIPv6Only(spec.network) ? ["--address=::"] : []),
-    `--root-dir=${paths.kubelet}`,
-    ...runtimeEndpoints(context, paths),
+    ...runtimeEndpoints(context),
     `--pod-manifest-path=${paths.manifests}`,
-    `--pod-logs-dir=${paths.podLogs}`,
-    `--cni-conf-dir=${paths.cniConf}`,
     `--cluster-dns=${dnsAddress(spec)}`,
     `--cluster-domain=${DNS_DOMAIN}`,
-    `--resolv-conf=${context.layout.resolvConf}`,
+    "--resolv-conf=/etc/resolv.conf",
     `--client-ca-file=${join(paths.pki, "ca.crt")}`,
     `--tls-cert-file=${pki("kubelet.crt")}`,
     `--tls-private-key-file=${pki("kubelet.key")}`,
     ...(labels.length > 0 ? [`--node-labels=${labels.join(",")}`] : []),
     ...(taints.length > 0 ? [`--register-with-taints=${taints.join(",")}`] : []),
-    `--host-path-mounts=${mounts.join(",")}`,
-    ...(node.readOnlyMounts ? [`--read-only-host-paths=${node.readOnlyMounts.join(",")}`] : []),
     ...(spec.deniesHostAccess ? [`--confine-volumes-to=${paths.volumes}`] : []),
     `--mount-subpaths=${needsSubPathMounts(context)}`,
     // We don't start the Docker daemon, so it may not see the kubelet's mounts. Every pod's token
@@ -246,9 +265,9 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
     `--secrets-in-memory=${spec.runtime !== "docker"}`,
     // A cluster only has node disks if the Docker daemon sees its mounts.
     ...(spec.runtime !== "docker" || spec.nodeStorage?.kind === "disk"
-      ? [`--faultfs=${join(context.install.dist, "faultfs.mjs")}`]
+      ? [`--faultfs=${join(NODE_INSTALL.dist, "faultfs.mjs")}`]
       : []),
-    `--parallel-starts-dir=${sharesFileSystem ? context.layout.starts : join(context.layout.run, "starts")}`,
+    `--parallel-starts-dir=${FLOTILLA_PATHS.starts}`,
     ...(spec.dockerCgroupProblem
       ? []
       : [`--node-cgroup=/${sharesFileSystem ? nodeCgroup(context.layout, node) : ""}`]),

@@ -1,31 +1,23 @@
-import {
-  accessSync,
-  constants,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmdirSync,
-  rmSync,
-} from "node:fs";
+import { accessSync, constants, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort, type Random, shellQuote, unlessErrorCode } from "@flotilla/base";
 import type { Layout, NodeLayout } from "@flotilla/cluster-spec";
-import { getGateway, type Install, type Network, nodeCommand } from "@flotilla/cluster-spec";
+import {
+  getGateway,
+  type Network,
+  NODE_INSTALL,
+  NODE_PATHS,
+  nodeCommand,
+} from "@flotilla/cluster-spec";
 import { MIRROR_TOKEN_HEADER } from "@flotilla/oci";
 import { lowestOomScoreAdj, replaceFile } from "@flotilla/process";
+import { makeNodeDirectory } from "@flotilla/supervisor";
 
 /** The address of the registry mirror (`serveMirror`) in the node network. */
 export const getMirrorAddress = (network: Network): string =>
   joinHostPort(getGateway(network), 5000);
 /** The pause image. Only our mirror serves it. */
 export const PAUSE = { repository: "flotilla.dev/pause", tag: "0.1.0" };
-
-/**
- * Where containerd keeps the sockets of its shims, and the CNI library its results. Neither can be
- * configured.
- */
-const SHIM_SOCKETS = "/run/containerd/s";
-const CNI_RESULTS = "/var/lib/cni/results";
 
 /** Paths of a node's containerd. */
 export const containerdPaths = ({ root, run }: Pick<NodeLayout, "root" | "run">) => ({
@@ -69,19 +61,18 @@ export function ensureMirrorToken(layout: Layout, random: Random): string {
 /** Writes a node's containerd configuration and CNI plugins. */
 export function writeContainerdFiles(
   layout: NodeLayout,
-  install: Install,
-  cniBinDir: string,
+  cniBinDirs: readonly string[],
   network: Network,
   mirrorToken: string,
 ): void {
-  const paths = containerdPaths(layout);
+  const paths = containerdPaths(NODE_PATHS);
 
   const write = (file: string, text: string) => {
-    mkdirSync(dirname(file), { recursive: true });
-    replaceFile(file, text, file.startsWith(paths.cniBin) ? 0o755 : 0o600);
+    makeNodeDirectory(layout.root, dirname(layout.root + file));
+    replaceFile(layout.root + file, text, file.startsWith(paths.cniBin) ? 0o755 : 0o600);
   };
 
-  write(paths.config, config(paths, findBinary("runc", install.path) ?? "runc"));
+  write(paths.config, config(paths));
   const header = `${MIRROR_TOKEN_HEADER} = "${mirrorToken}"`;
   write(
     join(paths.registries, "_default/hosts.toml"),
@@ -91,15 +82,15 @@ export function writeContainerdFiles(
   const plugin = {
     type: "flotilla",
     capabilities: { portMappings: true },
-    confDir: layout.cniConf,
-    binDirs: cniBinDir.split(":"),
+    confDir: NODE_PATHS.cniConf,
+    binDirs: cniBinDirs,
   };
   write(
     join(paths.cniConf, "flotilla.conflist"),
     JSON.stringify({ cniVersion: "1.0.0", name: "flotilla", plugins: [plugin] }),
   );
 
-  const quoted = nodeCommand(install, "cni").map(shellQuote);
+  const quoted = nodeCommand(NODE_INSTALL, "cni").map(shellQuote);
   write(join(paths.cniBin, "flotilla"), `#!/bin/sh\nexec ${quoted.join(" ")}\n`);
   write(join(paths.cniBin, "loopback"), LOOPBACK);
 }
@@ -112,23 +103,19 @@ nsenter --net="$CNI_NETNS" ip link set lo up || exit 1
 printf '{"cniVersion":"0.3.1","interfaces":[{"name":"lo","sandbox":"%s"}]}\\n' "$(printf %s "$CNI_NETNS" | sed 's/"/\\\\"/g')"
 `;
 
-function config(paths: ReturnType<typeof containerdPaths>, runc: string): string {
+function config(paths: ReturnType<typeof containerdPaths>): string {
   const text = JSON.stringify; // TOML strings are quoted like JSON strings
   return `version = 2
 root = ${text(paths.data)}
 state = ${text(paths.state)}
-# These plugins need other filesystems, or write to directories that all containerd instances on a host share.
+# These plugins need other filesystems.
 disabled_plugins = [
-  "io.containerd.internal.v1.opt", "io.containerd.snapshotter.v1.aufs", "io.containerd.snapshotter.v1.btrfs",
+  "io.containerd.snapshotter.v1.aufs", "io.containerd.snapshotter.v1.btrfs",
   "io.containerd.snapshotter.v1.devmapper", "io.containerd.snapshotter.v1.zfs"
 ]
 
 [grpc]
 address = ${text(paths.socket)}
-
-# Since containerd 2, its plugin interface (NRI) is on by default. All nodes of a host would share one socket for it.
-[plugins."io.containerd.nri.v1.nri"]
-disable = true
 
 [plugins."io.containerd.grpc.v1.cri"]
 sandbox_image = "${PAUSE.repository}:${PAUSE.tag}"
@@ -152,42 +139,7 @@ default_runtime_name = "containerd"
 runtime_type = "io.containerd.runc.v2"
 
 [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.containerd.options]
-BinaryName = ${text(runc)}
 Root = ${text(join(paths.state, "runc"))}
 SystemdCgroup = false
 `;
 }
-
-/**
- * Removes the files that a node's containerd left outside the node's directory. Its processes must
- * have exited.
- */
-export function removeContainerdLeftovers(layout: NodeLayout): void {
-  const tasks = join(containerdPaths(layout).state, "io.containerd.runtime.v2.task/k8s.io");
-  for (const id of listed(tasks)) {
-    const address = read(join(tasks, id, "address")).replace("unix://", "");
-    if (address.startsWith(`${SHIM_SOCKETS}/`)) rmSync(address, { force: true });
-  }
-  for (const name of listed(CNI_RESULTS)) {
-    const file = join(CNI_RESULTS, name);
-    if (read(file).includes(JSON.stringify(`${layout.run}/`).slice(0, -1)))
-      rmSync(file, { force: true });
-  }
-  for (const shared of [SHIM_SOCKETS, dirname(SHIM_SOCKETS), CNI_RESULTS, dirname(CNI_RESULTS)]) {
-    // It may not exist, or may contain another containerd's files.
-    unlessErrorCode([...FOREIGN_FILE_ERRORS, "ENOTEMPTY", "EEXIST", "EBUSY", "EROFS"], () =>
-      rmdirSync(shared),
-    );
-  }
-}
-
-/**
- * Error codes which show that a path wasn't left by our containerd, or that the node's disk has
- * failed.
- */
-const FOREIGN_FILE_ERRORS = ["ENOENT", "ENOTDIR", "EISDIR", "EACCES", "EPERM", "EIO"];
-
-const listed = (dir: string): string[] =>
-  unlessErrorCode(FOREIGN_FILE_ERRORS, () => readdirSync(dir)) ?? [];
-const read = (file: string): string =>
-  unlessErrorCode(FOREIGN_FILE_ERRORS, () => readFileSync(file, "utf8")) ?? "";

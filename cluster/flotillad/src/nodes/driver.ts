@@ -1,7 +1,6 @@
 import type { Network, NodeSpec } from "@flotilla/cluster-spec";
 import type { Link } from "@flotilla/node-agent";
 import type { NodeConfig } from "@flotilla/rpc/node";
-import type { NodeView } from "./node-view.ts";
 
 export interface DriverCapabilities {
   /**
@@ -53,7 +52,7 @@ export interface Driver {
    */
   delegateCgroups?(pid: number): Promise<void>;
   /** Describes a node's sandbox to its agent. */
-  sandbox(node: NodeSpec, network: Network, view: NodeView): NodeConfig["sandbox"];
+  sandbox(node: NodeSpec, network: Network): NodeConfig["sandbox"];
   /** Removes a node's sandbox. Its directory is kept. */
   remove(node: NodeSpec): Promise<void>;
   /** Removes all sandboxes and the node network. The nodes' directories are kept. */

@@ -1,5 +1,5 @@
 /** Node provisioning. Start with `provisioner.ts`. */
-export { clusterLabels, getNodeView, type NodeContext, nodeContainerLabels } from "./components.ts";
+export { clusterLabels, IMAGE_GC, type NodeContext, nodeContainerLabels } from "./components.ts";
 export { ContainerDriver, ENGINE_POOLS } from "./container-driver.ts";
 export {
   containerdPaths,
@@ -7,7 +7,6 @@ export {
   findBinary,
   getMirrorAddress,
   PAUSE,
-  removeContainerdLeftovers,
 } from "./containerd.ts";
 export { currentContainerId } from "./current-container.ts";
 export { limitDisksToHost } from "./disk-space.ts";
@@ -17,12 +16,10 @@ export type { Driver } from "./driver.ts";
 export { ComponentFailedError, CrashLoopDetector, lastError } from "./failures.ts";
 export { describeNodes, HollowNodes, notOnHollowNode } from "./hollow-nodes.ts";
 export { createHollowProcess, HOLLOW_COMPONENT, hollowLogFile } from "./hollow-process.ts";
-export { KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT } from "./kubelet-config.ts";
 export { splitLabels } from "./labels.ts";
 export { natScript } from "./nat.ts";
 export { NetnsDriver } from "./netns.ts";
 export { type ComponentStatus, NodeHandle } from "./node-handle.ts";
-export { SHELL_DIRECTORIES, sharedEntries } from "./node-view.ts";
 export { kubeletConfigWriter, manifestWriter, type PrepareResult } from "./prepare.ts";
 export { NodeProvisioner, type ProvisionerDeps } from "./provisioner.ts";
 export {
@@ -31,4 +28,6 @@ export {
   dockerResourceProblem,
   thisHost,
 } from "./resources.ts";
-export { nodeShell, SHELL_TOOLS } from "./shell.ts";
+export { getUserMounts, MOUNT_POINTS, readBaseLinks } from "./root-file-system.ts";
+export { nodeShell } from "./shell.ts";
+export { DEFAULT_FILES } from "./system-files.ts";

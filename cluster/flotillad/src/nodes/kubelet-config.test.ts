@@ -1,21 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { clusterLayout } from "@flotilla/cluster-spec";
 import { parse } from "yaml";
 import { splitKubeletSettings } from "./kubelet-config.ts";
 
-test("what kubeadm sets in config.yaml moves there, with the node's paths", () => {
-  const paths = clusterLayout("/var/lib/flotilla/a").node("cp1");
+test("what kubeadm sets in config.yaml moves there", () => {
   const settings = [
     "--node-ip=10.0.0.1",
-    `--pod-manifest-path=${paths.manifests}`,
+    "--pod-manifest-path=/etc/kubernetes/manifests",
     "--eviction-hard=memory.available<1Mi,nodefs.available<10%",
   ];
-  const { config, flags } = splitKubeletSettings(settings, paths);
-  assert.deepEqual(flags, [
-    `--config=${paths.root}/var/lib/kubelet/config.yaml`,
-    "--node-ip=10.0.0.1",
-  ]);
+  const { config, flags } = splitKubeletSettings(settings);
+  assert.deepEqual(flags, ["--config=/var/lib/kubelet/config.yaml", "--node-ip=10.0.0.1"]);
   assert.deepEqual(parse(config), {
     apiVersion: "kubelet.config.k8s.io/v1beta1",
     kind: "KubeletConfiguration",

@@ -1,25 +1,19 @@
 import { join } from "node:path";
-import { getHostPath, type NodeLayout } from "@flotilla/cluster-spec";
+import { NODE_PATHS, type NodeLayout } from "@flotilla/cluster-spec";
 import { stringify } from "yaml";
 
 export const KUBELET_CONFIG = "config.yaml";
 export const kubeletConfigFile = (paths: NodeLayout): string => join(paths.kubelet, KUBELET_CONFIG);
 
-type ToFields = (value: string, paths: NodeLayout) => object;
-
-/** The kubelet translates the paths in its configuration, so the file can have kubeadm's. */
-function nodePath(hostPath: string, paths: NodeLayout): string {
-  const path = hostPath.slice(paths.root.length);
-  return getHostPath(paths, path) === hostPath ? path : hostPath;
-}
+type ToFields = (value: string) => object;
 
 /** The flags that kubeadm sets in the KubeletConfiguration, where users expect to edit them. */
 const FIELDS: Record<string, ToFields> = {
-  "client-ca-file": (value, paths) => ({
+  "client-ca-file": (value) => ({
     authentication: {
       anonymous: { enabled: false },
       webhook: { enabled: true },
-      x509: { clientCAFile: nodePath(value, paths) },
+      x509: { clientCAFile: value },
     },
     authorization: { mode: "Webhook" },
   }),
@@ -31,10 +25,10 @@ const FIELDS: Record<string, ToFields> = {
   "eviction-pressure-transition-period": (value) => ({ evictionPressureTransitionPeriod: value }),
   "image-gc-high-threshold": (value) => ({ imageGCHighThresholdPercent: Number(value) }),
   "image-gc-low-threshold": (value) => ({ imageGCLowThresholdPercent: Number(value) }),
-  "pod-manifest-path": (value, paths) => ({ staticPodPath: nodePath(value, paths) }),
+  "pod-manifest-path": (value) => ({ staticPodPath: value }),
   "resolv-conf": (value) => ({ resolvConf: value }),
-  "tls-cert-file": (value, paths) => ({ tlsCertFile: nodePath(value, paths) }),
-  "tls-private-key-file": (value, paths) => ({ tlsPrivateKeyFile: nodePath(value, paths) }),
+  "tls-cert-file": (value) => ({ tlsCertFile: value }),
+  "tls-private-key-file": (value) => ({ tlsPrivateKeyFile: value }),
 };
 
 /**
@@ -42,16 +36,16 @@ const FIELDS: Record<string, ToFields> = {
  * precedence over the file.
  * @param settings flags in the form --name=value
  */
-export function splitKubeletSettings(
-  settings: readonly string[],
-  paths: NodeLayout,
-): { config: string; flags: string[] } {
+export function splitKubeletSettings(settings: readonly string[]): {
+  config: string;
+  flags: string[];
+} {
   const config = { apiVersion: "kubelet.config.k8s.io/v1beta1", kind: "KubeletConfiguration" };
-  const flags = [`--config=${kubeletConfigFile(paths)}`];
+  const flags = [`--config=${kubeletConfigFile(NODE_PATHS)}`];
   for (const setting of settings) {
     const equals = setting.indexOf("=");
     const toFields = FIELDS[setting.slice("--".length, equals)];
-    if (toFields) Object.assign(config, toFields(setting.slice(equals + 1), paths));
+    if (toFields) Object.assign(config, toFields(setting.slice(equals + 1)));
     else flags.push(setting);
   }
   return { config: stringify(config, { lineWidth: 0, sortMapEntries: true }), flags };

@@ -1,11 +1,16 @@
 import { join } from "node:path";
 import { quantityValue } from "@flotilla/api";
-import { parseDuration } from "@flotilla/base";
 import { componentEnv, getResources, nodeCommand, nodeDirs, STAGING } from "@flotilla/cluster-spec";
 import type { NodeConfig } from "@flotilla/rpc/node";
-import { getNodeView, type NodeContext, nodeContainerLabels, nodeServices } from "./components.ts";
+import {
+  getPodRuntimeSocket,
+  type NodeContext,
+  nodeContainerLabels,
+  nodeServices,
+} from "./components.ts";
 import { defaultDiskBytes } from "./disk-support.ts";
 import { cgroupConfig } from "./resources.ts";
+import { describeRoot } from "./root-file-system.ts";
 import { shellEnvironment } from "./shell.ts";
 
 /** Describes a node to its agent, which knows nothing about the rest of the cluster. */
@@ -35,23 +40,15 @@ export function nodeConfig(context: NodeContext): NodeConfig {
     disk: spec.nodeStorage?.kind === "disk" ? disk() : undefined,
     docker:
       spec.runtime === "docker"
-        ? { endpoint: spec.dockerEndpoint, labels: nodeContainerLabels(context) }
+        ? {
+            endpoint: spec.dockerEndpoint,
+            labels: nodeContainerLabels(context),
+            criSocket: getPodRuntimeSocket(spec, paths),
+          }
         : undefined,
-    shutdownPeriodMs: Math.ceil(shutdownPeriodMs(context)),
+    rootFileSystem: describeRoot(context),
     shell: shellEnvironment(context),
     faultAgent: { argv: nodeCommand(install, "fault-agent"), env: componentEnv(install) },
-    sandbox: driver.sandbox(node, spec.network, getNodeView(context)),
+    sandbox: driver.sandbox(node, spec.network),
   };
-}
-
-/** Returns the graceful node shutdown period that the kubelet's flags configure. */
-function shutdownPeriodMs({ spec, node }: NodeContext): number {
-  const flags = { ...spec.flags.kubelet, ...node.kubeletFlags };
-  const steps = (flags["shutdown-grace-period-by-pod-priority"] ?? "")
-    .split(",")
-    .map((step) => Number(step.split("=")[1] ?? 0) * 1000);
-  return (
-    (parseDuration(flags["shutdown-grace-period"] ?? "0") ?? 0) +
-    steps.reduce((sum, ms) => sum + ms, 0)
-  );
 }

@@ -1,11 +1,8 @@
-import { mkdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import {
   type ClusterSpec,
   cloudAddress,
-  getDistribution,
-  isWithin,
-  KUBERNETES_DIRECTORIES,
   NODE_PATHS,
   type NodeLayout,
   type NodeSpec,
@@ -21,13 +18,12 @@ import {
   componentImage,
   componentVolumes,
   controlPlanePods,
-  type HostPathVolume,
-  type StaticPod,
   staticPodManifest,
   tracingVolumes,
 } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas, IssueEnv } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
+import { makeNodeDirectory } from "@flotilla/supervisor";
 import { parseDocument } from "yaml";
 import { writeNodeCredentials } from "../certificates/index.ts";
 import { KUBELET_CONFIG, kubeletConfigFile } from "./kubelet-config.ts";
@@ -37,11 +33,6 @@ export interface PrepareOptions {
   spec: ClusterSpec;
   node: NodeSpec;
   layout: NodeLayout;
-  /**
-   * Directories with the Node.js binary and the components' bundles. Components must be able to
-   * read them.
-   */
-  installDirs: readonly string[];
   cas: ClusterCas;
   env: IssueEnv;
   /** The cloud controller manager's token for the cloud API. Empty: there is no cloud provider. */
@@ -74,9 +65,9 @@ export interface PrepareResult {
  */
 export function prepareNode(options: PrepareOptions): PrepareResult {
   const prepared: PrepareResult = { kept: [], written: [] };
-  const { spec, node, layout, cas, env, restore, installDirs } = options;
+  const { spec, node, layout, cas, env, restore } = options;
 
-  for (const dir of nodeDirs(layout)) mkdirSync(dir, { recursive: true });
+  for (const dir of nodeDirs(layout)) makeNodeDirectory(layout.root, dir);
   writeNodeCredentials({ spec, node, layout, cas, env });
   if (kubeletConfigWriter(layout).put(KUBELET_CONFIG, options.kubeletConfig, true) === "edited") {
     prepared.kept.push(
@@ -98,11 +89,9 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   const writer = manifestWriter(layout);
   for (const pod of controlPlanePods(spec, node, NODE_PATHS)) {
     const name = `${pod.component}.yaml`;
-    const binary = getDistribution(spec).findBinary(pod.component, node.name);
     const volumes = [
       ...componentVolumes(pod.component),
       ...(tracing ? tracingVolumes(pod.component) : []),
-      ...extraVolumes(pod, node, binary ? [dirname(binary.path)] : installDirs),
     ];
     const text = staticPodManifest(pod, componentImage(pod.component, spec, node.name), volumes);
 
@@ -134,26 +123,4 @@ function yamlError(layout: NodeLayout, name: string): string {
   return syntaxError
     ? `, though no kubelet can read it: ${syntaxError.message.split("\n")[0]}`
     : "";
-}
-
-/**
- * Returns the node's extra mounts as volumes, for a component that reads user files (policies,
- * keys, configuration). With a mount outside of kubeadm's directories, it gets its own root file
- * system, so its binary must be mounted too.
- */
-function extraVolumes(
-  pod: StaticPod,
-  node: NodeSpec,
-  installDirs: readonly string[],
-): HostPathVolume[] {
-  const isVisible = (path: string, hostPath: string) =>
-    path === hostPath && !KUBERNETES_DIRECTORIES.some((dir) => isWithin(path, dir));
-  const paths = Object.entries(node.mounts ?? {}).flatMap(([path, hostPath]) =>
-    isVisible(path, hostPath) ? [] : [path],
-  );
-  if (!pod.readsFiles || paths.length === 0) return [];
-  return [...new Set([...installDirs, ...paths])].map((path, i) => ({
-    name: `node-${i}`,
-    hostPath: { path },
-  }));
 }

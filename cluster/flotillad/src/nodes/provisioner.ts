@@ -3,28 +3,31 @@ import { join } from "node:path";
 import type { Layout } from "@flotilla/cluster-spec";
 import {
   type ClusterSpec,
-  getInstallDirs,
   type Install,
   listNodes,
+  NODE_INSTALL,
   type NodeSpec,
 } from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
+import { IMAGE_USES } from "@flotilla/cri/images.ts";
+import { ImageStore } from "@flotilla/oci";
 import type { ClusterCas } from "@flotilla/pki";
-import { removeTree, replaceFile } from "@flotilla/process";
+import { removeTree } from "@flotilla/process";
 import { NodeDisk, removeCgroups, removeContainers, unmountForRemoval } from "@flotilla/supervisor";
-import { loadCas } from "../certificates/index.ts";
+import { formatAdminKubeconfig, loadCas } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
-import { kubeletConfig, type NodeContext, nodeContainerLabels } from "./components.ts";
 import {
-  ensureMirrorToken,
-  removeContainerdLeftovers,
-  writeContainerdFiles,
-} from "./containerd.ts";
+  kubeletConfig,
+  listCniBinDirs,
+  type NodeContext,
+  nodeContainerLabels,
+} from "./components.ts";
+import { ensureMirrorToken, writeContainerdFiles } from "./containerd.ts";
 import type { Driver } from "./driver.ts";
 import { NodeHandle, type NodeHandleDeps } from "./node-handle.ts";
 import { type PrepareResult, prepareNode } from "./prepare.ts";
-import { nodeResolvConf } from "./resolv-conf.ts";
 import { nodeCgroup } from "./resources.ts";
+import { createMountSources } from "./root-file-system.ts";
 import { writeShellTools } from "./shell.ts";
 import { writeSystemFiles } from "./system-files.ts";
 
@@ -55,12 +58,11 @@ export class NodeProvisioner {
     return loadCas(this.layout, this.env());
   }
 
-  /** Writes the files that all nodes share: the component images and resolv.conf. */
+  /** Writes the component images, which all nodes share. */
   async prepareAll(): Promise<void> {
-    const { run, logs, images, resolvConf } = this.layout;
+    const { run, logs, images } = this.layout;
     for (const dir of [run, logs, images]) mkdirSync(dir, { recursive: true });
-    replaceFile(resolvConf, nodeResolvConf(this.spec().loadBalancer));
-    await registerComponentImages(images, this.deps.install, this.spec());
+    await registerComponentImages(images, NODE_INSTALL, this.spec());
   }
 
   /**
@@ -68,32 +70,34 @@ export class NodeProvisioner {
    * @param restore whether to rewrite manifests that the user has removed
    */
   prepare(name: string, restore: boolean): PrepareResult {
-    const { install, cniBinDir } = this.deps;
     const spec = this.spec();
     const layout = this.layout.node(name);
     if (spec.runtime === "containerd") {
       writeContainerdFiles(
         layout,
-        install,
-        cniBinDir,
+        listCniBinDirs(this.deps),
         spec.network,
         ensureMirrorToken(this.layout, this.deps.random),
       );
     }
 
     const context = this.context(name);
-    writeSystemFiles(context);
-    // `docker compose exec` opens a shell without asking flotillad.
-    if (!context.driver.capabilities.managesNodes) writeShellTools(context);
-
     const cas = this.cas();
     const env = this.env();
+    writeSystemFiles(context, this.deps.random);
+    writeShellTools(context, () => formatAdminKubeconfig(spec, cas, env));
+    createMountSources(context);
+    // The node's runtime can't write to the image store.
+    new ImageStore(this.layout.imageStore, this.deps.clock).addReader(
+      join(layout.cri, IMAGE_USES),
+      this.layout.state,
+    );
+
     const cloudToken = spec.cloud ? readFileSync(join(this.layout.cloud, "token"), "utf8") : "";
     return prepareNode({
       spec,
       node: this.find(name),
       layout,
-      installDirs: getInstallDirs(install),
       cas,
       env,
       kubeletConfig: kubeletConfig(context),
@@ -115,7 +119,6 @@ export class NodeProvisioner {
     const paths = this.layout.node(name);
     await this.removeContainers(name);
     await unmountForRemoval(paths.root, log);
-    removeContainerdLeftovers(paths);
     await removeCgroups(clock, nodeCgroup(this.layout, this.find(name)));
     await new NodeDisk(this.layout.nodeDisk(name), paths.root, log).remove();
     // Containers are also removed by `docker compose rm` and `docker system prune`, which users

@@ -1,62 +1,75 @@
-import { existsSync } from "node:fs";
+import { existsSync, mkdirSync, realpathSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort, shellQuote, unlessErrorCode } from "@flotilla/base";
 import {
+  FLOTILLA_PATHS,
   getDistribution,
   listControlPlanes,
+  locateOnNode,
+  NODE_INSTALL,
   NODE_PATHS,
   type NodeLayout,
 } from "@flotilla/cluster-spec";
 import { bundleScript, etcdctlScript } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { NodeShellReply } from "@flotilla/rpc/control";
 import type { Command } from "@flotilla/rpc/node";
-import { getNodeView, type NodeContext } from "./components.ts";
+import type { NodeContext } from "./components.ts";
 import { findBinary } from "./containerd.ts";
-import { SHELL_HOME, shellCommand, writeIfChanged, writeNodeView } from "./node-view.ts";
+import { getToolsLayer, getToolsSocket } from "./root-file-system.ts";
+import { writeIfChanged } from "./write-file.ts";
 
-export const SHELL_TOOLS = [
-  "systemctl",
-  "journalctl",
-  "etcdctl",
-  "etcdutl",
-  "crictl",
-  "kubeadm",
-] as const;
+const BIN = `${FLOTILLA_PATHS.nodeTools}/bin`;
+const ADMIN_KUBECONFIG = "admin.conf";
 
-const toolsDirectory = ({ layout, node }: NodeContext): string =>
-  join(layout.node(node.name).root, "usr/local/bin");
+/** The tools that the node's agent implements, by the directories in which scripts expect them. */
+const SYSTEM_TOOLS = {
+  "/bin": ["systemctl", "journalctl"],
+  "/sbin": ["reboot", "poweroff", "halt", "shutdown"],
+};
 
 /**
  * Returns the command prefix and the environment with which a node's agent runs users' commands.
  */
-export function shellEnvironment(context: NodeContext): Command {
-  const { node, layout, install } = context;
-  return {
-    argv: shellCommand(getNodeView(context), toolsDirectory(context), install.path.split(":")),
-    env: {
-      HOME: layout.node(node.name).root + SHELL_HOME,
-      NODE_NAME: node.name,
-      NODE_ROOT: layout.node(node.name).root,
-      KUBECONFIG: adminKubeconfig(context),
-      PATH: install.path,
-      PS1: `${node.name}# `,
-    },
-  };
+export const shellEnvironment = ({ node }: NodeContext): Command => ({
+  argv: ["/bin/sh", "-c", 'cd 2>/dev/null; exec "$@"', "sh"],
+  env: {
+    HOME: "/root",
+    NODE_NAME: node.name,
+    KUBECONFIG: join(
+      node.role === "control-plane" ? NODE_PATHS.kubernetes : FLOTILLA_PATHS.nodeTools,
+      ADMIN_KUBECONFIG,
+    ),
+    PATH: `${BIN}:${NODE_INSTALL.path}`,
+    PS1: `${node.name}# `,
+  },
+});
+
+/**
+ * Writes the tools of a node. They replace the host's programs of the same names. The node mounts
+ * them read-only, so no snapshot has them.
+ * @param kubeconfig for kubectl on a node that has no admin.conf
+ */
+export function writeShellTools(context: NodeContext, kubeconfig: () => string): void {
+  const directory = context.layout.nodeTools(context.node.name);
+  const scripts = toolScripts(context);
+  for (const [name, script] of Object.entries(scripts))
+    writeIfChanged(join(directory, "bin", name), script, 0o755);
+
+  const locations = { ...SYSTEM_TOOLS, "/usr/local/bin": Object.keys(scripts) };
+  for (const [location, names] of Object.entries(locations).filter(([path]) => existsSync(path))) {
+    const inLayer = getToolsLayer(context) + realpathSync(location);
+    mkdirSync(inLayer, { recursive: true });
+    for (const name of names)
+      unlessErrorCode(["EEXIST"], () => symlinkSync(join(BIN, name), join(inLayer, name)));
+  }
+
+  if (!existsSync(join(directory, ADMIN_KUBECONFIG)))
+    writeIfChanged(join(directory, ADMIN_KUBECONFIG), kubeconfig(), 0o600);
 }
 
-export function writeShellTools(context: NodeContext): void {
-  for (const [name, script] of Object.entries(toolScripts(context)))
-    writeIfChanged(join(toolsDirectory(context), name), script, 0o755);
-}
-
-/** Writes the tools of a node's shell, and returns how to start one. */
+/** Returns how to start a shell on a node. */
 export function nodeShell(context: NodeContext): NodeShellReply {
   const { node, layout, driver } = context;
-  // A full disk is a reason to open a shell, even without these tools.
-  unlessErrorCode(["ENOSPC", "EDQUOT"], () => {
-    writeNodeView(getNodeView(context)); // an earlier shell may have deleted its mount points
-    writeShellTools(context);
-  });
   const variables = Object.entries(etcdctlEnv(context, layout.node(node.name))).map(
     ([name, value]) => `${name}=${value}`,
   );
@@ -67,45 +80,38 @@ export function nodeShell(context: NodeContext): NodeShellReply {
 }
 
 /**
- * The host's kubeconfig names a port on the host's loopback. A worker has no admin.conf, so it uses
- * that of a control plane node.
- */
-function adminKubeconfig({ spec, node, layout }: NodeContext): string {
-  const [first = node] = listControlPlanes(spec);
-  return join(
-    (node.role === "control-plane" ? NODE_PATHS : layout.node(first.name)).kubernetes,
-    "admin.conf",
-  );
-}
-
-/**
  * Returns the scripts by name. Where the host has upstream's binary and it works with this cluster,
  * they run that.
  */
-function toolScripts(context: NodeContext): Record<(typeof SHELL_TOOLS)[number], string> {
-  const { spec, node, layout, install } = context;
-  const nodeTool = (name: string) =>
-    bundleScript(install, "node-tools", layout.agentSocket(node.name), node.name, name);
-  const etcdctl = findBinary("etcdctl", install.path);
-  const etcd = getDistribution(spec).findBinary("etcd", context.node.name);
-  const crictl = findBinary("crictl", install.path);
+function toolScripts(context: NodeContext): Record<string, string> {
+  const { spec, node, install } = context;
+  const findProgram = (name: string) =>
+    findBinary(name, install.path) && join(FLOTILLA_PATHS.programs, name);
+  const socket = getToolsSocket(FLOTILLA_PATHS.nodeTools);
+  const systemTools = Object.values(SYSTEM_TOOLS)
+    .flat()
+    .map((name) => [name, bundleScript(NODE_INSTALL, "node-tools", socket, node.name, name)]);
+  const etcd = getDistribution(spec).findBinary("etcd", node.name);
+  const crictl = findProgram("crictl");
   const defaults = Object.entries(etcdctlEnv(context, NODE_PATHS)).map(([variable, value]) =>
     defaultUnlessGiven(variable, value),
   );
 
   return {
-    systemctl: nodeTool("systemctl"),
-    journalctl: nodeTool("journalctl"),
-    etcdctl: etcdctlScript(install, {
-      program: etcdctl,
+    ...Object.fromEntries(systemTools),
+    swapon: refuse("swapon: nodes share the host's kernel, so they can't have swap space", 1),
+    etcdctl: etcdctlScript(NODE_INSTALL, {
+      program: findProgram("etcdctl"),
       setup: defaults,
       restoresOwnFormat: !etcd,
     }),
-    etcdutl: etcd ? upstreamEtcdutl(etcd.path, install.path) : bundleScript(install, "etcdutl"),
-    crictl: crictl ? forward(crictl) : bundleScript(install, "crictl"),
-    // Never upstream's: its other commands would change the host.
+    etcdutl: etcd
+      ? upstreamEtcdutl(etcd.path, findProgram("etcdutl"))
+      : bundleScript(NODE_INSTALL, "etcdutl"),
+    crictl: crictl ? forward(crictl) : bundleScript(NODE_INSTALL, "crictl"),
+    kubelet: bundleScript(NODE_INSTALL, "kubelet"),
     kubeadm: bundleScript(
-      install,
+      NODE_INSTALL,
       "kubeadm",
       spec.name,
       `https://${joinHostPort(spec.loadBalancer, 6443)}`,
@@ -113,18 +119,18 @@ function toolScripts(context: NodeContext): Record<(typeof SHELL_TOOLS)[number],
   };
 }
 
-function upstreamEtcdutl(etcd: string, path: string): string {
-  const program = [join(dirname(etcd), "etcdutl"), findBinary("etcdutl", path)].find(
-    (file) => file && existsSync(file),
-  );
+/** @param fromPath the user's etcdutl */
+function upstreamEtcdutl(etcd: string, fromPath: string | undefined): string {
+  const ofRelease = join(dirname(etcd), "etcdutl");
+  const program = existsSync(ofRelease) ? locateOnNode(ofRelease) : fromPath;
   return program
     ? forward(program)
-    : refuse(`This cluster runs ${etcd}, and there is no etcdutl next to it or in your PATH.`);
+    : refuse(`This cluster runs ${etcd}, and there is no etcdutl next to it or in your PATH.`, 127);
 }
 
 const forward = (program: string): string => `#!/bin/sh\nexec ${shellQuote(program)} "$@"\n`;
-const refuse = (message: string): string =>
-  `#!/bin/sh\necho ${shellQuote(message)} >&2\nexit 127\n`;
+const refuse = (message: string, exitCode: number): string =>
+  `#!/bin/sh\necho ${shellQuote(message)} >&2\nexit ${exitCode}\n`;
 
 /**
  * etcdctl fails if a flag is also set by its variable, so the shell itself can't export the

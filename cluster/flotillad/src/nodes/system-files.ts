@@ -1,11 +1,13 @@
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
-import { basename, join, relative } from "node:path";
-import { unlessErrorCode } from "@flotilla/base";
+import { lstatSync, symlinkSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { type Random, unlessErrorCode } from "@flotilla/base";
+import { NODE_PATHS } from "@flotilla/cluster-spec";
 import { createHostAccessPolicy } from "@flotilla/cluster-spec/addons/index.ts";
-import { getNodeView, hostAccessPolicyFile, type NodeContext } from "./components.ts";
-import { containerdPaths } from "./containerd.ts";
+import { makeNodeDirectory } from "@flotilla/supervisor";
+import { getPodRuntimeSocket, HOST_ACCESS_POLICY, type NodeContext } from "./components.ts";
 import { KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT } from "./kubelet-config.ts";
-import { linkIfMissing, writeIfChanged, writeNodeView } from "./node-view.ts";
+import { nodeResolvConf } from "./resolv-conf.ts";
+import { writeIfChanged } from "./write-file.ts";
 
 /**
  * Where kubeadm's nodes usually have the CRI socket. Here it is a symlink to the socket of the
@@ -13,36 +15,42 @@ import { linkIfMissing, writeIfChanged, writeNodeView } from "./node-view.ts";
  */
 const CRI_SOCKET = "/run/containerd/containerd.sock";
 
-/**
- * Writes the files that a node's operating system would provide. Users' edits of
- * /etc/default/kubelet and /etc/crictl.yaml are kept.
- */
-export function writeSystemFiles(context: NodeContext): void {
-  const { spec, node, layout } = context;
-  const paths = layout.node(node.name);
-  const { root } = paths;
-  const create = (path: string, text: string) =>
-    existsSync(root + path) || writeIfChanged(root + path, text);
+const DIRECTORIES = ["/opt/cni/bin", "/var/log/containers", dirname(CRI_SOCKET)];
 
-  writeNodeView(getNodeView(context));
+/** The files that are the same on all nodes until a user edits them. */
+export const DEFAULT_FILES: Record<string, string> = {
+  [KUBELET_DEFAULTS]: KUBELET_DEFAULTS_TEXT,
+  "/etc/passwd": "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/usr/sbin/nologin\n",
+  "/etc/group": "root:x:0:\ntty:x:5:\nnogroup:x:65534:\n",
+  "/etc/nsswitch.conf": "passwd: files\ngroup: files\nhosts: files dns\n",
+};
+
+/** Writes the files that a node's operating system would provide. Those that exist are kept. */
+export function writeSystemFiles(context: NodeContext, random: Random): void {
+  const { spec, node, layout } = context;
+  const { root } = layout.node(node.name);
+  const socket = getPodRuntimeSocket(spec, NODE_PATHS);
+
+  const files = {
+    ...DEFAULT_FILES,
+    "/etc/crictl.yaml": `runtime-endpoint: unix://${socket}\n`,
+    "/etc/hostname": `${node.name}\n`,
+    "/etc/hosts": `127.0.0.1\tlocalhost\n::1\tlocalhost\n${node.address}\t${node.name}\n`,
+    "/etc/machine-id": `${Buffer.from(random.bytes(16)).toString("hex")}\n`,
+    "/etc/resolv.conf": nodeResolvConf(spec.loadBalancer),
+  };
+  for (const path of [...DIRECTORIES, ...Object.keys(files).map(dirname)])
+    makeNodeDirectory(root, root + path);
+  for (const [path, text] of Object.entries(files))
+    if (!lstatSync(root + path, { throwIfNoEntry: false })) writeIfChanged(root + path, text);
+  unlessErrorCode(["EEXIST"], () =>
+    symlinkSync(relative(dirname(CRI_SOCKET), socket), root + CRI_SOCKET),
+  );
+
   if (spec.deniesHostAccess) {
     writeIfChanged(
-      hostAccessPolicyFile(context),
-      JSON.stringify(createHostAccessPolicy(spec, layout, context.install, node.name)),
+      join(layout.nodeTools(node.name), HOST_ACCESS_POLICY),
+      JSON.stringify(createHostAccessPolicy(spec, node.name)),
     );
   }
-
-  for (const directory of ["var/log/containers", "run/containerd"])
-    mkdirSync(join(root, directory), { recursive: true });
-  const socket = spec.runtime === "containerd" ? containerdPaths(paths).socket : paths.criSocket;
-  linkIfMissing(relative(join(root, "run/containerd"), socket), root + CRI_SOCKET);
-
-  create("/etc/crictl.yaml", `runtime-endpoint: unix:///run/${basename(socket)}\n`);
-  create(KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT);
-  create("/etc/hostname", `${node.name}\n`);
-  create("/etc/resolv.conf", readFileSync(layout.resolvConf, "utf8"));
-  const hosts =
-    unlessErrorCode(["ENOENT"], () => readFileSync("/etc/hosts", "utf8")) ??
-    "127.0.0.1\tlocalhost\n";
-  create("/etc/hosts", `${node.address}\t${node.name}\n${hosts}`);
 }

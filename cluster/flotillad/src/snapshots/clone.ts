@@ -114,7 +114,6 @@ export async function importSnapshot(
     const hasDisks = allowHostAccess && spec.nodeStorage?.kind === "disk";
     const relocated = clonedKeys(keys, {
       from: exported.origin.state,
-      to: layout.state,
       ca: ca.cert,
       hasDisks,
     });
@@ -123,7 +122,7 @@ export async function importSnapshot(
       writeFileSync(paths.keys, formatKeyLines(relocated));
       for (const { name } of spec.nodes) {
         mkdirSync(paths.node(name), { recursive: true });
-        relocateConfigFiles(paths.node(name), relocator(exported, spec, layout.state));
+        relocateConfigFiles(paths.node(name), relocator(exported, spec));
       }
       const registered = exported.images.map((image, index) => ({
         image: { ...image, rootfs: paths.image(index) },
@@ -263,13 +262,12 @@ export function cloneRequest(
 }
 
 /**
- * Returns a function that replaces the original's state directory and node addresses in a text with
+ * Returns a function that replaces the original's node addresses in a text with
  * those of the clone.
  */
 function relocator(
   { origin }: ExportFile,
   { nodes, network }: ClusterSpec,
-  state: string,
 ): (text: string) => string {
   const addresses = new Map(
     origin.nodes.flatMap(({ name, address }) => {
@@ -279,10 +277,7 @@ function relocator(
         : [];
     }),
   );
-  return (text) =>
-    text
-      .replaceAll(`${origin.state}/`, () => `${state}/`)
-      .replaceAll(NODE_ADDRESS, (old) => addresses.get(old) ?? old);
+  return (text) => text.replaceAll(NODE_ADDRESS, (old) => addresses.get(old) ?? old);
 }
 
 /** Edited static pod manifests and kubelet configurations have the original's addresses. */

@@ -1,5 +1,4 @@
-// Adapts the objects of an exported snapshot to a clone, which has another directory, other node
-// addresses and new CAs.
+// Adapts the objects of an exported snapshot to a clone, which has other node addresses and new CAs.
 
 import { join } from "node:path";
 import {
@@ -19,9 +18,8 @@ import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { decodeObject, editObjects, getItems, getKeyPath, podSpecsIn } from "./objects.ts";
 
 export interface Relocation {
-  /** The state directories of the original and the clone. */
+  /** The state directory of the original. */
   from: string;
-  to: string;
   /** The clone's CA certificate. */
   ca: string;
   /** Whether the clone's nodes can mount volumes that have a size. */
@@ -29,7 +27,7 @@ export interface Relocation {
 }
 
 /**
- * The addons that have paths of the host, by their names in `ADDON_RECORD`. The clone installs its
+ * The addons that depend on the cluster's addresses and disks, by their names in `ADDON_RECORD`. The clone installs its
  * own.
  */
 const HOST_ADDONS = {
@@ -43,9 +41,11 @@ const AUTHENTICATION = "configmaps/kube-system/extension-apiserver-authenticatio
 
 /** Pure. */
 export function clonedKeys(exported: readonly KeyLine[], relocation: Relocation): KeyLine[] {
-  const { from, to, ca, hasDisks } = relocation;
+  const { from, ca, hasDisks } = relocation;
+  // Exports from before nodes had their own root name a node's files by their paths on the host.
+  const nodes = join(from, "nodes");
   const move = (path: string) =>
-    isWithin(path, join(from, "nodes")) ? to + path.slice(from.length) : path;
+    isWithin(path, nodes) ? path.slice(nodes.length).replace(/^\/[^/]*/, "") || "/" : path;
 
   let keys = withoutHostAddons(exported).filter((line) => getKeyPath(line) !== AUTHENTICATION);
   const edit = <T>(prefix: string, change: (object: T) => unknown) => {

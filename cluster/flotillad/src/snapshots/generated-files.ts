@@ -1,21 +1,16 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { relative } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
 import { nodeLayout, tracingFile } from "@flotilla/cluster-spec";
 import { auditPolicyFile } from "@flotilla/cluster-spec/manifests/index.ts";
 import { credentialFiles } from "../certificates/index.ts";
-import {
-  KUBELET_DEFAULTS,
-  KUBELET_DEFAULTS_TEXT,
-  kubeletConfigWriter,
-  manifestWriter,
-  SHELL_TOOLS,
-} from "../nodes/index.ts";
+import { DEFAULT_FILES, kubeletConfigWriter, manifestWriter } from "../nodes/index.ts";
 
 /** They have the host's names and addresses, so a clone gets its own even if they were edited. */
 const SYSTEM_FILES = [
   "etc/hostname",
   "etc/hosts",
+  "etc/machine-id",
   "etc/resolv.conf",
   "etc/crictl.yaml",
   "etc/cni/net.d/10-flotilla.conflist",
@@ -31,7 +26,9 @@ export function generatedFiles(root: string): string[] {
   const manifests = manifestWriter(paths);
   const config = kubeletConfigWriter(paths);
   const manifestNames = unlessErrorCode(["ENOENT"], () => readdirSync(paths.manifests)) ?? [];
-  const defaults = unlessErrorCode(["ENOENT"], () => readFileSync(root + KUBELET_DEFAULTS, "utf8"));
+  const defaults = Object.entries(DEFAULT_FILES).filter(
+    ([path, text]) => unlessErrorCode(["ENOENT"], () => readFileSync(root + path, "utf8")) === text,
+  );
   const files = [
     ...credentialFiles(paths),
     auditPolicyFile(paths),
@@ -40,11 +37,7 @@ export function generatedFiles(root: string): string[] {
     config.record,
     ...manifests.unedited(manifestNames),
     ...config.unedited(["config.yaml"]),
-    ...(defaults === KUBELET_DEFAULTS_TEXT ? [root + KUBELET_DEFAULTS] : []),
+    ...defaults.map(([path]) => root + path),
   ];
-  return [
-    ...SYSTEM_FILES,
-    ...SHELL_TOOLS.map((name) => join("usr/local/bin", name)),
-    ...files.map((file) => relative(root, file)),
-  ];
+  return [...SYSTEM_FILES, ...files.map((file) => relative(root, file))];
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { clusterLayout, defaultNodes } from "@flotilla/cluster-spec";
+import { defaultNodes } from "@flotilla/cluster-spec";
 import { parseClusterFile } from "@flotilla/cluster-spec/cluster-file.ts";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { clonedKeys } from "./cloned-keys.ts";
@@ -72,7 +72,7 @@ test("after a restore no pod is Ready, and only the control plane's leases are r
 test("edits keep large integers and encrypted values", () => {
   const texts = ['{"metadata":{},"spec":{"big":9007199254740993}}', "k8s:enc:aesgcm:v1:k:\u0001"];
   const saved = [key("example.com.widgets/a", texts[0]), key("secrets/default/a", texts[1])];
-  const cloned = clonedKeys(saved, { from: "/old", to: "/new", ca: "", hasDisks: true });
+  const cloned = clonedKeys(saved, { from: "/old", ca: "", hasDisks: true });
   assert.deepEqual(
     cloned.map(({ value }) => value.toString()),
     texts,
@@ -88,11 +88,10 @@ test("volumes are found on their nodes, and those elsewhere are external", () =>
     mounts: { "/var/lib/shared": "/home/me" },
   }));
   const paths = {
-    own: OWN,
-    mapped: "/var/lib/db",
-    host: "/mnt/data",
+    own: "/var/lib/volumes/a",
+    other: "/mnt/data",
     mounted: "/var/lib/shared/a",
-    escaping: "/var/lib/../../mnt",
+    volatile: "/var/lib/../../run/a",
   };
   const keys = Object.entries(paths).map(([name, path]) =>
     key(`persistentvolumes/${name}`, volume(path)),
@@ -101,25 +100,16 @@ test("volumes are found on their nodes, and those elsewhere are external", () =>
     key("persistentvolumes/nfs", { spec: { nfs: {}, claimRef: {} } }),
     key("persistentvolumes/unbound", { spec: { nfs: {} } }),
   );
-  keys.push(key("persistentvolumes/hollow", volume("/old/nodes/hollow-1/var/lib/volumes/b")));
 
-  const layout = clusterLayout("/old");
-  assert.deepEqual(externalVolumes(keys, layout, nodes, new Set(["hollow-1"])), [
-    "host",
-    "mounted",
-    "escaping",
-    "nfs",
-  ]);
+  assert.deepEqual(externalVolumes(keys, nodes), ["mounted", "volatile", "nfs"]);
   assert.deepEqual(
     nodes.map((node) =>
-      volumeImages(keys, layout, {}, node).map(
-        ({ directory, sizeBytes }) => `${directory} ${sizeBytes}`,
-      ),
+      volumeImages(keys, {}, node).map(({ directory, sizeBytes }) => `${directory} ${sizeBytes}`),
     ),
-    [["var/lib/volumes/a 1048576", "var/lib/db 1048576"], ["var/lib/db 1048576"]],
+    nodes.map(() => ["var/lib/volumes/a 1048576", "mnt/data 1048576"]),
   );
   assert.deepEqual(
-    nodes.flatMap((node) => volumeImages(keys, layout, { deniesHostAccess: true }, node)),
+    nodes.flatMap((node) => volumeImages(keys, { deniesHostAccess: true }, node)),
     [],
   );
 });
@@ -159,7 +149,7 @@ test("a clone has its own volumes and CA, and installs the addons that the origi
     }),
   ];
 
-  const cloned = clonedKeys(exported, { from: "/old", to: "/new", ca: "new", hasDisks: false });
+  const cloned = clonedKeys(exported, { from: "/old", ca: "new", hasDisks: false });
   const [record, ca, moved, token] = cloned.map((line) =>
     decodeObject<{
       data?: object;

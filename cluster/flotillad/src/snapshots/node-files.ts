@@ -8,16 +8,16 @@ import { isWithin, NODE_PATHS, STAGING } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { FileSelection } from "@flotilla/rpc/node";
 import { parseDocument } from "yaml";
-import { getNodeView, type NodeContext, SHELL_DIRECTORIES, sharedEntries } from "../nodes/index.ts";
+import { MOUNT_POINTS, type NodeContext, readBaseLinks } from "../nodes/index.ts";
 import { EMPTY_DIR_VOLUMES } from "./archive/format.ts";
 
 /** Neither saved nor replaced. */
-const untouched = (context: NodeContext): string[] => [
+const untouched = (): string[] => [
   "run",
   "var/log",
   "lost+found",
   STAGING,
-  ...[...SHELL_DIRECTORIES, ...sharedEntries(getNodeView(context))].map((path) => path.slice(1)),
+  ...[...MOUNT_POINTS, ...Object.keys(readBaseLinks())].map((path) => path.slice(1)),
 ];
 
 /** The state of running containers, which the runtime and the kubelet create again. */
@@ -30,7 +30,7 @@ const CONTAINER_STATE = [
 
 export const savedFiles = (context: NodeContext): FileSelection => ({
   exclude: [
-    ...untouched(context),
+    ...untouched(),
     ...CONTAINER_STATE,
     "var/lib/etcd",
     etcdDataDirectory(context.layout.node(context.node.name).root),
@@ -38,13 +38,10 @@ export const savedFiles = (context: NodeContext): FileSelection => ({
   include: [EMPTY_DIR_VOLUMES],
 });
 
-/**
- * Restart counts revert, so new containers would append to the logs of old ones. Under Compose, the
- * last two directories are mounted.
- */
-export const replacedFiles = (context: NodeContext): FileSelection => ({
-  exclude: untouched(context),
-  include: ["var/log/pods", "var/log/containers", "etc/kubernetes/*", "var/lib/*"],
+/** Restart counts revert, so new containers would append to the logs of old ones. */
+export const replacedFiles = (): FileSelection => ({
+  exclude: untouched(),
+  include: ["var/log/pods", "var/log/containers"],
 });
 
 /**

@@ -298,7 +298,7 @@ export class Restore {
         const source = store.paths(snapshot.name).node(node.name);
         await handle.stream(
           Agent.stageFiles,
-          { source, volumes: volumeImages(this.keys, layout, snapshot.spec, node) },
+          { source, volumes: volumeImages(this.keys, snapshot.spec, node) },
           signal,
         );
         if (node.role === "control-plane")
@@ -335,7 +335,7 @@ const replaceFiles = (
     node.agent.accept(
       await node.call(
         Agent.replaceFiles,
-        { files: replacedFiles(node.context), onlyDelete },
+        { files: replacedFiles(), onlyDelete },
         REPLACE_TIMEOUT_MS,
       ),
     );

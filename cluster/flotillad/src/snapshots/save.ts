@@ -147,12 +147,9 @@ async function copyState(
   paths: SnapshotPaths,
   signal: AbortSignal,
 ): Promise<KeyLine[]> {
-  const { layout } = cluster;
   const keys = await readKeys(etcd, signal);
   requireReadable(keys);
-  const external = skipExternalVolumes
-    ? []
-    : externalVolumes(keys, layout, cluster.spec.nodes, cluster.hollow);
+  const external = skipExternalVolumes ? [] : externalVolumes(keys, cluster.spec.nodes);
   if (external.length > 0) {
     throw new UsageError(
       `the data of these PersistentVolumes is outside of the nodes, and can't be saved: ${external.join(", ")}. ` +
@@ -160,7 +157,7 @@ async function copyState(
     );
   }
   await onAllNodes(cluster.all(), signal, (node, signal) => {
-    const volumes = volumeImages(keys, layout, node.context.spec, node.context.node);
+    const volumes = volumeImages(keys, node.context.spec, node.context.node);
     return node.stream(
       Agent.saveFiles,
       { destination: paths.node(node.name), files: savedFiles(node.context), volumes },

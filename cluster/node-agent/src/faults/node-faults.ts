@@ -114,7 +114,7 @@ async function containerFault(
     const found = await podContainers(node.runtime, podUid, containers);
     const processes = (container: PodContainer) =>
       state === ProcessFault_State.PAUSED
-        ? findProcesses(container, node.sandbox.pidNamespace())
+        ? findProcesses(container, node.sandbox.init())
         : [container.main];
     return found.flatMap((container) =>
       processes(container).map((id) => ({ name: `container ${container.name}`, id })),

@@ -9,7 +9,7 @@ import { replaceFile } from "@flotilla/process";
 import type { IoRule, VolumeFault } from "@flotilla/rpc/control";
 import { RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
 import type { Node } from "../node/node.ts";
-import { type ContainerVolume, findVolume } from "../node/pod-volumes.ts";
+import { type ContainerVolume, findVolume, viewOnNode } from "../node/pod-volumes.ts";
 import { FaultFsRule } from "./faultfs-client.ts";
 import { RestartFault } from "./restart-fault.ts";
 
@@ -94,7 +94,7 @@ export class FaultFsFault implements InjectedFault {
     const volume = await findVolume(node, fault, name);
     if (!volume && this.rule)
       throw new UsageError(`container ${name} has not started on ${node.config.name}`);
-    if (volume?.isRunning && !statSync(volume.directory).isDirectory())
+    if (volume?.isRunning && !statSync(viewOnNode(node, volume.directory)).isDirectory())
       throw new UsageError(`${fault.volumePath} is not a directory`);
   }
 

@@ -25,10 +25,10 @@ export class Components {
    */
   private readonly started = new Map<string, ProcessId & { atMs: number }>();
 
-  constructor(node: Pick<Node, "services" | "paths">, clock: Clock) {
+  constructor(node: Pick<Node, "services" | "paths">, runtime: Node["runtime"], clock: Clock) {
     this.node = node;
     this.clock = clock;
-    this.containers = new SystemContainers(node.paths.criSocket, node.paths.podLogs, clock);
+    this.containers = new SystemContainers(runtime, node.paths.podLogs);
   }
 
   /** Queries the container runtime, unless it is down, and returns all components. */
@@ -77,10 +77,6 @@ export class Components {
       startedMs: main ? this.startOf(name, main) : 0,
       service: isService,
     }));
-  }
-
-  close(): void {
-    this.containers.close();
   }
 
   private startOf(name: string, main: ProcessId): number {

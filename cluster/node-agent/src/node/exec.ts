@@ -71,16 +71,14 @@ class Session {
     this.stream = stream;
     this.clock = clock;
 
-    const namespace = sandbox.pidNamespace();
     const inShell = [...(config.shell?.argv ?? []), ...command];
     // The terminal is opened inside the PID namespace, because a shell can't hand it back to a
     // process group that it doesn't see.
-    const enter = namespace ? ["nsenter", `--pid=${namespace}`] : [];
     const [executable = "", ...args] = [
-      ...enter,
+      ...sandbox.enter(),
       ...(terminal ? inTerminal([...withSize(terminal), ...inShell]) : inShell),
     ];
-    this.isWrapped = enter.length > 0;
+    this.isWrapped = sandbox.hasPidNamespace;
 
     const stdin = pipe();
     const stdout = pipe();

@@ -6,7 +6,8 @@ import { Host } from "../sandbox/host.ts";
 import { Namespaces } from "../sandbox/namespaces.ts";
 import type { Sandbox } from "../sandbox/sandbox.ts";
 import { Components } from "./components.ts";
-import { nodeRuntime } from "./node-runtime.ts";
+import { NodePids } from "./node-pids.ts";
+import { combineRuntimes, nodeRuntime, withAgentPids } from "./node-runtime.ts";
 import { Power } from "./power.ts";
 import { Services } from "./services.ts";
 
@@ -16,6 +17,8 @@ export interface AgentDeps extends BaseDeps {
    * translates it.
    */
   wireAddress?: (address: string) => string;
+  /** If the node is a container: the pid of its main process. */
+  containerPid?: number | undefined;
 }
 
 /** The node that this agent runs on. Its name, paths, sandbox and set of services never change. */
@@ -24,15 +27,16 @@ export class Node {
   config: NodeConfig;
   readonly paths: NodePaths;
   readonly sandbox: Sandbox;
+  readonly pids: NodePids;
   readonly services: Services;
   readonly components: Components;
   readonly power: Power;
-  /** The container runtime's CRI API. */
+  /** The CRI API of its container runtimes. It reports pids as the agent sees them. */
   readonly runtime: Pick<Channel, "call">;
   /** On a host: the TCP port at which this agent is reached. */
   readonly agentPort: number | undefined;
   readonly wireAddress: (address: string) => string;
-  private readonly channel: Channel;
+  private readonly channels: Channel[] = [];
 
   /** @throws Error if the configuration is incomplete */
   constructor(config: NodeConfig, deps: AgentDeps) {
@@ -41,29 +45,45 @@ export class Node {
     this.paths = config.paths;
     this.agentPort = config.sandbox?.$case === "host" ? config.sandbox.value.agentPort : undefined;
     this.wireAddress = deps.wireAddress ?? ((address) => address);
-    this.sandbox = createSandbox(config, deps);
-    this.channel = new Channel(`unix://${this.paths.criSocket}`, { clock: deps.clock });
-    this.runtime = nodeRuntime(config.name, this.channel);
+    this.sandbox = createSandbox(this, deps);
+    this.pids = new NodePids(this.sandbox);
+
+    const connect = (socket: string) => {
+      const channel = new Channel(`unix://${socket}`, { clock: deps.clock });
+      this.channels.push(channel);
+      return channel;
+    };
+    const own = withAgentPids(connect(this.paths.criSocket), this.pids);
+    const all = config.docker ? combineRuntimes(own, connect(config.docker.criSocket)) : own;
+    this.runtime = nodeRuntime(config.name, all);
+
     this.services = new Services(this, deps);
-    this.components = new Components(this, deps.clock);
+    this.components = new Components(this, own, deps.clock);
     this.power = new Power(this, deps);
   }
 
   /** Closes the agent's connections. The node keeps running. */
   close(): void {
     this.sandbox.close();
-    this.components.close();
-    this.channel.close();
+    for (const channel of this.channels) channel.close();
   }
 }
 
-function createSandbox({ name, sandbox, services }: NodeConfig, deps: BaseDeps): Sandbox {
+function createSandbox(node: Pick<Node, "config" | "paths">, deps: AgentDeps): Sandbox {
+  const { name, sandbox, services } = node.config;
+  const getRoot = () => {
+    const config = node.config.rootFileSystem;
+    if (!config) throw new Error("the configuration has no root file system");
+    return { paths: node.paths, config };
+  };
+
   switch (sandbox?.$case) {
     case "namespaces":
-      return new Namespaces(name, sandbox.value);
+      return new Namespaces(name, sandbox.value, getRoot, deps);
     case "container":
       return new Container(
         sandbox.value,
+        getRoot,
         services.map(({ logFile }) => logFile),
         deps,
       );

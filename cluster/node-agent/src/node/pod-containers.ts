@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { unlessErrorCode } from "@flotilla/base";
 import { isAlive, type ProcessId, readNamespaceId, readStat } from "@flotilla/process/proc.ts";
 import type { Channel } from "@flotilla/rpc";
@@ -64,17 +64,14 @@ export async function podContainers(
  * Returns all processes of a container: those in its main process's PID namespace. If that is the
  * node's namespace, only the main process is returned. If the pod's containers share it, they are
  * distinguished by mount namespace.
- * @param nodeNamespace the path of the node's PID namespace
+ * @param init the node's process 1
  */
-export function findProcesses(
-  { main }: PodContainer,
-  nodeNamespace: string | undefined,
-): ProcessId[] {
+export function findProcesses({ main }: PodContainer, init: ProcessId | undefined): ProcessId[] {
   const namespace = readNamespaceId(main.pid, "pid");
   const shared = [
     undefined,
     readNamespaceId("self", "pid"),
-    nodeNamespace && readlinkSync(nodeNamespace),
+    init && readNamespaceId(init.pid, "pid"),
   ];
   if (!isAlive(main) || shared.includes(namespace)) return [main];
   const pids = readdirSync("/proc").filter(

@@ -18,7 +18,7 @@ export interface ContainerVolume {
   /** The volume's files on the node. A symlink in this path may be the pod's. */
   directory: string;
   /**
-   * The directory of the faultfs through which it is mounted; see
+   * The agent's path of the faultfs through which it is mounted; see
    * services/kubelet/src/volumes/faultfs.ts.
    */
   faultfs: string | undefined;
@@ -63,9 +63,9 @@ export async function findVolume(
     );
 
   const isPrepared = /^pods\/[^/]+\/faultfs\/[^/]+\/\d+\/mount$/.test(
-    relative(paths.kubelet, mount.hostPath),
+    relative(paths.kubelet, join(paths.root, mount.hostPath)),
   );
-  const faultfs = isPrepared ? dirname(mount.hostPath) : undefined;
+  const faultfs = isPrepared ? dirname(join(paths.root, mount.hostPath)) : undefined;
   const gracePeriod = latest.annotations[GRACE_PERIOD_ANNOTATION];
   return {
     containerId: latest.id,
@@ -78,13 +78,19 @@ export async function findVolume(
 }
 
 /**
- * Resolves the symlinks up to the node's directory, but none below it. Returns undefined for a path
- * outside of that directory.
+ * Returns the agent's path for a path of the node, without resolving any symlink of the node. It is
+ * undefined if the host's files are mounted there.
  */
-export function resolveOnNode({ paths }: Node, path: string): string | undefined {
-  const root = realpathSync(paths.root || "/");
-  const below = [paths.root || "/", root]
-    .map((base) => relative(base, path))
-    .find((each) => each.split("/")[0] !== "..");
-  return below === undefined ? undefined : join(root, below);
+export function resolveOnNode({ config, paths }: Node, path: string): string | undefined {
+  const clean = posix.resolve("/", path);
+  const isMounted = config.rootFileSystem?.mounts.some(({ target }) =>
+    `${clean}/`.startsWith(`${target}/`),
+  );
+  return isMounted ? undefined : join(realpathSync(paths.root || "/"), clean);
+}
+
+/** Returns a path at which the agent can look at a file of a running node. */
+export function viewOnNode({ sandbox }: Node, path: string): string {
+  const init = sandbox.init();
+  return init ? `/proc/${init.pid}/root${path}` : path;
 }

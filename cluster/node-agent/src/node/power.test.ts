@@ -14,7 +14,7 @@ const FIRST_PID = 1e8;
 const getId = (name: string) => ({ pid: FIRST_PID + PROCESSES.indexOf(name) });
 const getName = ({ pid }: ProcessId) => PROCESSES[pid - FIRST_PID] ?? assert.fail();
 
-const BOOT = ["set up sandbox", "link up", "share mounts", "start services"];
+const BOOT = ["share mounts", "link up", "set up sandbox", "start services"];
 
 /**
  * Returns a new agent's `Power` on a fake kernel.
@@ -37,11 +37,12 @@ function setUp(previous: State = State.OFF) {
   const sandbox = {
     isDedicated: true,
     setUp: () => record("set up sandbox"),
+    tearDown: async () => {},
     setLink: (state: string) => record(`link ${state}`),
   };
   const node = {
-    config: { name: "cp1", disk: {}, shutdownPeriodMs: 0 },
-    paths: { root: "/nonexistent", directories: [] },
+    config: { name: "cp1", disk: {} },
+    paths: { root: "/nonexistent", kubelet: "/nonexistent", directories: [] },
     sandbox,
     components: { list: async () => [{ name: "kube-scheduler", main: getId("scheduler") }] },
     services: {

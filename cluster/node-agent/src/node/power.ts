@@ -1,4 +1,5 @@
-import { mkdirSync } from "node:fs";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { type Clock, type Logger, Mutex, unlessErrorCode } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type ProcessId, readNamespaceId, readStat, signal } from "@flotilla/process/proc.ts";
@@ -8,8 +9,10 @@ import {
   createDocker,
   type Docker,
   eachContainer,
+  inspect,
   isPaused,
   limitNodeCgroup,
+  makeNodeDirectory,
   NodeDisk,
   nodeProcesses,
   removeContainers,
@@ -39,6 +42,12 @@ const LEASE_HOLDERS = new Set(["kube-scheduler", "kube-controller-manager"]);
  */
 type Phase = "unadopted" | "off" | "on" | "paused";
 
+const SWITCHES_OFF = new Set<Action>([Action.QUIESCE, Action.SHUT_DOWN, Action.CUT]);
+
+/** In the kubelet's directory; see services/kubelet/src/main.ts. */
+const SHUTDOWN_DELAY_FILE = "shutdown-delay-seconds";
+const MAX_SHUTDOWN_DELAY_SECONDS = 3000;
+
 const STATES = { off: State.OFF, on: State.ON, paused: State.PAUSED };
 
 type PoweredNode = Omit<Node, "power">;
@@ -66,8 +75,12 @@ export class Power {
   private readonly mutex = new Mutex();
   private diskCheck = { atMs: 0, hasFailed: false };
   private phase: Phase = "unadopted";
+  /** Whether the sandbox is set up. */
+  private hasBooted = false;
   /** The processes that PREPARE_FREEZE has found. */
   private toFreeze: readonly ProcessId[] = [];
+  /** How often somebody has switched the node off. */
+  private switchedOff = 0;
   /** Unix time at which FREEZE last stopped them. */
   frozenMs = 0;
 
@@ -107,12 +120,30 @@ export class Power {
         this.toFreeze = this.allProcesses();
       },
       [Action.FREEZE]: () => this.freeze(),
+      [Action.REBOOT]: () => this.restart(() => this.shutDown()),
     };
+    if (SWITCHES_OFF.has(action)) this.switchedOff++;
 
     const before = this.state;
     await actions[action]();
     const state = Object.entries(State).find(([, value]) => value === this.state)?.[0];
     if (this.state !== before) this.deps.log.info("the node's power state has changed", { state });
+  }
+
+  /** Restarts the node if its process 1 has exited, as it does after reboot(2) or `reboot -f`. */
+  async restartIfCrashed(): Promise<void> {
+    const { sandbox } = this.node;
+    if (!this.hasBooted || this.phase !== "on" || !sandbox.hasPidNamespace || sandbox.init())
+      return;
+    this.deps.log.warn("the node's process 1 has exited; restarting the node");
+    await this.restart(() => this.cutPower());
+  }
+
+  /** The node stays off if somebody switches it off meanwhile. */
+  private async restart(powerOff: () => Promise<void>): Promise<void> {
+    const before = this.switchedOff;
+    await powerOff();
+    if (this.switchedOff === before) await this.powerOn();
   }
 
   /**
@@ -181,7 +212,7 @@ export class Power {
     const { paths, sandbox, services } = this.node;
 
     await this.mountDisk();
-    for (const dir of paths.directories) mkdirSync(dir, { recursive: true });
+    for (const dir of paths.directories) makeNodeDirectory(paths.root, dir);
     this.applyResources();
     await Promise.all([this.setUpSandbox(), sandbox.setLink("up")]);
 
@@ -191,8 +222,14 @@ export class Power {
 
   private async setUpSandbox(): Promise<void> {
     const { paths, sandbox } = this.node;
-    await sandbox.setUp();
     if (sandbox.isDedicated) await this.kernel.shareMounts(paths.kubelet, this.deps.log);
+    await sandbox.setUp();
+    this.hasBooted = true;
+  }
+
+  private async tearDownSandbox(): Promise<void> {
+    this.hasBooted = false;
+    await this.node.sandbox.tearDown();
   }
 
   private async mountDisk(): Promise<void> {
@@ -210,6 +247,7 @@ export class Power {
     // namespace.
     await this.killServices();
     await this.killAll(this.findProcesses());
+    await this.tearDownSandbox();
     await disk.remount();
     this.diskCheck.hasFailed = false;
   }
@@ -219,7 +257,7 @@ export class Power {
     return this.mutex.runExclusive(async () => {
       // A pod's processes can only be identified while its pause process runs.
       const victims = this.findProcesses();
-      const wasRunning = victims.length > 0;
+      const wasRunning = victims.length > 0 || this.hasBooted;
 
       // The order matters: a dying process closes its connections, and unmounting a container's
       // root syncs the disk.
@@ -228,6 +266,7 @@ export class Power {
         this.storage.cutPower();
       }
       await Promise.all([this.killServices(), this.killAll(victims)]);
+      await this.tearDownSandbox();
 
       if (wasRunning) await Promise.all([this.forgetConnections(), this.storage.remount()]);
     });
@@ -254,7 +293,11 @@ export class Power {
     await Promise.all(this.supervised.map((process) => process.stop(STOP_GRACE_MS)));
     await Promise.all([this.terminate(this.allProcesses(), STOP_GRACE_MS), this.killContainers()]);
     await this.terminate(this.allProcesses(), 0);
-    await this.mutex.runExclusive(() => this.storage.sync());
+    await this.mutex.runExclusive(async () => {
+      // It may have been powered on in the meantime.
+      if (!this.isPowered) await this.tearDownSandbox();
+      await this.storage.sync();
+    });
   }
 
   private async quiesce(): Promise<void> {
@@ -269,8 +312,10 @@ export class Power {
   }
 
   private async stopKubelet(): Promise<void> {
-    const { config, services } = this.node;
-    await services.find("kubelet")?.stop(STOP_GRACE_MS + config.shutdownPeriodMs, "SIGPWR");
+    const { paths, services } = this.node;
+    const text = inspect(() => readFileSync(join(paths.kubelet, SHUTDOWN_DELAY_FILE), "utf8"));
+    const delaySeconds = Math.min(Number(text) || 0, MAX_SHUTDOWN_DELAY_SECONDS);
+    await services.find("kubelet")?.stop(STOP_GRACE_MS + delaySeconds * 1000, "SIGPWR");
   }
 
   private async stopLeaseHolders(): Promise<void> {
@@ -345,7 +390,7 @@ export class Power {
 }
 
 /** Finds a node's processes without reading its disk. Docker's containers are left to Docker. */
-function findProcesses({ config, paths, sandbox }: PoweredNode): ProcessId[] {
+function findProcesses({ config, paths, sandbox, pids }: PoweredNode): ProcessId[] {
   // Services and shells have their own sessions. The agent's has its helpers, and in a container
   // also PID 1.
   const own = readStat("self")?.session;
@@ -353,7 +398,7 @@ function findProcesses({ config, paths, sandbox }: PoweredNode): ProcessId[] {
     (id) => readStat(id.pid)?.session !== own,
   );
   const inCgroup = config.docker || !config.cgroup ? [] : cgroupProcesses(config.cgroup.name);
-  return distinct([...inNetworks, ...inCgroup]).filter((id) => !sandbox.owns(id));
+  return distinct([...inNetworks, ...inCgroup, ...pids.list()]).filter((id) => !sandbox.owns(id));
 }
 
 const distinct = (all: readonly ProcessId[]): ProcessId[] =>

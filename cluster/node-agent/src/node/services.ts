@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type BaseDeps, replaceFile } from "@flotilla/process";
@@ -10,13 +10,8 @@ import {
   type ServiceConfig,
   NodeService_State as State,
 } from "@flotilla/rpc/node";
-import {
-  inspect,
-  joinDaemons,
-  type ProcessSpec,
-  SHELL_WRAPPER,
-  Supervised,
-} from "@flotilla/supervisor";
+import { joinDaemons, type ProcessSpec, Supervised } from "@flotilla/supervisor";
+import { enterAsService } from "../sandbox/enter.ts";
 import type { Node } from "./node.ts";
 
 const STOP_GRACE_MS = 5000;
@@ -27,9 +22,9 @@ const STOP_GRACE_MS = 5000;
  */
 export class Services {
   readonly all: readonly Supervised[];
-  private readonly node: Pick<Node, "config" | "sandbox">;
+  private readonly node: Pick<Node, "config" | "paths" | "sandbox" | "pids">;
 
-  constructor(node: Pick<Node, "config" | "sandbox">, deps: BaseDeps) {
+  constructor(node: Pick<Node, "config" | "paths" | "sandbox" | "pids">, deps: BaseDeps) {
     this.node = node;
     this.all = node.config.services.map((service) => new Supervised(this.specOf(service), deps));
   }
@@ -63,13 +58,13 @@ export class Services {
     return this.all.map(({ spec, process, isRestarting }) => ({
       name: spec.component,
       state: process ? State.RUNNING : isRestarting ? State.RESTARTING : State.STOPPED,
-      pid: process ? this.pidOnNode(process.pid) : 0,
+      pid: process ? this.node.pids.toNode(process.pid) : 0,
       // The record is written when the process starts.
       sinceMs: process
         ? Math.floor(statSync(spec.recordFile, { throwIfNoEntry: false })?.mtimeMs ?? 0)
         : 0,
       command: this.commandOf(this.configOf(spec.component)),
-      logFile: spec.logFile,
+      logFile: resolve("/", relative(this.node.paths.root || "/", spec.logFile)),
       disabled: this.isDisabled(spec.component),
     }));
   }
@@ -93,21 +88,12 @@ export class Services {
     return found;
   }
 
-  private specOf({
-    name,
-    command,
-    logFile,
-    recordFile,
-    joinsPidNamespace,
-  }: ServiceConfig): ProcessSpec {
+  private specOf({ name, command, logFile, recordFile, runsOnHost }: ServiceConfig): ProcessSpec {
     const { node } = this;
     return {
       component: name,
       argv: () => {
-        const namespace = joinsPidNamespace ? node.sandbox.pidNamespace() : undefined;
-        const enter = namespace
-          ? ["nsenter", `--pid=${namespace}`, "--no-fork", ...SHELL_WRAPPER]
-          : [];
+        const enter = runsOnHost ? [] : enterAsService(node.sandbox);
         return [...enter, ...this.commandOf(this.configOf(name))];
       },
       env: command?.env ?? {},
@@ -117,31 +103,14 @@ export class Services {
     };
   }
 
-  private commandOf({
-    command,
-    pidNamespaceFlag,
-    environmentFile,
-    argumentsVariable,
-  }: ServiceConfig): string[] {
-    const namespace = pidNamespaceFlag && this.node.sandbox.pidNamespace();
+  private commandOf({ command, environmentFile, argumentsVariable }: ServiceConfig): string[] {
     const environment =
       environmentFile &&
       unlessErrorCode(["ENOENT", "EIO"], () => readFileSync(environmentFile, "utf8"));
     return [
       ...(command?.argv ?? []),
-      ...(namespace ? [`${pidNamespaceFlag}=${namespace}`] : []),
       ...(environment ? argumentsIn(environment, argumentsVariable) : []),
     ];
-  }
-
-  /**
-   * Returns a process's pid in the node's PID namespace, or 0 if it runs outside of it. See NSpid
-   * in proc_pid_status(5).
-   */
-  private pidOnNode(pid: number): number {
-    if (!this.node.sandbox.pidNamespace()) return pid;
-    const status = inspect(() => readFileSync(`/proc/${pid}/status`, "utf8")) ?? "";
-    return Number(/^NSpid:\t\d+\t(\d+)/m.exec(status)?.[1] ?? 0);
   }
 }
 

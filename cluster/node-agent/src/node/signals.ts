@@ -23,8 +23,7 @@ export async function signalTarget(
     : await findComponents(node, target ? [target.value] : []);
 
   const act = async (container: PodContainer): Promise<void> => {
-    const all = () =>
-      isPod ? findProcesses(container, node.sandbox.pidNamespace()) : [container.main];
+    const all = () => (isPod ? findProcesses(container, node.sandbox.init()) : [container.main]);
     switch (action) {
       case LifecycleAction.KILL:
         signal(container.main, "SIGKILL");

@@ -2,14 +2,24 @@ import { type ChildProcess, spawn } from "node:child_process";
 import type { Clock, Logger } from "@flotilla/base";
 import { createLoopDeviceFiles } from "@flotilla/linux/loop-device.ts";
 import { run } from "@flotilla/process/command.ts";
+import { type ProcessId, readNamespaceId, readStat } from "@flotilla/process/proc.ts";
 import type { ContainerSandbox } from "@flotilla/rpc/node";
 import { ContainerLink } from "./container-link.ts";
+import { enterNamespaces } from "./enter.ts";
+import { mountRoot, type NodeRoot, type RootSource, unmountVolumes } from "./root-file-system.ts";
 import type { Link, Sandbox } from "./sandbox.ts";
 
-/** A node of Docker Compose. The agent is the container's main process. */
+/**
+ * A node of Docker Compose. The container's mount namespace gets the node's root, so that
+ * `docker compose exec` enters the node. The agent runs in a copy, which still has the volume.
+ */
 export class Container implements Sandbox {
   readonly isDedicated = true;
+  readonly hasPidNamespace = false;
   private readonly config: ContainerSandbox;
+  private readonly getRoot: () => RootSource;
+  private readonly initPid: number;
+  private isMounted = false;
   private readonly logFiles: readonly string[];
   private readonly log: Logger;
   private readonly containerLink: ContainerLink;
@@ -19,9 +29,16 @@ export class Container implements Sandbox {
   /** @param logFiles are copied to the container's log */
   constructor(
     config: ContainerSandbox,
+    getRoot: () => RootSource,
     logFiles: readonly string[],
-    deps: { clock: Clock; log: Logger },
+    deps: { clock: Clock; log: Logger; containerPid?: number | undefined },
   ) {
+    const { containerPid } = deps;
+    if (!containerPid || readNamespaceId(containerPid, "mnt") === readNamespaceId("self", "mnt"))
+      throw new Error("--container-pid must name a process in another mount namespace");
+
+    this.initPid = containerPid;
+    this.getRoot = getRoot;
     this.config = config;
     this.logFiles = logFiles;
     this.log = deps.log;
@@ -29,7 +46,30 @@ export class Container implements Sandbox {
   }
 
   async setUp(): Promise<void> {
-    if (this.isSetUp) return;
+    if (!this.isSetUp) await this.setUpContainer();
+    if (!this.isMounted) mountRoot(this.root, this.log);
+    this.isMounted = true;
+  }
+
+  async tearDown(): Promise<void> {
+    if (this.isMounted) unmountVolumes(this.root);
+    this.isMounted = false;
+  }
+
+  init(): ProcessId | undefined {
+    return this.isMounted ? readStat(this.initPid) : undefined;
+  }
+
+  enter(): string[] {
+    if (!this.isMounted) throw new Error("the node is not running");
+    return enterNamespaces(this.initPid, ["--mount"]);
+  }
+
+  private get root(): NodeRoot {
+    return { ...this.getRoot(), initPid: this.initPid, hasOwnProc: false };
+  }
+
+  private async setUpContainer(): Promise<void> {
     await this.containerLink.configure({ addresses: this.config.addresses });
     // where this isn't allowed, flotillad has made volumes plain directories
     createLoopDeviceFiles();
@@ -50,10 +90,6 @@ export class Container implements Sandbox {
 
   setLink(state: "up" | "down"): Promise<void> {
     return this.containerLink.set(state);
-  }
-
-  pidNamespace(): undefined {
-    return undefined;
   }
 
   owns(): boolean {

@@ -7,6 +7,7 @@ import type { Sandbox } from "./sandbox.ts";
  */
 export class Host implements Sandbox {
   readonly isDedicated = false;
+  readonly hasPidNamespace = false;
 
   /**
    * Deletes the rules of faults that an agent has left behind when it crashed. Their owners apply
@@ -25,8 +26,14 @@ export class Host implements Sandbox {
 
   async setLink(): Promise<void> {}
 
-  pidNamespace(): undefined {
+  async tearDown(): Promise<void> {}
+
+  init(): undefined {
     return undefined;
+  }
+
+  enter(): string[] {
+    return [];
   }
 
   owns(): boolean {

@@ -6,8 +6,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { commandLine, readNamespaceId, readStat } from "@flotilla/process/proc.ts";
+import { systemClock } from "@flotilla/process/system-clock.ts";
 import { SHELL_WRAPPER, wrappedProcess } from "@flotilla/supervisor";
 import { eventually } from "@flotilla/testing";
+import { NodePids } from "../node/node-pids.ts";
 import { ProcessNamespaces } from "./process-namespaces.ts";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
@@ -19,12 +21,10 @@ test("a process joins its node's PID namespace, is found by its host pid, and is
   const namespaces = new ProcessNamespaces(dir);
 
   try {
-    const file = namespaces.open("worker1");
-    assert.equal(
-      new ProcessNamespaces(dir).open("worker1"),
-      file,
-      "the next agent finds the namespace",
-    );
+    await namespaces.create("worker1", systemClock, () => {});
+    const init = new ProcessNamespaces(dir).first("worker1");
+    assert.ok(init, "the next agent finds the namespace");
+    const file = `/proc/${init.pid}/ns/pid`;
 
     const shell = spawn(
       "nsenter",
@@ -37,6 +37,13 @@ test("a process joins its node's PID namespace, is found by its host pid, and is
     });
     assert.equal(readNamespaceId(child, "pid"), readlinkSync(file));
     assert.notEqual(readlinkSync(file), readNamespaceId("self", "pid"));
+
+    const pids = new NodePids({ hasPidNamespace: true, init: () => init });
+    assert.deepEqual(
+      pids.list().map(({ pid }) => pids.toNode(pid)),
+      [1, 2],
+    );
+    assert.deepEqual([pids.toAgent(2), pids.toAgent(3)], [child, 0]);
 
     const exited = once(shell, "exit");
     namespaces.remove("worker1");

@@ -1,7 +1,8 @@
-import { spawnSync } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { isAlive, type ProcessId, signal } from "@flotilla/process/proc.ts";
+import { type Clock, sleep } from "@flotilla/base";
+import { run } from "@flotilla/process/command.ts";
+import { commandLine, isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { readRecord, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
 
 /**
@@ -14,11 +15,13 @@ const START = '"$@" < /dev/null > /dev/null 2>&1 & echo $!';
  * survives `kill 1`.
  */
 const INIT = ["env", "--ignore-signal=CHLD", "sleep", "infinity"];
+const UNSHARE = ["unshare", "--mount", "--ipc", "--propagation=slave", "--mount-proc", "--"];
+const POLL_INTERVAL_MS = 2;
 
 /**
- * The nodes' PID namespaces (pid_namespaces(7)), so that `ps` on a node only lists what runs there.
+ * The nodes' PID, mount and IPC namespaces; see namespaces(7).
  *
- * A namespace lives as long as its PID 1, which only sleeps. Owns the file `<dir>/<node>.json` with
+ * They live as long as their PID 1, which only sleeps. Owns the file `<dir>/<node>.json` with
  * that process's pid.
  */
 export class ProcessNamespaces {
@@ -26,15 +29,6 @@ export class ProcessNamespaces {
 
   constructor(dir: string) {
     this.dir = dir;
-  }
-
-  /**
-   * Returns the file of a node's namespace, creating it if needed.
-   * @throws Error if that fails
-   */
-  open(node: string): string {
-    const before = this.first(node);
-    return `/proc/${(before ?? this.create(node)).pid}/ns/pid`;
   }
 
   /** Returns a node's PID 1, identified by its host pid. */
@@ -49,17 +43,30 @@ export class ProcessNamespaces {
     rmSync(this.file(node), { force: true });
   }
 
-  private create(node: string): ProcessId {
+  /**
+   * Creates a node's namespaces. They only count as existing once `prepare` has returned.
+   * @param prepare gets the pid of PID 1
+   * @throws Error if that fails
+   */
+  async create(node: string, clock: Clock, prepare: (pid: number) => void): Promise<void> {
     mkdirSync(this.dir, { recursive: true });
-    const start = ["setsid", "unshare", "--pid", "--", "sh", "-c", START, "sh", ...INIT];
-    const [executable, ...args] = [...withOwnerLabel(this.file(node)), ...start];
-    const { stdout, stderr, error } = spawnSync(executable!, args, { encoding: "utf8" });
-    const record = Number(stdout) > 0 ? writeRecord(this.file(node), Number(stdout), 0) : undefined;
-    if (!record)
-      throw new Error(
-        `could not create a PID namespace for ${node}: ${error?.message ?? stderr.trim()}`,
-      );
-    return record;
+    const start = ["setsid", "unshare", "--pid", "--", "sh", "-c", START, "sh"];
+    const label = withOwnerLabel(this.file(node));
+    const init = readStat(Number(await run([...label, ...start, ...UNSHARE, ...INIT])));
+
+    // It must have loaded its libraries before its root changes.
+    const isSleeping = ({ pid }: ProcessId) =>
+      commandLine(pid).startsWith("sleep\0") && readStat(pid)?.state === "S";
+    while (init && isAlive(init) && !isSleeping(init)) await sleep(clock, POLL_INTERVAL_MS);
+    if (!init || !isAlive(init)) throw new Error(`could not create the namespaces of ${node}`);
+
+    try {
+      prepare(init.pid);
+      writeRecord(this.file(node), init.pid, 0);
+    } catch (error) {
+      signal(init, "SIGKILL");
+      throw error;
+    }
   }
 
   private file(node: string): string {

@@ -17,6 +17,18 @@ export interface Sandbox {
   readonly isDedicated: boolean;
   /** Prepares the sandbox for the node's services. It runs each time the node is powered on. */
   setUp(): Promise<void>;
+  /** Releases the node's mounts. It runs when the node is off, and its processes have exited. */
+  tearDown(): Promise<void>;
+  /** Returns the node's process 1. Undefined while the node is off, and on a host. */
+  init(): ProcessId | undefined;
+  /** Whether the agent is outside the node's PID namespace, which is that of `init`. */
+  readonly hasPidNamespace: boolean;
+  /**
+   * Returns the command prefix that runs a process on the node. With `hasPidNamespace`, it is a
+   * child of nsenter(1), which gets these flags.
+   * @throws Error if the node is off
+   */
+  enter(flags?: readonly string[]): string[];
   /**
    * Returns undefined while the node isn't attached to the node network. A host never is: it routes
    * to the others.
@@ -27,11 +39,6 @@ export interface Sandbox {
    * it.
    */
   setLink(state: "up" | "down"): Promise<void>;
-  /**
-   * Returns the file of the node's PID namespace, creating it if needed. Undefined if the agent
-   * runs in that namespace.
-   */
-  pidNamespace(): string | undefined;
   /** Whether a process belongs to the sandbox itself, and keeps running while the node is off. */
   owns(process: ProcessId): boolean;
   close(): void;

@@ -25,11 +25,7 @@ const PROVISIONER = "flotilla:local-volume-provisioner";
 export async function createAddons(clock: Clock, api: ApiClient): Promise<void> {
   const [role, binding] = permissions().filter(({ metadata }) => metadata.name === PROVISIONER);
   const create = [
-    () =>
-      api.create(
-        StorageClasses,
-        standardStorageClass({ nodesDir: "/nodes", image: () => "busybox" }),
-      ),
+    () => api.create(StorageClasses, standardStorageClass({ image: () => "busybox" })),
     () => api.create(RuntimeClasses, runtimeClass("process")),
     () => api.create(ClusterRoles, role as ClusterRole),
     () => api.create(ClusterRoleBindings, binding as ClusterRoleBinding),

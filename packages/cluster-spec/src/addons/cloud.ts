@@ -1,7 +1,7 @@
-import { dirname, join } from "node:path";
 import type { CSIDriver, DaemonSet, Deployment, StorageClass } from "@flotilla/api";
-import { escapeContainerArg, urlHost } from "@flotilla/base";
+import { urlHost } from "@flotilla/base";
 import { failoverArgs } from "../failover.ts";
+import { FLOTILLA_PATHS, NODE_PATHS } from "../node-paths.ts";
 import { apiServiceAddress } from "../spec.ts";
 import { hostPathMounts } from "./host-path-mounts.ts";
 import { networkDaemon } from "./network-daemonset.ts";
@@ -11,18 +11,14 @@ import type { AddonConfig } from "./objects.ts";
 const DISK_DRIVER = "disk.flotilla.dev";
 
 /** The CSI node plugin, which lets pods on every node use cloud volumes. */
-export const cloudDisk = ({ nodesDir, image }: AddonConfig): DaemonSet =>
+export const cloudDisk = ({ image }: AddonConfig): DaemonSet =>
   networkDaemon(
     "cloud-disk",
     { runtimeClassName: "process" },
     {
       name: "cloud-disk",
       image: image("cloud-disk"),
-      args: [
-        "--node-name=$(NODE_NAME)",
-        `--node-root=${escapeContainerArg(nodesDir)}/$(NODE_NAME)`,
-        `--kubelet-dir=${escapeContainerArg(nodesDir)}/$(NODE_NAME)/var/lib/kubelet`,
-      ],
+      args: ["--node-name=$(NODE_NAME)", "--node-root=/", `--kubelet-dir=${NODE_PATHS.kubelet}`],
       resources: { requests: { cpu: "10m" } },
     },
   );
@@ -49,9 +45,8 @@ export const autoscalerAccount = { metadata };
  * Adds and removes cloud instances. Upstream's cluster-autoscaler can replace it, with the same
  * `--cloud-config`.
  */
-export function autoscaler({ nodesDir, installDirs, image, spec }: AddonConfig): Deployment {
-  const credentials = join(dirname(nodesDir), "cloud/autoscaler");
-  const { volumes, volumeMounts } = hostPathMounts([...installDirs, credentials]);
+export function autoscaler({ image, spec }: AddonConfig): Deployment {
+  const { volumes, volumeMounts } = hostPathMounts([FLOTILLA_PATHS.autoscaler]);
 
   return {
     apiVersion: "apps/v1",
@@ -76,7 +71,7 @@ export function autoscaler({ nodesDir, installDirs, image, spec }: AddonConfig):
               image: image(AUTOSCALER),
               args: [
                 "--cloud-provider=externalgrpc",
-                `--cloud-config=${escapeContainerArg(join(credentials, "cloud-config.yaml"))}`,
+                `--cloud-config=${FLOTILLA_PATHS.autoscaler}/cloud-config.yaml`,
                 `--kubernetes=https://${urlHost(apiServiceAddress(spec))}`,
                 ...failoverArgs(spec, "cluster-autoscaler"),
               ],

@@ -17,13 +17,10 @@ export function hostPathMounts(
   };
 }
 
-/**
- * Where no pod may have a hostPath volume, the runtime mounts an addon's directories instead
- * (host-access-policy.ts).
- */
+/** On a host, Flotilla may be installed on a file system that the image's root doesn't include. */
 export function addonMounts(
-  { deniesHostAccess, multiHost }: ClusterSpec,
+  { multiHost }: ClusterSpec,
   dirs: readonly string[],
 ): Partial<ReturnType<typeof hostPathMounts>> {
-  return deniesHostAccess ? {} : hostPathMounts(dirs, multiHost && "DirectoryOrCreate");
+  return multiHost ? hostPathMounts(dirs, "DirectoryOrCreate") : {};
 }

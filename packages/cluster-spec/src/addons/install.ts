@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { type Clock, joinHostPort } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { getInstallDirs, type Install } from "../install.ts";
+import { getInstallDirs } from "../install.ts";
 import type { Layout } from "../layout.ts";
 import { componentImage } from "../manifests/component-images.ts";
+import { NODE_INSTALL } from "../node-paths.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { applyAddons } from "./apply.ts";
 import type { AddonConfig } from "./objects.ts";
@@ -20,21 +20,15 @@ export async function installAddons(
   clock: Clock,
   spec: ClusterSpec,
   layout: Layout,
-  install: Install,
 ): Promise<string[]> {
-  const config = createAddonConfig(spec, layout, install);
+  const config = createAddonConfig(spec);
   const kubeconfig = clusterInfo(readFileSync(layout.adminKubeconfig, "utf8"), spec.loadBalancer);
   return applyAddons(client, clock, config, { kubeconfig, config: JSON.stringify(spec) });
 }
 
-export function createAddonConfig(
-  spec: ClusterSpec,
-  layout: Layout,
-  install: Install,
-): AddonConfig {
+export function createAddonConfig(spec: ClusterSpec): AddonConfig {
   return {
     spec,
-    nodesDir: join(layout.state, "nodes"),
     image: (component: string) => componentImage(component, spec),
     // Each replica needs its own node. Nodes with user-defined taints don't count, since DNS may
     // not tolerate them.
@@ -42,7 +36,7 @@ export function createAddonConfig(
       1,
       Math.min(DNS_REPLICAS, spec.nodes.filter(({ taints = [] }) => taints.length === 0).length),
     ),
-    installDirs: getInstallDirs(install),
+    installDirs: getInstallDirs(NODE_INSTALL),
     // The relay forwards queries to the host's name servers.
     upstreamDns: joinHostPort(spec.loadBalancer, 53),
   };

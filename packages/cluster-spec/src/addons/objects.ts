@@ -1,6 +1,6 @@
 import type { ConfigMap, DaemonSet, Deployment, Service } from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
-import { escapeContainerArg, urlHost } from "@flotilla/base";
+import { urlHost } from "@flotilla/base";
 import { getDistribution } from "../distribution.ts";
 import { failoverArgs, failoverFlags } from "../failover.ts";
 import { withFlags } from "../flags.ts";
@@ -20,11 +20,6 @@ import { networkDaemon, nodeName } from "./network-daemonset.ts";
 const NAMESPACE = "kube-system";
 
 export interface AddonConfig {
-  /**
-   * The path `<state>/nodes`, which has each node's root directory. Unused in multi-host clusters
-   * (`ClusterSpec.multiHost`), where all hosts have the same paths.
-   */
-  nodesDir: string;
   image: (component: string) => string;
   /**
    * Directories with Node.js and the bundles. DNS pods mount them, because their root may not
@@ -48,7 +43,7 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
   const access = config.spec.multiHost
     ? accountAccess("kube-proxy", config.installDirs)
     : {
-        kubeconfig: `${escapeContainerArg(config.nodesDir)}/$(NODE_NAME)/etc/kubernetes/kube-proxy.conf`,
+        kubeconfig: "/etc/kubernetes/kube-proxy.conf",
         pod: componentRuntime(config.spec),
         container: {},
       };
@@ -90,14 +85,9 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
 
 const DNS_LABELS = { "k8s-app": "kube-dns" };
 
-export const dnsHostDirs = ({ spec, installDirs, nodesDir }: AddonConfig): string[] => [
-  ...installDirs,
-  ...(spec.multiHost ? [] : [nodesDir]),
-];
-
 export function dnsDeployment(config: AddonConfig): Deployment {
   const { multiHost } = config.spec;
-  const { volumes, volumeMounts } = addonMounts(config.spec, dnsHostDirs(config));
+  const { volumes, volumeMounts } = addonMounts(config.spec, config.installDirs);
 
   return {
     apiVersion: "apps/v1",
@@ -140,14 +130,13 @@ export function dnsDeployment(config: AddonConfig): Deployment {
               args: [
                 multiHost
                   ? `--server=https://${urlHost(apiServiceAddress(config.spec))}`
-                  : `--kubeconfig=${escapeContainerArg(config.nodesDir)}/$(NODE_NAME)/etc/kubernetes/dns.conf`,
+                  : "--kubeconfig=/etc/kubernetes/dns.conf",
                 `--domain=${DNS_DOMAIN}`,
                 ...failoverArgs(config.spec, "kube-dns"),
                 ...(isIPv6Only(config.spec.network) ? ["--bind-address=::"] : []),
                 ...(config.spec.deniesHostAccess ? ["--corefile-local-files=false"] : []),
                 ...(config.upstreamDns ? [`--upstream=${config.upstreamDns}`] : []),
               ],
-              env: [nodeName],
               volumeMounts,
               resources: { requests: { cpu: "100m", memory: "70Mi" }, limits: { memory: "170Mi" } },
               ports: [

@@ -1,6 +1,5 @@
 // What Flotilla's components have built in, as addons for a distribution that lacks it.
 import type { APIService, Container, DaemonSet, Service } from "@flotilla/api";
-import { escapeContainerArg } from "@flotilla/base";
 import { loadBalancerRanges } from "../load-balancer-addresses.ts";
 import { componentRuntime } from "./multi-host.ts";
 import { networkDaemon } from "./network-daemonset.ts";
@@ -14,8 +13,7 @@ const ON_CONTROL_PLANE = { nodeSelector: { "node-role.kubernetes.io/control-plan
 /** The name of a DaemonSet, and of the Lease of its leader. */
 export const ADDON_CONTROLLERS = "addon-controllers";
 
-const locateFile = ({ nodesDir }: AddonConfig, name: string): string =>
-  `${escapeContainerArg(nodesDir)}/$(NODE_NAME)/etc/kubernetes/${name}`;
+const locateFile = (name: string): string => `/etc/kubernetes/${name}`;
 
 const createDaemonSet = (config: AddonConfig, pod: object, container: Container): DaemonSet =>
   networkDaemon(
@@ -29,7 +27,7 @@ export const createStandaloneDaemonSets = (config: AddonConfig): DaemonSet[] => 
     name: ADDON_CONTROLLERS,
     args: [
       "--controllers=service,local-volume-provisioner,ingress-activation",
-      `--kubeconfig=${locateFile(config, "controller-manager.conf")}`,
+      `--kubeconfig=${locateFile("controller-manager.conf")}`,
       "--leader-elect=true",
       `--leader-elect-resource-name=${ADDON_CONTROLLERS}`,
       `--load-balancer-addresses=${loadBalancerRanges(config.spec.network)}`,
@@ -40,8 +38,8 @@ export const createStandaloneDaemonSets = (config: AddonConfig): DaemonSet[] => 
   createDaemonSet(config, ON_CONTROL_PLANE, {
     name: METRICS,
     args: [
-      `--kubeconfig=${locateFile(config, "controller-manager.conf")}`,
-      `--cert-dir=${locateFile(config, "pki")}`,
+      `--kubeconfig=${locateFile("controller-manager.conf")}`,
+      `--cert-dir=${locateFile("pki")}`,
       `--secure-port=${METRICS_PORT}`,
     ],
     readinessProbe: { tcpSocket: { port: METRICS_PORT }, periodSeconds: 5 },
@@ -51,10 +49,7 @@ export const createStandaloneDaemonSets = (config: AddonConfig): DaemonSet[] => 
     {},
     {
       name: "network-policy",
-      args: [
-        `--kubeconfig=${locateFile(config, "kube-proxy.conf")}`,
-        "--hostname-override=$(NODE_NAME)",
-      ],
+      args: [`--kubeconfig=${locateFile("kube-proxy.conf")}`, "--hostname-override=$(NODE_NAME)"],
     },
   ),
 ];

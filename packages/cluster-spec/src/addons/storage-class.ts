@@ -1,5 +1,6 @@
 import type { StorageClass } from "@flotilla/api";
 import { getDistribution } from "../distribution.ts";
+import { NODE_PATHS } from "../node-paths.ts";
 import type { AddonConfig } from "./objects.ts";
 
 /**
@@ -9,7 +10,7 @@ import type { AddonConfig } from "./objects.ts";
  * A default class that users install overrides it, because the newest default wins.
  */
 export function standardStorageClass(
-  config: Pick<AddonConfig, "nodesDir" | "image"> & Partial<Pick<AddonConfig, "spec">>,
+  config: Pick<AddonConfig, "image"> & Partial<Pick<AddonConfig, "spec">>,
 ): StorageClass {
   const storage = config.spec?.deniesHostAccess ? "directory" : config.spec?.nodeStorage?.kind;
   return {
@@ -23,9 +24,7 @@ export function standardStorageClass(
     // Volumes are in the node's root directory, so they survive `flotilla stop` and are deleted
     // with the cluster. On hosts, `flotilla reset` removes them.
     parameters: {
-      nodePath: config.spec?.multiHost
-        ? "/var/lib/flotilla/volumes"
-        : `${config.nodesDir}/$(NODE_NAME)/var/lib/volumes`,
+      nodePath: config.spec?.multiHost ? "/var/lib/flotilla/volumes" : NODE_PATHS.volumes,
       // Parameters are immutable, so this must be an image that no upgrade replaces.
       helperImage: config.image(
         getDistribution(config.spec ?? {}).capabilities.builtInAddons

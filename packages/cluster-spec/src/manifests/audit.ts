@@ -1,8 +1,8 @@
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { stringify } from "yaml";
 import type { FlagValues } from "../flags.ts";
 import type { NodeLayout } from "../layout.ts";
-import { getHostPath, NODE_PATHS } from "../node-paths.ts";
+import { NODE_PATHS } from "../node-paths.ts";
 
 const LOG_MEGABYTES = 4;
 
@@ -48,7 +48,7 @@ export const AUDIT_POLICY = stringify({
 });
 
 export const auditPolicyFile = (layout: NodeLayout): string =>
-  join(layout.kubernetes, "audit-policy.yaml");
+  join(layout.kubernetes, "flotilla-audit-policy.yaml");
 
 export const auditLogFile = (layout: NodeLayout): string => join(layout.logs, "flotilla/audit.log");
 
@@ -75,7 +75,7 @@ export function getAuditLog(
   layout: NodeLayout,
 ): string | undefined {
   const path = hasCustomAudit(userFlags) ? userFlags?.["audit-log-path"] : auditLogFile(NODE_PATHS);
-  return !path || path === "-" ? undefined : getHostPath(layout, path);
+  return !path || path === "-" ? undefined : join(layout.root, resolve("/", path));
 }
 
 const hasCustomAudit = (userFlags: FlagValues | undefined): boolean =>

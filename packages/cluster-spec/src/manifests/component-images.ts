@@ -1,5 +1,6 @@
-import { mkdirSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { shellQuote, unlessErrorCode } from "@flotilla/base";
 import { addImage, normalizeImage } from "@flotilla/cri/images.ts";
 import { replaceFile } from "@flotilla/process";
 import {
@@ -10,7 +11,7 @@ import {
   getDistribution,
 } from "../distribution.ts";
 import { componentEnv, getBundlePath, type Install, nodeCommand, VERSION_TAG } from "../install.ts";
-import { KUBERNETES_DIRECTORIES } from "../node-paths.ts";
+import { FLOTILLA_PATHS, locateOnNode } from "../node-paths.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { CONTROL_PLANE_COMPONENTS } from "./control-plane.ts";
 import { bundleScript, etcdctlScript } from "./tool-scripts.ts";
@@ -45,13 +46,15 @@ export const isComponentImage = (name: string): boolean =>
 /**
  * Registers a process runtime image for each component. Its root is the node's own file system, and
  * its entrypoint is the component's binary.
+ * @param install as the nodes see it
  */
 export async function registerComponentImages(
   dir: string,
   install: Install,
   spec: ClusterSpec,
 ): Promise<void> {
-  const tools = writeEtcdTools(join(dirname(dir), "tools"), install);
+  const commands = spec.multiHost ? getCommandsDir(dir) : FLOTILLA_PATHS.commands;
+  writeCommands(getCommandsDir(dir), commands, install);
   const { capabilities, releases } = getDistribution(spec);
   const own = capabilities.builtInAddons ? COMPONENTS : [...COMPONENTS, ...STANDALONE];
   const programs = [
@@ -69,32 +72,47 @@ export async function registerComponentImages(
   await Promise.all(
     [...images].map(([name, { component, binary }]) => {
       const env = componentEnv(install, component, spec);
-      if (component === "etcd")
-        env["PATH"] = `${binary ? dirname(binary.path) : tools}:${env["PATH"]}`;
+      const program = binary && locateOnNode(binary.path);
+      env["PATH"] = [
+        program ? dirname(program) : commands,
+        dirname(install.node),
+        install.path,
+      ].join(":");
       return addImage(dir, {
         name,
         rootfs: "/",
-        entrypoint: binary ? [binary.path] : nodeCommand(install, component),
+        entrypoint: program ? [program] : nodeCommand(install, component),
         env: Object.entries(env).map(([key, value]) => `${key}=${value}`),
         // Anyone who can start a container on the node's root file system can read the cluster's
         // keys.
         namespaces: ["kube-system"],
-        ...(!spec.multiHost &&
-          CONTROL_PLANE_COMPONENTS.some((name) => name === component) && {
-            nodeDirectories: KUBERNETES_DIRECTORIES,
-          }),
       });
     }),
   );
 }
 
-/** Writes the commands of upstream's etcd image, for `kubectl exec`. etcdutl restores snapshots. */
-function writeEtcdTools(dir: string, install: Install): string {
-  mkdirSync(dir, { recursive: true });
-  replaceFile(join(dir, "etcd"), bundleScript(install, "etcd"), 0o755);
-  replaceFile(join(dir, "etcdutl"), bundleScript(install, "etcdutl"), 0o755);
-  replaceFile(join(dir, "etcdctl"), etcdctlScript(install, { restoresOwnFormat: true }), 0o755);
-  return dir;
+/** @param imageDir the directory of the registered images */
+export const getCommandsDir = (imageDir: string): string => join(dirname(imageDir), "tools");
+
+/**
+ * Writes the commands that upstream's images have in their PATH, such as kube-apiserver and etcdctl.
+ * @param onNode the path at which nodes have `dir`
+ */
+function writeCommands(dir: string, onNode: string, install: Install): void {
+  const write = (name: string, script: string) => {
+    if (unlessErrorCode(["ENOENT"], () => readFileSync(join(dir, name), "utf8")) !== script)
+      replaceFile(join(dir, name), script, 0o755);
+  };
+  mkdirSync(join(dir, "names"), { recursive: true });
+
+  for (const component of [...CONTROL_PLANE_COMPONENTS, "kube-proxy", "workload"]) {
+    // Node.js is started by this name, so that `ps` shows it.
+    unlessErrorCode(["EEXIST"], () => symlinkSync(install.node, join(dir, "names", component)));
+    const argv = nodeCommand({ ...install, node: join(onNode, "names", component) }, component);
+    write(component, `#!/bin/sh\nexec ${argv.map(shellQuote).join(" ")} "$@"\n`);
+  }
+  write("etcdutl", bundleScript(install, "etcdutl"));
+  write("etcdctl", etcdctlScript(install, { restoresOwnFormat: true }));
 }
 
 export const bundlesNeeded = (): string[] => [

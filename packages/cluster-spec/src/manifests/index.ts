@@ -6,6 +6,7 @@ export { AUDIT_POLICY, auditPolicyFile, getAuditLog, HOLLOW_NODES_USER } from ".
 export {
   ADDON_COMPONENTS,
   componentImage,
+  getCommandsDir,
   isComponentImage,
   isUpstreamImage,
   registerComponentImages,

@@ -54,7 +54,7 @@ export function staticPodManifest(
             name: pod.component,
             image,
             imagePullPolicy: "IfNotPresent",
-            args: pod.args.map(escapeContainerArg),
+            command: [pod.component, ...pod.args.map(escapeContainerArg)],
             ...(pod.env && {
               env: Object.entries(pod.env).map(([name, value]) => ({ name, value })),
             }),

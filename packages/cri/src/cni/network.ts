@@ -1,5 +1,7 @@
+import { resolve } from "node:path";
 import { beforeFirst } from "@flotilla/base";
 import { criErrors } from "../errors.ts";
+import { DEFAULT_DIR } from "./builtin/host-local.ts";
 import { loadNetwork } from "./conflist.ts";
 import { executableRunner, findPlugin } from "./invoke.ts";
 import type {
@@ -20,6 +22,8 @@ export interface NetworkOptions {
    * saves two or three processes.
    */
   builtin: Record<string, BuiltinPlugin>;
+  /** The node's root directory, if this process runs outside of it. Leases are kept in there. */
+  nodeRoot?: string;
 }
 
 export interface PodConnection {
@@ -62,7 +66,8 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
         "CNI",
         `failed to find plugin "${plugin.type}" in path [${options.binDirs.join(" ")}]`,
       );
-    return run(command, pluginInput(list, plugin, attachment, previous), attachment);
+    const conf = options.nodeRoot ? withLeasesIn(options.nodeRoot, plugin) : plugin;
+    return run(command, pluginInput(list, conf, attachment, previous), attachment);
   };
 
   return {
@@ -118,6 +123,15 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
     for (const plugin of list.plugins.toReversed())
       await call("DEL", list, plugin, attachment, undefined);
   }
+}
+
+function withLeasesIn(root: string, plugin: PluginConf): PluginConf {
+  const ipam = plugin["ipam"] as { dataDir?: string } | undefined;
+  if (!ipam) return plugin;
+  return {
+    ...plugin,
+    ipam: { ...ipam, dataDir: root + resolve("/", ipam.dataDir ?? DEFAULT_DIR) },
+  };
 }
 
 /**

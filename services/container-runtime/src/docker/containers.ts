@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { deleteOldest, sleep, unlessErrorCode } from "@flotilla/base";
 import { criErrors, matchesContainer, nanos } from "@flotilla/cri";
 import {
@@ -29,6 +29,7 @@ import {
   hasCriData,
   isManaged,
 } from "./labels.ts";
+import { type NodeOnHost, toHostConfig, toHostPath, toNodePath } from "./node-paths.ts";
 import type { PodCgroups } from "./pod-cgroups.ts";
 import { withPrivileges } from "./privileged.ts";
 import type { SandboxFiles } from "./sandbox-files.ts";
@@ -108,13 +109,14 @@ export class Containers {
       sandbox.linux?.resources,
     );
 
-    const created = await this.volumes.make(config.mounts, (mounts, volumeImages) => {
+    const onHost = toHostConfig(this.context.node, config);
+    const created = await this.volumes.make(onHost.mounts, (mounts, volumeImages) => {
       const labels = containerLabels(this.context.labels, sandboxId, {
         ...data,
         ...(volumeImages.length > 0 ? { volumeImages } : {}),
       });
       const request = containerRequest(
-        { ...config, mounts },
+        { ...onHost, mounts },
         sandboxId,
         imageId,
         labels,
@@ -146,9 +148,15 @@ export class Containers {
   /** Creates a symlink from log_path, where the kubelet expects the log, to Docker's log file. */
   private linkLog(id: string, logPath: string): void {
     if (!logPath) return;
-    mkdirSync(dirname(logPath), { recursive: true });
-    rmSync(logPath, { force: true });
-    symlinkSync(join(this.context.dockerRootDir, "containers", id, `${id}-json.log`), logPath);
+    const link = this.locateLog(logPath);
+    mkdirSync(dirname(link), { recursive: true });
+    rmSync(link, { force: true });
+    symlinkSync(join(this.context.dockerRootDir, "containers", id, `${id}-json.log`), link);
+  }
+
+  /** Returns the host's path of that symlink. */
+  private locateLog(logPath: string): string {
+    return join(toHostPath(this.context.node, dirname(logPath)).path, basename(logPath));
   }
 
   async start(id: string): Promise<void> {
@@ -207,7 +215,7 @@ export class Containers {
       "failed to remove the container",
       ignoreStatuses(this.inDocker(id).remove({ force: true, v: true }), [404, 409]),
     );
-    if (logPath) rmSync(logPath, { force: true });
+    if (logPath) rmSync(this.locateLog(logPath), { force: true });
     if (volumeImages) await this.volumes.collect(() => this.mountedImages());
   }
 
@@ -239,7 +247,7 @@ export class Containers {
       pid: found.State.Pid,
       sandboxID: getSandboxId(found.Config.Labels),
     });
-    return { status: toStatus(found, this.wasOomKilled(found)), info };
+    return { status: toStatus(found, this.wasOomKilled(found), this.context.node), info };
   }
 
   /**
@@ -321,7 +329,7 @@ export function criState(state: string): ContainerState {
   return ContainerState.CONTAINER_UNKNOWN;
 }
 
-function toStatus(c: ContainerInspectInfo, oomKilled: boolean): ContainerStatus {
+function toStatus(c: ContainerInspectInfo, oomKilled: boolean, node: NodeOnHost): ContainerStatus {
   const data = getCriData<ContainerData>(c.Config.Labels);
   const state = criState(c.State.Status);
   const exited = state === ContainerState.CONTAINER_EXITED;
@@ -353,7 +361,11 @@ function toStatus(c: ContainerInspectInfo, oomKilled: boolean): ContainerStatus 
     labels: data.labels,
     annotations: data.annotations,
     mounts: (c.Mounts ?? []).map((m) =>
-      Mount.create({ containerPath: m.Destination, hostPath: m.Source, readonly: !m.RW }),
+      Mount.create({
+        containerPath: m.Destination,
+        hostPath: toNodePath(node, m.Source),
+        readonly: !m.RW,
+      }),
     ),
     logPath: data.logPath,
     user: undefined, // the daemon doesn't report which groups it found in the image

@@ -3,6 +3,7 @@ import type { PodNetwork } from "@flotilla/cri";
 import type Docker from "dockerode";
 import type { HostConfig } from "dockerode";
 import type { ContainerLists } from "./container-lists.ts";
+import type { NodeOnHost } from "./node-paths.ts";
 
 export interface DockerDeps {
   clock: Clock;
@@ -13,6 +14,7 @@ export interface DockerDeps {
 
 export interface DockerConfig {
   rootDir: string;
+  node: NodeOnHost;
   /** Labels set on every container. They also identify the containers of this node. */
   labels: Record<string, string>;
   pauseImage: string;

@@ -56,11 +56,6 @@ export interface ProcessConfig {
   pulls: PullSettings;
   /** "overlayfs", "native", or "" to detect what the kernel supports. */
   snapshotter: string;
-  /**
-   * The file of the node's PID namespace (pid_namespaces(7)), or "" if the node shares this
-   * process's.
-   */
-  pidNamespace: string;
   /** The path of the containers' cgroups below each cgroup hierarchy. */
   cgroupParent: string;
   /** The file of a HostAccessPolicy. Without one, pods may access the host. */
@@ -112,15 +107,14 @@ function openContext(deps: ProcessDeps, config: ProcessConfig): ProcessContext {
   const containerStore = new StateStore<ContainerRecord>(join(config.rootDir, "containers"));
   return {
     ...deps,
-    node: readNodeFacts(config.pidNamespace !== ""),
+    node: readNodeFacts(),
     rootDir: config.rootDir,
-    images: new ProcessImages(deps, config.imageDir, config.pulls),
+    images: new ProcessImages(deps, config),
     hostAccess: config.hostAccessPolicy ? new HostAccessGuard(config.hostAccessPolicy) : undefined,
     cgroups: openCgroups(config.cgroupParent),
     events: new ContainerEvents(),
     orphans: new Orphans(deps.clock),
     pauseLocks: new KeyedMutex(),
-    pidNamespace: config.pidNamespace,
     nodeNetns: readNamespaceId("self", "net") ?? "",
     canOverlay: overlayCheck(config.rootDir, config.snapshotter),
     sandboxStore,

@@ -12,11 +12,11 @@ import {
   existsSync,
   mkdirSync,
   openSync,
-  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
+import { unlessErrorCode } from "@flotilla/base";
 import { criErrors, isNodeRootfs, PAUSE_COMMAND } from "@flotilla/cri";
 import {
   attachTree,
@@ -25,9 +25,11 @@ import {
   kernelAtLeast,
   MS,
   mount,
+  mountFlags,
   mountOverlay,
 } from "@flotilla/linux/mounts.ts";
 import { mknod } from "@flotilla/linux/syscalls.ts";
+import { ownMountPoints } from "@flotilla/process/mount-table.ts";
 import { MountPropagation } from "@flotilla/rpc/cri";
 import { bindTree } from "./bind-tree.ts";
 import type { Overlay } from "./image-volumes.ts";
@@ -41,6 +43,9 @@ import type { Spec } from "./spec/types.ts";
  */
 const MAX_UPPER_BYTES = 512 * 1024 * 1024;
 const CGROUPS = "/sys/fs/cgroup";
+/** Matches the mount points that may have a node's programs. A host has Flotilla's in /var/lib. */
+const PROGRAM_DIRECTORY =
+  /^\/(bin|etc|lib\w*|opt\/(busybox|flotilla)|sbin|usr)(\/|$)|^\/var(\/lib(\/flotilla)?)?$/;
 
 export interface BundlePlan {
   /** The container's state directory. Its path has no symlinks. */
@@ -123,14 +128,13 @@ export function mountBundle(plan: BundlePlan): void {
 /**
  * Makes the bundle of a pause container, whose root file system is in memory. It must run in a new
  * mount namespace.
- * @returns the device number of that file system
  */
 export function mountPauseBundle(
   dir: string,
   spec: Spec,
   binary: string,
   ids: IdRange | undefined,
-): number {
+): void {
   mount("", "/", "", MS.REC | MS.SLAVE);
   const bundle = mountBundleDirectory(dir);
   const rootfs = join(bundle, BUNDLE.rootfs);
@@ -143,7 +147,6 @@ export function mountPauseBundle(
   symlinkSync(binary, rootfs + PAUSE_COMMAND[0]);
   mount(binary, mountPoint(join(bundle, BUNDLE.volume(0)), true), "", MS.BIND);
   finishBundle(bundle, spec);
-  return statSync(rootfs).dev;
 }
 
 /**
@@ -158,6 +161,7 @@ function mountBundleDirectory(dir: string): string {
 
 function finishBundle(bundle: string, spec: Spec): void {
   hideUnusableCgroups();
+  unprotectProc();
   writeFileSync(`${bundle}/config.json`, JSON.stringify(spec), { mode: 0o600 });
 }
 
@@ -225,6 +229,7 @@ function mountRoot(
 
     const lower = tree.map(forPod);
     describeFailure("mount the image", () => mountOverlay(rootfs, lower, writable));
+    if (isNodeRootfs(tree)) mountPrograms(rootfs);
   } else bindMount(`${dir}/root`, rootfs, { recursive: true });
 
   for (const directory of directories) {
@@ -234,6 +239,17 @@ function mountRoot(
     if (!first || !ids) continue;
     for (let path = rootfs + directory; path.startsWith(first); path = dirname(path))
       chownSync(path, ids.first, ids.first);
+  }
+}
+
+/** An overlay on the node's "/" lacks what is mounted there, which may include its programs. */
+function mountPrograms(rootfs: string): void {
+  const points = [...new Set(ownMountPoints())].filter((path) => PROGRAM_DIRECTORY.test(path));
+  const outermost = points.filter((path) => !points.some((other) => path.startsWith(`${other}/`)));
+  for (const path of outermost) {
+    describeFailure(`mount ${path}`, () =>
+      bindMount(path, rootfs + path, { recursive: true, readonly: kernelAtLeast(5, 12) }),
+    );
   }
 }
 
@@ -263,6 +279,18 @@ function hideUnusableCgroups(): void {
   const unusable = existsSync(`${CGROUPS}/memory`) ? `${CGROUPS}/unified` : CGROUPS;
   if (existsSync(unusable))
     mount("tmpfs", unusable, "tmpfs", MS.NOSUID | MS.NODEV | MS.NOEXEC, "mode=755");
+}
+
+/**
+ * A node that shares the host's kernel has read-only mounts in /proc. crun needs one without them,
+ * to set a pod's sysctls, and to mount another in a user namespace.
+ */
+function unprotectProc(): void {
+  if (!mountFlags("/proc/sys/kernel").includes("ro")) return;
+  // A runtime in somebody else's container may not be allowed to. crun then reports what fails.
+  unlessErrorCode(["EPERM"], () =>
+    mount("proc", "/proc", "proc", MS.NOSUID | MS.NODEV | MS.NOEXEC),
+  );
 }
 
 function mountPoint(path: string, isFile: boolean): string {

@@ -78,7 +78,6 @@ export class Containers {
     mkdirSync(context.containerStore.path(id));
 
     let volumeImages: ContainerRecord["volumeImages"];
-    let admitted: ContainerConfig;
     try {
       volumeImages = await useImages(
         context,
@@ -87,8 +86,7 @@ export class Containers {
         config.mounts,
         sandbox.config.metadata?.namespace ?? "",
       );
-      admitted =
-        context.hostAccess?.admit(sandbox.config, { config, image, volumeImages }) ?? config;
+      context.hostAccess?.admit(sandbox.config, { config, image, volumeImages });
     } catch (error) {
       context.containerStore.remove(id);
       context.images.release(id);
@@ -100,7 +98,7 @@ export class Containers {
     const record: ContainerRecord = {
       id,
       sandboxId: sandbox.id,
-      config: admitted,
+      config,
       image,
       volumeImages,
       logPath: config.logPath && logDir ? `${logDir}/${config.logPath}` : "",

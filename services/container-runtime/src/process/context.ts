@@ -27,8 +27,6 @@ export interface ProcessContext {
   pauseLocks: KeyedMutex;
   /** Whether containers get their image's layers by overlayfs. Otherwise each one gets a copy. */
   canOverlay: () => Promise<boolean>;
-  /** The file of the node's PID namespace, or "" if it has none. */
-  pidNamespace: string;
   /** The node's network namespace, e.g. "net:[4026531840]". */
   nodeNetns: string;
   sandboxStore: StateStore<SandboxState>;

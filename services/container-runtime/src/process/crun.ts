@@ -3,6 +3,8 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { type NonEmpty, unlessErrorCode } from "@flotilla/base";
 import { tool } from "@flotilla/cri";
+import { mountFlags } from "@flotilla/linux/mounts.ts";
+import { ownMountPoints } from "@flotilla/process/mount-table.ts";
 import { hasOtherUsers, inUserNamespace } from "@flotilla/process/proc.ts";
 import { getBundlePath } from "./bundle.ts";
 import type { ProcessContext } from "./context.ts";
@@ -14,13 +16,15 @@ export const PID_FILE = "pid";
 export const CONSOLE_SOCKET = "console";
 const LOG_FILE = "crun.log";
 
-export function readNodeFacts(hasPidNamespace: boolean): NodeFacts {
+export function readNodeFacts(): NodeFacts {
   return {
     arch: process.arch,
     cgroupV2: existsSync("/sys/fs/cgroup/cgroup.controllers"),
     inUserNamespace: inUserNamespace(),
     hasOtherUsers: hasOtherUsers(),
-    hasPidNamespace,
+    readOnlyProcPaths: ownMountPoints().filter(
+      (path) => path.startsWith("/proc/") && mountFlags(path).includes("ro"),
+    ),
     capabilities: boundingSet(readFileSync("/proc/self/status", "utf8")),
     mountBinary: tool("mount"),
   };

@@ -21,7 +21,6 @@ import {
 import { Code } from "@flotilla/rpc";
 import {
   type ContainerConfig,
-  Mount,
   NamespaceMode,
   type NamespaceOption,
   type PodSandboxConfig,
@@ -59,10 +58,10 @@ export class HostAccessGuard {
       deny("entering a container of a static pod or a cluster component");
   }
 
-  /** Returns the configuration with which a new container runs. */
-  admit(sandbox: PodSandboxConfig, container: GuardedContainer): ContainerConfig {
+  /** Checks that a new container may run. */
+  admit(sandbox: PodSandboxConfig, container: GuardedContainer): void {
     const { config, image, volumeImages = {} } = container;
-    if (isStatic(sandbox)) return config;
+    if (isStatic(sandbox)) return;
 
     const policy: HostAccessPolicy = JSON.parse(readFileSync(this.policyFile, "utf8"));
     const podDir = join(policy.podsDir, sandbox.metadata?.uid ?? "");
@@ -79,12 +78,6 @@ export class HostAccessGuard {
       ? matchAddon(policy, container, podDir)
       : undefined;
     if (!addon?.privileged) checkPrivileges(config);
-
-    const hostMounts =
-      addon?.hostDirs.map((path) =>
-        Mount.create({ hostPath: path, containerPath: path, readonly: true }),
-      ) ?? [];
-    return { ...config, mounts: [...config.mounts, ...hostMounts] };
   }
 }
 

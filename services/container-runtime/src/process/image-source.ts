@@ -1,5 +1,6 @@
 import { statfs } from "node:fs/promises";
-import { type Clock, type Logger, type Timer, undefinedIfMissing } from "@flotilla/base";
+import { join } from "node:path";
+import { type Clock, type Logger, undefinedIfMissing } from "@flotilla/base";
 import {
   CriError,
   criErrors,
@@ -9,20 +10,19 @@ import {
   removeImage,
   type StoredImage,
 } from "@flotilla/cri";
+import { IMAGE_USES } from "@flotilla/cri/images.ts";
 import {
   type Credentials,
   canonicalName,
-  collectByDiskUse,
-  type Dial,
+  connectStoreWriter,
+  createStoreWriter,
   dialDirectly,
-  dialThrough,
   ImageError,
   type ImageGCPolicy,
   ImageStore,
   type Proxies,
   type StoredImage as PulledImage,
-  pullImage,
-  untilAborted,
+  type StoreWriter,
 } from "@flotilla/oci";
 import { Code } from "@flotilla/rpc";
 import type { AuthConfig, FilesystemUsage, Image } from "@flotilla/rpc/cri";
@@ -33,16 +33,13 @@ export interface PullSettings {
   registriesFile: string;
   dockerConfigFile: string;
   /**
-   * The unix socket of a process that makes the connections to registries. If it is "", this
-   * process makes them itself.
+   * The unix socket of a process that pulls and removes images, if this one can only read them. It
+   * has its own credentials, mirrors and garbage collection.
    */
-  dialSocket: string;
+  writerSocket: string;
   proxies: Proxies;
   collection: ImageGCPolicy;
 }
-
-/** The kubelet's image garbage collection has the same period. */
-const COLLECTION_PERIOD_MS = 5 * 60 * 1000;
 
 /**
  * The images of the process handler. Manually registered images take precedence over pulled ones.
@@ -50,20 +47,27 @@ const COLLECTION_PERIOD_MS = 5 * 60 * 1000;
 export class ProcessImages {
   private readonly deps: { clock: Clock; log: Logger };
   private readonly imageDir: string;
-  private readonly settings: PullSettings;
+  private readonly isReadOnly: boolean;
   private readonly store: ImageStore;
-  private readonly dial: Dial;
-  private readonly gcTimer: Timer;
+  private readonly writer: StoreWriter;
 
-  constructor(deps: { clock: Clock; log: Logger }, imageDir: string, settings: PullSettings) {
+  constructor(
+    deps: { clock: Clock; log: Logger },
+    { rootDir, imageDir, pulls }: { rootDir: string; imageDir: string; pulls: PullSettings },
+  ) {
     this.deps = deps;
     this.imageDir = imageDir;
-    this.settings = settings;
-    this.store = new ImageStore(settings.storeDir, deps.clock);
-    this.dial = settings.dialSocket
-      ? dialThrough(settings.dialSocket)
-      : dialDirectly(settings.proxies);
-    this.gcTimer = deps.clock.setInterval(() => void this.collect(), COLLECTION_PERIOD_MS);
+    this.isReadOnly = pulls.writerSocket !== "";
+
+    const usesDir = this.isReadOnly ? join(rootDir, IMAGE_USES) : undefined;
+    this.store = new ImageStore(pulls.storeDir, deps.clock, usesDir);
+    this.writer = this.isReadOnly
+      ? connectStoreWriter(pulls.writerSocket)
+      : createStoreWriter(
+          this.store,
+          { ...deps, dial: dialDirectly(pulls.proxies) },
+          { ...pulls, arch: process.arch },
+        );
   }
 
   async find(reference: string): Promise<StoredImage | undefined> {
@@ -95,13 +99,8 @@ export class ProcessImages {
     const registered = await findImage(this.imageDir, image);
     if (registered) return registered;
 
-    await this.collect();
-    const { registriesFile, dockerConfigFile } = this.settings;
-    const config = { registriesFile, dockerConfigFile, arch: process.arch };
-
     try {
-      const deps = { ...this.deps, dial: untilAborted(this.dial, signal) };
-      const pulled = await pullImage(this.store, deps, config, image, credentialsOf(auth));
+      const pulled = await this.writer.pull(image, credentialsOf(auth), signal);
       this.deps.log.info("pulled image", {
         image: pulled.name,
         digest: pulled.repoDigest,
@@ -124,8 +123,8 @@ export class ProcessImages {
   }
 
   async remove(reference: string): Promise<void> {
-    if (await removeImage(this.imageDir, reference)) return;
-    await this.store.removeNamed(reference);
+    if (!this.isReadOnly && (await removeImage(this.imageDir, reference))) return;
+    await this.writer.remove(reference);
   }
 
   /**
@@ -157,18 +156,7 @@ export class ProcessImages {
   }
 
   close(): void {
-    this.gcTimer.cancel();
-  }
-
-  private async collect(): Promise<void> {
-    const { clock, log } = this.deps;
-    try {
-      const removed = await collectByDiskUse(this.store, clock, this.settings.collection);
-      if (removed.length > 0)
-        log.info("removed unused images, since the disk is nearly full", { images: removed });
-    } catch (error) {
-      log.warn("could not remove unused images", { error });
-    }
+    this.writer.close();
   }
 
   private fromStore(image: PulledImage): StoredImage {

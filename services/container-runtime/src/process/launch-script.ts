@@ -5,9 +5,9 @@ import type { ContainerRecord } from "./state.ts";
 
 /**
  * The input for a container's monitor, a shell that does the job of containerd's shim: it records
- * the exit code even if the runtime is down. The processes are, with optional ones in brackets:
+ * the exit code even if the runtime is down. The processes are:
  *
- *     [nsenter, into the node's PID namespace] → sh, the monitor → crun → the container's command
+ *     sh, the monitor → crun → the container's command
  *
  * crun and its children are in the container's cgroups. A plain container has no crun. The
  * monitor's child reports on fd 3 with a line "main <stat line>" before it execs, or with an error
@@ -23,13 +23,6 @@ export interface LaunchPlan extends Limits {
   plain: boolean;
   /** Whether a plain container has a terminal. */
   terminal: boolean;
-  /** The file of the node's PID namespace, which the runtime is not in, or "" if there is none. */
-  nodePidNamespace: string;
-  /**
-   * The command prefix that gives a plain container the node's own directories and /proc. Empty if
-   * it uses the host's directories.
-   */
-  enterNode: readonly string[];
   /** crun, or the command of a plain container. */
   command: readonly string[];
 }
@@ -58,39 +51,17 @@ export function launchScripts(plan: LaunchPlan): {
     // behind.
     plan.plain ? "kill -KILL 0" : keep,
   ];
-  const shell: NonEmpty<string> = ["/bin/sh", `${plan.dir}/monitor`];
   return {
-    argv: plan.nodePidNamespace ? [...inPidNamespace(plan.nodePidNamespace), ...shell] : shell,
+    argv: ["/bin/sh", `${plan.dir}/monitor`],
     scripts: { monitor: monitor.join("\n"), ...(plan.terminal ? { terminal: child } : {}) },
   };
 }
 
-function execChild({ terminal, nodePidNamespace, enterNode, command }: LaunchPlan): string {
-  const mountProc = nodePidNamespace ? withOwnProc() : [];
-  const enter = enterNode.length > 0 ? enterNode : mountProc;
+function execChild({ terminal, command }: LaunchPlan): string {
   // With a terminal, stderr is that terminal already.
   const descriptors = `${terminal ? "" : "2>&5 "}5>&- 3>&-`;
-  return `read -r l < /proc/self/stat; printf 'main %s\\n' "$l" >&3\n${execLine([...enter, ...command])} ${descriptors}`;
+  return `read -r l < /proc/self/stat; printf 'main %s\\n' "$l" >&3\n${execLine(command)} ${descriptors}`;
 }
-
-/** Returns the prefix that runs a command in the PID namespace of this file. */
-export const inPidNamespace = (file: string): NonEmpty<string> => [
-  tool("nsenter"),
-  `--pid=${file}`,
-  "--",
-];
-
-/**
- * Returns the prefix that mounts the /proc of a command's PID namespace, since processes look up
- * their own and their children's PIDs there.
- */
-export const withOwnProc = (): string[] => [
-  tool("unshare"),
-  "--mount",
-  "--propagation=unchanged",
-  "--mount-proc",
-  "--",
-];
 
 export const execLine = (argv: readonly string[]): string =>
   `exec ${argv.map(shellQuote).join(" ")}`;

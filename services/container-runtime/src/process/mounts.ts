@@ -7,7 +7,6 @@ import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import { findMount, mountTable } from "@flotilla/process/mount-table.ts";
 import { type Mount, MountPropagation } from "@flotilla/rpc/cri";
 import type { PlannedMount } from "./image-volumes.ts";
-import { isInNodeDirectory } from "./node-directories.ts";
 import type { Volume } from "./spec/input.ts";
 import type { ContainerRecord } from "./state.ts";
 
@@ -52,11 +51,10 @@ export function isIdentity(mounts: Mount[]): boolean {
  * Whether a container runs in the node's file system and network, as the cluster's components do.
  */
 export function isPlain({ config, image }: ContainerRecord, hostNetwork: boolean): boolean {
-  const mounts = config.mounts.filter((mount) => !isInNodeDirectory(image, mount));
   return (
     hostNetwork &&
     isNodeRootfs(getRootfsLayers(image)) &&
-    isIdentity(mounts) &&
+    isIdentity(config.mounts) &&
     !config.linux?.securityContext?.readonlyRootfs
   );
 }

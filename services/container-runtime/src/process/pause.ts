@@ -1,28 +1,18 @@
 // Starts a pod's pause container. crun exits once it runs, so a sandbox costs one small process.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  statSync,
-} from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readFileSync, realpathSync } from "node:fs";
 import type { Socket } from "node:net";
 import { text } from "node:stream/consumers";
-import { type NonEmpty, unlessErrorCode } from "@flotilla/base";
 import { criErrors, pauseBinary, TOOL_ENV } from "@flotilla/cri";
 import { inNewMountNamespace } from "@flotilla/linux/mounts.ts";
 import { replaceFile } from "@flotilla/process";
-import { isAlive, PROCESS_GONE_OR_FOREIGN, type ProcessId } from "@flotilla/process/proc.ts";
+import { isAlive, type ProcessId } from "@flotilla/process/proc.ts";
 import { mountPauseBundle } from "./bundle.ts";
 import type { ProcessContext } from "./context.ts";
 import { detachedRunCommand, PID_FILE, removeState, withoutTimestamps } from "./crun.ts";
-import { inPidNamespace, withOwnProc } from "./launch-script.ts";
-import { identify, readPids } from "./pids.ts";
-import { pauseSpec, sharesPids } from "./spec/pause.ts";
+import { identify } from "./pids.ts";
+import { pauseSpec } from "./spec/pause.ts";
 import type { SandboxState } from "./state.ts";
 import { validateSysctls } from "./sysctls.ts";
 import { getIdRange } from "./user-namespace.ts";
@@ -46,22 +36,17 @@ export async function startPause(
   const ids = getIdRange(config);
   const spec = pauseSpec({ node: context.node, config, ids, binary });
 
-  // The pod's PID namespace is nested in the node's.
-  const isNested = sharesPids(config) && context.pidNamespace !== "";
-  const run = detachedRunCommand(context, id, dir);
-  const [executable, ...args]: NonEmpty<string> = isNested
-    ? [...inPidNamespace(context.pidNamespace), ...withOwnProc(), ...run]
-    : run;
-  const { crun, rootDevice } = inNewMountNamespace(() => ({
-    rootDevice: mountPauseBundle(dir, spec, binary, ids),
+  const [executable, ...args] = detachedRunCommand(context, id, dir);
+  const crun = inNewMountNamespace(() => {
+    mountPauseBundle(dir, spec, binary, ids);
     // The pause process inherits the three pipes.
-    crun: spawn(executable, args, {
+    return spawn(executable, args, {
       detached: true,
       env: TOOL_ENV,
       cwd: "/",
       timeout: START_TIMEOUT_MS,
-    }),
-  }));
+    });
+  });
 
   const errors = text(crun.stderr).catch(() => ""); // it is destroyed below
   try {
@@ -72,7 +57,7 @@ export async function startPause(
       );
 
     const pid = readFileSync(`${dir}/${PID_FILE}`, "utf8").trim();
-    const pause = identify(isNested ? findNested(pid, rootDevice) : Number(pid));
+    const pause = identify(Number(pid));
     if (!isAlive(pause)) throw notStarted("the pause process exited");
 
     (crun.stdout as Socket).on("close", onExiting).resume().unref();
@@ -96,17 +81,4 @@ function installPause(rootDir: string): string {
     chmodSync(path, 0o755);
   }
   return path;
-}
-
-/**
- * Finds the pause process by its PID in the node's namespace. Other nodes have the same PIDs, but
- * not the same root file system.
- */
-function findNested(pidOnNode: string, rootDevice: number): number | undefined {
-  const hasRoot = (pid: number) =>
-    unlessErrorCode(PROCESS_GONE_OR_FOREIGN, () => statSync(`/proc/${pid}/root`))?.dev ===
-    rootDevice;
-  return readdirSync("/proc")
-    .map(Number)
-    .find((pid) => pid > 0 && readPids(pid).at(-2) === pidOnNode && hasRoot(pid));
 }

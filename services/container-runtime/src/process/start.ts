@@ -12,9 +12,8 @@ import { isHostNetwork, type ProcessContext, requireSandbox } from "./context.ts
 import { CONSOLE_SOCKET, lastError, PID_FILE, runCommand } from "./crun.ts";
 import { getLimits, launchScripts, plainCommand } from "./launch-script.ts";
 import { isPlain } from "./mounts.ts";
-import { enterNodeCommand } from "./node-directories.ts";
 import { getPipePath } from "./output-pipe.ts";
-import { identify, readPids } from "./pids.ts";
+import { identify } from "./pids.ts";
 import { makePipes } from "./pipes.ts";
 import { type ContainerPlan, planContainer } from "./plan.ts";
 import { readReport } from "./report.ts";
@@ -112,8 +111,6 @@ function startMonitor(
     ...getLimits(record),
     plain: !bundle,
     terminal: terminal && !bundle,
-    nodePidNamespace: context.pidNamespace,
-    enterNode: bundle ? [] : enterNodeCommand(context.rootDir, record.image, record.config.mounts),
     command: bundle ? runCommand(context, record.id, dir, terminal) : plainCommand(plan.process),
   });
   for (const [name, text] of Object.entries(scripts)) writeFileSync(`${dir}/${name}`, text);
@@ -172,8 +169,7 @@ async function waitForCrun(
       `OCI runtime create failed: ${why}${userHint(context, why)}`,
     );
   }
-  // That is its PID in crun's namespace, which may be nested in the runtime's.
-  return identify(listChildren(crun.pid).find((child) => readPids(child).includes(pid)));
+  return identify(listChildren(crun.pid).find((child) => child === Number(pid)));
 }
 
 /** Explains why a rootless container can't switch to its user. */

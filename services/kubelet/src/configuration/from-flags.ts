@@ -11,7 +11,6 @@ import { parseTaint, UNINITIALIZED } from "../node/registration.ts";
 import { shutdownSteps } from "../node/shutdown.ts";
 import { bytes } from "../pods/quantity.ts";
 import { startsFor } from "../starts/slots.ts";
-import { onHost } from "../volumes/host-path.ts";
 
 export type KubeletFlags = Flags<typeof KUBELET_FLAGS>;
 
@@ -22,10 +21,9 @@ const readFile = (path: string): string => readFileSync(path, "utf8");
  * @throws FlagError
  */
 export async function buildKubeletConfig(
-  given: KubeletFlags,
+  flags: KubeletFlags,
   deps: BaseDeps,
 ): Promise<KubeletConfig> {
-  const flags = withHostPaths(given);
   const nodeName = (flags["hostname-override"] || hostname()).toLowerCase();
   const nodeIPs = flags["node-ip"].length > 0 ? flags["node-ip"] : [firstAddress()];
   return {
@@ -41,27 +39,6 @@ export async function buildKubeletConfig(
   };
 }
 
-/**
- * The flags whose paths can also come from a KubeletConfiguration, which names files as the node's
- * users see them.
- */
-const NODE_PATH_FLAGS = [
-  "pod-manifest-path",
-  "pod-logs-dir",
-  "resolv-conf",
-  "client-ca-file",
-  "tls-cert-file",
-  "tls-private-key-file",
-] as const;
-
-function withHostPaths(flags: KubeletFlags): KubeletFlags {
-  const paths = NODE_PATH_FLAGS.map((name) => [
-    name,
-    onHost(flags["host-path-mounts"], flags[name]),
-  ]);
-  return { ...flags, ...Object.fromEntries(paths) };
-}
-
 const pathSettings = (flags: KubeletFlags) => ({
   rootDirectory: flags["root-dir"],
   podLogsDirectory: flags["pod-logs-dir"],
@@ -69,9 +46,7 @@ const pathSettings = (flags: KubeletFlags) => ({
   manifestPath: flags["pod-manifest-path"],
   resolvConf: flags["resolv-conf"],
   hostsFile: flags["hosts-file"],
-  hostPathMounts: flags["host-path-mounts"],
   confineVolumesTo: flags["confine-volumes-to"],
-  readOnlyHostPaths: flags["read-only-host-paths"],
   secretsInMemory: flags["secrets-in-memory"],
 });
 

@@ -172,24 +172,6 @@ describe("storage drivers", { concurrency: true }, () => {
     );
   });
 
-  test("paths are translated for a driver that mounts the kubelet's directory at /var/lib/kubelet", async (t) => {
-    const mounts: Record<string, string> = {};
-    const k = await setUp(t, false, { hostPathMounts: mounts });
-    mounts["/var/lib/kubelet"] = k.kubeletRoot;
-    const driver = await startCsiDriver(k.kubeletRoot, NAME, {
-      kubeletDirectory: "/var/lib/kubelet",
-    });
-    t.after(() => driver.stop());
-
-    await k.api.create(Pods, k.usesIt("a"));
-    await k.running("a");
-    const volume = `pods/${k.pod("a")!.metadata.uid}/volumes/kubernetes.io~csi/v/mount`;
-    const [staged, published] = driver.requests;
-    assert.match(staged.stagingTargetPath, /^\/var\/lib\/kubelet\/plugins\//);
-    assert.equal(published.targetPath, `/var/lib/kubelet/${volume}`);
-    assert.equal(readFileSync(join(k.kubeletRoot, volume, "name"), "utf8"), "disk-1");
-  });
-
   test("a driver with tokenRequests receives service account tokens as secrets", async (t) => {
     const k = await setUp(t, false);
     const spec = {

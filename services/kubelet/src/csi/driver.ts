@@ -16,9 +16,6 @@ import {
  */
 const CALL_TIMEOUT_MS = 120_000;
 
-/** The fields of requests that contain paths. */
-const PATHS = new Set(["stagingTargetPath", "targetPath", "volumePath"]);
-
 /**
  * After these errors, the operation may still be in progress, or may have completed with its
  * response lost.
@@ -41,13 +38,10 @@ export const isFinal = (error: unknown): boolean =>
 /** The connection to the node service of a storage driver. */
 export class CsiDriver {
   private readonly channel: Channel;
-  private readonly toDriverPath: (path: string) => string;
   private known: Promise<ReadonlySet<number>> | undefined;
 
-  /** @param toDriverPath translates a kubelet path to the path that the driver sees */
-  constructor(clock: Clock, socket: string, toDriverPath: (path: string) => string) {
+  constructor(clock: Clock, socket: string) {
     this.channel = new Channel(`unix://${socket}`, { clock });
-    this.toDriverPath = toDriverPath;
   }
 
   info = (): Promise<NodeGetInfoResponse> => this.call(NodeService.nodeGetInfo, {});
@@ -93,12 +87,6 @@ export class CsiDriver {
   }
 
   private call<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> {
-    const paths = Object.entries(request as Record<string, unknown>).filter(
-      ([field, path]) => PATHS.has(field) && path !== "",
-    );
-    const named = Object.fromEntries(
-      paths.map(([field, path]) => [field, this.toDriverPath(path as string)]),
-    );
-    return this.channel.call(method, { ...request, ...named }, { timeoutMs: CALL_TIMEOUT_MS });
+    return this.channel.call(method, request, { timeoutMs: CALL_TIMEOUT_MS });
   }
 }

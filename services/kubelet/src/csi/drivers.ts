@@ -24,18 +24,13 @@ export class CsiDrivers {
     return this.drivers;
   }
 
-  async onRegistered(
-    name: string,
-    socket: string,
-    versions: readonly string[],
-    toDriverPath: (path: string) => string,
-  ): Promise<void> {
+  async onRegistered(name: string, socket: string, versions: readonly string[]): Promise<void> {
     if (!versions.some((version) => /^v?1\./.test(version))) {
       throw new Error(
         `supported CSI versions are 1.x, the driver ${name} has ${versions.join(", ") || "none"}`,
       );
     }
-    const driver = new CsiDriver(this.deps.clock, socket, toDriverPath);
+    const driver = new CsiDriver(this.deps.clock, socket);
     try {
       await this.deps.onRegistered(name, driver);
     } catch (error) {

@@ -35,7 +35,6 @@ export interface HostFiles {
     mount: VolumeMount,
     volume: string,
     subPath: string,
-    mayCreate?: boolean,
   ): Promise<SubPath>;
   /**
    * Returns the path that replaces a volume's directory, if the volume must be prepared for disk

@@ -38,8 +38,8 @@ export const linuxFiles = (root: string, bindMount?: BindMount): HostFiles => ({
     await chmod(path, mode); // the umask may have removed some of the bits
   },
 
-  async subPath(pod, container, mount, volume, subPath, mayCreate) {
-    const path = await prepareSubPath(container, mount, volume, subPath, mayCreate);
+  async subPath(pod, container, mount, volume, subPath) {
+    const path = await prepareSubPath(container, mount, volume, subPath);
     if (!bindMount) return { path, mustCheck: true };
     // The bind mount is in the pod's directory, so it is unmounted with the pod's volumes.
     const index = container.volumeMounts!.indexOf(mount);

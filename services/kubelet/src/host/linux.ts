@@ -78,8 +78,6 @@ export function createLinuxHost(
             config.secretsInMemory && canUseTmpfs(pod, machineInfo.kernelVersion),
         },
         rootDirectory,
-        config.hostPathMounts,
-        config.readOnlyHostPaths,
       ),
     watchStaticPods: (deps, deliver, signal) => runStaticPods(deps, config, deliver, signal),
     rotateLogs: (podCache, signal) =>

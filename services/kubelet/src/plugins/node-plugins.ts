@@ -42,11 +42,7 @@ export interface NodePluginDeps {
  */
 export function createNodePlugins(
   deps: NodePluginDeps,
-  {
-    rootDirectory: root,
-    nodeName,
-    hostPathMounts,
-  }: Pick<KubeletConfig, "rootDirectory" | "nodeName" | "hostPathMounts">,
+  { rootDirectory: root, nodeName }: Pick<KubeletConfig, "rootDirectory" | "nodeName">,
 ): NodePlugins {
   const { client, clock, log, recorder } = deps;
   const writer = new CsiNodeWriter(client, nodeName);
@@ -55,12 +51,7 @@ export function createNodePlugins(
 
   const claims = new DraManager({ client, clock, log, changed: deps.podChanged }, root, nodeName);
   const types = { CSIPlugin: drivers, DRAPlugin: claims };
-  const registry = new PluginManager(
-    { clock, log },
-    join(root, "plugins_registry"),
-    types,
-    hostPathMounts,
-  );
+  const registry = new PluginManager({ clock, log }, join(root, "plugins_registry"), types);
 
   const csiDriver = (name: string) => client.get(CSIDrivers, name);
   const inUse = async (volumesInUse: readonly string[]) => {

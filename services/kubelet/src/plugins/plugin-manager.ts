@@ -5,7 +5,6 @@ import { Channel } from "@flotilla/rpc";
 import { type PluginInfo, RegistrationService } from "@flotilla/rpc/plugin-registration";
 import { formatError } from "../errors.ts";
 import { DirectoryWatcher } from "../files/directory-watcher.ts";
-import { onHost, onNode } from "../volumes/host-path.ts";
 
 /**
  * The poll interval while a registration is failing, or a plugin may create its socket in a
@@ -21,14 +20,8 @@ const MAX_RETRY_MS = 60_000;
 export interface PluginHandler {
   /**
    * Called when a plugin has registered. Rejects with the reason if it can't be used.
-   * @param nameFor translates a kubelet path to the path that the plugin sees
    */
-  onRegistered(
-    name: string,
-    socket: string,
-    versions: readonly string[],
-    nameFor: (path: string) => string,
-  ): Promise<void>;
+  onRegistered(name: string, socket: string, versions: readonly string[]): Promise<void>;
   onDeregistered(name: string): Promise<void>;
 }
 
@@ -42,7 +35,6 @@ export class PluginManager {
   private readonly dir: string;
   /** By the name that plugins give as their type. */
   private readonly types: Readonly<Record<string, PluginHandler>>;
-  private readonly mounts: Readonly<Record<string, string>>;
   /**
    * The plugins by socket. Of several instances of a plugin, the one that registered last is used.
    */
@@ -50,17 +42,10 @@ export class PluginManager {
   private hasSubdirectories = false;
   private readonly failed = new Map<string, { tries: number; retryAtMs: number }>();
 
-  /** @param mounts maps node paths to host paths, as for `onHost` */
-  constructor(
-    deps: PluginManager["deps"],
-    dir: string,
-    types: PluginManager["types"],
-    mounts: PluginManager["mounts"] = {},
-  ) {
+  constructor(deps: PluginManager["deps"], dir: string, types: PluginManager["types"]) {
     this.deps = deps;
     this.dir = dir;
     this.types = types;
-    this.mounts = mounts;
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -136,12 +121,7 @@ export class PluginManager {
     const handler = this.types[type];
     if (!handler)
       throw new Error(`no handler registered for plugin type: ${type} at socket ${socket}`);
-    // A plugin sees the node's directories through hostPath volumes. If it reports its socket by
-    // the node's path, all other paths are translated too.
-    const reachable = onHost(this.mounts, endpoint || socket);
-    const nameFor = (path: string) =>
-      reachable === (endpoint || socket) ? path : onNode(this.mounts, path);
-    await handler.onRegistered(name, reachable, supportedVersions, nameFor);
+    await handler.onRegistered(name, endpoint || socket, supportedVersions);
     this.sockets.set(socket, { type, name });
   }
 

@@ -11,8 +11,6 @@ export const simulatedConfig = (nodeName: string, address: string): KubeletConfi
   rootDirectory: "/var/lib/kubelet",
   podLogsDirectory: "/var/log/pods",
   cniConfDirectory: "",
-  hostPathMounts: {},
-  readOnlyHostPaths: [],
   secretsInMemory: false,
   manifestPath: "",
   clusterDNS: ["10.96.0.10"],

@@ -10,8 +10,6 @@ export interface DriverOptions {
   topology?: Record<string, string>;
   /** Whether the driver also expands volumes on the node. */
   expands?: boolean;
-  /** Where the driver sees the kubelet's directory, if that isn't its real path. */
-  kubeletDirectory?: string;
   /** Called before each call. It can throw to fail the call, with a gRPC code if necessary. */
   before?(call: string): void;
 }
@@ -40,16 +38,12 @@ export async function startCsiDriver(root: string, name: string, options: Driver
       }
     };
 
-  const real = (path: string) =>
-    options.kubeletDirectory ? path.replace(options.kubeletDirectory, root) : path;
-  const node = nodeCalls(name, options, handler, real);
+  const node = nodeCalls(name, options, handler);
 
   const dir = join(root, "plugins_registry");
   mkdirSync(dir, { recursive: true });
   const socket = join(dir, `${name}-reg.sock`);
-  const endpoint = options.kubeletDirectory
-    ? socket.replace(root, options.kubeletDirectory)
-    : socket;
+  const endpoint = socket;
   const registration = {
     getInfo: handler("register", () => ({
       type: "CSIPlugin",
@@ -80,12 +74,7 @@ export async function startCsiDriver(root: string, name: string, options: Driver
 
 type HandlerFactory = (call: string, reply?: (request: any) => object) => (request: any) => any;
 
-function nodeCalls(
-  name: string,
-  options: DriverOptions,
-  handler: HandlerFactory,
-  real: (path: string) => string,
-) {
+function nodeCalls(name: string, options: DriverOptions, handler: HandlerFactory) {
   const capability = (type: number) => ({ type: { $case: "rpc", value: { type } } });
 
   return {
@@ -100,15 +89,15 @@ function nodeCalls(
     nodeStageVolume: handler("stage"),
     nodeUnstageVolume: handler("unstage"),
     nodePublishVolume: handler("publish", ({ targetPath, volumeId }) => {
-      mkdirSync(real(targetPath), { recursive: true });
-      writeFileSync(join(real(targetPath), "name"), volumeId);
+      mkdirSync(targetPath, { recursive: true });
+      writeFileSync(join(targetPath, "name"), volumeId);
       return {};
     }),
     nodeExpandVolume: handler("expand", ({ capacityRange }) => ({
       capacityBytes: capacityRange.requiredBytes,
     })),
     nodeUnpublishVolume: handler("unpublish", ({ targetPath }) => {
-      rmSync(real(targetPath), { recursive: true, force: true });
+      rmSync(targetPath, { recursive: true, force: true });
       return {};
     }),
   };

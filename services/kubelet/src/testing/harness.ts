@@ -87,8 +87,6 @@ function config(root: string): KubeletConfig {
     rootDirectory: join(root, "kubelet"),
     podLogsDirectory: join(root, "logs"),
     cniConfDirectory: join(root, "cni"),
-    hostPathMounts: {},
-    readOnlyHostPaths: [],
     secretsInMemory: false,
     manifestPath: join(root, "manifests"),
     clusterDNS: ["10.96.0.10"],

@@ -1,33 +1,7 @@
 import { existsSync } from "node:fs";
 import { chmod, mkdir, realpath, stat, writeFile } from "node:fs/promises";
-import { dirname, join, normalize } from "node:path";
+import { dirname } from "node:path";
 import { ignoreErrorCodes } from "@flotilla/base";
-
-/** Returns the node path of the innermost mount that contains a path on this node. */
-export function findMount(
-  mounts: Readonly<Record<string, string>>,
-  path: string,
-): string | undefined {
-  const clean = normalize(path);
-  const containsPath = (mount: string) => clean === mount || clean.startsWith(`${mount}/`);
-  const [innermost] = Object.keys(mounts)
-    .filter(containsPath)
-    .sort((a, b) => b.length - a.length);
-  return innermost;
-}
-
-/** Translates a path on this node to the path on its host. */
-export function onHost(mounts: Readonly<Record<string, string>>, path: string): string {
-  const mount = findMount(mounts, path);
-  return mount === undefined ? path : join(mounts[mount]!, normalize(path).slice(mount.length));
-}
-
-/** Translates a host path to the path on this node. The inverse of `onHost`. */
-export const onNode = (mounts: Readonly<Record<string, string>>, path: string): string =>
-  onHost(
-    Object.fromEntries(Object.entries(mounts).map(([nodePath, host]) => [host, nodePath])),
-    path,
-  );
 
 /**
  * Checks the type of a hostPath, and creates the file or directory for the *OrCreate types.

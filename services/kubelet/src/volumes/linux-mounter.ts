@@ -21,12 +21,12 @@ import { csiVolumeSpec } from "../csi/requests.ts";
 import type { CsiVolumes } from "../csi/volumes.ts";
 import { formatError } from "../errors.ts";
 import type { Exec } from "../exec.ts";
-import type { Pod, Volume } from "../pods/pod.ts";
+import type { Pod } from "../pods/pod.ts";
 import { writeAtomically } from "./atomic-writer.ts";
 import type { ResolvedVolume } from "./claims.ts";
 import { volumeFiles } from "./files.ts";
 import { requireConfinedVolume } from "./host-access.ts";
-import { blockDevice, findMount, onHost, prepareHostPath } from "./host-path.ts";
+import { blockDevice, prepareHostPath } from "./host-path.ts";
 import { expandImageBacked, mountImageBacked } from "./image-backed.ts";
 import { ensureTmpfs, type MountTmpfs, tmpfsMounter } from "./in-memory.ts";
 import { expandLocal, mountLocal } from "./local.ts";
@@ -55,27 +55,11 @@ export class LinuxMounter implements VolumeMounter {
   private readonly deps: MounterDeps;
   private readonly mountTmpfs: MountTmpfs;
   private readonly root: string;
-  private readonly hostPathMounts: Record<string, string>;
-  private readonly readOnlyHostPaths: readonly string[];
 
-  constructor(
-    deps: MounterDeps,
-    root: string,
-    hostPathMounts: Record<string, string> = {},
-    readOnlyHostPaths: readonly string[] = [],
-  ) {
+  constructor(deps: MounterDeps, root: string) {
     this.deps = deps;
     this.mountTmpfs = tmpfsMounter(deps.exec);
     this.root = root;
-    this.hostPathMounts = hostPathMounts;
-    this.readOnlyHostPaths = readOnlyHostPaths;
-  }
-
-  isOnReadOnlyMount(pod: Pod, volume: Volume): boolean {
-    const plan = planVolume(this.root, pod, volume);
-    if (plan.kind !== "hostPath" && plan.kind !== "local") return false;
-    const mount = findMount(this.hostPathMounts, plan.kind === "local" ? plan.source : plan.path);
-    return mount !== undefined && this.readOnlyHostPaths.includes(mount);
   }
 
   async addPod(uid: string): Promise<void> {
@@ -112,17 +96,11 @@ export class LinuxMounter implements VolumeMounter {
 
         return plan.path;
       case "hostPath": {
-        const path = onHost(this.hostPathMounts, plan.path);
+        const { path } = plan;
         if (block) return blockDevice(path);
         if (persistent?.metadata.annotations?.[LOCAL_PATH_FS_TYPE])
           return this.imageBacked(pod, path, { ...resolved, persistent }, isMounted);
 
-        // Without a type, the runtime would create the directory.
-        const wouldCreate =
-          (plan.type === "" || plan.type.endsWith("OrCreate")) &&
-          this.isOnReadOnlyMount(pod, volume) &&
-          !existsSync(path);
-        if (wouldCreate) throw new Error(`mkdir ${plan.path}: read-only file system`);
         await prepareHostPath(
           path,
           plan.type,
@@ -175,7 +153,7 @@ export class LinuxMounter implements VolumeMounter {
     const persistent = resolved.persistent!;
     const mountOptions = persistent.spec?.mountOptions ?? [];
     const local = {
-      path: onHost(this.hostPathMounts, plan.source),
+      path: plan.source,
       fsType: plan.fsType,
       readOnly,
       mountOptions,

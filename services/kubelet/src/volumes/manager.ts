@@ -12,11 +12,6 @@ export interface MountedVolume {
   /** The path on this node, or "" if the volume is an image. */
   path: string;
   readOnly: boolean;
-  /**
-   * Set if the volume is on a read-only mount of the node, so that even the kubelet must not create
-   * anything in it.
-   */
-  onReadOnlyMount?: true;
   /** Set if the path is a device file. */
   block?: true;
   /** The image, if the volume is one. The runtime mounts it itself. */
@@ -54,8 +49,6 @@ export interface VolumeMounter {
     sources: VolumeSources,
     isMounted: boolean,
   ): Promise<string>;
-  /** Whether a volume is in a directory that the node may only read. */
-  isOnReadOnlyMount?(pod: Pod, volume: Volume): boolean;
   /**
    * Unmounts the pod's volumes and removes its directory.
    * @throws Error if a volume is still mounted
@@ -93,13 +86,7 @@ export class VolumeManager {
     await this.mounter.addPod(pod.metadata.uid);
     const volumes = usedVolumes(pod);
 
-    const isOnReadOnlyMount = ({ volume }: ResolvedVolume) =>
-      this.mounter.isOnReadOnlyMount?.(pod, volume) ?? false;
-    const found = await this.resolve(pod, volumes, sources);
-    const resolved = found.map((one) => ({
-      ...one,
-      readOnly: one.readOnly || isOnReadOnlyMount(one),
-    }));
+    const resolved = await this.resolve(pod, volumes, sources);
 
     const isMounted = ({ volume }: ResolvedVolume) =>
       this.mounted.get(pod.metadata.uid)?.has(volume.name) ?? false;
@@ -127,7 +114,6 @@ export class VolumeManager {
         const group = getVolumeGid(one.persistent);
         if (group !== undefined) mountedVolume.group = group;
         if (one.block) mountedVolume.block = true;
-        if (isOnReadOnlyMount(one)) mountedVolume.onReadOnlyMount = true;
         return [volume.name, mountedVolume];
       }),
     );

@@ -69,14 +69,7 @@ export async function containerMounts(
     }
 
     const { path, mustCheck } = subPath
-      ? await input.files.subPath(
-          pod,
-          container,
-          mount,
-          volume.path,
-          subPath,
-          !volume.onReadOnlyMount,
-        )
+      ? await input.files.subPath(pod, container, mount, volume.path, subPath)
       : { path: volume.path, mustCheck: false };
     const faultFs = await input.files.faultFs?.(pod, container, mount, path, mustCheck);
     if (mustCheck && !faultFs) checkedPaths.push(path);

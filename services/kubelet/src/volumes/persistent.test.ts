@@ -420,39 +420,3 @@ test("the runtime gets a mount of the subPath, and a symlink that a container ha
     message: 'failed to prepare subPath for volumeMount "d" of container "c"',
   });
 });
-
-test("volumes in a read-only mount of the node are read-only, and nothing is created in it", async () => {
-  const host = join(dir, "host");
-  mkdirSync(join(host, "sub"), { recursive: true });
-  const deps = { clock: new FakeClock(), random: seededRandom(1), exec: async () => "" };
-  const mounter = new LinuxMounter(deps, join(dir, "root"), { "/data": host, "/data/out": host }, [
-    "/data",
-  ]);
-  const { sources } = mounting(undefined, {});
-
-  const mountsOf = async (path: string, subPath = "") => {
-    const container = { name: "c", volumeMounts: [{ name: "d", mountPath: "/d", subPath }] };
-    const pod: Pod = {
-      ...usesClaim(),
-      spec: { containers: [container], volumes: [{ name: "d", hostPath: { path } }] },
-    };
-    const volumes = await new VolumeManager(mounter, () => {}).mount(pod, sources);
-    const root = join(dir, "root");
-    const { mounts } = await containerMounts(pod, container, {
-      root,
-      volumes,
-      env: new Map(),
-      hostsFile: "",
-      files: linuxFiles(root),
-    });
-    return mounts[0];
-  };
-
-  assert.equal((await mountsOf("/data/sub"))?.readonly, true);
-  assert.equal((await mountsOf("/data", "sub"))?.readonly, true);
-  assert.equal((await mountsOf("/data/out"))?.readonly, false);
-
-  await assert.rejects(mountsOf("/data/new"), /mkdir \/data\/new: read-only file system/);
-  await assert.rejects(mountsOf("/data", "new"), /failed to prepare subPath/);
-  assert.deepEqual(readdirSync(host), ["sub"]);
-});

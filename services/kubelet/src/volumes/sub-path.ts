@@ -39,7 +39,6 @@ export async function prepareSubPath(
   mount: VolumeMount,
   volume: string,
   subPath: string,
-  mayCreate = true,
 ): Promise<string> {
   if (subPath.startsWith("/"))
     throw configError(`error SubPath \`${subPath}\` must not be an absolute path`);
@@ -50,11 +49,9 @@ export async function prepareSubPath(
   const { mode } = await stat(base);
   let path = base;
   for (const segment of segments) {
-    path = await resolveSegment(base, path, segment, mayCreate ? mode & 0o7777 : undefined).catch(
-      (error) => {
-        throw subPathError(container, mount, error);
-      },
-    );
+    path = await resolveSegment(base, path, segment, mode & 0o7777).catch((error) => {
+      throw subPathError(container, mount, error);
+    });
     if (path !== base && !path.startsWith(`${base}/`)) {
       throw subPathError(container, mount);
     }
@@ -89,18 +86,18 @@ export async function openSubPath(
 
 /**
  * Returns where `name` in a directory of the volume leads to. If it is missing, it becomes a
- * directory with `mode`, if that is given.
+ * directory with `mode`.
  */
 async function resolveSegment(
   base: string,
   path: string,
   name: string,
-  mode: number | undefined,
+  mode: number,
 ): Promise<string> {
   const dir = await openDirectory(base, path);
   try {
     const next = pathAt(dir, name);
-    if (mode !== undefined && !(await lstat(next).catch(undefinedIfMissing))) {
+    if (!(await lstat(next).catch(undefinedIfMissing))) {
       await mkdir(next);
       const created = await open(next, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
       // mkdir's own mode would be changed by the umask

@@ -20,9 +20,9 @@ import {
 import { removeSharedImages } from "../../cluster/index.ts";
 import { readState } from "../../config/index.ts";
 import type { Uplink } from "../../egress/index.ts";
-import { clusterLabels, removeContainerdLeftovers } from "../../nodes/index.ts";
+import { clusterLabels } from "../../nodes/index.ts";
 import { acquireSingletonLock, singletonLockName } from "../singleton-lock.ts";
-import { findDaemon, findInNamespaces, findSupervised, killAll, nodeNames } from "./processes.ts";
+import { findDaemon, findInNamespaces, findSupervised, killAll } from "./processes.ts";
 
 export interface RemovalDeps {
   clock: Clock;
@@ -73,7 +73,6 @@ export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<
   await removeTree(layout.clusterFile);
   await killAll(clock, () => [...supervised(), ...inNamespaces()]);
   await deps.hostLink?.close(spec?.network ?? ANY_NETWORK);
-  for (const name of nodeNames(layout)) removeContainerdLeftovers(layout.node(name));
   // This frees the loop devices of node disks and volumes, too.
   await unmountForRemoval(layout.state, log);
   if (layout.scope) await new UserScope(layout.scope, clock).stop();

@@ -59,7 +59,11 @@ export async function planCluster(
 
   const cgroupProblem =
     docker?.state === "running" ? dockerCgroupProblem(docker.engine.cgroupDriver) : undefined;
-  const preferred = cgroupProblem ? { ...initial, dockerCgroupProblem: cgroupProblem } : initial;
+  const preferred = {
+    ...initial,
+    ...(docker?.state === "running" && { dockerRootDir: docker.engine.rootDir }),
+    ...(cgroupProblem && { dockerCgroupProblem: cgroupProblem }),
+  };
   const noDocker =
     docker && (dockerProblem(docker, deps.isRoot)?.message ?? dockerResourceProblem(preferred));
   const spec: ClusterSpec =

@@ -11,7 +11,7 @@ import {
 import { REAL_NODES } from "@flotilla/api/hollow.ts";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { getProxyMode, type Install } from "@flotilla/cluster-spec";
+import { getProxyMode } from "@flotilla/cluster-spec";
 import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index.ts";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Cluster } from "../../cluster/index.ts";
@@ -42,7 +42,7 @@ export async function readProxyMode(client: ApiClient): Promise<string | undefin
  */
 export async function switchProxyMode(
   cluster: Cluster,
-  { clock, install }: { clock: Clock; install: Install },
+  { clock }: { clock: Clock },
   signal: AbortSignal,
 ): Promise<void> {
   const client = cluster.apiClient();
@@ -50,7 +50,7 @@ export async function switchProxyMode(
   const mode = getProxyMode(spec);
 
   if ((await readProxyMode(client)) !== mode) {
-    await installAddons(client, clock, spec, cluster.layout, install);
+    await installAddons(client, clock, spec, cluster.layout);
     if ((await readProxyMode(client)) !== mode) {
       throw new UsageError(
         `kube-proxy can't be switched to ${mode} mode, because its DaemonSet was changed or deleted. To restore it: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`,

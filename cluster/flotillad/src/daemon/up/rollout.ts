@@ -1,9 +1,14 @@
+import { isDeepStrictEqual } from "node:util";
 import { type Clock, sleep } from "@flotilla/base";
 import { type ClusterSpec, listControlPlanes } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
-import { NodeAgentService, NodeServiceRequest_Action } from "@flotilla/rpc/node";
+import {
+  NodeAgentService,
+  NodeServiceRequest_Action,
+  PowerRequest_Action,
+} from "@flotilla/rpc/node";
 import type { Cluster } from "../../cluster/index.ts";
-import { ComponentFailedError, type NodeHandle } from "../../nodes/index.ts";
+import { ComponentFailedError, getUserMounts, type NodeHandle } from "../../nodes/index.ts";
 import { pollUntil, readyzOnNode } from "./wait.ts";
 
 const RESTART_KUBELET = { action: NodeServiceRequest_Action.RESTART, name: "kubelet" };
@@ -35,13 +40,21 @@ export async function rollOut(
   const before = cluster.spec;
   const running = cluster.all().filter((node) => node.state === "running");
   const settings = new Map(running.map((node) => [node, node.kubeletSettings]));
+  const mounts = new Map(running.map((node) => [node, getUserMounts(node.context)]));
   const configureAll = () => Promise.all(running.map((node) => node.configure()));
 
   cluster.change(spec);
   const touched: string[] = [];
+  const rebooted: NodeHandle[] = [];
   try {
     if (running.length > 0) await cluster.setFixedPorts(spec);
     await configureAll();
+    // The flags that follow may name files in the new mounts.
+    for (const node of running) {
+      if (isDeepStrictEqual(mounts.get(node), getUserMounts(node.context))) continue;
+      rebooted.push(node);
+      await reboot(cluster, node, options);
+    }
     for (const { name } of listControlPlanes(spec)) {
       const node = running.find((other) => other.name === name);
       if (!node) continue;
@@ -68,12 +81,28 @@ export async function rollOut(
     cluster.change(before);
     await configureAll();
     for (const name of touched) cluster.prepare(name, false);
+    for (const node of rebooted) await node.power(PowerRequest_Action.REBOOT);
     for (const node of running)
       if (settings.get(node) !== node.kubeletSettings)
         await node.call(NodeAgentService.services, RESTART_KUBELET);
     if (running.length > 0) await cluster.setFixedPorts(before);
     throw new Error(`${(error as Error).message}. The change was rolled back`, { cause: error });
   }
+}
+
+/** A node's mounts are made when it boots. */
+function reboot(
+  cluster: Cluster,
+  node: NodeHandle,
+  { clock, steps, timeoutMs }: RolloutOptions,
+): Promise<void> {
+  const { address, role } = node.context.node;
+  return steps.step("reboot", `Rebooting ${node.name}, whose mounts have changed`, async () => {
+    await node.power(PowerRequest_Action.REBOOT);
+    if (role !== "control-plane") return;
+    const isReady = () => readyzOnNode(cluster.layout.forwardSocket, address, cluster.ca);
+    await pollUntil(clock, clock.monotonic() + timeoutMs, 200, isReady, cluster.watchFailures());
+  });
 }
 
 /**

@@ -6,7 +6,7 @@ import type { Layout } from "@flotilla/cluster-spec";
  * a component that restarts later must take as long as it does upstream.
  */
 export function markStarting(layout: Layout): Disposable {
-  mkdirSync(layout.run, { recursive: true });
+  mkdirSync(layout.shared, { recursive: true });
   writeFileSync(layout.startingFile, "");
   return { [Symbol.dispose]: () => clearStarting(layout) };
 }

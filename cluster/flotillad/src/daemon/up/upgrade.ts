@@ -13,6 +13,7 @@ import {
   getMinor,
   hasSameMinors,
   listControlPlanes,
+  NODE_INSTALL,
   type Release,
   requireAllowedUpgrade,
   type UpstreamSpec,
@@ -95,7 +96,7 @@ async function upgradeStaticPods(
   options: UpgradeOptions,
 ): Promise<void> {
   const { layout, spec } = cluster;
-  await registerComponentImages(layout.images, deps.install, withUpgraded(spec, release, []));
+  await registerComponentImages(layout.images, NODE_INSTALL, withUpgraded(spec, release, []));
 
   const pods = listControlPlanes(spec).flatMap(({ name, address }) =>
     STATIC_PODS.map((component) => ({ component, node: name, address })),
@@ -226,13 +227,13 @@ async function waitForStaticPod(
 
 async function upgradeAddons(
   cluster: Cluster,
-  { clock, install }: UpDeps,
+  { clock }: UpDeps,
   spec: ClusterSpec,
   { steps, timeoutMs, signal }: Startup,
 ): Promise<void> {
   const client = cluster.apiClient();
   const deadlineMs = clock.monotonic() + timeoutMs;
-  const apply = () => installAddons(client, clock, spec, cluster.layout, install);
+  const apply = () => installAddons(client, clock, spec, cluster.layout);
   for (const message of await retryUnavailable(clock, deadlineMs, apply)) steps.info(message);
 
   const findProxy = () =>

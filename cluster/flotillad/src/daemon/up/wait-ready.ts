@@ -81,7 +81,7 @@ async function waitForApi({ cluster, clock, steps, deadlineMs, checkAbort }: Wai
   );
 }
 
-async function applyAddons(wait: Wait, client: ApiClient, install: Install): Promise<void> {
+async function applyAddons(wait: Wait, client: ApiClient, _install: Install): Promise<void> {
   const { cluster, spec, clock, steps, deadlineMs, checkAbort } = wait;
   const { layout } = cluster;
 
@@ -92,7 +92,7 @@ async function applyAddons(wait: Wait, client: ApiClient, install: Install): Pro
     retryUnavailable(
       clock,
       deadlineMs,
-      () => installAddons(client, clock, spec, layout, install),
+      () => installAddons(client, clock, spec, layout),
       checkAbort,
     ),
   );

@@ -328,10 +328,7 @@ async function runCleanUpScripts(
     const { passed, output, archives } = await scripts.run(fixture, fixture.cleanUp);
     for (const { node, path } of archives) {
       notify((messages) =>
-        messages.filesReverted(
-          node,
-          formatCommand(env, `ssh ${node} 'tar -xzf ${path} -C "$NODE_ROOT"'`),
-        ),
+        messages.filesReverted(node, formatCommand(env, `ssh ${node} 'tar -xzf ${path} -C /'`)),
       );
     }
     if (!passed) failures.push(`cleanUp of ${fixture.name} failed:\n${output}`);

@@ -4,7 +4,7 @@ import { hasErrorCode, parseIp, unlessErrorCode } from "@flotilla/base";
 import type { Attachment, PluginConf } from "../types.ts";
 import { candidates, getGateway, parseSubnet } from "./addresses.ts";
 
-const DEFAULT_DIR = "/var/lib/cni/networks";
+export const DEFAULT_DIR = "/var/lib/cni/networks";
 
 export interface Lease {
   address: string; // with the prefix length, e.g. "10.244.1.5/24"

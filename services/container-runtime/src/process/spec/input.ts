@@ -63,8 +63,8 @@ export interface NodeFacts {
   inUserNamespace: boolean;
   /** Whether there are users and groups other than root. */
   hasOtherUsers: boolean;
-  /** Whether the node has a PID namespace that the runtime isn't in. */
-  hasPidNamespace: boolean;
+  /** The kernel settings that the node can't change, because they are its host's. */
+  readOnlyProcPaths: readonly string[];
   /** The runtime's bounding set. No container gets more. */
   capabilities: readonly string[];
   /** The path of mount(8). */

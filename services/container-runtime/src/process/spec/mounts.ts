@@ -61,9 +61,7 @@ function volumeMount(
 function procMount({ security, node }: SpecInput): SpecMount {
   // A user namespace may only mount /proc for a PID namespace of its own.
   const usesHostProc =
-    security?.namespaceOptions?.pid === NamespaceMode.NODE &&
-    !node.hasPidNamespace &&
-    node.inUserNamespace;
+    security?.namespaceOptions?.pid === NamespaceMode.NODE && node.inUserNamespace;
   return usesHostProc ? bind("/proc", "/proc", ["rbind"]) : fileSystem("/proc", "proc", RESTRICTED);
 }
 

@@ -18,7 +18,7 @@ const NODE: NodeFacts = {
   cgroupV2: true,
   inUserNamespace: false,
   hasOtherUsers: true,
-  hasPidNamespace: false,
+  readOnlyProcPaths: [],
   capabilities: boundingSet("CapBnd:\t000001ffffffffff\n"),
   mountBinary: "/bin/mount",
 };

@@ -32,7 +32,9 @@ export function containerSpec(input: SpecInput): Spec {
       gidMappings: idMappings(ids),
       rootfsPropagation: PROPAGATION[widest ?? MountPropagation.PROPAGATION_PRIVATE],
       maskedPaths: security?.privileged ? [] : (security?.maskedPaths ?? []),
-      readonlyPaths: security?.privileged ? [] : (security?.readonlyPaths ?? []),
+      readonlyPaths: security?.privileged
+        ? [...input.node.readOnlyProcPaths]
+        : (security?.readonlyPaths ?? []),
       seccomp: seccompOf(input),
     },
   };

@@ -68,7 +68,6 @@ export function measuredMounter(
 
   return {
     addPod: (uid) => mounter.addPod(uid),
-    isOnReadOnlyMount: (pod, volume) => mounter.isOnReadOnlyMount?.(pod, volume) ?? false,
     pods: () => mounter.pods(),
     async setUp(pod, resolved, sources, isMounted) {
       const { uid } = pod.metadata;

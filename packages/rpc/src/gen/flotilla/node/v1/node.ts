@@ -37,13 +37,38 @@ export interface NodeConfig {
   cgroup: CgroupConfig | undefined;
   disk: DiskConfig | undefined;
   docker: DockerConfig | undefined;
-  shutdownPeriodMs: number;
+  rootFileSystem: RootFileSystem | undefined;
   shell: Command | undefined;
   faultAgent: Command | undefined;
   sandbox: { $case: "namespaces"; value: NamespacesSandbox } | { $case: "container"; value: ContainerSandbox } | {
     $case: "host";
     value: HostSandbox;
   } | undefined;
+}
+
+export interface RootFileSystem {
+  base: BaseDirectory[];
+  mounts: NodeMount[];
+  links: { [key: string]: string };
+  volatileDirectories: string[];
+  writableCgroup: string;
+  toolsSocket: string;
+}
+
+export interface RootFileSystem_LinksEntry {
+  key: string;
+  value: string;
+}
+
+export interface BaseDirectory {
+  path: string;
+  layers: string[];
+}
+
+export interface NodeMount {
+  source: string;
+  target: string;
+  readOnly: boolean;
 }
 
 export interface NodePaths {
@@ -73,8 +98,7 @@ export interface ServiceConfig {
   recordFile: string;
   environmentFile: string;
   argumentsVariable: string;
-  joinsPidNamespace: boolean;
-  pidNamespaceFlag: string;
+  runsOnHost: boolean;
   disabledFile: string;
 }
 
@@ -98,6 +122,7 @@ export interface DiskConfig {
 export interface DockerConfig {
   endpoint: string;
   labels: string[];
+  criSocket: string;
 }
 
 export interface NamespacesSandbox {
@@ -176,6 +201,7 @@ export const PowerRequest_Action = {
   MOUNT_DISK: 6,
   PREPARE_FREEZE: 7,
   FREEZE: 8,
+  REBOOT: 9,
 } as const;
 
 export type PowerRequest_Action = typeof PowerRequest_Action[keyof typeof PowerRequest_Action];
@@ -190,6 +216,7 @@ export namespace PowerRequest_Action {
   export type MOUNT_DISK = typeof PowerRequest_Action.MOUNT_DISK;
   export type PREPARE_FREEZE = typeof PowerRequest_Action.PREPARE_FREEZE;
   export type FREEZE = typeof PowerRequest_Action.FREEZE;
+  export type REBOOT = typeof PowerRequest_Action.REBOOT;
 }
 
 export interface NodeServiceRequest {
@@ -410,7 +437,7 @@ function createBaseNodeConfig(): NodeConfig {
     cgroup: undefined,
     disk: undefined,
     docker: undefined,
-    shutdownPeriodMs: 0,
+    rootFileSystem: undefined,
     shell: undefined,
     faultAgent: undefined,
     sandbox: undefined,
@@ -437,8 +464,8 @@ export const NodeConfig: MessageFns<NodeConfig> = {
     if (message.docker !== undefined) {
       DockerConfig.encode(message.docker, writer.uint32(50).fork()).join();
     }
-    if (message.shutdownPeriodMs !== 0) {
-      writer.uint32(56).int64(message.shutdownPeriodMs);
+    if (message.rootFileSystem !== undefined) {
+      RootFileSystem.encode(message.rootFileSystem, writer.uint32(106).fork()).join();
     }
     if (message.shell !== undefined) {
       Command.encode(message.shell, writer.uint32(66).fork()).join();
@@ -521,12 +548,12 @@ export const NodeConfig: MessageFns<NodeConfig> = {
             message.docker = DockerConfig.decode(reader, reader.uint32());
             continue;
           }
-          case 7: {
-            if (tag !== 56) {
+          case 13: {
+            if (tag !== 106) {
               break;
             }
 
-            message.shutdownPeriodMs = longToNumber(reader.int64());
+            message.rootFileSystem = RootFileSystem.decode(reader, reader.uint32());
             continue;
           }
           case 8: {
@@ -600,7 +627,9 @@ export const NodeConfig: MessageFns<NodeConfig> = {
     message.docker = (object.docker !== undefined && object.docker !== null)
       ? DockerConfig.fromPartial(object.docker)
       : undefined;
-    message.shutdownPeriodMs = object.shutdownPeriodMs ?? 0;
+    message.rootFileSystem = (object.rootFileSystem !== undefined && object.rootFileSystem !== null)
+      ? RootFileSystem.fromPartial(object.rootFileSystem)
+      : undefined;
     message.shell = (object.shell !== undefined && object.shell !== null)
       ? Command.fromPartial(object.shell)
       : undefined;
@@ -627,6 +656,345 @@ export const NodeConfig: MessageFns<NodeConfig> = {
         break;
       }
     }
+    return message;
+  },
+};
+
+function createBaseRootFileSystem(): RootFileSystem {
+  return { base: [], mounts: [], links: {}, volatileDirectories: [], writableCgroup: "", toolsSocket: "" };
+}
+
+export const RootFileSystem: MessageFns<RootFileSystem> = {
+  encode(message: RootFileSystem, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.base) {
+      BaseDirectory.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.mounts) {
+      NodeMount.encode(v!, writer.uint32(18).fork()).join();
+    }
+    globalThis.Object.entries(message.links).forEach(([key, value]: [string, string]) => {
+      RootFileSystem_LinksEntry.encode({ key: key as any, value }, writer.uint32(26).fork()).join();
+    });
+    for (const v of message.volatileDirectories) {
+      writer.uint32(34).string(v!);
+    }
+    if (message.writableCgroup !== "") {
+      writer.uint32(42).string(message.writableCgroup);
+    }
+    if (message.toolsSocket !== "") {
+      writer.uint32(50).string(message.toolsSocket);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RootFileSystem {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRootFileSystem();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.base.push(BaseDirectory.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.mounts.push(NodeMount.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            const entry3 = RootFileSystem_LinksEntry.decode(reader, reader.uint32());
+            if (entry3.value !== undefined) {
+              message.links[entry3.key] = entry3.value;
+            }
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.volatileDirectories.push(reader.string());
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.writableCgroup = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.toolsSocket = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RootFileSystem>): RootFileSystem {
+    return RootFileSystem.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RootFileSystem>): RootFileSystem {
+    const message = createBaseRootFileSystem();
+    message.base = object.base?.map((e) => BaseDirectory.fromPartial(e)) || [];
+    message.mounts = object.mounts?.map((e) => NodeMount.fromPartial(e)) || [];
+    message.links = (globalThis.Object.entries(object.links ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    message.volatileDirectories = object.volatileDirectories?.map((e) => e) || [];
+    message.writableCgroup = object.writableCgroup ?? "";
+    message.toolsSocket = object.toolsSocket ?? "";
+    return message;
+  },
+};
+
+function createBaseRootFileSystem_LinksEntry(): RootFileSystem_LinksEntry {
+  return { key: "", value: "" };
+}
+
+export const RootFileSystem_LinksEntry: MessageFns<RootFileSystem_LinksEntry> = {
+  encode(message: RootFileSystem_LinksEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RootFileSystem_LinksEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRootFileSystem_LinksEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<RootFileSystem_LinksEntry>): RootFileSystem_LinksEntry {
+    return RootFileSystem_LinksEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RootFileSystem_LinksEntry>): RootFileSystem_LinksEntry {
+    const message = createBaseRootFileSystem_LinksEntry();
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
+    return message;
+  },
+};
+
+function createBaseBaseDirectory(): BaseDirectory {
+  return { path: "", layers: [] };
+}
+
+export const BaseDirectory: MessageFns<BaseDirectory> = {
+  encode(message: BaseDirectory, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.path !== "") {
+      writer.uint32(10).string(message.path);
+    }
+    for (const v of message.layers) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): BaseDirectory {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBaseDirectory();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.layers.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<BaseDirectory>): BaseDirectory {
+    return BaseDirectory.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<BaseDirectory>): BaseDirectory {
+    const message = createBaseBaseDirectory();
+    message.path = object.path ?? "";
+    message.layers = object.layers?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseNodeMount(): NodeMount {
+  return { source: "", target: "", readOnly: false };
+}
+
+export const NodeMount: MessageFns<NodeMount> = {
+  encode(message: NodeMount, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.source !== "") {
+      writer.uint32(10).string(message.source);
+    }
+    if (message.target !== "") {
+      writer.uint32(18).string(message.target);
+    }
+    if (message.readOnly !== false) {
+      writer.uint32(24).bool(message.readOnly);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeMount {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNodeMount();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.source = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.target = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.readOnly = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<NodeMount>): NodeMount {
+    return NodeMount.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<NodeMount>): NodeMount {
+    const message = createBaseNodeMount();
+    message.source = object.source ?? "";
+    message.target = object.target ?? "";
+    message.readOnly = object.readOnly ?? false;
     return message;
   },
 };
@@ -911,8 +1279,7 @@ function createBaseServiceConfig(): ServiceConfig {
     recordFile: "",
     environmentFile: "",
     argumentsVariable: "",
-    joinsPidNamespace: false,
-    pidNamespaceFlag: "",
+    runsOnHost: false,
     disabledFile: "",
   };
 }
@@ -937,11 +1304,8 @@ export const ServiceConfig: MessageFns<ServiceConfig> = {
     if (message.argumentsVariable !== "") {
       writer.uint32(50).string(message.argumentsVariable);
     }
-    if (message.joinsPidNamespace !== false) {
-      writer.uint32(56).bool(message.joinsPidNamespace);
-    }
-    if (message.pidNamespaceFlag !== "") {
-      writer.uint32(66).string(message.pidNamespaceFlag);
+    if (message.runsOnHost !== false) {
+      writer.uint32(80).bool(message.runsOnHost);
     }
     if (message.disabledFile !== "") {
       writer.uint32(74).string(message.disabledFile);
@@ -1010,20 +1374,12 @@ export const ServiceConfig: MessageFns<ServiceConfig> = {
             message.argumentsVariable = reader.string();
             continue;
           }
-          case 7: {
-            if (tag !== 56) {
+          case 10: {
+            if (tag !== 80) {
               break;
             }
 
-            message.joinsPidNamespace = reader.bool();
-            continue;
-          }
-          case 8: {
-            if (tag !== 66) {
-              break;
-            }
-
-            message.pidNamespaceFlag = reader.string();
+            message.runsOnHost = reader.bool();
             continue;
           }
           case 9: {
@@ -1059,8 +1415,7 @@ export const ServiceConfig: MessageFns<ServiceConfig> = {
     message.recordFile = object.recordFile ?? "";
     message.environmentFile = object.environmentFile ?? "";
     message.argumentsVariable = object.argumentsVariable ?? "";
-    message.joinsPidNamespace = object.joinsPidNamespace ?? false;
-    message.pidNamespaceFlag = object.pidNamespaceFlag ?? "";
+    message.runsOnHost = object.runsOnHost ?? false;
     message.disabledFile = object.disabledFile ?? "";
     return message;
   },
@@ -1303,7 +1658,7 @@ export const DiskConfig: MessageFns<DiskConfig> = {
 };
 
 function createBaseDockerConfig(): DockerConfig {
-  return { endpoint: "", labels: [] };
+  return { endpoint: "", labels: [], criSocket: "" };
 }
 
 export const DockerConfig: MessageFns<DockerConfig> = {
@@ -1313,6 +1668,9 @@ export const DockerConfig: MessageFns<DockerConfig> = {
     }
     for (const v of message.labels) {
       writer.uint32(18).string(v!);
+    }
+    if (message.criSocket !== "") {
+      writer.uint32(26).string(message.criSocket);
     }
     return writer;
   },
@@ -1346,6 +1704,14 @@ export const DockerConfig: MessageFns<DockerConfig> = {
             message.labels.push(reader.string());
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.criSocket = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1365,6 +1731,7 @@ export const DockerConfig: MessageFns<DockerConfig> = {
     const message = createBaseDockerConfig();
     message.endpoint = object.endpoint ?? "";
     message.labels = object.labels?.map((e) => e) || [];
+    message.criSocket = object.criSocket ?? "";
     return message;
   },
 };

@@ -1,0 +1,169 @@
+// What a node gets from its host. Its agent makes the mounts; see RootFileSystem in node.proto.
+
+import { existsSync, lstatSync, mkdirSync, readlinkSync, realpathSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { FLOTILLA_PATHS, isWithin, NODE_INSTALL } from "@flotilla/cluster-spec";
+import { getCommandsDir } from "@flotilla/cluster-spec/manifests/index.ts";
+import type { NodeMount, RootFileSystem } from "@flotilla/rpc/node";
+import type { NodeContext } from "./components.ts";
+import { findBinary } from "./containerd.ts";
+
+/**
+ * The host's programs are the nodes' operating system. A node's changes to them go to its own
+ * directory. Of /etc, it only has what these programs need, and nothing that identifies the host.
+ */
+const BASE_DIRECTORIES = [
+  "/usr",
+  "/bin",
+  "/sbin",
+  "/lib",
+  "/lib64",
+  "/opt/busybox",
+  "/etc/alternatives",
+  "/etc/ca-certificates",
+  "/etc/crypto-policies",
+  "/etc/pki/ca-trust",
+  "/etc/pki/tls/certs",
+  "/etc/ssl/certs",
+];
+/** These are read-only. */
+const BASE_FILES = ["/etc/ld.so.cache", "/etc/protocols", "/etc/services", "/etc/ssl/openssl.cnf"];
+
+const LINKS = {
+  "/etc/mtab": "../proc/self/mounts",
+  "/etc/os-release": "../usr/lib/os-release",
+  "/var/run": "../run",
+};
+
+/** Nodes get these from the user's PATH, wherever they are installed. */
+const PROGRAMS = ["kubectl", "helm", "etcdctl", "etcdutl", "crictl"];
+const CONTAINERD_PROGRAMS = ["containerd", "containerd-shim-runc-v2", "ctr", "runc"];
+
+/** The entrypoint of Flotilla's image, which is also the health check of a node's container. */
+const ENTRYPOINT = `${FLOTILLA_PATHS.installation}/start.sh`;
+
+/** Paths of a node that only exist for its mounts, and that its agent creates at each boot. */
+export const MOUNT_POINTS = [
+  "/dev",
+  "/proc",
+  "/sys",
+  FLOTILLA_PATHS.installation,
+  ...BASE_FILES,
+  ...Object.keys(LINKS),
+];
+
+export const getToolsSocket = (toolsDirectory: string): string => `${toolsDirectory}/agent.sock`;
+
+/** A layer on top of the host's programs, with symlinks to the node's own tools. */
+export const getToolsLayer = ({ layout, node }: NodeContext): string =>
+  join(layout.nodeTools(node.name), "layer");
+
+/** Returns the base directories that are symlinks on this host, such as /bin, with their targets. */
+export function readBaseLinks(): Record<string, string> {
+  const links = BASE_DIRECTORIES.filter(
+    (path) => dirname(path) === "/" && lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink(),
+  );
+  return Object.fromEntries(links.map((path) => [path, readlinkSync(path)]));
+}
+
+/** Describes a node's root file system. */
+export function describeRoot(context: NodeContext): RootFileSystem {
+  const { layout, node } = context;
+  const links = readBaseLinks();
+  const base = BASE_DIRECTORIES.filter((path) => !(path in links) && existsSync(path));
+
+  return {
+    base: base.map((path) => ({
+      path,
+      layers: [getToolsLayer(context) + path, path].filter(existsSync),
+    })),
+    mounts: [
+      ...BASE_FILES.filter(existsSync).map((path) => mountReadOnly(path)),
+      ...getOwnDirectories(context),
+      ...getInstallation(context),
+      ...getUserMounts(context),
+    ],
+    links: { ...links, ...LINKS },
+    volatileDirectories: [FLOTILLA_PATHS.run, FLOTILLA_PATHS.installation],
+    writableCgroup: layout.cgroup,
+    toolsSocket: getToolsSocket(layout.nodeTools(node.name)),
+  };
+}
+
+/** Creates the directories of the cluster that a node mounts. */
+export function createMountSources(context: NodeContext): void {
+  for (const { source, target } of getOwnDirectories(context))
+    mkdirSync(source, { recursive: true, mode: target === FLOTILLA_PATHS.starts ? 0o700 : 0o755 });
+}
+
+const mountReadOnly = (source: string, target = source): NodeMount => ({
+  source,
+  target,
+  readOnly: true,
+});
+
+function getOwnDirectories({ spec, node, layout, driver }: NodeContext): NodeMount[] {
+  const starts = driver.capabilities.sharesFileSystem ? layout.starts : join(layout.run, "starts");
+  const mounts = [
+    mountReadOnly(layout.images, FLOTILLA_PATHS.images),
+    mountReadOnly(layout.imageStore, FLOTILLA_PATHS.imageStore),
+    mountReadOnly(layout.shared, FLOTILLA_PATHS.shared),
+    mountReadOnly(layout.nodeTools(node.name), FLOTILLA_PATHS.nodeTools),
+    mountReadOnly(layout.releases, FLOTILLA_PATHS.releases),
+    mountReadOnly(getCommandsDir(layout.images), FLOTILLA_PATHS.commands),
+    { source: starts, target: FLOTILLA_PATHS.starts, readOnly: false },
+  ];
+  if (!spec.cloud) return mounts;
+
+  // The cloud attaches a volume by creating a symlink to its directory.
+  const volumes = join(layout.cloud, "volumes");
+  const autoscaler = mountReadOnly(join(layout.cloud, "autoscaler"), FLOTILLA_PATHS.autoscaler);
+  return [
+    ...mounts,
+    mountReadOnly(join(layout.node(node.name).root, "dev/disk"), "/dev/disk"),
+    { source: volumes, target: volumes, readOnly: false },
+    ...(node.role === "control-plane" ? [autoscaler] : []),
+  ];
+}
+
+function getInstallation({ spec, install, cniBinDir, driver }: NodeContext): NodeMount[] {
+  const names = [...PROGRAMS, ...(spec.runtime === "containerd" ? CONTAINERD_PROGRAMS : [])];
+  const programs = names.flatMap((name) => {
+    const path = findBinary(name, install.path);
+    return path ? [mountReadOnly(realpathSync(path), join(FLOTILLA_PATHS.programs, name))] : [];
+  });
+  const plugins = locateCniPlugins(cniBinDir).filter(({ source, target }) => source !== target);
+  // The logs of Docker's containers are symlinks into this directory.
+  const dockerLogs = spec.runtime === "docker" ? [`${spec.dockerRootDir}/containers`] : [];
+
+  return [
+    mountReadOnly(install.node, NODE_INSTALL.node),
+    mountReadOnly(install.dist, NODE_INSTALL.dist),
+    ...(driver.capabilities.managesNodes ? [] : [mountReadOnly(ENTRYPOINT)]),
+    ...programs,
+    ...plugins,
+    ...dockerLogs.filter(existsSync).map((path) => mountReadOnly(path)),
+  ];
+}
+
+/** Returns the directories of the host's CNI plugins, with the paths at which nodes have them. */
+export const locateCniPlugins = (cniBinDir: string): NodeMount[] =>
+  cniBinDir
+    .split(":")
+    .filter(existsSync)
+    .map((path, i) =>
+      mountReadOnly(
+        path,
+        isWithin(path, "/usr") ? path : `${FLOTILLA_PATHS.installation}/cni-${i}`,
+      ),
+    );
+
+/** Returns the `extraMounts` of a cluster file, outer ones first. */
+export const getUserMounts = ({ node }: Pick<NodeContext, "node">): NodeMount[] =>
+  Object.entries(node.mounts ?? {})
+    .sort(([a], [b]) => a.length - b.length)
+    .map(([target, source]) => ({
+      source,
+      target,
+      readOnly: node.readOnlyMounts?.includes(target) ?? false,
+    }));

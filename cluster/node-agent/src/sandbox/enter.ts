@@ -1,0 +1,24 @@
+import { SHELL_WRAPPER } from "@flotilla/supervisor";
+import type { Sandbox } from "./sandbox.ts";
+
+/**
+ * Nodes share the host's clock and kernel modules. Without these capabilities, `date -s` and
+ * `modprobe` fail on a node and in its pods.
+ */
+const WITHOUT_HOST_CAPABILITIES = ["setpriv", "--bounding-set=-sys_time,-sys_module", "--"];
+
+/** Returns the command prefix that runs a process in some namespaces of a node's process 1. */
+export const enterNamespaces = (initPid: number, flags: readonly string[]): string[] => [
+  ...WITHOUT_HOST_CAPABILITIES,
+  "nsenter",
+  `--target=${initPid}`,
+  ...flags,
+  "--",
+];
+
+/**
+ * Like `Sandbox.enter`, for a service. Its parent is a shell, because nsenter(1) would stop itself
+ * when the service is paused.
+ */
+export const enterAsService = (sandbox: Sandbox): string[] =>
+  sandbox.hasPidNamespace ? [...sandbox.enter(["--no-fork"]), ...SHELL_WRAPPER] : sandbox.enter();
