@@ -3,6 +3,7 @@
 // rules from the first pod, the other node and itself, and prints what the clients see.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import net from "node:net";
 import os from "node:os";
 import { promisify } from "node:util";
@@ -75,6 +76,8 @@ async function request(from: string, ...targets: string[]): Promise<string[]> {
 const unique = (results: string[]): string => [...new Set(results)].sort().join(", ");
 const times = (count: number, target: string): string[] => Array<string>(count).fill(target);
 
+// A new namespace inherits this from the host, where it depends on whether a cluster is running.
+writeFileSync("/proc/sys/net/ipv4/ip_forward", "1");
 await ip(
   "",
   "link set lo up",
