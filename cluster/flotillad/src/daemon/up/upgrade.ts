@@ -120,9 +120,8 @@ async function upgradeStaticPods(
     const earlier = spec.upstream?.upgrade?.instances[formatInstance(pod.component, pod.node)];
     if (!earlier || earlier.directory === release.directory) continue;
 
-    const isBroken =
-      !(await isRunning(cluster, pod)) || (pod === lastEtcd && !(await isServing(cluster, pod)));
-    if (isBroken) await replace(pod);
+    if (!(await isRunning(cluster, pod))) await replace(pod);
+    else if (pod === lastEtcd && (await isOnlyUnserving(cluster, pod, pods))) await replace(pod);
   }
 
   for (const pod of pods) {
@@ -142,6 +141,20 @@ const isServing = ({ layout, ca }: Cluster, { address }: StaticPod): Promise<boo
     () => true,
     () => false,
   );
+
+/**
+ * Whether an etcd member's API server is down, and those of all others are up. If another is down
+ * too, this member may be healthy, and needed for the quorum.
+ */
+async function isOnlyUnserving(
+  cluster: Cluster,
+  member: StaticPod,
+  pods: readonly StaticPod[],
+): Promise<boolean> {
+  const members = pods.filter(({ component }) => component === "etcd");
+  const serving = await Promise.all(members.map((each) => isServing(cluster, each)));
+  return members.every((each, i) => serving[i] === (each !== member));
+}
 
 function requireUpgradable(cluster: Cluster): UpstreamSpec {
   const { upstream } = cluster.spec;
