@@ -4,7 +4,6 @@ export { builtinPlugins } from "./cni/builtin/index.ts";
 export { isConnected } from "./cni/interfaces.ts";
 export { createPodNetwork, type PodNetwork } from "./cni/network.ts";
 export type { Attachment, PluginConf } from "./cni/types.ts";
-export { dialHost, dialPod } from "./dial.ts";
 export * from "./errors.ts";
 export * from "./events.ts";
 export { exitCode, run } from "./exec.ts";

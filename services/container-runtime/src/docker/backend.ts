@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
-import { type Backend, criErrors, dialHost, dialPod } from "@flotilla/cri";
+import { type Backend, criErrors } from "@flotilla/cri";
 import { type Container, ContainerState, type RuntimeCondition } from "@flotilla/cri/messages.ts";
+import { dialPod } from "../dial.ts";
 import { connectDocker, getHttpStatus, negotiate, undefinedIfNotFound } from "./api.ts";
 import { ContainerLists } from "./container-lists.ts";
 import { Containers } from "./containers.ts";
@@ -224,8 +225,8 @@ function streamCalls({ context, sandboxes, containers }: BackendDeps) {
     },
     async dial(id, port) {
       const data = await sandboxes.criData(id);
-      if (data.hostNetwork) return dialHost("127.0.0.1", port);
-      return dialPod(`/proc/${await sandboxes.pid(id)}/ns/net`, sandboxes.ips(id)[0], port);
+      if (data.hostNetwork) return dialPod(undefined, port);
+      return dialPod(`/proc/${await sandboxes.pid(id)}/ns/net`, port);
     },
   } satisfies Partial<Backend>;
 }

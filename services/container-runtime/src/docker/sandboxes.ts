@@ -222,10 +222,6 @@ export class Sandboxes {
     return (await this.inspect(id)).State.Pid;
   }
 
-  ips(id: string): string[] {
-    return this.files.loadNetwork(id).ips;
-  }
-
   private inDocker(id: string): Docker.Container {
     return this.context.docker.getContainer(id);
   }

@@ -4,8 +4,6 @@ import { type Clock, FLOTILLA_VERSION, KeyedMutex, type Logger, type Random } fr
 import {
   type Backend,
   ContainerEvents,
-  dialHost,
-  dialPod,
   matchesContainer,
   matchesSandbox,
   nanos,
@@ -20,6 +18,7 @@ import {
   type PodSandbox,
   type RuntimeCondition,
 } from "@flotilla/rpc/cri";
+import { dialPod } from "../dial.ts";
 import { attachSession } from "./attach.ts";
 import { Containers, criState } from "./containers.ts";
 import {
@@ -266,8 +265,8 @@ function streamCalls({ context, containers }: BackendDeps) {
     attach: (id, options) => attachSession(context, containers, id, options),
     async dial(id, port) {
       const sandbox = requireSandbox(context, id);
-      if (isHostNetwork(sandbox)) return dialHost("127.0.0.1", port);
-      return dialPod(`/proc/${pausePid(sandbox)}/ns/net`, sandbox.ips[0], port);
+      if (isHostNetwork(sandbox)) return dialPod(undefined, port);
+      return dialPod(`/proc/${pausePid(sandbox)}/ns/net`, port);
     },
   } satisfies Partial<Backend>;
 }
