@@ -7,7 +7,7 @@ const FLAGS = {
   "feature-gates": { type: "map", default: {}, help: "", problem: featureGateProblem },
 } as const;
 
-test("gates of implemented features can be enabled; others are rejected with upstream's message", () => {
+test("a gate's default is accepted, and a change is rejected with upstream's message", () => {
   const parse = (value: string) => parseFlags(FLAGS, [`--feature-gates=${value}`])["feature-gates"];
   assert.deepEqual(parse("SidecarContainers=true"), { SidecarContainers: "true" });
   // The guides for these features start by enabling their gates.
@@ -16,10 +16,12 @@ test("gates of implemented features can be enabled; others are rejected with ups
       "InPlacePodVerticalScaling=true,ImageVolume=true,DynamicResourceAllocation=true,UserNamespacesSupport=true",
     ),
   );
+  assert.doesNotThrow(() => parse("GracefulNodeShutdown=true,HPAScaleToZero=false,AllAlpha=false"));
   assert.throws(
     () => parse("MaxUnavailableStatefulSet=true"),
-    /unrecognized feature gate: MaxUnavailableStatefulSet/,
+    /cannot set feature gate MaxUnavailableStatefulSet to true, feature is locked to false/,
   );
+  assert.throws(() => parse("AllBeta=false"), /cannot set feature gate AllBeta/);
   assert.throws(
     () => parse("Nonsense=true"),
     /invalid argument "Nonsense=true" for "--feature-gates" flag: unrecognized feature gate: Nonsense/,

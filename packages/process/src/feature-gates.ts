@@ -1,109 +1,27 @@
-/**
- * The Kubernetes feature gates that Flotilla implements. These features are always enabled, so each
- * gate behaves as if locked to true. All other gates are rejected as unrecognized.
- */
-const LOCKED_ON = new Set([
-  "APIPriorityAndFairness",
-  "AdmissionWebhookMatchConditions",
-  "AnonymousAuthConfigurableEndpoints",
-  "AuthorizePodWebsocketUpgradeCreatePermission",
-  "CRDObservedGenerationTracking",
-  "CRDValidationRatcheting",
-  "CSIServiceAccountTokenSecrets",
-  "ComponentFlagz",
-  "ComponentStatusz",
-  "ConstrainedImpersonation",
-  "ContainerRestartRules",
-  "CustomResourceFieldSelectors",
-  "CustomResourceValidationExpressions",
-  "DRAAdminAccess",
-  "DRAConsumableCapacity",
-  "DRADeviceBindingConditions",
-  "DRADeviceTaints",
-  "DRAExtendedResource",
-  "DRAPartitionableDevices",
-  "DRAPrioritizedList",
-  "DRAResourceClaimDeviceStatus",
-  "DeploymentReplicaSetTerminatingReplicas",
-  "DynamicResourceAllocation",
-  "EnvFiles",
-  "EphemeralContainers",
-  "HPAConfigurableTolerance",
-  "HostnameOverride",
-  "ImageVolume",
-  "InPlacePodLevelResourcesVerticalScaling",
-  "InPlacePodVerticalScaling",
-  "InPlacePodVerticalScalingInitContainers",
-  "JobBackoffLimitPerIndex",
-  "JobManagedBy",
-  "JobPodFailurePolicy",
-  "JobPodReplacementPolicy",
-  "JobSuccessPolicy",
-  "KubeletCrashLoopBackOffMax",
-  "KubeletEnsureSecretPulledImages",
-  "KubeletFineGrainedAuthz",
-  "KubeletPSI",
-  "MatchLabelKeysInPodAffinity",
-  "MatchLabelKeysInPodTopologySpread",
-  "MatchLabelKeysInPodTopologySpreadSelectorMerge",
-  "MinDomainsInPodTopologySpread",
-  "MultiCIDRServiceAllocator",
-  "MutableCSINodeAllocatableCount",
-  "MutablePodResourcesForSuspendedJobs",
-  "MutableSchedulingDirectivesForSuspendedJobs",
-  "MutatingAdmissionPolicy",
-  "NFTablesProxyMode",
-  "NodeDeclaredFeatures",
-  "NodeInclusionPolicyInPodTopologySpread",
-  "NodeLogQuery",
-  "OrderedNamespaceDeletion",
-  "PDBUnhealthyPodEvictionPolicy",
-  "PodLevelResources",
-  "PodLifecycleSleepAction",
-  "PodLifecycleSleepActionAllowZero",
-  "PodObservedGenerationTracking",
-  "PodReadyToStartContainersCondition",
-  "PodSchedulingReadiness",
-  "PodTopologyLabelsAdmission",
-  "PreferSameTrafficDistribution",
-  "ProcMountType",
-  "RecoverVolumeExpansionFailure",
-  "RecursiveReadOnlyMounts",
-  "RelaxedDNSSearchValidation",
-  "RelaxedEnvironmentVariableValidation",
-  "RelaxedServiceNameValidation",
-  "ResourceHealthStatus",
-  "RestartAllContainersOnContainerExits",
-  "ServerSideApply",
-  "ServiceTrafficDistribution",
-  "SidecarContainers",
-  "StatefulSetAutoDeletePVC",
-  "StatefulSetStartOrdinal",
-  "StrictIPCIDRValidation",
-  "StructuredAuthenticationConfiguration",
-  "SupplementalGroupsPolicy",
-  "TopologyAwareHints",
-  "UserNamespacesSupport",
-  "ValidatingAdmissionPolicy",
-  "VolumeAttributesClass",
-  "WatchList",
-]);
+import { OFF_BY_DEFAULT, ON_BY_DEFAULT, REMOVED } from "./known-gates.ts";
 
 /**
- * Returns upstream's error message if the gate values are invalid, or undefined.
- * @param optional additional gates of a component, which can be disabled
+ * Returns upstream's error message if the gate values are invalid, or undefined. Flotilla behaves
+ * as if each gate were locked to its default.
+ * @param optional the gates of a component that can be changed
  */
 export function featureGateProblem(
   gates: Readonly<Record<string, string>>,
   optional: readonly string[] = [],
 ): string | undefined {
   for (const [name, value] of Object.entries(gates)) {
-    if (!LOCKED_ON.has(name) && !optional.includes(name))
+    const byDefault = ON_BY_DEFAULT.includes(name) || REMOVED.includes(name);
+    const isOptional = optional.includes(name);
+    if (!byDefault && !isOptional && !OFF_BY_DEFAULT.includes(name))
       return `unrecognized feature gate: ${name}`;
     if (!/^(true|false|t|f|1|0)$/i.test(value))
       return `invalid value of ${name}=${value}, use true or false`;
-    if (!isOn(value) && !optional.includes(name))
-      return `cannot set feature gate ${name} to ${value}, feature is locked to true`;
+
+    // AllBeta=false would turn off the beta features that are on by default.
+    if (name === "AllBeta")
+      return "cannot set feature gate AllBeta, Flotilla only has the defaults";
+    if (isOn(value) !== byDefault && !isOptional)
+      return `cannot set feature gate ${name} to ${value}, feature is locked to ${byDefault}`;
   }
   return undefined;
 }

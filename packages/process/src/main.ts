@@ -58,7 +58,7 @@ const COMMON = {
   "feature-gates": {
     type: "map",
     default: {},
-    help: "Name=true pairs of feature gates; implemented features are always enabled",
+    help: "Name=true pairs of feature gates; each is locked to its default in Kubernetes",
     problem: featureGateProblem,
   },
   version: { type: "bool", default: false, help: "print version information and quit" },
