@@ -71,7 +71,7 @@ export function createDns(deps: DnsDeps, config: DnsConfig): Dns {
 
   const configure: Dns["configure"] = (corefile, files = {}) => {
     const readFile = (path: string) => files[basename(path)] ?? deps.readFile(path);
-    const context = { readFile, systemServers: config.upstreams };
+    const context = { readFile, files, systemServers: config.upstreams };
     const { servers, unsupported } = readCorefile(corefile ?? defaultCorefile(config), context);
     blocks = servers.map(
       (settings) => new ServerBlock({ ...deps, cluster, serial: () => serial }, settings),

@@ -227,3 +227,36 @@ for (const [text, message] of [
 ] as const) {
   test(`invalid: ${message}`, () => assert.throws(() => read(text), { message }));
 }
+
+test("import inserts the ConfigMap's files, and a pattern may match none", () => {
+  const files = {
+    "a.override": "log",
+    "b.server": "example.org {\nimport a.override\n}",
+    loop: "import loop",
+  };
+  const readWith = (text: string) => readCorefile(text, { ...context, files });
+
+  const { servers, unsupported } = readWith(
+    ".:53 {\nimport /etc/coredns/*.override\nimport custom/*.override\n}\nimport *.server",
+  );
+  assert.deepEqual([servers.map(({ log }) => log), unsupported], [[true, true], []]);
+
+  assert.throws(() => readWith(". {\nimport /etc/passwd\n}"), /:2: File to import not found/);
+  assert.throws(() => readWith(". {\nimport loop\n}"), /does a file import itself/);
+});
+
+test("a template has authority records, and its CNAME is followed", () => {
+  const [template] =
+    read(`. {
+    template IN ANY test {
+      answer "{{ .Name }} 60 IN CNAME web.example.org."
+      authority ". 60 IN SOA ns.test. admin.test. (1 60 60 60 30)"
+    }
+  }`).servers[0]?.templates ?? [];
+  const answer = template && answerTemplate(template, { name: "a.test", type: "A" });
+
+  assert.equal(answer?.cnameTarget, "web.example.org");
+  assert.partialDeepStrictEqual(answer?.authorities, [
+    { type: "SOA", data: { mname: "ns.test", minimum: 30 } },
+  ]);
+});

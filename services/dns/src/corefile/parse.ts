@@ -1,3 +1,5 @@
+import { posix } from "node:path";
+
 /** A Corefile directive: a plugin or option name, its arguments, and its nested block. */
 export interface Directive {
   name: string;
@@ -19,6 +21,12 @@ export class CorefileError extends Error {
   }
 }
 
+type Files = Readonly<Record<string, string>>;
+
+/** Where CoreDNS's pods mount their ConfigMap. */
+const DIRECTORY = "/etc/coredns";
+const MAX_IMPORTS = 100;
+
 interface Token {
   text: string;
   line: number;
@@ -26,13 +34,65 @@ interface Token {
 
 /**
  * Parses a Corefile (https://coredns.io/manual/configuration).
+ * @param files what `import` can name in /etc/coredns, by base name
  * @throws CorefileError
  */
-export function parseCorefile(text: string): ServerBlock[] {
+export function parseCorefile(text: string, files: Files = {}): ServerBlock[] {
+  let imported = 0;
+  const read = (pattern: string, line: number): string[] => {
+    const texts = findImports(files, pattern, line);
+    imported += texts.length;
+    if (imported > MAX_IMPORTS)
+      throw new CorefileError(line, `more than ${MAX_IMPORTS} imports; does a file import itself?`);
+    return texts;
+  };
+
+  const expand = (directives: readonly Directive[]): Directive[] =>
+    directives.flatMap((directive) =>
+      directive.name === "import"
+        ? read(directive.args[0] ?? "", directive.line).flatMap((each) =>
+            expand(parseBlock([...tokenize(`${each}\n}`)], 0).directives),
+          )
+        : [directive],
+    );
+  return parseServers(text, read).map((block) => ({
+    ...block,
+    directives: expand(block.directives),
+  }));
+}
+
+/** Returns the texts of the files that an `import` names. A pattern with * may match none. */
+function findImports(files: Files, pattern: string, line: number): string[] {
+  const path = posix.resolve(DIRECTORY, pattern);
+  const [prefix = "", suffix, ...more] = path.split("*");
+  if (more.length > 0)
+    throw new CorefileError(line, "Glob pattern may only contain one wildcard (*)");
+
+  const matches = (file: string) =>
+    suffix === undefined
+      ? file === path
+      : file.startsWith(prefix) && file.slice(prefix.length).endsWith(suffix);
+  const names = Object.keys(files).filter((name) => matches(`${DIRECTORY}/${name}`));
+  if (names.length === 0 && suffix === undefined)
+    throw new CorefileError(line, `File to import not found: ${pattern}`);
+  return names.sort().map((name) => files[name] ?? "");
+}
+
+function parseServers(
+  text: string,
+  read: (pattern: string, line: number) => string[],
+): ServerBlock[] {
   const tokens = [...tokenize(text)];
   const blocks: ServerBlock[] = [];
   let at = 0;
   while (at < tokens.length) {
+    const [first, second] = [tokens[at], tokens[at + 1]];
+    if (first?.text === "import" && second?.line === first.line) {
+      for (const each of read(second.text, first.line)) blocks.push(...parseServers(each, read));
+      at += 2;
+      continue;
+    }
+
     const addresses: string[] = [];
     for (let token = tokens[at]; token && token.text !== "{"; token = tokens[++at])
       addresses.push(...token.text.split(",").filter(Boolean));

@@ -44,6 +44,8 @@ export interface CacheSettings {
 
 export interface CorefileContext {
   readFile(path: string): string;
+  /** The ConfigMap's files by name, for `import`. */
+  files?: Readonly<Record<string, string>>;
   /** The nameservers that `forward . /etc/resolv.conf` expands to. */
   systemServers: readonly string[];
 }
@@ -64,7 +66,7 @@ export function readCorefile(
   context: CorefileContext,
 ): { servers: ServerSettings[]; unsupported: string[] } {
   const unsupported: string[] = [];
-  const servers = parseCorefile(text).map(({ addresses, directives }) => {
+  const servers = parseCorefile(text, context.files).map(({ addresses, directives }) => {
     const zones = addresses.map((address) => {
       const [, scheme, zone = "", port] = /^(?:(\w+):\/\/)?([^:]*)(?::(\d+))?$/.exec(address) ?? [];
       if (scheme && scheme !== "dns") unsupported.push(`${scheme}:// in "${address}"`);

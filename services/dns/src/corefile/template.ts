@@ -9,6 +9,8 @@ export interface Template {
   zones: string[];
   patterns: RegExp[];
   answers: string[];
+  authorities: string[];
+  additionals: string[];
   rcode: Rcode;
   fallthrough: string[] | undefined;
 }
@@ -22,6 +24,8 @@ export function readTemplate({ args, block, line }: Directive, serverZones: stri
     zones: zones.length > 0 ? zones.map(normalize) : serverZones,
     patterns: [],
     answers: [],
+    authorities: [],
+    additionals: [],
     rcode: "NOERROR",
     fallthrough: undefined,
   };
@@ -31,6 +35,8 @@ export function readTemplate({ args, block, line }: Directive, serverZones: stri
     if (option.name === "match")
       template.patterns.push(...option.args.map((text) => regex(text, option.line)));
     else if (option.name === "answer") template.answers.push(option.args.join(" "));
+    else if (option.name === "authority") template.authorities.push(option.args.join(" "));
+    else if (option.name === "additional") template.additionals.push(option.args.join(" "));
     else if (option.name === "fallthrough")
       template.fallthrough = option.args.length > 0 ? option.args.map(normalize) : [""];
     else if (option.name === "rcode" && RCODES.includes(value.toUpperCase()))
@@ -40,7 +46,7 @@ export function readTemplate({ args, block, line }: Directive, serverZones: stri
   }
 
   if (args.length < 1) throw new CorefileError(line, "template needs a class and a type");
-  for (const text of template.answers)
+  for (const text of [...template.answers, ...template.authorities, ...template.additionals])
     if (!parseRecord(text.replace(/\{\{.*?\}\}/g, "1")))
       throw new CorefileError(line, `template: can't read the record "${text}"`);
   return template;
@@ -84,15 +90,26 @@ export function answerTemplate(template: Template, question: Question): Answer |
       );
     });
 
-  const answers = template.answers.flatMap((text) => parseRecord(fill(text)) ?? []);
-  return { rcode: template.rcode, authoritative: true, answers, authorities: [], additionals: [] };
+  const toRecords = (texts: string[]) => texts.flatMap((text) => parseRecord(fill(text)) ?? []);
+  const answers = toRecords(template.answers);
+  const last = answers.at(-1);
+  const wantsAddress = question.type === "A" || question.type === "AAAA";
+  return {
+    rcode: template.rcode,
+    authoritative: true,
+    answers,
+    authorities: toRecords(template.authorities),
+    additionals: toRecords(template.additionals),
+    ...(wantsAddress && last?.type === "CNAME" && { cnameTarget: last.data }),
+  };
 }
 
 /** Parses a record in zone file format: NAME [TTL] [CLASS] TYPE DATA. */
 export function parseRecord(text: string): Record | undefined {
   const [, name, ttl = "3600", type, rest] =
-    /^(\S+)\s+(?:(\d+)\s+)?(?:IN\s+)?(A|AAAA|CNAME|PTR|NS|TXT|SRV)\s+(.+)$/i.exec(text.trim()) ??
-    [];
+    /^(\S+)\s+(?:(\d+)\s+)?(?:IN\s+)?(A|AAAA|CNAME|PTR|NS|TXT|SRV|SOA)\s+(.+)$/i.exec(
+      text.trim(),
+    ) ?? [];
   if (!name || !type || !rest) return undefined;
 
   const base = { name: name.replace(/\.$/, ""), ttl: Number(ttl) };
@@ -111,6 +128,13 @@ export function parseRecord(text: string): Record | undefined {
           target: normalize(target),
         },
       };
+    }
+    case "SOA": {
+      const [mname = "", rname = "", ...numbers] = rest.match(/[^\s()]+/g) ?? [];
+      if (numbers.length !== 5 || !numbers.every((text) => /^\d+$/.test(text))) return undefined;
+      const [serial = 0, refresh = 0, retry = 0, expire = 0, minimum = 0] = numbers.map(Number);
+      const names = { mname: normalize(mname), rname: normalize(rname) };
+      return { ...base, type: "SOA", data: { ...names, serial, refresh, retry, expire, minimum } };
     }
     default:
       return { ...base, type: type.toUpperCase() as "A", data: rest.replace(/\.$/, "") };
