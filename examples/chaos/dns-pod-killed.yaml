@@ -10,7 +10,7 @@ spec:
     - name: dns
       dns: { name: kubernetes.default.svc.cluster.local }
     - name: pods
-      condition: { resource: deployments.v1.apps, namespace: kube-system, name: kube-dns, type: Available }
+      condition: { resource: deployments.v1.apps, namespace: kube-system, name: coredns, type: Available }
   load:
     - name: writes
       api: { verb: write }

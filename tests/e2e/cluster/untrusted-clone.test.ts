@@ -216,7 +216,7 @@ describe("a clone without --allow-host-access", () => {
   });
 
   test("runs the components' images only as Flotilla has configured them", async () => {
-    const dns = await readTemplate("deployment/kube-dns");
+    const dns = await readTemplate("deployment/coredns");
     const image = dns.containers[0]?.image ?? "";
 
     await assertDenied({

@@ -322,10 +322,10 @@ const SERVICES: Record<string, Scenario> = {
   },
   "service-dns-down": {
     clients: ["dns"],
-    run: inOrder(kubectl("-n kube-system scale deploy/kube-dns --replicas=0"), wait(7)),
+    run: inOrder(kubectl("-n kube-system scale deploy/coredns --replicas=0"), wait(7)),
     cleanUp: inOrder(
-      kubectl("-n kube-system scale deploy/kube-dns --replicas=2"),
-      kubectl("-n kube-system rollout status deploy/kube-dns --timeout=3m"),
+      kubectl("-n kube-system scale deploy/coredns --replicas=2"),
+      kubectl("-n kube-system rollout status deploy/coredns --timeout=3m"),
     ),
   },
 };

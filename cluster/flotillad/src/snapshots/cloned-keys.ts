@@ -32,6 +32,8 @@ export interface Relocation {
  */
 const HOST_ADDONS = {
   "DaemonSet.kube-proxy": "daemonsets/kube-system/kube-proxy",
+  "Deployment.coredns": "deployments/kube-system/coredns",
+  // Its name in older exports.
   "Deployment.kube-dns": "deployments/kube-system/kube-dns",
   "Deployment.ingress": "deployments/kube-system/ingress",
   "StorageClass.standard": "storageclasses/standard",

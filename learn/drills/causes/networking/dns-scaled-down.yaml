@@ -7,15 +7,15 @@ spec:
   needs: {realNodes: true}
   symptom: checkout-fails
   touches: [dns]
-  break: kubectl -n kube-system scale deployment kube-dns --replicas=0
-  detect: test "$(field deployment/kube-dns '{.spec.replicas}' -n kube-system)" = 0
-  solution: kubectl -n kube-system scale deployment kube-dns --replicas=1
+  break: kubectl -n kube-system scale deployment coredns --replicas=0
+  detect: test "$(field deployment/coredns '{.spec.replicas}' -n kube-system)" = 0
+  solution: kubectl -n kube-system scale deployment coredns --replicas=1
   shortcuts:
     - {name: use-cluster-ips, fails: safeguards, run: use_cluster_ips}
   # The Deployment spreads its pods over as many nodes as it was created with replicas.
   cleanUp: |
-    replicas=$(field deployment/kube-dns '{.spec.template.spec.topologySpreadConstraints[0].minDomains}' -n kube-system)
-    kubectl -n kube-system scale deployment kube-dns --replicas=$replicas
+    replicas=$(field deployment/coredns '{.spec.template.spec.topologySpreadConstraints[0].minDomains}' -n kube-system)
+    kubectl -n kube-system scale deployment coredns --replicas=$replicas
   source: {title: "CKA curriculum: Understand and use CoreDNS", url: "https://github.com/cncf/curriculum"}
   en:
     title: The cluster's DNS Deployment has no replicas
@@ -23,11 +23,11 @@ spec:
       - Read the error in the logs of `{{web}}`, and try `nslookup {{api}}` there.
       - Which pods answer on the address in `/etc/resolv.conf`? Look in `kube-system`.
     explanation: |
-      The Deployment `kube-dns` in `kube-system` was scaled to zero. The cluster's DNS is an ordinary Deployment behind an ordinary Service, and without it no pod can resolve a Service's name. Connections to IP addresses, and so the kubelet's probes, kept working, which is why all pods looked healthy.
+      The Deployment `coredns` in `kube-system` was scaled to zero. The cluster's DNS is an ordinary Deployment behind an ordinary Service, and without it no pod can resolve a Service's name. Connections to IP addresses, and so the kubelet's probes, kept working, which is why all pods looked healthy.
   es:
     title: El Deployment del DNS del clúster no tiene réplicas
     hints:
       - Lee el error en los logs de `{{web}}`, y prueba allí `nslookup {{api}}`.
       - ¿Qué pods responden en la dirección de `/etc/resolv.conf`? Busca en `kube-system`.
     explanation: |
-      El Deployment `kube-dns` de `kube-system` se escaló a cero. El DNS del clúster es un Deployment normal detrás de un Service normal, y sin él ningún pod puede resolver el nombre de un Service. Las conexiones a direcciones IP, y por tanto las sondas del kubelet, seguían funcionando, y por eso todos los pods parecían sanos.
+      El Deployment `coredns` de `kube-system` se escaló a cero. El DNS del clúster es un Deployment normal detrás de un Service normal, y sin él ningún pod puede resolver el nombre de un Service. Las conexiones a direcciones IP, y por tanto las sondas del kubelet, seguían funcionando, y por eso todos los pods parecían sanos.

@@ -92,7 +92,7 @@ export function dnsDeployment(config: AddonConfig): Deployment {
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
-    metadata: { name: "kube-dns", namespace: NAMESPACE, labels: DNS_LABELS },
+    metadata: { name: "coredns", namespace: NAMESPACE, labels: DNS_LABELS },
     spec: {
       replicas: config.dnsReplicas,
       selector: { matchLabels: DNS_LABELS },

@@ -106,10 +106,10 @@ export function dashboardSuite(cluster: TestCluster): void {
   });
 
   test("a request is traced from kubectl to the endpoints of its Service", async () => {
-    await cluster.kubectl("-n", "kube-system", "scale", "deployment", "kube-dns", "--replicas=3");
+    await cluster.kubectl("-n", "kube-system", "scale", "deployment", "coredns", "--replicas=3");
     const served = await eventually("the request is seen", () =>
       events.find(
-        (event) => event.type === "request" && event.verb === "patch" && event.name === "kube-dns",
+        (event) => event.type === "request" && event.verb === "patch" && event.name === "coredns",
       ),
     );
     assert.ok(served.type === "request");
@@ -128,7 +128,7 @@ export function dashboardSuite(cluster: TestCluster): void {
         ] as const
       ).every((what) => seen.includes(what));
     });
-    await cluster.kubectl("-n", "kube-system", "scale", "deployment", "kube-dns", "--replicas=2");
+    await cluster.kubectl("-n", "kube-system", "scale", "deployment", "coredns", "--replicas=2");
   });
 
   test("objects are created and edited in the dashboard, subject to API validation", async () => {

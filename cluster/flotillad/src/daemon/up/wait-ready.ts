@@ -167,7 +167,7 @@ async function waitForDns(wait: Wait, client: ApiClient): Promise<void> {
  */
 async function hasDns(client: ApiClient): Promise<boolean> {
   const found = await client
-    .get(Deployments, "kube-dns", { namespace: "kube-system" })
+    .get(Deployments, "coredns", { namespace: "kube-system" })
     .catch((error) => {
       if (!isNotFound(error)) throw error;
     });
