@@ -141,6 +141,12 @@ export const formatInstance = (component: string, node?: string): string =>
 export const describeRelease = ({ version, etcdVersion }: Release): string =>
   `Kubernetes ${version} and etcd ${etcdVersion}`;
 
+/** Upstream's API server has no defaults that yield to a user's audit flags. */
+function expandDefaultAudit(arg: string): string[] {
+  const [, settings] = /^--default-audit=(.*)/.exec(arg) ?? [];
+  return settings?.split(",").map((pair) => `--audit-${pair}`) ?? [arg];
+}
+
 function createUpstream({ release, upgrade }: UpstreamSpec): Distribution {
   const hasFlag = (name: string) => !OWN_FLAGS.has(name);
   const progress = upgrade ? `, partly upgraded to ${describeRelease(upgrade.release)}` : "";
@@ -164,7 +170,9 @@ function createUpstream({ release, upgrade }: UpstreamSpec): Distribution {
     adaptArgs(component, args) {
       const isKnown = (name: string) =>
         hasFlag(name) && !(component === "kube-proxy" && name === "service-cluster-ip-range");
-      const known = args.filter((arg) => isKnown(arg.slice(2, arg.indexOf("="))));
+      const known = args
+        .flatMap(expandDefaultAudit)
+        .filter((arg) => isKnown(arg.slice(2, arg.indexOf("="))));
       return withFlags(known, UPSTREAM_FLAGS[component]);
     },
   };

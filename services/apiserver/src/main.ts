@@ -3,6 +3,7 @@ import { startTraced } from "@flotilla/tracing";
 import { readTracingFile } from "@flotilla/tracing/config-file.ts";
 import { createApiServer } from "./app.ts";
 import { readConfig } from "./config.ts";
+import { withDefaultAudit } from "./flags/audit.ts";
 import { FLAGS } from "./flags.ts";
 
 /** Time to flush the final watch events, which make clients relist. */
@@ -34,4 +35,5 @@ await runMain(
       createApiServer({ ...deps, onEtcdRestored, onEtcdUnavailable }, config),
     );
   },
+  withDefaultAudit,
 );

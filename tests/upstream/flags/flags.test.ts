@@ -15,6 +15,7 @@ import {
   NODE_PATHS,
 } from "@flotilla/cluster-spec";
 import { controlPlanePods } from "@flotilla/cluster-spec/manifests/index.ts";
+import { withDefaultAudit } from "../../../services/apiserver/src/flags/audit.ts";
 import {
   type FlagTable,
   parseArguments,
@@ -101,7 +102,7 @@ const MANIFEST_EXCEPTIONS: Exceptions = {
     "audit-log-maxbackup": ["1", AUDIT],
     "audit-log-maxsize": ["4", AUDIT],
     "audit-log-path": ["/var/log/flotilla/audit.log", AUDIT],
-    "audit-policy-file": ["/etc/kubernetes/audit-policy.yaml", AUDIT],
+    "audit-policy-file": ["/etc/kubernetes/flotilla-audit-policy.yaml", AUDIT],
     "etcd-servers": ["https://172.30.0.11:2379", "it is the same member, at its other address"],
   },
   "kube-controller-manager": {
@@ -158,7 +159,7 @@ for (const [component, service] of Object.entries(SERVICES)) {
     const pods = controlPlanePods(SPEC, listNodes(SPEC)[0]!, NODE_PATHS);
     const args = pods.find((pod) => pod.component === component)?.args ?? [];
     assertFlags(
-      { ...ours, ...parseArguments(args) },
+      { ...ours, ...parseArguments(withDefaultAudit(args)) },
       { ...ours, ...kubeadm[component] },
       MANIFEST_EXCEPTIONS[component],
     );

@@ -58,12 +58,13 @@ export const auditLogFile = (layout: NodeLayout): string => join(layout.logs, "f
  */
 export function auditFlags(userFlags: FlagValues | undefined, layout: NodeLayout): string[] {
   if (hasCustomAudit(userFlags)) return [];
-  return [
-    `--audit-log-maxbackup=1`,
-    `--audit-log-maxsize=${LOG_MEGABYTES}`,
-    `--audit-log-path=${auditLogFile(layout)}`,
-    `--audit-policy-file=${auditPolicyFile(layout)}`,
+  const settings = [
+    "log-maxbackup=1",
+    `log-maxsize=${LOG_MEGABYTES}`,
+    `log-path=${auditLogFile(layout)}`,
+    `policy-file=${auditPolicyFile(layout)}`,
   ];
+  return [`--default-audit=${settings.join(",")}`];
 }
 
 /**

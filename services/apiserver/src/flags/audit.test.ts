@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseFlags } from "@flotilla/process";
 import { FakeClock } from "@flotilla/testing";
-import { AUDIT_FLAGS, auditConfig } from "./audit.ts";
+import { AUDIT_FLAGS, auditConfig, withDefaultAudit } from "./audit.ts";
 
 const DAY_MS = 24 * 3_600_000;
 
@@ -19,4 +19,17 @@ test("old audit logs are deleted by default, as since Kubernetes 1.36; 0 disable
     await limits("--audit-log-maxage=0", "--audit-log-maxbackup=0", "--audit-log-maxsize=0"),
     [0, 0, 0],
   );
+});
+
+test("--default-audit only applies without another audit flag", () => {
+  const defaults = "--default-audit=log-path=/a,log-maxsize=4";
+  assert.deepEqual(withDefaultAudit([defaults]), [
+    "--audit-log-path=/a",
+    "--audit-log-maxsize=4",
+    defaults,
+  ]);
+  assert.deepEqual(withDefaultAudit(["--audit-log-path=/b", defaults]), [
+    "--audit-log-path=/b",
+    defaults,
+  ]);
 });

@@ -11,6 +11,11 @@ const MODE_HELP = `Strategy for sending audit events: batch sends them asynchron
 
 /** Flags for auditing, with kube-apiserver's names and defaults. */
 export const AUDIT_FLAGS = {
+  "default-audit": {
+    type: "map",
+    default: {},
+    help: "Audit flags that apply if no other one is given, such as log-path=/var/log/audit.log,policy-file=/etc/policy.yaml. Upstream has no such flag.",
+  },
   "audit-policy-file": { type: "string", isFile: true, help: "Path to the audit policy file." },
   "audit-log-path": {
     type: "string",
@@ -241,4 +246,15 @@ function targetOf(path: string, clock: Clock): WebhookTarget {
   const readText = (name: string) => readFileSync(name, "utf8");
   const { server, tls, credentials } = loadKubeconfig(path, readText);
   return { server, tls, token: bearerToken(credentials, { clock, readFile: readText }) };
+}
+
+/**
+ * Expands --default-audit, unless the command line has an audit flag. A user who follows Kubernetes'
+ * documentation can then add those anywhere in the static pod's manifest.
+ */
+export function withDefaultAudit(argv: readonly string[]): string[] {
+  const prefix = "--default-audit=";
+  const defaults = argv.findLast((arg) => arg.startsWith(prefix))?.slice(prefix.length);
+  if (!defaults || argv.some((arg) => arg.startsWith("--audit-"))) return [...argv];
+  return [...defaults.split(",").map((pair) => `--audit-${pair}`), ...argv];
 }
