@@ -39,6 +39,8 @@ export interface Plan {
   /** Flags to append to the API server's. */
   serverFlags: string[];
   components: { name: string; flags: string[] }[];
+  /** With nodes: the kubeconfig with which to create their default StorageClass. */
+  adminKubeconfig: string | undefined;
 }
 
 /** The flags of the API server that the other components depend on, with its defaults. */
@@ -96,7 +98,8 @@ export function planExtras(
   const modes = (server["authorization-mode"] ?? []).flatMap((value) => value.split(","));
   if (extras.nodes > 0 && modes.includes("RBAC") && !modes.includes("Node"))
     serverFlags.push("--authorization-mode=Node");
-  return { files, serverFlags, components };
+  const adminKubeconfig = extras.nodes > 0 ? join(directory, "hollow-nodes.conf") : undefined;
+  return { files, serverFlags, components, adminKubeconfig };
 }
 
 /**

@@ -53,6 +53,10 @@ async function runApiServer(): Promise<void> {
   for (const [path, text] of plan.files) writeFileSync(path, text, { mode: 0o600 });
   await run([...args, ...plan.serverFlags]);
   startComponents(plan);
+  if (plan.adminKubeconfig) {
+    const { createStorageClass } = await import("./storage-class.ts");
+    await createStorageClass(plan.adminKubeconfig);
+  }
 }
 
 /**
