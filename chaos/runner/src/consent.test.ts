@@ -237,11 +237,10 @@ test("an experiment can't set the variables that control a built-in client's pro
     },
   ];
   const [spec = assert.fail()] = readExperiment(toFile({ workloads }), "e").spec.workloads;
-  const install = { node: "/bin/node", dist: "/dist", path: "/bin" };
-  const pod = clientPod(spec, 0, { experiment: "e", name: "w", install, clusterDns: "" });
+  const pod = clientPod(spec, 0, { experiment: "e", name: "w", clusterDns: "" });
   assert.deepEqual(
     pod.spec?.containers[0]?.env?.map(({ name }) => name),
-    ["FLOTILLA_CLIENT", "PATH", "WORKLOAD_NODE_OPTIONS"],
+    ["FLOTILLA_CLIENT", "WORKLOAD_NODE_OPTIONS"],
   );
 
   const running = {
@@ -254,7 +253,7 @@ test("an experiment can't set the variables that control a built-in client's pro
     state: { running: {} },
   };
   assert.match(
-    execCommand(spec, { ...pod, status: { containerStatuses: [running] } }, install).join(),
+    execCommand(spec, { ...pod, status: { containerStatuses: [running] } }).join(),
     /"host":"\$\(WORKLOAD_NODE_OPTIONS\)"/,
   );
 });

@@ -75,7 +75,7 @@ const node = z.strictObject({
     .array(mount)
     .optional()
     .describe(
-      "Host paths for the hostPath volumes of the node's pods. On a control plane node, the API server, scheduler and controller manager see them too.",
+      "Files and directories of the host that the node mounts, for its hostPath volumes, components and shell. The node reboots when they change.",
     ),
   extraPortMappings: z
     .array(portMapping)

@@ -1,6 +1,7 @@
 // What every node does, whichever driver provides its sandbox. It only uses the `flotilla` command
 // and kubectl, as a user would.
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { afterEach, test } from "node:test";
 import { shellQuote } from "@flotilla/base";
 import type { StatusReply } from "@flotilla/rpc/control";
@@ -72,6 +73,7 @@ export function nodeContract(cluster: ContractCluster): void {
   processContract(cluster);
   networkContract(cluster);
   if (cluster.isMultiHost) return;
+  filesContract(cluster);
   managedContract(cluster);
   powerContract(cluster);
 }
@@ -203,6 +205,69 @@ function networkContract(cluster: ContractCluster): void {
     assert.ok(await isConnected());
     await reports(/packets: \d+ delayed/);
     await flotilla("chaos", "stop", "--all");
+  });
+}
+
+/** Registers the tests of a node's own root file system. */
+export function filesContract(cluster: ContractCluster): void {
+  const { worker, controlPlane } = cluster;
+  const { flotilla, node } = createCommands(cluster);
+  const on = (name: string, script: string) => flotilla("ssh", name, `set -e; ${script}`);
+  const files = ["/canary", "/etc/canary", "/mnt/canary", "/root/canary", "/usr/local/bin/canary"];
+  const listFiles = (name: string) =>
+    on(name, `for file in ${files.join(" ")}; do [ ! -e $file ] || echo $file; done`);
+  const readBootId = () => cluster.flotilla(["ssh", worker, "cat /proc/sys/kernel/random/boot_id"]);
+
+  test("a node's files are its own, and its process 1 has the same", async () => {
+    await on(worker, `touch ${files.join(" ")}; test -e /proc/1/root/canary`);
+
+    assert.equal(await listFiles(worker), `${files.join("\n")}\n`);
+    assert.equal(await listFiles(controlPlane), "");
+    assert.deepEqual(files.filter(existsSync), []);
+    assert.notEqual(
+      await on(worker, "cat /etc/machine-id"),
+      await on(controlPlane, "cat /etc/machine-id"),
+    );
+  });
+
+  test("a worker has neither the CA's key nor the files of another node", async () => {
+    const search = "find / /opt/flotilla /run/flotilla/* -xdev -name ca.key -o -name cas.json";
+    assert.equal(await on(worker, search), "");
+    assert.match(await on(controlPlane, search), /^.etc.kubernetes.pki.ca.key$/m);
+  });
+
+  test("a node can't change the kernel's settings, clock or modules, or Flotilla's files", async () => {
+    const paths = [
+      "/proc/sys/vm/swappiness",
+      "/proc/sys/kernel/core_pattern",
+      "/proc/sysrq-trigger",
+      "/sys/kernel",
+      "/opt/flotilla/dist",
+      "/run/flotilla/images",
+      "/run/flotilla/image-store",
+    ];
+    const [CAP_SYS_MODULE, CAP_SYS_TIME] = [1n << 16n, 1n << 25n];
+
+    const script = `for path in ${paths.join(" ")}; do [ ! -w $path ] || echo $path; done`;
+    assert.equal(await on(worker, script), "");
+    const bounding = await on(worker, "sed -n 's/^CapBnd:.//p' /proc/self/status");
+    assert.equal(BigInt(`0x${bounding}`) & (CAP_SYS_MODULE | CAP_SYS_TIME), 0n);
+    await on(worker, "echo 1 >/proc/sys/net/ipv4/ip_forward");
+  });
+
+  test("reboot restarts the node with its files, and poweroff leaves it off", async () => {
+    const before = (await readBootId()).stdout;
+    await on(worker, "reboot");
+    await eventually("it has booted", async () => {
+      const { code, stdout } = await readBootId();
+      return code === 0 && stdout !== before;
+    });
+    assert.equal(await listFiles(worker), `${files.join("\n")}\n`);
+
+    await on(worker, `rm ${files.join(" ")}; poweroff`);
+    await eventually("it is off", async () => (await node(worker))?.state === "dead");
+    await flotilla("start", worker, "--timeout", "600");
+    assert.equal(await listFiles(worker), "");
   });
 }
 

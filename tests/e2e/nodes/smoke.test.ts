@@ -1,6 +1,6 @@
 import { after, before } from "node:test";
 import { TestCluster } from "../../support/cluster.ts";
-import { adaptTestCluster, shellContract } from "./contract.ts";
+import { adaptTestCluster, filesContract, shellContract } from "./contract.ts";
 
 const cluster = new TestCluster("smoke-nodes");
 
@@ -8,3 +8,4 @@ before(() => cluster.flotilla(["up", "--control-planes=1", "--workers=1", "--run
 after(() => cluster.destroy());
 
 shellContract(adaptTestCluster(cluster));
+filesContract(adaptTestCluster(cluster));

@@ -1,4 +1,4 @@
-// The three ways in which people start a cluster on a Linux host.
+// The ways in which people start a cluster on a Linux host.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { shellQuote } from "@flotilla/base";
@@ -8,6 +8,7 @@ import { VmCluster } from "./cluster.ts";
 import { type Architecture, USER } from "./debian.ts";
 import { IMAGE_CHANGES, INSTALL_DIR } from "./install.ts";
 import { boot, IMAGE_DEVICE, type Vm } from "./vm.ts";
+import { wreckTests } from "./wreck.ts";
 
 const SMALLEST = ["--control-planes=1", "--workers=1"];
 const IN_VM = {
@@ -43,7 +44,28 @@ export function vmSuite(architecture: Architecture): void {
         ),
       );
     });
-    for (const way of [rootless, rootWithDocker, compose]) way(() => booted.vm);
+    for (const way of [rootWithProcesses, rootless, rootWithDocker, compose]) way(() => booted.vm);
+  });
+}
+
+export function rootWithProcesses(vm: () => Vm): void {
+  describe("as root, with the process runtime", () => {
+    let cluster: VmCluster;
+    before(async () => {
+      cluster = new VmCluster(vm(), { user: "root", ...IN_VM });
+      await cluster.flotilla([
+        "up",
+        ...SMALLEST,
+        "--runtime=process",
+        `--api-port=${vm().apiPort}`,
+      ]);
+      await cluster.connect();
+      await cluster.inVm(`${BUSYBOX_TAR} > busybox.tar`);
+      await cluster.flotilla(["image", "add", IMAGE, "--path=busybox.tar", "--env=PATH=/bin"]);
+    });
+    after(() => remove(cluster));
+
+    wreckTests(() => cluster);
   });
 }
 

@@ -22,7 +22,7 @@ export function imageCommands(program: Command, context: Context): void {
     .summary("add a directory or tar archive as an image of the process runtime")
     .requiredOption(
       "--path <path>",
-      "root filesystem: a directory (used in place) or a tar archive (extracted)",
+      "root filesystem: a directory or a tar archive, which is copied",
     )
     .option("--entrypoint <word>", "an element of the entrypoint; can be repeated", collect, [])
     .option("--cmd <word>", "a default argument; can be repeated", collect, [])

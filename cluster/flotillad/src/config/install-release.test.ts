@@ -38,7 +38,7 @@ function setUp(t: TestContext, outputs: Record<string, string> = {}) {
 
 test("a release is copied into the cluster's directory", async (t) => {
   const { state, install } = setUp(t, { etcdutl: "--data-dir", etcdctl: "--bump-revision" });
-  const directory = join(state, "upstream-1.34.3-3.6.5");
+  const directory = join(state, "releases/1.34.3-etcd-3.6.5");
 
   assert.deepEqual(await install(), {
     version: "1.34.3",

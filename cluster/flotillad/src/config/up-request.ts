@@ -208,7 +208,11 @@ function componentCheck(install: Install, spec: ClusterSpec, layout: Layout): Fl
       return undefined;
     } catch (error) {
       const { message } = error as Error;
-      return /(?:Error: |(?=flag provided))(.*)/.exec(message)?.[1] ?? message;
+      const problem = /(?:Error: |(?=flag provided))(.*)/.exec(message)?.[1] ?? message;
+      const root = node && layout.node(node.name).root;
+      return root && problem.includes(root)
+        ? `${problem.replaceAll(root, "")}. That is a path on the node: to give it one of your files, use extraMounts in a cluster file`
+        : problem;
     }
   };
 }

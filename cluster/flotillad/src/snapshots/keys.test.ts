@@ -38,6 +38,7 @@ const volume = (path: string, more: object = {}) => ({
   metadata: { annotations: { "flotilla.dev/fs-type": "ext4" } },
   spec: { hostPath: { path }, capacity: { storage: "1Mi" }, claimRef: {}, ...more },
 });
+/** As an older version named the files of a node. */
 const OWN = "/old/nodes/cp1/var/lib/volumes/a";
 
 test("restored keys get new revisions in their old order, which don't grow with the old ones", () => {
@@ -165,7 +166,7 @@ test("a clone has its own volumes and CA, and installs the addons that the origi
   );
   assert.deepEqual(
     [moved?.spec?.hostPath, moved?.metadata.annotations],
-    [{ path: "/new/nodes/cp1/var/lib/volumes/a" }, {}],
+    [{ path: "/var/lib/volumes/a" }, {}],
   );
 });
 

@@ -136,7 +136,7 @@ export class Power {
     if (!this.hasBooted || this.phase !== "on" || !sandbox.hasPidNamespace || sandbox.init())
       return;
     this.deps.log.warn("the node's process 1 has exited; restarting the node");
-    await this.restart(() => this.cutPower());
+    await this.restart(() => this.cutPower(true));
   }
 
   /** The node stays off if somebody switches it off meanwhile. */
@@ -252,12 +252,13 @@ export class Power {
     this.diskCheck.hasFailed = false;
   }
 
-  private cutPower(): Promise<void> {
+  /** @param hasCrashed whether the processes have just died together with process 1 */
+  private cutPower(hasCrashed = false): Promise<void> {
     this.phase = "off";
     return this.mutex.runExclusive(async () => {
       // A pod's processes can only be identified while its pause process runs.
       const victims = this.findProcesses();
-      const wasRunning = victims.length > 0 || this.hasBooted;
+      const wasRunning = victims.length > 0 || hasCrashed;
 
       // The order matters: a dying process closes its connections, and unmounting a container's
       // root syncs the disk.

@@ -25,7 +25,6 @@ const apply = (api: FakeApiClient, clock: FakeClock, registryPort?: number) => {
   const image = (name: string) => `i/${name}`;
   const config = {
     spec: { ...spec, registryPort },
-    nodesDir: "/m",
     image,
     dnsReplicas: 1,
     installDirs: ["/i"],
@@ -53,7 +52,7 @@ test("a new cluster has a default StorageClass, which isn't recreated once delet
   await apply(api, clock);
   const [standard] = api.all(StorageClasses);
   assert.equal(standard?.metadata.name, "standard");
-  assert.equal(standard?.parameters?.["nodePath"], "/m/$(NODE_NAME)/var/lib/volumes");
+  assert.equal(standard?.parameters?.["nodePath"], "/var/lib/volumes");
   await api.delete(StorageClasses, "standard");
   await apply(api, clock);
   assert.deepEqual(api.all(StorageClasses), []);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
@@ -11,7 +11,7 @@ export function nodeShellSuite(cluster: TestCluster): void {
     cluster.flotilla(["ssh", node], { stdin: `set -e\n${script}` });
   const unique = basename(cluster.home);
 
-  test("a node's shell has its own hostname, processes and kubeadm's directories, and can't write to the host's /etc", async () => {
+  test("a node's shell has its own hostname, processes and kubeadm's directories, and none of the host's", async () => {
     const files = ["/etc/kubernetes", "/etc", "/opt", "/run", "/var/lib/etcd", "/var/log"].map(
       (directory) => join(directory, unique),
     );
@@ -21,45 +21,15 @@ export function nodeShellSuite(cluster: TestCluster): void {
       touch ${files.join(" ")}
       test -f /etc/kubernetes/manifests/etcd.yaml
       test -d /var/lib/etcd/member
-      test -w /etc/passwd || echo read-only
+      test ! -e ${cluster.home}
       ps -eww -o args | grep -o 'hostname-[o]verride=[^ ]*' | sort -u`,
     );
-    assert.equal(output, "cp1\nread-only\nhostname-override=cp1\n");
+    assert.equal(output, "cp1\nhostname-override=cp1\n");
     assert.deepEqual(files.filter(existsSync), []);
     const missing = files.filter(
       (file) => !existsSync(join(cluster.stateDir, cluster.name, "nodes/cp1", file)),
     );
     assert.deepEqual(missing, []);
-  });
-
-  test("the host's files and global sysctls are read-only, and the node has its own HOME, /tmp and network sysctls", async () => {
-    const canary = join(cluster.home, "canary");
-    const state = join(cluster.stateDir, cluster.name);
-    const ofHost = [
-      "/",
-      "/usr/bin",
-      "/dev",
-      "/dev/shm",
-      "/sys/kernel",
-      "/proc/sys/vm/swappiness",
-      "/proc/sysrq-trigger",
-    ];
-    writeFileSync(canary, "");
-
-    const writable = await on(
-      "worker1",
-      `rm -f ${canary} 2>/dev/null || :
-      for path in ${ofHost.join(" ")} ${state}/pki/cas.json ${state}/nodes/cp1/etc; do if [ -w $path ]; then echo $path; fi; done
-      touch "$HOME/file" /tmp/${unique}.file /var/tmp/${unique}.file
-      echo 1 >/proc/sys/net/ipv4/ip_forward
-      mount -t tmpfs tmpfs /mnt
-      touch /mnt/file`,
-    );
-
-    assert.equal(writable, "");
-    assert.ok(existsSync(canary));
-    for (const file of ["root/file", `tmp/${unique}.file`, `var/tmp/${unique}.file`])
-      assert.ok(existsSync(join(state, "nodes/worker1", file)), file);
   });
 
   test("etcdctl and etcdutl back up and restore etcd, and crictl finds its container", async () => {
@@ -69,6 +39,7 @@ export function nodeShellSuite(cluster: TestCluster): void {
       etcdctl --endpoints=https://127.0.0.1:2379 --cacert=$pki/ca.crt --cert=$pki/server.crt --key=$pki/server.key \\
         --command-timeout=5m snapshot save /opt/backup.db
       etcdutl --data-dir /var/lib/restored snapshot restore /opt/backup.db
+      alias crictl='crictl -r unix:///run/cri.sock'
       crictl exec "$(crictl ps -q --name '^etcd$')" ls /var/lib/restored
       rm -r /opt/backup.db /var/lib/restored`,
     );
