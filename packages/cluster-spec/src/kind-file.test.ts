@@ -117,3 +117,20 @@ test("an image of another version selects upstream's components", () => {
   assert.equal(select("v1.34.3@sha256:abc"), "1.34.3");
   assert.equal(select("v1.36.0"), undefined);
 });
+
+test("kind: a label's value needs no quotes", () => {
+  const { nodes } = parse("nodes: [{ labels: { ingress-ready: true, rack: 7 } }]");
+  assert.deepEqual(nodes?.[0]?.labels, { "ingress-ready": "true", rack: "7" });
+});
+
+test("kind: a patch for an old version of kubeadm's API doesn't apply", () => {
+  const withPatch = (version: string) =>
+    parse(`kubeadmConfigPatches:
+  - |
+    apiVersion: kubeadm.k8s.io/${version}
+    kind: ClusterConfiguration
+    apiServer: { extraArgs: { v: "4" } }`);
+
+  assert.deepEqual(withPatch("v1beta2"), parse(""));
+  assert.notDeepEqual(withPatch("v1beta3"), parse(""));
+});

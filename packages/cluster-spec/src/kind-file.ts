@@ -234,7 +234,15 @@ function translateNode(node: KindNode, prefix: string, errors: FieldErrors): obj
     rejectUnsupported(mount, `${prefix}extraMounts[${i}].`, errors);
   return {
     role,
-    labels,
+    // kind reads any scalar as a string.
+    labels:
+      labels &&
+      Object.fromEntries(
+        Object.entries(labels).map(([key, value]) => [
+          key,
+          typeof value === "object" ? value : String(value),
+        ]),
+      ),
     extraMounts: extraMounts?.map(({ selinuxRelabel: _, propagation: __, ...mount }) => mount),
     extraPortMappings: extraPortMappings?.map((mapping) => ({
       ...mapping,

@@ -37,8 +37,10 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
 export function parseKubeadmPatch(text: string, path: string, errors: FieldErrors): KubeadmPatch {
   const document = parseDocument(text);
   const content: unknown = document.errors.length === 0 ? document.toJS() : undefined;
-  const { kind, apiVersion: _, metadata: __, ...settings } = isObject(content) ? content : {};
+  const { kind, apiVersion, metadata: _, ...settings } = isObject(content) ? content : {};
   const patch: KubeadmPatch = { kind: String(kind), flags: {} };
+  // kind skips a patch for another version than the one that it generates.
+  if (/^kubeadm\.k8s\.io\/v1(alpha\d|beta[12])$/.test(String(apiVersion))) return patch;
 
   const supported = new Map(Object.entries(FIELDS[patch.kind] ?? {}));
   if (supported.size === 0) {
