@@ -87,7 +87,7 @@ spec:
             - {name: KUBERNETES_SERVICE_PORT, value: "6443"}
             volumeMounts: [{name: kubectl, mountPath: /bin/kubectl}, {name: scripts, mountPath: /scripts}]
           volumes:
-          - {name: kubectl, hostPath: {path: "$(readlink -f "$(command -v kubectl)")"}}
+          - {name: kubectl, hostPath: {path: /opt/flotilla/programs/kubectl, type: File}}
           - {name: scripts, configMap: {name: shepherd}}
     EOF
     kubectl rollout status deployment/shepherd --timeout=120s

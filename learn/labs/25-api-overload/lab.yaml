@@ -12,7 +12,6 @@ spec:
     agents: [10, 11, 12]
   observe: [pods, deployments]
   setUp: |
-    kubectl="$(readlink -f "$(command -v kubectl)")"
     kubectl apply -f - <<EOF
     # The team is limited to three concurrent requests, as if the API servers were at capacity.
     apiVersion: flowcontrol.apiserver.k8s.io/v1
@@ -88,7 +87,7 @@ spec:
             readinessProbe: {httpGet: {port: 80, path: /}, periodSeconds: 1, failureThreshold: 1}
             volumeMounts: [{name: kubectl, mountPath: /bin/kubectl}, {name: scripts, mountPath: /scripts}]
           volumes:
-          - {name: kubectl, hostPath: {path: "$kubectl"}}
+          - {name: kubectl, hostPath: {path: /opt/flotilla/programs/kubectl, type: File}}
           - {name: scripts, configMap: {name: scripts}}
     ---
     apiVersion: apps/v1
@@ -107,7 +106,7 @@ spec:
             command: [sh, /scripts/telemetry]
             volumeMounts: [{name: kubectl, mountPath: /bin/kubectl}, {name: scripts, mountPath: /scripts}]
           volumes:
-          - {name: kubectl, hostPath: {path: "$kubectl"}}
+          - {name: kubectl, hostPath: {path: /opt/flotilla/programs/kubectl, type: File}}
           - {name: scripts, configMap: {name: scripts}}
     EOF
     kubectl create deployment stock --image=lab/web:v1

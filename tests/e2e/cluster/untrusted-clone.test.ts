@@ -190,7 +190,7 @@ describe("a clone without --allow-host-access", () => {
     }));
 
   test("refuses volumes of the host, and creates nothing there", async () => {
-    const claim = join(volumesDir, readdirSync(volumesDir).join());
+    const claim = join("/var/lib/volumes", readdirSync(volumesDir).join());
     await assertDenied({
       inline: [
         withVolume({ hostPath: { path: `${outside}/new`, type: "DirectoryOrCreate" } }),
@@ -227,7 +227,7 @@ describe("a clone without --allow-host-access", () => {
       flags: [withContainer(dns, { args: ["--help"] }), "changing the command"],
       variable: [
         withContainer(dns, {
-          env: ["NODE_NAME", "NODE_OPTIONS"].map((name) => ({ name, value: "cp1" })),
+          env: [{ name: "NODE_OPTIONS", value: "--inspect" }],
         }),
         "the variable NODE_OPTIONS",
       ],

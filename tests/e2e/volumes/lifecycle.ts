@@ -27,7 +27,9 @@ type Files = Record<string, string>;
 
 const NODE = "worker1";
 const IMAGE = "flotilla-test/volumes:1";
-const KUBELET_ROOT = `nodes/${NODE}/var/lib/kubelet`;
+const KUBELET_DIRECTORY = "/var/lib/kubelet";
+/** The node's directory for the hostPath and local volumes. */
+const VOLUMES = "/mnt/volumes";
 
 const API = Object.keys(API_VOLUMES);
 const WRITABLE = Object.keys(writableVolumes(""));
@@ -50,7 +52,8 @@ const writtenFiles = (value: string, names = WRITABLE): Files => ({
 
 class VolumePod {
   readonly cluster: TestCluster;
-  readonly host: string;
+  /** The node's root directory on the host. */
+  readonly root: string;
   readonly kubeletRoot: string;
   private readonly runtime: Runtime;
 
@@ -58,8 +61,8 @@ class VolumePod {
     this.runtime = runtime;
     // short, because the path of a unix socket is limited
     this.cluster = new TestCluster(`v-${runtime.slice(0, 4)}`);
-    this.host = join(this.cluster.home, "host");
-    this.kubeletRoot = join(this.cluster.stateDir, this.cluster.name, KUBELET_ROOT);
+    this.root = join(this.cluster.stateDir, this.cluster.name, "nodes", NODE);
+    this.kubeletRoot = this.root + KUBELET_DIRECTORY;
   }
 
   /** Image volumes need containerd 2.1, which is newer than that of most distributions. */
@@ -99,12 +102,12 @@ class VolumePod {
 
   async create(value: string): Promise<void> {
     for (const name of ["host-path", "local"])
-      mkdirSync(join(this.host, name), { recursive: true });
+      mkdirSync(join(this.root, VOLUMES, name), { recursive: true });
 
     const image = this.hasImageVolumes
       ? { image: { image: { reference: IMAGE, pullPolicy: "Never" } } }
       : {};
-    const volumes = Object.entries({ ...API_VOLUMES, ...writableVolumes(this.host), ...image });
+    const volumes = Object.entries({ ...API_VOLUMES, ...writableVolumes(VOLUMES), ...image });
     const volumeMounts = volumes.flatMap(([name]) => [
       { name, mountPath: `/whole/${name}` },
       {
@@ -133,7 +136,7 @@ class VolumePod {
       "serviceaccount/default",
       "--timeout=5m",
     );
-    await this.apply([...storageObjects(this.host, NODE), ...valueObjects(value), pod]);
+    await this.apply([...storageObjects(VOLUMES, NODE), ...valueObjects(value), pod]);
     await this.runsAfter(undefined);
   }
 
@@ -238,7 +241,9 @@ export function volumeLifecycleSuite(runtime: Runtime): void {
     before(async () => {
       pod = new VolumePod(runtime);
       await pod.startCluster();
-      driver = await startCsiDriver(pod.kubeletRoot, CSI_DRIVER);
+      driver = await startCsiDriver(pod.kubeletRoot, CSI_DRIVER, {
+        kubeletDirectory: KUBELET_DIRECTORY,
+      });
       await pod.create("v1");
     });
     after(async () => {
@@ -277,7 +282,9 @@ export function volumeLifecycleSuite(runtime: Runtime): void {
       await pod.cluster.flotilla(["kill", NODE]);
       // A driver restarts with its node. Its socket was on the file system that has lost power.
       await driver?.stop();
-      driver = await startCsiDriver(pod.kubeletRoot, CSI_DRIVER);
+      driver = await startCsiDriver(pod.kubeletRoot, CSI_DRIVER, {
+        kubeletDirectory: KUBELET_DIRECTORY,
+      });
       await pod.cluster.flotilla(["start", NODE]);
       await pod.runsAfter(previous);
       const onDisk = WRITABLE.filter((name) => name !== "memory");
@@ -300,11 +307,15 @@ export function volumeLifecycleSuite(runtime: Runtime): void {
       await eventually("the pod's directory is removed", () => !existsSync(directory));
       assert.deepEqual(mountsIn(directory), []);
       assert.equal(
-        await ok("debugfs", ["-R", "cat dir/value", join(provisioned, "disk.img")]),
+        await ok("debugfs", ["-R", "cat dir/value", join(pod.root, provisioned, "disk.img")]),
         "w4",
       );
-      for (const volume of [join(pod.host, "host-path"), join(pod.host, "local")]) {
-        assert.equal(readFileSync(join(volume, "dir/value"), "utf8"), "w4", volume);
+      for (const volume of ["host-path", "local"]) {
+        assert.equal(
+          readFileSync(join(pod.root, VOLUMES, volume, "dir/value"), "utf8"),
+          "w4",
+          volume,
+        );
       }
     });
   });

@@ -24,7 +24,7 @@ const CLAIM = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage
 
 /**
  * Returns the volumes that a container can write to.
- * @param host a directory with the subdirectories "host-path" and "local"
+ * @param host a directory of the node with the subdirectories "host-path" and "local"
  */
 export const writableVolumes = (host: string) => ({
   "empty-dir": { emptyDir: {} },

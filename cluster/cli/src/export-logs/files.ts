@@ -43,15 +43,16 @@ const COMPONENTS = [
   "kube-controller-manager",
   "kube-scheduler",
   "kube-proxy",
-  "kube-dns",
   "ingress",
   "cloud-controller-manager",
   "cloud-disk",
   "cluster-autoscaler",
   "federation",
 ];
-/** A component's pod is named after its container. */
-const COMPONENT_LOGS = new RegExp(`/kube-system_(${COMPONENTS.join("|")})-[^/]+/\\1$`);
+/** Except for DNS, a component's pod is named after its container. */
+const COMPONENT_LOGS = new RegExp(
+  `/kube-system_((${COMPONENTS.join("|")})-[^/]+/\\2|coredns-[^/]+/kube-dns)$`,
+);
 
 /**
  * Returns the paths to export, the most important first. The nodes are found without cluster.json,

@@ -10,6 +10,8 @@ export interface DriverOptions {
   topology?: Record<string, string>;
   /** Whether the driver also expands volumes on the node. */
   expands?: boolean;
+  /** The kubelet's own path of its directory, if the driver runs outside of its node. */
+  kubeletDirectory?: string;
   /** Called before each call. It can throw to fail the call, with a gRPC code if necessary. */
   before?(call: string): void;
 }
@@ -38,12 +40,16 @@ export async function startCsiDriver(root: string, name: string, options: Driver
       }
     };
 
-  const node = nodeCalls(name, options, handler);
+  const real = (path: string) =>
+    options.kubeletDirectory ? path.replace(options.kubeletDirectory, root) : path;
+  const node = nodeCalls(name, options, handler, real);
 
   const dir = join(root, "plugins_registry");
   mkdirSync(dir, { recursive: true });
   const socket = join(dir, `${name}-reg.sock`);
-  const endpoint = socket;
+  const endpoint = options.kubeletDirectory
+    ? socket.replace(root, options.kubeletDirectory)
+    : socket;
   const registration = {
     getInfo: handler("register", () => ({
       type: "CSIPlugin",
@@ -74,7 +80,12 @@ export async function startCsiDriver(root: string, name: string, options: Driver
 
 type HandlerFactory = (call: string, reply?: (request: any) => object) => (request: any) => any;
 
-function nodeCalls(name: string, options: DriverOptions, handler: HandlerFactory) {
+function nodeCalls(
+  name: string,
+  options: DriverOptions,
+  handler: HandlerFactory,
+  real: (path: string) => string,
+) {
   const capability = (type: number) => ({ type: { $case: "rpc", value: { type } } });
 
   return {
@@ -89,15 +100,15 @@ function nodeCalls(name: string, options: DriverOptions, handler: HandlerFactory
     nodeStageVolume: handler("stage"),
     nodeUnstageVolume: handler("unstage"),
     nodePublishVolume: handler("publish", ({ targetPath, volumeId }) => {
-      mkdirSync(targetPath, { recursive: true });
-      writeFileSync(join(targetPath, "name"), volumeId);
+      mkdirSync(real(targetPath), { recursive: true });
+      writeFileSync(join(real(targetPath), "name"), volumeId);
       return {};
     }),
     nodeExpandVolume: handler("expand", ({ capacityRange }) => ({
       capacityBytes: capacityRange.requiredBytes,
     })),
     nodeUnpublishVolume: handler("unpublish", ({ targetPath }) => {
-      rmSync(targetPath, { recursive: true, force: true });
+      rmSync(real(targetPath), { recursive: true, force: true });
       return {};
     }),
   };

@@ -37,7 +37,7 @@ export function bugReportSuite(cluster: TestCluster): void {
       "kube-controller-manager",
       "kube-scheduler",
       "kube-proxy",
-      "kube-dns",
+      "coredns",
     ]) {
       assert.ok(
         files.some(({ parentPath }) => parentPath.includes(`kube-system_${pod}`)),

@@ -25,11 +25,11 @@ export function changesSuite(cluster: TestCluster): void {
     ]);
     assert.match(
       missing.stderr,
-      /kube-apiserver rejected these flags .*open \/no\/such\/file: no such file or directory/,
+      /kube-apiserver rejected these flags .*open \/no\/such\/file: no such file or directory.* use extraMounts/,
     );
 
-    const file = join(cluster.home, "encryption.yaml");
-    writeFileSync(file, "kind: Nonsense\n");
+    const file = "/etc/kubernetes/encryption.yaml";
+    await cluster.flotilla(["ssh", "cp1", `echo "kind: Nonsense" >${file}`]);
     const impossible = await cluster.tryFlotilla([
       "up",
       "--apiserver-flag",

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
 import type { TestCluster } from "../../../support/cluster.ts";
 
@@ -48,7 +49,9 @@ spec:
     assert.match(log, isSized ? /No space left on device/ : /5\+0 records out/);
 
     const { spec } = await cluster.json("get", "pvc", "diary");
-    const { path } = (await cluster.json("get", "pv", spec.volumeName)).spec.hostPath;
+    const { hostPath } = (await cluster.json("get", "pv", spec.volumeName)).spec;
+    const { nodeName } = (await cluster.json("get", "pod", "second")).spec;
+    const path = join(cluster.stateDir, cluster.name, "nodes", nodeName, hostPath.path);
     assert.ok(existsSync(path), path);
 
     await cluster.fastKubectl("delete", "pod/first", "pod/second", "pvc/diary");
