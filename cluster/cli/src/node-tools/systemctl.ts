@@ -8,9 +8,9 @@ import { Journal, shortLine } from "./journal.ts";
 import { POWER_COMMANDS } from "./power.ts";
 import {
   findUnit,
+  generateUnit,
   getDescription,
   type NodeToolDeps,
-  unitFile,
   unitName,
   unitPath,
 } from "./units.ts";
@@ -52,6 +52,9 @@ function statusText(deps: NodeToolDeps, service: NodeService, lines: number): st
   return [
     `${active === "inactive" ? "○" : "●"} ${unitName(service.name)} - ${getDescription(service)}\n`,
     `     Loaded: loaded (${unitPath(service)}; ${enablement(service)}; preset: enabled)\n`,
+    ...service.unitFiles
+      .slice(1)
+      .map((path, i) => `${i === 0 ? "    Drop-In:" : " ".repeat(12)} ${path}\n`),
     `     Active: ${active} (${sub})${service.sinceMs > 0 ? since(service.sinceMs, deps.nowMs()) : ""}\n`,
     ...(service.pid > 0 ? [`   Main PID: ${service.pid} (${service.name})\n`] : []),
     ...(log.length > 0 ? ["\n", ...log] : []),
@@ -126,7 +129,7 @@ function unitCommands(
     status: {
       summary: "Show runtime status of one or more units",
       found(service) {
-        deps.writeFile(unitPath(service), unitFile(service));
+        generateUnit(deps, service);
         deps.print(statusText(deps, service, Number(options().lines)));
         return service.state === State.RUNNING ? EXIT.ok : EXIT.notActive;
       },
@@ -164,8 +167,8 @@ function unitCommands(
     cat: {
       summary: "Show files of specified units",
       found(service) {
-        deps.writeFile(unitPath(service), unitFile(service));
-        deps.print(`# ${unitPath(service)}\n${unitFile(service)}`);
+        const files = generateUnit(deps, service);
+        deps.print(files.map((path) => `# ${path}\n${deps.readLog(path, 0).data}`).join("\n"));
         return EXIT.ok;
       },
       missing: (unit) => fail(EXIT.failed, `No files found for ${unit}.`),
@@ -194,6 +197,11 @@ export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => voi
       const codes: number[] = [];
       for (const name of names) {
         const service = findUnit(services, name);
+        if (service?.needsReload && ["status", "start", "restart", "cat"].includes(verb)) {
+          deps.printErr(
+            `Warning: The unit file, source configuration file or drop-ins of ${unitName(name)} changed on disk. Run 'systemctl daemon-reload' to reload units.\n`,
+          );
+        }
         codes.push(service ? await found(service) : missing(unitName(name)));
       }
 
@@ -209,9 +217,12 @@ export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => voi
 
   program
     .command("daemon-reload")
-    .summary("Generate the unit files again")
+    .summary("Reload the unit files")
     .action(async () => {
-      for (const service of await list()) deps.writeFile(unitPath(service), unitFile(service));
+      for (const service of await deps.services(Action.RELOAD_UNITS, "")) {
+        generateUnit(deps, service);
+        for (const problem of service.unitProblems) deps.printErr(`${problem}\n`);
+      }
     });
 
   for (const [name, { action, summary }] of Object.entries(POWER_COMMANDS)) {

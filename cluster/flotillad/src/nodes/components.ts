@@ -24,7 +24,12 @@ import { ServiceConfig } from "@flotilla/rpc/node";
 import type { RegistryAccess } from "../config/index.ts";
 import { containerdPaths } from "./containerd.ts";
 import type { Driver } from "./driver.ts";
-import { KUBELET_DEFAULTS, splitKubeletSettings } from "./kubelet-config.ts";
+import {
+  formatKubeadmFlags,
+  KUBEADM_FLAGS,
+  KUBELET_CONFIG,
+  splitKubeletSettings,
+} from "./kubelet-config.ts";
 import { splitLabels } from "./labels.ts";
 import { nodeCgroup } from "./resources.ts";
 import { describeRoot, locateCniPlugins } from "./root-file-system.ts";
@@ -99,10 +104,7 @@ export function nodeServices(context: NodeContext): ServiceConfig[] {
       ...nodeCommand(NODE_INSTALL, "container-runtime"),
       ...runtimeArgs(context),
     ]),
-    service("kubelet", [...nodeCommand(NODE_INSTALL, "kubelet"), ...kubeletArgs(context)], {
-      environmentFile: paths.root + KUBELET_DEFAULTS,
-      argumentsVariable: "KUBELET_EXTRA_ARGS",
-    }),
+    service("kubelet", [], { hasUnit: true }),
   ];
 }
 
@@ -214,20 +216,18 @@ const needsSubPathMounts = ({ spec }: NodeContext): boolean =>
   spec.runtime === "containerd" || (spec.runtime === "docker" && getuid?.() === 0);
 
 /**
- * The user's flags are on the command line, so they override config.yaml. Those in
- * /etc/default/kubelet come last. If the user's --config replaces that file, all settings are
- * flags.
+ * Returns the texts of the kubelet's config.yaml and kubeadm-flags.env, by name. The user's flags
+ * override config.yaml. If the user's --config replaces that file, all settings are flags.
  */
-function kubeletArgs(context: NodeContext): string[] {
+export function kubeletFiles(context: NodeContext): Record<string, string> {
   const settings = kubeletSettings(context);
-  const hasOwnConfig = "config" in { ...context.spec.flags.kubelet, ...context.node.kubeletFlags };
-  const flags = hasOwnConfig ? settings : splitKubeletSettings(settings).flags;
-  return withFlags(flags, context.spec.flags.kubelet, context.node.kubeletFlags);
+  const { config, flags } = splitKubeletSettings(settings);
+  const ofUser = { ...context.spec.flags.kubelet, ...context.node.kubeletFlags };
+  return {
+    [KUBELET_CONFIG]: config,
+    [KUBEADM_FLAGS]: formatKubeadmFlags(withFlags("config" in ofUser ? settings : flags, ofUser)),
+  };
 }
-
-/** Returns the text of the kubelet's config.yaml. */
-export const kubeletConfig = (context: NodeContext): string =>
-  splitKubeletSettings(kubeletSettings(context)).config;
 
 function kubeletSettings(context: NodeContext): string[] {
   const { node, spec } = context;
@@ -243,7 +243,6 @@ function kubeletSettings(context: NodeContext): string[] {
   const labels = Object.entries(splitLabels(spec, node).registered).map((pair) => pair.join("="));
 
   return [
-    `--kubeconfig=${join(paths.kubernetes, "kubelet.conf")}`,
     `--hostname-override=${node.name}`,
     `--cluster-starting-file=${join(FLOTILLA_PATHS.shared, basename(context.layout.startingFile))}`,
     `--node-ip=${getNodeAddresses(spec.network, node.address).join(",")}`,

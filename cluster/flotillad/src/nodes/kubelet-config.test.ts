@@ -10,7 +10,7 @@ test("what kubeadm sets in config.yaml moves there", () => {
     "--eviction-hard=memory.available<1Mi,nodefs.available<10%",
   ];
   const { config, flags } = splitKubeletSettings(settings);
-  assert.deepEqual(flags, ["--config=/var/lib/kubelet/config.yaml", "--node-ip=10.0.0.1"]);
+  assert.deepEqual(flags, ["--node-ip=10.0.0.1"]);
   assert.deepEqual(parse(config), {
     apiVersion: "kubelet.config.k8s.io/v1beta1",
     kind: "KubeletConfiguration",

@@ -41,7 +41,7 @@ export function splitKubeletSettings(settings: readonly string[]): {
   flags: string[];
 } {
   const config = { apiVersion: "kubelet.config.k8s.io/v1beta1", kind: "KubeletConfiguration" };
-  const flags = [`--config=${kubeletConfigFile(NODE_PATHS)}`];
+  const flags: string[] = [];
   for (const setting of settings) {
     const equals = setting.indexOf("=");
     const toFields = FIELDS[setting.slice("--".length, equals)];
@@ -51,5 +51,31 @@ export function splitKubeletSettings(settings: readonly string[]): {
   return { config: stringify(config, { lineWidth: 0, sortMapEntries: true }), flags };
 }
 
-export const KUBELET_DEFAULTS = "/etc/default/kubelet";
-export const KUBELET_DEFAULTS_TEXT = "KUBELET_EXTRA_ARGS=\n";
+/** The file with the flags that kubeadm has chosen for a node, in the kubelet's directory. */
+export const KUBEADM_FLAGS = "kubeadm-flags.env";
+
+/** Returns the text of that file. Its quoting is that of systemd.exec(5). */
+export function formatKubeadmFlags(flags: readonly string[]): string {
+  const words = flags.map((flag) => flag.replaceAll(/[\s"'\\]/g, "\\$&"));
+  return `KUBELET_KUBEADM_ARGS="${words.join(" ").replaceAll(/["\\]/g, "\\$&")}"\n`;
+}
+
+/** The kubelet's unit, with the same files and variables as in kind and kubeadm's packages. */
+export const KUBELET_UNIT_FILES = {
+  "/etc/systemd/system/kubelet.service": `[Unit]
+Description=kubelet: The Kubernetes Node Agent
+
+[Service]
+ExecStart=/usr/bin/kubelet
+Restart=always
+`,
+  "/etc/systemd/system/kubelet.service.d/10-kubeadm.conf": `[Service]
+Environment="KUBELET_KUBECONFIG_ARGS=--kubeconfig=${NODE_PATHS.kubernetes}/kubelet.conf"
+Environment="KUBELET_CONFIG_ARGS=--config=${kubeletConfigFile(NODE_PATHS)}"
+EnvironmentFile=-${NODE_PATHS.kubelet}/${KUBEADM_FLAGS}
+EnvironmentFile=-/etc/default/kubelet
+ExecStart=
+ExecStart=/usr/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
+`,
+  "/etc/default/kubelet": "KUBELET_EXTRA_ARGS=\n",
+};

@@ -21,7 +21,7 @@ import {
 } from "@flotilla/rpc/node";
 import { containerLogs, type Docker, loggedComponents, Supervised } from "@flotilla/supervisor";
 import { AgentClient } from "./agent-client.ts";
-import { kubeletConfig, type NodeContext, nodeServices } from "./components.ts";
+import { kubeletFiles, type NodeContext, nodeServices } from "./components.ts";
 import { nodeConfig } from "./node-config.ts";
 
 export type PowerState = "running" | "paused" | "dead";
@@ -151,7 +151,7 @@ export class NodeHandle implements AgentNode {
     const kubelet = nodeServices(context).find(({ name }) => name === "kubelet");
     return JSON.stringify([
       kubelet,
-      kubeletConfig(context),
+      kubeletFiles(context),
       getResources(context.spec, context.node),
     ]);
   }

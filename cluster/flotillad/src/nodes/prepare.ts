@@ -26,7 +26,6 @@ import { replaceFile } from "@flotilla/process";
 import { makeNodeDirectory } from "@flotilla/supervisor";
 import { parseDocument } from "yaml";
 import { writeNodeCredentials } from "../certificates/index.ts";
-import { KUBELET_CONFIG, kubeletConfigFile } from "./kubelet-config.ts";
 import { ManifestWriter } from "./manifest-writer.ts";
 
 export interface PrepareOptions {
@@ -37,8 +36,8 @@ export interface PrepareOptions {
   env: IssueEnv;
   /** The cloud controller manager's token for the cloud API. Empty: there is no cloud provider. */
   cloudToken: string;
-  /** The text of the kubelet's config.yaml. */
-  kubeletConfig: string;
+  /** The texts of the files in the kubelet's directory, by name. */
+  kubeletFiles: Record<string, string>;
   /** Whether to rewrite manifests that the user has removed. */
   restore: boolean;
 }
@@ -69,9 +68,10 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
 
   for (const dir of nodeDirs(layout)) makeNodeDirectory(layout.root, dir);
   writeNodeCredentials({ spec, node, layout, cas, env });
-  if (kubeletConfigWriter(layout).put(KUBELET_CONFIG, options.kubeletConfig, true) === "edited") {
+  for (const [name, text] of Object.entries(options.kubeletFiles)) {
+    if (kubeletConfigWriter(layout).put(name, text, true) !== "edited") continue;
     prepared.kept.push(
-      `${node.name}: the kubelet's ${KUBELET_CONFIG} was edited and is left unchanged (${kubeletConfigFile(layout)})`,
+      `${node.name}: the kubelet's ${name} was edited and is left unchanged (${join(layout.kubelet, name)})`,
     );
   }
 

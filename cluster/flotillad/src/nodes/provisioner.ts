@@ -17,7 +17,7 @@ import { NodeDisk, removeCgroups, removeContainers, unmountForRemoval } from "@f
 import { formatAdminKubeconfig, loadCas } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
 import {
-  kubeletConfig,
+  kubeletFiles,
   listCniBinDirs,
   type NodeContext,
   nodeContainerLabels,
@@ -100,7 +100,7 @@ export class NodeProvisioner {
       layout,
       cas,
       env,
-      kubeletConfig: kubeletConfig(context),
+      kubeletFiles: kubeletFiles(context),
       restore,
       cloudToken,
     });

@@ -9,6 +9,7 @@ import {
   NODE_INSTALL,
   NODE_PATHS,
   type NodeLayout,
+  nodeCommand,
 } from "@flotilla/cluster-spec";
 import { bundleScript, etcdctlScript } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { NodeShellReply } from "@flotilla/rpc/control";
@@ -55,7 +56,11 @@ export function writeShellTools(context: NodeContext, kubeconfig: () => string):
   for (const [name, script] of Object.entries(scripts))
     writeIfChanged(join(directory, "bin", name), script, 0o755);
 
-  const locations = { ...SYSTEM_TOOLS, "/usr/local/bin": Object.keys(scripts) };
+  const locations = {
+    ...SYSTEM_TOOLS,
+    "/usr/bin": ["kubelet"],
+    "/usr/local/bin": Object.keys(scripts),
+  };
   for (const [location, names] of Object.entries(locations).filter(([path]) => existsSync(path))) {
     const inLayer = getToolsLayer(context) + realpathSync(location);
     mkdirSync(inLayer, { recursive: true });
@@ -109,7 +114,7 @@ function toolScripts(context: NodeContext): Record<string, string> {
       ? upstreamEtcdutl(etcd.path, findProgram("etcdutl"))
       : bundleScript(NODE_INSTALL, "etcdutl"),
     crictl: crictl ? forward(crictl) : bundleScript(NODE_INSTALL, "crictl"),
-    kubelet: bundleScript(NODE_INSTALL, "kubelet"),
+    kubelet: `#!/bin/sh\nexec ${nodeCommand(NODE_INSTALL, "kubelet").join(" ")} "$@"\n`,
     kubeadm: bundleScript(
       NODE_INSTALL,
       "kubeadm",

@@ -5,7 +5,7 @@ import { NODE_PATHS } from "@flotilla/cluster-spec";
 import { createHostAccessPolicy } from "@flotilla/cluster-spec/addons/index.ts";
 import { makeNodeDirectory } from "@flotilla/supervisor";
 import { getPodRuntimeSocket, HOST_ACCESS_POLICY, type NodeContext } from "./components.ts";
-import { KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT } from "./kubelet-config.ts";
+import { KUBELET_UNIT_FILES } from "./kubelet-config.ts";
 import { nodeResolvConf } from "./resolv-conf.ts";
 import { writeIfChanged } from "./write-file.ts";
 
@@ -19,7 +19,7 @@ const DIRECTORIES = ["/opt/cni/bin", "/var/log/containers", dirname(CRI_SOCKET)]
 
 /** The files that are the same on all nodes until a user edits them. */
 export const DEFAULT_FILES: Record<string, string> = {
-  [KUBELET_DEFAULTS]: KUBELET_DEFAULTS_TEXT,
+  ...KUBELET_UNIT_FILES,
   "/etc/passwd": "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/usr/sbin/nologin\n",
   "/etc/group": "root:x:0:\ntty:x:5:\nnogroup:x:65534:\n",
   "/etc/nsswitch.conf": "passwd: files\ngroup: files\nhosts: files dns\n",

@@ -287,6 +287,7 @@ function relocateConfigFiles(root: string, relocate: (text: string) => string): 
   for (const file of [
     ...names.map((name) => join(manifests, name)),
     join(kubelet, "config.yaml"),
+    join(kubelet, "kubeadm-flags.env"),
   ]) {
     const stats = lstatSync(file, { throwIfNoEntry: false });
     if (stats?.isFile() && stats.size <= MAX_CONFIG_FILE_BYTES)

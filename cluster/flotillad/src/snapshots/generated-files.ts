@@ -36,7 +36,7 @@ export function generatedFiles(root: string): string[] {
     manifests.record,
     config.record,
     ...manifests.unedited(manifestNames),
-    ...config.unedited(["config.yaml"]),
+    ...config.unedited(["config.yaml", "kubeadm-flags.env"]),
     ...defaults.map(([path]) => root + path),
   ];
   return [...SYSTEM_FILES, ...files.map((file) => relative(root, file))];

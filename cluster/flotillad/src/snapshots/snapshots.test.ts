@@ -178,7 +178,7 @@ test("an export leaves out all that Flotilla writes to a node, unless it was edi
     cas: createClusterCas(env),
     env,
     cloudToken: "",
-    kubeletConfig: "{}",
+    kubeletFiles: { "config.yaml": "{}", "kubeadm-flags.env": "" },
     restore: false,
   };
 

@@ -1,7 +1,17 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  type Stats,
+  statSync,
+} from "node:fs";
 import { dirname, relative, resolve } from "node:path";
-import { unlessErrorCode } from "@flotilla/base";
+import { isDeepStrictEqual } from "node:util";
+import { errorMessage } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
+import { inMountNamespace } from "@flotilla/linux/mounts.ts";
 import { type BaseDeps, replaceFile } from "@flotilla/process";
 import {
   NodeServiceRequest_Action as Action,
@@ -10,11 +20,20 @@ import {
   type ServiceConfig,
   NodeService_State as State,
 } from "@flotilla/rpc/node";
-import { joinDaemons, type ProcessSpec, Supervised } from "@flotilla/supervisor";
+import { inspect, joinDaemons, type ProcessSpec, Supervised } from "@flotilla/supervisor";
 import { enterAsService } from "../sandbox/enter.ts";
 import type { Node } from "./node.ts";
+import {
+  loadUnit,
+  parseEnvironmentFile,
+  resolveCommand,
+  splitWords,
+  type Unit,
+  type UnitFiles,
+} from "./unit.ts";
 
 const STOP_GRACE_MS = 5000;
+const MAX_FILE_BYTES = 64 * 1024;
 
 /**
  * The processes that the agent supervises: the container runtimes and the kubelet. The kubelet
@@ -23,6 +42,8 @@ const STOP_GRACE_MS = 5000;
 export class Services {
   readonly all: readonly Supervised[];
   private readonly node: Pick<Node, "config" | "paths" | "sandbox" | "pids">;
+  /** As in systemd, a unit is read once after the boot, and again by `daemon-reload`. */
+  private readonly units = new Map<string, Unit>();
 
   constructor(node: Pick<Node, "config" | "paths" | "sandbox" | "pids">, deps: BaseDeps) {
     this.node = node;
@@ -38,6 +59,7 @@ export class Services {
    * agent.
    */
   boot(): void {
+    this.units.clear();
     for (const service of this.all)
       if (!this.isDisabled(service.spec.component) || service.adoptable()) service.start();
   }
@@ -47,7 +69,8 @@ export class Services {
    * @throws UsageError if there is no such one
    */
   async control({ action, name }: NodeServiceRequest): Promise<NodeService[]> {
-    if (action !== Action.LIST) {
+    if (action === Action.RELOAD_UNITS) this.units.clear();
+    else if (action !== Action.LIST) {
       const service = this.find(name);
       if (!service) throw new UsageError(`there is no service "${name}"`);
       if (action === Action.ENABLE || action === Action.DISABLE)
@@ -66,6 +89,7 @@ export class Services {
       command: this.commandOf(this.configOf(spec.component)),
       logFile: resolve("/", relative(this.node.paths.root || "/", spec.logFile)),
       disabled: this.isDisabled(spec.component),
+      ...this.describeUnit(this.configOf(spec.component)),
     }));
   }
 
@@ -103,23 +127,51 @@ export class Services {
     };
   }
 
-  private commandOf({ command, environmentFile, argumentsVariable }: ServiceConfig): string[] {
-    const environment =
-      environmentFile &&
-      unlessErrorCode(["ENOENT", "EIO"], () => readFileSync(environmentFile, "utf8"));
-    return [
-      ...(command?.argv ?? []),
-      ...(environment ? argumentsIn(environment, argumentsVariable) : []),
-    ];
-  }
-}
+  /** A unit that can't start gets a command that logs the reason, and fails. */
+  private commandOf(service: ServiceConfig): string[] {
+    const { command, hasUnit, environmentFile, argumentsVariable } = service;
+    if (hasUnit) {
+      try {
+        const { argv, env } = resolveCommand(this.getUnit(service), this.files);
+        return ["env", "--", ...Object.entries(env).map((pair) => pair.join("=")), ...argv];
+      } catch (error) {
+        const message = `${service.name}.service: ${errorMessage(error)}`;
+        return ["/bin/sh", "-c", 'echo "$0" >&2; exit 1', message];
+      }
+    }
 
-/**
- * Returns the words of a variable in the text of an environment file, as kubeadm's systemd unit
- * passes them to the kubelet.
- */
-export function argumentsIn(text: string, variable: string): string[] {
-  const value =
-    [...text.matchAll(new RegExp(`^\\s*${variable}=(["']?)(.*)\\1\\s*$`, "gm"))].at(-1)?.[2] ?? "";
-  return value.split(/\s+/).filter((word) => word !== "");
+    const text = environmentFile ? this.files.read(environmentFile) : undefined;
+    const extra = parseEnvironmentFile(text ?? "")[argumentsVariable] ?? "";
+    return [...(command?.argv ?? []), ...splitWords(extra)];
+  }
+
+  private getUnit({ name }: ServiceConfig): Unit {
+    const unit = this.units.get(name) ?? loadUnit(name, this.files);
+    this.units.set(name, unit);
+    return unit;
+  }
+
+  private describeUnit(service: ServiceConfig) {
+    if (!service.hasUnit) return { unitFiles: [], unitProblems: [], needsReload: false };
+    const { files, problems } = this.getUnit(service);
+    return {
+      unitFiles: files.map(({ path }) => path),
+      unitProblems: problems,
+      needsReload: !isDeepStrictEqual(files, loadUnit(service.name, this.files).files),
+    };
+  }
+
+  /** Reads files as the node sees them, so that its symlinks don't lead to the host's. */
+  private get files(): UnitFiles {
+    const init = this.node.sandbox.init();
+    const onNode = <T>(read: () => T) =>
+      inspect(() => (init ? inMountNamespace(`/proc/${init.pid}/ns/mnt`, read) : read()));
+    // Reading a FIFO or a device could block the agent.
+    const isSmallFile = (stats: Stats) => stats.isFile() && stats.size <= MAX_FILE_BYTES;
+    return {
+      read: (path) =>
+        onNode(() => (isSmallFile(statSync(path)) ? readFileSync(path, "utf8") : undefined)),
+      list: (directory) => onNode(() => readdirSync(directory)),
+    };
+  }
 }

@@ -84,7 +84,7 @@ export function withConfigFile(
   argv: readonly string[],
   readFile: (path: string) => string,
 ): string[] {
-  const at = argv.findIndex((arg) => arg === "--config" || arg.startsWith("--config="));
+  const at = argv.findLastIndex((arg) => arg === "--config" || arg.startsWith("--config="));
   const flag = argv[at];
   if (flag === undefined) return [...argv];
   const path = flag.includes("=") ? flag.slice("--config=".length) : (argv[at + 1] ?? "");

@@ -46,6 +46,22 @@ export function nodeShellSuite(cluster: TestCluster): void {
     assert.match(output, /Snapshot saved at \/opt\/backup.db\nmember\n$/);
   });
 
+  test("a drop-in changes the kubelet's command line, but only after daemon-reload", async () => {
+    const output = await on(
+      "worker1",
+      `file=/etc/systemd/system/kubelet.service.d/20-test.conf
+      printf '[Service]\\nExecStart=\\nExecStart=/usr/local/bin/missing\\n' >$file
+      systemctl status kubelet 2>&1 | grep -c 'daemon-reload\\|(running)'
+      systemctl daemon-reload
+      systemctl restart kubelet
+      until journalctl -u kubelet -n 1 | grep -q 'missing.*No such file'; do sleep 0.1; done
+      rm $file
+      systemctl daemon-reload
+      systemctl restart kubelet`,
+    );
+    assert.equal(output, "2\n");
+  });
+
   test("the kubelet uses an edited config.yaml after systemctl restart", async () => {
     const output = await on(
       "worker1",

@@ -68,7 +68,7 @@ export async function rollOut(
 
     for (const { name } of changed) {
       touched.push(name);
-      cluster.prepare(name, false);
+      for (const message of cluster.prepare(name, false).kept) steps.info(message);
     }
     await steps.step(
       "kubelets",

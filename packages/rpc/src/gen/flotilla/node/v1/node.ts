@@ -98,6 +98,7 @@ export interface ServiceConfig {
   recordFile: string;
   environmentFile: string;
   argumentsVariable: string;
+  hasUnit: boolean;
   runsOnHost: boolean;
   disabledFile: string;
 }
@@ -224,7 +225,15 @@ export interface NodeServiceRequest {
   name: string;
 }
 
-export const NodeServiceRequest_Action = { LIST: 0, START: 1, STOP: 2, RESTART: 3, ENABLE: 4, DISABLE: 5 } as const;
+export const NodeServiceRequest_Action = {
+  LIST: 0,
+  START: 1,
+  STOP: 2,
+  RESTART: 3,
+  ENABLE: 4,
+  DISABLE: 5,
+  RELOAD_UNITS: 6,
+} as const;
 
 export type NodeServiceRequest_Action = typeof NodeServiceRequest_Action[keyof typeof NodeServiceRequest_Action];
 
@@ -235,6 +244,7 @@ export namespace NodeServiceRequest_Action {
   export type RESTART = typeof NodeServiceRequest_Action.RESTART;
   export type ENABLE = typeof NodeServiceRequest_Action.ENABLE;
   export type DISABLE = typeof NodeServiceRequest_Action.DISABLE;
+  export type RELOAD_UNITS = typeof NodeServiceRequest_Action.RELOAD_UNITS;
 }
 
 export interface NodeServicesReply {
@@ -249,6 +259,9 @@ export interface NodeService {
   command: string[];
   logFile: string;
   disabled: boolean;
+  unitFiles: string[];
+  unitProblems: string[];
+  needsReload: boolean;
 }
 
 export const NodeService_State = { STOPPED: 0, RUNNING: 1, RESTARTING: 2 } as const;
@@ -1279,6 +1292,7 @@ function createBaseServiceConfig(): ServiceConfig {
     recordFile: "",
     environmentFile: "",
     argumentsVariable: "",
+    hasUnit: false,
     runsOnHost: false,
     disabledFile: "",
   };
@@ -1303,6 +1317,9 @@ export const ServiceConfig: MessageFns<ServiceConfig> = {
     }
     if (message.argumentsVariable !== "") {
       writer.uint32(50).string(message.argumentsVariable);
+    }
+    if (message.hasUnit !== false) {
+      writer.uint32(88).bool(message.hasUnit);
     }
     if (message.runsOnHost !== false) {
       writer.uint32(80).bool(message.runsOnHost);
@@ -1374,6 +1391,14 @@ export const ServiceConfig: MessageFns<ServiceConfig> = {
             message.argumentsVariable = reader.string();
             continue;
           }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.hasUnit = reader.bool();
+            continue;
+          }
           case 10: {
             if (tag !== 80) {
               break;
@@ -1415,6 +1440,7 @@ export const ServiceConfig: MessageFns<ServiceConfig> = {
     message.recordFile = object.recordFile ?? "";
     message.environmentFile = object.environmentFile ?? "";
     message.argumentsVariable = object.argumentsVariable ?? "";
+    message.hasUnit = object.hasUnit ?? false;
     message.runsOnHost = object.runsOnHost ?? false;
     message.disabledFile = object.disabledFile ?? "";
     return message;
@@ -2467,7 +2493,18 @@ export const NodeServicesReply: MessageFns<NodeServicesReply> = {
 };
 
 function createBaseNodeService(): NodeService {
-  return { name: "", state: 0, pid: 0, sinceMs: 0, command: [], logFile: "", disabled: false };
+  return {
+    name: "",
+    state: 0,
+    pid: 0,
+    sinceMs: 0,
+    command: [],
+    logFile: "",
+    disabled: false,
+    unitFiles: [],
+    unitProblems: [],
+    needsReload: false,
+  };
 }
 
 export const NodeService: MessageFns<NodeService> = {
@@ -2492,6 +2529,15 @@ export const NodeService: MessageFns<NodeService> = {
     }
     if (message.disabled !== false) {
       writer.uint32(56).bool(message.disabled);
+    }
+    for (const v of message.unitFiles) {
+      writer.uint32(66).string(v!);
+    }
+    for (const v of message.unitProblems) {
+      writer.uint32(74).string(v!);
+    }
+    if (message.needsReload !== false) {
+      writer.uint32(80).bool(message.needsReload);
     }
     return writer;
   },
@@ -2565,6 +2611,30 @@ export const NodeService: MessageFns<NodeService> = {
             message.disabled = reader.bool();
             continue;
           }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.unitFiles.push(reader.string());
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.unitProblems.push(reader.string());
+            continue;
+          }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.needsReload = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2589,6 +2659,9 @@ export const NodeService: MessageFns<NodeService> = {
     message.command = object.command?.map((e) => e) || [];
     message.logFile = object.logFile ?? "";
     message.disabled = object.disabled ?? false;
+    message.unitFiles = object.unitFiles?.map((e) => e) || [];
+    message.unitProblems = object.unitProblems?.map((e) => e) || [];
+    message.needsReload = object.needsReload ?? false;
     return message;
   },
 };
