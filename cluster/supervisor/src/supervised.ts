@@ -1,7 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { closeSync, openSync } from "node:fs";
+import { closeSync, constants, openSync } from "node:fs";
+import { dirname } from "node:path";
 import { Backoff, type Clock, type Logger, type Random, type Timer } from "@flotilla/base";
 import { isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
+import { makeNodeDirectory } from "./node-directory.ts";
 import { ownerLabel } from "./owner.ts";
 import { type ProcessRecord, readRecord, writeRecord } from "./record.ts";
 import { wrappedProcess } from "./shell-wrapper.ts";
@@ -17,6 +19,8 @@ export interface ProcessSpec {
   env: Record<string, string>;
   logFile: string;
   recordFile: string;
+  /** The node's "/" if the log is one of a node's files, whose symlinks must not be followed. */
+  nodeRoot?: string | undefined;
   /**
    * Opens a file descriptor that the process inherits as fd 3. It is released here after the spawn.
    */
@@ -176,7 +180,7 @@ export class Supervised {
   }
 
   private startProcess(inherited?: number): ChildProcess {
-    const log = openLog(this.spec.logFile);
+    const log = openLog(this.spec);
     try {
       const [command, ...args] = this.spec.argv();
       const child = spawn(command!, args, {
@@ -228,9 +232,11 @@ export class Supervised {
  * Opens the log file. If the disk is full and the file doesn't exist yet, the process runs without
  * a log.
  */
-function openLog(file: string): number | "ignore" {
+function openLog({ logFile, nodeRoot }: ProcessSpec): number | "ignore" {
+  const { O_APPEND, O_CREAT, O_NOFOLLOW, O_WRONLY } = constants;
   try {
-    return openSync(file, "a");
+    if (nodeRoot) makeNodeDirectory(nodeRoot, dirname(logFile));
+    return openSync(logFile, O_WRONLY | O_APPEND | O_CREAT | (nodeRoot ? O_NOFOLLOW : 0));
   } catch {
     return "ignore"; // logging problems must not prevent startup
   }

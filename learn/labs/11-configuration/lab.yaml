@@ -55,11 +55,11 @@ spec:
     - name: disk
       predict:
         - {name: readable, is: recorded.found > 0}
-      command: flotilla ssh cp1 "grep -rla $(printf %s "$password" | base64) var/lib/etcd | wc -l"
+      command: flotilla ssh cp1 "grep -rla $(printf %s "$password" | base64) /var/lib/etcd | wc -l"
       record:
         - {name: found, value: int(output)}
       ask:
         - {name: files, is: recorded.found}
       solution: |
         answer readable=yes
-        answer files="$(flotilla ssh cp1 "grep -rla $(printf %s "$password" | base64) var/lib/etcd | wc -l")"
+        answer files="$(flotilla ssh cp1 "grep -rla $(printf %s "$password" | base64) /var/lib/etcd | wc -l")"

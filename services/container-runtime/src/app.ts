@@ -7,7 +7,7 @@ import {
   type PodNetwork,
   serveCri,
 } from "@flotilla/cri";
-import type { NodeOnHost } from "./docker/node-paths.ts";
+import { type NodeOnHost, toHostPath } from "./docker/node-paths.ts";
 import { createProcessBackend, type ProcessConfig } from "./process/backend.ts";
 
 export interface ContainerRuntimeDeps {
@@ -47,7 +47,7 @@ export async function createContainerRuntime(
     confDir: config.cniConfDir,
     binDirs: config.cniBinDirs,
     builtin: builtinPlugins,
-    nodeRoot: config.node.root,
+    toHostPath: config.node.root ? (path) => toHostPath(config.node, path).path : undefined,
   });
   const backends: Backend[] = [];
   for (const handler of config.handlers)

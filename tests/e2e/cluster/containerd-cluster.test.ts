@@ -15,6 +15,7 @@ import { isAlive, ok } from "../../support/run.ts";
 import { batchSuite } from "./suites/batch.ts";
 import { diagnoseSuite } from "./suites/diagnose.ts";
 import { failingPodsSuite } from "./suites/failing-pods.ts";
+import { hostKernelSuite } from "./suites/host-kernel.ts";
 import { wrongInputSuite } from "./suites/invalid-input.ts";
 import { podFieldsSuite } from "./suites/pod-fields.ts";
 import { podsSuite } from "./suites/pods.ts";
@@ -87,6 +88,7 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
   });
 
   registrySuite(cluster);
+  hostKernelSuite(cluster, BUSYBOX);
 
   if (all) {
     podsSuite(cluster, BUSYBOX);

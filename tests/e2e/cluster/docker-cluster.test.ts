@@ -16,6 +16,7 @@ import { dashboardBrowserSuite } from "./suites/dashboard-browser.ts";
 import { diagnoseSuite } from "./suites/diagnose.ts";
 import { dockercoinsSuite } from "./suites/dockercoins.ts";
 import { failingPodsSuite } from "./suites/failing-pods.ts";
+import { hostKernelSuite } from "./suites/host-kernel.ts";
 import { wrongInputSuite } from "./suites/invalid-input.ts";
 import { killsSuite } from "./suites/kills.ts";
 import { labSolutions, labsSuite } from "./suites/labs.ts";
@@ -85,7 +86,7 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
     });
     inNamespace(cluster, "pods", BUSYBOX, podsSuite);
     inNamespace(cluster, "failing-pods", BUSYBOX, failingPodsSuite);
-    inNamespace(cluster, "pod-fields", BUSYBOX, podFieldsSuite);
+    inNamespace(cluster, "pod-fields", BUSYBOX, podFieldsSuite, hostKernelSuite);
     inNamespace(cluster, "workloads", BUSYBOX, batchSuite, workloadsSuite);
     inNamespace(cluster, "tools", BUSYBOX, diagnoseSuite, storageSuite);
     inNamespace(cluster, "registry", BUSYBOX, registrySuite);

@@ -17,6 +17,7 @@ import { connectivitySuite } from "./suites/connectivity.ts";
 import { dualStackSuite } from "./suites/dual-stack.ts";
 import { faultsSuite } from "./suites/faults.ts";
 import { fullDiskSuite } from "./suites/full-disk.ts";
+import { hostKernelSuite } from "./suites/host-kernel.ts";
 import { ingressSuite } from "./suites/ingress.ts";
 import { listeningPortsSuite } from "./suites/listening-ports.ts";
 import { networkSuite } from "./suites/network.ts";
@@ -85,7 +86,7 @@ function suite(uid: number | undefined): void {
       networkLeftovers = connectivitySuite(scoped, image);
     });
     group("source-address", sourceAddressSuite);
-    group("network", networkSuite);
+    group("network", networkSuite, hostKernelSuite);
     // A pull must leave more space free than the root cluster's small disk has. The Compose smoke
     // test pulls as root.
     if (uid !== undefined) group("registry", registrySuite);

@@ -11,6 +11,7 @@ import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { issueControlPlane } from "@flotilla/pki";
 import { replaceFile, syncDirectory } from "@flotilla/process";
 import type { CertificateFault } from "@flotilla/rpc/control";
+import { makeNodeDirectory } from "@flotilla/supervisor";
 import { listCertificateNames, loadCas } from "../certificates/index.ts";
 
 /** Certificates are valid for a year, so one issued this long ago has expired. */
@@ -98,8 +99,11 @@ export class ExpiredCertificate implements InjectedFault {
     }
   }
 
+  /** @throws Error if a symlink on the node would lead to the host's files */
   private path(file: string): string {
-    return join(this.layout.node(this.node.name).pki, file);
+    const { root, pki } = this.layout.node(this.node.name);
+    makeNodeDirectory(root, dirname(join(pki, file)));
+    return join(pki, file);
   }
 
   private paths(): string[] {

@@ -9,6 +9,7 @@ import {
   NODE_PATHS,
   nodeCommand,
 } from "@flotilla/cluster-spec";
+import { listKernelSettings } from "@flotilla/linux/kernel-settings.ts";
 import { MIRROR_TOKEN_HEADER } from "@flotilla/oci";
 import { lowestOomScoreAdj, replaceFile } from "@flotilla/process";
 import { makeNodeDirectory } from "@flotilla/supervisor";
@@ -24,6 +25,7 @@ export const containerdPaths = ({ root, run }: Pick<NodeLayout, "root" | "run">)
   config: join(root, "etc/containerd/config.toml"),
   registries: join(root, "etc/containerd/certs.d"),
   cniConf: join(root, "etc/containerd/cni"),
+  runc: join(root, "etc/containerd/runc"),
   cniBin: join(root, "opt/cni/bin"),
   data: join(root, "var/lib/containerd"),
   state: join(run, "containerd"),
@@ -69,10 +71,11 @@ export function writeContainerdFiles(
 
   const write = (file: string, text: string) => {
     makeNodeDirectory(layout.root, dirname(layout.root + file));
-    replaceFile(layout.root + file, text, file.startsWith(paths.cniBin) ? 0o755 : 0o600);
+    replaceFile(layout.root + file, text, text.startsWith("#!") ? 0o755 : 0o600);
   };
 
   write(paths.config, config(paths));
+  write(paths.runc, wrapRunc(["/sys", ...listKernelSettings()]));
   const header = `${MIRROR_TOKEN_HEADER} = "${mirrorToken}"`;
   write(
     join(paths.registries, "_default/hosts.toml"),
@@ -94,6 +97,21 @@ export function writeContainerdFiles(
   write(join(paths.cniBin, "flotilla"), `#!/bin/sh\nexec ${quoted.join(" ")}\n`);
   write(join(paths.cniBin, "loopback"), LOOPBACK);
 }
+
+/**
+ * containerd has no setting for the read-only paths of privileged containers, which could change
+ * the host's kernel. So this script adds them to their runtime specs.
+ */
+const wrapRunc = (readonlyPaths: readonly string[]) => `#!/bin/sh
+for argument; do
+  if [ "$previous" = --bundle ] && ! grep -q '"readonlyPaths":\\[' "$argument/config.json"; then
+    sed -i 's|"linux":{|&"readonlyPaths":${JSON.stringify(readonlyPaths)},|' "$argument/config.json" || exit
+    break
+  fi
+  previous=$argument
+done
+exec runc "$@"
+`;
 
 /** containerd calls this plugin for every pod, in addition to the configured ones. */
 const LOOPBACK = `#!/bin/sh
@@ -139,6 +157,7 @@ default_runtime_name = "containerd"
 runtime_type = "io.containerd.runc.v2"
 
 [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.containerd.options]
+BinaryName = ${text(paths.runc)}
 Root = ${text(join(paths.state, "runc"))}
 SystemdCgroup = false
 `;

@@ -115,13 +115,14 @@ function getOwnDirectories({ spec, node, layout, driver }: NodeContext): NodeMou
   ];
   if (!spec.cloud) return mounts;
 
-  // The cloud attaches a volume by creating a symlink to its directory.
+  // The cloud attaches a volume by creating a symlink to its directory. The CSI driver makes a
+  // writable mount of those that the node's pods use.
   const volumes = join(layout.cloud, "volumes");
   const autoscaler = mountReadOnly(join(layout.cloud, "autoscaler"), FLOTILLA_PATHS.autoscaler);
   return [
     ...mounts,
     mountReadOnly(join(layout.node(node.name).root, "dev/disk"), "/dev/disk"),
-    { source: volumes, target: volumes, readOnly: false },
+    mountReadOnly(volumes),
     ...(node.role === "control-plane" ? [autoscaler] : []),
   ];
 }

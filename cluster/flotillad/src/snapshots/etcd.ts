@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { type Clock, siBytes } from "@flotilla/base";
 import {
   type ClusterSpec,
@@ -22,6 +22,7 @@ import {
 } from "@flotilla/rpc/etcd";
 import { formatKeyLines, type KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import type { KeyValue } from "@flotilla/rpc/etcd/kv";
+import { makeNodeDirectory } from "@flotilla/supervisor";
 import { etcdDataDirectory } from "./node-files.ts";
 import { TIED_TO_PARENT } from "./owner.ts";
 import { buildDatabase } from "./upstream-etcd.ts";
@@ -137,9 +138,12 @@ export async function writeMember(
   restore: readonly string[],
   root: string,
 ): Promise<void> {
+  const dataDirectory = join(root, etcdDataDirectory(root));
+  makeNodeDirectory(root, dirname(dataDirectory));
+
   const peerUrl = ({ address }: NodeSpec) => `https://${address}:2380`;
   const flags = [
-    `--data-dir=${join(root, etcdDataDirectory(root))}`,
+    `--data-dir=${dataDirectory}`,
     `--name=${node.name}`,
     `--initial-advertise-peer-urls=${peerUrl(node)}`,
     `--initial-cluster=${listControlPlanes(spec).map((member) => `${member.name}=${peerUrl(member)}`)}`,

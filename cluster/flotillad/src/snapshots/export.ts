@@ -12,6 +12,9 @@ import { generatedFiles } from "./generated-files.ts";
 import { runPack } from "./run-archive.ts";
 import { withDiskSpaceGuard } from "./space.ts";
 
+/** What a node's shell leaves behind, such as its history and copies of admin.conf. */
+const PERSONAL_FILES = ["root", "tmp", "var/tmp"];
+
 /**
  * Writes a snapshot to a new file. It appears when it is complete.
  * @throws UsageError
@@ -89,7 +92,7 @@ export async function exportSnapshot(
     ...spec.nodes.map(({ name }) => ({
       path: `nodes/${name}`,
       layers: [paths.node(name)],
-      exclude: generatedFiles(paths.node(name)),
+      exclude: [...PERSONAL_FILES, ...generatedFiles(paths.node(name))],
     })),
   ];
 

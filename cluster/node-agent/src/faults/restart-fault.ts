@@ -1,7 +1,8 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
+import { replaceFile } from "@flotilla/process";
 
 /**
  * The kubelet reads this file in its root directory
@@ -25,7 +26,7 @@ export class RestartFault implements InjectedFault {
   }
 
   async apply(): Promise<void> {
-    writeFileSync(this.file, String(this.clock.now() + LEASE_MS));
+    replaceFile(this.file, String(this.clock.now() + LEASE_MS));
   }
 
   async effect(): Promise<Effect> {

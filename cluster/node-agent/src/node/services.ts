@@ -1,12 +1,4 @@
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  type Stats,
-  statSync,
-} from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, type Stats, statSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { errorMessage } from "@flotilla/base";
@@ -20,7 +12,13 @@ import {
   type ServiceConfig,
   NodeService_State as State,
 } from "@flotilla/rpc/node";
-import { inspect, joinDaemons, type ProcessSpec, Supervised } from "@flotilla/supervisor";
+import {
+  inspect,
+  joinDaemons,
+  makeNodeDirectory,
+  type ProcessSpec,
+  Supervised,
+} from "@flotilla/supervisor";
 import { enterAsService } from "../sandbox/enter.ts";
 import type { Node } from "./node.ts";
 import {
@@ -100,10 +98,9 @@ export class Services {
   private setDisabled(name: string, disabled: boolean): void {
     const { disabledFile } = this.configOf(name);
     if (!disabledFile) throw new UsageError(`"${name}" always starts with this node`);
-    if (disabled) {
-      mkdirSync(dirname(disabledFile), { recursive: true });
-      replaceFile(disabledFile, "");
-    } else rmSync(disabledFile, { force: true });
+    makeNodeDirectory(this.node.paths.root, dirname(disabledFile));
+    if (disabled) replaceFile(disabledFile, "");
+    else rmSync(disabledFile, { force: true });
   }
 
   private configOf(name: string): ServiceConfig {
@@ -123,6 +120,7 @@ export class Services {
       env: command?.env ?? {},
       logFile,
       recordFile,
+      nodeRoot: node.paths.root,
       started: (pid) => node.config.cgroup && joinDaemons(node.config.cgroup.name, pid),
     };
   }

@@ -15,6 +15,7 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { hasErrorCode, unlessErrorCode } from "@flotilla/base";
+import { listKernelSettings } from "@flotilla/linux/kernel-settings.ts";
 import { createLoopDeviceFiles } from "@flotilla/linux/loop-device.ts";
 import { bindMount, MS, mount, remountReadOnly } from "@flotilla/linux/mounts.ts";
 import { mknod } from "@flotilla/linux/syscalls.ts";
@@ -43,9 +44,6 @@ const DEVICE_LINKS = {
   "/dev/stderr": "/proc/self/fd/2",
   "/dev/ptmx": "pts/ptmx",
 };
-
-/** Besides the sysctls, of which only those in /proc/sys/net belong to the node. */
-const KERNEL_SETTINGS = ["/proc/bus", "/proc/fs", "/proc/irq", "/proc/sysrq-trigger"];
 
 /** A user namespace can't create device files, so it gets the host's. */
 export const cloneDevices = (trees: Trees): Tree[] =>
@@ -115,10 +113,7 @@ function listHierarchies(): string[] {
 }
 
 export function protectProc(): void {
-  const sysctls = readdirSync("/proc/sys")
-    .filter((name) => name !== "net")
-    .map((name) => `/proc/sys/${name}`);
-  for (const path of [...sysctls, ...KERNEL_SETTINGS].filter(existsSync)) bindReadOnly(path, path);
+  for (const path of listKernelSettings()) bindReadOnly(path, path);
 }
 
 /**

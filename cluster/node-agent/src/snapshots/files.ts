@@ -16,6 +16,7 @@ import {
 } from "@flotilla/rpc/node";
 import {
   createDocker,
+  makeNodeDirectory,
   removeCgroups,
   removeContainers,
   unmountForRemoval,
@@ -100,7 +101,7 @@ export class NodeFiles {
       for (const { directory } of volumes) {
         const image = join(root, directory, VOLUME_IMAGE);
         if (!existsSync(image)) continue; // no pod has used the volume yet
-        mkdirSync(join(destination, directory), { recursive: true });
+        makeNodeDirectory(destination, join(destination, directory));
         await runScript(
           COPY_FROM_IMAGE,
           [image, join(root, directory), join(destination, directory)],
@@ -126,6 +127,7 @@ export class NodeFiles {
       for (const { directory, sizeBytes } of volumes.filter((volume) =>
         existsSync(join(source, volume.directory)),
       )) {
+        makeNodeDirectory(staging, join(staging, directory));
         await createImage(join(staging, directory, VOLUME_IMAGE), sizeBytes, async (file) => {
           await mkfs((command, args) => run([command, ...args]), file);
           await runScript(

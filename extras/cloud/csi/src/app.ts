@@ -6,6 +6,7 @@ import type { Component } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
 import { NodeService } from "@flotilla/rpc/csi";
 import { RegistrationService } from "@flotilla/rpc/plugin-registration";
+import type { Mounter } from "./mounter.ts";
 import { nodeHandlers } from "./node.ts";
 
 export interface DiskDriverConfig {
@@ -27,7 +28,7 @@ const SOCKET = "disk.sock";
  * directory.
  */
 export async function createDiskDriver(
-  { log }: { log: Logger },
+  { log, mounter }: { log: Logger; mounter: Mounter },
   config: DiskDriverConfig,
 ): Promise<Component> {
   const registry = join(config.kubeletDir, "plugins_registry");
@@ -57,7 +58,10 @@ export async function createDiskDriver(
 
   const server = await startServer({
     address: `unix://${endpoint}`,
-    services: [bind(NodeService, nodeHandlers(config)), bind(RegistrationService, registration)],
+    services: [
+      bind(NodeService, nodeHandlers(config, mounter)),
+      bind(RegistrationService, registration),
+    ],
   });
 
   return {

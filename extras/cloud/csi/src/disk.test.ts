@@ -1,13 +1,5 @@
 import assert from "node:assert/strict";
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -22,8 +14,13 @@ import { createDiskDriver } from "./app.ts";
 test("the kubelet discovers the driver, and attached volumes are published to pods", async (t) => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-disk-"));
   const kubeletDir = join(root, "kubelet");
+  const mounts = new Map<string, string>();
+  const mounter = {
+    mount: async (directory: string, target: string) => void mounts.set(target, directory),
+    unmount: async (target: string) => void mounts.delete(target),
+  };
   const driver = await createDiskDriver(
-    { log: silentLogger },
+    { log: silentLogger, mounter },
     { nodeName: "w1", nodeRoot: root, kubeletDir },
   );
 
@@ -65,8 +62,9 @@ test("the kubelet discovers the driver, and attached volumes are published to po
   symlinkSync(join(root, "data"), join(root, devicePath("vol-1")));
   await publish();
   await publish(); // a restarted kubelet repeats the call
-  assert.equal(readFileSync(join(targetPath, "file"), "utf8"), "kept");
+  assert.deepEqual([...mounts], [[targetPath, join(root, "data")]]);
 
   await channel.call(NodeService.nodeUnpublishVolume, { volumeId: "vol-1", targetPath });
+  assert.equal(mounts.size, 0);
   assert.deepEqual([existsSync(targetPath), existsSync(join(root, "data/file"))], [false, true]);
 });

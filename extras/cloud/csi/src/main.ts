@@ -1,5 +1,6 @@
 import { runMain } from "@flotilla/process";
 import { createDiskDriver } from "./app.ts";
+import { bindMounter } from "./mounter.ts";
 
 await runMain(
   "flotilla-cloud-disk",
@@ -19,7 +20,7 @@ await runMain(
   },
   (flags, { log }) =>
     createDiskDriver(
-      { log },
+      { log, mounter: bindMounter },
       {
         nodeName: flags["node-name"],
         nodeRoot: flags["node-root"],

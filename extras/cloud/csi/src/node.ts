@@ -1,10 +1,11 @@
-import { mkdir, readlink, rm, symlink } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { mkdir, readlink, rmdir } from "node:fs/promises";
+import { join } from "node:path";
 import { undefinedIfMissing } from "@flotilla/base";
 import { devicePath } from "@flotilla/cloud-api";
 import { run } from "@flotilla/process/command.ts";
 import { Code, type Handlers, RpcError } from "@flotilla/rpc";
 import { type NodeService, NodeServiceCapability_RPC_Type } from "@flotilla/rpc/csi";
+import type { Mounter } from "./mounter.ts";
 
 /** The attachment limit of the smallest instances in real clouds. */
 const MAX_VOLUMES = 16;
@@ -16,9 +17,12 @@ interface NodeConfig {
 
 /**
  * The CSI node service. A volume's device is a symlink to its data directory, and publishing
- * creates another symlink to it, so no mount privileges are needed.
+ * mounts that directory.
  */
-export function nodeHandlers({ nodeName, nodeRoot }: NodeConfig): Handlers<typeof NodeService> {
+export function nodeHandlers(
+  { nodeName, nodeRoot }: NodeConfig,
+  mounter: Mounter,
+): Handlers<typeof NodeService> {
   const unimplemented = (call: string) => async (): Promise<never> => {
     throw new RpcError(Code.UNIMPLEMENTED, `${call} is not implemented`);
   };
@@ -53,23 +57,23 @@ export function nodeHandlers({ nodeName, nodeRoot }: NodeConfig): Handlers<typeo
       if (!dir)
         throw new RpcError(Code.NOT_FOUND, `the volume ${volumeId} is not attached to ${nodeName}`);
 
+      await mkdir(targetPath, { recursive: true });
+      await mounter.mount(dir, targetPath);
+
       const group =
         volumeCapability?.accessType?.$case === "mount"
           ? volumeCapability.accessType.value.volumeMountGroup
           : "";
       if (group) {
-        await run(["chgrp", "-R", group, dir]);
-        await run(["chmod", "-R", "g+rwX", dir]);
-        await run(["chmod", "g+s", dir]); // new files get the same group
+        await run(["chgrp", "-R", group, targetPath]);
+        await run(["chmod", "-R", "g+rwX", targetPath]);
+        await run(["chmod", "g+s", targetPath]); // new files get the same group
       }
-
-      await rm(targetPath, { recursive: false, force: true });
-      await mkdir(dirname(targetPath), { recursive: true });
-      await symlink(dir, targetPath);
       return {};
     },
     async nodeUnpublishVolume({ targetPath }) {
-      await rm(targetPath, { force: true });
+      await mounter.unmount(targetPath);
+      await rmdir(targetPath).catch(undefinedIfMissing);
       return {};
     },
     nodeStageVolume: unimplemented("NodeStageVolume"),

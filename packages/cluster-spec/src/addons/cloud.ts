@@ -14,11 +14,17 @@ const DISK_DRIVER = "disk.flotilla.dev";
 export const cloudDisk = ({ image }: AddonConfig): DaemonSet =>
   networkDaemon(
     "cloud-disk",
-    { runtimeClassName: "process" },
+    {
+      runtimeClassName: "process",
+      volumes: [{ name: "kubelet", hostPath: { path: NODE_PATHS.kubelet } }],
+    },
     {
       name: "cloud-disk",
       image: image("cloud-disk"),
       args: ["--node-name=$(NODE_NAME)", "--node-root=/", `--kubelet-dir=${NODE_PATHS.kubelet}`],
+      volumeMounts: [
+        { name: "kubelet", mountPath: NODE_PATHS.kubelet, mountPropagation: "Bidirectional" },
+      ],
       resources: { requests: { cpu: "10m" } },
     },
   );

@@ -22,8 +22,8 @@ export interface NetworkOptions {
    * saves two or three processes.
    */
   builtin: Record<string, BuiltinPlugin>;
-  /** The node's root directory, if this process runs outside of it. Leases are kept in there. */
-  nodeRoot?: string;
+  /** Translates the path of the leases, if this process runs outside of the node's root. */
+  toHostPath?: ((path: string) => string) | undefined;
 }
 
 export interface PodConnection {
@@ -66,7 +66,7 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
         "CNI",
         `failed to find plugin "${plugin.type}" in path [${options.binDirs.join(" ")}]`,
       );
-    const conf = options.nodeRoot ? withLeasesIn(options.nodeRoot, plugin) : plugin;
+    const conf = options.toHostPath ? withLeasesAt(options.toHostPath, plugin) : plugin;
     return run(command, pluginInput(list, conf, attachment, previous), attachment);
   };
 
@@ -125,12 +125,12 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
   }
 }
 
-function withLeasesIn(root: string, plugin: PluginConf): PluginConf {
+function withLeasesAt(toHostPath: (path: string) => string, plugin: PluginConf): PluginConf {
   const ipam = plugin["ipam"] as { dataDir?: string } | undefined;
   if (!ipam) return plugin;
   return {
     ...plugin,
-    ipam: { ...ipam, dataDir: root + resolve("/", ipam.dataDir ?? DEFAULT_DIR) },
+    ipam: { ...ipam, dataDir: toHostPath(resolve("/", ipam.dataDir ?? DEFAULT_DIR)) },
   };
 }
 

@@ -153,6 +153,7 @@ function securityOf(s: LinuxContainerSecurityContext | undefined): HostConfig {
 
   return {
     Privileged: s.privileged || undefined,
+    ReadonlyPaths: s.privileged && s.readonlyPaths.length > 0 ? s.readonlyPaths : undefined,
     ReadonlyRootfs: s.readonlyRootfs || undefined,
     CapAdd: s.capabilities?.addCapabilities ?? [],
     CapDrop: s.capabilities?.dropCapabilities ?? [],

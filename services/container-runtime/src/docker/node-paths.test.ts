@@ -36,11 +36,11 @@ test("neither .. nor a symlink leads out of the node", () => {
     assert.equal(toHostPath(node, path).path, `${root}/etc`, path);
 });
 
-test("a volume in a read-only mount is read-only", () => {
-  const mounts = ["/data/a", "/data/big"].map((hostPath) => ({ hostPath }));
+test("a volume in a read-only mount, or with the host's devices, is read-only", () => {
+  const mounts = ["/data/a", "/data/big", "/dev"].map((hostPath) => ({ hostPath }));
   assert.deepEqual(
     toHostConfig(node, ContainerConfig.create({ mounts })).mounts.map(({ readonly }) => readonly),
-    [true, false],
+    [true, false, true],
   );
 });
 

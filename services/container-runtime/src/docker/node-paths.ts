@@ -3,6 +3,7 @@
 import { join, relative } from "node:path";
 import { criErrors } from "@flotilla/cri";
 import { type ContainerConfig, NamespaceMode } from "@flotilla/cri/messages.ts";
+import { listKernelSettings } from "@flotilla/linux/kernel-settings.ts";
 import { resolveIn } from "@flotilla/oci/stack.ts";
 
 export interface NodeOnHost {
@@ -14,7 +15,7 @@ export interface NodeOnHost {
   readOnlyMounts: readonly string[];
 }
 
-/** Docker's containers are in the host's namespaces, so they get the host's view of the kernel. */
+/** Docker's containers are in the host's namespaces, so they get the host's view of the kernel, read-only. */
 const KERNEL = { "/dev": "/dev", "/proc": "/proc", "/sys": "/sys" };
 
 const isWithin = (path: string, directory: string) =>
@@ -36,7 +37,7 @@ export function toHostPath(node: NodeOnHost, path: string): { path: string; isRe
     ? { path: join(node.root, resolved), isReadOnly: false }
     : {
         path: (mounts[mount] ?? "") + resolved.slice(mount.length),
-        isReadOnly: node.readOnlyMounts.includes(mount),
+        isReadOnly: mount in KERNEL || node.readOnlyMounts.includes(mount),
       };
 }
 
@@ -63,6 +64,8 @@ export function toHostConfig(node: NodeOnHost, config: ContainerConfig): Contain
       "in Docker, a privileged container with hostPID would act on your computer instead of the node: give the pod runtimeClassName: process, or create the cluster with --runtime process",
     );
   }
+
+  if (security?.privileged) security.readonlyPaths = ["/sys", ...listKernelSettings()];
 
   for (const mount of translated.mounts.filter(({ hostPath }) => hostPath !== "")) {
     const { path, isReadOnly } = toHostPath(node, mount.hostPath);

@@ -23,7 +23,6 @@ export function reducedPrivileges(status: string, devices = nodeDevices()): Host
     CapDrop: [],
     SecurityOpt: ["seccomp=unconfined", "apparmor=unconfined", "label=disable"],
     MaskedPaths: [],
-    ReadonlyPaths: [],
     DeviceCgroupRules: ["a *:* rwm"],
     Devices: devices.map(({ hostPath, containerPath }) => ({
       PathOnHost: hostPath,
@@ -57,6 +56,12 @@ export function withPrivileges(
   const devices = [...Devices, ...(privileges.Devices ?? [])];
   return {
     ...request,
-    HostConfig: { ...rest, ...privileges, Devices: devices, Binds: [...Binds, "/sys:/sys"] },
+    HostConfig: {
+      ...rest,
+      ...privileges,
+      ReadonlyPaths: rest.ReadonlyPaths ?? [],
+      Devices: devices,
+      Binds: [...Binds, "/sys:/sys"],
+    },
   };
 }

@@ -25,6 +25,7 @@ export function readNodeFacts(): NodeFacts {
     readOnlyProcPaths: ownMountPoints().filter(
       (path) => path.startsWith("/proc/") && mountFlags(path).includes("ro"),
     ),
+    isSysReadOnly: mountFlags("/sys").includes("ro"),
     capabilities: boundingSet(readFileSync("/proc/self/status", "utf8")),
     mountBinary: tool("mount"),
   };

@@ -29,7 +29,7 @@ export function changesSuite(cluster: TestCluster): void {
     );
 
     const file = "/etc/kubernetes/encryption.yaml";
-    await cluster.flotilla(["ssh", "cp1", `echo "kind: Nonsense" >${file}`]);
+    await cluster.flotilla(["ssh", "cp1"], { stdin: `echo "kind: Nonsense" >${file}` });
     const impossible = await cluster.tryFlotilla([
       "up",
       "--apiserver-flag",

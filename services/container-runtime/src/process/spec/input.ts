@@ -65,6 +65,8 @@ export interface NodeFacts {
   hasOtherUsers: boolean;
   /** The kernel settings that the node can't change, because they are its host's. */
   readOnlyProcPaths: readonly string[];
+  /** The same for /sys. */
+  isSysReadOnly: boolean;
   /** The runtime's bounding set. No container gets more. */
   capabilities: readonly string[];
   /** The path of mount(8). */

@@ -104,13 +104,16 @@ function devMounts(input: SpecInput): SpecMount[] {
  */
 function sysMounts({ security, node, joins, isNodeRootfs }: SpecInput): SpecMount[] {
   const options = [...RESTRICTED, security?.privileged ? "rw" : "ro"];
+  const sysOptions = node.isSysReadOnly ? [...RESTRICTED, "ro"] : options;
   // The cluster's privileged components manage the node.
   if (security?.privileged && isNodeRootfs) return [bind("/sys", "/sys", ["rbind"])];
   // A user namespace may only mount a new /sys for a network of its own, and only read-only if the
   // one it has is.
   const isBound = node.inUserNamespace && (security?.privileged || !joins.includes("net"));
   return [
-    isBound ? bind("/sys", "/sys", ["rbind", ...options]) : fileSystem("/sys", "sysfs", options),
+    isBound
+      ? bind("/sys", "/sys", ["rbind", ...sysOptions])
+      : fileSystem("/sys", "sysfs", sysOptions),
     fileSystem("/sys/fs/cgroup", "cgroup", ["relatime", ...options]),
   ];
 }

@@ -19,6 +19,7 @@ const NODE: NodeFacts = {
   inUserNamespace: false,
   hasOtherUsers: true,
   readOnlyProcPaths: [],
+  isSysReadOnly: false,
   capabilities: boundingSet("CapBnd:\t000001ffffffffff\n"),
   mountBinary: "/bin/mount",
 };
