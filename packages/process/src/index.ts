@@ -14,4 +14,5 @@ export * from "./serving.ts";
 export * from "./session-priority.ts";
 export * from "./system-clock.ts";
 export * from "./system-random.ts";
+export * from "./tls-policy.ts";
 export * from "./z-pages.ts";

@@ -3,6 +3,7 @@ import https from "node:https";
 import { type HealthCheck, healthPage } from "./health.ts";
 import { HealthMetrics } from "./health-metrics.ts";
 import { failingWith500, type Listening, listenOn } from "./pages.ts";
+import type { TlsPolicy } from "./tls-policy.ts";
 import type { ZPages } from "./z-pages.ts";
 
 export interface ServingOptions {
@@ -11,6 +12,7 @@ export interface ServingOptions {
   /** Certificate and private key, both in PEM. */
   cert: string;
   key: string;
+  tlsPolicy?: TlsPolicy;
   /** The PEM CA bundle for the client certificates that `admit` may rely on. */
   clientCA: string | undefined;
   /**
@@ -43,7 +45,7 @@ export function serveSecure(options: ServingOptions): Promise<Listening> {
   const tls = { cert, key, ca, requestCert: ca !== undefined, rejectUnauthorized: false };
 
   const server = https.createServer(
-    tls,
+    { ...tls, ...options.tlsPolicy },
     failingWith500(async (request, response) => {
       const reply = (code: number, body: string, headers: object = {}) =>
         response

@@ -39,6 +39,7 @@ export async function createApiServer(
 
   const listenerDeps = { ...deps, metrics: core.metrics };
   const { bindAddress: host, securePort, requestTimeoutMs, goawayChance } = config;
+  const { policy: tlsPolicy = {} } = config.tls;
   const http = await startHttp(
     listenerDeps,
     {
@@ -47,6 +48,7 @@ export async function createApiServer(
       requestTimeoutMs,
       goawayChance,
       requestHeader: config.aggregation.requestHeader,
+      tlsPolicy,
     },
     certificates,
     handle,
@@ -54,7 +56,12 @@ export async function createApiServer(
   const grpc =
     config.grpcPort < 0
       ? undefined
-      : await startGrpc(listenerDeps, `${host}:${config.grpcPort}`, certificates, core);
+      : await startGrpc(
+          listenerDeps,
+          { address: `${host}:${config.grpcPort}`, tlsPolicy },
+          certificates,
+          core,
+        );
 
   certificates.start();
   deps.log.info("listening", { port: http.port, grpcPort: grpc?.port });

@@ -2,7 +2,13 @@ import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import type { ResourceDefinition } from "@flotilla/api";
 import { addressAt, type IpRange, parseCidr } from "@flotilla/base";
-import { type BaseDeps, FlagError, type Flags } from "@flotilla/process";
+import {
+  type BaseDeps,
+  FlagError,
+  type Flags,
+  readTlsPolicy,
+  type TlsPolicy,
+} from "@flotilla/process";
 import { type PluginSettings, readPluginSettings } from "./admission/config-file.ts";
 import type { AuditConfig } from "./audit/create.ts";
 import type { AuthenticationSettings } from "./authn/jwt/create.ts";
@@ -36,7 +42,7 @@ export interface Config {
    * The server's certificate and key, and the CAs of client certificates. The files are reloaded
    * when they change.
    */
-  tls: { files: CertificateFiles; texts: CertificateTexts };
+  tls: { files: CertificateFiles; texts: CertificateTexts; policy?: TlsPolicy };
   tokenFile: string | undefined;
   authentication: AuthenticationSettings;
   /** Whether pods may have privileged containers (--allow-privileged). */
@@ -201,7 +207,7 @@ async function tlsOf(
     ...servingFiles(deps, serving, [...addresses, local]),
     ca: flags["client-ca-file"],
   };
-  return { files, texts: await Certificates.read(files) };
+  return { files, texts: await Certificates.read(files), policy: readTlsPolicy(flags) };
 }
 
 async function encryptionOf(flags: ParsedFlags): Promise<Config["encryption"]> {

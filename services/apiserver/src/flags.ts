@@ -1,4 +1,4 @@
-import { type FlagSpecs, flagSection } from "@flotilla/process";
+import { type FlagSpecs, flagSection, TLS_POLICY_FLAGS } from "@flotilla/process";
 import { TRACING_FILE_FLAG } from "@flotilla/tracing/config-file.ts";
 import { modesProblem } from "./authz/modes.ts";
 import { AUDIT_FLAGS } from "./flags/audit.ts";
@@ -67,6 +67,7 @@ export const FLAGS = {
       type: "string",
       help: "File containing the x509 private key matching --tls-cert-file.",
     },
+    ...TLS_POLICY_FLAGS,
   }),
   ...flagSection("Generic", {
     "advertise-address": {

@@ -6,7 +6,7 @@ import {
   rateLimitFlags,
   readRateLimit,
 } from "@flotilla/client";
-import { FlagError, type FlagSpecs, type Flags } from "@flotilla/process";
+import { FlagError, type FlagSpecs, type Flags, TLS_POLICY_FLAGS } from "@flotilla/process";
 import { TRACING_FILE_FLAG } from "@flotilla/tracing/config-file.ts";
 import { defaultConfig, type ManagerConfig } from "./config.ts";
 
@@ -44,6 +44,7 @@ export const FLAGS = {
     help: "serving certificate; if empty, one is generated at startup",
   },
   "tls-private-key-file": { type: "string", default: "", help: "private key for --tls-cert-file" },
+  ...TLS_POLICY_FLAGS,
   controllers: { type: "list", default: ["*"], help: "controllers to run: *, foo, -foo" },
   "use-service-account-credentials": {
     type: "bool",

@@ -17,6 +17,7 @@ import {
   eventLoopCheck,
   type Flags,
   type MainDeps,
+  readTlsPolicy,
   runMain,
   serveSecure,
 } from "@flotilla/process";
@@ -75,6 +76,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
     (await serveSecure({
       ...pair,
       ...auth,
+      tlsPolicy: readTlsPolicy(flags),
       zPages: deps.zPages,
       address: flags["bind-address"],
       port,

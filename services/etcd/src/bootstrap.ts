@@ -4,6 +4,7 @@ import type { Entry, HardState, NodeId, SnapshotMeta } from "@flotilla/raft";
 import type { Dial, TlsOptions } from "@flotilla/rpc";
 import { hotPathDial } from "@flotilla/rpc";
 import { callOnce } from "@flotilla/rpc/transport";
+import { forceNewCluster } from "./force-new-cluster.ts";
 import {
   bootstrapMembers,
   buildRaftConf,
@@ -104,7 +105,7 @@ export async function prepareStart(
       stateMachine.members.size > 0
         ? [...stateMachine.members.values()]
         : (await requireRemoteMembers(config, deps)).members;
-    return {
+    const state: InitialState = {
       self: Number(meta.memberId),
       clusterId: meta.clusterId,
       stateMachine,
@@ -116,6 +117,9 @@ export async function prepareStart(
       files,
       peers,
     };
+    if (!config.forceNewCluster) return state;
+    log.warn("forcing a new cluster: all other members are removed");
+    return forceNewCluster(state);
   }
 
   if (snapshot.index > BOOTSTRAP.index) {

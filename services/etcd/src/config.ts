@@ -1,5 +1,6 @@
 import { parseDuration } from "@flotilla/base";
 import { FlagError, type Flags } from "@flotilla/process/flags.ts";
+import { createTlsPolicy, type TlsPolicy } from "@flotilla/process/tls-policy.ts";
 import {
   endpointProblem,
   samplingRateProblem,
@@ -37,6 +38,11 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
     if (!/^https?:\/\/.+:\d+$/.test(url))
       throw new FlagError(`"${url}" is not a URL to listen on, such as http://127.0.0.1:2379`);
 
+  const requires13 = f["tls-min-version"] === "TLS1.3";
+  if (requires13 && f["cipher-suites"].length > 0)
+    throw new FlagError("cipher suites cannot be configured when only TLS1.3 is enabled");
+  const policy = createTlsPolicy(requires13, f["cipher-suites"]);
+
   return {
     name: f.name,
     dataDir: f["data-dir"] ?? `${f.name}.etcd`,
@@ -52,6 +58,7 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
       f["initial-cluster"] || advertisePeerUrls.map((url) => `${f.name}=${url}`).join(","),
     initialClusterState: state,
     initialClusterToken: f["initial-cluster-token"],
+    forceNewCluster: f["force-new-cluster"],
     heartbeatMs: f["heartbeat-interval"],
     electionMs: f["election-timeout"],
     tickAdvance: f["initial-election-tick-advance"],
@@ -74,6 +81,7 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
       f["key-file"],
       f["trusted-ca-file"],
       f["client-cert-auth"],
+      policy,
     ),
     peerTls: tlsOf(
       "peer-",
@@ -81,6 +89,7 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
       f["peer-key-file"],
       f["peer-trusted-ca-file"],
       f["peer-client-cert-auth"],
+      policy,
     ),
     faultInjection: f["experimental-fault-injection"],
     fsync: !f["unsafe-no-fsync"],
@@ -102,6 +111,7 @@ function tlsOf(
   key: string,
   ca: string,
   clientAuth: boolean,
+  policy: TlsPolicy,
 ): TlsFiles | undefined {
   if (!cert && !key) {
     if (clientAuth)
@@ -114,7 +124,7 @@ function tlsOf(
     throw new FlagError(`--${prefix}cert-file and --${prefix}key-file must both be given`);
   if (clientAuth && !ca)
     throw new FlagError(`--${prefix}client-cert-auth needs --${prefix}trusted-ca-file`);
-  return { cert, key, ca: ca || undefined, clientAuth: clientAuth || ca !== "" };
+  return { cert, key, ca: ca || undefined, clientAuth: clientAuth || ca !== "", policy };
 }
 
 /**

@@ -58,6 +58,39 @@ test("a learner joins and is promoted, and the leader is removed, without losing
   }
 });
 
+test("--force-new-cluster recovers from the loss of the quorum, and the cluster can grow again", async () => {
+  const cluster = await EtcdCluster.start("source", 3);
+  const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
+  try {
+    const index = ((await waitForLeader(clients)) + 1) % 3;
+    const [survivor, client] = [cluster.members[index]!, clients[index]!];
+    await until(() => client.put("last", "x").then(() => true));
+
+    // The flag may stay in the manifest for a restart, and the change lasts without it.
+    for (const flags of [["--force-new-cluster"], ["--force-new-cluster"], []]) {
+      await Promise.all(cluster.members.map((m) => cluster.kill(m)));
+      cluster.run(survivor, flags);
+      await until(() => client.put("after", "y").then(() => true));
+      assert.equal(await client.value("last"), "x");
+      assert.deepEqual(
+        (await list(client)).members.map(({ name }) => name),
+        [survivor.name],
+      );
+    }
+
+    const newcomer = await cluster.newMember();
+    const request = rpc.MemberAddRequest.encode({ peerURLs: [newcomer.peerUrl], isLearner: true });
+    await client.call(`${CLUSTER}/MemberAdd`, request.finish());
+    cluster.run(newcomer, ["--initial-cluster-state", "existing"]);
+    const second = new EtcdClient(newcomer.clientUrl);
+    clients.push(second);
+    await until(async () => (await second.value("last", true)) === "x");
+  } finally {
+    for (const c of clients) c.close();
+    await cluster.destroy();
+  }
+});
+
 function lostWithLeader(error: { code?: number }): void {
   if (error.code !== Code.UNAVAILABLE) throw error;
 }

@@ -1,4 +1,5 @@
 import type { FlagSpecs } from "@flotilla/process";
+import { cipherSuitesProblem } from "@flotilla/process/tls-policy.ts";
 import type { TokenSpec } from "./auth/provider.ts";
 import type { TlsFiles } from "./tls.ts";
 
@@ -178,6 +179,23 @@ export const FLAGS = {
     default: false,
     help: "Enable peer client cert authentication.",
   },
+  "tls-min-version": {
+    type: "string",
+    default: "TLS1.2",
+    oneOf: ["TLS1.2", "TLS1.3"],
+    help: "Minimum TLS version supported by etcd.",
+  },
+  "cipher-suites": {
+    type: "list",
+    default: [],
+    problem: cipherSuitesProblem,
+    help: "Comma-separated list of supported TLS cipher suites between client/server and peers.",
+  },
+  "force-new-cluster": {
+    type: "bool",
+    default: false,
+    help: "Force to create a new one-member cluster from the data directory.",
+  },
   "strict-reconfig-check": {
     type: "bool",
     default: true,
@@ -256,6 +274,8 @@ export interface EtcdConfig {
   readonly initialCluster: string;
   readonly initialClusterState: "new" | "existing";
   readonly initialClusterToken: string;
+  /** If true, a member that has data removes all other members when it starts. */
+  readonly forceNewCluster: boolean;
   readonly heartbeatMs: number;
   readonly electionMs: number;
   /** If true, a member that has just started doesn't wait for a whole election timeout. */

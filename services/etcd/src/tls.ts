@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { createSecureContext, type SecureContextOptions } from "node:tls";
 import type { Logger } from "@flotilla/base";
+import type { TlsPolicy } from "@flotilla/process/tls-policy.ts";
 import type { ServerTls, TlsOptions } from "@flotilla/rpc";
 
 export interface TlsFiles {
@@ -8,6 +9,7 @@ export interface TlsFiles {
   readonly key: string;
   readonly ca: string | undefined;
   readonly clientAuth: boolean;
+  readonly policy: TlsPolicy;
 }
 
 /**
@@ -68,12 +70,13 @@ function stampOf({ cert, key, ca }: TlsFiles): string {
     .join();
 }
 
-function load({ cert, key, ca }: TlsFiles): SecureContextOptions {
+function load({ cert, key, ca, policy }: TlsFiles): SecureContextOptions {
   const options = {
     cert: readFileSync(cert),
     key: readFileSync(key),
     ca: ca ? readFileSync(ca) : undefined,
     minVersion: "TLSv1.2",
+    ...policy,
   } as const;
   createSecureContext(options); // throws if the key doesn't match the certificate
   return options;

@@ -26,8 +26,10 @@ import {
   type FlagSpecs,
   type Flags,
   type MainDeps,
+  readTlsPolicy,
   runMain,
   serveSecure,
+  TLS_POLICY_FLAGS,
 } from "@flotilla/process";
 import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
 import { registerBuildInfo } from "@flotilla/process/process-metrics.ts";
@@ -77,6 +79,7 @@ const FLAGS = {
     help: "serving certificate; if empty, one is generated at startup",
   },
   "tls-private-key-file": { type: "string", default: "", help: "private key for --tls-cert-file" },
+  ...TLS_POLICY_FLAGS,
   ...leaderElectionFlags("kube-scheduler"),
   ...rateLimitFlags({ perSecond: 50, burst: 100 }),
   ...TRACING_FILE_FLAG,
@@ -166,6 +169,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
       : await serveSecure({
           ...pair,
           ...auth,
+          tlsPolicy: readTlsPolicy(flags),
           zPages: deps.zPages,
           address: flags["bind-address"],
           port,

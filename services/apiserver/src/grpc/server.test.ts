@@ -53,7 +53,7 @@ before(async () => {
 
   server = await startGrpc(
     { ...deps, metrics: new RequestMetrics(systemClock, () => true) },
-    "127.0.0.1:0",
+    { address: "127.0.0.1:0", tlsPolicy: {} },
     certificates,
     {
       handle: handler,

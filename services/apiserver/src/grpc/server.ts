@@ -1,4 +1,5 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
+import type { TlsPolicy } from "@flotilla/process";
 import {
   apiErrorToGrpc,
   bind,
@@ -54,14 +55,14 @@ export function grpcApi(
  */
 export function startGrpc(
   deps: GrpcDeps,
-  address: string,
+  { address, tlsPolicy }: { address: string; tlsPolicy: TlsPolicy },
   certificates: Certificates,
   core: { handle: (call: Call) => Promise<Reply>; authenticate: (call: Call) => Promise<User> },
 ): Promise<RunningServer> {
   const keepalive = { clock: deps.clock, periodMs: KEEPALIVE_MS };
   return startServer({
     address,
-    tls: tlsOf(certificates, deps),
+    tls: tlsOf(certificates, tlsPolicy, deps),
     services: [grpcApi(deps, core.handle)],
     keepalive,
     transport: hotPathTransport(),
@@ -82,7 +83,7 @@ export function startGrpc(
   });
 }
 
-function tlsOf(certificates: Certificates, { clock, log }: GrpcDeps): ServerTls {
+function tlsOf(certificates: Certificates, policy: TlsPolicy, { clock, log }: GrpcDeps): ServerTls {
   const { current } = certificates;
   let renewed: CertificateTexts | undefined;
   certificates.onRenewed((texts) => {
@@ -90,11 +91,16 @@ function tlsOf(certificates: Certificates, { clock, log }: GrpcDeps): ServerTls 
   });
   return {
     // A client certificate is requested but not required, since a client may send a token instead.
-    options: { ...current, requestCert: current.ca !== undefined, rejectUnauthorized: false },
+    options: {
+      ...current,
+      ...policy,
+      requestCert: current.ca !== undefined,
+      rejectUnauthorized: false,
+    },
     renewed() {
       const texts = renewed;
       renewed = undefined;
-      return texts;
+      return texts && { ...texts, ...policy };
     },
     onRejected: rejectionLog(clock, log),
   };

@@ -3,6 +3,7 @@ import { createSecureServer, type Http2SecureServer, type SecureServerOptions } 
 import type { Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
 import { ConnectionLimiter, sleep } from "@flotilla/base";
+import type { TlsPolicy } from "@flotilla/process";
 import type { RequestHeaderConfig } from "../authn/request-header.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
@@ -15,6 +16,7 @@ export interface HttpConfig extends HttpHandlerConfig {
   host: string;
   port: number;
   requestHeader: RequestHeaderConfig;
+  tlsPolicy: TlsPolicy;
 }
 
 /**
@@ -23,10 +25,10 @@ export interface HttpConfig extends HttpHandlerConfig {
  */
 function secureContextOptions(
   { ca, ...pair }: CertificateTexts,
-  { clientCa }: RequestHeaderConfig,
+  { requestHeader, tlsPolicy }: HttpConfig,
 ): SecureContextOptions {
-  const cas = [ca, clientCa].filter((one) => one !== undefined);
-  return cas.length > 0 ? { ...pair, ca: cas } : pair;
+  const cas = [ca, requestHeader.clientCa].filter((one) => one !== undefined);
+  return { ...pair, ...tlsPolicy, ...(cas.length > 0 ? { ca: cas } : {}) };
 }
 
 export interface HttpServer {
@@ -52,7 +54,7 @@ export async function startHttp(
   const { clock, log } = deps;
   const server = createSecureServer({
     allowHTTP1: true,
-    ...secureContextOptions(certificates.current, config.requestHeader),
+    ...secureContextOptions(certificates.current, config),
     ...(certificates.current.ca || config.requestHeader.clientCa
       ? { requestCert: true, rejectUnauthorized: false }
       : {}),
@@ -62,7 +64,7 @@ export async function startHttp(
   } as SecureServerOptions);
 
   certificates.onRenewed((renewed) =>
-    server.setSecureContext(secureContextOptions(renewed, config.requestHeader)),
+    server.setSecureContext(secureContextOptions(renewed, config)),
   );
   const httpHandler = new HttpHandler(
     { ...deps, connections: new ConnectionLimiter(server, clock) },
