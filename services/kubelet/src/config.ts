@@ -1,5 +1,6 @@
 import type { Taint } from "@flotilla/api";
 import type { AuthenticationConfig, AuthorizationConfig } from "@flotilla/client";
+import type { TlsPolicy } from "@flotilla/process";
 import type { LogRotationSettings } from "./containers/log-rotation.ts";
 import type { EvictionSettings } from "./eviction/manager.ts";
 import type { ImageGCPolicy } from "./images/image-gc-manager.ts";
@@ -52,6 +53,9 @@ export interface KubeletConfig {
   systemReserved: Record<string, string>;
   kubeReserved: Record<string, string>;
   allowedUnsafeSysctls: string[];
+  /** Whether containers that name no seccomp profile get the runtime's. */
+  seccompDefault?: boolean;
+  serializeImagePulls?: boolean;
   eviction: EvictionSettings;
   nodeStatusFrequencyMs: number;
   leaseDurationSeconds: number;
@@ -102,5 +106,6 @@ export interface ServerConfig {
   healthzPort: number;
   authentication: AuthenticationConfig;
   authorization: AuthorizationConfig;
-  tls?: { cert: string; key: string; clientCA?: string };
+  /** Without a certificate, which may still await approval, all handshakes fail. */
+  tls?: { cert?: string; key?: string; clientCA?: string; policy?: TlsPolicy };
 }

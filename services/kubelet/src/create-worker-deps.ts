@@ -67,6 +67,7 @@ export function createWorkerDeps(
     images: new ImageManager(
       { clock, log, runtime },
       new PullRecords(pulled, config.imageVerification),
+      { serial: config.serializeImagePulls },
     ),
     volumes: new VolumeManager(host.createMounter(plugins), (pod, reason, message) =>
       events.emit(pod, "Warning", reason, message),
@@ -80,6 +81,7 @@ export function createWorkerDeps(
     starts: new StartQueue({ clock, random, slots: host.startSlots }, config.starts.limitMs),
     logDirectory: config.podLogsDirectory,
     cgroupRoot: config.cgroupRoot,
+    seccompDefault: config.seccompDefault,
     defaultRuntimeHandler: config.defaultRuntimeHandler,
     staticPodRuntimeHandler: config.staticPodRuntimeHandler,
     syncPeriodMs: config.syncFrequencyMs,

@@ -1,5 +1,5 @@
 import { API_FAILOVER_FLAG, rateLimitFlags } from "@flotilla/client";
-import { type FlagSpecs, featureGateProblem } from "@flotilla/process";
+import { type FlagSpecs, featureGateProblem, TLS_POLICY_FLAGS } from "@flotilla/process";
 import { settingsOfPairs, settingsProblem } from "@flotilla/tracing/settings.ts";
 import { VERIFICATION_POLICIES } from "./images/pull-records.ts";
 
@@ -183,6 +183,12 @@ export const KUBELET_FLAGS = {
     default: [],
     help: "sysctls that pods may set beyond the safe ones, e.g. net.core.somaxconn,kernel.msg*",
   },
+  "seccomp-default": {
+    type: "bool",
+    default: false,
+    help: "use the seccomp profile RuntimeDefault for containers that name none",
+  },
+  "serialize-image-pulls": { type: "bool", default: false, help: "pull one image at a time" },
   "image-gc-high-threshold": {
     type: "int",
     default: 85,
@@ -334,6 +340,12 @@ export const KUBELET_FLAGS = {
     help: "serving certificate; empty: a self-signed one in --cert-dir",
   },
   "tls-private-key-file": { type: "string", default: "", help: "key of --tls-cert-file" },
+  ...TLS_POLICY_FLAGS,
+  "rotate-server-certificates": {
+    type: "bool",
+    default: false,
+    help: "request and renew the serving certificate with a CSR, which someone has to approve, instead of using --tls-cert-file",
+  },
   "anonymous-auth": {
     type: "bool",
     default: false,

@@ -119,15 +119,20 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   );
 
   const stopped = new AbortController();
+  const certificates = { directory: flags["cert-dir"], nodeName: config.nodeName };
+  // The supervisor restarts the kubelet. Pods keep running in the meantime.
+  const restartIf = (renewed: boolean) => renewed && process.kill(process.pid, "SIGTERM");
   if (client && flags["rotate-certificates"]) {
-    const certificateConfig = { directory: flags["cert-dir"], nodeName: config.nodeName };
     const onFailure = kubelet.metrics.observeClientCertificate(
       getExpiry(kubeconfig?.tls.cert, deps.log),
     );
-    // The supervisor restarts the kubelet. Pods keep running in the meantime.
-    void renewCertificate({ ...deps, onFailure }, client, certificateConfig, stopped.signal).then(
-      (renewed) => renewed && process.kill(process.pid, "SIGTERM"),
+    void renewCertificate({ ...deps, onFailure }, client, certificates, stopped.signal).then(
+      restartIf,
     );
+  }
+  if (client && flags["rotate-server-certificates"]) {
+    const serving = { ...certificates, servingHosts: [config.nodeName, ...config.nodeIPs] };
+    void renewCertificate(deps, client, serving, stopped.signal).then(restartIf);
   }
 
   return {

@@ -14,7 +14,13 @@ import type { ApiClient, ClientConfig } from "@flotilla/client";
 import { createCsr, kubeconfigYaml } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 
-const SIGNER = "kubernetes.io/kube-apiserver-client-kubelet";
+/** Whether a certificate is for the kubelet as a client of the API, or for its own server. */
+export type CertificateUse = "client" | "server";
+
+const SIGNERS = {
+  client: "kubernetes.io/kube-apiserver-client-kubelet",
+  server: "kubernetes.io/kubelet-serving",
+};
 const POLL_MS = 500;
 
 export interface BootstrapDeps {
@@ -54,12 +60,12 @@ export async function bootstrap(
   }
 }
 
-/** The path of the kubelet's client certificate and key. */
-export const certificateFile = (directory: string): string =>
-  join(directory, "kubelet-client-current.pem");
+/** The path of a certificate and its key. */
+export const certificateFile = (directory: string, use: CertificateUse = "client"): string =>
+  join(directory, `kubelet-${use}-current.pem`);
 
-export const createNodeCsr = (nodeName: string): Pending =>
-  createCsr({ commonName: `system:node:${nodeName}`, organizations: ["system:nodes"] });
+export const createNodeCsr = (nodeName: string, hosts: readonly string[] = []): Pending =>
+  createCsr({ commonName: `system:node:${nodeName}`, organizations: ["system:nodes"] }, hosts);
 
 interface Pending {
   csr: string;
@@ -89,15 +95,21 @@ export async function requestCertificate(
   client: ApiClient,
   csr: string,
   signal: AbortSignal,
+  use: CertificateUse = "client",
 ): Promise<string | undefined> {
   const request = {
     apiVersion: "certificates.k8s.io/v1",
     kind: "CertificateSigningRequest",
-    metadata: { name: `node-csr-${randomName(deps.random, 12)}` },
+    metadata: {
+      name:
+        use === "client"
+          ? `node-csr-${randomName(deps.random, 12)}`
+          : `csr-${randomName(deps.random, 5)}`,
+    },
     spec: {
       request: Buffer.from(csr).toString("base64"),
-      signerName: SIGNER,
-      usages: ["digital signature", "client auth"],
+      signerName: SIGNERS[use],
+      usages: ["digital signature", `${use} auth`],
     },
   } as CertificateSigningRequest;
 

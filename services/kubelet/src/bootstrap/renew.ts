@@ -1,59 +1,72 @@
 import { X509Certificate } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { type Clock, type Logger, type Random, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { replaceFile } from "@flotilla/process";
 import { certificateFile, createNodeCsr, requestCertificate } from "./bootstrap.ts";
 
 const RETRY_INTERVAL_MS = 60 * 60_000;
+/** While there is no certificate at all. It is the longest backoff of upstream's first attempts. */
+const FIRST_RETRY_INTERVAL_MS = 32_000;
 /**
  * How often the wall clock is read. One long timer would be late, because timers stop while the
  * host sleeps.
  */
 const POLL_INTERVAL_MS = 60_000;
 
+interface RenewalConfig {
+  directory: string;
+  nodeName: string;
+  /** The names and addresses of the serving certificate. Without them, it is the client's. */
+  servingHosts?: readonly string[];
+}
+
 /**
- * Rotates the kubelet's client certificate after 70 to 90% of its lifetime, as upstream does. The
+ * Rotates one of the kubelet's certificates after 70 to 90% of its lifetime, as upstream does. The
  * jitter spreads the CSRs of nodes that joined together. Resolves to true once the new certificate
  * is written; the kubelet must restart to use it. Resolves to false immediately if there is no
- * certificate to rotate.
+ * client certificate to rotate. A missing serving certificate is requested at once.
  */
 export async function renewCertificate(
   deps: { clock: Clock; random: Random; log: Logger; onFailure?: () => void },
   client: ApiClient,
-  { directory, nodeName }: { directory: string; nodeName: string },
+  { directory, nodeName, servingHosts }: RenewalConfig,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { clock, random, log } = deps;
-  const file = certificateFile(directory);
-  if (!existsSync(file)) return false;
+  const use = servingHosts ? "server" : "client";
+  const file = certificateFile(directory, use);
+  const current = existsSync(file) ? new X509Certificate(readFileSync(file)) : undefined;
+  if (!current && use === "client") return false;
 
-  const { validFrom, validTo } = new X509Certificate(readFileSync(file));
-  const fromMs = Date.parse(validFrom);
-  const toMs = Date.parse(validTo);
+  const [fromMs, toMs] = current
+    ? [Date.parse(current.validFrom), Date.parse(current.validTo)]
+    : [0, 0];
   const dueMs = fromMs + (toMs - fromMs) * (0.7 + 0.2 * random.next());
+  const retryMs = current ? RETRY_INTERVAL_MS : FIRST_RETRY_INTERVAL_MS;
 
   while (!signal.aborted) {
     const leftMs = dueMs - clock.now();
     if (leftMs <= 0) {
       try {
-        const { csr, key } = createNodeCsr(nodeName);
-        const cert = await requestCertificate(deps, client, csr, signal);
+        const { csr, key } = createNodeCsr(nodeName, servingHosts);
+        const cert = await requestCertificate(deps, client, csr, signal, use);
         if (cert === undefined) return false;
+        mkdirSync(directory, { recursive: true });
         replaceFile(file, `${cert}${key}`, 0o600);
-        log.info("the client certificate was renewed", {
+        log.info(`the ${use} certificate was renewed`, {
           until: new X509Certificate(cert).validTo,
         });
         return true;
       } catch (error) {
         deps.onFailure?.();
-        log.warn("could not renew the client certificate", {
+        log.warn(`could not renew the ${use} certificate`, {
           error: (error as Error).message,
-          until: validTo,
+          until: current?.validTo,
         });
       }
     }
-    await sleep(clock, leftMs > 0 ? Math.min(leftMs, POLL_INTERVAL_MS) : RETRY_INTERVAL_MS, signal);
+    await sleep(clock, leftMs > 0 ? Math.min(leftMs, POLL_INTERVAL_MS) : retryMs, signal);
   }
 
   return false;

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism, hostname } from "node:os";
-import { type BaseDeps, FlagError, type Flags, isOn } from "@flotilla/process";
+import { unlessErrorCode } from "@flotilla/base";
+import { type BaseDeps, FlagError, type Flags, isOn, readTlsPolicy } from "@flotilla/process";
+import { certificateFile } from "../bootstrap/bootstrap.ts";
 import { servingCertificate } from "../bootstrap/serving.ts";
 import type { KubeletConfig } from "../config.ts";
 import { parseThresholds } from "../eviction/thresholds.ts";
@@ -88,6 +90,7 @@ const podSettings = (flags: KubeletFlags) => ({
   clusterDNS: flags["cluster-dns"],
   clusterDomain: flags["cluster-domain"],
   allowedUnsafeSysctls: flags["allowed-unsafe-sysctls"],
+  seccompDefault: flags["seccomp-default"],
   syncFrequencyMs: flags["sync-frequency"],
   fileCheckFrequencyMs: flags["file-check-frequency"],
   maxContainerRestartPeriodMs: restartPeriodMs(flags["max-container-restart-period"]),
@@ -108,6 +111,7 @@ const podSettings = (flags: KubeletFlags) => ({
 });
 
 const imageSettings = (flags: KubeletFlags) => ({
+  serializeImagePulls: flags["serialize-image-pulls"],
   imageVerification: {
     policy: oneOf(
       "image-pull-credentials-verification-policy",
@@ -130,13 +134,6 @@ async function serverSettings(
   nodeName: string,
   nodeIPs: string[],
 ): Promise<KubeletConfig["server"]> {
-  const certFile = flags["tls-cert-file"];
-  const keyFile = flags["tls-private-key-file"];
-  const pair =
-    certFile && keyFile
-      ? { cert: readFile(certFile), key: readFile(keyFile) }
-      : await servingCertificate(deps, flags["cert-dir"], nodeName, nodeIPs);
-
   return {
     address: flags.address,
     port: flags.port,
@@ -155,10 +152,32 @@ async function serverSettings(
       unauthorizedTTLMs: flags["authorization-webhook-cache-unauthorized-ttl"],
     },
     tls: {
-      ...pair,
+      ...(await loadServingPair(flags, deps, nodeName, nodeIPs)),
+      policy: readTlsPolicy(flags),
       clientCA: flags["client-ca-file"] ? readFile(flags["client-ca-file"]) : undefined,
     },
   };
+}
+
+async function loadServingPair(
+  flags: KubeletFlags,
+  deps: BaseDeps,
+  nodeName: string,
+  nodeIPs: string[],
+): Promise<{ cert?: string; key?: string }> {
+  if (flags["rotate-server-certificates"]) {
+    if (!flags.kubeconfig) throw new FlagError("serverTLSBootstrap needs --kubeconfig");
+    const pem = unlessErrorCode(["ENOENT"], () =>
+      readFile(certificateFile(flags["cert-dir"], "server")),
+    );
+    return { cert: pem, key: pem };
+  }
+
+  const certFile = flags["tls-cert-file"];
+  const keyFile = flags["tls-private-key-file"];
+  return certFile && keyFile
+    ? { cert: readFile(certFile), key: readFile(keyFile) }
+    : servingCertificate(deps, flags["cert-dir"], nodeName, nodeIPs);
 }
 
 function oneOf<const T extends string>(flag: string, text: string, known: readonly T[]): T {

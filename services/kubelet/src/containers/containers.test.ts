@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Container } from "@flotilla/api";
+import { SecurityProfile_ProfileType } from "@flotilla/rpc/cri";
 import type { Pod } from "../pods/pod.ts";
 import { containerConfig } from "./container-config.ts";
 import { parseResolvConf, podDns } from "./dns.ts";
@@ -175,6 +176,25 @@ test("runAsNonRoot rejects a container that would run as root", () => {
   assert.equal(
     containerSecurity(pod({ securityContext: { runAsUser: 7 } }), c, setting).runAsUser?.value,
     7,
+  );
+});
+
+test("the default seccomp profile applies to a pod that names none", () => {
+  const defaultSeccomp = { type: "RuntimeDefault" };
+  const setting = {
+    image: undefined,
+    targetId: "",
+    seccompRoot: "/s",
+    users: undefined,
+    defaultSeccomp,
+  };
+  const profileOf = (securityContext: object) =>
+    containerSecurity(pod({ securityContext }), { name: "c" }, setting).seccomp?.profileType;
+
+  assert.equal(profileOf({}), SecurityProfile_ProfileType.RuntimeDefault);
+  assert.equal(
+    profileOf({ seccompProfile: { type: "Unconfined" } }),
+    SecurityProfile_ProfileType.Unconfined,
   );
 });
 

@@ -28,6 +28,8 @@ export interface SecuritySetting {
   targetId: string;
   /** The directory with seccomp profiles of the type Localhost. */
   seccompRoot: string;
+  /** The profile of a container that names none. */
+  defaultSeccomp?: Profile | undefined;
   /** The pod's user namespace, if it has one. */
   users: cri.UserNamespace | undefined;
   /** The groups that the pod gets from its PersistentVolumes. */
@@ -41,7 +43,7 @@ export interface SecuritySetting {
 export function containerSecurity(
   pod: Pod,
   container: Container,
-  { image, targetId, seccompRoot, users, volumeGroups }: SecuritySetting,
+  { image, targetId, seccompRoot, defaultSeccomp, users, volumeGroups }: SecuritySetting,
 ): cri.LinuxContainerSecurityContext {
   const forPod = pod.spec?.securityContext ?? {};
   const containerContext = container.securityContext ?? {};
@@ -79,8 +81,10 @@ export function containerSecurity(
     ...(privileged || containerContext.procMount === "Unmasked"
       ? {}
       : { maskedPaths: MASKED, readonlyPaths: READ_ONLY }),
-    seccomp: profile(containerContext.seccompProfile ?? forPod.seccompProfile, privileged, (name) =>
-      join(seccompRoot, name),
+    seccomp: profile(
+      containerContext.seccompProfile ?? forPod.seccompProfile ?? defaultSeccomp,
+      privileged,
+      (name) => join(seccompRoot, name),
     ),
     // Without a profile the runtime chooses. containerd rejects RuntimeDefault on nodes without
     // AppArmor.

@@ -1,5 +1,5 @@
 import type { Secret } from "@flotilla/api";
-import { type Clock, formatDuration, type Logger } from "@flotilla/base";
+import { type Clock, formatDuration, type Logger, Mutex } from "@flotilla/base";
 import { defaultPullPolicy, parseImageReference, withDefaultTag } from "@flotilla/oci/reference.ts";
 import * as cri from "@flotilla/rpc/cri";
 import { KeyedBackoff } from "../actions/backoff.ts";
@@ -25,6 +25,13 @@ export interface ImageRequest {
   signal: AbortSignal;
 }
 
+interface Pulled {
+  /** The credentials that were accepted. */
+  auth: cri.AuthConfig | undefined;
+  /** When the pull left the queue, on the monotonic clock. */
+  startedMs: number;
+}
+
 /** Returns an image's full name without tag and digest. */
 function repositoryOf(image: string): string {
   const { registry = "", repository = image } = parseImageReference(image) ?? {};
@@ -45,9 +52,12 @@ export class ImageManager {
   private readonly backoff = new KeyedBackoff();
   private readonly failures = new Map<string, string>();
   private readonly failed = new Map<string, number>();
-  private readonly pulls = new SharedPulls<cri.AuthConfig | undefined>();
+  private readonly pulls = new SharedPulls<Pulled>();
+  /** Undefined if images are pulled in parallel. */
+  private readonly queue: Mutex | undefined;
 
-  constructor(deps: ImageManager["deps"], records: PullRecords) {
+  constructor(deps: ImageManager["deps"], records: PullRecords, { serial = false } = {}) {
+    this.queue = serial ? new Mutex() : undefined;
     this.deps = deps;
     this.records = records;
   }
@@ -112,9 +122,9 @@ export class ImageManager {
 
     request.emit("Normal", "Pulling", `Pulling image "${name}"`);
     const beganMs = clock.monotonic();
-    let auth: cri.AuthConfig | undefined;
+    let pulled: Pulled;
     try {
-      auth = await this.pullOnce(image, request);
+      pulled = await this.pullOnce(image, request);
     } catch (error) {
       if (request.signal.aborted) throw error;
       this.backoff.next(key, clock.now());
@@ -130,18 +140,19 @@ export class ImageManager {
     this.failures.delete(key);
     this.failed.delete(key);
 
-    const took = formatDuration(Math.round(clock.monotonic() - beganMs));
+    const since = (atMs: number) => formatDuration(Math.round(clock.monotonic() - atMs));
+    const [took, total] = [since(Math.max(beganMs, pulled.startedMs)), since(beganMs)];
     const found = (await this.inspect(image, request)) ?? cri.Image.create({ id: image });
     const present = await this.deps.runtime.listImages().then(
       (images) => new Set([found.id, ...images.map(({ id }) => id)]),
       (error) => void this.deps.log.warn("could not list images", { error: formatError(error) }),
     );
-    this.records.pulled(found.id, repositoryOf(image), auth, present);
+    this.records.pulled(found.id, repositoryOf(image), pulled.auth, present);
 
     request.emit(
       "Normal",
       "Pulled",
-      `Successfully pulled image "${name}" in ${took} (${took} including waiting). Image size: ${found.size} bytes.`,
+      `Successfully pulled image "${name}" in ${took} (${total} including waiting). Image size: ${found.size} bytes.`,
     );
     return found;
   }
@@ -168,16 +179,18 @@ export class ImageManager {
       if (key.startsWith(`${uid}_`)) this.failures.delete(key);
   }
 
-  /**
-   * Pulls an image. Pods with the same credentials share one pull. Returns the credentials that
-   * were accepted.
-   */
-  private pullOnce(image: string, request: ImageRequest): Promise<cri.AuthConfig | undefined> {
+  /** Pulls an image. Pods with the same credentials share one pull. */
+  private pullOnce(image: string, request: ImageRequest): Promise<Pulled> {
     const credentials = pullCredentials(image, request.secrets);
     const key = `${image} ${JSON.stringify(credentials)}`;
-    return this.pulls.join(key, request.signal, (signal) =>
-      this.tryCredentials(image, credentials, request, signal),
-    );
+    return this.pulls.join(key, request.signal, (signal) => {
+      const pull = async () => {
+        signal.throwIfAborted();
+        const startedMs = this.deps.clock.monotonic();
+        return { auth: await this.tryCredentials(image, credentials, request, signal), startedMs };
+      };
+      return this.queue ? this.queue.runExclusive(pull) : pull();
+    });
   }
 
   private async tryCredentials(

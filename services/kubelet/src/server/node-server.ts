@@ -46,6 +46,7 @@ export async function startNodeServer(
     cert: tls?.cert,
     key: tls?.key,
     ca: tls?.clientCA,
+    ...tls?.policy,
     requestCert: tls?.clientCA !== undefined,
     // A client without a certificate may still have a token.
     rejectUnauthorized: false,

@@ -109,6 +109,7 @@ export interface WorkerDeps {
   logDirectory: string;
   /** The cgroup for containers. "" means the runtime's default. */
   cgroupRoot: string;
+  seccompDefault?: boolean | undefined;
   defaultRuntimeHandler: string;
   /** The runtime handler of static pods without a RuntimeClass. "" means the default one. */
   staticPodRuntimeHandler: string;

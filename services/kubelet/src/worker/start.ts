@@ -258,6 +258,7 @@ async function buildConfig(
     restartCount,
     targetId: targetOf(container, observed),
     seccompRoot: join(deps.rootDirectory, "seccomp"),
+    defaultSeccomp: deps.seccompDefault ? { type: "RuntimeDefault" } : undefined,
     users: context.sandbox.linux?.securityContext?.namespaceOptions?.usernsOptions,
     volumeGroups: volumeGroups(context.volumes),
     node: deps.node,

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { test } from "node:test";
+import { NODE_INSTALL } from "@flotilla/cluster-spec";
 import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
 
@@ -60,6 +61,30 @@ export function nodeShellSuite(cluster: TestCluster): void {
       systemctl restart kubelet`,
     );
     assert.equal(output, "2\n");
+  });
+
+  test("with serverTLSBootstrap, a kubelet only serves once its CSR is approved", async () => {
+    const config = "/var/lib/kubelet/config.yaml";
+    const isServing = async () =>
+      (await cluster.tryKubectl(["get", "--raw", "/api/v1/nodes/worker1/proxy/healthz"])).code ===
+      0;
+    await on(
+      "worker1",
+      `printf 'serverTLSBootstrap: true\\ntlsMinVersion: VersionTLS13\\n' >>${config}
+      systemctl restart kubelet`,
+    );
+
+    const selector = "--field-selector=spec.signerName=kubernetes.io/kubelet-serving";
+    const csr = await eventually(
+      "a CSR",
+      async () => (await cluster.json("get", "csr", selector)).items[0],
+    );
+    assert.equal(await isServing(), false);
+    await cluster.kubectl("certificate", "approve", csr.metadata.name);
+    await eventually("the kubelet serves", isServing);
+
+    const connect = `require("tls").connect({ port: 10250, maxVersion: "TLSv1.2" }).on("error", (e) => console.log(e.code))`;
+    assert.match(await on("worker1", `${NODE_INSTALL.node} -e '${connect}'`), /PROTOCOL_VERSION/);
   });
 
   test("the kubelet uses an edited config.yaml after systemctl restart", async () => {

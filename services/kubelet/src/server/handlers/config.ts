@@ -42,6 +42,8 @@ export const configzHandler =
       crashLoopBackOff: { maxContainerRestartPeriod: duration(config.maxContainerRestartPeriodMs) },
       imagePullCredentialsVerificationPolicy: config.imageVerification.policy,
       preloadedImagesVerificationAllowlist: config.imageVerification.allowlist,
+      seccompDefault: config.seccompDefault ?? false,
+      serializeImagePulls: config.serializeImagePulls ?? false,
       imageMinimumGCAge: duration(images.minAgeMs),
       imageMaximumGCAge: duration(images.maxAgeMs),
       imageGCHighThresholdPercent: images.highPercent,
