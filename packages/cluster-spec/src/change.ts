@@ -94,6 +94,8 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   const upgradeTo = release && !isKnown ? request.upstream : undefined;
   if (!release) immutable("--upstream", "not set", request.upstream);
   immutable("--grpc-transport", before.grpcTransport ?? "builtin", request.grpcTransport);
+  if (file?.controlPlane && !isDeepStrictEqual(file.controlPlane, before.controlPlane ?? {}))
+    refused.push("certSANs and extraVolumes cannot be changed");
 
   if (before.federation && request.workers)
     refused.push("--workers: a federation runs no pods itself, so it has no workers");

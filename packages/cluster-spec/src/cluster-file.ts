@@ -24,7 +24,13 @@ import {
 import { withProxyMode } from "./proxy-mode.ts";
 import { resolveSource } from "./releases.ts";
 import { quantityProblem, RESOURCE_NAMES } from "./resources.ts";
-import { CLUSTER_SCHEMA, type ClusterDoc, type NodeDoc, type TaintDoc } from "./schema.ts";
+import {
+  CLUSTER_SCHEMA,
+  type ClusterDoc,
+  type ControlPlaneSettings,
+  type NodeDoc,
+  type TaintDoc,
+} from "./schema.ts";
 import type { GrpcTransport } from "./spec.ts";
 import {
   type CloudSpec,
@@ -50,6 +56,7 @@ export interface ClusterFile {
   /** A version, or an absolute path. */
   upstream?: string;
   grpcTransport?: GrpcTransport;
+  controlPlane?: ControlPlaneSettings;
   tracing?: TracingSettings;
   registry?: { port?: number };
   cloud?: CloudSpec;
@@ -109,6 +116,7 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
     servicesPort,
     ...(doc.upstream && { upstream: resolveSource(doc.upstream, host.dir) }),
     ...(doc.grpcTransport && { grpcTransport: doc.grpcTransport }),
+    ...(doc.controlPlane && { controlPlane: doc.controlPlane }),
     ...(doc.tracing && { tracing: tracingFrom(doc.tracing, errors) }),
     ...(doc.registry && { registry: doc.registry }),
     ...(doc.cloud ? { cloud: cloudFrom(doc.cloud) } : {}),
@@ -220,7 +228,10 @@ export function withGates(flags: ComponentFlags, gates: Record<string, boolean>)
   return {
     ...flags,
     ...Object.fromEntries(
-      names.map((name) => [name, { ...flags[name], "feature-gates": value.join(",") }]),
+      names.map((name) => {
+        const all = [...value, ...(flags[name]?.["feature-gates"]?.split(",") ?? [])];
+        return [name, { ...flags[name], "feature-gates": all.join(",") }];
+      }),
     ),
   };
 }

@@ -93,12 +93,12 @@ const REFUSED: [fields: string, message: RegExp][] = [
     /extraPortMappings\[0\].hostPort: Required/,
   ],
   [
-    "kubeadmConfigPatches: ['{ kind: ClusterConfiguration, apiServer: { certSANs: [a] } }']",
-    /\[0\].apiServer.certSANs: Forbidden/,
+    "kubeadmConfigPatches: ['{ kind: ClusterConfiguration, networking: { dnsDomain: a } }']",
+    /\[0\].networking: Forbidden/,
   ],
   [
-    "kubeadmConfigPatches: ['{ kind: KubeletConfiguration, maxPods: 1 }']",
-    /kubeadmConfigPatches\[0\]: Forbidden.*--kubelet-flag/,
+    "kubeadmConfigPatches: ['{ kind: KubeletConfiguration, cpuManagerPolicy: static }']",
+    /kubeadmConfigPatches\[0\]: Forbidden: cpuManagerPolicy: "static" is not supported/,
   ],
   ["runtime: docker", /runtime: Forbidden: unknown field/],
 ];
@@ -133,4 +133,26 @@ test("kind: a patch for an old version of kubeadm's API doesn't apply", () => {
 
   assert.deepEqual(withPatch("v1beta2"), parse(""));
   assert.notDeepEqual(withPatch("v1beta3"), parse(""));
+});
+
+test("kind: patches configure all kubelets, kube-proxy, and the API server's names and volumes", () => {
+  const { flags, controlPlane } = parse(`kubeadmConfigPatches:
+  - "{ kind: KubeletConfiguration, maxPods: 200, evictionHard: { nodefs.available: 5% } }"
+  - "{ kind: KubeProxyConfiguration, metricsBindAddress: 0.0.0.0 }"
+  - |
+    kind: ClusterConfiguration
+    etcd: { local: { extraArgs: { listen-metrics-urls: "http://0.0.0.0:2381" } } }
+    apiServer:
+      certSANs: [docker]
+      extraVolumes: [{ name: logs, hostPath: /a, mountPath: /b }]`);
+
+  assert.deepEqual(flags, {
+    etcd: {},
+    kubelet: { "max-pods": "200", "eviction-hard": "nodefs.available<5%" },
+    "kube-proxy": { "metrics-bind-address": "0.0.0.0:10249" },
+  });
+  assert.deepEqual(controlPlane, {
+    certSANs: ["docker"],
+    extraVolumes: [{ component: "kube-apiserver", name: "logs", hostPath: "/a", mountPath: "/b" }],
+  });
 });

@@ -112,7 +112,7 @@ const UNSUPPORTED: Record<string, { reason: string; except?: string }> = {
   kubeProxyMode: { reason: "only nftables is supported; or remove this field", except: "nftables" },
   dnsSearch: { reason: "nodes have the host's search domains; set dnsConfig in the pods instead" },
   kubeadmConfigPatchesJSON6902: {
-    reason: "not supported; set extraArgs in kubeadmConfigPatches instead",
+    reason: "not supported; use kubeadmConfigPatches instead",
   },
   containerdConfigPatches: { reason: REGISTRIES },
   containerdConfigPatchesJSON6902: { reason: REGISTRIES },
@@ -152,23 +152,24 @@ export function fromKindFile(text: string, what: string): string {
   const apis = Object.entries(runtimeConfig).map((pair) => pair.join("="));
   const flags: Record<string, object> =
     apis.length > 0 ? { apiServer: { "runtime-config": apis.join(",") } } : {};
+  const controlPlane: { certSANs?: unknown; extraVolumes?: unknown[] } = {};
   const nodes = kindNodes.map((node, i) => {
     // As in kubeadm, the first control plane node is initialized and configures the cluster. The
     // others join it.
-    const kinds =
-      i === initIndex ? ["InitConfiguration", "ClusterConfiguration"] : ["JoinConfiguration"];
     const applied = [...clusterPatches, ...patchesOf(node, `nodes[${i}].`, errors)].filter(
-      ({ kind }) => kinds.includes(kind),
+      ({ kind }) => (kind === "JoinConfiguration") !== (i === initIndex),
     );
     let kubeletFlags: object | undefined;
     // The only node of a cluster also runs pods.
     let taints: unknown = kindNodes.length === 1 ? [] : undefined;
     for (const patch of applied) {
-      const { kubelet, ...controlPlane } = patch.flags;
-      if (kubelet) kubeletFlags = { ...kubeletFlags, ...kubelet };
-      for (const [component, values] of Object.entries(controlPlane))
-        flags[component] = { ...flags[component], ...values };
+      if (patch.kubeletFlags) kubeletFlags = { ...kubeletFlags, ...patch.kubeletFlags };
       taints = patch.taints ?? taints;
+      for (const [component, values] of Object.entries(patch.flags))
+        flags[component] = { ...flags[component], ...values };
+      if (patch.certSANs) controlPlane.certSANs = patch.certSANs;
+      if (patch.extraVolumes.length > 0)
+        controlPlane.extraVolumes = [...(controlPlane.extraVolumes ?? []), ...patch.extraVolumes];
     }
     return { ...translateNode(node, `nodes[${i}].`, errors), kubeletFlags, taints };
   });
@@ -189,6 +190,7 @@ export function fromKindFile(text: string, what: string): string {
       kubeProxyMode: networking.kubeProxyMode || undefined,
       apiServerPort: apiServerPort > 0 ? apiServerPort : undefined,
     },
+    controlPlane: Object.keys(controlPlane).length > 0 ? controlPlane : undefined,
     featureGates,
     flags,
     nodes,

@@ -1,4 +1,6 @@
+import { isObject } from "@flotilla/api";
 import type { FieldErrors } from "@flotilla/api/field-error.ts";
+import { toKubeletFlags } from "@flotilla/api/kubelet-configuration.ts";
 import { parseDocument } from "yaml";
 
 /** What an entry of kind's `kubeadmConfigPatches` sets. */
@@ -7,28 +9,82 @@ export interface KubeadmPatch {
   kind: string;
   /** Flags by name, for each component's field below `flags` in a cluster file. */
   flags: Record<string, object>;
+  /** These two are for the node that the patch applies to. */
+  kubeletFlags?: object;
   taints?: unknown;
+  certSANs?: unknown;
+  extraVolumes: unknown[];
 }
 
-const NODE_FIELDS = {
-  "nodeRegistration.kubeletExtraArgs": "kubelet",
-  "nodeRegistration.taints": "taints",
+/** Puts a field's value into the patch. Returns what it should have been, if it is invalid. */
+type Setter = (patch: KubeadmPatch, value: unknown) => string | undefined;
+
+/** kubeadm's v1beta3 has a map of flags, and v1beta4 a list of names and values. */
+const fromArgs =
+  (set: (patch: KubeadmPatch, flags: Record<string, unknown>) => void): Setter =>
+  (patch, value) => {
+    const isArg = (arg: unknown) =>
+      isObject(arg) && typeof arg["name"] === "string" && "value" in arg;
+    if (isObject(value)) set(patch, value);
+    else if (Array.isArray(value) && value.every(isArg))
+      set(patch, Object.fromEntries(value.map((arg) => [arg.name, arg.value])));
+    else return "must be a map of flags, or a list of names and values";
+    return undefined;
+  };
+
+const addFlags = (patch: KubeadmPatch, field: string, flags: object): undefined => {
+  patch.flags[field] = { ...patch.flags[field], ...flags };
 };
 
-/** For each kind, the paths of the supported fields, and the component whose flags they set. */
-const FIELDS: Record<string, Record<string, string>> = {
+const setField =
+  (name: "taints" | "certSANs"): Setter =>
+  (patch, value) => {
+    patch[name] = value;
+    return undefined;
+  };
+
+const controlPlaneFields = (field: string, component: string): Record<string, Setter> => ({
+  [`${field}.extraArgs`]: fromArgs((patch, flags) => addFlags(patch, field, flags)),
+  [`${field}.extraVolumes`]: (patch, value) => {
+    if (!Array.isArray(value)) return "must be a list";
+    patch.extraVolumes.push(...value.map((volume) => ({ ...volume, component })));
+    return undefined;
+  },
+});
+
+/** The cluster sets the flag, and to the address that Prometheus' users ask for. */
+const ETCD_METRICS = ["listen-metrics-urls", "http://0.0.0.0:2381"] as const;
+
+const NODE_FIELDS = {
+  "nodeRegistration.kubeletExtraArgs": fromArgs((patch, flags) => {
+    patch.kubeletFlags = flags;
+  }),
+  "nodeRegistration.taints": setField("taints"),
+};
+
+/** For each kind but KubeletConfiguration, the paths of the supported fields. */
+const FIELDS: Record<string, Record<string, Setter>> = {
   ClusterConfiguration: {
-    "apiServer.extraArgs": "apiServer",
-    "controllerManager.extraArgs": "controllerManager",
-    "scheduler.extraArgs": "scheduler",
-    "etcd.local.extraArgs": "etcd",
+    ...controlPlaneFields("apiServer", "kube-apiserver"),
+    ...controlPlaneFields("controllerManager", "kube-controller-manager"),
+    ...controlPlaneFields("scheduler", "kube-scheduler"),
+    "apiServer.certSANs": setField("certSANs"),
+    "etcd.local.extraArgs": fromArgs((patch, flags) => {
+      const others = Object.entries(flags).filter((flag) => flag.join() !== ETCD_METRICS.join());
+      addFlags(patch, "etcd", Object.fromEntries(others));
+    }),
   },
   InitConfiguration: NODE_FIELDS,
   JoinConfiguration: NODE_FIELDS,
+  KubeProxyConfiguration: {
+    mode: (patch, value) => addFlags(patch, "kubeProxy", { "proxy-mode": value }),
+    metricsBindAddress: (patch, value) => {
+      if (typeof value !== "string") return "must be an address";
+      const address = /^[\d.]+$/.test(value) ? `${value}:10249` : value;
+      return addFlags(patch, "kubeProxy", { "metrics-bind-address": address });
+    },
+  },
 };
-
-const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
 
 /**
  * Parses a merge patch for kubeadm's configuration, and adds every field that has no equivalent
@@ -38,25 +94,30 @@ export function parseKubeadmPatch(text: string, path: string, errors: FieldError
   const document = parseDocument(text);
   const content: unknown = document.errors.length === 0 ? document.toJS() : undefined;
   const { kind, apiVersion, metadata: _, ...settings } = isObject(content) ? content : {};
-  const patch: KubeadmPatch = { kind: String(kind), flags: {} };
+  const patch: KubeadmPatch = { kind: String(kind), flags: {}, extraVolumes: [] };
   // kind skips a patch for another version than the one that it generates.
   if (/^kubeadm\.k8s\.io\/v1(alpha\d|beta[12])$/.test(String(apiVersion))) return patch;
 
+  if (kind === "KubeletConfiguration") {
+    const { flags, problems } = toKubeletFlags(settings);
+    for (const problem of problems) errors.forbidden(path, problem);
+    addFlags(patch, "kubelet", Object.fromEntries(flags));
+    return patch;
+  }
+
   const supported = new Map(Object.entries(FIELDS[patch.kind] ?? {}));
   if (supported.size === 0) {
-    const hint = "set other components' flags with --kubelet-flag and --kube-proxy-flag";
-    errors.forbidden(
-      path,
-      `must be YAML with one of the kinds ${Object.keys(FIELDS).join(", ")}; ${hint}`,
-    );
+    const kinds = [...Object.keys(FIELDS), "KubeletConfiguration"];
+    errors.forbidden(path, `must be YAML with one of the kinds ${kinds.join(", ")}`);
     return patch;
   }
 
   const visit = (field: string, value: unknown): void => {
-    const target = supported.get(field);
-    if (target === "taints") patch.taints = value;
-    else if (target) patch.flags[target] = extraArgs(value, `${path}.${field}`, errors);
-    else if (
+    const set = supported.get(field);
+    if (set) {
+      const problem = set(patch, value);
+      if (problem) errors.typeInvalid(`${path}.${field}`, value, problem);
+    } else if (
       isObject(value) &&
       [...supported.keys()].some((other) => other.startsWith(`${field}.`))
     ) {
@@ -70,17 +131,4 @@ export function parseKubeadmPatch(text: string, path: string, errors: FieldError
 
   for (const [name, value] of Object.entries(settings)) visit(name, value);
   return patch;
-}
-
-/** kubeadm's v1beta3 has a map of flags, and v1beta4 a list of names and values. */
-function extraArgs(value: unknown, path: string, errors: FieldErrors): object {
-  if (isObject(value)) return value;
-  if (
-    Array.isArray(value) &&
-    value.every((arg) => isObject(arg) && typeof arg["name"] === "string" && "value" in arg)
-  ) {
-    return Object.fromEntries(value.map((arg) => [arg.name, arg.value]));
-  }
-  errors.typeInvalid(path, value, "must be a map of flags, or a list of names and values");
-  return {};
 }

@@ -41,6 +41,24 @@ const taint = z.strictObject({
     .describe("The effect on pods that don't tolerate the taint."),
 });
 
+const absolutePath = z.string().regex(/^\//);
+const extraVolume = z.strictObject({
+  component: z
+    .enum(["kube-apiserver", "kube-controller-manager", "kube-scheduler"])
+    .describe("The component whose static pod gets the volume."),
+  name: z
+    .string()
+    .regex(/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/)
+    .describe("The volume's name. It replaces a default volume with the same name or mount path."),
+  hostPath: absolutePath.describe("The path on the node."),
+  mountPath: absolutePath.describe("The path in the container."),
+  readOnly: z.boolean().optional().describe("Whether the component can only read it."),
+  pathType: z
+    .enum(["", "DirectoryOrCreate", "Directory", "FileOrCreate", "File", "Socket"])
+    .optional()
+    .describe("The type of the hostPath volume."),
+});
+
 /** A Kubernetes quantity, which YAML may give as a number. */
 const quantity = z.unknown();
 const resources = z.strictObject({
@@ -259,6 +277,19 @@ export const CLUSTER_SCHEMA = z.strictObject({
     })
     .optional()
     .describe("The cluster's ports and CIDRs."),
+  controlPlane: z
+    .strictObject({
+      certSANs: z
+        .array(z.string().regex(/^(\*\.)?[-\w.:]{1,253}$/))
+        .optional()
+        .describe("More DNS names and IP addresses for the API servers' certificates."),
+      extraVolumes: z
+        .array(extraVolume)
+        .optional()
+        .describe("More hostPath volumes for the static pods."),
+    })
+    .optional()
+    .describe("Settings of kubeadm's ClusterConfiguration. They can't be changed later."),
   featureGates: z
     .record(z.string(), z.boolean())
     .optional()
@@ -292,6 +323,7 @@ export const CLUSTER_SCHEMA = z.strictObject({
 
 /** A cluster file as it is written. */
 export type ClusterDoc = z.output<typeof CLUSTER_SCHEMA>;
+export type ControlPlaneSettings = NonNullable<ClusterDoc["controlPlane"]>;
 export type CloudDoc = NonNullable<ClusterDoc["cloud"]>;
 export type NodeDoc = z.output<typeof node>;
 export type TaintDoc = z.output<typeof taint>;

@@ -11,6 +11,7 @@ import {
   type Network,
 } from "./network.ts";
 import { getProxyMode } from "./proxy-mode.ts";
+import type { ControlPlaneSettings } from "./schema.ts";
 
 /** The container runtimes that a cluster can have. */
 export type Runtime = "docker" | "process" | "containerd";
@@ -36,6 +37,7 @@ export interface ClusterSpec extends DistributionSpec {
   failover: Failover;
   /** The gRPC transport for etcd and flotilla.api.v1. Defaults to "builtin". */
   grpcTransport?: GrpcTransport;
+  controlPlane?: ControlPlaneSettings;
   /** Where the control plane and the kubelets send their spans. Undefined if tracing is off. */
   tracing?: TracingSettings;
   /** The port on 127.0.0.1 at which the host connects to the API servers. */

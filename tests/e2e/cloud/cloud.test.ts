@@ -169,7 +169,7 @@ describe("a cluster with the simulated cloud provider", {
     const owner = (await cloud("instances")).find(({ id }) => id === volume.instance);
     assert.equal(owner.name, second.spec.nodeName);
 
-    const volumes = `${cluster.stateDir}/cloud/volumes`;
+    const volumes = `${cluster.stateDir}/${cluster.name}/cloud/volumes`;
     const removal = `rm ${volumes}/${volume.id}/log 2>&1; true`;
     assert.match(await cluster.flotilla(["ssh", first.spec.nodeName], { stdin: removal }), /Read-only/);
 

@@ -125,7 +125,12 @@ export function listCertificateNames(
   { name, address }: NodeSpec,
 ): ControlPlaneNames {
   const others = getNodeAddresses(spec.network, address).filter((other) => other !== address);
-  return { node: name, address, extra: [...others, apiServiceAddress(spec), spec.loadBalancer] };
+  const ofUser = spec.controlPlane?.certSANs ?? [];
+  return {
+    node: name,
+    address,
+    extra: [...others, apiServiceAddress(spec), spec.loadBalancer, ...ofUser],
+  };
 }
 
 /** Returns an administrator's kubeconfig that works on any node. */

@@ -119,6 +119,7 @@ export function initialSpec(
     ...(requested.servicesPort && { servicesPort: requested.servicesPort }),
     ...changeHostPorts({}, requested),
     ...(requested.grpcTransport && { grpcTransport: requested.grpcTransport }),
+    ...(file?.controlPlane && { controlPlane: file.controlPlane }),
     ...(requested.tracing && requested.tracing !== "off" && { tracing: requested.tracing }),
     ...(requested.cloud ? { cloud: requested.cloud } : {}),
     ...(requested.federation ? { federation: true } : {}),

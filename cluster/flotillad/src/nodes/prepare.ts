@@ -19,7 +19,6 @@ import {
   componentVolumes,
   controlPlanePods,
   staticPodManifest,
-  tracingVolumes,
 } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas, IssueEnv } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
@@ -89,10 +88,7 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   const writer = manifestWriter(layout);
   for (const pod of controlPlanePods(spec, node, NODE_PATHS)) {
     const name = `${pod.component}.yaml`;
-    const volumes = [
-      ...componentVolumes(pod.component),
-      ...(tracing ? tracingVolumes(pod.component) : []),
-    ];
+    const volumes = componentVolumes(spec, pod.component);
     const text = staticPodManifest(pod, componentImage(pod.component, spec, node.name), volumes);
 
     switch (writer.put(name, text, restore)) {

@@ -94,7 +94,7 @@ export function imageSettings({
  * clone takes from its own host.
  */
 export function formatClusterFile(spec: ClusterSpec): string {
-  const { failover, grpcTransport, network } = spec;
+  const { failover, grpcTransport, controlPlane, network } = spec;
   const families = getFamilies(network);
   const flags = Object.entries(spec.flags).map(([name, values]) => [
     COMPONENTS[name as ComponentName].field,
@@ -105,6 +105,7 @@ export function formatClusterFile(spec: ClusterSpec): string {
     kind: "Cluster",
     failover,
     grpcTransport,
+    controlPlane,
     networking: {
       ipFamily: families.length > 1 ? "dual" : families.join().toLowerCase(),
       podSubnet: rangesText(network, "podSubnet"),

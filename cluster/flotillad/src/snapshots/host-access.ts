@@ -4,13 +4,16 @@
 import type { ClusterFile } from "@flotilla/cluster-spec";
 
 /** Flags can name files of the host, which components then read, write or run. */
-export function clusterHostAccess({ flags, nodes = [] }: ClusterFile): string[] {
+export function clusterHostAccess({ flags, controlPlane, nodes = [] }: ClusterFile): string[] {
   const flagsOf = (owner: string, values: Record<string, string> = {}) =>
     Object.keys(values).flatMap((name) =>
       name === "feature-gates" ? [] : `${owner}: the flag --${name}`,
     );
   return [
     ...Object.entries(flags).flatMap(([component, values]) => flagsOf(component, values)),
+    ...(controlPlane?.extraVolumes ?? []).map(
+      ({ component, hostPath }) => `${component}: a volume of ${hostPath}`,
+    ),
     ...nodes.flatMap(({ name, mounts = {}, kubeletFlags }) => [
       ...Object.values(mounts).map((path) => `node ${name}: a mount of ${path}`),
       ...flagsOf(`the kubelet of ${name}`, kubeletFlags),

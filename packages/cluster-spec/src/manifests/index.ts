@@ -19,4 +19,4 @@ export {
 } from "./control-plane.ts";
 export { type HostPathVolume, type StaticPod, staticPodManifest } from "./static-pod.ts";
 export { bundleScript, etcdctlScript } from "./tool-scripts.ts";
-export { componentVolumes, tracingVolumes } from "./volumes.ts";
+export { componentVolumes } from "./volumes.ts";

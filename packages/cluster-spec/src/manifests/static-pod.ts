@@ -3,7 +3,9 @@ import { stringify } from "yaml";
 
 export interface HostPathVolume {
   name: string;
-  hostPath: { path: string; type?: "DirectoryOrCreate" | "FileOrCreate" };
+  hostPath: { path: string; type?: string | undefined };
+  /** By default, it is mounted at its path on the node, and is writable. */
+  mount?: { mountPath: string; readOnly?: boolean | undefined };
 }
 
 export interface StaticPod {
@@ -25,14 +27,17 @@ export interface StaticPod {
  * Returns a static pod's manifest, with the same labels, priority and host network as kubeadm's. It
  * has no RuntimeClass, because resolving one needs the API server, which isn't running yet. A
  * kubelet flag selects the process runtime for static pods instead.
- * @param volumes each is mounted at its path on the node
  */
 export function staticPodManifest(
   pod: StaticPod,
   image: string,
   volumes: readonly HostPathVolume[] = [],
 ): string {
-  const volumeMounts = volumes.map(({ name, hostPath }) => ({ name, mountPath: hostPath.path }));
+  const volumeMounts = volumes.map(({ name, hostPath, mount }) => ({
+    name,
+    mountPath: hostPath.path,
+    ...mount,
+  }));
 
   return stringify(
     {
@@ -65,7 +70,9 @@ export function staticPodManifest(
             ...(pod.probes.readiness ? { readinessProbe: pod.probes.readiness } : {}),
           },
         ],
-        ...(volumes.length > 0 ? { volumes } : {}),
+        ...(volumes.length > 0
+          ? { volumes: volumes.map(({ name, hostPath }) => ({ name, hostPath })) }
+          : {}),
       },
     },
     { lineWidth: 0 },

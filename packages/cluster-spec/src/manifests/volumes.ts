@@ -1,6 +1,7 @@
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { NODE_PATHS } from "../node-paths.ts";
-import { READS_TRACING_FILE, tracingFile } from "../tracing.ts";
+import type { ClusterSpec } from "../spec.ts";
+import { nodeTracing, READS_TRACING_FILE, tracingFile } from "../tracing.ts";
 import { auditLogFile, auditPolicyFile } from "./audit.ts";
 import { cloudConfigFile } from "./control-plane.ts";
 import type { HostPathVolume } from "./static-pod.ts";
@@ -38,11 +39,27 @@ const VOLUMES: Record<string, HostPathVolume[]> = {
 };
 
 /**
- * Returns the volumes with the files that a control plane component's default flags name. Where
- * kubeadm has one, it has the same name.
+ * Returns the volumes with the files that a control plane component's default flags name, and the
+ * user's. Where kubeadm has one, it has the same name.
  */
-export const componentVolumes = (component: string): HostPathVolume[] => VOLUMES[component] ?? [];
+export function componentVolumes(spec: ClusterSpec, component: string): HostPathVolume[] {
+  const isTraced = nodeTracing(spec) && READS_TRACING_FILE.includes(component);
+  const defaults = [
+    ...(VOLUMES[component] ?? []),
+    ...(isTraced ? [file("tracing-config", tracingFile(NODE_PATHS))] : []),
+  ];
+  const extra = (spec.controlPlane?.extraVolumes ?? []).filter(
+    (each) => each.component === component,
+  );
+  const isReplaced = ({ name, hostPath }: HostPathVolume) =>
+    extra.some((each) => each.name === name || resolve(each.mountPath) === hostPath.path);
 
-/** Returns the volumes that a component also needs if the cluster's tracing is on. */
-export const tracingVolumes = (component: string): HostPathVolume[] =>
-  READS_TRACING_FILE.includes(component) ? [file("tracing-config", tracingFile(NODE_PATHS))] : [];
+  return [
+    ...defaults.filter((volume) => !isReplaced(volume)),
+    ...extra.map(({ name, hostPath, pathType, mountPath, readOnly }) => ({
+      name,
+      hostPath: { path: hostPath, type: pathType },
+      mount: { mountPath, readOnly },
+    })),
+  ];
+}

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { FLAG_OF } from "@flotilla/api/kubelet-configuration.ts";
 import { KUBELET_FLAGS } from "../flags.ts";
-import { FLAG_OF } from "./fields.ts";
 import { withConfigFile } from "./read.ts";
 
 const HEAD = "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n";

@@ -1,73 +1,18 @@
-import { isDeepStrictEqual } from "node:util";
+import { isObject } from "@flotilla/api";
+import { toKubeletFlags } from "@flotilla/api/kubelet-configuration.ts";
 import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
 import { FlagError } from "@flotilla/process";
-import { DEFAULT_SETTINGS } from "@flotilla/tracing/settings.ts";
 import { parse } from "yaml";
-import { FLAG_OF, ONLY } from "./fields.ts";
-
-/** Converts fields whose form differs from that of their flag. */
-// biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
-const FORMATTERS: Readonly<Record<string, (value: any) => string>> = {
-  evictionHard: thresholds,
-  evictionSoft: thresholds,
-  tracing: (fields: object) => plain({ ...DEFAULT_SETTINGS, ...fields }),
-  registerWithTaints: (taints: { key: string; value?: string; effect: string }[]) =>
-    taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ""}:${effect}`).join(","),
-  shutdownGracePeriodByPodPriority: (
-    steps: { priority: number; shutdownGracePeriodSeconds: number }[],
-  ) =>
-    steps
-      .map(
-        ({ priority, shutdownGracePeriodSeconds }) => `${priority}=${shutdownGracePeriodSeconds}`,
-      )
-      .join(","),
-};
-
-function thresholds(map: Record<string, string>): string {
-  return Object.entries(map)
-    .map(([signal, value]) => `${signal}<${value}`)
-    .join(",");
-}
 
 /**
- * Converts a KubeletConfiguration file to flags. Missing and empty fields get the flags' defaults,
- * as upstream.
+ * Converts a KubeletConfiguration file to flags.
  * @throws FlagError listing each unknown field and unsupported value
  */
 export function flagsOfFile(text: string, path: string): Map<string, string> {
-  const flags = new Map<string, string>();
-  const problems: string[] = [];
-
-  const visit = (value: unknown, field: string): void => {
-    const flag = FLAG_OF[field];
-    if (flag) {
-      // These two values are not the same as leaving the field out: they turn the health port off,
-      // and tracing on.
-      const isSignificant =
-        (field === "healthzPort" && value === 0) || (field === "tracing" && isObject(value));
-      if (field === "tracing" && value !== null && !isObject(value))
-        problems.push("tracing: must be an object");
-      else if (!isEmpty(value) || isSignificant)
-        flags.set(flag, (FORMATTERS[field] ?? plain)(value));
-    } else if (ONLY[field]) {
-      if (isEmpty(value) || ONLY[field].some((allowed) => isDeepStrictEqual(allowed, value)))
-        return;
-      const known = ONLY[field].map((allowed) => JSON.stringify(allowed)).join(" or ");
-      problems.push(
-        `${field}: ${JSON.stringify(value)} is not supported${known ? `, only ${known}` : ""}`,
-      );
-    } else if (
-      isObject(value) &&
-      [...Object.keys(FLAG_OF), ...Object.keys(ONLY)].some((known) => known.startsWith(`${field}.`))
-    ) {
-      for (const [name, child] of Object.entries(value)) visit(child, `${field}.${name}`);
-    } else problems.push(`unknown field "${field}"`);
-  };
-
   const document = parseDocument(text, path);
+  const { flags, problems } = toKubeletFlags(document);
   if (document["kind"] !== "KubeletConfiguration")
-    problems.push('kind: must be "KubeletConfiguration"');
-  for (const [name, value] of Object.entries(document)) visit(value, name);
+    problems.unshift('kind: must be "KubeletConfiguration"');
 
   if (problems.length > 0)
     throw new FlagError(
@@ -116,22 +61,4 @@ function parseDocument(text: string, path: string): Record<string, unknown> {
   throw new FlagError(
     `failed to load kubelet config file, path: ${path}, error: it holds no object`,
   );
-}
-
-const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
-/** Whether upstream defaults a field with this value. */
-function isEmpty(value: unknown): boolean {
-  if (value === null || value === undefined || value === "" || value === 0 || value === "0s")
-    return true;
-  return typeof value === "object" && Object.values(value).every(isEmpty);
-}
-
-function plain(value: unknown): string {
-  if (Array.isArray(value)) return value.join(",");
-  if (!isObject(value)) return String(value);
-  return Object.entries(value)
-    .map(([key, child]) => `${key}=${child}`)
-    .join(",");
 }
