@@ -171,7 +171,10 @@ describe("a cluster with the simulated cloud provider", {
 
     const volumes = `${cluster.stateDir}/${cluster.name}/cloud/volumes`;
     const removal = `rm ${volumes}/${volume.id}/log 2>&1; true`;
-    assert.match(await cluster.flotilla(["ssh", first.spec.nodeName], { stdin: removal }), /Read-only/);
+    assert.match(
+      await cluster.flotilla(["ssh", first.spec.nodeName], { stdin: removal }),
+      /Read-only/,
+    );
 
     await cluster.kubectl("uncordon", first.spec.nodeName);
     await cluster.kubectl("delete", "deployment/writer", "pvc/data");

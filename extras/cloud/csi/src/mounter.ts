@@ -12,9 +12,10 @@ export interface Mounter {
 export const bindMounter: Mounter = {
   async mount(directory, target) {
     if (ownMountPoints().includes(target)) return;
-    // A node has all volumes read-only. This only changes the driver's own mount of them.
-    await run(["mount", "-o", "remount,bind,rw", dirname(directory)]);
-    await run(["mount", "--bind", directory, target]);
+    // A node has all volumes read-only. Only the new mount propagates from this namespace to it.
+    const script = 'mount -o remount,bind,rw "$0" && mount --bind "$1" "$2"';
+    const inNamespace = ["unshare", "--mount", "--propagation=unchanged"];
+    await run([...inNamespace, "sh", "-c", script, dirname(directory), directory, target]);
   },
   async unmount(target) {
     if (ownMountPoints().includes(target)) await run(["umount", target]);

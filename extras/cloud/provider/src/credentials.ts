@@ -37,16 +37,21 @@ export function autoscalerTls(
   }
 
   // Upstream's names for these fields. The file is for `cluster-autoscaler --cloud-provider=externalgrpc --cloud-config=FILE`.
-  const fields = {
-    address: `${address}:${port}`,
-    key: path("client.key"),
-    cert: path("client.crt"),
-    cacert: path("ca.crt"),
-  };
-  const lines = Object.entries(fields).map(
-    ([name, value]) => `${name}: ${JSON.stringify(value)}\n`,
+  const formatConfig = (locate: (name: string) => string) =>
+    Object.entries({
+      address: `${address}:${port}`,
+      key: locate("client.key"),
+      cert: locate("client.crt"),
+      cacert: locate("ca.crt"),
+    })
+      .map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`)
+      .join("");
+  replaceFile(path("cloud-config.yaml"), formatConfig(path));
+  // A pod has the directory at another path, as its working directory.
+  replaceFile(
+    path("pod-config.yaml"),
+    formatConfig((name) => name),
   );
-  replaceFile(path("cloud-config.yaml"), lines.join(""));
 
   const read = (name: string) => readFileSync(path(name), "utf8");
   const certificates = { ca: read("ca.crt"), cert: read("server.crt"), key: read("server.key") };

@@ -14,17 +14,11 @@ const DISK_DRIVER = "disk.flotilla.dev";
 export const cloudDisk = ({ image }: AddonConfig): DaemonSet =>
   networkDaemon(
     "cloud-disk",
-    {
-      runtimeClassName: "process",
-      volumes: [{ name: "kubelet", hostPath: { path: NODE_PATHS.kubelet } }],
-    },
+    { runtimeClassName: "process" },
     {
       name: "cloud-disk",
       image: image("cloud-disk"),
       args: ["--node-name=$(NODE_NAME)", "--node-root=/", `--kubelet-dir=${NODE_PATHS.kubelet}`],
-      volumeMounts: [
-        { name: "kubelet", mountPath: NODE_PATHS.kubelet, mountPropagation: "Bidirectional" },
-      ],
       resources: { requests: { cpu: "10m" } },
     },
   );
@@ -75,9 +69,10 @@ export function autoscaler({ image, spec }: AddonConfig): Deployment {
             {
               name: AUTOSCALER,
               image: image(AUTOSCALER),
+              workingDir: FLOTILLA_PATHS.autoscaler,
               args: [
                 "--cloud-provider=externalgrpc",
-                `--cloud-config=${FLOTILLA_PATHS.autoscaler}/cloud-config.yaml`,
+                "--cloud-config=pod-config.yaml",
                 `--kubernetes=https://${urlHost(apiServiceAddress(spec))}`,
                 ...failoverArgs(spec, "cluster-autoscaler"),
               ],

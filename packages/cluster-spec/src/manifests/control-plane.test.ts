@@ -119,7 +119,9 @@ test("the user's flags replace the cluster's", () => {
 test("every file that a component's flags name is in one of its volumes", () => {
   const node = listNodes(SPEC)[0]!;
   for (const pod of controlPlanePods(SPEC, node, NODE_PATHS)) {
-    const { spec } = parse(staticPodManifest(pod, "image:1", componentVolumes(SPEC, pod.component)));
+    const { spec } = parse(
+      staticPodManifest(pod, "image:1", componentVolumes(SPEC, pod.component)),
+    );
     const mounts: { mountPath: string }[] = spec.containers[0].volumeMounts;
     const paths = pod.args.flatMap((arg) => /^--[^=]+=(\/.*)/.exec(arg)?.[1] ?? []);
     assert.notDeepEqual(paths, []);
