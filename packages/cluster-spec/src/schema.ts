@@ -54,7 +54,7 @@ const extraVolume = z.strictObject({
   mountPath: absolutePath.describe("The path in the container."),
   readOnly: z.boolean().optional().describe("Whether the component can only read it."),
   pathType: z
-    .enum(["", "DirectoryOrCreate", "Directory", "FileOrCreate", "File", "Socket"])
+    .enum(["DirectoryOrCreate", "Directory", "FileOrCreate", "File", "Socket"])
     .optional()
     .describe("The type of the hostPath volume."),
 });
