@@ -85,6 +85,13 @@ test("FLOTILLA_ENVTEST_NODES adds nodes on which a Deployment becomes available"
   await kubectl("create", "deployment", "web", "--image=example.com/web:v1", "--replicas=3");
   await kubectl("rollout", "status", "deployment/web", "--timeout=180s");
   assert.equal(await kubectl("get", "nodes", "-o", "name"), "node/hollow-1\nnode/hollow-2\n");
+
+  // A generic ephemeral volume is the shortest way to a claim.
+  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const volumes = [{ name: "data", ephemeral: { volumeClaimTemplate: { spec: claim } } }];
+  const overrides = `--overrides=${JSON.stringify({ spec: { volumes } })}`;
+  await kubectl("run", "db", "--image=example.com/db:v1", overrides);
+  await kubectl("wait", "--for=condition=Ready", "pod/db", "--timeout=180s");
 });
 
 test("all processes exit if the test binary is killed", { timeout: 300_000 }, async (t) => {
