@@ -292,8 +292,14 @@ describe("nodes with their own resources", {
   });
 
   test("down leaves no mount or loop device behind, even if disks have failed or were deleted", async () => {
+    const list = async () =>
+      (await ok("losetup", ["--raw", "--output=MAJ:MIN,BACK-MAJ:MIN,BACK-FILE"]))
+        .split("\n")
+        .map((line) => line.replaceAll("\\x20", "").split(" "));
+    const disks = (await list()).filter(([, , file]) => file?.includes(state)).map(([id]) => id);
+    // A claim's file is on a node's disk, and has a path of the node.
     const ours = async () =>
-      (await ok("losetup", ["--list"])).split("\n").filter((line) => line.includes(state));
+      (await list()).filter(([, on, file]) => file?.includes(state) || disks.includes(on));
 
     assert.equal((await ours()).length, 4, "three nodes and one claim");
     diskOf("worker2").cutPower();

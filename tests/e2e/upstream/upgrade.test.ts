@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { DISTRIBUTED_COMPONENTS } from "@flotilla/cluster-spec";
+import { DISTRIBUTED_COMPONENTS, FLOTILLA_PATHS } from "@flotilla/cluster-spec";
 import { until } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { CURRENT_RELEASE, fetchRelease, PREVIOUS_RELEASE } from "../../support/releases.ts";
@@ -19,6 +19,13 @@ const skipSnapshots = !ETCD_BIN && "set ETCD_BIN to a directory with etcd and et
 const cluster = new TestCluster("upgrade");
 const previous = join(cluster.home, PREVIOUS_RELEASE);
 const current = join(cluster.home, CURRENT_RELEASE);
+
+/** Nodes don't see `current`, but its installed copy. */
+function locateCurrent(program: string): string {
+  const installed = readdirSync(join(cluster.stateDir, cluster.name, "releases"));
+  const [release = ""] = installed.filter((name) => name.startsWith(`${CURRENT_RELEASE}-`)).sort();
+  return join(FLOTILLA_PATHS.releases, release, program);
+}
 
 /** Asks the running programs, not their manifests. */
 async function listVersions(): Promise<string[]> {
@@ -64,7 +71,7 @@ test("a component that crashes is rolled back, and reaches no other node", async
   symlinkSync(join(current, "etcd"), join(broken, "etcd"));
   for (const name of DISTRIBUTED_COMPONENTS.filter((each) => each !== "etcd")) {
     const start =
-      name === "kube-scheduler" ? "sleep 1; exit 1" : `exec ${join(current, name)} "$@"`;
+      name === "kube-scheduler" ? "sleep 1; exit 1" : `exec ${locateCurrent(name)} "$@"`;
     writeFileSync(
       join(broken, name),
       `#!/bin/sh\n[ "$1" = --version ] && echo Kubernetes v1.34.0 && exit\n${start}\n`,
@@ -116,7 +123,7 @@ test("etcd's last member isn't rolled back to another minor version, and can be 
 case "$*" in
   --version) echo etcd Version: 3.${minor}.${patch} ;;
   *--name=${failingMember}*) exit 1 ;;
-  *) exec ${join(current, "etcd")} "$@" ;;
+  *) exec ${locateCurrent("etcd")} "$@" ;;
 esac
 `;
     writeFileSync(join(directory, "etcd"), script);
