@@ -56,9 +56,8 @@ export function createTlsPolicy(requires13: boolean, suites: readonly string[]):
 export const TLS_POLICY_FLAGS = {
   "tls-min-version": {
     type: "string",
-    default: "VersionTLS12",
     oneOf: ["VersionTLS12", "VersionTLS13"],
-    help: "Minimum TLS version supported.",
+    help: "Minimum TLS version supported; by default, TLS 1.2.",
   },
   "tls-cipher-suites": {
     type: "list",

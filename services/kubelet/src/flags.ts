@@ -188,7 +188,7 @@ export const KUBELET_FLAGS = {
     default: false,
     help: "use the seccomp profile RuntimeDefault for containers that name none",
   },
-  "serialize-image-pulls": { type: "bool", default: false, help: "pull one image at a time" },
+  "serialize-image-pulls": { type: "bool", default: true, help: "pull one image at a time" },
   "image-gc-high-threshold": {
     type: "int",
     default: 85,

@@ -252,6 +252,7 @@ function kubeletSettings(context: NodeContext): string[] {
     `--cluster-dns=${dnsAddress(spec)}`,
     `--cluster-domain=${DNS_DOMAIN}`,
     "--resolv-conf=/etc/resolv.conf",
+    "--serialize-image-pulls=false",
     `--client-ca-file=${join(paths.pki, "ca.crt")}`,
     `--tls-cert-file=${pki("kubelet.crt")}`,
     `--tls-private-key-file=${pki("kubelet.key")}`,

@@ -23,11 +23,7 @@ test("old audit logs are deleted by default, as since Kubernetes 1.36; 0 disable
 
 test("--default-audit only applies without another audit flag", () => {
   const defaults = "--default-audit=log-path=/a,log-maxsize=4";
-  assert.deepEqual(withDefaultAudit([defaults]), [
-    "--audit-log-path=/a",
-    "--audit-log-maxsize=4",
-    defaults,
-  ]);
+  assert.deepEqual(withDefaultAudit([defaults]), ["--audit-log-path=/a", "--audit-log-maxsize=4"]);
   assert.deepEqual(withDefaultAudit(["--audit-log-path=/b", defaults]), [
     "--audit-log-path=/b",
     defaults,

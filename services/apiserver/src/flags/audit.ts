@@ -256,5 +256,6 @@ export function withDefaultAudit(argv: readonly string[]): string[] {
   const prefix = "--default-audit=";
   const defaults = argv.findLast((arg) => arg.startsWith(prefix))?.slice(prefix.length);
   if (!defaults || argv.some((arg) => arg.startsWith("--audit-"))) return [...argv];
-  return [...defaults.split(",").map((pair) => `--audit-${pair}`), ...argv];
+  const others = argv.filter((arg) => !arg.startsWith(prefix));
+  return [...defaults.split(",").map((pair) => `--audit-${pair}`), ...others];
 }

@@ -56,3 +56,7 @@ for (const [text, message] of [
 ] as const) {
   test(`the file is rejected: ${text}`, () => assert.throws(() => read(text), message));
 }
+
+test("a line that is appended to the file overrides an earlier one", () => {
+  assert.deepEqual(read("maxPods: 1\nmaxPods: 2\n"), ["--max-pods=2"]);
+});

@@ -50,7 +50,8 @@ export function withConfigFile(
 function parseDocument(text: string, path: string): Record<string, unknown> {
   let document: unknown;
   try {
-    document = parse(text, KUBERNETES_YAML);
+    // As upstream, the last of two equal keys applies.
+    document = parse(text, { ...KUBERNETES_YAML, uniqueKeys: false });
   } catch (error) {
     throw new FlagError(
       `failed to load kubelet config file, path: ${path}, error: ${(error as Error).message}`,
