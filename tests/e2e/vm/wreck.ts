@@ -13,7 +13,8 @@ const FINGERPRINT = `{ find /usr /etc /home /opt /mnt /dev/null /dev/vda -xdev -
 
 /** Registers the tests for a cluster with the nodes cp1 and worker1, and the process runtime. */
 export function wreckTests(started: () => VmCluster): void {
-  const onWorker = (script: string) => started().tryFlotilla(["ssh", "worker1", "sh", "-c", script]);
+  const onWorker = (script: string) =>
+    started().tryFlotilla(["ssh", "worker1", "sh", "-c", script]);
   const readBootId = async () => (await onWorker("cat /proc/sys/kernel/random/boot_id")).stdout;
   const waitUntil = (what: string, isDone: () => Promise<boolean>) =>
     eventually(what, isDone, TIMEOUT_MS, POLL_INTERVAL_MS);
