@@ -9,7 +9,7 @@ import type { TestCluster } from "../../../support/cluster.ts";
 export function changesSuite(cluster: TestCluster): void {
   const args = async (component: string): Promise<string[]> =>
     (await cluster.json("get", "pod", "-n", "kube-system", `${component}-cp1`)).spec.containers[0]
-      .args;
+      .command;
   const shows = (component: string, flag: string) =>
     eventually(`${component} shows ${flag}`, async () => (await args(component)).includes(flag));
 
