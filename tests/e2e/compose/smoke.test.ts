@@ -72,7 +72,7 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
     // A request that timed out may still have created the object.
     const write = () =>
       kubectl("create", "configmap", "meanwhile").catch((error) =>
-        /AlreadyExists/.test(error.message),
+        /already exists/.test(error.message),
       );
     await eventually("kubectl still writes", write);
     await ok("docker", ["pause", `${PROJECT}_worker_2`]);

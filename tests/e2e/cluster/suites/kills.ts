@@ -50,7 +50,7 @@ export function killsSuite(cluster: TestCluster): void {
           marker,
           "--request-timeout=5s",
         ]);
-        if (result.code === 0 || /AlreadyExists/.test(result.stderr)) acknowledged.push(marker);
+        if (result.code === 0 || /already exists/.test(result.stderr)) acknowledged.push(marker);
         return acknowledged.length > 0;
       });
       await eventually("the hash count increases", async () => (await hashes(url)) > before + 2);
@@ -187,7 +187,7 @@ export function killsSuite(cluster: TestCluster): void {
           "paused",
           "--request-timeout=5s",
         ]);
-        if (code === 0 || /AlreadyExists/.test(stderr)) return true;
+        if (code === 0 || /configmaps "paused" already exists/.test(stderr)) return true;
         throw new Error(stderr);
       });
     } catch (error) {
