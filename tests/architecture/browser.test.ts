@@ -13,11 +13,11 @@ const UNSHIMMED_APIS = {
   "fs/promises": "readdir rename rm",
   http: "request",
   https: "request",
-  net: "Socket connect",
+  net: "Socket",
   path: "basename extname",
   stream: "Transform Writable",
   "stream/promises": "pipeline",
-  tls: "checkServerIdentity connect createSecureContext",
+  tls: "checkServerIdentity createSecureContext",
 };
 /** Libraries and lazy imports refer to these modules in their entirety. */
 const ENTIRE_MODULES = new Set(["util", "zlib"]);

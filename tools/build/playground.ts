@@ -109,6 +109,11 @@ const nodeShims: Plugin = {
         ? { path: join(ROOT, "learn/playground/src/shims/csr.ts") }
         : undefined,
     );
+    build.onResolve({ filter: /\/(grpc-js-)?connection\.ts$/ }, ({ importer }) =>
+      /\/packages\/rpc\/src\/(hot-path|client\/channel)\.ts$/.test(importer)
+        ? { path: join(ROOT, "learn/playground/src/shims/grpc-dial.ts") }
+        : undefined,
+    );
 
     // These files of prom-client are for process metrics, and for summaries, which nothing uses.
     build.onResolve(

@@ -12,12 +12,22 @@ const buf = (...args: string[]) =>
 buf("generate");
 
 // ts-proto has no option for its handling of numbers, so the files import it from wire.ts, which
-// explains why.
+// explains why. The checks that it repeats in every message are shortened, because the playground's
+// visitors download them.
 for (const file of globSync(join(src, "gen/**/*.ts"))) {
   const generated = readFileSync(file, "utf8");
-  const text = generated.replace(/^function longToNumber\(.*?^}\n\n/ms, "");
-  const names =
-    text === generated ? "BinaryReader, BinaryWriter" : "BinaryReader, BinaryWriter, longToNumber";
+  const text = generated
+    .replace(/^function longToNumber\(.*?^}\n\n/ms, "")
+    .replaceAll(
+      /input instanceof BinaryReader .*?previousRecursionDepth \+ 1;/gs,
+      "enterMessage(input);",
+    )
+    .replaceAll(
+      "(reader as any).__tsProtoDecodeDepth = previousRecursionDepth;",
+      "reader.depth--;",
+    );
+  const helpers = ["enterMessage", "longToNumber"].filter((name) => text.includes(`${name}(`));
+  const names = ["type BinaryReader", "BinaryWriter", ...helpers].join(", ");
   const wire = relative(dirname(file), join(ROOT, "packages/rpc/src/protobuf/wire.ts"));
   writeFileSync(
     file,

@@ -4,9 +4,28 @@
  * counters pass 2^53 ns after 104 days, and durations have fractions. Fields that need all 64 bits,
  * such as IDs, have `jstype = JS_STRING` and are exact.
  */
-import { BinaryWriter as StrictWriter } from "@bufbuild/protobuf/wire";
+import { BinaryReader, BinaryWriter as StrictWriter } from "@bufbuild/protobuf/wire";
 
-export { BinaryReader } from "@bufbuild/protobuf/wire";
+export { BinaryReader };
+
+/** The limit of protobuf's C++ and Java implementations. */
+const MAX_DEPTH = 100;
+
+/** `depth` counts the messages that are being decoded. */
+type NestedReader = BinaryReader & { depth: number };
+
+/**
+ * Returns the reader for a message. Its decoder decrements `depth` when it is done.
+ * @throws Error if messages are nested too deeply
+ */
+export function enterMessage(input: BinaryReader | Uint8Array): NestedReader {
+  const reader = (input instanceof BinaryReader ? input : new BinaryReader(input)) as NestedReader;
+  reader.depth ??= 0;
+  if (reader.depth >= MAX_DEPTH) throw new Error("protobuf decode recursion limit exceeded");
+
+  reader.depth++;
+  return reader;
+}
 
 /** The largest numbers below 2^63 and 2^64. */
 const MAX_INT64 = 2 ** 63 - 2 ** 10;

@@ -2,7 +2,7 @@
 // source: etcd/kv.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter, longToNumber } from "../../protobuf/wire.ts";
+import { type BinaryReader, BinaryWriter, enterMessage, longToNumber } from "../../protobuf/wire.ts";
 
 export const protobufPackage = "mvccpb";
 
@@ -51,12 +51,7 @@ export const Event: MessageFns<Event> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): Event {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseEvent();
@@ -95,7 +90,7 @@ export const Event: MessageFns<Event> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -141,12 +136,7 @@ export const KeyValue: MessageFns<KeyValue> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): KeyValue {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseKeyValue();
@@ -209,7 +199,7 @@ export const KeyValue: MessageFns<KeyValue> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 

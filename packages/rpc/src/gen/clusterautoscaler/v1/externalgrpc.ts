@@ -2,7 +2,7 @@
 // source: clusterautoscaler/v1/externalgrpc.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from "../../../protobuf/wire.ts";
+import { type BinaryReader, BinaryWriter, enterMessage } from "../../../protobuf/wire.ts";
 import type { handleUnaryCall, UntypedServiceImplementation } from "@grpc/grpc-js";
 
 export const protobufPackage = "clusterautoscaler.cloudprovider.v1.externalgrpc";
@@ -176,12 +176,7 @@ export const NodeGroup: MessageFns<NodeGroup> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroup {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroup();
@@ -228,7 +223,7 @@ export const NodeGroup: MessageFns<NodeGroup> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -267,12 +262,7 @@ export const ExternalGrpcNode: MessageFns<ExternalGrpcNode> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): ExternalGrpcNode {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseExternalGrpcNode();
@@ -325,7 +315,7 @@ export const ExternalGrpcNode: MessageFns<ExternalGrpcNode> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -374,12 +364,7 @@ export const ExternalGrpcNode_LabelsEntry: MessageFns<ExternalGrpcNode_LabelsEnt
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): ExternalGrpcNode_LabelsEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseExternalGrpcNode_LabelsEntry();
@@ -410,7 +395,7 @@ export const ExternalGrpcNode_LabelsEntry: MessageFns<ExternalGrpcNode_LabelsEnt
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -441,12 +426,7 @@ export const ExternalGrpcNode_AnnotationsEntry: MessageFns<ExternalGrpcNode_Anno
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): ExternalGrpcNode_AnnotationsEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseExternalGrpcNode_AnnotationsEntry();
@@ -477,7 +457,7 @@ export const ExternalGrpcNode_AnnotationsEntry: MessageFns<ExternalGrpcNode_Anno
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -502,12 +482,7 @@ export const NodeGroupsRequest: MessageFns<NodeGroupsRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupsRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupsRequest();
@@ -522,7 +497,7 @@ export const NodeGroupsRequest: MessageFns<NodeGroupsRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -548,12 +523,7 @@ export const NodeGroupsResponse: MessageFns<NodeGroupsResponse> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupsResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupsResponse();
@@ -576,7 +546,7 @@ export const NodeGroupsResponse: MessageFns<NodeGroupsResponse> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -603,12 +573,7 @@ export const NodeGroupForNodeRequest: MessageFns<NodeGroupForNodeRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupForNodeRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupForNodeRequest();
@@ -631,7 +596,7 @@ export const NodeGroupForNodeRequest: MessageFns<NodeGroupForNodeRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -660,12 +625,7 @@ export const NodeGroupForNodeResponse: MessageFns<NodeGroupForNodeResponse> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupForNodeResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupForNodeResponse();
@@ -688,7 +648,7 @@ export const NodeGroupForNodeResponse: MessageFns<NodeGroupForNodeResponse> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -714,12 +674,7 @@ export const GPULabelRequest: MessageFns<GPULabelRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): GPULabelRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseGPULabelRequest();
@@ -734,7 +689,7 @@ export const GPULabelRequest: MessageFns<GPULabelRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -760,12 +715,7 @@ export const GPULabelResponse: MessageFns<GPULabelResponse> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): GPULabelResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseGPULabelResponse();
@@ -788,7 +738,7 @@ export const GPULabelResponse: MessageFns<GPULabelResponse> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -812,12 +762,7 @@ export const GetAvailableGPUTypesRequest: MessageFns<GetAvailableGPUTypesRequest
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): GetAvailableGPUTypesRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseGetAvailableGPUTypesRequest();
@@ -832,7 +777,7 @@ export const GetAvailableGPUTypesRequest: MessageFns<GetAvailableGPUTypesRequest
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -855,12 +800,7 @@ export const GetAvailableGPUTypesResponse: MessageFns<GetAvailableGPUTypesRespon
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): GetAvailableGPUTypesResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseGetAvailableGPUTypesResponse();
@@ -875,7 +815,7 @@ export const GetAvailableGPUTypesResponse: MessageFns<GetAvailableGPUTypesRespon
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -898,12 +838,7 @@ export const CleanupRequest: MessageFns<CleanupRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): CleanupRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseCleanupRequest();
@@ -918,7 +853,7 @@ export const CleanupRequest: MessageFns<CleanupRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -941,12 +876,7 @@ export const CleanupResponse: MessageFns<CleanupResponse> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): CleanupResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseCleanupResponse();
@@ -961,7 +891,7 @@ export const CleanupResponse: MessageFns<CleanupResponse> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -984,12 +914,7 @@ export const RefreshRequest: MessageFns<RefreshRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): RefreshRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseRefreshRequest();
@@ -1004,7 +929,7 @@ export const RefreshRequest: MessageFns<RefreshRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1027,12 +952,7 @@ export const RefreshResponse: MessageFns<RefreshResponse> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): RefreshResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseRefreshResponse();
@@ -1047,7 +967,7 @@ export const RefreshResponse: MessageFns<RefreshResponse> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1073,12 +993,7 @@ export const NodeGroupTargetSizeRequest: MessageFns<NodeGroupTargetSizeRequest> 
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupTargetSizeRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupTargetSizeRequest();
@@ -1101,7 +1016,7 @@ export const NodeGroupTargetSizeRequest: MessageFns<NodeGroupTargetSizeRequest> 
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1128,12 +1043,7 @@ export const NodeGroupTargetSizeResponse: MessageFns<NodeGroupTargetSizeResponse
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupTargetSizeResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupTargetSizeResponse();
@@ -1156,7 +1066,7 @@ export const NodeGroupTargetSizeResponse: MessageFns<NodeGroupTargetSizeResponse
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1186,12 +1096,7 @@ export const NodeGroupIncreaseSizeRequest: MessageFns<NodeGroupIncreaseSizeReque
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupIncreaseSizeRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupIncreaseSizeRequest();
@@ -1222,7 +1127,7 @@ export const NodeGroupIncreaseSizeRequest: MessageFns<NodeGroupIncreaseSizeReque
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1247,12 +1152,7 @@ export const NodeGroupIncreaseSizeResponse: MessageFns<NodeGroupIncreaseSizeResp
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupIncreaseSizeResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupIncreaseSizeResponse();
@@ -1267,7 +1167,7 @@ export const NodeGroupIncreaseSizeResponse: MessageFns<NodeGroupIncreaseSizeResp
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1296,12 +1196,7 @@ export const NodeGroupDeleteNodesRequest: MessageFns<NodeGroupDeleteNodesRequest
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupDeleteNodesRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupDeleteNodesRequest();
@@ -1332,7 +1227,7 @@ export const NodeGroupDeleteNodesRequest: MessageFns<NodeGroupDeleteNodesRequest
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1357,12 +1252,7 @@ export const NodeGroupDeleteNodesResponse: MessageFns<NodeGroupDeleteNodesRespon
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupDeleteNodesResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupDeleteNodesResponse();
@@ -1377,7 +1267,7 @@ export const NodeGroupDeleteNodesResponse: MessageFns<NodeGroupDeleteNodesRespon
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1406,12 +1296,7 @@ export const NodeGroupDecreaseTargetSizeRequest: MessageFns<NodeGroupDecreaseTar
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupDecreaseTargetSizeRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupDecreaseTargetSizeRequest();
@@ -1442,7 +1327,7 @@ export const NodeGroupDecreaseTargetSizeRequest: MessageFns<NodeGroupDecreaseTar
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1467,12 +1352,7 @@ export const NodeGroupDecreaseTargetSizeResponse: MessageFns<NodeGroupDecreaseTa
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupDecreaseTargetSizeResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupDecreaseTargetSizeResponse();
@@ -1487,7 +1367,7 @@ export const NodeGroupDecreaseTargetSizeResponse: MessageFns<NodeGroupDecreaseTa
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1513,12 +1393,7 @@ export const NodeGroupNodesRequest: MessageFns<NodeGroupNodesRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupNodesRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupNodesRequest();
@@ -1541,7 +1416,7 @@ export const NodeGroupNodesRequest: MessageFns<NodeGroupNodesRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1568,12 +1443,7 @@ export const NodeGroupNodesResponse: MessageFns<NodeGroupNodesResponse> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupNodesResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupNodesResponse();
@@ -1596,7 +1466,7 @@ export const NodeGroupNodesResponse: MessageFns<NodeGroupNodesResponse> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1626,12 +1496,7 @@ export const Instance: MessageFns<Instance> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): Instance {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseInstance();
@@ -1662,7 +1527,7 @@ export const Instance: MessageFns<Instance> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1695,12 +1560,7 @@ export const InstanceStatus: MessageFns<InstanceStatus> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): InstanceStatus {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseInstanceStatus();
@@ -1731,7 +1591,7 @@ export const InstanceStatus: MessageFns<InstanceStatus> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1767,12 +1627,7 @@ export const InstanceErrorInfo: MessageFns<InstanceErrorInfo> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): InstanceErrorInfo {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseInstanceErrorInfo();
@@ -1811,7 +1666,7 @@ export const InstanceErrorInfo: MessageFns<InstanceErrorInfo> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1840,12 +1695,7 @@ export const NodeGroupTemplateNodeInfoRequest: MessageFns<NodeGroupTemplateNodeI
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupTemplateNodeInfoRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupTemplateNodeInfoRequest();
@@ -1868,7 +1718,7 @@ export const NodeGroupTemplateNodeInfoRequest: MessageFns<NodeGroupTemplateNodeI
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1895,12 +1745,7 @@ export const NodeGroupTemplateNodeInfoResponse: MessageFns<NodeGroupTemplateNode
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGroupTemplateNodeInfoResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGroupTemplateNodeInfoResponse();
@@ -1923,7 +1768,7 @@ export const NodeGroupTemplateNodeInfoResponse: MessageFns<NodeGroupTemplateNode
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 

@@ -2,7 +2,7 @@
 // source: csi/v1/csi.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter, longToNumber } from "../../../protobuf/wire.ts";
+import { type BinaryReader, BinaryWriter, enterMessage, longToNumber } from "../../../protobuf/wire.ts";
 import type { handleUnaryCall, UntypedServiceImplementation } from "@grpc/grpc-js";
 
 export const protobufPackage = "csi.v1";
@@ -241,12 +241,7 @@ export const NodeStageVolumeRequest: MessageFns<NodeStageVolumeRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeStageVolumeRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeStageVolumeRequest();
@@ -318,7 +313,7 @@ export const NodeStageVolumeRequest: MessageFns<NodeStageVolumeRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -379,12 +374,7 @@ export const NodeStageVolumeRequest_PublishContextEntry: MessageFns<NodeStageVol
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeStageVolumeRequest_PublishContextEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeStageVolumeRequest_PublishContextEntry();
@@ -415,7 +405,7 @@ export const NodeStageVolumeRequest_PublishContextEntry: MessageFns<NodeStageVol
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -448,12 +438,7 @@ export const NodeStageVolumeRequest_SecretsEntry: MessageFns<NodeStageVolumeRequ
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeStageVolumeRequest_SecretsEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeStageVolumeRequest_SecretsEntry();
@@ -484,7 +469,7 @@ export const NodeStageVolumeRequest_SecretsEntry: MessageFns<NodeStageVolumeRequ
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -515,12 +500,7 @@ export const NodeStageVolumeRequest_VolumeContextEntry: MessageFns<NodeStageVolu
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeStageVolumeRequest_VolumeContextEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeStageVolumeRequest_VolumeContextEntry();
@@ -551,7 +531,7 @@ export const NodeStageVolumeRequest_VolumeContextEntry: MessageFns<NodeStageVolu
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -578,12 +558,7 @@ export const NodeStageVolumeResponse: MessageFns<NodeStageVolumeResponse> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeStageVolumeResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeStageVolumeResponse();
@@ -598,7 +573,7 @@ export const NodeStageVolumeResponse: MessageFns<NodeStageVolumeResponse> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -627,12 +602,7 @@ export const NodeUnstageVolumeRequest: MessageFns<NodeUnstageVolumeRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeUnstageVolumeRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeUnstageVolumeRequest();
@@ -663,7 +633,7 @@ export const NodeUnstageVolumeRequest: MessageFns<NodeUnstageVolumeRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -688,12 +658,7 @@ export const NodeUnstageVolumeResponse: MessageFns<NodeUnstageVolumeResponse> = 
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeUnstageVolumeResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeUnstageVolumeResponse();
@@ -708,7 +673,7 @@ export const NodeUnstageVolumeResponse: MessageFns<NodeUnstageVolumeResponse> = 
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -764,12 +729,7 @@ export const NodePublishVolumeRequest: MessageFns<NodePublishVolumeRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodePublishVolumeRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodePublishVolumeRequest();
@@ -857,7 +817,7 @@ export const NodePublishVolumeRequest: MessageFns<NodePublishVolumeRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -923,12 +883,7 @@ export const NodePublishVolumeRequest_PublishContextEntry: MessageFns<NodePublis
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodePublishVolumeRequest_PublishContextEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodePublishVolumeRequest_PublishContextEntry();
@@ -959,7 +914,7 @@ export const NodePublishVolumeRequest_PublishContextEntry: MessageFns<NodePublis
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -994,12 +949,7 @@ export const NodePublishVolumeRequest_SecretsEntry: MessageFns<NodePublishVolume
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodePublishVolumeRequest_SecretsEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodePublishVolumeRequest_SecretsEntry();
@@ -1030,7 +980,7 @@ export const NodePublishVolumeRequest_SecretsEntry: MessageFns<NodePublishVolume
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1064,12 +1014,7 @@ export const NodePublishVolumeRequest_VolumeContextEntry: MessageFns<NodePublish
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodePublishVolumeRequest_VolumeContextEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodePublishVolumeRequest_VolumeContextEntry();
@@ -1100,7 +1045,7 @@ export const NodePublishVolumeRequest_VolumeContextEntry: MessageFns<NodePublish
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1127,12 +1072,7 @@ export const NodePublishVolumeResponse: MessageFns<NodePublishVolumeResponse> = 
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodePublishVolumeResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodePublishVolumeResponse();
@@ -1147,7 +1087,7 @@ export const NodePublishVolumeResponse: MessageFns<NodePublishVolumeResponse> = 
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1176,12 +1116,7 @@ export const NodeUnpublishVolumeRequest: MessageFns<NodeUnpublishVolumeRequest> 
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeUnpublishVolumeRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeUnpublishVolumeRequest();
@@ -1212,7 +1147,7 @@ export const NodeUnpublishVolumeRequest: MessageFns<NodeUnpublishVolumeRequest> 
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1237,12 +1172,7 @@ export const NodeUnpublishVolumeResponse: MessageFns<NodeUnpublishVolumeResponse
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeUnpublishVolumeResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeUnpublishVolumeResponse();
@@ -1257,7 +1187,7 @@ export const NodeUnpublishVolumeResponse: MessageFns<NodeUnpublishVolumeResponse
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1305,12 +1235,7 @@ export const NodeExpandVolumeRequest: MessageFns<NodeExpandVolumeRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeExpandVolumeRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeExpandVolumeRequest();
@@ -1376,7 +1301,7 @@ export const NodeExpandVolumeRequest: MessageFns<NodeExpandVolumeRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1423,12 +1348,7 @@ export const NodeExpandVolumeRequest_SecretsEntry: MessageFns<NodeExpandVolumeRe
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeExpandVolumeRequest_SecretsEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeExpandVolumeRequest_SecretsEntry();
@@ -1459,7 +1379,7 @@ export const NodeExpandVolumeRequest_SecretsEntry: MessageFns<NodeExpandVolumeRe
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1487,12 +1407,7 @@ export const NodeExpandVolumeResponse: MessageFns<NodeExpandVolumeResponse> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeExpandVolumeResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeExpandVolumeResponse();
@@ -1515,7 +1430,7 @@ export const NodeExpandVolumeResponse: MessageFns<NodeExpandVolumeResponse> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1545,12 +1460,7 @@ export const CapacityRange: MessageFns<CapacityRange> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): CapacityRange {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseCapacityRange();
@@ -1581,7 +1491,7 @@ export const CapacityRange: MessageFns<CapacityRange> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1606,12 +1516,7 @@ export const NodeGetCapabilitiesRequest: MessageFns<NodeGetCapabilitiesRequest> 
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGetCapabilitiesRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGetCapabilitiesRequest();
@@ -1626,7 +1531,7 @@ export const NodeGetCapabilitiesRequest: MessageFns<NodeGetCapabilitiesRequest> 
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1652,12 +1557,7 @@ export const NodeGetCapabilitiesResponse: MessageFns<NodeGetCapabilitiesResponse
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGetCapabilitiesResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGetCapabilitiesResponse();
@@ -1680,7 +1580,7 @@ export const NodeGetCapabilitiesResponse: MessageFns<NodeGetCapabilitiesResponse
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1709,12 +1609,7 @@ export const NodeServiceCapability: MessageFns<NodeServiceCapability> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeServiceCapability {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeServiceCapability();
@@ -1737,7 +1632,7 @@ export const NodeServiceCapability: MessageFns<NodeServiceCapability> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1771,12 +1666,7 @@ export const NodeServiceCapability_RPC: MessageFns<NodeServiceCapability_RPC> = 
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeServiceCapability_RPC {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeServiceCapability_RPC();
@@ -1799,7 +1689,7 @@ export const NodeServiceCapability_RPC: MessageFns<NodeServiceCapability_RPC> = 
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1823,12 +1713,7 @@ export const NodeGetInfoRequest: MessageFns<NodeGetInfoRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGetInfoRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGetInfoRequest();
@@ -1843,7 +1728,7 @@ export const NodeGetInfoRequest: MessageFns<NodeGetInfoRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1875,12 +1760,7 @@ export const NodeGetInfoResponse: MessageFns<NodeGetInfoResponse> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeGetInfoResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeGetInfoResponse();
@@ -1919,7 +1799,7 @@ export const NodeGetInfoResponse: MessageFns<NodeGetInfoResponse> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1950,12 +1830,7 @@ export const Topology: MessageFns<Topology> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): Topology {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseTopology();
@@ -1981,7 +1856,7 @@ export const Topology: MessageFns<Topology> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -2019,12 +1894,7 @@ export const Topology_SegmentsEntry: MessageFns<Topology_SegmentsEntry> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): Topology_SegmentsEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseTopology_SegmentsEntry();
@@ -2055,7 +1925,7 @@ export const Topology_SegmentsEntry: MessageFns<Topology_SegmentsEntry> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -2091,12 +1961,7 @@ export const VolumeCapability: MessageFns<VolumeCapability> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): VolumeCapability {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseVolumeCapability();
@@ -2141,7 +2006,7 @@ export const VolumeCapability: MessageFns<VolumeCapability> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -2187,12 +2052,7 @@ export const VolumeCapability_BlockVolume: MessageFns<VolumeCapability_BlockVolu
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): VolumeCapability_BlockVolume {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseVolumeCapability_BlockVolume();
@@ -2207,7 +2067,7 @@ export const VolumeCapability_BlockVolume: MessageFns<VolumeCapability_BlockVolu
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -2239,12 +2099,7 @@ export const VolumeCapability_MountVolume: MessageFns<VolumeCapability_MountVolu
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): VolumeCapability_MountVolume {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseVolumeCapability_MountVolume();
@@ -2283,7 +2138,7 @@ export const VolumeCapability_MountVolume: MessageFns<VolumeCapability_MountVolu
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -2312,12 +2167,7 @@ export const VolumeCapability_AccessMode: MessageFns<VolumeCapability_AccessMode
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): VolumeCapability_AccessMode {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseVolumeCapability_AccessMode();
@@ -2340,7 +2190,7 @@ export const VolumeCapability_AccessMode: MessageFns<VolumeCapability_AccessMode
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 

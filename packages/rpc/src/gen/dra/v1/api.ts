@@ -2,7 +2,7 @@
 // source: dra/v1/api.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from "../../../protobuf/wire.ts";
+import { type BinaryReader, BinaryWriter, enterMessage } from "../../../protobuf/wire.ts";
 import type { handleUnaryCall, UntypedServiceImplementation } from "@grpc/grpc-js";
 
 export const protobufPackage = "k8s.io.kubelet.pkg.apis.dra.v1";
@@ -76,12 +76,7 @@ export const Claim: MessageFns<Claim> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): Claim {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseClaim();
@@ -120,7 +115,7 @@ export const Claim: MessageFns<Claim> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -149,12 +144,7 @@ export const NodePrepareResourcesRequest: MessageFns<NodePrepareResourcesRequest
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodePrepareResourcesRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodePrepareResourcesRequest();
@@ -177,7 +167,7 @@ export const NodePrepareResourcesRequest: MessageFns<NodePrepareResourcesRequest
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -204,12 +194,7 @@ export const NodePrepareResourcesResponse: MessageFns<NodePrepareResourcesRespon
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodePrepareResourcesResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodePrepareResourcesResponse();
@@ -235,7 +220,7 @@ export const NodePrepareResourcesResponse: MessageFns<NodePrepareResourcesRespon
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -273,12 +258,7 @@ export const NodePrepareResourcesResponse_ClaimsEntry: MessageFns<NodePrepareRes
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodePrepareResourcesResponse_ClaimsEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodePrepareResourcesResponse_ClaimsEntry();
@@ -309,7 +289,7 @@ export const NodePrepareResourcesResponse_ClaimsEntry: MessageFns<NodePrepareRes
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -342,12 +322,7 @@ export const NodePrepareResourceResponse: MessageFns<NodePrepareResourceResponse
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodePrepareResourceResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodePrepareResourceResponse();
@@ -378,7 +353,7 @@ export const NodePrepareResourceResponse: MessageFns<NodePrepareResourceResponse
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -415,12 +390,7 @@ export const Device: MessageFns<Device> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): Device {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseDevice();
@@ -467,7 +437,7 @@ export const Device: MessageFns<Device> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -497,12 +467,7 @@ export const NodeUnprepareResourcesRequest: MessageFns<NodeUnprepareResourcesReq
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeUnprepareResourcesRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeUnprepareResourcesRequest();
@@ -525,7 +490,7 @@ export const NodeUnprepareResourcesRequest: MessageFns<NodeUnprepareResourcesReq
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -552,12 +517,7 @@ export const NodeUnprepareResourcesResponse: MessageFns<NodeUnprepareResourcesRe
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeUnprepareResourcesResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeUnprepareResourcesResponse();
@@ -583,7 +543,7 @@ export const NodeUnprepareResourcesResponse: MessageFns<NodeUnprepareResourcesRe
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -625,12 +585,7 @@ export const NodeUnprepareResourcesResponse_ClaimsEntry: MessageFns<NodeUnprepar
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeUnprepareResourcesResponse_ClaimsEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeUnprepareResourcesResponse_ClaimsEntry();
@@ -661,7 +616,7 @@ export const NodeUnprepareResourcesResponse_ClaimsEntry: MessageFns<NodeUnprepar
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -693,12 +648,7 @@ export const NodeUnprepareResourceResponse: MessageFns<NodeUnprepareResourceResp
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeUnprepareResourceResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeUnprepareResourceResponse();
@@ -721,7 +671,7 @@ export const NodeUnprepareResourceResponse: MessageFns<NodeUnprepareResourceResp
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 

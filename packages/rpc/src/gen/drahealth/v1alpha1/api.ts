@@ -2,7 +2,7 @@
 // source: drahealth/v1alpha1/api.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter, longToNumber } from "../../../protobuf/wire.ts";
+import { type BinaryReader, BinaryWriter, enterMessage, longToNumber } from "../../../protobuf/wire.ts";
 import type { handleServerStreamingCall, UntypedServiceImplementation } from "@grpc/grpc-js";
 
 export const protobufPackage = "v1alpha1";
@@ -49,12 +49,7 @@ export const NodeWatchResourcesRequest: MessageFns<NodeWatchResourcesRequest> = 
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeWatchResourcesRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeWatchResourcesRequest();
@@ -69,7 +64,7 @@ export const NodeWatchResourcesRequest: MessageFns<NodeWatchResourcesRequest> = 
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -95,12 +90,7 @@ export const NodeWatchResourcesResponse: MessageFns<NodeWatchResourcesResponse> 
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): NodeWatchResourcesResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseNodeWatchResourcesResponse();
@@ -123,7 +113,7 @@ export const NodeWatchResourcesResponse: MessageFns<NodeWatchResourcesResponse> 
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -153,12 +143,7 @@ export const DeviceIdentifier: MessageFns<DeviceIdentifier> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): DeviceIdentifier {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseDeviceIdentifier();
@@ -189,7 +174,7 @@ export const DeviceIdentifier: MessageFns<DeviceIdentifier> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -229,12 +214,7 @@ export const DeviceHealth: MessageFns<DeviceHealth> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): DeviceHealth {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseDeviceHealth();
@@ -289,7 +269,7 @@ export const DeviceHealth: MessageFns<DeviceHealth> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 

@@ -2,7 +2,7 @@
 // source: pluginregistration/v1/api.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter } from "../../../protobuf/wire.ts";
+import { type BinaryReader, BinaryWriter, enterMessage } from "../../../protobuf/wire.ts";
 import type { handleUnaryCall, UntypedServiceImplementation } from "@grpc/grpc-js";
 
 export const protobufPackage = "pluginregistration";
@@ -37,12 +37,7 @@ export const InfoRequest: MessageFns<InfoRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): InfoRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseInfoRequest();
@@ -57,7 +52,7 @@ export const InfoRequest: MessageFns<InfoRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -92,12 +87,7 @@ export const PluginInfo: MessageFns<PluginInfo> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): PluginInfo {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBasePluginInfo();
@@ -144,7 +134,7 @@ export const PluginInfo: MessageFns<PluginInfo> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -177,12 +167,7 @@ export const RegistrationStatus: MessageFns<RegistrationStatus> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): RegistrationStatus {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseRegistrationStatus();
@@ -213,7 +198,7 @@ export const RegistrationStatus: MessageFns<RegistrationStatus> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -238,12 +223,7 @@ export const RegistrationStatusResponse: MessageFns<RegistrationStatusResponse> 
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): RegistrationStatusResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseRegistrationStatusResponse();
@@ -258,7 +238,7 @@ export const RegistrationStatusResponse: MessageFns<RegistrationStatusResponse> 
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 

@@ -2,7 +2,7 @@
 // source: flotilla/raft/v1/raft.proto
 
 /* eslint-disable */
-import { BinaryReader, BinaryWriter, longToNumber } from "../../../../protobuf/wire.ts";
+import { type BinaryReader, BinaryWriter, enterMessage, longToNumber } from "../../../../protobuf/wire.ts";
 import type {
   handleBidiStreamingCall,
   handleClientStreamingCall,
@@ -136,12 +136,7 @@ export const Batch: MessageFns<Batch> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): Batch {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseBatch();
@@ -164,7 +159,7 @@ export const Batch: MessageFns<Batch> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -188,12 +183,7 @@ export const Ack: MessageFns<Ack> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): Ack {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseAck();
@@ -208,7 +198,7 @@ export const Ack: MessageFns<Ack> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -284,12 +274,7 @@ export const Message: MessageFns<Message> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): Message {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseMessage();
@@ -408,7 +393,7 @@ export const Message: MessageFns<Message> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -458,12 +443,7 @@ export const Entry: MessageFns<Entry> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): Entry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseEntry();
@@ -510,7 +490,7 @@ export const Entry: MessageFns<Entry> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -571,12 +551,7 @@ export const Snapshot: MessageFns<Snapshot> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): Snapshot {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseSnapshot();
@@ -679,7 +654,7 @@ export const Snapshot: MessageFns<Snapshot> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -714,12 +689,7 @@ export const SnapshotChunk: MessageFns<SnapshotChunk> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): SnapshotChunk {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseSnapshotChunk();
@@ -750,7 +720,7 @@ export const SnapshotChunk: MessageFns<SnapshotChunk> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -775,12 +745,7 @@ export const MembersRequest: MessageFns<MembersRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): MembersRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseMembersRequest();
@@ -795,7 +760,7 @@ export const MembersRequest: MessageFns<MembersRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -824,12 +789,7 @@ export const MembersResponse: MessageFns<MembersResponse> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): MembersResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseMembersResponse();
@@ -860,7 +820,7 @@ export const MembersResponse: MessageFns<MembersResponse> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -900,12 +860,7 @@ export const PeerMember: MessageFns<PeerMember> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): PeerMember {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBasePeerMember();
@@ -960,7 +915,7 @@ export const PeerMember: MessageFns<PeerMember> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -991,12 +946,7 @@ export const LeaseRequest: MessageFns<LeaseRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): LeaseRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseLeaseRequest();
@@ -1019,7 +969,7 @@ export const LeaseRequest: MessageFns<LeaseRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1049,12 +999,7 @@ export const LeaseResponse: MessageFns<LeaseResponse> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): LeaseResponse {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseLeaseResponse();
@@ -1085,7 +1030,7 @@ export const LeaseResponse: MessageFns<LeaseResponse> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
@@ -1113,12 +1058,7 @@ export const ChangeMembersRequest: MessageFns<ChangeMembersRequest> = {
   },
 
   decode(input: BinaryReader | Uint8Array, length?: number): ChangeMembersRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseChangeMembersRequest();
@@ -1141,7 +1081,7 @@ export const ChangeMembersRequest: MessageFns<ChangeMembersRequest> = {
       }
       return message;
     } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+      reader.depth--;
     }
   },
 
