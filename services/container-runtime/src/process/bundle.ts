@@ -220,16 +220,13 @@ function mountRoot(
   if (overlay) {
     const layer = mountPoint(`${dir}/layer`, false);
     if (isNodeRootfs(tree)) mount("tmpfs", layer, "tmpfs", 0, `mode=755,size=${MAX_UPPER_BYTES}`);
-    const writable = {
-      upper: mountPoint(`${layer}/upper`, false),
-      work: mountPoint(`${layer}/work`, false),
-    };
-    chmodSync(writable.upper, 0o755);
+    const writable = makeWritableLayer(layer);
     if (ids) chownSync(writable.upper, ids.first, ids.first);
 
     const lower = tree.map(forPod);
     describeFailure("mount the image", () => mountOverlay(rootfs, lower, writable));
-    if (isNodeRootfs(tree)) mountPrograms(rootfs);
+    if (isNodeRootfs(tree))
+      mountPrograms(rootfs, layer, [...volumes.map(({ at }) => at), ...directories]);
   } else bindMount(`${dir}/root`, rootfs, { recursive: true });
 
   for (const directory of directories) {
@@ -242,14 +239,32 @@ function mountRoot(
   }
 }
 
-/** An overlay on the node's "/" lacks what is mounted there, which may include its programs. */
-function mountPrograms(rootfs: string): void {
+function makeWritableLayer(dir: string): { upper: string; work: string } {
+  const upper = mountPoint(`${dir}/upper`, false);
+  chmodSync(upper, 0o755);
+  return { upper, work: mountPoint(`${dir}/work`, false) };
+}
+
+/**
+ * An overlay on the node's "/" lacks what is mounted there, which may include its programs. These
+ * mounts are added read-only, or as overlays of their own if something has to be created in them.
+ * @param layer the directory of the container's writable layers
+ * @param targets the paths that the container needs
+ */
+function mountPrograms(rootfs: string, layer: string, targets: readonly string[]): void {
   const points = [...new Set(ownMountPoints())].filter((path) => PROGRAM_DIRECTORY.test(path));
-  const outermost = points.filter((path) => !points.some((other) => path.startsWith(`${other}/`)));
-  for (const path of outermost) {
-    describeFailure(`mount ${path}`, () =>
-      bindMount(path, rootfs + path, { recursive: true, readonly: kernelAtLeast(5, 12) }),
-    );
+  const missing = targets.filter((target) => !existsSync(target));
+  const isWritten = (path: string) => missing.some((target) => target.startsWith(`${path}/`));
+
+  for (const [index, path] of points.toSorted().entries()) {
+    const isIncluded = points.some((other) => path.startsWith(`${other}/`) && !isWritten(other));
+    if (isIncluded) continue;
+
+    describeFailure(`mount ${path}`, () => {
+      if (isWritten(path))
+        mountOverlay(rootfs + path, [path], makeWritableLayer(`${layer}/programs-${index}`));
+      else bindMount(path, rootfs + path, { recursive: true, readonly: kernelAtLeast(5, 12) });
+    });
   }
 }
 
