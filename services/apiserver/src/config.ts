@@ -60,6 +60,8 @@ export interface Config {
   /** The service CIDRs: one, or one per IP family. Services get the first family by default. */
   serviceCidrs: IpRange[];
   nodePorts: { first: number; last: number };
+  /** The node port of the `kubernetes` Service, if it has one. */
+  serviceNodePort?: number | undefined;
   eventTtlSeconds: number;
   /** How long the address of a dead server stays in the endpoints of the `kubernetes` Service. */
   endpointLeaseTtlSeconds: number;
@@ -147,7 +149,7 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
     pluginSettings:
       admissionFile === undefined ? undefined : await readPluginSettings(admissionFile),
     serviceCidrs,
-    nodePorts: portRange(flags["service-node-port-range"]),
+    ...readNodePorts(flags["service-node-port-range"], flags["kubernetes-service-node-port"]),
     endpointLeaseTtlSeconds: Math.max(1, Math.floor(flags["endpoint-lease-ttl"] / 1000)),
     eventTtlSeconds: Math.max(1, Math.floor(flags["event-ttl"] / 1000)),
     maxInflight: {
@@ -251,6 +253,17 @@ function serviceRanges(text: string): IpRange[] {
   if (ranges.length > 2 || (ranges[1] && ranges[0]?.bits === ranges[1].bits))
     throw invalid("want one CIDR, or one of each IP family");
   return ranges;
+}
+
+function readNodePorts(range: string, port: number): Pick<Config, "nodePorts" | "serviceNodePort"> {
+  const nodePorts = portRange(range);
+  if (port === 0) return { nodePorts };
+
+  if (port < nodePorts.first || port > nodePorts.last)
+    throw new FlagError(
+      `kubernetes service node port range ${range} doesn't contain --kubernetes-service-node-port ${port}`,
+    );
+  return { nodePorts, serviceNodePort: port };
 }
 
 function portRange(text: string): { first: number; last: number } {

@@ -26,7 +26,12 @@ export interface ControllersDeps {
 
 type Settings = Pick<
   Config,
-  "advertiseAddress" | "securePort" | "endpointLeaseTtlSeconds" | "serviceCidrs" | "aggregation"
+  | "advertiseAddress"
+  | "securePort"
+  | "serviceNodePort"
+  | "endpointLeaseTtlSeconds"
+  | "serviceCidrs"
+  | "aggregation"
 >;
 
 /** The controllers that run inside the API server. */
@@ -118,7 +123,9 @@ export class Controllers {
       advertiseAddress: address,
       securePort: port,
       serviceCidrs: serviceRanges,
+      serviceNodePort: nodePort,
+      endpointLeaseTtlSeconds: leaseTtlSeconds,
     } = this.settings;
-    return { address, port, serviceRanges, leaseTtlSeconds: this.settings.endpointLeaseTtlSeconds };
+    return { address, port, nodePort, serviceRanges, leaseTtlSeconds };
   }
 }

@@ -297,6 +297,11 @@ export const FLAGS = {
       default: "10.96.0.0/12",
       help: "CIDR from which service cluster IPs are assigned; in dual-stack clusters one of each IP family, separated by a comma.",
     },
+    "kubernetes-service-node-port": {
+      type: "int",
+      default: 0,
+      help: "If not 0, the Service kubernetes is created with the type NodePort and this port.",
+    },
     "service-node-port-range": {
       type: "string",
       default: "30000-32767",

@@ -25,6 +25,8 @@ const LABELS = { component: "apiserver", provider: "kubernetes" };
 export interface Advertised {
   address: string;
   port: number;
+  /** Makes the Service a NodePort. As upstream, it only applies when the Service is created. */
+  nodePort?: number | undefined;
   /** The service CIDRs. The first address of the first CIDR belongs to the Service `kubernetes`. */
   serviceRanges: readonly IpRange[];
   /** Time after which the lease of a killed server expires. */
@@ -132,15 +134,21 @@ export class KubernetesService {
     await ensureServiceRange(this.ctx, this.advertised.serviceRanges);
     const definition = this.ctx.definitions.get("", "v1", "services");
     if (getCache(this.ctx, definition).get(getStorageKey(definition, NAMESPACE, NAME))) return;
+
+    const { port: targetPort, nodePort } = this.advertised;
     const object: KubeObject = {
       kind: "Service",
       apiVersion: "v1",
       metadata: { name: NAME, namespace: NAMESPACE, labels: LABELS },
       spec: {
         clusterIP: addressAt(this.advertised.serviceRanges[0]!, 1),
-        ports: [{ name: "https", protocol: "TCP", port: 443, targetPort: this.advertised.port }],
+        ports: [
+          { name: "https", protocol: "TCP", port: 443, targetPort, ...(nodePort && { nodePort }) },
+        ],
         sessionAffinity: "None",
-        type: "ClusterIP",
+        ...(nodePort
+          ? { type: "NodePort", externalTrafficPolicy: "Cluster" }
+          : { type: "ClusterIP" }),
         internalTrafficPolicy: "Cluster",
       },
       status: { loadBalancer: {} },
