@@ -33,7 +33,7 @@ export function startNode(
   const onNode = (object: Node) => onNodeUpdate({ localNode: node, ...components }, object);
   const report = createReport(deps, components, port);
   const agent = new NodeStatusUpdater(
-    { clock, log, client, report, event: nodeEvents.normal, onNode },
+    { clock, log, client, report, event: nodeEvents.normal, warn: nodeEvents.warn, onNode },
     node.identity,
     config.registerNode,
   );

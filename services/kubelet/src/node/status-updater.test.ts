@@ -13,8 +13,10 @@ const readiness = (node: Node) =>
 async function start(t: TestContext) {
   const clock = new FakeClock();
   const client = new FakeApiClient(clock);
+  const machineInfo = { hostname: "n1", bootID: "first" };
+  const warnings: string[] = [];
   const report = async (): Promise<NodeReport> => ({
-    machineInfo: { hostname: "n1" } as never,
+    machineInfo: machineInfo as never,
     supplementalGroupsPolicy: false,
     handlers: [],
     nodeIPs: ["1.2.3.4"],
@@ -28,7 +30,15 @@ async function start(t: TestContext) {
     problems: [],
     nowMs: clock.now(),
   });
-  const deps = { clock, log: silentLogger, client, report, event: () => {}, onNode: () => {} };
+  const deps = {
+    clock,
+    log: silentLogger,
+    client,
+    report,
+    event: () => {},
+    warn: (reason: string) => void warnings.push(reason),
+    onNode: () => {},
+  };
   const agent = new NodeStatusUpdater(
     deps,
     { name: "n1", hostname: "n1", architecture: "amd64", labels: {}, taints: [] },
@@ -37,8 +47,15 @@ async function start(t: TestContext) {
 
   void agent.run(10_000, t.signal);
   await clock.advanceAsync(1_000);
-  return { clock, client, agent };
+  return { clock, client, agent, machineInfo, warnings };
 }
+
+test("another boot ID is reported once as a reboot", async (t) => {
+  const { clock, machineInfo, warnings } = await start(t);
+  machineInfo.bootID = "second";
+  await clock.advanceAsync(600_000);
+  assert.deepEqual(warnings, ["Rebooted"]);
+});
 
 test("a deleted node is not registered again", async (t) => {
   const { clock, client } = await start(t);

@@ -32,6 +32,7 @@ export interface NodeStatusUpdaterDeps {
   client: ApiClient;
   report(): Promise<NodeReport>;
   event(reason: string, message: string): void;
+  warn(reason: string, message: string): void;
   /** Called with the node's object whenever this agent has read or written it. */
   onNode(node: Node): void;
 }
@@ -171,6 +172,7 @@ export class NodeStatusUpdater {
         this.node !== known &&
         Number(this.node?.metadata.resourceVersion) > Number(patched.metadata.resourceVersion);
       if (!isOutdated) this.setNode(patched);
+      this.recordReboot(before, status);
       this.recordPressureEvents(before, status);
       this.writtenMs = clock.monotonic();
     }
@@ -187,6 +189,15 @@ export class NodeStatusUpdater {
 
   private recordStatusEvent(reason: string): void {
     this.deps.event(reason, `Node ${this.identity.name} status is now: ${reason}`);
+  }
+
+  private recordReboot(before: Node["status"], now: NonNullable<Node["status"]>): void {
+    const [last, bootID] = [before?.nodeInfo?.bootID, now.nodeInfo?.bootID];
+    if (last && last !== bootID)
+      this.deps.warn(
+        "Rebooted",
+        `Node ${this.identity.name} has been rebooted, boot id: ${bootID}`,
+      );
   }
 
   private recordPressureEvents(before: Node["status"], now: NonNullable<Node["status"]>): void {
