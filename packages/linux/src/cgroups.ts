@@ -20,6 +20,8 @@ export interface CgroupResources {
   cpuPeriod: number;
   cpuQuota: number;
   memoryLimitInBytes: number;
+  /** Only "pids.max" is used, also with cgroup v1. */
+  unified?: Record<string, string>;
 }
 
 export const NO_LIMITS: CgroupResources = {
@@ -44,6 +46,7 @@ export interface Cgroups {
    * Creates the cgroups of a container, or of a pod whose sandbox has resources, and returns their
    * directories. Returns an empty list if cgroups aren't writable.
    * @param pod the directories of the pod-level cgroups, if any
+   * @throws Error if the number of processes is to be limited, and can't be
    */
   create(id: string, resources: CgroupResources | undefined, pod?: readonly string[]): string[];
   update(dirs: string[], resources: CgroupResources): void;
@@ -78,18 +81,34 @@ export function openCgroups(parent: string, root = findRoot()): Cgroups {
     ? [join(root, parent)]
     : V1_CONTROLLERS.filter((c) => existsSync(join(root, c))).map((c) => join(root, c, parent));
   const problem = probe(v2, root, bases);
+  const pidsBase = v2 ? bases[0]! : join(root, "pids", parent);
+
+  /** Few pods have this limit, so only those depend on the controller. Returns the cgroup. */
+  const limitPids = (id: string, limit: string): string => {
+    const dir = join(pidsBase, id);
+    if (v2) enableControllers(root, pidsBase, ["pids"]);
+    else if (existsSync(join(root, "pids"))) mkdirSync(dir, { recursive: true });
+    if (!existsSync(join(dir, "pids.max")))
+      throw new Error("processes can't be limited: there is no cgroup controller pids");
+
+    writeFileSync(join(dir, "pids.max"), limit);
+    return dir;
+  };
 
   return {
     problem,
     create(id, resources, pod = []) {
+      const maxPids = resources?.unified?.["pids.max"];
+      if (problem && maxPids) throw new Error(`processes can't be limited: ${problem}`);
       if (problem) return [];
+
       // The parents may have been removed together with the last container.
       prepare(v2, root, bases);
       if (v2 && pod[0]) enableControllers(root, pod[0]);
       const dirs = (pod.length > 0 ? pod : bases).map((base) => join(base, id));
       for (const dir of dirs) mkdirSync(dir, { recursive: true });
       if (resources) apply(v2, dirs, resources);
-      return dirs;
+      return maxPids ? [...new Set([...dirs, limitPids(id, maxPids)])] : dirs;
     },
     update: (dirs, resources) => apply(v2, dirs, resources),
     usage: (dirs) => (dirs.length === 0 ? undefined : usage(v2, dirs)),
@@ -175,13 +194,17 @@ function prepare(v2: boolean, root: string, bases: string[]): void {
 }
 
 /**
- * Enables the cpu and memory controllers for the children of `dir` (v2). Another process may have
+ * Enables controllers for the children of `dir` (v2). Another process may have
  * created the cgroup without them, in which case the limit files don't exist.
  */
-function enableControllers(root: string, dir: string): void {
+function enableControllers(
+  root: string,
+  dir: string,
+  controllers: readonly string[] = V2_CONTROLLERS,
+): void {
   const isEnabled = (level: string) => {
     const enabled = read(join(level, "cgroup.subtree_control")).split(" ");
-    return V2_CONTROLLERS.every((controller) => enabled.includes(controller));
+    return controllers.every((controller) => enabled.includes(controller));
   };
   const names = relative(root, dir).split("/");
   const levels = [root, ...names.map((_, depth) => join(root, ...names.slice(0, depth + 1)))];
@@ -189,7 +212,7 @@ function enableControllers(root: string, dir: string): void {
     if (!isEnabled(level))
       writeFileSync(
         join(level, "cgroup.subtree_control"),
-        V2_CONTROLLERS.map((name) => `+${name}`).join(" "),
+        controllers.map((name) => `+${name}`).join(" "),
       );
   }
 }

@@ -55,6 +55,8 @@ export interface KubeletConfig {
   allowedUnsafeSysctls: string[];
   /** Whether containers that name no seccomp profile get the runtime's. */
   seccompDefault?: boolean;
+  /** The maximum number of processes and threads in a pod. Only a positive one applies. */
+  podPidsLimit?: number;
   serializeImagePulls?: boolean;
   eviction: EvictionSettings;
   nodeStatusFrequencyMs: number;

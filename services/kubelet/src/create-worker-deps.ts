@@ -82,6 +82,7 @@ export function createWorkerDeps(
     logDirectory: config.podLogsDirectory,
     cgroupRoot: config.cgroupRoot,
     seccompDefault: config.seccompDefault,
+    podPidsLimit: config.podPidsLimit,
     defaultRuntimeHandler: config.defaultRuntimeHandler,
     staticPodRuntimeHandler: config.staticPodRuntimeHandler,
     syncPeriodMs: config.syncFrequencyMs,

@@ -183,6 +183,11 @@ export const KUBELET_FLAGS = {
     default: [],
     help: "sysctls that pods may set beyond the safe ones, e.g. net.core.somaxconn,kernel.msg*",
   },
+  "pod-max-pids": {
+    type: "int",
+    default: -1,
+    help: "the maximum number of processes and threads in a pod; -1: no limit",
+  },
   "seccomp-default": {
     type: "bool",
     default: false,

@@ -23,7 +23,7 @@ import { withConfigFile } from "./configuration/read.ts";
 import { withCpuQuotaCap } from "./cri/cpu-quota-cap.ts";
 import { multiplexRuntimes } from "./cri/multiplexer.ts";
 import { withOomKillDetection } from "./cri/oom-kill-detection.ts";
-import { connectRuntime } from "./cri/runtime.ts";
+import { connectRuntime, type Runtime } from "./cri/runtime.ts";
 import { systemExec } from "./exec.ts";
 import { KUBELET_FLAGS } from "./flags.ts";
 import { systemBindMount } from "./volumes/sub-path-mount.ts";
@@ -45,6 +45,13 @@ function announceShutdownDelay({ rootDirectory, shutdownSteps }: KubeletConfig, 
   }
 }
 
+/** @throws Error unless the runtime creates a cgroup for each pod, as only Flotilla's two do */
+async function requirePodCgroups(runtime: Runtime): Promise<void> {
+  const { runtimeName } = await runtime.version();
+  if (runtimeName !== "flotilla-process" && runtimeName !== "docker")
+    throw new Error(`podPidsLimit is not supported with the container runtime ${runtimeName}`);
+}
+
 async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   const config = await buildKubeletConfig(flags, deps);
 
@@ -64,6 +71,7 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
     ),
     deps.clock,
   );
+  if (flags["pod-max-pids"] > 0) await requirePodCgroups(main);
   const runtimes = others.length > 0 ? multiplexRuntimes(main, new Map(others)) : main;
 
   const cpus = config.nodeCgroup ? readNodeLimits(config.nodeCgroup).cpus : undefined;

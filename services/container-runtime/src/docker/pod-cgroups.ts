@@ -22,6 +22,10 @@ export function createPodCgroups(parent: string | undefined) {
   const cgroups = parent?.startsWith("/") ? openCgroups(parent.slice(1)) : undefined;
   return {
     create({ id, uid }: Owner, resources: LinuxContainerResources | undefined): void {
+      if (!cgroups && resources?.unified["pids.max"])
+        throw criErrors.unsupported(
+          "podPidsLimit is not supported with this daemon's cgroup setup",
+        );
       if (resources) cgroups?.create(podCgroupName(uid, id), resources);
     },
 

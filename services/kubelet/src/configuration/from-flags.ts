@@ -90,6 +90,7 @@ const podSettings = (flags: KubeletFlags) => ({
   clusterDNS: flags["cluster-dns"],
   clusterDomain: flags["cluster-domain"],
   allowedUnsafeSysctls: flags["allowed-unsafe-sysctls"],
+  podPidsLimit: flags["pod-max-pids"],
   seccompDefault: flags["seccomp-default"],
   syncFrequencyMs: flags["sync-frequency"],
   fileCheckFrequencyMs: flags["file-check-frequency"],

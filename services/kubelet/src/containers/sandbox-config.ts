@@ -16,6 +16,8 @@ export interface SandboxSetting {
   hostname: string;
   dns: cri.DNSConfig;
   cgroupRoot: string;
+  /** As `KubeletConfig.podPidsLimit`. */
+  pidsLimit?: number | undefined;
   /** The pod's user namespace, if it has one. */
   users: cri.UserNamespace | undefined;
   /** The groups that the pod gets from its PersistentVolumes. */
@@ -48,7 +50,7 @@ export function sandboxConfig(
     annotations: { ...pod.metadata.annotations },
     linux: {
       cgroupParent: setting.cgroupRoot,
-      resources: podResources(pod),
+      resources: sandboxResources(pod, setting),
       sysctls: Object.fromEntries((security.sysctls ?? []).map((s) => [s.name, s.value])),
       securityContext: {
         namespaceOptions: namespaceOptions(pod, setting.users),
@@ -62,6 +64,12 @@ export function sandboxConfig(
       },
     },
   });
+}
+
+/** Upstream's kubelet writes the limit to the pod's cgroup itself. Here the runtime has that. */
+function sandboxResources(pod: Pod, { pidsLimit = -1 }: SandboxSetting) {
+  const resources = podResources(pod);
+  return pidsLimit > 0 ? { ...resources, unified: { "pids.max": String(pidsLimit) } } : resources;
 }
 
 /**

@@ -110,6 +110,7 @@ export interface WorkerDeps {
   /** The cgroup for containers. "" means the runtime's default. */
   cgroupRoot: string;
   seccompDefault?: boolean | undefined;
+  podPidsLimit?: number | undefined;
   defaultRuntimeHandler: string;
   /** The runtime handler of static pods without a RuntimeClass. "" means the default one. */
   staticPodRuntimeHandler: string;

@@ -165,6 +165,7 @@ async function executeActions(
       deps.events.emit(pod, "Warning", "DNSConfigForming", message),
     ),
     cgroupRoot: deps.cgroupRoot,
+    pidsLimit: deps.podPidsLimit,
     users: deps.host.files.userNamespace(pod),
     volumeGroups: volumeGroups(prepared.volumes),
   });

@@ -42,6 +42,7 @@ export const configzHandler =
       crashLoopBackOff: { maxContainerRestartPeriod: duration(config.maxContainerRestartPeriodMs) },
       imagePullCredentialsVerificationPolicy: config.imageVerification.policy,
       preloadedImagesVerificationAllowlist: config.imageVerification.allowlist,
+      podPidsLimit: config.podPidsLimit ?? -1,
       seccompDefault: config.seccompDefault ?? false,
       serializeImagePulls: config.serializeImagePulls ?? false,
       imageMinimumGCAge: duration(images.minAgeMs),
