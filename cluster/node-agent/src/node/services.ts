@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, rmSync, type Stats, statSync } from "node:fs";
-import { dirname, relative, resolve } from "node:path";
+import { basename, dirname, relative, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { errorMessage } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
@@ -58,8 +58,11 @@ export class Services {
    */
   boot(): void {
     this.units.clear();
-    for (const service of this.all)
-      if (!this.isDisabled(service.spec.component) || service.adoptable()) service.start();
+    for (const service of this.all) {
+      const name = service.spec.component;
+      if ((!this.isDisabled(name) && this.meetsConditions(name)) || service.adoptable())
+        service.start();
+    }
   }
 
   /**
@@ -73,8 +76,10 @@ export class Services {
       if (!service) throw new UsageError(`there is no service "${name}"`);
       if (action === Action.ENABLE || action === Action.DISABLE)
         this.setDisabled(name, action === Action.DISABLE);
-      else if (action === Action.STOP) await service.stop(STOP_GRACE_MS);
-      else if (action === Action.RESTART || !service.process) await service.restart(STOP_GRACE_MS);
+      else if (action === Action.STOP || (action === Action.RESTART && !this.meetsConditions(name)))
+        await service.stop(STOP_GRACE_MS);
+      else if (action === Action.RESTART || (!service.process && this.meetsConditions(name)))
+        await service.restart(STOP_GRACE_MS);
     }
     return this.all.map(({ spec, process, isRestarting }) => ({
       name: spec.component,
@@ -89,6 +94,12 @@ export class Services {
       disabled: this.isDisabled(spec.component),
       ...this.describeUnit(this.configOf(spec.component)),
     }));
+  }
+
+  private meetsConditions(name: string): boolean {
+    const service = this.configOf(name);
+    const paths = service.hasUnit ? this.getUnit(service).conditionPaths : [];
+    return paths.every((path) => this.files.list(dirname(path))?.includes(basename(path)));
   }
 
   private isDisabled(name: string): boolean {

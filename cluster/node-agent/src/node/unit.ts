@@ -1,5 +1,6 @@
-// The part of systemd's units that kubeadm's documentation uses: ExecStart, Environment and
-// EnvironmentFile, with drop-ins. See systemd.unit(5), systemd.service(5) and systemd.exec(5).
+// The part of systemd's units that kubeadm's documentation uses: ExecStart, Environment,
+// EnvironmentFile and ConditionPathExists, with drop-ins. See systemd.unit(5), systemd.service(5)
+// and systemd.exec(5).
 
 /** In the order of their precedence. */
 const UNIT_DIRECTORIES = ["/etc/systemd/system", "/usr/lib/systemd/system"];
@@ -20,6 +21,8 @@ export interface Unit {
   environment: Record<string, string>;
   /** One that starts with "-" may be missing. */
   environmentFiles: string[];
+  /** The files without which it isn't started. */
+  conditionPaths: string[];
   /** What was ignored. */
   problems: string[];
 }
@@ -42,7 +45,14 @@ export function loadUnit(name: string, { read, list }: UnitFiles): Unit {
   ];
 
   const files = paths.map((path) => ({ path, text: read(path) ?? "" }));
-  const unit: Unit = { files, execStart: [], environment: {}, environmentFiles: [], problems: [] };
+  const unit: Unit = {
+    files,
+    execStart: [],
+    environment: {},
+    environmentFiles: [],
+    conditionPaths: [],
+    problems: [],
+  };
   for (const { path, text } of files)
     for (const line of readLines(text).filter((each) => !each.startsWith("[")))
       if (!applySetting(unit, line) && !IMPLIED.test(line))
@@ -59,6 +69,10 @@ function applySetting(unit: Unit, line: string): boolean {
       return true;
     case "EnvironmentFile":
       unit.environmentFiles = value ? [...unit.environmentFiles, value] : [];
+      return true;
+    case "ConditionPathExists":
+      if (value.startsWith("!") || value.startsWith("|")) return false;
+      unit.conditionPaths = value ? [...unit.conditionPaths, value] : [];
       return true;
     case "Environment":
       unit.environment = value
