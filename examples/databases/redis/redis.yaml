@@ -90,6 +90,12 @@ spec:
         - name: sentinel
           image: redis:7.0
           command: [redis-server, /config/sentinel.conf, --sentinel]
+          # Sentinel only asks the primary for its replicas every 10 seconds. Until it knows one, it can't fail over.
+          startupProbe:
+            exec: {command: [sh, -c, "! grep -q ^replicaof /config/redis.conf || redis-cli -p 26379 sentinel replicas mymaster | grep -q slave"]}
+            periodSeconds: 1
+            timeoutSeconds: 15
+            failureThreshold: 300
           readinessProbe: {tcpSocket: {port: 26379}, periodSeconds: 2}
           volumeMounts: [{name: config, mountPath: /config}]
       volumes: [{name: config, emptyDir: {}}]
