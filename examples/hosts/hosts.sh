@@ -132,7 +132,7 @@ up() {
   # The shell reaps orphaned processes, as an init system does.
   start "$name" "cd \"\$HOST_DIR\" && mount --make-rprivate / && mount --rbind /sys/fs/cgroup cgroup && mount -t sysfs sysfs /sys &&
     mount --rbind cgroup /sys/fs/cgroup $mounts && mount -t tmpfs tmpfs /run && hostname $name &&
-    echo $name >/etc/hostname && echo 127.0.0.1 localhost $name >/etc/hosts && ip link set lo up && touch ready &&
+    echo $name >/etc/hostname && echo 127.0.0.1 localhost >/etc/hosts && ip link set lo up && touch ready &&
     while :; do sleep 2147483647 & wait; done" --mount --uts --pid --fork --kill-child --mount-proc
   protect "$name" || { off "$name"; exit 1; }
   subnet=10.61.$number
@@ -143,6 +143,8 @@ up() {
   else
     connect .router "lan$number" "$name" "$subnet"
   fi
+  # `hostname -i` prints the address that the name has here.
+  inside "$name" sh -c 'echo "$1 $0" >>/etc/hosts' "$name" "$subnet.2"
   inside "$name" nft -f - <<END
 # Only the ports that docs/guides/multi-host.md names are open to other hosts.
 table inet firewall {
