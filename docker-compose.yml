@@ -71,6 +71,8 @@ services:
       FLOTILLA_TIMEOUT: ${FLOTILLA_TIMEOUT:-120}
       FLOTILLA_PROJECT: ${COMPOSE_PROJECT_NAME:-}
       FLOTILLA_HOST_WORKSPACE: ${FLOTILLA_WORKSPACE:-./workspace}
+      # If this is true, the nodes start without a cluster, for kubeadm (docs/guides/blank-nodes.md).
+      FLOTILLA_BLANK:
       # An exported snapshot in the workspace, from which a new cluster is created.
       FLOTILLA_FROM:
       FLOTILLA_ALLOW_HOST_ACCESS:

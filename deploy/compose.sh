@@ -55,6 +55,20 @@ share_kubeconfig() {
   echo "Wrote no kubeconfig, because kubeconfig.yaml and $name in the workspace have other contexts." >&2
 }
 
+is_blank() {
+  grep -q '"blank": *{' "$FLOTILLA_HOME/$CLUSTER/cluster.json"
+}
+
+# Blank nodes get a new CA from each `kubeadm init`. `flotilla up` then waits for the API, and updates this container's kubeconfig.
+follow_kubeadm() {
+  shared=
+  while :; do
+    ca=$(grep -o '"caHash": *"[^"]*"' "$FLOTILLA_HOME/$CLUSTER/cluster.json")
+    if [ "$ca" != "$shared" ]; then run_flotilla up && share_kubeconfig && shared=$ca; fi
+    sleep 2 & wait $!
+  done
+}
+
 print_credentials() {
   grep -oE '(server|-data): .*' "$1" | sort
 }
@@ -98,7 +112,7 @@ TEXT
 # A retry resumes a start that has timed out on an overloaded host.
 start_cluster() {
   for attempt in $(seq $MAX_ATTEMPTS); do
-    apply_options "$@" && remove_surplus_workers && share_kubeconfig && return
+    apply_options "$@" && remove_surplus_workers && { is_blank || share_kubeconfig; } && return
     code=$?
     report_failure
     [ $code = 2 ] && break # an invalid option, or one that this cluster can't get any more
@@ -121,6 +135,7 @@ TEXT
     report_failure
   fi
 
+  if [ -e "$IS_UP" ] && is_blank; then follow_kubeadm; fi
   # PID 1 inherits orphaned processes, which `wait` reaps.
   while :; do sleep 10 & wait $!; done
 }

@@ -144,6 +144,7 @@ case "${1:-up}" in
     # Tracing ends when the variable that has turned it on is gone.
     if [ -z "${FLOTILLA_TRACING:-}" ] && grep -qs -e --tracing= "$LAST_OPTIONS"; then set -- --tracing=off "$@"; fi
     case ${FLOTILLA_ALLOW_HOST_ACCESS:-} in 1 | true | yes) set -- "$@" --allow-host-access ;; esac
+    case ${FLOTILLA_BLANK:-} in 1 | true | yes) set -- "$@" --blank ;; esac
     whole_cluster "$@" ${FLOTILLA_TRACING:+"--tracing=$FLOTILLA_TRACING"} ${FLOTILLA_RUNTIME:+"--runtime=$FLOTILLA_RUNTIME"} ${FLOTILLA_FROM:+"--from=$FLOTILLA_FROM"}
     ;;
   agent)

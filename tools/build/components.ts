@@ -36,7 +36,7 @@ const PROGRAMS = {
   cli: "cluster/cli/src/main.ts",
   etcdctl: "cluster/cli/src/etcdctl/main.ts",
   crictl: "cluster/cli/src/crictl/main.ts",
-  kubeadm: "cluster/cli/src/kubeadm/main.ts",
+  kubeadm: "cluster/bootstrap/src/kubeadm/main.ts",
   "node-tools": "cluster/cli/src/node-tools/main.ts",
   kubectl: "cluster/cli/src/kubectl/main.ts",
   envtest: "cluster/cli/src/envtest/main.ts",

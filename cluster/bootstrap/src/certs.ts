@@ -7,7 +7,6 @@ import {
   type ManagedCertificate,
   parseExpiryMs,
   renewCertificate,
-  SUPER_ADMIN_CERTIFICATE,
   systemFiles,
 } from "@flotilla/cluster-spec/certificates/index.ts";
 import { KUBELET_CERTIFICATE } from "./certificates.ts";
@@ -20,7 +19,6 @@ const EXPIRY_WARNING_MS = 30 * 86_400_000;
 /** The certificates of a control plane host, in kubeadm's order. A worker has only the last one. */
 const HOST_CERTIFICATES: readonly ManagedCertificate[] = [
   ...CERTIFICATES,
-  SUPER_ADMIN_CERTIFICATE,
   {
     name: "kubelet.conf",
     description: "certificate for the kubelet to use",

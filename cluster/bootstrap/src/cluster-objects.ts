@@ -11,11 +11,10 @@ import {
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { type ClusterSpec, DNS_DOMAIN, dnsAddress, failoverFlags } from "@flotilla/cluster-spec";
-import { putObject } from "@flotilla/cluster-spec/addons/index.ts";
+import { NODE_GROUP, putObject, ROTATION_BINDING } from "@flotilla/cluster-spec/addons/index.ts";
 import { stringify } from "yaml";
 import { ADMINS } from "./certificates.ts";
 import { KUBERNETES } from "./layout.ts";
-import { NODE_GROUP } from "./tokens.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
 const SYSTEM = "kube-system";
@@ -57,11 +56,7 @@ export const BOOTSTRAP_PERMISSIONS = [
   binding("kubeadm:get-nodes", "kubeadm:get-nodes", group(NODE_GROUP)),
   binding("kubeadm:kubelet-bootstrap", "system:node-bootstrapper", group(NODE_GROUP)),
   binding("kubeadm:node-autoapprove-bootstrap", `${REQUESTS}:nodeclient`, group(NODE_GROUP)),
-  binding(
-    "kubeadm:node-autoapprove-certificate-rotation",
-    `${REQUESTS}:selfnodeclient`,
-    group("system:nodes"),
-  ),
+  ROTATION_BINDING,
 ];
 
 /** The KubeletConfiguration shared by all nodes, as kubeadm writes it. */
@@ -100,36 +95,6 @@ function nodeTimeouts(spec: ClusterSpec): object {
     ...(frequency && { nodeStatusUpdateFrequency: frequency }),
   };
 }
-
-/** The kubelet-config ConfigMap, and the RBAC objects to read it. */
-export const kubeletConfigObjects = (configuration: string) => [
-  {
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name: "kubelet-config", namespace: SYSTEM },
-    data: { kubelet: configuration },
-  },
-  {
-    apiVersion: `${GROUP}/v1`,
-    kind: "Role",
-    metadata: { name: "kubeadm:kubelet-config", namespace: SYSTEM },
-    rules: [
-      {
-        apiGroups: [""],
-        resources: ["configmaps"],
-        resourceNames: ["kubelet-config"],
-        verbs: ["get"],
-      },
-    ],
-  },
-  {
-    apiVersion: `${GROUP}/v1`,
-    kind: "RoleBinding",
-    metadata: { name: "kubeadm:kubelet-config", namespace: SYSTEM },
-    roleRef: { apiGroup: GROUP, kind: "Role", name: "kubeadm:kubelet-config" },
-    subjects: [group("system:nodes"), group(NODE_GROUP)],
-  },
-];
 
 /** Allows bootstrap tokens to read the encrypted certificates shared by all control plane nodes. */
 export const CERTS_PERMISSIONS = [

@@ -1,13 +1,12 @@
+import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join as joinPath } from "node:path";
 import { FAILOVER_MODES } from "@flotilla/cluster-spec";
 import { createBootstrapToken } from "@flotilla/pki";
-import { Argument, Command, Option } from "commander";
-import { CERTIFICATE_NAMES, checkExpiration } from "./certs.ts";
+import { type Command, Option } from "commander";
 import { createClient } from "./control-plane.ts";
-import type { HostDeps } from "./dependencies.ts";
+import type { CommandDeps, Machine, MachineDeps } from "./dependencies.ts";
 import { addressToward } from "./host-address.ts";
-import { printImages, saveImages } from "./image-archive.ts";
 import { init } from "./init.ts";
 import { join } from "./join.ts";
 import { KUBERNETES } from "./layout.ts";
@@ -19,62 +18,67 @@ import {
   parseControlPlaneEndpoint,
   parseDurationFlag,
   parseEndpoint,
+  parseKubernetesVersion,
   parseList,
   parseNodeName,
   parseToken,
   parseUsages,
 } from "./options.ts";
-import { printPodNetwork } from "./pod-network.ts";
-import { renewCertificates } from "./renew-certificates.ts";
+import { wrapError } from "./output.ts";
 import { reset } from "./reset.ts";
 import { createCertificateKey, uploadCertificates } from "./shared-certificates.ts";
 import { createToken, deleteTokens, printTokens } from "./token-commands.ts";
 
 const DAY_MS = 86_400_000;
 const DISCOVERY_TIMEOUT_MS = 300_000;
-const ADMIN = joinPath(KUBERNETES, "admin.conf");
+export const ADMIN = joinPath(KUBERNETES, "admin.conf");
 const IGNORE = [
   "--ignore-preflight-errors <checks>",
   "checks whose errors will be shown as warnings, such as Port-10250,DirAvailable--var-lib-etcd; all ignores errors from all checks",
 ] as const;
 
 /**
- * The commands that turn hosts into nodes of a cluster. Options that exist in kubeadm have the same
- * names and defaults.
+ * Adds `init`, `join`, `token` and `reset`. Options that exist in kubeadm have the same names and
+ * defaults.
  */
-export function hostCommands(deps: HostDeps, onVerbosity: (level: string) => void): Command {
-  const program = new Command(deps.program).exitOverride();
+export function addNodeCommands(program: Command, deps: MachineDeps): void {
   initCommand(program, deps);
   joinCommand(program, deps);
   tokenCommands(program, deps);
-  configCommands(program, deps);
-  certsCommands(program, deps);
 
   program
     .command("reset")
     .description(
-      "Performs a best effort revert of changes made to this host by 'flotilla init' or 'flotilla join'.",
+      `Performs a best effort revert of changes made to this host by '${deps.program} init' or '${deps.program} join'.`,
     )
     .option("-f, --force", "reset the node without prompting for confirmation")
     .option(...IGNORE, parseList)
     .action(({ force = false, ignorePreflightErrors = [] }) =>
       reset(deps, { force, ignored: ignorePreflightErrors }),
     );
-
-  for (const command of allCommands(program)) {
-    command.exitOverride().allowExcessArguments(false);
-    command
-      .option(
-        "--v <level>",
-        "number for the log level verbosity; from 5 on, errors have a stack trace",
-      )
-      .on("option:v", onVerbosity);
-  }
-  return program;
 }
 
-const allCommands = ({ commands }: Command): Command[] =>
-  commands.flatMap((command) => [command, ...allCommands(command)]);
+/** @throws Error if a flag contradicts what a blank node is */
+function checkGiven({ given }: Machine, options: Record<string, string | undefined>): void {
+  if (!given) return;
+
+  const inClusterFile = (field: string) =>
+    `For another one, create the nodes with networking.${field} in a cluster file`;
+  const flags = [
+    ["--node-name", options["nodeName"], given.name, "That is this node's name"],
+    [
+      "--apiserver-advertise-address",
+      options["apiserverAdvertiseAddress"],
+      given.address,
+      "That is this node's address",
+    ],
+    ["--pod-network-cidr", options["podNetworkCidr"], given.podSubnet, inClusterFile("podSubnet")],
+    ["--service-cidr", options["serviceCidr"], given.serviceSubnet, inClusterFile("serviceSubnet")],
+  ];
+  for (const [flag, value, expected, advice] of flags)
+    if (value !== undefined && value !== expected)
+      throw new Error(`${flag} must be ${expected}, not ${value}. ${advice}`);
+}
 
 const defaultAddress = (): Promise<string> =>
   addressToward().catch((cause) => {
@@ -88,8 +92,9 @@ const defaultAddress = (): Promise<string> =>
 
 const defaultNodeName = (): string => hostname().toLowerCase();
 
-function initCommand(program: Command, deps: HostDeps): void {
-  program
+function initCommand(program: Command, deps: MachineDeps): void {
+  const { given, loadBalancer } = deps.machine;
+  const command = program
     .command("init")
     .description(
       "Run this command in order to set up the Kubernetes control plane on this host. It prints the command for the other hosts.",
@@ -106,7 +111,7 @@ function initCommand(program: Command, deps: HostDeps): void {
     )
     .option(
       "--control-plane-endpoint <host:port>",
-      "a stable address for the control plane, such as that of a load balancer. Without it, only workers can join",
+      `a stable address for the control plane, such as ${loadBalancer ? `the load balancer ${loadBalancer}` : "that of a load balancer"}. Without it, only workers can join`,
       parseControlPlaneEndpoint,
     )
     .option("--node-name <name>", "specify the node name (default: the host name)", parseNodeName)
@@ -114,13 +119,13 @@ function initCommand(program: Command, deps: HostDeps): void {
       "--pod-network-cidr <range>",
       "pod CIDR; each node gets a /24 of it",
       cidrParser("pod"),
-      "10.244.0.0/16",
+      given?.podSubnet ?? "10.244.0.0/16",
     )
     .option(
       "--service-cidr <range>",
       "range of IP addresses for services",
       cidrParser("service"),
-      "10.96.0.0/12",
+      given?.serviceSubnet ?? "10.96.0.0/12",
     )
     .option(
       "--token <token>",
@@ -133,17 +138,11 @@ function initCommand(program: Command, deps: HostDeps): void {
       parseDurationFlag,
     )
     .option("--skip-token-print", "skip printing of the bootstrap token")
+    .option("--config <file>", "path to a kubeadm configuration file, instead of these flags")
     .option(
-      "--encrypt-pod-network",
-      "encrypt the packets between the pods of different hosts, by AES-256-GCM",
-    )
-    .addOption(
-      new Option(
-        "--failover <speed>",
-        "fast: shorter elections, leases and node timeouts than upstream's, and retries in kube-proxy",
-      )
-        .choices(FAILOVER_MODES)
-        .default("default"),
+      "--kubernetes-version <version>",
+      "the version of the control plane; only this program's own is available",
+      parseKubernetesVersion,
     )
     .option(
       "--upload-certs",
@@ -159,20 +158,22 @@ function initCommand(program: Command, deps: HostDeps): void {
       "[phase...]",
       "'phase upload-certs' only uploads the certificates of a control plane that exists",
     )
+    .hook("preAction", applyConfigFile)
     .action(async (args: string[], options) => {
       if (args.length > 0) return runPhase(deps, args.join(" "), options);
       if (options.certificateKey && !options.uploadCerts)
         throw new Error("cannot use --certificate-key without --upload-certs");
+      checkGiven(deps.machine, options);
       checkCidrs(options.podNetworkCidr, options.serviceCidr);
 
       await init(deps, {
-        nodeName: options.nodeName ?? defaultNodeName(),
-        address: options.apiserverAdvertiseAddress ?? (await defaultAddress()),
+        nodeName: given?.name ?? options.nodeName ?? defaultNodeName(),
+        address: given?.address ?? options.apiserverAdvertiseAddress ?? (await defaultAddress()),
         controlPlaneEndpoint: options.controlPlaneEndpoint ?? "",
         certificateNames: options.apiserverCertExtraSans ?? [],
         podSubnet: options.podNetworkCidr,
         serviceSubnet: options.serviceCidr,
-        failover: options.failover,
+        failover: given?.failover ?? options.failover,
         token: options.token,
         tokenTtlMs: options.tokenTtl ?? DAY_MS,
         skipTokenPrint: options.skipTokenPrint === true,
@@ -182,10 +183,63 @@ function initCommand(program: Command, deps: HostDeps): void {
         ignored: options.ignorePreflightErrors ?? [],
       });
     });
+  if (given) return;
+
+  command
+    .option(
+      "--encrypt-pod-network",
+      "encrypt the packets between the pods of different hosts, by AES-256-GCM",
+    )
+    .addOption(
+      new Option(
+        "--failover <speed>",
+        "fast: shorter elections, leases and node timeouts than upstream's, and retries in kube-proxy",
+      )
+        .choices(FAILOVER_MODES)
+        .default("default"),
+    );
+}
+
+/** As in kubeadm, only these may accompany --config. */
+const MIXABLE = [
+  "config",
+  "ignorePreflightErrors",
+  "skipTokenPrint",
+  "uploadCerts",
+  "v",
+  "nodeName",
+];
+
+/** Sets the options of `init` from the file that --config names. */
+async function applyConfigFile(command: Command): Promise<void> {
+  const path: string | undefined = command.getOptionValue("config");
+  if (path === undefined) return;
+
+  const isGiven = (option: Option) =>
+    command.getOptionValueSource(option.attributeName()) === "cli";
+  const mixed = command.options.filter(
+    (option) => isGiven(option) && !MIXABLE.includes(option.attributeName()),
+  );
+  if (mixed.length > 0)
+    throw new Error(
+      `can not mix '--config' with arguments [${mixed.map((option) => option.name()).join(" ")}]`,
+    );
+
+  const { toInitFlags } = await import("./init-config.ts");
+  const values = toInitFlags(readFileSync(path, "utf8"), path);
+  for (const option of command.options) {
+    const value = values.get(option.long ?? "");
+    if (value === undefined || isGiven(option)) continue;
+    try {
+      command.setOptionValue(option.attributeName(), option.parseArg?.(value, undefined));
+    } catch (error) {
+      throw wrapError(`${path}: invalid value ${JSON.stringify(value)}`, error);
+    }
+  }
 }
 
 async function runPhase(
-  deps: HostDeps,
+  deps: MachineDeps,
   args: string,
   { certificateKey }: { certificateKey?: string },
 ): Promise<void> {
@@ -202,12 +256,13 @@ async function runPhase(
 const UNSAFE =
   "using token-based discovery without caCertHashes can be unsafe. Pass --discovery-token-ca-cert-hash, or --discovery-token-unsafe-skip-ca-verification to continue";
 
-function joinCommand(program: Command, deps: HostDeps): void {
-  program
+function joinCommand(program: Command, deps: MachineDeps): void {
+  const { given } = deps.machine;
+  const command = program
     .command("join")
     .argument("<api-server-endpoint>", "address of the API Server, host:port", parseEndpoint)
     .description(
-      "Run this on any host that should join an existing cluster. 'flotilla init' and 'flotilla token create --print-join-command' print it with its options.",
+      `Run this on any host that should join an existing cluster. '${deps.program} init' and '${deps.program} token create --print-join-command' print it with its options.`,
     )
     .option(
       "--token <token>",
@@ -241,10 +296,6 @@ function joinCommand(program: Command, deps: HostDeps): void {
     .option("--node-name <name>", "specify the node name (default: the host name)", parseNodeName)
     .option("--control-plane", "create a new control plane instance on this node")
     .option(
-      "--behind-nat",
-      "this host is behind NAT: the other hosts reach it over the pod network, which must be encrypted",
-    )
-    .option(
       "--certificate-key <key>",
       "use this key to decrypt the certificate secrets uploaded by init",
       parseCertificateKey,
@@ -265,7 +316,7 @@ function joinCommand(program: Command, deps: HostDeps): void {
       const bootstrapToken = options.tlsBootstrapToken ?? options.token;
       if (!discoveryToken || !bootstrapToken)
         throw new Error(
-          "the bootstrap token is invalid: pass --token, which 'flotilla token create' prints",
+          `the bootstrap token is invalid: pass --token, which '${deps.program} token create' prints`,
         );
 
       if (!options.controlPlane && (options.certificateKey || options.apiserverCertExtraSans))
@@ -277,18 +328,19 @@ function joinCommand(program: Command, deps: HostDeps): void {
           "cannot use --behind-nat with --control-plane: all hosts have to reach a control plane",
         );
 
+      checkGiven(deps.machine, options);
       const hashes = options.discoveryTokenCaCertHash ?? [];
       if (hashes.length === 0 && !options.discoveryTokenUnsafeSkipCaVerification)
         throw new Error(UNSAFE);
 
       await join(deps, {
-        nodeName: options.nodeName ?? defaultNodeName(),
+        nodeName: given?.name ?? options.nodeName ?? defaultNodeName(),
         endpoint,
         discoveryToken,
         bootstrapToken,
         hashes,
         discoveryTimeoutMs: options.discoveryTimeout ?? DISCOVERY_TIMEOUT_MS,
-        address: options.apiserverAdvertiseAddress,
+        address: given?.address ?? options.apiserverAdvertiseAddress,
         behindNat: options.behindNat === true,
         controlPlane: options.controlPlane
           ? {
@@ -299,61 +351,15 @@ function joinCommand(program: Command, deps: HostDeps): void {
         ignored: options.ignorePreflightErrors ?? [],
       });
     });
+  if (given) return;
+
+  command.option(
+    "--behind-nat",
+    "this host is behind NAT: the other hosts reach it over the pod network, which must be encrypted",
+  );
 }
 
-function configCommands(program: Command, deps: HostDeps): void {
-  const config = program
-    .command("config")
-    .description("Manage images and manifests for use with kubeadm.");
-  const images = config
-    .command("images")
-    .description(
-      "Manage the images of the cluster's own pods, for hosts with another container runtime.",
-    );
-  images
-    .command("list")
-    .description("Print a list of these images.")
-    .action(() => printImages(deps));
-  images
-    .command("save <file>")
-    .description("Write these images to an archive, for 'ctr --namespace k8s.io images import'.")
-    .action((file: string) => saveImages(deps, file));
-  config
-    .command("pod-network")
-    .description(
-      "Print the manifest of Flotilla's pod network, for 'kubectl apply -f -' in a cluster that kubeadm created.",
-    )
-    .option("--kubeconfig <file>", "the kubeconfig file to use when talking to the cluster", ADMIN)
-    .action(({ kubeconfig }) => printPodNetwork(deps, kubeconfig));
-}
-
-function certsCommands(program: Command, deps: HostDeps): void {
-  const certs = program
-    .command("certs")
-    .description("Commands related to handling Kubernetes certificates.");
-  certs
-    .command("check-expiration")
-    .description("Check certificates expiration for this host.")
-    .action(() => checkExpiration(deps));
-  certs
-    .command("renew")
-    .addArgument(
-      new Argument("<certificate>", "which certificate to renew").choices([
-        "all",
-        ...CERTIFICATE_NAMES,
-      ]),
-    )
-    .description(
-      "Renew certificates of a control plane, which its own CAs sign. Components that use them must be restarted.",
-    )
-    .option(
-      "--restart",
-      "restart kube-apiserver, kube-controller-manager, kube-scheduler, etcd and the kubelet afterwards",
-    )
-    .action((name: string, { restart = false }) => renewCertificates(deps, name, restart));
-}
-
-function tokenCommands(program: Command, deps: HostDeps): void {
+function tokenCommands(program: Command, deps: CommandDeps): void {
   const token = program
     .command("token")
     .description("Manage bootstrap tokens, with which hosts join the cluster.");
@@ -374,7 +380,7 @@ function tokenCommands(program: Command, deps: HostDeps): void {
   )
     .option(
       "--print-join-command",
-      "print the full 'flotilla join' command needed to join the cluster using the token",
+      `print the full '${deps.program} join' command needed to join the cluster using the token`,
     )
     .option(
       "--certificate-key <key>",

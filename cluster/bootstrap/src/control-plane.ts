@@ -2,15 +2,16 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { joinHostPort, retry } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
-import { apiServiceAddress, type ClusterSpec, type Failover } from "@flotilla/cluster-spec";
+import { apiServiceAddress, type ClusterSpec } from "@flotilla/cluster-spec";
 import {
   componentImage,
+  componentVolumes,
   controlPlanePods,
   staticPodManifest,
 } from "@flotilla/cluster-spec/manifests/index.ts";
 import { replaceFile } from "@flotilla/process";
 import { writeControlPlaneCredentials } from "./certificates.ts";
-import type { HostDeps } from "./dependencies.ts";
+import type { ClusterSettings, CommandDeps, MachineDeps } from "./dependencies.ts";
 import { isHealthy } from "./health-probe.ts";
 import { type HostLayout, KUBERNETES } from "./layout.ts";
 import {
@@ -26,35 +27,11 @@ export const API_PORT = 6443;
 const PORTS = [API_PORT, 10259, 10257, 2379, 2380];
 const COMPONENTS = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"];
 
-export interface ClusterSettings {
-  podSubnet: string;
-  serviceSubnet: string;
-  /** Stable address (host:port) of the control plane. Empty if there is none. */
-  controlPlaneEndpoint: string;
-  failover: Failover;
-}
-
-/**
- * Returns the spec for this control plane node. It lists no other node: the API server uses only
- * the local etcd member.
- */
-export const buildSpec = (
-  node: { name: string; address: string },
-  { podSubnet, serviceSubnet, controlPlaneEndpoint, failover }: ClusterSettings,
-): ClusterSpec => ({
-  name: "kubernetes",
-  nodes: [{ ...node, role: "control-plane" }],
-  runtime: "process",
-  failover,
-  apiPort: API_PORT,
-  loadBalancer: controlPlaneEndpoint
-    ? controlPlaneEndpoint.slice(0, controlPlaneEndpoint.lastIndexOf(":"))
-    : node.address,
-  dockerEndpoint: "",
-  network: { podSubnet, serviceSubnet, nodeSubnet: "" },
-  flags: {},
-  multiHost: { controlPlaneEndpoint },
-});
+/** Returns the name or address at which nodes reach the API. */
+export const getApiHost = (
+  node: { address: string },
+  { controlPlaneEndpoint }: ClusterSettings,
+): string => controlPlaneEndpoint.replace(/:\d+$/, "") || node.address;
 
 /** Preflight checks for control plane nodes, in addition to `nodeChecks`. */
 export const controlPlaneChecks = ({ host }: HostLayout): Check[] => [
@@ -68,7 +45,7 @@ export const controlPlaneChecks = ({ host }: HostLayout): Check[] => [
  * @param certificateNames extra SANs for the API server's certificate
  */
 export function writeCredentials(
-  { clock, random, terminal }: HostDeps,
+  { clock, random, terminal }: CommandDeps,
   spec: ClusterSpec,
   certificateNames: readonly string[],
 ): void {
@@ -87,7 +64,7 @@ export function writeCredentials(
 
 /** Writes the static pods of these components. */
 export function writeManifests(
-  { terminal }: HostDeps,
+  { terminal }: CommandDeps,
   { host }: HostLayout,
   spec: ClusterSpec,
   components = COMPONENTS,
@@ -101,23 +78,26 @@ export function writeManifests(
     );
     replaceFile(
       join(host.manifests, `${pod.component}.yaml`),
-      staticPodManifest(pod, componentImage(pod.component, spec)),
+      staticPodManifest(
+        pod,
+        componentImage(pod.component, spec),
+        componentVolumes(spec, pod.component),
+      ),
       0o600,
     );
   }
 }
 
 /** Creates a client from a kubeconfig in /etc/kubernetes. */
-export const createClient = ({ connect }: HostDeps, file: string): ApiClient =>
+export const createClient = ({ connect }: CommandDeps, file: string): ApiClient =>
   connect(loadKubeconfig(join(KUBERNETES, file), (path) => readFileSync(path, "utf8")));
 
 export async function waitForControlPlane(
-  deps: HostDeps,
-  layout: HostLayout,
+  deps: MachineDeps,
   { nodes }: ClusterSpec,
 ): Promise<void> {
   const { clock, terminal } = deps;
-  await waitForKubelet(layout, deps, terminal);
+  await waitForKubelet(deps);
   terminal.print(
     `[control-plane-check] Waiting for healthy control plane components. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`,
   );
@@ -142,7 +122,7 @@ export async function waitForControlPlane(
 }
 
 export async function markControlPlanePhase(
-  { clock, terminal }: HostDeps,
+  { clock, terminal }: CommandDeps,
   client: ApiClient,
   name: string,
 ): Promise<void> {

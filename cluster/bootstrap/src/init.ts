@@ -3,26 +3,17 @@ import { join } from "node:path";
 import { GIT_VERSION } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
-import { failoverArgs, getInstallDirs } from "@flotilla/cluster-spec";
 import {
   applyAddons,
   clusterInfo,
   ENCRYPTION_KEY,
   kubeadmConfig,
-} from "@flotilla/cluster-spec/addons/index.ts";
-import { componentImage } from "@flotilla/cluster-spec/manifests/index.ts";
-import { type BootstrapToken, createBootstrapToken } from "@flotilla/pki";
-import { claimHost, foreignKeyChecks, foreignNodeChecks } from "./claim.ts";
-import {
-  adminBinding,
-  BOOTSTRAP_PERMISSIONS,
   kubeletConfigObjects,
-  kubeletConfiguration,
-  putAll,
-} from "./cluster-objects.ts";
+} from "@flotilla/cluster-spec/addons/index.ts";
+import { type BootstrapToken, createBootstrapToken } from "@flotilla/pki";
+import { foreignKeyChecks } from "./claim.ts";
+import { adminBinding, BOOTSTRAP_PERMISSIONS, putAll } from "./cluster-objects.ts";
 import {
-  buildSpec,
-  type ClusterSettings,
   controlPlaneChecks,
   createClient,
   markControlPlanePhase,
@@ -30,13 +21,11 @@ import {
   writeCredentials,
   writeManifests,
 } from "./control-plane.ts";
-import type { HostDeps } from "./dependencies.ts";
-import { hostInstall } from "./install.ts";
+import type { ClusterSettings, MachineDeps } from "./dependencies.ts";
 import { joinText } from "./join-command.ts";
 import { type HostLayout, hostLayout, KUBERNETES } from "./layout.ts";
-import { startNode } from "./node-start.ts";
 import { phase } from "./output.ts";
-import { fileAvailable, isRoot, nodeChecks, runChecks } from "./preflight.ts";
+import { fileAvailable, isRoot, runChecks } from "./preflight.ts";
 import { createCertificateKey, uploadCertificates } from "./shared-certificates.ts";
 import { tokenSecret } from "./tokens.ts";
 
@@ -55,8 +44,6 @@ export interface InitOptions extends ClusterSettings {
   uploadCerts: boolean | "permanent";
   /** The key that encrypts uploaded certificates. Generated if undefined. */
   certificateKey: string | undefined;
-  /** Whether packets between the pods of different hosts are encrypted. */
-  encryptPodNetwork: boolean;
   ignored: readonly string[];
 }
 
@@ -64,37 +51,27 @@ export interface InitOptions extends ClusterSettings {
 const KEY_BYTES = 32;
 
 /** Makes this host the first control plane of a new cluster, with the phases of `kubeadm init`. */
-export async function init(deps: HostDeps, options: InitOptions): Promise<void> {
-  const { terminal, clock } = deps;
+export async function init(deps: MachineDeps, options: InitOptions): Promise<void> {
+  const { terminal, clock, machine } = deps;
   const layout = hostLayout(options.nodeName);
   const node = { name: options.nodeName, address: options.address };
   const { encryptPodNetwork } = options;
-  const spec = {
-    ...buildSpec(node, options),
-    multiHost: { controlPlaneEndpoint: options.controlPlaneEndpoint, encryptPodNetwork },
-  };
+  const spec = machine.buildSpec(node, options);
   const token = options.token ?? createBootstrapToken(deps.random);
   const certificateKey = options.uploadCerts
     ? (options.certificateKey ?? createCertificateKey(deps.random))
     : undefined;
 
   terminal.print(`[init] Using Kubernetes version: ${GIT_VERSION}`);
-  await phase("preflight", () => preflight(deps, layout, options.ignored));
-  await phase("preflight", () => claimHost(terminal, layout, node.name, true));
+  await phase("preflight", () => preflight(deps, layout, options));
+  await phase("preflight", () => machine.claim(node.name, "control-plane"));
   await phase("certs", () => writeCredentials(deps, spec, options.certificateNames));
 
   terminal.print(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
   await phase("control-plane", () => writeManifests(deps, layout, spec));
 
-  const configuration = kubeletConfiguration(spec);
-  const flags = failoverArgs(spec, "control-plane-kubelet");
-  await phase("kubelet-start", () =>
-    startNode(
-      layout,
-      { node: { ...node, failover: spec.failover }, configuration, flags, dist: deps.dist },
-      deps,
-    ),
-  );
+  const configuration = machine.formatKubeletConfiguration(spec);
+  await phase("kubelet-start", () => machine.startKubelet({ node, configuration, spec }));
 
   const client = createClient(deps, "super-admin.conf");
   try {
@@ -103,7 +80,7 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
       terminal.print(
         `[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory ${dir}`,
       );
-      return waitForControlPlane(deps, layout, spec);
+      return waitForControlPlane(deps, spec);
     });
 
     await phase("upload-config", async () => {
@@ -127,7 +104,7 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
     await phase("bootstrap-token", () => createToken(deps, client, options, spec, token));
     await phase("addon", async () => {
       if (encryptPodNetwork) await putAll(client, clock, [encryptionKey(deps)]);
-      await installAddons(deps, client, layout, spec);
+      await installAddons(deps, client, spec);
     });
   } finally {
     client.close();
@@ -139,26 +116,23 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
 }
 
 async function preflight(
-  { terminal, path }: HostDeps,
+  { terminal, machine }: MachineDeps,
   layout: HostLayout,
-  ignored: readonly string[],
+  { nodeName, ignored }: InitOptions,
 ): Promise<void> {
   terminal.print("[preflight] Running pre-flight checks");
   await runChecks([isRoot], ignored, terminal);
   const checks = [
     ...controlPlaneChecks(layout),
     fileAvailable(join(KUBERNETES, "kubelet.conf")),
-    ...nodeChecks(path),
+    ...machine.listChecks(nodeName),
+    ...foreignKeyChecks(layout, false),
   ];
-  await runChecks(
-    [...checks, ...foreignNodeChecks(layout), ...foreignKeyChecks(layout, false)],
-    ignored,
-    terminal,
-  );
+  await runChecks(checks, ignored, terminal);
 }
 
 async function createToken(
-  { clock, terminal }: HostDeps,
+  { clock, terminal, program }: MachineDeps,
   client: ApiClient,
   { tokenTtlMs, skipTokenPrint }: InitOptions,
   spec: ClusterSpec,
@@ -167,7 +141,7 @@ async function createToken(
   const note = (line: string) => terminal.print(`[bootstrap-token] ${line}`);
   if (!skipTokenPrint) note(`Using token: ${token.id}.${token.secret}`);
   note("Configuring bootstrap tokens, cluster-info ConfigMap, RBAC Roles");
-  const description = "The default bootstrap token generated by 'flotilla init'.";
+  const description = `The default bootstrap token generated by '${program} init'.`;
   await putAll(client, clock, [
     tokenSecret({ token, ttlMs: tokenTtlMs, description }, clock.now()),
   ]);
@@ -200,7 +174,7 @@ async function createToken(
 const publicKubeconfig = (spec: ClusterSpec): string =>
   clusterInfo(readFileSync(join(KUBERNETES, "admin.conf"), "utf8"), spec.loadBalancer);
 
-const encryptionKey = ({ random }: HostDeps): object => ({
+const encryptionKey = ({ random }: MachineDeps): object => ({
   apiVersion: "v1",
   kind: "Secret",
   metadata: { name: ENCRYPTION_KEY, namespace: "kube-system" },
@@ -211,27 +185,21 @@ const encryptionKey = ({ random }: HostDeps): object => ({
 const DNS_REPLICAS = 2;
 
 async function installAddons(
-  { clock, terminal }: HostDeps,
+  { clock, terminal, machine }: MachineDeps,
   client: ApiClient,
-  layout: HostLayout,
   spec: ClusterSpec,
 ): Promise<void> {
-  const params = {
-    spec,
-    image: (component: string) => componentImage(component, spec),
-    installDirs: getInstallDirs(hostInstall(layout)),
-    dnsReplicas: DNS_REPLICAS,
-  };
+  const params = { ...machine.getAddonConfig(spec), dnsReplicas: DNS_REPLICAS };
   await applyAddons(client, clock, params, {
     kubeconfig: publicKubeconfig(spec),
     config: JSON.stringify(spec),
   });
-  for (const name of ["DNS", "kube-proxy", "pod-network"])
+  for (const name of ["DNS", "kube-proxy", ...(spec.disableDefaultCNI ? [] : ["pod-network"])])
     terminal.print(`[addons] Applied essential addon: ${name}`);
 }
 
 function doneText(
-  { program }: HostDeps,
+  { program, machine }: MachineDeps,
   { skipTokenPrint, controlPlaneEndpoint }: InitOptions,
   token: BootstrapToken,
   certificateKey: string | undefined,
@@ -244,7 +212,7 @@ function doneText(
     token: skipTokenPrint ? "<value withheld>" : `${token.id}.${token.secret}`,
   };
   const more = controlPlaneEndpoint
-    ? `\n${controlPlaneText(joinText(program, { ...params, certificateKey: certificateKey ?? "" }), certificateKey)}`
+    ? `\n${controlPlaneText(program, joinText(program, { ...params, certificateKey: certificateKey ?? "" }), certificateKey)}`
     : "";
   return `
 Your Kubernetes control-plane has initialized successfully!
@@ -259,7 +227,7 @@ Alternatively, if you are the root user, you can run:
 
   export KUBECONFIG=${KUBERNETES}/admin.conf
 
-The cluster has a pod network already: the DaemonSet pod-network in kube-system.
+${machine.networkNote}
 ${more}
 Then you can join any number of worker nodes by running the following on each as root:
 
@@ -267,7 +235,11 @@ ${joinText(program, params)}
 `;
 }
 
-function controlPlaneText(command: string, certificateKey: string | undefined): string {
+function controlPlaneText(
+  program: string,
+  command: string,
+  certificateKey: string | undefined,
+): string {
   if (!certificateKey) {
     return `You can now join any number of control-plane nodes by copying certificate authorities
 and service account keys on each node and then running the following as root:
@@ -281,6 +253,6 @@ and service account keys on each node and then running the following as root:
 
 Please note that the certificate-key gives access to cluster sensitive data, keep it secret!
 As a safeguard, uploaded-certs will be deleted in two hours; If necessary, you can use
-"flotilla init phase upload-certs --upload-certs" to reload certs afterward.
+"${program} init phase upload-certs --upload-certs" to reload certs afterward.
 `;
 }

@@ -4,14 +4,13 @@ import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { parse } from "yaml";
 import {
-  type ClusterSettings,
   createClient,
   markControlPlanePhase,
   waitForControlPlane,
   writeCredentials,
   writeManifests,
 } from "./control-plane.ts";
-import type { HostDeps } from "./dependencies.ts";
+import type { ClusterSettings, MachineDeps } from "./dependencies.ts";
 import { addLearner, promoteMember } from "./etcd.ts";
 import type { HostLayout } from "./layout.ts";
 import { downloadCertificates, missingCertificate } from "./shared-certificates.ts";
@@ -60,7 +59,7 @@ Please ensure that:
  * must be added to the cluster first.
  */
 export async function prepareControlPlane(
-  deps: HostDeps,
+  deps: MachineDeps,
   layout: HostLayout,
   spec: ClusterSpec,
   client: ApiClient,
@@ -80,7 +79,7 @@ export async function prepareControlPlane(
 
 /** Adds the etcd member and waits until this control plane node is healthy. */
 export async function startControlPlane(
-  deps: HostDeps,
+  deps: MachineDeps,
   layout: HostLayout,
   spec: ClusterSpec,
 ): Promise<void> {
@@ -104,14 +103,18 @@ export async function startControlPlane(
 
     const members = await addLearner(clock, others, node);
     terminal.print("[etcd] Announced new etcd member joining to the existing etcd cluster");
-    const etcd = { "initial-cluster": members, "initial-cluster-state": "existing" };
-    writeManifests(deps, layout, { ...spec, flags: { etcd } }, ["etcd"]);
+    const etcd = {
+      ...spec.flags.etcd,
+      "initial-cluster": members,
+      "initial-cluster-state": "existing",
+    };
+    writeManifests(deps, layout, { ...spec, flags: { ...spec.flags, etcd } }, ["etcd"]);
 
     terminal.print(
       "[etcd] Waiting for the new etcd member to join the cluster. This can take up to 2m0s",
     );
     await promoteMember(clock, others, node.address);
-    await waitForControlPlane(deps, layout, spec);
+    await waitForControlPlane(deps, spec);
     await markControlPlanePhase(deps, client, node.name);
   } finally {
     client.close();

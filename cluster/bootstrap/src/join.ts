@@ -2,13 +2,13 @@ import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join as joinPath } from "node:path";
 import { ConfigMaps, isConditionTrue, isNotFound, Nodes } from "@flotilla/api";
 import type { ApiClient, ClientConfig } from "@flotilla/client";
-import { type Failover, failoverArgs } from "@flotilla/cluster-spec";
+import type { Failover } from "@flotilla/cluster-spec";
 import { FAILOVER_KEY, POD_NETWORK } from "@flotilla/cluster-spec/addons/index.ts";
 import { type BootstrapToken, kubeconfigYaml } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
-import { claimHost, foreignKeyChecks, foreignNodeChecks } from "./claim.ts";
-import { buildSpec, controlPlaneChecks } from "./control-plane.ts";
-import type { HostDeps } from "./dependencies.ts";
+import { foreignKeyChecks } from "./claim.ts";
+import { controlPlaneChecks } from "./control-plane.ts";
+import type { KubeletStart, MachineDeps } from "./dependencies.ts";
 import { type DiscoveredCluster, discover } from "./discovery.ts";
 import { addressToward } from "./host-address.ts";
 import {
@@ -19,9 +19,9 @@ import {
   startControlPlane,
 } from "./join-control-plane.ts";
 import { type HostLayout, hostLayout, KUBERNETES } from "./layout.ts";
-import { startNode, waitForKubelet } from "./node-start.ts";
+import { waitForKubelet } from "./node-start.ts";
 import { phase, wrapError } from "./output.ts";
-import { fileAvailable, isRoot, nodeChecks, runChecks } from "./preflight.ts";
+import { fileAvailable, isRoot, runChecks } from "./preflight.ts";
 
 export interface JoinOptions {
   nodeName: string;
@@ -53,7 +53,7 @@ interface PreflightResult {
 }
 
 /** Makes this host a node of an existing cluster, with the phases of `kubeadm join`. */
-export async function join(deps: HostDeps, options: JoinOptions): Promise<void> {
+export async function join(deps: MachineDeps, options: JoinOptions): Promise<void> {
   const layout = hostLayout(options.nodeName);
   const found = await phase("preflight", () => preflight(deps, layout, options));
   const [host = ""] = options.endpoint.split(/:\d+$/);
@@ -63,12 +63,12 @@ export async function join(deps: HostDeps, options: JoinOptions): Promise<void> 
     ...(isFlotillaCluster(found.clusterConfiguration) ? [] : ["--cni-conf-dir="]),
     ...(options.behindNat ? ["--node-ip-in-pod-network"] : []),
   ];
-  const start = { node, configuration: found.kubeletConfiguration, flags, dist: deps.dist };
+  const start = { node, configuration: found.kubeletConfiguration, flags };
   const client = deps.connect(found.access);
   try {
     await phase("kubelet-start", () => rejectDuplicateNode(client, options.nodeName));
     await phase("preflight", () =>
-      claimHost(deps.terminal, layout, node.name, options.controlPlane !== undefined),
+      deps.machine.claim(node.name, options.controlPlane ? "control-plane" : "worker"),
     );
     if (options.controlPlane)
       await joinControlPlane(deps, layout, client, start, found, options.controlPlane);
@@ -78,22 +78,20 @@ export async function join(deps: HostDeps, options: JoinOptions): Promise<void> 
   }
 }
 
-type Start = Parameters<typeof startNode>[1];
-
 async function joinWorker(
-  deps: HostDeps,
+  deps: MachineDeps,
   layout: HostLayout,
-  start: Start,
+  start: KubeletStart,
   access: ClientConfig,
 ): Promise<void> {
   const { terminal } = deps;
   await phase("kubelet-start", () => {
     writeBootstrapKubeconfig(layout, access);
-    return startNode(layout, start, deps);
+    return deps.machine.startKubelet(start);
   });
   await phase("kubelet-wait-bootstrap", async () => {
     try {
-      await waitForKubelet(layout, deps, terminal);
+      await waitForKubelet(deps);
       terminal.print("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap");
       if (!existsSync(joinPath(layout.host.kubernetes, "kubelet.conf")))
         throw new Error("the kubelet did not obtain a certificate");
@@ -112,21 +110,21 @@ Run 'kubectl get nodes' on the control-plane to see this node join the cluster.
 }
 
 async function joinControlPlane(
-  deps: HostDeps,
+  deps: MachineDeps,
   layout: HostLayout,
   client: ApiClient,
-  start: Start,
+  start: KubeletStart,
   { clusterConfiguration, failover }: PreflightResult,
   options: NonNullable<JoinOptions["controlPlane"]>,
 ): Promise<void> {
-  const spec = buildSpec(start.node, { ...parseClusterSettings(clusterConfiguration), failover });
-  const flags = [...(start.flags ?? []), ...failoverArgs(spec, "control-plane-kubelet")];
+  const spec = deps.machine.buildSpec(start.node, {
+    ...parseClusterSettings(clusterConfiguration),
+    failover,
+  });
   await phase("control-plane-prepare", () =>
     prepareControlPlane(deps, layout, spec, client, options),
   );
-  await phase("kubelet-start", () =>
-    startNode(layout, { ...start, node: { ...start.node, failover }, flags }, deps),
-  );
+  await phase("kubelet-start", () => deps.machine.startKubelet({ ...start, spec }));
   await phase("control-plane-join", () => startControlPlane(deps, layout, spec));
   deps.terminal.print(`
 This node has joined the cluster and a new control plane instance was created:
@@ -146,11 +144,11 @@ Run 'kubectl get nodes' to see this node join the cluster.
 }
 
 async function preflight(
-  deps: HostDeps,
+  deps: MachineDeps,
   layout: HostLayout,
   options: JoinOptions,
 ): Promise<PreflightResult> {
-  const { terminal, path } = deps;
+  const { terminal, machine } = deps;
   terminal.print("[preflight] Running pre-flight checks");
   await runChecks([isRoot], options.ignored, terminal);
 
@@ -162,7 +160,7 @@ async function preflight(
       ]
     : [fileAvailable(joinPath(layout.host.pki, "ca.crt"))];
   await runChecks(
-    [...files.map(fileAvailable), ...more, ...nodeChecks(path), ...foreignNodeChecks(layout)],
+    [...files.map(fileAvailable), ...more, ...machine.listChecks(options.nodeName)],
     options.ignored,
     terminal,
   );

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { retry } from "@flotilla/base";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
-import { type BaseDeps, replaceFile } from "@flotilla/process";
-import type { HostDeps } from "./dependencies.ts";
+import { replaceFile } from "@flotilla/process";
+import type { HostDeps, MachineDeps } from "./dependencies.ts";
 import { isHealthy } from "./health-probe.ts";
 import { hostInstall, installBinaries } from "./install.ts";
-import type { HostLayout } from "./layout.ts";
+import { type HostLayout, hostLayout } from "./layout.ts";
 import { type NodeIdentity, writeNode } from "./node-file.ts";
 import { goDuration, type Terminal } from "./output.ts";
 import { flagsFile } from "./processes.ts";
@@ -29,8 +29,7 @@ export interface NodeStart {
 }
 
 /**
- * Installs what a node needs, writes the kubelet's settings, and starts it. kubeadm calls this the
- * phase `kubelet-start`.
+ * Installs what a host needs to be a node, writes the kubelet's settings, and starts it.
  */
 export async function startNode(
   layout: HostLayout,
@@ -51,19 +50,26 @@ export async function startNode(
     `--node-ip=${node.address}`,
     ...flags,
   ];
-  terminal.print(
-    `[kubelet-start] Writing kubelet environment file with flags to file ${JSON.stringify(layout.kubeletFlags)}`,
-  );
-  replaceFile(layout.kubeletFlags, flagsFile(kubeletFlags));
-  terminal.print(
-    `[kubelet-start] Writing kubelet configuration to file ${JSON.stringify(layout.kubeletConfig)}`,
-  );
-  replaceFile(layout.kubeletConfig, configuration);
+  writeKubeletFiles(terminal, flagsFile(kubeletFlags), configuration);
 
-  terminal.print("[kubelet-start] Starting the kubelet");
   if (supervise) return supervise(layout, node.name);
   const hint = await startSupervisor(layout);
   if (hint) terminal.print(`[kubelet-start] ${hint}`);
+}
+
+/** Writes kubeadm-flags.env and config.yaml, and announces the kubelet's start. */
+export function writeKubeletFiles(terminal: Terminal, flags: string, configuration: string): void {
+  const { kubeletFlags, kubeletConfig } = hostLayout("");
+  terminal.print(
+    `[kubelet-start] Writing kubelet environment file with flags to file ${JSON.stringify(kubeletFlags)}`,
+  );
+  replaceFile(kubeletFlags, flags);
+  terminal.print(
+    `[kubelet-start] Writing kubelet configuration to file ${JSON.stringify(kubeletConfig)}`,
+  );
+  replaceFile(kubeletConfig, configuration);
+
+  terminal.print("[kubelet-start] Starting the kubelet");
 }
 
 /** Installs the components and registers them as images for static pods. */
@@ -74,20 +80,16 @@ export async function installNode(layout: HostLayout, dist: string): Promise<voi
   } as ClusterSpec);
 }
 
-const KUBELET_HELP = (logs: string): string => `
+const KUBELET_HELP = (logHint: string): string => `
 Unfortunately, an error has occurred, likely caused by:
 	- The kubelet is not running
 	- The kubelet is unhealthy due to a misconfiguration of the node in some way (required cgroups disabled)
 
-Its log is ${logs}/kubelet.log
+${logHint}
 `;
 
 /** Waits until the kubelet's /healthz succeeds. */
-export async function waitForKubelet(
-  { logs }: HostLayout,
-  { clock }: BaseDeps,
-  terminal: Terminal,
-): Promise<void> {
+export async function waitForKubelet({ clock, terminal, machine }: MachineDeps): Promise<void> {
   const url = "http://127.0.0.1:10248/healthz";
   terminal.print(
     `[kubelet-check] Waiting for a healthy kubelet at ${url}. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`,
@@ -98,7 +100,7 @@ export async function waitForKubelet(
     isHealthy(url),
   ).catch((error) => {
     terminal.print(`[kubelet-check] The kubelet is not healthy after ${elapsed()}`);
-    terminal.print(KUBELET_HELP(logs));
+    terminal.print(KUBELET_HELP(machine.kubeletLogHint));
     throw error;
   });
   terminal.print(`[kubelet-check] The kubelet is healthy after ${elapsed()}`);

@@ -1,5 +1,13 @@
 import { isIP } from "node:net";
-import { getIpFamily, parseCidr, parseDuration, rangesOverlap } from "@flotilla/base";
+import {
+  getIpFamily,
+  KUBERNETES_MAJOR,
+  KUBERNETES_MINOR,
+  KUBERNETES_VERSION,
+  parseCidr,
+  parseDuration,
+  rangesOverlap,
+} from "@flotilla/base";
 import { type BootstrapToken, parseBootstrapToken } from "@flotilla/pki";
 import { InvalidArgumentError } from "commander";
 import { PATTERN } from "./tokens.ts";
@@ -44,6 +52,17 @@ export function checkCidrs(podSubnet: string, serviceSubnet: string): void {
   if (rangesOverlap(parseCidr(podSubnet)!, parseCidr(serviceSubnet)!)) {
     throw new Error(`--pod-network-cidr ${podSubnet} and --service-cidr ${serviceSubnet} overlap`);
   }
+}
+
+/** Accepts this program's version, and the labels that stand for it. */
+export function parseKubernetesVersion(text: string): string {
+  const labels = [
+    "stable",
+    `stable-${KUBERNETES_MAJOR}`,
+    `stable-${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`,
+  ];
+  if (labels.includes(text) || text.replace(/^v?/, "v") === KUBERNETES_VERSION) return text;
+  throw new InvalidArgumentError(`Only ${KUBERNETES_VERSION} is available.`);
 }
 
 export function parseAddress(text: string): string {

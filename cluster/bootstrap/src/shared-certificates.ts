@@ -8,7 +8,7 @@ import { createBootstrapToken } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import { PKI, SHARED_FILES } from "./certificates.ts";
 import { CERTS_PERMISSIONS, putAll } from "./cluster-objects.ts";
-import type { HostDeps } from "./dependencies.ts";
+import type { CommandDeps } from "./dependencies.ts";
 import { tokenSecret } from "./tokens.ts";
 
 const NAMESPACE = "kube-system";
@@ -44,7 +44,7 @@ const keyOf = (file: string): string => file.replaceAll("/", "-");
  * @param expire whether they are deleted after two hours, along with their owner token
  */
 export async function uploadCertificates(
-  { clock, random, terminal }: HostDeps,
+  { clock, random, terminal }: CommandDeps,
   client: ApiClient,
   certificateKey: string,
   expire = true,
@@ -95,7 +95,7 @@ function createOwner(client: ApiClient, clock: Clock, random: Random): Promise<S
  * @throws Error if they have expired or the key is wrong
  */
 export async function downloadCertificates(
-  { terminal }: HostDeps,
+  { terminal, program }: CommandDeps,
   client: ApiClient,
   certificateKey: string,
 ): Promise<void> {
@@ -106,7 +106,7 @@ export async function downloadCertificates(
   const { data = {} } = await client.get(Secrets, NAME, { namespace: NAMESPACE }).catch((error) => {
     if (!isNotFound(error)) throw error;
     throw new Error(
-      `error downloading the secret: Secret ${JSON.stringify(NAME)} was not found in the ${JSON.stringify(NAMESPACE)} Namespace. This Secret might have expired. Please, run 'flotilla init phase upload-certs --upload-certs' on a control plane to generate a new one`,
+      `error downloading the secret: Secret ${JSON.stringify(NAME)} was not found in the ${JSON.stringify(NAMESPACE)} Namespace. This Secret might have expired. Please, run '${program} init phase upload-certs --upload-certs' on a control plane to generate a new one`,
       { cause: error },
     );
   });

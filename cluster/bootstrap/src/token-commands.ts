@@ -8,7 +8,7 @@ import {
   isBootstrapTokenId,
   parseBootstrapToken,
 } from "@flotilla/pki";
-import type { HostDeps } from "./dependencies.ts";
+import type { CommandDeps } from "./dependencies.ts";
 import { joinLine } from "./join-command.ts";
 import { wrapError } from "./output.ts";
 import {
@@ -25,7 +25,7 @@ const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /** Runs `fn` with a client for a kubeconfig. */
 async function withApi(
-  deps: HostDeps,
+  deps: CommandDeps,
   kubeconfig: string,
   fn: (client: ApiClient, access: ClientConfig) => Promise<void>,
 ): Promise<void> {
@@ -42,7 +42,7 @@ export interface CreateToken extends Omit<TokenOptions, "token"> {
 }
 
 export const createToken = (
-  deps: HostDeps,
+  deps: CommandDeps,
   { kubeconfig, printJoinCommand, certificateKey, ...options }: CreateToken,
 ): Promise<void> =>
   withApi(deps, kubeconfig, async (client, access) => {
@@ -60,14 +60,14 @@ export const createToken = (
     );
   });
 
-export const printTokens = (deps: HostDeps, kubeconfig: string): Promise<void> =>
+export const printTokens = (deps: CommandDeps, kubeconfig: string): Promise<void> =>
   withApi(deps, kubeconfig, async (client) => {
     const rows = tokenRows(await listTokens(client), deps.clock.now());
     if (rows.length > 0) deps.terminal.print(table(rows).trimEnd());
   });
 
 export const deleteTokens = (
-  deps: HostDeps,
+  deps: CommandDeps,
   kubeconfig: string,
   tokens: readonly string[],
 ): Promise<void> =>

@@ -1,11 +1,11 @@
 import { type Secret, Secrets } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
+import { NODE_GROUP } from "@flotilla/cluster-spec/addons/index.ts";
 import type { BootstrapToken } from "@flotilla/pki";
 
 const NAMESPACE = "kube-system";
 const TYPE = "bootstrap.kubernetes.io/token";
-export const NODE_GROUP = "system:bootstrappers:kubeadm:default-node-token";
 export const PATTERN = "\\A([a-z0-9]{6})\\.([a-z0-9]{16})\\z";
 export const ID_PATTERN = "\\A([a-z0-9]{6})\\z";
 

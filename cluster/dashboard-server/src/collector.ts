@@ -41,7 +41,7 @@ export type NodeState = Omit<NodeEntry, "role" | "state">;
  */
 export interface AnyCluster {
   apiClient(): ApiClient;
-  readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover">;
+  readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover" | "blank">;
   readonly state: { readonly desired: "running" | "stopped" };
   /** The proxy on the host through which a browser opens Services. Only flotillad has one. */
   readonly serviceProxy: { readonly port: number | undefined } | undefined;

@@ -8,9 +8,8 @@ const FILE = "10-flotilla.conflist";
 /**
  * A bridge without NAT, with host-local IPAM on the pod CIDR. The plugins come from the
  * `kubernetes-cni` package.
- * @param hostPorts whether to add the portmap plugin for hostPort support
  */
-export const cniConfig = (pods: string, hostPorts: boolean): object => ({
+export const cniConfig = (pods: string): object => ({
   cniVersion: "0.4.0",
   name: "flotilla",
   plugins: [
@@ -22,7 +21,7 @@ export const cniConfig = (pods: string, hostPorts: boolean): object => ({
       hairpinMode: true,
       ipam: { type: "host-local", ranges: [[{ subnet: pods }]], routes: [{ dst: "0.0.0.0/0" }] },
     },
-    ...(hostPorts ? [{ type: "portmap", capabilities: { portMappings: true } }] : []),
+    { type: "portmap", capabilities: { portMappings: true } },
   ],
 });
 

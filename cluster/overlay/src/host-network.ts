@@ -11,7 +11,7 @@ export const runIp = (...lines: string[]): Promise<void> => ipBatch(["ip", "-for
 export function readMtu(host: string | undefined): number {
   const [device] =
     Object.entries(os.networkInterfaces()).find(([, all]) =>
-      all?.some(({ address }) => address === host),
+      all?.some(({ address, internal }) => address === host && !internal),
     ) ?? [];
   return device === undefined
     ? MTU_DEFAULT

@@ -94,10 +94,8 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
       ip: runIp,
       mtuOf: readMtu,
       writeCniConfig(pods, isFlotillaKubelet) {
-        // Flotilla's hosts may lack the portmap plugin.
-        if (!isFlotillaKubelet) writeCniConfig(flags["cni-conf-dir"], cniConfig(pods, true));
-        else if (flags["cni-config"] === "always")
-          writeCniConfig(flags["cni-conf-dir"], cniConfig(pods, false));
+        if (!isFlotillaKubelet || flags["cni-config"] === "always")
+          writeCniConfig(flags["cni-conf-dir"], cniConfig(pods));
       },
       createLink: (peer) => createLink({ name: flags.interface, local: peer, port: flags.port }),
     },

@@ -23,7 +23,7 @@ export {
   readLog,
 } from "./logs.ts";
 export { cgroupLimitsProblem, limitNodeCgroup } from "./node-cgroup.ts";
-export { makeNodeDirectory } from "./node-directory.ts";
+export { makeNodeDirectory, readNodeFile } from "./node-directory.ts";
 export { NodeDisk } from "./node-disk.ts";
 export { nodeProcesses } from "./node-processes.ts";
 export {

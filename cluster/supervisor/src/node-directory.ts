@@ -1,4 +1,4 @@
-import { lstatSync, mkdirSync } from "node:fs";
+import { lstatSync, mkdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 
 /**
@@ -23,4 +23,22 @@ export function makeNodeDirectory(root: string, directory: string): void {
       );
     }
   }
+}
+
+const MAX_FILE_BYTES = 64 * 1024;
+
+/**
+ * Reads a small file of a node from outside of it. It follows no symlink either, and opens no FIFO.
+ * @param path as the node sees it
+ * @returns undefined if there is no such file
+ */
+export function readNodeFile(root: string, path: string): string | undefined {
+  let onHost = root;
+  for (const name of path.split("/").slice(1)) {
+    if (!lstatSync(onHost, { throwIfNoEntry: false })?.isDirectory()) return undefined;
+    onHost = join(onHost, name);
+  }
+
+  const found = lstatSync(onHost, { throwIfNoEntry: false });
+  return found?.isFile() && found.size <= MAX_FILE_BYTES ? readFileSync(onHost, "utf8") : undefined;
 }

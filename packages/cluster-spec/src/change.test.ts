@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { type ChangeRequest, planChange } from "./change.ts";
 import { parseClusterFile } from "./cluster-file.ts";
 import { DEFAULT_NETWORK } from "./network.ts";
-import { type ClusterSpec, defaultNodes, listNodes } from "./spec.ts";
+import { type ClusterSpec, defaultNodes, listNodes, validateSpec } from "./spec.ts";
 
 const SPEC: ClusterSpec = {
   name: "a",
@@ -104,4 +104,34 @@ test("another release of upstream is left to an upgrade", () => {
 
   for (const known of ["1.33.4", "/bin", "1.34.3"]) assert.equal(plan(known).upgradeTo, undefined);
   assert.deepEqual([plan("1.35.0").upgradeTo, plan("1.35.0").refused], ["1.35.0", []]);
+});
+
+test("on blank nodes, flags stay as they are, and only blank workers can be removed", () => {
+  const nodes = SPEC.nodes.map((node) =>
+    node.name === "worker1" ? { ...node, membership: "control-plane" as const } : node,
+  );
+  const refusals = (request: Partial<ChangeRequest>) =>
+    planChange({ ...SPEC, nodes, blank: {} }, { flags: [], ...request }).refused;
+
+  assert.deepEqual(refusals({ blank: true, controlPlanes: 3, workers: 1 }), []);
+  assert.deepEqual(refusals({ workers: 0, failover: "fast" }), [
+    "--failover cannot be changed, because kubeadm writes the nodes' files",
+    "worker1 can only be removed after: kubeadm reset",
+  ]);
+});
+
+test("a blank node can't mount the user's files where kubeadm would delete them", () => {
+  const validate =
+    (path: string, readOnlyMounts: string[] = []) =>
+    () =>
+      validateSpec({
+        ...SPEC,
+        blank: {},
+        nodes: SPEC.nodes.map((node) => ({ ...node, mounts: { [path]: "/home" }, readOnlyMounts })),
+      });
+
+  for (const path of ["/var/lib", "/var/lib/etcd", "/etc/kubernetes/pki/mine"])
+    assert.throws(validate(path), /'kubeadm reset' empties/);
+  assert.doesNotThrow(validate("/var/lib/kubelet/config.json", ["/var/lib/kubelet/config.json"]));
+  assert.doesNotThrow(validate("/etc/kubernetes/policies"));
 });

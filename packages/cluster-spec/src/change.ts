@@ -11,8 +11,8 @@ import type { GrpcTransport, NodeResources } from "./spec.ts";
 import {
   type CloudSpec,
   type ClusterSpec,
-  listControlPlanes,
-  listWorkers,
+  getRole,
+  listCreatedAs,
   type NodeSpec,
   type Runtime,
   withNode,
@@ -38,6 +38,7 @@ export interface ChangeRequest extends HostPortsRequest {
   tracing?: TracingSettings | "off";
   cloud?: CloudSpec;
   federation?: true;
+  blank?: true;
   nodeResources?: NodeResources;
   /** Forbids downloading missing binaries. */
   noInstall?: boolean;
@@ -85,7 +86,14 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
       refused.push(`${what} is ${was} and cannot become ${want}`);
   };
 
-  immutable("--control-planes", listControlPlanes(before).length, request.controlPlanes);
+  const controlPlanes = listCreatedAs(before, "control-plane").length;
+  immutable("--control-planes", controlPlanes, request.controlPlanes);
+  immutable("--blank", before.blank !== undefined, request.blank);
+  immutable(
+    "networking.disableDefaultCNI",
+    before.disableDefaultCNI ?? false,
+    file?.disableDefaultCNI,
+  );
   immutable("--runtime", before.runtime, request.runtime);
   immutable("runtime", before.runtime, file?.runtime);
   // Compose and cluster files keep asking for the version that a cluster had before an upgrade.
@@ -155,7 +163,34 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
     (name) => !isDeepStrictEqual(settingsOf(before, name), settingsOf(spec, name)),
   );
 
+  if (before.blank) refused.push(...listKubeadmChanges(before, spec, flagged, toRemove));
   return { spec, toRemove, flagged, refused, upgradeTo };
+}
+
+/** Describes the changes that only kubeadm and its user may make to blank nodes. */
+function listKubeadmChanges(
+  before: ClusterSpec,
+  after: ClusterSpec,
+  flagged: readonly ComponentName[],
+  toRemove: readonly string[],
+): string[] {
+  const hasNewKubeletFlags = ({ name, kubeletFlags }: NodeSpec) =>
+    after.nodes.some(
+      (node) => node.name === name && !isDeepStrictEqual(node.kubeletFlags, kubeletFlags),
+    );
+  const settings = [
+    ...flagged.filter((name) => name !== "relay").map((name) => `the flags of ${name}`),
+    ...before.nodes.filter(hasNewKubeletFlags).map(({ name }) => `the kubelet flags of ${name}`),
+    ...(before.failover === after.failover ? [] : ["--failover"]),
+  ];
+  const members = before.nodes.filter(
+    (node) => toRemove.includes(node.name) && getRole(before, node) !== "blank",
+  );
+
+  return [
+    ...settings.map((what) => `${what} cannot be changed, because kubeadm writes the nodes' files`),
+    ...members.map(({ name }) => `${name} can only be removed after: kubeadm reset`),
+  ];
 }
 
 /** Adds workers until there are `workers`, or marks the last ones for removal if there are more. */
@@ -179,7 +214,7 @@ function matchNodes(
   refused: string[],
 ): { nodes: NodeSpec[]; toRemove: string[] } {
   const names = (list: readonly NodeSpec[]) => list.map(({ name }) => name).join(", ");
-  const planes = listControlPlanes(before);
+  const planes = listCreatedAs(before, "control-plane");
   const desiredPlanes = desired.filter(({ role }) => role === "control-plane");
   if (names(planes) !== names(desiredPlanes)) {
     refused.push(
@@ -206,7 +241,7 @@ function matchNodes(
       );
     }
 
-    return { ...now, address: old.address };
+    return { ...now, address: old.address, ...(old.membership && { membership: old.membership }) };
   });
 
   for (const { address: _, role, ...more } of byName.values())
@@ -215,7 +250,7 @@ function matchNodes(
   const kept = new Set(desired.map(({ name }) => name));
   return {
     nodes,
-    toRemove: listWorkers(before).flatMap(({ name, cloudManaged }) =>
+    toRemove: listCreatedAs(before, "worker").flatMap(({ name, cloudManaged }) =>
       kept.has(name) || cloudManaged ? [] : [name],
     ),
   };

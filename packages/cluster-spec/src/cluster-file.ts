@@ -61,6 +61,7 @@ export interface ClusterFile {
   registry?: { port?: number };
   cloud?: CloudSpec;
   network: NetworkOptions;
+  disableDefaultCNI?: boolean;
   flags: ComponentFlags;
   nodes?: NodeSpec[];
   hollowPools?: HollowPool[];
@@ -103,7 +104,7 @@ interface Host {
 }
 
 function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile {
-  const { apiServerPort, servicesPort, ...networking } = doc.networking ?? {};
+  const { apiServerPort, servicesPort, disableDefaultCNI, ...networking } = doc.networking ?? {};
   const pools = doc.hollowNodePools?.map((pool) => ({
     ...pool,
     taints: pool.taints?.map(formatTaint),
@@ -121,6 +122,7 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
     ...(doc.registry && { registry: doc.registry }),
     ...(doc.cloud ? { cloud: cloudFrom(doc.cloud) } : {}),
     network: networkOf(networking, errors),
+    ...(disableDefaultCNI !== undefined && { disableDefaultCNI }),
     flags: flagsOf(doc, errors),
     nodes: doc.nodes && nodesFrom(doc.nodes, host, errors),
     ...(pools && { hollowPools: poolsFrom(pools, errors) }),

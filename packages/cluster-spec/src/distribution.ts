@@ -1,7 +1,8 @@
 /**
  * A distribution provides etcd, the control plane and kube-proxy: Flotilla's own, or a release of
- * upstream's. Nodes, kubelets and the other addons are always Flotilla's. This file has all
- * differences between the two. Other code asks for a binary, a flag or a capability.
+ * upstream's. On blank nodes, it also provides kubeadm and the kubelet. Everything else is always
+ * Flotilla's. This file has all differences between the two. Other code asks for a binary, a flag or
+ * a capability.
  */
 import { FLOTILLA_VERSION, GIT_VERSION, KUBERNETES_VERSION } from "@flotilla/base";
 import { type FlagValues, withFlags } from "./flags.ts";
@@ -14,6 +15,9 @@ export const DISTRIBUTED_COMPONENTS = [
   "kube-scheduler",
   "kube-proxy",
 ] as const;
+
+/** What a release for blank nodes has in addition. No image contains them. */
+export const NODE_PROGRAMS = ["kubeadm", "kubelet"] as const;
 
 /** Upstream's binaries, installed in a cluster's state directory. */
 export interface Release {
@@ -51,6 +55,8 @@ export interface Distribution {
   readonly releases: readonly Release[];
   /** Returns undefined if a bundle of Flotilla runs this component. */
   findBinary(component: string, node?: string): Binary | undefined;
+  /** Returns a program's path on the host, or undefined if it is Flotilla's. */
+  findNodeProgram(name: (typeof NODE_PROGRAMS)[number]): string | undefined;
   /** Whether the components have a flag that Flotilla's have. */
   hasFlag(name: string): boolean;
   /** Converts the arguments for Flotilla's component, each of the form --name=value. */
@@ -58,6 +64,11 @@ export interface Distribution {
 }
 
 interface Capabilities {
+  /**
+   * Flotilla's code writes the components' manifests and the addons, and so knows their settings.
+   * Otherwise upstream's kubeadm does.
+   */
+  ownManifests: boolean;
   /** The API server serves flotilla.api.v1. Otherwise its clients use REST. */
   grpcApi: boolean;
   /** etcd injects faults into its disk, and records its elections. */
@@ -75,12 +86,15 @@ interface Capabilities {
   tracing: boolean;
   /** kube-proxy has a userspace mode, which is its default. */
   userspaceProxy: boolean;
+  /** kube-proxy combines a configuration file with flags. Upstream's then ignores the flags. */
+  proxyConfigFile: boolean;
 }
 
 const FLOTILLA: Distribution = {
   description: `Flotilla ${FLOTILLA_VERSION} (Kubernetes API ${KUBERNETES_VERSION.slice(1)})`,
   gitVersion: GIT_VERSION,
   capabilities: {
+    ownManifests: true,
     grpcApi: true,
     etcdExtensions: true,
     builtInAddons: true,
@@ -88,9 +102,11 @@ const FLOTILLA: Distribution = {
     exports: true,
     tracing: true,
     userspaceProxy: true,
+    proxyConfigFile: true,
   },
   releases: [],
   findBinary: () => undefined,
+  findNodeProgram: () => undefined,
   hasFlag: () => true,
   adaptArgs: (_component, args) => [...args],
 };
@@ -147,14 +163,17 @@ function expandDefaultAudit(arg: string): string[] {
   return settings?.split(",").map((pair) => `--audit-${pair}`) ?? [arg];
 }
 
-function createUpstream({ release, upgrade }: UpstreamSpec): Distribution {
+function createUpstream({ release, upgrade }: UpstreamSpec, isBlank: boolean): Distribution {
   const hasFlag = (name: string) => !OWN_FLAGS.has(name);
   const progress = upgrade ? `, partly upgraded to ${describeRelease(upgrade.release)}` : "";
 
   return {
-    description: `upstream ${describeRelease(release)}${progress}, with the kubelets of Flotilla ${FLOTILLA_VERSION}`,
+    description: isBlank
+      ? `upstream's, as kubeadm has set them up; the nodes came with ${describeRelease(release)}`
+      : `upstream ${describeRelease(release)}${progress}, with the kubelets of Flotilla ${FLOTILLA_VERSION}`,
     gitVersion: `v${release.version}`,
     capabilities: {
+      ownManifests: !isBlank,
       grpcApi: false,
       etcdExtensions: false,
       builtInAddons: false,
@@ -162,10 +181,12 @@ function createUpstream({ release, upgrade }: UpstreamSpec): Distribution {
       exports: false,
       tracing: false,
       userspaceProxy: false,
+      proxyConfigFile: false,
     },
     releases: upgrade ? [release, ...Object.values(upgrade.instances), upgrade.release] : [release],
     findBinary: (component, node) =>
       findInRelease(upgrade?.instances[formatInstance(component, node)] ?? release, component),
+    findNodeProgram: (name) => (isBlank ? `${release.directory}/${name}` : undefined),
     hasFlag,
     adaptArgs(component, args) {
       const isKnown = (name: string) =>
@@ -182,7 +203,8 @@ function createUpstream({ release, upgrade }: UpstreamSpec): Distribution {
 export interface DistributionSpec {
   /** Undefined if the cluster runs Flotilla's components. */
   upstream?: UpstreamSpec;
+  blank?: object;
 }
 
-export const getDistribution = ({ upstream }: DistributionSpec): Distribution =>
-  upstream ? createUpstream(upstream) : FLOTILLA;
+export const getDistribution = ({ upstream, blank }: DistributionSpec): Distribution =>
+  upstream ? createUpstream(upstream, blank !== undefined) : FLOTILLA;

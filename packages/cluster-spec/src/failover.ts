@@ -207,6 +207,8 @@ function canTake(spec: FailoverSpec, component: Tunable, flag: string): boolean 
   if (flag === "endpoint-retry" && getProxyMode(spec) !== "userspace") return false;
   // Hosts have the user's own load balancer, and their kubeconfigs name only one server.
   if (spec.multiHost && (component === "relay" || flag === "api-failover")) return false;
+  // kubeadm gives each client one API server, and each API server one etcd member.
+  if (spec.blank && (flag === "api-failover" || flag === "etcd-failover")) return false;
   if (component === "kube-proxy") return !federation;
   if (component === "cloud-controller-manager" || component === "cluster-autoscaler")
     return cloud !== undefined;

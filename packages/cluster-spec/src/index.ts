@@ -10,6 +10,7 @@ export {
   describeRelease,
   formatInstance,
   getDistribution,
+  NODE_PROGRAMS,
   type Release,
   type UpstreamSpec,
 } from "./distribution.ts";
@@ -42,6 +43,12 @@ export {
   nodeCommand,
   WORKLOAD_IMAGE,
 } from "./install.ts";
+export {
+  KUBEADM_CONFIG_FILE,
+  KUBEADM_NODE_FILE,
+  type KubeadmNode,
+  POD_NETWORK_MANIFEST,
+} from "./kubeadm-node.ts";
 export { clusterLayout, type Layout, type NodeLayout, nodeDirs, nodeLayout } from "./layout.ts";
 export {
   loadBalancerAddresses,
@@ -91,6 +98,7 @@ export {
 } from "./resources.ts";
 export {
   apiServiceAddress,
+  awaitsInit,
   type ClusterSpec,
   DNS_DOMAIN,
   defaultNodes,
@@ -98,14 +106,18 @@ export {
   dnsAddress,
   getHollowCount,
   getNodeCount,
+  getRole,
   inSubnet,
+  isMember,
   listControlPlanes,
+  listCreatedAs,
   listNodes,
-  listWorkers,
+  type Membership,
   type NodeSpec,
   nodeAddress,
   nodeLeaseDurationSeconds,
   type PortMapping,
+  type Role,
   readSpec,
   SpecError,
   validateSpec,

@@ -69,8 +69,8 @@ nodes:
 
 const REFUSED: [fields: string, message: RegExp][] = [
   [
-    "networking: { disableDefaultCNI: true, kubeProxyMode: ipvs }",
-    /disableDefaultCNI: Forbidden: the pod.*\n.*kubeProxyMode: Forbidden/,
+    "networking: { dnsSearch: [a], kubeProxyMode: ipvs }",
+    /dnsSearch: Forbidden: nodes have.*\n.*kubeProxyMode: Forbidden/,
   ],
   ["networking: { apiServerAddress: 0.0.0.0 }", /apiServerAddress: Forbidden/],
   ["networking: { dnsSearch: [] }", /dnsSearch: Forbidden/],

@@ -33,6 +33,7 @@ interface KindCluster extends Patches {
     serviceSubnet?: string;
     apiServerPort?: number;
     kubeProxyMode?: string;
+    disableDefaultCNI?: boolean;
   };
   featureGates?: object;
   runtimeConfig?: Record<string, unknown>;
@@ -106,9 +107,6 @@ const REGISTRIES =
  */
 const UNSUPPORTED: Record<string, { reason: string; except?: string }> = {
   apiServerAddress: { reason: "the API only listens on 127.0.0.1", except: "127.0.0.1" },
-  disableDefaultCNI: {
-    reason: "the pod network can't be replaced; it enforces NetworkPolicies itself",
-  },
   kubeProxyMode: { reason: "only nftables is supported; or remove this field", except: "nftables" },
   dnsSearch: { reason: "nodes have the host's search domains; set dnsConfig in the pods instead" },
   kubeadmConfigPatchesJSON6902: {
@@ -187,6 +185,7 @@ export function fromKindFile(text: string, what: string): string {
       ipFamily,
       podSubnet,
       serviceSubnet,
+      disableDefaultCNI: networking.disableDefaultCNI,
       kubeProxyMode: networking.kubeProxyMode || undefined,
       apiServerPort: apiServerPort > 0 ? apiServerPort : undefined,
     },

@@ -51,9 +51,13 @@ export function requireSupportedEtcd(version: string): void {
 
 /** Returns the official image of a component. etcd's is one that kubeadm pairs with the release. */
 export function getOfficialImage(component: string, version: string): string {
-  if (component !== "etcd") return `${REGISTRY}/${component}:v${version}`;
-  return `${REGISTRY}/etcd:${getMinor(version) < 34 ? "3.5.24-0" : "3.6.5-0"}`;
+  const etcdVersion = getMinor(version) < 34 ? "3.5.24" : "3.6.5";
+  return formatOfficialImage(component, component === "etcd" ? etcdVersion : version);
 }
+
+/** @param version the component's own */
+export const formatOfficialImage = (component: string, version: string): string =>
+  `${REGISTRY}/${component}:${component === "etcd" ? `${version}-0` : `v${version}`}`;
 
 /**
  * Applies the version skew policies of Kubernetes and etcd: no minor version may be skipped or

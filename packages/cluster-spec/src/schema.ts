@@ -254,6 +254,12 @@ export const CLUSTER_SCHEMA = z.strictObject({
         .describe(
           "The port on 127.0.0.1 that proxies to all Services. Defaults to 7080. If it is in use, the next free port is chosen.",
         ),
+      disableDefaultCNI: z
+        .boolean()
+        .optional()
+        .describe(
+          "Leaves the nodes NotReady until you [install a pod network](../guides/blank-nodes.md#install-a-pod-network). Defaults to `false`.",
+        ),
       kubeProxyMode: z
         .enum(["userspace", "nftables"])
         .optional()

@@ -10,6 +10,7 @@ import {
   getNodeAddresses,
   type Network,
 } from "./network.ts";
+import { isWithin, NODE_PATHS } from "./node-paths.ts";
 import { getProxyMode } from "./proxy-mode.ts";
 import type { ControlPlaneSettings } from "./schema.ts";
 
@@ -81,6 +82,15 @@ export interface ClusterSpec extends DistributionSpec {
    * joined it.
    */
   federation?: true;
+  /** Set if a user installs the pod network. Until then, nodes are NotReady. */
+  disableDefaultCNI?: true;
+  /** Set if the nodes start without a cluster, and users run kubeadm on them. It never changes. */
+  blank?: {
+    /** Identifies the CA that `kubeadm init` has created. Undefined until it has run. */
+    caHash?: string;
+    /** As in `multiHost`. Only the spec that kubeadm builds has it. */
+    controlPlaneEndpoint?: string;
+  };
   /**
    * Set for a multi-host cluster, whose nodes were set up by `flotilla init` or `flotilla join`.
    */
@@ -104,9 +114,18 @@ export interface CloudSpec {
 
 export type Role = "control-plane" | "worker";
 
+/**
+ * What kubeadm has made of a blank node. "other-cluster" results from a second `kubeadm init`:
+ * Flotilla only follows the first cluster.
+ */
+export type Membership = Role | "blank" | "other-cluster";
+
 export interface NodeSpec {
   name: string;
+  /** What the node was created as. `getRole` returns what it is. */
   role: Role;
+  /** Only set in a cluster of blank nodes. Undefined there is the same as "blank". */
+  membership?: Membership;
   /** Its IPv4 address in the node subnet. `getNodeAddresses` returns the Node's addresses. */
   address: string;
   /** Labels that the kubelet registers its node with, in addition to the label for the role. */
@@ -167,9 +186,76 @@ export function validateSpec(spec: ClusterSpec): void {
       `--name "${spec.name}": use up to 32 lower-case letters, digits and "-", beginning and ending with a letter or digit`,
     );
   }
-  checkCounts(listControlPlanes(spec).length, listWorkers(spec).length);
+  checkCounts(listCreatedAs(spec, "control-plane").length, listCreatedAs(spec, "worker").length);
   checkHollowNodes(spec);
   checkCapabilities(spec);
+  checkOwnNetwork(spec);
+  if (spec.blank) checkBlankMounts(spec);
+  if (!getDistribution(spec).capabilities.ownManifests) checkUpstreamKubeadm(spec);
+}
+
+/** `kubeadm reset` empties these, and flotillad can't read a node's certificates through a mount. */
+function checkBlankMounts({ nodes }: ClusterSpec): void {
+  const { pki, manifests, kubelet, etcdData } = NODE_PATHS;
+
+  for (const { name, mounts = {}, readOnlyMounts = [] } of nodes) {
+    for (const path of Object.keys(mounts)) {
+      const conflict = [pki, manifests, kubelet, etcdData].find(
+        (directory) =>
+          isWithin(directory, path) ||
+          (isWithin(path, directory) && !readOnlyMounts.includes(path)),
+      );
+      if (!conflict) continue;
+      throw new SpecError(
+        `extraMounts of ${name}: 'kubeadm reset' empties ${conflict}, so ${path} can't be mounted on a blank node. Mount it elsewhere, and copy the files`,
+      );
+    }
+  }
+}
+
+/** Upstream's kubeadm would ignore these settings. */
+function checkUpstreamKubeadm({
+  flags,
+  nodes,
+  failover,
+  controlPlane,
+  runtime,
+}: ClusterSpec): void {
+  const { relay: _, ...ofComponents } = flags;
+  const hasFlags =
+    Object.values(ofComponents).some((values) => Object.keys(values).length > 0) ||
+    nodes.some(({ kubeletFlags }) => kubeletFlags);
+
+  if (hasFlags || controlPlane || failover === "fast") {
+    throw new SpecError(
+      "with --blank and --upstream, the components get their flags, proxy mode and timing from kubeadm's configuration file",
+    );
+  }
+  if (runtime !== "process") throw new SpecError("--blank with --upstream needs --runtime process");
+}
+
+/** Blank nodes have no default pod network either. */
+function checkOwnNetwork(spec: ClusterSpec): void {
+  if (!spec.disableDefaultCNI) return;
+
+  const conflicts = {
+    "--cloud": spec.cloud,
+    "--federation": spec.federation,
+    ...(spec.blank && {
+      "--hollow-nodes": getHollowCount(spec) > 0,
+      "--tracing": spec.tracing,
+      IPv6: getFamilies(spec.network).includes("IPv6"),
+      "the labels and taints of a cluster file": spec.nodes.some(
+        ({ labels, taints }) => labels ?? taints,
+      ),
+    }),
+  };
+
+  const [option] = Object.entries(conflicts).find(([, isSet]) => isSet) ?? [];
+  if (!option) return;
+  throw new SpecError(
+    `${spec.blank ? "--blank" : "disableDefaultCNI"} can't be combined with ${option}`,
+  );
 }
 
 function checkCapabilities(spec: ClusterSpec): void {
@@ -292,10 +378,22 @@ export function defaultNodes(controlPlanes: number, workers: number): NodeSpec[]
 }
 
 export const listNodes = (spec: ClusterSpec): NodeSpec[] => spec.nodes;
-export const listControlPlanes = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] =>
-  spec.nodes.filter(({ role }) => role === "control-plane");
-export const listWorkers = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] =>
-  spec.nodes.filter(({ role }) => role === "worker");
+export const listControlPlanes = (spec: RoleSpec): NodeSpec[] =>
+  spec.nodes.filter((node) => getRole(spec, node) === "control-plane");
+export const listCreatedAs = (spec: Pick<ClusterSpec, "nodes">, role: Role): NodeSpec[] =>
+  spec.nodes.filter((node) => node.role === role);
+
+type RoleSpec = Pick<ClusterSpec, "nodes" | "blank">;
+
+/** Returns a node's current role. On blank nodes, the user chooses it with kubeadm. */
+export const getRole = ({ blank }: Pick<ClusterSpec, "blank">, node: NodeSpec): Membership =>
+  blank ? (node.membership ?? "blank") : node.role;
+
+export const isMember = (role: Membership): role is Role =>
+  role === "control-plane" || role === "worker";
+
+/** Whether there is no API yet, or any longer, because the nodes wait for `kubeadm init`. */
+export const awaitsInit = (spec: RoleSpec): boolean => listControlPlanes(spec).length === 0;
 
 export const getHollowCount = ({ hollowPools = [] }: Pick<ClusterSpec, "hollowPools">): number =>
   hollowPools.reduce((sum, { count }) => sum + count, 0);
@@ -315,8 +413,11 @@ export const getNodeCount = (spec: Pick<ClusterSpec, "nodes" | "hollowPools">): 
 /** Summarizes the nodes: "3 control plane nodes and 1 worker (process runtime)". */
 export function describeSpec(spec: ClusterSpec): string {
   const count = (n: number, what: string) => `${n} ${what}${n === 1 ? "" : "s"}`;
+  if (spec.blank)
+    return `${count(spec.nodes.length, "node")} for kubeadm (${spec.runtime} runtime)`;
+
   const planes = listControlPlanes(spec).length;
-  const workers = listWorkers(spec).length;
+  const workers = spec.nodes.length - planes;
   return `${count(planes, "control plane node")} and ${count(workers, "worker")} (${spec.runtime} runtime)`;
 }
 

@@ -11,6 +11,8 @@ export interface KubeconfigOptions {
   /** URL of the API server: https://host:port. */
   server: string;
   caCert: string;
+  /** The name that the server's certificate has, if it lacks the host in `server`. */
+  serverName?: string | undefined;
   /** The user's name within the file. */
   user: string;
   credentials:
@@ -54,6 +56,7 @@ export function buildKubeconfig(options: KubeconfigOptions): Kubeconfig {
         cluster: {
           "certificate-authority-data": base64(options.caCert),
           server: options.server,
+          ...(options.serverName && { "tls-server-name": options.serverName }),
           ...extensions,
         },
       },

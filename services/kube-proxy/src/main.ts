@@ -10,10 +10,17 @@ import {
   createInformerFactory,
   loadKubeconfig,
 } from "@flotilla/client";
-import { type FlagSpecs, runMain } from "@flotilla/process";
+import {
+  type Component,
+  type FlagSpecs,
+  type Flags,
+  type MainDeps,
+  runMain,
+} from "@flotilla/process";
 import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
 import { registerBuildInfo } from "@flotilla/process/process-metrics.ts";
 import { createProxy } from "./app.ts";
+import { withConfigFile } from "./config-file.ts";
 import { setConntrackTimeouts } from "./conntrack.ts";
 import { healthResponder, isEligible, metricsResponder, serve } from "./health.ts";
 import { HealthCheckServers } from "./health-checks.ts";
@@ -27,6 +34,11 @@ import { userspaceMode } from "./userspace-mode.ts";
 
 const FLAGS = {
   ...API_FAILOVER_FLAG,
+  config: {
+    type: "string",
+    default: "",
+    help: "path to a KubeProxyConfiguration, whose fields take precedence over flags",
+  },
   kubeconfig: {
     type: "string",
     default: "",
@@ -101,8 +113,9 @@ const POLICY_WAIT_MS = 3_000;
 const SUMMARY =
   "Serves the cluster's Services on this node: forwards connections to their endpoints.";
 
-await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
-  const readFile = (path: string) => readFileSync(path, "utf8");
+const readFile = (path: string): string => readFileSync(path, "utf8");
+
+async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Component> {
   const config = {
     ...configureComponent(loadKubeconfig(flags.kubeconfig, readFile), flags, deps),
     userAgent: "kube-proxy",
@@ -225,4 +238,6 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
       client.close();
     },
   };
-});
+}
+
+await runMain("kube-proxy", SUMMARY, FLAGS, start, (argv) => withConfigFile(argv, readFile));

@@ -1,6 +1,7 @@
 // Formats the commands of the CLI as Markdown, from the same definitions as `--help`.
 import { type Command, Help } from "commander";
-import { hostCommands } from "../../../cluster/bootstrap/src/commands.ts";
+import { hostCommands } from "../../../cluster/bootstrap/src/host-commands.ts";
+import { addVerbosityOption } from "../../../cluster/bootstrap/src/run-command.ts";
 import { commandTree } from "../../../cluster/cli/src/program.ts";
 import { createLogger, systemClock, systemRandom } from "../../../packages/process/src/index.ts";
 import { code, table } from "./markdown.ts";
@@ -68,8 +69,8 @@ function bootstrapProgram(): Command {
   };
   const base = { clock: systemClock, random: systemRandom, log: createLogger("docs", -1) };
   const terminal = { print: unused, warn: unused, prompt: unused };
-  return hostCommands(
-    { ...base, terminal, dist: "", path: "", program: "flotilla", connect: unused },
+  return addVerbosityOption(
+    hostCommands({ ...base, terminal, dist: "", path: "", program: "flotilla", connect: unused }),
     unused,
   );
 }

@@ -4,6 +4,7 @@ import type { Failover } from "@flotilla/cluster-spec";
 import { removeTree, replaceFile } from "@flotilla/process";
 import { BRIDGE_CHECK } from "../claim.ts";
 import type { HostDeps } from "../dependencies.ts";
+import { onHost } from "../host-machine.ts";
 import { init } from "../init.ts";
 import { join } from "../join.ts";
 import { type HostLayout, KUBELET, STATE } from "../layout.ts";
@@ -57,7 +58,7 @@ export async function firstStart(deps: HostDeps, layout: HostLayout, node: PodNo
   const isResuming = existsSync(INIT_MARKER);
   if (isResuming || (isFirst && !(await clusterExists(deps.clock, node.otherControlPlanes)))) {
     replaceFile(INIT_MARKER, "");
-    await init(deps, {
+    await init(onHost(deps), {
       nodeName,
       address,
       certificateNames,
@@ -76,7 +77,7 @@ export async function firstStart(deps: HostDeps, layout: HostLayout, node: PodNo
     deps.terminal.print("\nThis node created the cluster. The others join automatically.");
   } else {
     await removeLeftovers(layout);
-    await join(deps, {
+    await join(onHost(deps), {
       nodeName,
       address,
       endpoint,

@@ -1,3 +1,4 @@
+import { KUBEADM_CONFIG_FILE } from "@flotilla/cluster-spec/kubeadm-node.ts";
 import type { KubeconfigReply } from "@flotilla/rpc/control";
 import { DEFAULT_NAME } from "../select-cluster.ts";
 
@@ -57,6 +58,34 @@ export function nextSteps(started: StartedCluster, command: string, removal?: st
     "Next steps:",
     ...(removal ? [saveKubeconfig] : []),
     ...(isFederation ? forClusters : forPods),
+    `  ${removal ?? `${command} down${flag}`}`,
+    "",
+  ].join("\n");
+}
+
+interface BlankNodes extends Pick<StartedCluster, "name" | "page"> {
+  nodes: readonly { name: string }[];
+  /** The version of upstream's kubeadm. Empty if they have Flotilla's. */
+  upstream: string | undefined;
+}
+
+/** Like `nextSteps`, for nodes that wait for `kubeadm init`. */
+export function kubeadmSteps(
+  { name, nodes, page, upstream }: BlankNodes,
+  command: string,
+  removal?: string,
+): string {
+  const flag = name === DEFAULT_NAME ? "" : ` --name ${name}`;
+  const addContext = `  ${command} up${flag}      # afterwards, to add the cluster to your kubeconfig`;
+
+  return [
+    "",
+    `The nodes of "${name}" are running, without a cluster.`,
+    `Dashboard: ${page}`,
+    "",
+    "Next steps:",
+    `  ${command} ssh${flag} ${nodes[0]?.name}      # and there: kubeadm init${upstream ? ` --config ${KUBEADM_CONFIG_FILE}` : ""}`,
+    ...(removal ? [] : [addContext]),
     `  ${removal ?? `${command} down${flag}`}`,
     "",
   ].join("\n");

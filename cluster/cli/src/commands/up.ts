@@ -6,11 +6,11 @@ import { isInstallDisabled } from "../../bin/system-packages.mjs";
 import { display } from "../command-context.ts";
 import { type Context, withControl } from "../context.ts";
 import { addContext } from "../context-files.ts";
-import { ControlError } from "../control.ts";
+import { type Control, ControlError } from "../control.ts";
 import { clusterExists } from "../daemon.ts";
 import { DEFAULT_DOCKER_ENDPOINT, dockerEndpoint } from "../docker-context.ts";
 import { UsageError } from "../errors.ts";
-import { readSettings } from "../settings.ts";
+import { readSettings, type Settings } from "../settings.ts";
 import { common, count } from "./common.ts";
 import {
   type ConfigFile,
@@ -18,7 +18,7 @@ import {
   componentOptions,
   readConfigFile,
 } from "./component-options.ts";
-import { nextSteps } from "./next-steps.ts";
+import { kubeadmSteps, nextSteps } from "./next-steps.ts";
 
 export const runtimeOption = (): Option =>
   new Option(
@@ -44,6 +44,7 @@ export function upCommand(program: Command, context: Context): void {
       "number of control plane nodes, preferably odd (default: 3)",
       count(1, 7),
     )
+    .option("--blank", "start the nodes without a cluster, to run kubeadm init and join on them")
     .option(
       "--from <file>",
       "create the cluster as a clone of an exported snapshot (see `snapshot export`)",
@@ -172,6 +173,7 @@ export function buildUpConfig(
     configDir: clusterFile?.dir ?? "",
     cloudZones: zonesOf(options.cloud),
     federation: options.federation === true,
+    blank: options.blank === true,
     nodeResources: {
       ...(options.cpus && { cpu: options.cpus }),
       ...(options.memory && { memory: options.memory }),
@@ -199,6 +201,7 @@ async function up(
   }
   if (options.allowHostAccess && !options.from)
     throw new UsageError("--allow-host-access needs --from");
+  if (options.blank && options.from) throw new UsageError("--blank can't be combined with --from");
 
   const config = buildUpConfig(
     context,
@@ -236,9 +239,13 @@ async function up(
 
       // The kubeconfig is also written if some nodes did not become ready in time, because the user
       // needs kubectl to find out why.
-      const kubeconfig = await control.call(ControlService.kubeconfig, {}).catch((error) => {
-        throw failure ?? error;
+      const kubeconfig = await control.call(ControlService.kubeconfig, {}).catch(async (error) => {
+        if (failure) throw failure;
+        const { config } = await control.call(ControlService.status, {});
+        if (!config?.blank) throw error;
       });
+      if (!kubeconfig) return printBlankNodes(context, control, settings);
+
       const file = await addContext(settings, kubeconfig.yaml, context.clock);
       if (failure) throw failure;
 
@@ -281,5 +288,22 @@ async function up(
       context.print(nextSteps(started, context.hostEnv.command, context.hostEnv.removal));
     },
     true,
+  );
+}
+
+/** Reports nodes that have no cluster, and so no kubeconfig. */
+async function printBlankNodes(
+  context: Context,
+  control: Control,
+  settings: Settings,
+): Promise<void> {
+  const { nodes, config } = await control.call(ControlService.status, {});
+  const { url: page } = await control.call(ControlService.dashboard, { once: false });
+  const result = { name: settings.name, nodes, page, upstream: config?.upstream };
+
+  context.print(
+    settings.output === "json"
+      ? `${JSON.stringify(result, null, 2)}\n`
+      : kubeadmSteps(result, context.hostEnv.command, context.hostEnv.removal),
   );
 }

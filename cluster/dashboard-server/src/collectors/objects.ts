@@ -26,6 +26,7 @@ export function objects(sources: Sources): Collector<AnyCluster> {
   const sliceWatch = watchOf(sliceView);
   let open: AbortController | undefined;
   let silent = new Set<string>();
+  let caHash: string | undefined;
   const close = () => {
     open?.abort();
     open = undefined;
@@ -39,6 +40,9 @@ export function objects(sources: Sources): Collector<AnyCluster> {
       const now = new Set([...pausedServers(), ...networkFaults()]);
       if ([...now].some((key) => !silent.has(key))) close();
       silent = now;
+      // `kubeadm init` has created another cluster on blank nodes.
+      if (caHash !== cluster.spec.blank?.caHash) close();
+      caHash = cluster.spec.blank?.caHash;
       if (open) return;
       const client = cluster.apiClient(); // throws as long as a new cluster has no kubeconfig
       open = new AbortController();

@@ -7,9 +7,11 @@ import {
   type ClusterSpec,
   componentEnv,
   failoverArgs,
+  getRole,
   type Install,
   isIPv6Only,
   listControlPlanes,
+  type NodeSpec,
   nodeCommand,
   withFlags,
 } from "@flotilla/cluster-spec";
@@ -17,6 +19,12 @@ import { type InheritedDescriptor, inspect, Supervised } from "@flotilla/supervi
 import { type Driver, getMirrorAddress } from "../nodes/index.ts";
 
 const FIRST_FLAG = "--listen-fd=3";
+
+/** Any blank node may become a control plane node. Its health checks tell, without a restart. */
+const listBackends = (spec: ClusterSpec): NodeSpec[] =>
+  spec.blank
+    ? spec.nodes.filter((node) => getRole(spec, node) !== "other-cluster")
+    : listControlPlanes(spec);
 
 /**
  * Creates the relay's process, which load balances the API servers and forwards connections from
@@ -54,7 +62,7 @@ export function createRelay(
         ...nodeCommand(install, "relay"),
         FIRST_FLAG,
         ...(coversLoadBalancer() ? [] : [`--listen=${joinHostPort(spec().loadBalancer, 6443)}`]),
-        `--backends=${listControlPlanes(spec())
+        `--backends=${listBackends(spec())
           .map(({ address }) => `${address}:6443`)
           .join(",")}`,
         `--grpc-listen=${joinHostPort(spec().loadBalancer, LOAD_BALANCER_GRPC_PORT)}`,

@@ -16,11 +16,15 @@ export function adminKubeconfig(
   const file = layout.adminKubeconfig;
   const server = `https://127.0.0.1:${spec.apiPort}`;
   const before = existsSync(file) ? readFileSync(file, "utf8") : "";
-  if (before.includes(`server: ${server}\n`)) return before;
+  const hasCa = before.includes(Buffer.from(cas.ca.cert).toString("base64"));
+  if (hasCa && before.includes(`server: ${server}\n`)) return before;
+
   const name = contextName(spec.name);
   const text = kubeconfigYaml({
     clusterName: name,
     server,
+    // Upstream's kubeadm doesn't add 127.0.0.1 to the certificate.
+    serverName: spec.blank && "kubernetes",
     caCert: cas.ca.cert,
     user: name,
     contextName: name,

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import type { Clock, Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterCas, createCa, createClusterCas, type IssueEnv, issue } from "@flotilla/pki";
-import { syncDirectory } from "@flotilla/process";
+import { replaceFile, syncDirectory } from "@flotilla/process";
 import { DamagedFileError } from "../errors.ts";
 
 /** Reads the cluster's CAs from `<state>/pki`. The first call creates them. */
@@ -19,6 +19,10 @@ export function loadCas(layout: Layout, env: IssueEnv): ClusterCas {
     ),
   };
 }
+
+/** Replaces the cluster's CAs with those that kubeadm has created on a blank node. */
+export const saveCas = (layout: Layout, cas: ClusterCas): void =>
+  replaceFile(join(layout.pki, "cas.json"), JSON.stringify(cas), 0o600);
 
 function loadOrCreate<T>(file: string, env: IssueEnv, make: () => T): T {
   if (!existsSync(file)) {

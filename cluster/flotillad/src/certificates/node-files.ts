@@ -8,6 +8,7 @@ import {
   getDistribution,
   getNodeAddresses,
   listControlPlanes,
+  NODE_PATHS,
   type NodeSpec,
   nodeAddress,
 } from "@flotilla/cluster-spec";
@@ -29,7 +30,9 @@ import {
 import { replaceFile } from "@flotilla/process";
 
 const SECRET_MODE = 0o600;
+const CURRENT = "pki/kubelet-client-current.pem";
 const CLOUD_MANAGER = "system:cloud-controller-manager";
+const SUPER_ADMIN = "kubernetes-super-admin";
 const FEDERATION = "system:federation";
 
 export interface NodeCredentialsInput {
@@ -52,6 +55,7 @@ export function credentialFiles({ pki, kubelet, kubernetes }: NodeLayout): strin
     "cloud-controller-manager",
     "federation",
     "admin",
+    "super-admin",
   ];
 
   return [
@@ -82,14 +86,19 @@ export function writeNodeCredentials(input: NodeCredentialsInput): void {
     env,
   );
   writeKeyPair(join(layout.kubelet, "pki/kubelet"), kubelet.serving);
-  writeKeyPair(join(layout.kubelet, "pki/kubelet-client"), kubelet.client);
+  // The kubelet rotates the certificate in this file.
+  replaceFile(join(layout.kubelet, CURRENT), kubelet.client.cert + kubelet.client.key, SECRET_MODE);
   const proxy = user(input, "system:kube-proxy");
   const dns = user(input, "system:kube-dns");
   writeConf(input, "kube-proxy.conf", "system:kube-proxy", proxy);
   writeConf(input, "dns.conf", "system:kube-dns", dns);
   if (node.role === "control-plane") writeControlPlane(input);
   // This file must be written last: it marks the set as complete for the next start.
-  writeConf(input, "kubelet.conf", `system:node:${node.name}`, kubelet.client);
+  const current = join(NODE_PATHS.kubelet, CURRENT);
+  writeConf(input, "kubelet.conf", `system:node:${node.name}`, {
+    certFile: current,
+    keyFile: current,
+  });
 }
 
 function writeControlPlane(input: NodeCredentialsInput): void {
@@ -117,6 +126,7 @@ function writeControlPlane(input: NodeCredentialsInput): void {
   if (input.spec.federation)
     writeConf(input, "federation.conf", FEDERATION, user(input, FEDERATION));
   writeConf(input, "admin.conf", "kubernetes-admin", issueAdmin(cas, env));
+  writeConf(input, "super-admin.conf", SUPER_ADMIN, issueAdmin(cas, env, SUPER_ADMIN));
 }
 
 /** Returns the subject alternative names for a control plane node's serving certificates. */
@@ -156,7 +166,7 @@ function writeConf(
   input: NodeCredentialsInput,
   name: string,
   userName: string,
-  pair: KeyPair,
+  credentials: KubeconfigOptions["credentials"],
 ): void {
   const { spec, node, layout, cas } = input;
   // As with kubeadm, addons use the load balancer on control plane nodes too.
@@ -167,7 +177,7 @@ function writeConf(
     server: `https://${joinHostPort(server, 6443)}`,
     caCert: cas.ca.cert,
     user: userName,
-    credentials: pair,
+    credentials,
     grpcServers: grpcServers(spec, node),
   };
   replaceFile(join(layout.kubernetes, name), kubeconfigYaml(options), SECRET_MODE);

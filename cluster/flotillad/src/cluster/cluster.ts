@@ -8,6 +8,8 @@ import {
   type ClusterSpec,
   describeSpec,
   getHostAddress,
+  getRole,
+  isMember,
   listControlPlanes,
   listNodes,
   nodeAddress,
@@ -19,9 +21,11 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { requireNode } from "@flotilla/control/nodes.ts";
 import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
+import { caCertHash } from "@flotilla/pki";
 import { PowerRequest_Action } from "@flotilla/rpc/node";
 import {
   CRI_PREFIX,
+  readNodeFile,
   removeContainers,
   type Supervised,
   unmountAll,
@@ -39,7 +43,7 @@ import {
   ServiceForwards,
   startRelay,
 } from "../access/index.ts";
-import { adminKubeconfig, etcdCredentials } from "../certificates/index.ts";
+import { adminKubeconfig, etcdCredentials, saveCas } from "../certificates/index.ts";
 import { type ClusterState, type DownCause, recordDown, writeState } from "../config/index.ts";
 import { HostServices, tryOpenUplink, type Uplink } from "../egress/index.ts";
 import {
@@ -49,6 +53,7 @@ import {
   createHollowProcess,
   currentContainerId,
   HollowNodes,
+  kubeletFiles,
   lastError,
   type NodeHandle,
   NodeProvisioner,
@@ -59,6 +64,7 @@ import {
 import { LocalRegistry } from "../registry/index.ts";
 import { ServiceProxy } from "../service-proxy/index.ts";
 import { EtcdLeaderFinder } from "./leaders.ts";
+import { observeNode, planMemberships } from "./membership.ts";
 
 /**
  * How long a start waits for a node's container. After that the node is down until its container
@@ -120,15 +126,17 @@ export class Cluster {
   private readonly hostServices: HostServices;
   private client: ApiClient | undefined;
   /**
-   * The port that `client` connects to. The API port changes if another process took it while the
-   * cluster was down.
+   * What `client` was created from. The API's port changes if another process took it while the
+   * cluster was down, and the CA with each `kubeadm init`.
    */
-  private clientPort: number | undefined;
+  private clientKubeconfig: string | undefined;
   /**
    * False until the first launch has tried to choose the API's port. Until then, the admin
    * kubeconfig may be missing or out of date.
    */
   isPrepared = false;
+  /** Set until `followKubeadm` has applied all of a change, so that a failure is retried. */
+  private isFollowing = false;
   /** Set by `NftablesHolds`. */
   isNftablesHeld = false;
 
@@ -157,7 +165,7 @@ export class Cluster {
     this.etcdLeader = new EtcdLeaderFinder(deps.clock);
 
     const listRunningNodes = () =>
-      this.all().flatMap(({ state, context }) => (state === "running" ? [context.node] : []));
+      this.listEntryNodes().filter(({ name }) => this.node(name)?.state === "running");
     const findNodeAddress = () => listRunningNodes().map((node) => nodeAddress(this.spec, node))[0];
     this.forwards = new ServiceForwards(layout.forwardSocket, () => this.apiClient(), {
       ...deps,
@@ -186,6 +194,11 @@ export class Cluster {
   /** The spec, with the proxy mode that experiments currently ask for. */
   get effectiveSpec(): ClusterSpec {
     return this.isNftablesHeld ? withKernelProxy(this.spec) : this.spec;
+  }
+
+  /** The KubeletConfiguration of the first node. The others only differ by their disks. */
+  get kubeletConfiguration(): string {
+    return kubeletFiles(this.all()[0]!.context)["config.yaml"];
   }
 
   all(): NodeHandle[] {
@@ -256,7 +269,7 @@ export class Cluster {
       const config = loadKubeconfig(this.layout.adminKubeconfig, readFile);
       const http = createNodeHttp(config.server, config.tls, this.layout.apiSocket);
       this.client = createClient({ clock, random, log, readFile, http }, config);
-      this.clientPort = Number(/:(\d+)$/.exec(config.server)?.[1]);
+      this.clientKubeconfig = readFile(this.layout.adminKubeconfig);
     }
     return this.client;
   }
@@ -283,8 +296,45 @@ export class Cluster {
 
     await this.powerOn(sandboxes, options.steps);
     await this.connectEtcd();
-    await this.hostServices.open(this.spec, this.apiClient(), getHostAddress(this.spec.network));
+    await this.hostServices.open(this.spec, getHostAddress(this.spec.network));
+    this.hostServices.publishLoadBalancers(this.spec, this.apiClient());
     await this.forwards.restore(this.state.forwards);
+    await this.followKubeadm();
+  }
+
+  /** Catches up with what kubeadm has done on blank nodes: `init`, `join` and `reset`. */
+  async followKubeadm(): Promise<void> {
+    const { spec, layout } = this;
+    if (!spec.blank || this.state.restoring) return;
+
+    const nodes = spec.nodes.map((node) => ({
+      membership: getRole(spec, node),
+      observation:
+        this.node(node.name)?.state === "running"
+          ? observeNode((path) => readNodeFile(layout.node(node.name).root, path))
+          : undefined,
+    }));
+    const { memberships, adopt } = planMemberships(caCertHash(this.ca), nodes);
+    const changed = spec.nodes.filter((_, i) => memberships[i] !== nodes[i]!.membership);
+    if (changed.length === 0 && !adopt && !this.isFollowing) return;
+
+    this.isFollowing = true;
+    if (adopt) saveCas(layout, adopt);
+    this.writeAdminKubeconfig();
+    this.change({
+      ...spec,
+      nodes: spec.nodes.map((node, i) => ({ ...node, membership: memberships[i]! })),
+      blank: { caHash: caCertHash(this.ca) },
+    });
+    this.deps.log.info("kubeadm has changed nodes", { nodes: changed.map(({ name }) => name) });
+
+    // The defaults of etcdctl list the control plane nodes.
+    for (const { name } of this.all()) this.provisioner.prepareTools(name);
+    this.hostServices.publishLoadBalancers(this.spec, this.apiClient());
+    await this.updateRoutes();
+    await startRelay(this.relay);
+    await this.connectEtcd();
+    this.isFollowing = false;
   }
 
   private async createSandboxes(): Promise<void> {
@@ -296,7 +346,7 @@ export class Cluster {
     sandboxes: Promise<void>,
     { steps, restoreManifestsOn = [] }: LaunchOptions,
   ): Promise<void> {
-    const { clock, random } = this.deps;
+    const { random } = this.deps;
     return steps.step("prepare", "Preparing certificates and manifests", async () => {
       if (this.spec.cloud) cloudToken(this.layout, random);
       await Promise.all([
@@ -310,12 +360,15 @@ export class Cluster {
         for (const message of kept) steps.info(message);
       }
 
-      adminKubeconfig(this.layout, this.spec, this.provisioner.cas(), {
-        nowMs: clock.now(),
-        random,
-      });
-      if (this.clientPort !== this.spec.apiPort) this.closeClient();
+      this.writeAdminKubeconfig();
     });
+  }
+
+  private writeAdminKubeconfig(): void {
+    const { clock, random } = this.deps;
+    const env = { nowMs: clock.now(), random };
+    const text = adminKubeconfig(this.layout, this.spec, this.provisioner.cas(), env);
+    if (text !== this.clientKubeconfig) this.closeClient();
   }
 
   private powerOn(sandboxes: Promise<void>, steps: Steps): Promise<void> {
@@ -400,7 +453,7 @@ export class Cluster {
     if (
       !node ||
       !isRouteIntact ||
-      listNodes(this.spec).find((each) => !this.state.down.includes(each.name))?.name !== name
+      this.listEntryNodes().find((each) => !this.state.down.includes(each.name))?.name !== name
     )
       return;
 
@@ -418,9 +471,16 @@ export class Cluster {
     );
   }
 
+  /** Returns the nodes through which traffic can enter. Only those of the cluster run kube-proxy. */
+  private listEntryNodes(): NodeSpec[] {
+    const { spec } = this;
+    const members = spec.nodes.filter((node) => isMember(getRole(spec, node)));
+    return members.length > 0 ? members : spec.nodes;
+  }
+
   /** Routes external traffic through the first node that isn't down. */
   private async updateRoutes(): Promise<void> {
-    const gateway = listNodes(this.spec).find(({ name }) => !this.state.down.includes(name));
+    const gateway = this.listEntryNodes().find(({ name }) => !this.state.down.includes(name));
     this.gateway = gateway?.name;
     if (gateway) await this.deps.driver.routeThrough(gateway, this.spec.network);
   }

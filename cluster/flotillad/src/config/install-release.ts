@@ -10,6 +10,7 @@ import {
   describeRelease,
   getOfficialImage,
   type Layout,
+  NODE_PROGRAMS,
   type Release,
   requireSupportedEtcd,
   requireSupportedVersion,
@@ -35,6 +36,8 @@ interface InstallOptions {
   /** A version, or the absolute path of a directory. */
   source: string;
   steps: Steps;
+  /** Whether it is for blank nodes, which also need kubeadm and the kubelet. */
+  isForBlankNodes?: boolean;
   /** May try the binaries, and throws to refuse them. Nothing is installed then. */
   check: (release: Release) => Promise<void>;
 }
@@ -46,10 +49,18 @@ interface InstallOptions {
 export async function installRelease(
   layout: Layout,
   deps: InstallDeps,
-  { source, steps, check }: InstallOptions,
+  { source, steps, isForBlankNodes, check }: InstallOptions,
 ): Promise<Release> {
+  if (isForBlankNodes && !isAbsolute(source))
+    throw new SpecError(
+      "no image has kubeadm and the kubelet, so with --blank, --upstream must be a directory of binaries",
+    );
+
   const files = isAbsolute(source)
-    ? findInDirectory(source)
+    ? findInDirectory(source, [
+        ...DISTRIBUTED_COMPONENTS,
+        ...(isForBlankNodes ? NODE_PROGRAMS : []),
+      ])
     : await findInImages(layout, deps, source, steps);
 
   const staging = join(layout.state, "upstream.new");
@@ -102,15 +113,15 @@ async function addMissingPrograms(from: string, to: string, release: Release): P
 const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
 /** Returns the paths of the programs by name. */
-function findInDirectory(directory: string): Map<string, string> {
+function findInDirectory(directory: string, required: readonly string[]): Map<string, string> {
   if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory())
     throw new SpecError(`${directory} is neither a directory nor a version such as 1.34.3`);
 
   const exists = (name: string) => isFile(join(directory, name));
-  const missing = DISTRIBUTED_COMPONENTS.filter((name) => !exists(name));
+  const missing = required.filter((name) => !exists(name));
   if (missing.length > 0) throw new SpecError(`${directory} lacks ${missing.join(", ")}`);
 
-  const names = [...DISTRIBUTED_COMPONENTS, ...ETCD_TOOLS.filter(exists)];
+  const names = [...required, ...ETCD_TOOLS.filter(exists)];
   return new Map(names.map((name) => [name, join(directory, name)]));
 }
 

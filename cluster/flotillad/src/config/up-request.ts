@@ -21,7 +21,7 @@ import {
   inSubnet,
   isWithin,
   type Layout,
-  listControlPlanes,
+  listCreatedAs,
   listNodes,
   parseNodePorts,
   parseRegistryOption,
@@ -45,20 +45,23 @@ export async function parseUpRequest(config: ClusterConfig): Promise<ChangeReque
   const file = config.configFile
     ? await loadClusterFile(config.configFile, config.configDir || "/")
     : undefined;
+  const upstream = config.upstream || file?.upstream;
+  // Upstream's kubelet has only one runtime, and only this one has the components' images.
+  const defaultRuntime = config.blank && upstream && !file?.runtime ? "process" : undefined;
 
   return {
     file,
     controlPlanes: config.controlPlanes || undefined,
     workers: config.workers < 0 ? undefined : config.workers,
     hollowNodes: config.hollowNodes,
-    runtime: (config.runtime || undefined) as ChangeRequest["runtime"],
+    runtime: (config.runtime || defaultRuntime) as ChangeRequest["runtime"],
     failover: (config.failover || undefined) as ChangeRequest["failover"],
     apiPort: config.apiPort || file?.apiPort,
     servicesPort: config.servicesPort || file?.servicesPort,
     registry: parseRegistryOption(config.registry, file),
     nodePorts: parseNodePorts(config.nodePorts),
     noInstall: config.noInstall,
-    upstream: config.upstream || file?.upstream,
+    upstream,
     grpcTransport: grpcTransportOf(config.grpcTransport) ?? file?.grpcTransport,
     tracing: requestedTracing(config.tracing, file),
     cloud:
@@ -66,6 +69,7 @@ export async function parseUpRequest(config: ClusterConfig): Promise<ChangeReque
         ? applyCloudDefaults({ ...file?.cloud, zones: config.cloudZones })
         : file?.cloud,
     ...(config.federation ? { federation: true } : {}),
+    ...(config.blank && { blank: true }),
     nodeResources: config.nodeResources,
     flags: config.flags.map(({ component, name, value, remove }) => {
       if (!COMPONENT_NAMES.includes(component as ComponentName))
@@ -123,6 +127,8 @@ export function initialSpec(
     ...(requested.tracing && requested.tracing !== "off" && { tracing: requested.tracing }),
     ...(requested.cloud ? { cloud: requested.cloud } : {}),
     ...(requested.federation ? { federation: true } : {}),
+    ...(requested.blank && { blank: {} }),
+    ...((requested.blank || file?.disableDefaultCNI) && { disableDefaultCNI: true }),
     loadBalancer: getGateway(network),
     dockerEndpoint: config.dockerEndpoint,
     network,
@@ -188,7 +194,7 @@ export async function checkFlags(
 function componentCheck(install: Install, spec: ClusterSpec, layout: Layout): FlagCheck {
   // Components open the files that flags name. Here they run on the host, so they get the host's
   // paths of a control plane node's files.
-  const [node] = listControlPlanes(spec);
+  const [node] = listCreatedAs(spec, "control-plane");
   const mounts = Object.entries(node?.mounts ?? {}).sort(([a], [b]) => b.length - a.length);
   const onHost = (name: string, value: string) => {
     const [path, hostPath] = mounts.find(([mount]) => isWithin(value, mount)) ?? [];

@@ -1,7 +1,13 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
-import { withNode } from "@flotilla/cluster-spec";
+import {
+  awaitsInit,
+  getRole,
+  listControlPlanes,
+  listCreatedAs,
+  withNode,
+} from "@flotilla/cluster-spec";
 import type { Presence } from "@flotilla/control/nodes.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { eachContainer, unmountAll } from "@flotilla/supervisor";
@@ -97,15 +103,20 @@ class Follower {
    */
   async removeGone(cluster: Cluster): Promise<void> {
     const { clock, log } = this.deps;
-    const hasControlPlane = cluster
-      .all()
-      .some(({ context, state }) => context.node.role === "control-plane" && state === "running");
+    const { spec } = cluster;
+    const controlPlanes = awaitsInit(spec)
+      ? listCreatedAs(spec, "control-plane")
+      : listControlPlanes(spec);
+    const hasControlPlane = controlPlanes.some(
+      ({ name }) => cluster.node(name)?.state === "running",
+    );
 
     for (const [name, followed] of this.followed) {
       const node = cluster.node(name);
       const isGone =
         node?.container === "absent" &&
         node.context.node.role === "worker" &&
+        getRole(cluster.spec, node.context.node) !== "control-plane" &&
         followed.file?.isDeleted;
       followed.removedMs =
         isGone && hasControlPlane ? (followed.removedMs ?? clock.monotonic()) : undefined;
@@ -116,7 +127,7 @@ class Follower {
         continue;
 
       log.info("removing the node of a removed container", { node: name });
-      await removeNode(cluster.apiClient(), name);
+      if (!awaitsInit(cluster.spec)) await removeNode(cluster.apiClient(), name);
       // It is back after all, and its kubelet registers the Node again.
       if (!(await this.daemon.removeIfAbsent(name))) continue;
       followed.file?.close();

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type Node, Nodes } from "@flotilla/api";
 import { type Clock, withTimeout } from "@flotilla/base";
 import type { Cluster } from "../cluster/index.ts";
+import type { NodeHandle } from "../nodes/index.ts";
 
 /** The API is polled more often while a running node isn't Ready. */
 const POLL_INTERVAL_MS = { waiting: 1000, steady: 10_000 };
@@ -51,18 +52,10 @@ export class Readiness {
       this.ready.size < running.length ? POLL_INTERVAL_MS.waiting : POLL_INTERVAL_MS.steady;
     if (clock.monotonic() - this.polledMs < intervalMs) return;
     this.polledMs = clock.monotonic();
+    // Without a default pod network, it is up to the user when nodes become Ready.
+    const ready = cluster.spec.disableDefaultCNI ? running : await this.listReady(cluster, running);
     // While the API is down, nothing is known to have changed.
-    const list = withTimeout(clock, TIMEOUT_MS, (signal) =>
-      cluster.apiClient().list(Nodes, { resourceVersion: "0", signal }),
-    );
-    const [result] = await Promise.allSettled([list]);
-    if (result.status === "rejected") return;
-    const ready = running.filter((node) => {
-      const object = result.value.items.find(({ metadata }) => metadata.name === node.name);
-      const startedMs =
-        node.knownComponents().find(({ component }) => component === "kubelet")?.startedMs ?? 0;
-      return object && isReadySince(object, startedMs);
-    });
+    if (!ready) return;
     keep(ready.map(({ name }) => name));
     for (const { name } of ready) mark(name);
 
@@ -72,5 +65,23 @@ export class Readiness {
       (file) => /^(cp\d+)\.sock$/.exec(file)?.[1] ?? [],
     );
     for (const name of controlPlanes) if (!cluster.node(name)) mark(name);
+  }
+
+  private async listReady(
+    cluster: Cluster,
+    nodes: readonly NodeHandle[],
+  ): Promise<NodeHandle[] | undefined> {
+    const list = withTimeout(this.clock, TIMEOUT_MS, (signal) =>
+      cluster.apiClient().list(Nodes, { resourceVersion: "0", signal }),
+    );
+    const [result] = await Promise.allSettled([list]);
+    if (result.status === "rejected") return undefined;
+
+    return nodes.filter((node) => {
+      const object = result.value.items.find(({ metadata }) => metadata.name === node.name);
+      const startedMs =
+        node.knownComponents().find(({ component }) => component === "kubelet")?.startedMs ?? 0;
+      return object && isReadySince(object, startedMs);
+    });
   }
 }

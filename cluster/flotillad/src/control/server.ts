@@ -29,6 +29,7 @@ export async function serveCluster(
   await dashboard.open();
   const resumed = daemon.resume();
   void resumed.then(() => daemon.watchDisks());
+  void resumed.then(() => daemon.followKubeadm());
   void daemon.limitDisks();
   const server = await startServer({
     address: `unix:${layout.controlSocket}`,

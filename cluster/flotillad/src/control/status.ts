@@ -5,8 +5,8 @@ import {
   getDistribution,
   getNodeAddresses,
   getProxyMode,
-  listControlPlanes,
-  listWorkers,
+  getRole,
+  listCreatedAs,
   nodeAddress,
 } from "@flotilla/cluster-spec";
 import { describeComponents } from "@flotilla/control/nodes.ts";
@@ -28,6 +28,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
   ]);
 
   const { spec } = cluster;
+  const knowsProxy = !spec.federation && getDistribution(spec).capabilities.ownManifests;
   return {
     config: describeConfig(cluster),
     state: cluster.state.desired,
@@ -35,7 +36,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     nodes: [
       ...cluster.all().map((node) => ({
         name: node.name,
-        role: node.context.node.role,
+        role: getRole(spec, node.context.node),
         address: nodeAddress(spec, node.context.node),
         state: node.state,
         runtime: spec.runtime,
@@ -46,7 +47,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     ],
     components: describeComponents(found, leaders, unready),
     distribution: getDistribution(spec).description,
-    proxyMode: spec.federation ? "" : getProxyMode(cluster.effectiveSpec),
+    proxyMode: knowsProxy ? getProxyMode(cluster.effectiveSpec) : "",
     failoverShortcuts: activeShortcuts(cluster.effectiveSpec),
     warnings: [...disk, ...policies, ...cluster.hollow.warnings()],
   };
@@ -78,8 +79,8 @@ export function describeConfig(cluster: Cluster): StatusReply["config"] {
     grpcTransport = "builtin",
   } = spec;
 
-  const controlPlanes = listControlPlanes(spec).length;
-  const workers = listWorkers(spec).length;
+  const controlPlanes = listCreatedAs(spec, "control-plane").length;
+  const workers = listCreatedAs(spec, "worker").length;
   const flags = Object.entries(spec.flags).flatMap(([component, values]) =>
     Object.entries(values).map(([name, value]) => ({ component, name, value, remove: false })),
   );
@@ -99,6 +100,7 @@ export function describeConfig(cluster: Cluster): StatusReply["config"] {
     upstream,
     cloudZones,
     federation: spec.federation === true,
+    blank: spec.blank !== undefined,
   };
   const nodeResources = { ...spec.nodeResources };
 

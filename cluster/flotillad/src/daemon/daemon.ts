@@ -2,8 +2,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Backoff, errorMessage, Mutex, sleep } from "@flotilla/base";
 import {
+  awaitsInit,
   type ChangeRequest,
   type ClusterSpec,
+  getDistribution,
   type Layout,
   SpecError,
   validateSpec,
@@ -112,6 +114,7 @@ const STOP_GRACE_MS = 3000;
 const RESUME_RETRY = { initialMs: 200, maxMs: 5000 };
 const DISK_CHECK_INTERVAL_MS = 10_000;
 const DISK_LIMIT_INTERVAL_MS = 1000;
+const KUBEADM_POLL_INTERVAL_MS = 500;
 
 /**
  * Manages the lifecycle of one cluster for the control API. Start reading at `up` and
@@ -237,6 +240,17 @@ export class Daemon {
     }
   }
 
+  /** Keeps up with kubeadm on blank nodes. Runs until `release`. */
+  async followKubeadm(): Promise<void> {
+    const { clock, log } = this.deps;
+    while (!this.released.signal.aborted && (!this.current || this.current.spec.blank)) {
+      await this.mutex
+        .runExclusive(async () => this.running()?.followKubeadm())
+        .catch((error) => log.warn("could not follow what kubeadm has done", { error }));
+      await sleep(clock, KUBEADM_POLL_INTERVAL_MS, this.released.signal);
+    }
+  }
+
   /** @throws UsageError if there is no cluster yet */
   cluster(): Cluster {
     if (!this.current)
@@ -282,7 +296,9 @@ export class Daemon {
     using _starting = markStarting(this.layout);
     await this.startProcesses(cluster, options);
     if (!deps.driver.capabilities.managesNodes) await checkContainers(cluster);
-    await startServices(cluster, options.steps);
+    // On blank nodes, kubeadm stops and starts the kubelets. Only `flotilla start` overrides that.
+    if (!cluster.spec.blank || options.restoreManifestsOn)
+      await startServices(cluster, options.steps);
     await openHostPorts(cluster, options.steps);
 
     // Thousands of registrations would delay the real nodes, so hollow ones start last. They do so
@@ -355,9 +371,13 @@ export class Daemon {
   ): Promise<void> {
     const startup = this.newStartup(timeoutMs, steps);
     const signal = AbortSignal.any([canceled, startup.signal]);
-    return this.mutex.runExclusive(() =>
-      upgradeCluster(this.cluster(), this.deps, { ...startup, signal, source }),
-    );
+    return this.mutex.runExclusive(async () => {
+      if (this.cluster().spec.blank)
+        throw new UsageError(
+          "kubeadm has built this cluster; upgrade it with kubeadm on its nodes",
+        );
+      await upgradeCluster(this.cluster(), this.deps, { ...startup, signal, source });
+    });
   }
 
   /** @param node empty for the whole cluster */
@@ -439,6 +459,9 @@ export class Daemon {
       const cluster = this.cluster();
       if (!this.running() || cluster.state.restoring)
         throw new UsageError("the cluster is not running; start it with: flotilla start");
+      requireInit(cluster.spec);
+      if (!getDistribution(cluster.spec).capabilities.ownManifests)
+        throw new UsageError("snapshots can't read etcd in the format of upstream's kubeadm");
       // Some faults change a node's files, and nothing would heal them after a restore.
       if ((await this.faults.leases.list()).length > 0)
         throw new UsageError("faults are active; heal them with: flotilla chaos stop --all");
@@ -560,6 +583,7 @@ export class Daemon {
 
   kubeconfig(): KubeconfigReply {
     const { spec } = this.cluster();
+    requireInit(spec);
     return {
       yaml: readFileSync(this.layout.adminKubeconfig, "utf8"),
       context: contextName(spec.name),
@@ -682,6 +706,11 @@ export class Daemon {
 }
 
 const silentSteps = (deps: DaemonDeps): Steps => new Steps(deps.clock, () => {});
+
+function requireInit(spec: ClusterSpec): void {
+  if (awaitsInit(spec))
+    throw new UsageError("the nodes have no cluster yet; run kubeadm init on one of them");
+}
 
 function saveDesiredState(cluster: Cluster, desired: ClusterState["desired"]): void {
   cluster.state.desired = desired;

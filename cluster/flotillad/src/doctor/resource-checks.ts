@@ -1,7 +1,7 @@
 /**
  * Checks of what the cluster shares with the rest of the host: addresses, ports, memory and disk.
  */
-import { getRanges, listControlPlanes } from "@flotilla/cluster-spec";
+import { getRanges, listCreatedAs } from "@flotilla/cluster-spec";
 import { overlapsAny } from "../egress/index.ts";
 import type { HostFacts, PortFacts } from "./facts.ts";
 import { error, ok, skipped, type Verdict, warning } from "./report.ts";
@@ -58,7 +58,7 @@ const megabytes = (bytes: number): string => `${Math.floor(bytes / 1e6)} MB`;
 
 export function memory({ availableMemoryBytes, spec, isRunning, kernel }: HostFacts): Verdict {
   const available = `${megabytes(availableMemoryBytes)} available`;
-  const controlPlanes = listControlPlanes(spec).length;
+  const controlPlanes = listCreatedAs(spec, "control-plane").length;
   const nodesBytes =
     controlPlanes * IDLE_BYTES.controlPlane +
     (spec.nodes.length - controlPlanes) * IDLE_BYTES.worker;

@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { clusterLayout, DEFAULT_NETWORK } from "@flotilla/cluster-spec";
 import { systemClock, systemRandom } from "@flotilla/process";
@@ -41,8 +40,8 @@ test("the DNS and registry sockets accept connections until closed, and can be r
     );
 
   for (let i = 0; i < 2; i++) {
-    await services.open(spec, new FakeApiClient(systemClock), "172.30.0.254");
-    await services.open(spec, new FakeApiClient(systemClock), "172.30.0.254");
+    await services.open(spec, "172.30.0.254");
+    await services.open(spec, "172.30.0.254");
     assert.deepEqual(await accepting(), [true, true]);
     services.close();
     assert.deepEqual(await accepting(), [false, false]);

@@ -31,6 +31,7 @@ export class HostServices {
   private readonly layout: Layout;
   private readonly deps: HostServicesDeps;
   private running: { close(): void }[] = [];
+  private balancers: { client: ApiClient; stop(): void } | undefined;
 
   constructor(layout: Layout, deps: HostServicesDeps) {
     this.layout = layout;
@@ -41,11 +42,7 @@ export class HostServices {
    * Does nothing if the services are already running.
    * @param hostAddress the address at which nodes and pods reach the host
    */
-  async open(
-    { network, runtime, cloud }: ClusterSpec,
-    client: ApiClient,
-    hostAddress: string,
-  ): Promise<void> {
+  async open({ network, runtime }: ClusterSpec, hostAddress: string): Promise<void> {
     if (this.running.length > 0) return;
     const { layout, deps } = this;
     try {
@@ -53,13 +50,20 @@ export class HostServices {
       await this.serveImages(network);
       if (runtime === "containerd")
         this.running.push(await openMirror(layout, deps.registries, deps.random));
-      if (cloud) return; // the cloud provider sends the load balancer rules to the relay itself
-      const balancers = publishLoadBalancers(deps, client, layout.servicesSocket, network);
-      this.running.push({ close: () => balancers.stop() });
     } catch (error) {
       this.close();
       throw error;
     }
+  }
+
+  /** Does nothing if it is already doing so with this client. */
+  publishLoadBalancers({ network, cloud }: ClusterSpec, client: ApiClient): void {
+    // The cloud provider sends the load balancer rules to the relay itself.
+    if (cloud || this.balancers?.client === client) return;
+
+    this.balancers?.stop();
+    const publisher = publishLoadBalancers(this.deps, client, this.layout.servicesSocket, network);
+    this.balancers = { client, stop: () => publisher.stop() };
   }
 
   /** Nodes can only read images, and have neither the user's credentials nor the host's network. */
@@ -96,5 +100,7 @@ export class HostServices {
   close(): void {
     for (const service of this.running) service.close();
     this.running = [];
+    this.balancers?.stop();
+    this.balancers = undefined;
   }
 }

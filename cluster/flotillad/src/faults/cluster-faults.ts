@@ -53,9 +53,11 @@ export function clusterFaults(
     return openMemberChannel(layout, node, port, etcdCredentials(cas, clock, random), clock);
   };
 
-  // Faults on the same node share its channels, which stay open until flotillad exits.
-  const etcdPeer = memoize(openMember("peer"));
-  const etcdClient = memoize(openMember("client"));
+  // Faults on the same node share its channels, which stay open until flotillad exits. Each
+  // `kubeadm init` on blank nodes makes their certificates invalid.
+  const getKey = (name: string) => `${name} ${cluster().spec.blank?.caHash}`;
+  const etcdPeer = memoize(openMember("peer"), getKey);
+  const etcdClient = memoize(openMember("client"), getKey);
 
   const agent = new FaultAgent({
     clock,

@@ -17,6 +17,7 @@ import {
   type NodeLayout,
   type NodeSpec,
   nodeCommand,
+  type Role,
   tracingArgs,
   withFlags,
 } from "@flotilla/cluster-spec";
@@ -179,7 +180,7 @@ function dockerArgs(context: NodeContext): string[] {
  * A node with a disk size has upstream's eviction thresholds. Any other may be on a host disk that
  * is nearly full of the user's files, where a threshold of 10 % would immediately evict all pods.
  */
-const evictionFlag = ({ spec, node }: NodeContext): string =>
+export const evictionFlag = ({ spec, node }: Pick<NodeContext, "spec" | "node">): string =>
   `--eviction-hard=memory.available<100Mi,${getResources(spec, node).disk ? "nodefs.available<10%,nodefs.inodesFree<5%" : "nodefs.available<50Mi"}`;
 
 /**
@@ -219,9 +220,17 @@ const needsSubPathMounts = ({ spec }: NodeContext): boolean =>
  * Returns the texts of the kubelet's config.yaml and kubeadm-flags.env, by name. The user's flags
  * override config.yaml. If the user's --config replaces that file, all settings are flags.
  */
-export function kubeletFiles(context: NodeContext): Record<string, string> {
-  const settings = kubeletSettings(context);
+export function kubeletFiles(
+  context: NodeContext,
+  role: Role = context.node.role,
+): Record<typeof KUBELET_CONFIG | typeof KUBEADM_FLAGS, string> {
+  const settings = kubeletSettings(context, role);
   const { config, flags } = splitKubeletSettings(settings);
+  // kubeadm gives all blank nodes one config.yaml, but the thresholds depend on a node's disk.
+  const { spec } = context;
+  const thresholds = new Set(spec.nodes.map((node) => evictionFlag({ spec, node })));
+  if (spec.blank && thresholds.size > 1) flags.push(evictionFlag(context));
+
   const ofUser = { ...context.spec.flags.kubelet, ...context.node.kubeletFlags };
   return {
     [KUBELET_CONFIG]: config,
@@ -229,18 +238,31 @@ export function kubeletFiles(context: NodeContext): Record<string, string> {
   };
 }
 
-function kubeletSettings(context: NodeContext): string[] {
+/** Returns the settings with which a kubelet gets its certificates, and registers its node. */
+function identitySettings({ spec, node }: NodeContext): string[] {
+  // kubeadm marks control plane nodes through the API.
+  if (spec.blank) return [`--bootstrap-kubeconfig=${NODE_PATHS.kubernetes}/bootstrap-kubelet.conf`];
+
+  const pki = (name: string) => join(NODE_PATHS.kubelet, "pki", name);
+  const taints =
+    node.taints ??
+    (node.role === "control-plane" ? ["node-role.kubernetes.io/control-plane:NoSchedule"] : []);
+  const labels = Object.entries(splitLabels(spec, node).registered).map((pair) => pair.join("="));
+  return [
+    `--tls-cert-file=${pki("kubelet.crt")}`,
+    `--tls-private-key-file=${pki("kubelet.key")}`,
+    ...(labels.length > 0 ? [`--node-labels=${labels.join(",")}`] : []),
+    ...(taints.length > 0 ? [`--register-with-taints=${taints.join(",")}`] : []),
+  ];
+}
+
+function kubeletSettings(context: NodeContext, role: Role): string[] {
   const { node, spec } = context;
   const paths = NODE_PATHS;
 
   // The root cgroup of a container has its limits, and only the volume is shared with the other
   // nodes.
   const { sharesFileSystem } = context.driver.capabilities;
-  const isControlPlane = node.role === "control-plane";
-  const pki = (name: string) => join(paths.kubelet, "pki", name);
-  const taints =
-    node.taints ?? (isControlPlane ? ["node-role.kubernetes.io/control-plane:NoSchedule"] : []);
-  const labels = Object.entries(splitLabels(spec, node).registered).map((pair) => pair.join("="));
 
   return [
     `--hostname-override=${node.name}`,
@@ -254,10 +276,8 @@ function kubeletSettings(context: NodeContext): string[] {
     "--resolv-conf=/etc/resolv.conf",
     "--serialize-image-pulls=false",
     `--client-ca-file=${join(paths.pki, "ca.crt")}`,
-    `--tls-cert-file=${pki("kubelet.crt")}`,
-    `--tls-private-key-file=${pki("kubelet.key")}`,
-    ...(labels.length > 0 ? [`--node-labels=${labels.join(",")}`] : []),
-    ...(taints.length > 0 ? [`--register-with-taints=${taints.join(",")}`] : []),
+    "--rotate-certificates=true",
+    ...identitySettings(context),
     ...(spec.deniesHostAccess ? [`--confine-volumes-to=${paths.volumes}`] : []),
     `--mount-subpaths=${needsSubPathMounts(context)}`,
     // We don't start the Docker daemon, so it may not see the kubelet's mounts. Every pod's token
@@ -273,11 +293,12 @@ function kubeletSettings(context: NodeContext): string[] {
       : [`--node-cgroup=/${sharesFileSystem ? nodeCgroup(context.layout, node) : ""}`]),
     evictionFlag(context),
     ...imageGcFlags(spec.runtime),
-    ...(isControlPlane
+    ...(role === "control-plane"
       ? [...failoverArgs(spec, "control-plane-kubelet"), "--static-pod-runtime-handler=process"]
       : []),
     // The cloud provider's network has the routes to other nodes' pods.
     ...(spec.cloud ? ["--cloud-provider=external", "--pod-routes=false"] : []),
+    ...(spec.disableDefaultCNI ? ["--cni-conf-dir=", "--pod-routes=false"] : []),
     ...failoverArgs(spec, "kubelet"),
     ...tracingArgs(spec, "kubelet", paths),
   ];

@@ -1,5 +1,11 @@
 /** Node provisioning. Start with `provisioner.ts`. */
-export { clusterLabels, IMAGE_GC, type NodeContext, nodeContainerLabels } from "./components.ts";
+export {
+  clusterLabels,
+  IMAGE_GC,
+  kubeletFiles,
+  type NodeContext,
+  nodeContainerLabels,
+} from "./components.ts";
 export { ContainerDriver, ENGINE_POOLS } from "./container-driver.ts";
 export {
   containerdPaths,

@@ -27,6 +27,7 @@ const FIELDS: Record<string, ToFields> = {
   "image-gc-low-threshold": (value) => ({ imageGCLowThresholdPercent: Number(value) }),
   "pod-manifest-path": (value) => ({ staticPodPath: value }),
   "resolv-conf": (value) => ({ resolvConf: value }),
+  "rotate-certificates": (value) => ({ rotateCertificates: value === "true" }),
   "serialize-image-pulls": (value) => ({ serializeImagePulls: value === "true" }),
   "tls-cert-file": (value) => ({ tlsCertFile: value }),
   "tls-private-key-file": (value) => ({ tlsPrivateKeyFile: value }),

@@ -7,13 +7,20 @@ import {
   listNodes,
   NODE_INSTALL,
   type NodeSpec,
+  nodeDirs,
 } from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import { IMAGE_USES } from "@flotilla/cri/images.ts";
 import { ImageStore } from "@flotilla/oci";
 import type { ClusterCas } from "@flotilla/pki";
 import { removeTree } from "@flotilla/process";
-import { NodeDisk, removeCgroups, removeContainers, unmountForRemoval } from "@flotilla/supervisor";
+import {
+  makeNodeDirectory,
+  NodeDisk,
+  removeCgroups,
+  removeContainers,
+  unmountForRemoval,
+} from "@flotilla/supervisor";
 import { formatAdminKubeconfig, loadCas } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
 import {
@@ -24,6 +31,7 @@ import {
 } from "./components.ts";
 import { ensureMirrorToken, writeContainerdFiles } from "./containerd.ts";
 import type { Driver } from "./driver.ts";
+import { writeKubeadmFiles } from "./kubeadm.ts";
 import { NodeHandle, type NodeHandleDeps } from "./node-handle.ts";
 import { type PrepareResult, prepareNode } from "./prepare.ts";
 import { nodeCgroup } from "./resources.ts";
@@ -82,10 +90,8 @@ export class NodeProvisioner {
     }
 
     const context = this.context(name);
-    const cas = this.cas();
-    const env = this.env();
     writeSystemFiles(context, this.deps.random);
-    writeShellTools(context, () => formatAdminKubeconfig(spec, cas, env));
+    this.prepareTools(name);
     createMountSources(context);
     // The node's runtime can't write to the image store.
     new ImageStore(this.layout.imageStore, this.deps.clock).addReader(
@@ -93,17 +99,29 @@ export class NodeProvisioner {
       this.layout.state,
     );
 
+    if (spec.blank) {
+      for (const dir of nodeDirs(layout)) makeNodeDirectory(layout.root, dir);
+      return { kept: [], written: [] };
+    }
+
     const cloudToken = spec.cloud ? readFileSync(join(this.layout.cloud, "token"), "utf8") : "";
     return prepareNode({
       spec,
       node: this.find(name),
       layout,
-      cas,
-      env,
+      cas: this.cas(),
+      env: this.env(),
       kubeletFiles: kubeletFiles(context),
       restore,
       cloudToken,
     });
+  }
+
+  /** Writes a node's tools. They aren't on its disk, so it may be off. */
+  prepareTools(name: string): void {
+    const context = this.context(name);
+    writeShellTools(context, () => formatAdminKubeconfig(this.spec(), this.cas(), this.env()));
+    writeKubeadmFiles(context);
   }
 
   create(name: string): NodeHandle {

@@ -1,13 +1,15 @@
 import { existsSync, mkdirSync, realpathSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { joinHostPort, shellQuote, unlessErrorCode } from "@flotilla/base";
+import { shellQuote, unlessErrorCode } from "@flotilla/base";
 import {
   FLOTILLA_PATHS,
   getDistribution,
+  getRole,
   listControlPlanes,
   locateOnNode,
   NODE_INSTALL,
   NODE_PATHS,
+  NODE_PROGRAMS,
   type NodeLayout,
   nodeCommand,
 } from "@flotilla/cluster-spec";
@@ -31,15 +33,17 @@ const SYSTEM_TOOLS = {
 /**
  * Returns the command prefix and the environment with which a node's agent runs users' commands.
  */
-export const shellEnvironment = ({ node }: NodeContext): Command => ({
+export const shellEnvironment = ({ spec, node }: NodeContext): Command => ({
   argv: ["/bin/sh", "-c", 'cd 2>/dev/null; exec "$@"', "sh"],
   env: {
     HOME: "/root",
     NODE_NAME: node.name,
-    KUBECONFIG: join(
-      node.role === "control-plane" ? NODE_PATHS.kubernetes : FLOTILLA_PATHS.nodeTools,
-      ADMIN_KUBECONFIG,
-    ),
+    ...(!spec.blank && {
+      KUBECONFIG: join(
+        node.role === "control-plane" ? NODE_PATHS.kubernetes : FLOTILLA_PATHS.nodeTools,
+        ADMIN_KUBECONFIG,
+      ),
+    }),
     PATH: `${BIN}:${NODE_INSTALL.path}`,
     PS1: `${node.name}# `,
   },
@@ -53,23 +57,37 @@ export const shellEnvironment = ({ node }: NodeContext): Command => ({
 export function writeShellTools(context: NodeContext, kubeconfig: () => string): void {
   const directory = context.layout.nodeTools(context.node.name);
   const scripts = toolScripts(context);
+  // An upgrade replaces these two in /usr/bin, so they must not come earlier in the PATH.
+  const isNodeProgram = (name: string) => NODE_PROGRAMS.some((each) => each === name);
+  const locate = (name: string) => join(isNodeProgram(name) ? "libexec" : "bin", name);
   for (const [name, script] of Object.entries(scripts))
-    writeIfChanged(join(directory, "bin", name), script, 0o755);
+    writeIfChanged(join(directory, locate(name)), script, 0o755);
 
   const locations = {
     ...SYSTEM_TOOLS,
-    "/usr/bin": ["kubelet"],
-    "/usr/local/bin": Object.keys(scripts),
+    "/usr/bin": NODE_PROGRAMS,
+    "/usr/local/bin": Object.keys(scripts).filter(
+      (name) => !isNodeProgram(name) || existsSync(join("/usr/local/bin", name)),
+    ),
   };
-  for (const [location, names] of Object.entries(locations).filter(([path]) => existsSync(path))) {
+  const link = (location: string, name: string, target: string) => {
     const inLayer = getToolsLayer(context) + realpathSync(location);
     mkdirSync(inLayer, { recursive: true });
-    for (const name of names)
-      unlessErrorCode(["EEXIST"], () => symlinkSync(join(BIN, name), join(inLayer, name)));
-  }
+    unlessErrorCode(["EEXIST"], () => symlinkSync(target, join(inLayer, name)));
+  };
+  for (const [location, names] of Object.entries(locations).filter(([path]) => existsSync(path)))
+    for (const name of names) link(location, name, join(FLOTILLA_PATHS.nodeTools, locate(name)));
 
-  if (!existsSync(join(directory, ADMIN_KUBECONFIG)))
-    writeIfChanged(join(directory, ADMIN_KUBECONFIG), kubeconfig(), 0o600);
+  // Upstream's kubeadm starts kube-proxy by the path that it has in the official image.
+  const { capabilities, findBinary: findInRelease } = getDistribution(context.spec);
+  const proxy = !capabilities.ownManifests && findInRelease("kube-proxy");
+  if (proxy) link("/usr/local/bin", "kube-proxy", locateOnNode(proxy.path));
+
+  // `docker compose exec` always has this file in KUBECONFIG. On a blank node, users provide one.
+  const file = join(directory, ADMIN_KUBECONFIG);
+  if (context.spec.blank)
+    unlessErrorCode(["EEXIST"], () => symlinkSync("/root/.kube/config", file));
+  else if (!existsSync(file)) writeIfChanged(file, kubeconfig(), 0o600);
 }
 
 /** Returns how to start a shell on a node. */
@@ -96,7 +114,12 @@ function toolScripts(context: NodeContext): Record<string, string> {
   const systemTools = Object.values(SYSTEM_TOOLS)
     .flat()
     .map((name) => [name, bundleScript(NODE_INSTALL, "node-tools", socket, node.name, name)]);
-  const etcd = getDistribution(spec).findBinary("etcd", node.name);
+  const distribution = getDistribution(spec);
+  const etcd = distribution.findBinary("etcd", node.name);
+  const findNodeProgram = (name: "kubeadm" | "kubelet") => {
+    const path = distribution.findNodeProgram(name);
+    return path && forward(locateOnNode(path));
+  };
   const crictl = findProgram("crictl");
   const defaults = Object.entries(etcdctlEnv(context, NODE_PATHS)).map(([variable, value]) =>
     defaultUnlessGiven(variable, value),
@@ -114,13 +137,10 @@ function toolScripts(context: NodeContext): Record<string, string> {
       ? upstreamEtcdutl(etcd.path, findProgram("etcdutl"))
       : bundleScript(NODE_INSTALL, "etcdutl"),
     crictl: crictl ? forward(crictl) : bundleScript(NODE_INSTALL, "crictl"),
-    kubelet: `#!/bin/sh\nexec ${nodeCommand(NODE_INSTALL, "kubelet").join(" ")} "$@"\n`,
-    kubeadm: bundleScript(
-      NODE_INSTALL,
-      "kubeadm",
-      spec.name,
-      `https://${joinHostPort(spec.loadBalancer, 6443)}`,
-    ),
+    kubelet:
+      findNodeProgram("kubelet") ??
+      `#!/bin/sh\nexec ${nodeCommand(NODE_INSTALL, "kubelet").join(" ")} "$@"\n`,
+    kubeadm: findNodeProgram("kubeadm") ?? bundleScript(NODE_INSTALL, "kubeadm"),
   };
 }
 
@@ -151,7 +171,7 @@ function defaultUnlessGiven(variable: string, value: string): string {
  * endpoint.
  */
 function etcdctlEnv({ spec, node }: NodeContext, paths: NodeLayout): Record<string, string> {
-  if (node.role !== "control-plane") return {};
+  if (getRole(spec, node) !== "control-plane") return {};
   const members = [node, ...listControlPlanes(spec).filter(({ name }) => name !== node.name)];
   const pki = (file: string) => join(paths.pki, "etcd", file);
   return {

@@ -17,7 +17,7 @@ import {
   type ClusterSpec,
   getNodeAddresses,
   listControlPlanes,
-  listWorkers,
+  listCreatedAs,
   nodeLayout,
   SpecError,
 } from "@flotilla/cluster-spec";
@@ -229,7 +229,7 @@ export function cloneRequest(
   const { nodes = [] } = file;
   const counts = {
     controlPlanes: listControlPlanes({ nodes }).length,
-    workers: listWorkers({ nodes }).length,
+    workers: listCreatedAs({ nodes }, "worker").length,
   };
 
   const conflicts = {

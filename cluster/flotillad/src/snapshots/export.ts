@@ -37,6 +37,8 @@ export async function exportSnapshot(
   }
   if (!getDistribution(spec).capabilities.exports)
     throw new UsageError("only snapshots of Flotilla's own components can be exported");
+  if (spec.blank)
+    throw new UsageError("kubeadm has set up these nodes, so a clone couldn't get its own keys");
   if (getHollowCount(spec) > 0)
     throw new UsageError(
       "a snapshot with hollow nodes can't be exported. Remove them, and save another one",

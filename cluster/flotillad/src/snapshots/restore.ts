@@ -10,6 +10,7 @@ import {
   type ClusterSpec,
   changeHostPorts,
   getResources,
+  getRole,
   listControlPlanes,
   type NodeSpec,
   STAGING,
@@ -301,7 +302,7 @@ export class Restore {
           { source, volumes: volumeImages(this.keys, snapshot.spec, node) },
           signal,
         );
-        if (node.role === "control-plane")
+        if (getRole(snapshot.spec, node) === "control-plane")
           await writeMember(
             install,
             snapshot.spec,

@@ -35,20 +35,33 @@ import {
   ingressService,
   ingressServiceAccount,
 } from "./ingress.ts";
-import { kubeadmConfig } from "./kubeadm.ts";
+import { kubeadmConfig, kubeletConfigObjects, ROTATION_BINDING } from "./kubeadm.ts";
 import { describeRegistry, removeRegistryDescription } from "./local-registry.ts";
-import { HOST_ACCOUNTS, podNetwork, proxierBinding, proxyConfig } from "./multi-host.ts";
+import {
+  accessConfig,
+  podNetwork,
+  proxierBinding,
+  serviceAccount,
+  usesServiceAccounts,
+} from "./multi-host.ts";
 import {
   type AddonConfig,
   configMap,
   corefile,
   dnsDeployment,
   dnsService,
+  hasProxyConfig,
   kubeProxy,
+  kubeProxyConfig,
   runtimeClass,
 } from "./objects.ts";
 import { planAddon } from "./plan.ts";
-import { createLeasePermissions, federationPermissions, permissions } from "./rbac.ts";
+import {
+  createLeasePermissions,
+  federationPermissions,
+  permissions,
+  podNetworkPermissions,
+} from "./rbac.ts";
 import {
   ADDON_CONTROLLERS,
   createStandaloneDaemonSets,
@@ -64,7 +77,8 @@ import { standardStorageClass } from "./storage-class.ts";
 export const ADDON_RECORD = "flotilla-addons";
 const SYSTEM = "kube-system";
 
-const RBAC_TYPES: Record<string, ResourceType> = {
+const TYPES: Record<string, ResourceType> = {
+  ConfigMap: ConfigMaps,
   ClusterRole: ClusterRoles,
   ClusterRoleBinding: ClusterRoleBindings,
   Role: Roles,
@@ -77,11 +91,25 @@ const addon = <T>(type: ResourceType<T>, object: unknown): Addon => [
   object as KubeObject,
 ];
 
-const multiHostAddons = (spec: ClusterSpec): Addon[] => [
-  ...HOST_ACCOUNTS.map((account) => addon(ServiceAccounts, account)),
+const accountAddons = (_spec: ClusterSpec): Addon[] => [
+  addon(ServiceAccounts, serviceAccount("kube-proxy")),
+  addon(ServiceAccounts, serviceAccount("kube-dns")),
   addon(ClusterRoleBindings, proxierBinding),
-  addon(ConfigMaps, proxyConfig(spec)),
 ];
+
+const podNetworkAccess = (spec: ClusterSpec): Addon[] => [
+  addon(ServiceAccounts, serviceAccount("pod-network")),
+  ...podNetworkPermissions().map((object) => addon(TYPES[object.kind]!, object)),
+  addon(ConfigMaps, accessConfig("pod-network", spec)),
+];
+
+/** `init` creates these itself, in earlier phases. */
+const kubeletAddons = ({ kubeletConfiguration }: AddonConfig): Addon[] =>
+  kubeletConfiguration === undefined
+    ? []
+    : [...kubeletConfigObjects(kubeletConfiguration), ROTATION_BINDING].map((object) =>
+        addon(TYPES[object.kind!]!, object),
+      );
 
 const cloudAddons = (config: AddonConfig): Addon[] => [
   addon(DaemonSets, cloudDisk(config)),
@@ -92,9 +120,7 @@ const cloudAddons = (config: AddonConfig): Addon[] => [
 ];
 
 const standaloneAddons = (config: AddonConfig): Addon[] => [
-  ...createLeasePermissions(ADDON_CONTROLLERS).map((object) =>
-    addon(RBAC_TYPES[object.kind]!, object),
-  ),
+  ...createLeasePermissions(ADDON_CONTROLLERS).map((object) => addon(TYPES[object.kind]!, object)),
   ...createStandaloneDaemonSets(config).map((object) => addon(DaemonSets, object)),
   addon(Services, METRICS_SERVICE),
   addon(APIServices, METRICS_API),
@@ -111,7 +137,7 @@ const addonsOf = (config: AddonConfig): Addon[][] =>
 const federationAddons = (): Addon[][] => [
   [
     ...[...permissions(), ...federationPermissions()].map((object) =>
-      addon(RBAC_TYPES[object.kind]!, object),
+      addon(TYPES[object.kind]!, object),
     ),
     ...federationApi.map((definition) => addon(CustomResourceDefinitions, definition)),
   ],
@@ -121,21 +147,24 @@ const federationAddons = (): Addon[][] => [
 const clusterAddons = (config: AddonConfig): Addon[][] => [
   [
     ...permissions({
-      multiHost: config.spec.multiHost !== undefined,
+      hasAccounts: usesServiceAccounts(config.spec),
       hasCloud: config.spec.cloud !== undefined,
-    }).map((object) => addon(RBAC_TYPES[object.kind]!, object)),
+    }).map((object) => addon(TYPES[object.kind]!, object)),
     ...["docker", "process", "containerd", "hollow"].map((handler) =>
       addon(RuntimeClasses, runtimeClass(handler)),
     ),
     addon(ConfigMaps, corefile()),
+    ...(hasProxyConfig(config.spec) ? [addon(ConfigMaps, kubeProxyConfig(config.spec))] : []),
     addon(Services, dnsService(config.spec)),
-    ...(config.spec.multiHost ? multiHostAddons(config.spec) : []),
+    ...(usesServiceAccounts(config.spec) ? accountAddons(config.spec) : []),
+    ...(config.spec.multiHost ? podNetworkAccess(config.spec) : []),
   ],
   config.spec.multiHost ? [addon(DaemonSets, podNetwork(config))] : [],
   [addon(DaemonSets, kubeProxy(config)), addon(Deployments, dnsDeployment(config))],
   getDistribution(config.spec).capabilities.builtInAddons ? [] : standaloneAddons(config),
   [
     addon(StorageClasses, standardStorageClass(config)),
+    ...kubeletAddons(config),
     ...(config.spec.cloud ? cloudAddons(config) : []),
     addon(ServiceAccounts, ingressServiceAccount),
     addon(IngressClasses, ingressClass),
@@ -158,6 +187,34 @@ export async function applyAddons(
   config: AddonConfig,
   info: { kubeconfig: string; config: string },
 ): Promise<string[]> {
+  const kept = await applyGroups(client, clock, addonsOf(config));
+
+  const overwrite = (map: ConfigMap) =>
+    putObject(client, clock, ConfigMaps as ResourceType<KubeObject>, map as KubeObject);
+  // These ConfigMaps describe the cluster. They are always overwritten, so that they stay accurate.
+  await Promise.all([
+    overwrite(configMap("cluster-info", "kube-public", { kubeconfig: info.kubeconfig })),
+    overwrite(kubeadmConfig(config.spec)),
+    config.spec.registryPort
+      ? overwrite(describeRegistry(config.spec.registryPort))
+      : removeRegistryDescription(client),
+    overwrite(configMap("flotilla-config", SYSTEM, { ClusterConfiguration: info.config })),
+  ]);
+  return kept;
+}
+
+/** Like `applyAddons`, for kube-proxy's DaemonSet alone. */
+export const applyKubeProxy = (
+  client: ApiClient,
+  clock: Clock,
+  config: AddonConfig,
+): Promise<string[]> => applyGroups(client, clock, [[addon(DaemonSets, kubeProxy(config))]]);
+
+async function applyGroups(
+  client: ApiClient,
+  clock: Clock,
+  groups: readonly Addon[][],
+): Promise<string[]> {
   const record = await client
     .get(ConfigMaps, ADDON_RECORD, { namespace: SYSTEM })
     .catch(undefinedIfNotFound);
@@ -171,20 +228,9 @@ export async function applyAddons(
     if (how) kept.push(`${object.kind} ${object.metadata.name} was ${how} and is left unchanged`);
     else written[key] = JSON.stringify(object);
   };
-  for (const group of addonsOf(config)) await Promise.all(group.map(write));
+  for (const group of groups) await Promise.all(group.map(write));
 
-  const overwrite = (map: ConfigMap) =>
-    putObject(client, clock, ConfigMaps as ResourceType<KubeObject>, map as KubeObject);
-  // These ConfigMaps describe the cluster. They are always overwritten, so that they stay accurate.
-  await Promise.all([
-    overwrite(configMap("cluster-info", "kube-public", { kubeconfig: info.kubeconfig })),
-    overwrite(kubeadmConfig(config.spec)),
-    config.spec.registryPort
-      ? overwrite(describeRegistry(config.spec.registryPort))
-      : removeRegistryDescription(client),
-    overwrite(configMap("flotilla-config", SYSTEM, { ClusterConfiguration: info.config })),
-    overwrite(configMap(ADDON_RECORD, SYSTEM, written)),
-  ]);
+  await putObject(client, clock, ...addon(ConfigMaps, configMap(ADDON_RECORD, SYSTEM, written)));
   return kept;
 }
 

@@ -19,9 +19,9 @@ export async function installAddons(
   client: ApiClient,
   clock: Clock,
   spec: ClusterSpec,
-  layout: Layout,
+  { layout, kubeletConfiguration }: { layout: Layout; kubeletConfiguration: string },
 ): Promise<string[]> {
-  const config = createAddonConfig(spec);
+  const config = { ...createAddonConfig(spec), kubeletConfiguration };
   const kubeconfig = clusterInfo(readFileSync(layout.adminKubeconfig, "utf8"), spec.loadBalancer);
   return applyAddons(client, clock, config, { kubeconfig, config: JSON.stringify(spec) });
 }

@@ -27,6 +27,7 @@ export const kubeadmConfig = ({
   loadBalancer,
   network,
   multiHost,
+  blank,
   failover,
   upstream,
 }: ClusterSpec): ConfigMap =>
@@ -37,9 +38,10 @@ export const kubeadmConfig = ({
       apiVersion: "kubeadm.k8s.io/v1beta4",
       certificatesDir: "/etc/kubernetes/pki",
       clusterName: name,
-      controlPlaneEndpoint: multiHost
-        ? multiHost.controlPlaneEndpoint || undefined
-        : joinHostPort(loadBalancer, 6443),
+      controlPlaneEndpoint:
+        (multiHost ?? blank)
+          ? (multiHost ?? blank)?.controlPlaneEndpoint || undefined
+          : joinHostPort(loadBalancer, 6443),
       etcd: { local: { dataDir: "/var/lib/etcd" } },
       kind: "ClusterConfiguration",
       kubernetesVersion: getDistribution({ upstream }).gitVersion,
@@ -50,3 +52,53 @@ export const kubeadmConfig = ({
       },
     }),
   });
+
+/** The group of the tokens with which nodes join. */
+export const NODE_GROUP = "system:bootstrappers:kubeadm:default-node-token";
+
+const RBAC = "rbac.authorization.k8s.io";
+const group = (name: string) => ({ apiGroup: RBAC, kind: "Group", name });
+
+/**
+ * The ConfigMap kubelet-config, and the permission to read it. kubeadm copies it to a node's
+ * config.yaml when the node joins, and with `kubeadm upgrade node phase kubelet-config`.
+ */
+export function kubeletConfigObjects(configuration: string) {
+  const metadata = { name: "kubeadm:kubelet-config", namespace: "kube-system" };
+  return [
+    configMap("kubelet-config", metadata.namespace, { kubelet: configuration }),
+    {
+      apiVersion: `${RBAC}/v1`,
+      kind: "Role",
+      metadata,
+      rules: [
+        {
+          apiGroups: [""],
+          resources: ["configmaps"],
+          resourceNames: ["kubelet-config"],
+          verbs: ["get"],
+        },
+      ],
+    },
+    {
+      apiVersion: `${RBAC}/v1`,
+      kind: "RoleBinding",
+      metadata,
+      roleRef: { apiGroup: RBAC, kind: "Role", name: metadata.name },
+      subjects: [group("system:nodes"), group(NODE_GROUP)],
+    },
+  ];
+}
+
+/** Has the controller manager approve the renewal of a kubelet's client certificate. */
+export const ROTATION_BINDING = {
+  apiVersion: `${RBAC}/v1`,
+  kind: "ClusterRoleBinding",
+  metadata: { name: "kubeadm:node-autoapprove-certificate-rotation" },
+  roleRef: {
+    apiGroup: RBAC,
+    kind: "ClusterRole",
+    name: "system:certificates.k8s.io:certificatesigningrequests:selfnodeclient",
+  },
+  subjects: [group("system:nodes")],
+};

@@ -2,29 +2,38 @@ import type { ConfigMap, DaemonSet } from "@flotilla/api";
 import { joinHostPort } from "@flotilla/base";
 import { buildKubeconfig } from "@flotilla/pki";
 import { stringify } from "yaml";
-import type { ClusterSpec } from "../spec.ts";
-import { hostPathMounts } from "./host-path-mounts.ts";
+import { getDistribution } from "../distribution.ts";
+import { apiServiceAddress, type ClusterSpec } from "../spec.ts";
+import { addonMounts } from "./host-path-mounts.ts";
 import { networkDaemon } from "./network-daemonset.ts";
 import { podNetworkPermissions } from "./rbac.ts";
 
 const NAMESPACE = "kube-system";
-const CONFIG_MAP = "node-access";
 const KUBECONFIG = "kubeconfig.conf";
 const VOLUME = "access";
 
-/** Service accounts of components that run on every host. */
-export const HOST_ACCOUNTS = ["kube-proxy", "pod-network", "kube-dns"].map((name) => ({
+/**
+ * Whether kube-proxy and DNS use service accounts. A node that has joined with a token has no
+ * certificates for them.
+ */
+export const usesServiceAccounts = ({ multiHost, blank }: ClusterSpec): boolean =>
+  multiHost !== undefined || blank !== undefined;
+
+export const serviceAccount = (name: string) => ({
   apiVersion: "v1",
   kind: "ServiceAccount",
   metadata: { name, namespace: NAMESPACE },
-}));
+});
 
 /**
  * The RuntimeClass of system pods. `flotilla up` nodes may have several runtimes, one of which runs
- * the components. A host has only one, which can be any runtime if it joined with kubeadm.
+ * the components. A host has only one, which can be any runtime if it joined with kubeadm, and
+ * upstream's kubeadm creates no RuntimeClass.
  */
-export const componentRuntime = ({ multiHost }: ClusterSpec): { runtimeClassName?: string } =>
-  multiHost ? {} : { runtimeClassName: "process" };
+export const componentRuntime = (spec: ClusterSpec): { runtimeClassName?: string } =>
+  spec.multiHost || !getDistribution(spec).capabilities.ownManifests
+    ? {}
+    : { runtimeClassName: "process" };
 
 /** Binds upstream's kube-proxy role to the same service account as kubeadm does. */
 export const proxierBinding = {
@@ -43,11 +52,16 @@ export const proxierBinding = {
  * The kubeconfig of components that need the API server before Services work. Its paths are
  * relative to its own directory, into which the kubelet also projects the token and the CA
  * certificate.
+ * @param name that of the component's service account, and of the result
  */
-export function proxyConfig({ loadBalancer }: ClusterSpec): ConfigMap {
+export function accessConfig(
+  name: string,
+  { loadBalancer }: ClusterSpec,
+  endpoint = joinHostPort(loadBalancer, 6443),
+): ConfigMap {
   const kubeconfig = buildKubeconfig({
     clusterName: "default",
-    server: `https://${joinHostPort(loadBalancer, 6443)}`,
+    server: `https://${endpoint}`,
     caCert: "",
     user: "default",
     contextName: "default",
@@ -58,7 +72,7 @@ export function proxyConfig({ loadBalancer }: ClusterSpec): ConfigMap {
   return {
     apiVersion: "v1",
     kind: "ConfigMap",
-    metadata: { name: CONFIG_MAP, namespace: NAMESPACE },
+    metadata: { name, namespace: NAMESPACE },
     data: { [KUBECONFIG]: stringify(kubeconfig, { lineWidth: 0 }) },
   };
 }
@@ -66,25 +80,28 @@ export function proxyConfig({ loadBalancer }: ClusterSpec): ConfigMap {
 /**
  * Returns the pod and container fields with which a per-host component reaches the API server
  * through its service account.
- * @param dirs host directories to mount at the same paths
  * @param more extra projected sources for the kubeconfig's directory
  */
 export function accountAccess(
   serviceAccountName: string,
-  dirs: readonly string[],
+  { spec, installDirs }: Pick<PodNetworkConfig, "spec" | "installDirs">,
   more: readonly object[] = [],
 ) {
   const mountPath = `/var/lib/${serviceAccountName}`;
-  const { volumes, volumeMounts } = hostPathMounts(dirs, "DirectoryOrCreate");
+  const { volumes = [], volumeMounts = [] } = addonMounts(spec, installDirs);
   const sources = [
-    { configMap: { name: CONFIG_MAP, items: [{ key: KUBECONFIG, path: KUBECONFIG }] } },
+    { configMap: { name: serviceAccountName } },
     { configMap: { name: "kube-root-ca.crt", items: [{ key: "ca.crt", path: "ca.crt" }] } },
     { serviceAccountToken: { path: "token", expirationSeconds: 3607 } },
     ...more,
   ];
   return {
     kubeconfig: `${mountPath}/${KUBECONFIG}`,
-    pod: { serviceAccountName, volumes: [...volumes, { name: VOLUME, projected: { sources } }] },
+    pod: {
+      ...componentRuntime(spec),
+      serviceAccountName,
+      volumes: [...volumes, { name: VOLUME, projected: { sources } }],
+    },
     container: { volumeMounts: [...volumeMounts, { name: VOLUME, mountPath, readOnly: true }] },
   };
 }
@@ -109,7 +126,7 @@ export function podNetwork(
   const key = spec.multiHost?.encryptPodNetwork
     ? [{ secret: { name: ENCRYPTION_KEY, items: [{ key: "key", path: "key" }] } }]
     : [];
-  const access = accountAccess("pod-network", installDirs, key);
+  const access = accountAccess("pod-network", { spec, installDirs }, key);
   const encryption = key.map(() => "--encryption-key-file=/var/lib/pod-network/key");
   const cni = { name: "cni", path: "/etc/cni/net.d" };
 
@@ -139,10 +156,18 @@ export function podNetwork(
   );
 }
 
-/** All objects of the pod network, for clusters that don't otherwise use Flotilla. */
-export const podNetworkObjects = (config: PodNetworkConfig): object[] => [
-  ...HOST_ACCOUNTS.filter(({ metadata }) => metadata.name === "pod-network"),
-  ...podNetworkPermissions(),
-  proxyConfig(config.spec),
-  podNetwork(config, ["--cni-config=always"]),
-];
+/** Returns the manifest of the pod network, for a cluster that has none. */
+export function formatPodNetwork(config: PodNetworkConfig): string {
+  const { spec } = config;
+  // On nodes, the control plane's endpoint isn't known in advance.
+  const endpoint = spec.multiHost ? undefined : joinHostPort(apiServiceAddress(spec), 443);
+
+  return [
+    serviceAccount("pod-network"),
+    ...podNetworkPermissions(),
+    accessConfig("pod-network", spec, endpoint),
+    podNetwork(config, ["--cni-config=always"]),
+  ]
+    .map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false }))
+    .join("---\n");
+}

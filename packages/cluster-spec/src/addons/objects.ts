@@ -1,6 +1,7 @@
 import type { ConfigMap, DaemonSet, Deployment, Service } from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
 import { urlHost } from "@flotilla/base";
+import { stringify } from "yaml";
 import { getDistribution } from "../distribution.ts";
 import { failoverArgs, failoverFlags } from "../failover.ts";
 import { withFlags } from "../flags.ts";
@@ -14,7 +15,12 @@ import {
   getNodeCount,
 } from "../spec.ts";
 import { addonMounts } from "./host-path-mounts.ts";
-import { accountAccess, componentRuntime } from "./multi-host.ts";
+import {
+  accessConfig,
+  accountAccess,
+  componentRuntime,
+  usesServiceAccounts,
+} from "./multi-host.ts";
 import { networkDaemon, nodeName } from "./network-daemonset.ts";
 
 const NAMESPACE = "kube-system";
@@ -30,6 +36,8 @@ export interface AddonConfig {
   dnsReplicas: number;
   /** The upstream DNS server (host:port). Defaults to those in the node's resolv.conf. */
   upstreamDns?: string;
+  /** The text for the ConfigMap kubelet-config. */
+  kubeletConfiguration?: string;
 }
 
 export const runtimeClass = (handler: string) => ({
@@ -39,14 +47,51 @@ export const runtimeClass = (handler: string) => ({
   handler,
 });
 
+const PROXY_DIRECTORY = "/var/lib/kube-proxy";
+
+/**
+ * The ConfigMap kube-proxy. As in kubeadm's, empty fields stand for defaults. Here those are the
+ * DaemonSet's flags.
+ */
+export const kubeProxyConfig = (spec: ClusterSpec): ConfigMap =>
+  configMap("kube-proxy", NAMESPACE, {
+    ...(usesServiceAccounts(spec) && accessConfig("kube-proxy", spec).data),
+    "config.conf": stringify({
+      apiVersion: "kubeproxy.config.k8s.io/v1alpha1",
+      conntrack: { tcpCloseWaitTimeout: null, tcpEstablishedTimeout: null },
+      healthzBindAddress: "",
+      kind: "KubeProxyConfiguration",
+      logging: { verbosity: 0 },
+      metricsBindAddress: "",
+      mode: "",
+      nftables: { minSyncPeriod: "0s", syncPeriod: "0s" },
+      nodePortAddresses: null,
+    }),
+  });
+
+/** In the clone of an untrusted file, the API must not decide which files kube-proxy reads. */
+export const hasProxyConfig = (spec: ClusterSpec): boolean =>
+  getDistribution(spec).capabilities.proxyConfigFile && !spec.deniesHostAccess;
+
+/** Returns how kube-proxy gets its kubeconfig and its ConfigMap. */
+function proxyAccess(config: AddonConfig) {
+  const { spec } = config;
+  if (usesServiceAccounts(spec)) return accountAccess("kube-proxy", config);
+
+  const name = "kube-proxy";
+  const hasFile = hasProxyConfig(spec);
+  return {
+    kubeconfig: "/etc/kubernetes/kube-proxy.conf",
+    pod: {
+      ...componentRuntime(spec),
+      ...(hasFile && { volumes: [{ name, configMap: { name } }] }),
+    },
+    container: hasFile && { volumeMounts: [{ name, mountPath: PROXY_DIRECTORY }] },
+  };
+}
+
 export function kubeProxy(config: AddonConfig): DaemonSet {
-  const access = config.spec.multiHost
-    ? accountAccess("kube-proxy", config.installDirs)
-    : {
-        kubeconfig: "/etc/kubernetes/kube-proxy.conf",
-        pod: componentRuntime(config.spec),
-        container: {},
-      };
+  const access = proxyAccess(config);
   const heap = Object.entries(largeClusterEnv("kube-proxy", getNodeCount(config.spec)) ?? {}).map(
     ([name, value]) => ({ name, value }),
   );
@@ -57,6 +102,7 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
     env: [nodeName, ...heap],
     args: withFlags(
       getDistribution(config.spec).adaptArgs("kube-proxy", [
+        ...(access.container ? [`--config=${PROXY_DIRECTORY}/config.conf`] : []),
         `--kubeconfig=${access.kubeconfig}`,
         "--hostname-override=$(NODE_NAME)",
         `--service-cluster-ip-range=${rangesText(config.spec.network, "serviceSubnet")}`,
@@ -86,7 +132,7 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
 const DNS_LABELS = { "k8s-app": "kube-dns" };
 
 export function dnsDeployment(config: AddonConfig): Deployment {
-  const { multiHost } = config.spec;
+  const hasAccount = usesServiceAccounts(config.spec);
   const { volumes, volumeMounts } = addonMounts(config.spec, config.installDirs);
 
   return {
@@ -100,7 +146,7 @@ export function dnsDeployment(config: AddonConfig): Deployment {
       template: {
         metadata: { labels: DNS_LABELS },
         spec: {
-          ...(multiHost
+          ...(hasAccount
             ? { serviceAccountName: "kube-dns" }
             : { automountServiceAccountToken: false }),
           priorityClassName: "system-cluster-critical",
@@ -128,7 +174,7 @@ export function dnsDeployment(config: AddonConfig): Deployment {
               name: "kube-dns",
               image: config.image("kube-dns"),
               args: [
-                multiHost
+                hasAccount
                   ? `--server=https://${urlHost(apiServiceAddress(config.spec))}`
                   : "--kubeconfig=/etc/kubernetes/dns.conf",
                 `--domain=${DNS_DOMAIN}`,

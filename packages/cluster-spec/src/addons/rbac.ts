@@ -21,15 +21,14 @@ const account = (name: string) => ({ kind: "ServiceAccount", name, namespace: SY
 
 /**
  * Permissions of per-node components beyond upstream's default roles.
- * @param multiHost whether kube-proxy and DNS use service accounts, as in multi-host clusters,
- *   rather than client certificates
+ * @param hasAccounts whether kube-proxy and DNS use service accounts rather than client certificates
  */
-const nodeGrants = (multiHost: boolean): Grant[] => [
+const nodeGrants = (hasAccounts: boolean): Grant[] => [
   {
     // kube-proxy enforces NetworkPolicies. Upstream's role system:node-proxier doesn't include
     // this.
     name: "flotilla:network-policies",
-    subject: multiHost ? account("kube-proxy") : user("system:kube-proxy"),
+    subject: hasAccounts ? account("kube-proxy") : user("system:kube-proxy"),
     rules: [
       { apiGroups: [""], resources: ["pods", "namespaces", "nodes"], verbs: LIST_WATCH },
       { apiGroups: ["networking.k8s.io"], resources: ["networkpolicies"], verbs: LIST_WATCH },
@@ -42,8 +41,8 @@ const nodeGrants = (multiHost: boolean): Grant[] => [
     rules: [{ apiGroups: [""], resources: ["nodes"], verbs: LIST_WATCH }],
   },
   {
-    name: "flotilla:kube-dns",
-    subject: multiHost ? account("kube-dns") : user("system:kube-dns"),
+    name: "system:coredns",
+    subject: hasAccounts ? account("kube-dns") : user("system:kube-dns"),
     rules: [
       {
         apiGroups: [""],
@@ -247,13 +246,12 @@ const CONTROLLERS: Grant[] = [
 
 export interface PermissionOptions {
   /** Whether this is a multi-host cluster. */
-  multiHost?: boolean;
+  hasAccounts?: boolean;
   hasCloud?: boolean;
 }
 
-const grants = ({ multiHost = false, hasCloud = false }: PermissionOptions): Grant[] => [
-  ...nodeGrants(multiHost),
-  ...(multiHost ? [POD_NETWORK] : []),
+const grants = ({ hasAccounts = false, hasCloud = false }: PermissionOptions): Grant[] => [
+  ...nodeGrants(hasAccounts),
   ...(hasCloud ? CLOUD : []),
   ...INGRESS,
   ...BOOTSTRAP_GRANTS,

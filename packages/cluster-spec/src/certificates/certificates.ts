@@ -128,10 +128,8 @@ export const CERTIFICATES: readonly ManagedCertificate[] = [
     "certificate for the front proxy client",
   ),
   inKubeconfig("scheduler.conf", "the scheduler manager to use"),
+  inKubeconfig("super-admin.conf", "the super-admin"),
 ];
-
-/** Only the control plane hosts of a multi-host cluster have it. */
-export const SUPER_ADMIN_CERTIFICATE = inKubeconfig("super-admin.conf", "the super-admin");
 
 export const RESTART_NOTE =
   "Done renewing certificates. You must restart the kube-apiserver, kube-controller-manager, kube-scheduler and etcd, so that they can use the new certificates.";

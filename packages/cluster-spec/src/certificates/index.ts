@@ -7,7 +7,6 @@ export {
   RESTART_NOTE,
   readCa,
   renewCertificate,
-  SUPER_ADMIN_CERTIFICATE,
 } from "./certificates.ts";
 export { formatExpiration, parseExpiryMs } from "./expiration.ts";
 export { type CertificateFiles, systemFiles, writeKeyPair } from "./files.ts";

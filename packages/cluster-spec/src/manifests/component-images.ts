@@ -12,6 +12,7 @@ import {
 } from "../distribution.ts";
 import { componentEnv, getBundlePath, type Install, nodeCommand, VERSION_TAG } from "../install.ts";
 import { FLOTILLA_PATHS, locateOnNode } from "../node-paths.ts";
+import { formatOfficialImage } from "../releases.ts";
 import type { ClusterSpec } from "../spec.ts";
 import { CONTROL_PLANE_COMPONENTS } from "./control-plane.ts";
 import { bundleScript, etcdctlScript } from "./tool-scripts.ts";
@@ -66,8 +67,13 @@ export async function registerComponentImages(
       })),
     ),
   ];
+  // Upstream's kubeadm asks for the official names.
+  const getName = (component: string, binary?: Binary) =>
+    binary && !capabilities.ownManifests
+      ? formatOfficialImage(component, binary.version)
+      : formatImage(component, binary);
   // Two releases may have the same etcd.
-  const images = new Map(programs.map((each) => [formatImage(each.component, each.binary), each]));
+  const images = new Map(programs.map((each) => [getName(each.component, each.binary), each]));
 
   await Promise.all(
     [...images].map(([name, { component, binary }]) => {

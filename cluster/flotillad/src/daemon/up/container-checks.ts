@@ -1,6 +1,11 @@
 /** Ends the start of a Compose cluster early if it can't succeed. */
 import { type Clock, sleep } from "@flotilla/base";
-import { type ClusterSpec, type Layout, listControlPlanes } from "@flotilla/cluster-spec";
+import {
+  type ClusterSpec,
+  type Layout,
+  listControlPlanes,
+  listCreatedAs,
+} from "@flotilla/cluster-spec";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import { formatFinding, nodeNetwork, probeNodes } from "../../doctor/index.ts";
@@ -19,7 +24,7 @@ export async function waitForControlPlaneContainers(
   clock: Clock,
 ): Promise<void> {
   const deadlineMs = clock.monotonic() + CONTAINER_TIMEOUT_MS;
-  const names = listControlPlanes(spec).map(({ name }) => name);
+  const names = listCreatedAs(spec, "control-plane").map(({ name }) => name);
 
   for (;;) {
     const isPresent = await Promise.all(
@@ -44,7 +49,7 @@ export async function waitForControlPlaneContainers(
 export async function checkContainers(cluster: Cluster): Promise<void> {
   const controlPlanes = listControlPlanes(cluster.spec).map(({ name }) => name);
   const missing = controlPlanes.filter((name) => cluster.node(name)?.container === "absent");
-  if (missing.length * 2 >= controlPlanes.length) {
+  if (missing.length > 0 && missing.length * 2 >= controlPlanes.length) {
     throw new Error(
       `etcd has no quorum, because no container runs for ${missing.join(", ")}. Start those services too`,
     );

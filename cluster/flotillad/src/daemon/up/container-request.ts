@@ -1,4 +1,4 @@
-import { type ChangeRequest, listWorkers, resize, SpecError } from "@flotilla/cluster-spec";
+import { type ChangeRequest, listCreatedAs, resize, SpecError } from "@flotilla/cluster-spec";
 import type { Cluster } from "../../cluster/index.ts";
 
 /**
@@ -31,7 +31,7 @@ export function forContainers(
 
   // A worker stays if its container was removed while flotillad wasn't running. This removes it.
   const isPossible = cluster
-    ? workers <= listWorkers(cluster.spec).length &&
+    ? workers <= listCreatedAs(cluster.spec, "worker").length &&
       resize(cluster.spec.nodes, workers).toRemove.every(
         (name) => cluster.node(name)?.container === "absent",
       )

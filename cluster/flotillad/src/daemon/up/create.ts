@@ -100,7 +100,12 @@ async function chooseDistribution(
   };
   spec.upstream = {
     sources,
-    release: await installRelease(layout, deps, { source, steps, check }),
+    release: await installRelease(layout, deps, {
+      source,
+      steps,
+      isForBlankNodes: spec.blank !== undefined,
+      check,
+    }),
   };
   steps.info(`Components: ${getDistribution(spec).description}`);
 }

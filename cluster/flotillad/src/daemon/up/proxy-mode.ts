@@ -11,8 +11,12 @@ import {
 import { REAL_NODES } from "@flotilla/api/hollow.ts";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { getProxyMode } from "@flotilla/cluster-spec";
-import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index.ts";
+import { getDistribution, getProxyMode } from "@flotilla/cluster-spec";
+import {
+  ADDON_RECORD,
+  applyKubeProxy,
+  createAddonConfig,
+} from "@flotilla/cluster-spec/addons/index.ts";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import { pollUntil } from "./wait.ts";
@@ -48,9 +52,11 @@ export async function switchProxyMode(
   const client = cluster.apiClient();
   const spec = cluster.effectiveSpec;
   const mode = getProxyMode(spec);
+  // kubeadm's kube-proxy has only modes in the kernel.
+  if (!getDistribution(spec).capabilities.ownManifests) return;
 
   if ((await readProxyMode(client)) !== mode) {
-    await installAddons(client, clock, spec, cluster.layout);
+    await applyKubeProxy(client, clock, createAddonConfig(spec));
     if ((await readProxyMode(client)) !== mode) {
       throw new UsageError(
         `kube-proxy can't be switched to ${mode} mode, because its DaemonSet was changed or deleted. To restore it: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`,

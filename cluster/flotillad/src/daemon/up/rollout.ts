@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Clock, sleep } from "@flotilla/base";
-import { type ClusterSpec, listControlPlanes } from "@flotilla/cluster-spec";
+import { type ClusterSpec, getRole, listControlPlanes } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import {
   NodeAgentService,
@@ -63,7 +63,10 @@ export async function rollOut(
     }
     await options.verify?.();
 
-    const changed = running.filter((node) => settings.get(node) !== node.kubeletSettings);
+    const changed = running.filter(
+      (node) =>
+        settings.get(node) !== node.kubeletSettings && getRole(spec, node.context.node) !== "blank",
+    );
     if (changed.length === 0) return;
 
     for (const { name } of changed) {
@@ -96,7 +99,8 @@ function reboot(
   node: NodeHandle,
   { clock, steps, timeoutMs }: RolloutOptions,
 ): Promise<void> {
-  const { address, role } = node.context.node;
+  const { address } = node.context.node;
+  const role = getRole(cluster.spec, node.context.node);
   return steps.step("reboot", `Rebooting ${node.name}, whose mounts have changed`, async () => {
     await node.power(PowerRequest_Action.REBOOT);
     if (role !== "control-plane") return;

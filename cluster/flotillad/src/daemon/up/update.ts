@@ -62,6 +62,8 @@ export function requireUneditedManifests(
   components: readonly string[],
   consequence: string,
 ): void {
+  if (spec.blank) return;
+
   const edited = listControlPlanes(spec).flatMap(({ name }) => {
     const paths = layout.node(name);
     return components

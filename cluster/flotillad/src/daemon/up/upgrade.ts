@@ -246,7 +246,7 @@ async function upgradeAddons(
 ): Promise<void> {
   const client = cluster.apiClient();
   const deadlineMs = clock.monotonic() + timeoutMs;
-  const apply = () => installAddons(client, clock, spec, cluster.layout);
+  const apply = () => installAddons(client, clock, spec, cluster);
   for (const message of await retryUnavailable(clock, deadlineMs, apply)) steps.info(message);
 
   const findProxy = () =>

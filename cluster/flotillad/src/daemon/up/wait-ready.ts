@@ -1,13 +1,17 @@
 import { Deployments, isNotFound, Nodes } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { ClusterSpec, Install } from "@flotilla/cluster-spec";
+import type { ClusterSpec, Install, NodeSpec } from "@flotilla/cluster-spec";
 import {
+  awaitsInit,
   DNS_DOMAIN,
   dnsAddress,
   getProxyMode,
+  getRole,
+  isMember,
   listControlPlanes,
   listNodes,
+  POD_NETWORK_MANIFEST,
 } from "@flotilla/cluster-spec";
 import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index.ts";
 import type { Steps } from "@flotilla/control";
@@ -46,6 +50,8 @@ export async function waitUntilReady(
   const checkAbort = abortCheck(cluster, signal);
   const wait = { cluster, spec: cluster.effectiveSpec, clock, steps, deadlineMs, checkAbort };
 
+  if (cluster.spec.blank) return finishBlankNodes(wait, toRemove);
+
   requireControlPlane(cluster);
   await waitForApi(wait);
 
@@ -55,14 +61,37 @@ export async function waitUntilReady(
   const modeBefore = await readMode();
   await applyAddons(wait, client, install);
   for (const name of toRemove) await drainAndRemove(wait, client, name);
-  await waitForNodes(wait, client);
+  const hasNetwork = await waitForNodes(wait);
   await addRoleLabels(wait, client);
   if (modeBefore && modeBefore !== (await readMode())) {
     await steps.step("proxy-mode", `Switching kube-proxy to ${getProxyMode(wait.spec)} mode`, () =>
       replaceProxies(cluster, clock, deadlineMs, checkAbort),
     );
   }
-  await waitForDns(wait, client);
+  if (hasNetwork) return waitForDns(wait, client);
+
+  const [{ name }] = wait.spec.nodes as [NodeSpec];
+  steps.info(
+    `Nodes are NotReady until you install a pod network. For Flotilla's, run on ${name}: kubectl apply -f ${POD_NETWORK_MANIFEST}`,
+  );
+}
+
+/** Everything in the cluster is up to kubeadm and its user. */
+async function finishBlankNodes(wait: Wait, toRemove: readonly string[]): Promise<void> {
+  const { cluster, clock, steps, deadlineMs, checkAbort } = wait;
+  for (const name of toRemove) await cluster.remove(name);
+  if (awaitsInit(cluster.spec)) return;
+  requireControlPlane(cluster);
+
+  // The user may reset the nodes in the meantime, and create another cluster.
+  const { apiPort } = cluster.spec;
+  const poll = async () => {
+    await cluster.followKubeadm();
+    return awaitsInit(cluster.spec) || readyz("127.0.0.1", apiPort, cluster.ca);
+  };
+  await steps.step("api", `Waiting for the API on 127.0.0.1:${apiPort}`, () =>
+    pollUntil(clock, deadlineMs, 200, poll, checkAbort),
+  );
 }
 
 function requireControlPlane({ spec, state }: Cluster): void {
@@ -83,7 +112,6 @@ async function waitForApi({ cluster, clock, steps, deadlineMs, checkAbort }: Wai
 
 async function applyAddons(wait: Wait, client: ApiClient, _install: Install): Promise<void> {
   const { cluster, spec, clock, steps, deadlineMs, checkAbort } = wait;
-  const { layout } = cluster;
 
   const what = spec.federation
     ? "Applying the federation's API types"
@@ -92,7 +120,7 @@ async function applyAddons(wait: Wait, client: ApiClient, _install: Install): Pr
     retryUnavailable(
       clock,
       deadlineMs,
-      () => installAddons(client, clock, spec, layout),
+      () => installAddons(client, clock, spec, cluster),
       checkAbort,
     ),
   );
@@ -114,13 +142,14 @@ async function drainAndRemove(wait: Wait, client: ApiClient, name: string): Prom
   });
 }
 
-async function waitForNodes(wait: Wait, client: ApiClient): Promise<void> {
+/** Resolves to false if nodes wait for a pod network. */
+async function waitForNodes(wait: Wait): Promise<boolean> {
   const { cluster, clock, steps, deadlineMs, checkAbort } = wait;
   const { spec, state } = cluster;
 
   const names = listNodes(spec).flatMap(({ name }) => (state.down.includes(name) ? [] : [name]));
-  await steps.step("nodes", `Nodes Ready: 0 of ${names.length}`, (report) =>
-    nodesReady(client, clock, names, deadlineMs, report, checkAbort),
+  const areReady = await steps.step("nodes", `Nodes Ready: 0 of ${names.length}`, (report) =>
+    nodesReady(cluster, clock, names, deadlineMs, report, checkAbort),
   );
 
   if (state.down.length > 0) {
@@ -128,6 +157,7 @@ async function waitForNodes(wait: Wait, client: ApiClient): Promise<void> {
       `Not starting nodes that were stopped or killed manually: ${describeNodes(state.down)}; start with: flotilla start ${state.down[0]}`,
     );
   }
+  return areReady;
 }
 
 /** kubeadm's phase mark-control-plane. */
@@ -196,14 +226,15 @@ export async function waitForNode(
   if (listControlPlanes(spec).every((node) => state.down.includes(node.name))) return;
   const deadlineMs = clock.monotonic() + timeoutMs;
   const checkAbort = abortCheck(cluster, signal);
-  const { role, address } = listNodes(spec).find((node) => node.name === name)!;
+  const node = listNodes(spec).find((each) => each.name === name)!;
+  const role = getRole(spec, node);
   if (role === "control-plane")
     await pollUntil(
       clock,
       deadlineMs,
       100,
-      () => readyzOnNode(layout.forwardSocket, address, ca),
+      () => readyzOnNode(layout.forwardSocket, node.address, ca),
       checkAbort,
     );
-  await nodesReady(cluster.apiClient(), clock, [name], deadlineMs, () => {}, checkAbort);
+  if (isMember(role)) await nodesReady(cluster, clock, [name], deadlineMs, () => {}, checkAbort);
 }

@@ -49,7 +49,14 @@ test("waiting for nodes is canceled when the cluster is removed", async () => {
     if (isRemoved) throw new StartupAbortedError();
   };
   const aborted = assert.rejects(
-    nodesReady(client, clock, ["cp1"], 120_000, () => {}, checkAbort),
+    nodesReady(
+      { spec: {}, apiClient: () => client },
+      clock,
+      ["cp1"],
+      120_000,
+      () => {},
+      checkAbort,
+    ),
     StartupAbortedError,
   );
   await clock.advanceAsync(1000);

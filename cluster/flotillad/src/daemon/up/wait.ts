@@ -5,6 +5,7 @@ import { isApiError, isConditionTrue, type Node as KubeNode, Nodes } from "@flot
 import { REAL_NODES } from "@flotilla/api/hollow.ts";
 import { type Clock, getIpFamily, joinHostPort, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
+import type { ClusterSpec } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { decode, encode, RECURSION_DESIRED } from "dns-packet";
@@ -90,9 +91,10 @@ export function readyz(
   socket?: Socket,
 ): Promise<true | undefined> {
   return new Promise((resolve, reject) => {
-    const through = socket && { createConnection: () => connectTls({ socket, host, ca }) };
+    const tls = { host, ca, servername: "kubernetes" };
+    const through = socket && { createConnection: () => connectTls({ ...tls, socket }) };
     const req = request(
-      { host, port, path: "/readyz", ca, timeout: 2000, ...(through ?? { agent: false }) },
+      { ...tls, port, path: "/readyz", timeout: 2000, ...(through ?? { agent: false }) },
       (response) => {
         response.resume();
         if (response.statusCode === 200) resolve(true);
@@ -117,21 +119,36 @@ export async function readyzOnNode(
 
 const isReady = (node: KubeNode): boolean => isConditionTrue(node.status?.conditions, "Ready");
 
-/** Waits until these nodes are Ready, and reports progress through `report`. */
+const lacksOnlyNetwork = ({ status }: KubeNode): boolean =>
+  /^container runtime network not ready/.test(
+    status?.conditions?.find(({ type }) => type === "Ready")?.message ?? "",
+  );
+
+/**
+ * Waits until these nodes are Ready, and reports progress through `report`. Without a default pod
+ * network, it also accepts those that only wait for one.
+ * @returns whether all are Ready
+ */
 export async function nodesReady(
-  client: ApiClient,
+  cluster: { spec: Pick<ClusterSpec, "disableDefaultCNI">; apiClient(): ApiClient },
   clock: Clock,
   names: readonly string[],
   deadlineMs: number,
   report: (message: string) => void,
   checkAbort: () => Promise<void>,
-): Promise<void> {
+): Promise<boolean> {
+  const client = cluster.apiClient();
+  const isDone = (node: KubeNode) =>
+    isReady(node) || (cluster.spec.disableDefaultCNI === true && lacksOnlyNetwork(node));
   let missing: string[] = [...names];
+  let readyCount = 0;
+
   const poll = async () => {
     const { items } = await client.list(Nodes, { labelSelector: REAL_NODES, resourceVersion: "0" });
-    const ready = new Set(items.filter(isReady).map((node) => node.metadata.name));
-    missing = names.filter((name) => !ready.has(name));
-    report(`Nodes Ready: ${names.length - missing.length} of ${names.length}`);
+    const done = items.filter((node) => names.includes(node.metadata.name) && isDone(node));
+    missing = names.filter((name) => !done.some(({ metadata }) => metadata.name === name));
+    readyCount = done.filter(isReady).length;
+    report(`Nodes Ready: ${readyCount} of ${names.length}`);
     return missing.length === 0 ? true : undefined;
   };
   await pollUntil(clock, deadlineMs, 150, poll, checkAbort).catch((error) => {
@@ -143,6 +160,7 @@ export async function nodesReady(
       },
     );
   });
+  return readyCount === names.length;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { getRole } from "@flotilla/cluster-spec";
 import type { NodeState, Sources } from "@flotilla/dashboard-server/core.ts";
 import type { Key, NodeEntry } from "@flotilla/recording";
 import type { Cluster } from "../../cluster/index.ts";
@@ -12,22 +13,19 @@ type Managed = Pick<NodeEntry, "role" | "state"> &
  * second, so it skips the nodes that haven't changed.
  */
 export function nodeRecorder({ clock, live, nodes }: Sources): (cluster: Cluster) => void {
-  const recorded = new Map<
-    string,
-    { state: NodeEntry["state"]; fromApi: NodeState | undefined; round: number }
-  >();
+  const recorded = new Map<string, Managed & { fromApi: NodeState | undefined; round: number }>();
   let round = 0;
 
   const record = (name: string, managed: Managed) => {
-    const { state } = managed;
+    const { role, state } = managed;
     const fromApi = nodes.get(name);
     const before = recorded.get(name);
-    if (before?.state === state && before.fromApi === fromApi) {
+    if (before?.state === state && before.role === role && before.fromApi === fromApi) {
       before.round = round;
       return;
     }
 
-    recorded.set(name, { state, fromApi, round });
+    recorded.set(name, { role, state, fromApi, round });
     const key: Key<"node"> = `node/${name}`;
     live.set(key, { address: "", ...fromApi, ...managed });
     // Hollow nodes fail by the thousand, and the fault or the action has an event already.
@@ -37,8 +35,11 @@ export function nodeRecorder({ clock, live, nodes }: Sources): (cluster: Cluster
 
   return (cluster) => {
     round++;
-    for (const { name, state, context } of cluster.all())
-      record(name, { role: context.node.role, address: context.node.address, state });
+    for (const { name, state, context } of cluster.all()) {
+      const isControlPlane = getRole(cluster.spec, context.node) === "control-plane";
+      const { address } = context.node;
+      record(name, { role: isControlPlane ? "control-plane" : "worker", address, state });
+    }
     for (const { name, state, pool, zone } of cluster.hollow.list())
       record(name, { role: "worker", state, pool, zone: zone || undefined });
     for (const name of nodes.keys())

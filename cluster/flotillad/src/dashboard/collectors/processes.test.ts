@@ -28,7 +28,7 @@ test("a process exit is reported even if its successor runs by the next poll", (
       agent: { watchFast() {} },
       knownComponents: () => [etcd],
     };
-    collector.poll({ all: () => [node], hollow: { list: () => [] } } as never);
+    collector.poll({ spec: {}, all: () => [node], hollow: { list: () => [] } } as never);
   };
 
   poll(7, 1000);

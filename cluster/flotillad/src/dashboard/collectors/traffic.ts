@@ -24,6 +24,7 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
   const servers = new Map<string, ApiServerReader>();
   const before = new Map<string, RequestCounts & { atMs: number }>();
   const runner = new PerTargetRunner();
+  let caHash: string | undefined;
 
   const scrape = async (cluster: Cluster, name: string) => {
     const key: Key<"traffic"> = `traffic/${name}`;
@@ -74,6 +75,9 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
     watchedMs: 1000,
     idleMs: undefined,
     poll(cluster) {
+      if (caHash !== cluster.spec.blank?.caHash) closeReaders();
+      caHash = cluster.spec.blank?.caHash;
+
       for (const { name } of listControlPlanes(cluster.spec))
         runner.run(name, () => scrape(cluster, name));
     },

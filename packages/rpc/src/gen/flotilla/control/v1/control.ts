@@ -142,6 +142,7 @@ export interface ClusterConfig {
   registry: string;
   nodePorts: string;
   noInstall: boolean;
+  blank: boolean;
 }
 
 export interface ClusterConfig_NodeResourcesEntry {
@@ -2010,6 +2011,7 @@ function createBaseClusterConfig(): ClusterConfig {
     registry: "",
     nodePorts: "",
     noInstall: false,
+    blank: false,
   };
 }
 
@@ -2077,6 +2079,9 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     }
     if (message.noInstall !== false) {
       writer.uint32(192).bool(message.noInstall);
+    }
+    if (message.blank !== false) {
+      writer.uint32(200).bool(message.blank);
     }
     return writer;
   },
@@ -2260,6 +2265,14 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
             message.noInstall = reader.bool();
             continue;
           }
+          case 25: {
+            if (tag !== 200) {
+              break;
+            }
+
+            message.blank = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2306,6 +2319,7 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     message.registry = object.registry ?? "";
     message.nodePorts = object.nodePorts ?? "";
     message.noInstall = object.noInstall ?? false;
+    message.blank = object.blank ?? false;
     return message;
   },
 };

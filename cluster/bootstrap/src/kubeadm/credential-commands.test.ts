@@ -9,7 +9,9 @@ import {
   issueFrontProxy,
   kubeconfigYaml,
 } from "@flotilla/pki";
-import { runKubeadm } from "./program.ts";
+import { Command } from "commander";
+import { runCommand } from "../run-command.ts";
+import { addCredentialCommands } from "./credential-commands.ts";
 
 const DAY_MS = 86_400_000;
 const CREATED_MS = Date.UTC(2026, 0, 2, 3, 4);
@@ -44,7 +46,7 @@ function controlPlane(days: number) {
     ],
   ]);
 
-  const kubeadm = (line: string) => {
+  const kubeadm = async (line: string) => {
     let text = "";
     const print = (more: string) => {
       text += more;
@@ -56,9 +58,10 @@ function controlPlane(days: number) {
       readFile: (path: string) => files.get(path),
       replaceFile: (path: string, content: string) => void files.set(path, content),
       print,
-      printErr: print,
     };
-    return { code: runKubeadm(deps, line.split(" ")), text };
+    const program = new Command("kubeadm");
+    addCredentialCommands(program, deps);
+    return { code: await runCommand(program, line.split(" "), { warn: print }), text };
   };
 
   return {
@@ -69,8 +72,8 @@ function controlPlane(days: number) {
   };
 }
 
-test("check-expiration lists expired, missing and externally managed certificates", () => {
-  const { text } = controlPlane(400).kubeadm("certs check-expiration");
+test("check-expiration lists expired, missing and externally managed certificates", async () => {
+  const { text } = await controlPlane(400).kubeadm("certs check-expiration");
   assert.match(text, /^apiserver +Jan 02, 2027 03:04 UTC +<invalid> +ca +no$/m);
   assert.match(text, /^scheduler.conf +Jan 02, 2027 03:04 UTC +<invalid> +ca +no$/m);
   assert.match(text, /^front-proxy-client .* front-proxy-ca +yes$/m);
@@ -78,10 +81,10 @@ test("check-expiration lists expired, missing and externally managed certificate
   assert.match(text, /^ca +Dec 31, 2035 03:04 UTC +8y +no$/m);
 });
 
-test("a renewed certificate has a new key and a year of validity, and keeps its names and usages", () => {
+test("a renewed certificate has a new key and a year of validity, and keeps its names and usages", async () => {
   const { kubeadm, read, caKey } = controlPlane(400);
   const before = new X509Certificate(read(`${PKI}/apiserver.crt`));
-  assert.deepEqual(kubeadm("certs renew apiserver"), {
+  assert.deepEqual(await kubeadm("certs renew apiserver"), {
     code: 0,
     text: "certificate for serving the Kubernetes API renewed\n",
   });
@@ -96,9 +99,9 @@ test("a renewed certificate has a new key and a year of validity, and keeps its 
   assert.ok(!after.publicKey.equals(before.publicKey));
 });
 
-test("renew all only changes the credentials in a kubeconfig, and reports what it can't renew", () => {
+test("renew all only changes the credentials in a kubeconfig, and reports what it can't renew", async () => {
   const { kubeadm, read } = controlPlane(400);
-  const { code, text } = kubeadm("certs renew all");
+  const { code, text } = await kubeadm("certs renew all");
   assert.equal(code, 0);
   assert.match(
     text,
@@ -107,26 +110,26 @@ test("renew all only changes the credentials in a kubeconfig, and reports what i
   const { grpcServers, tls } = parseKubeconfig(read(SCHEDULER), read, "/");
   assert.deepEqual(grpcServers, ["cp1:6444"]);
   assert.ok(new X509Certificate(tls.cert ?? "").checkPrivateKey(createPrivateKey(tls.key ?? "")));
-  assert.match(kubeadm("certs check-expiration").text, /^scheduler.conf .* 1y /m);
+  assert.match((await kubeadm("certs check-expiration")).text, /^scheduler.conf .* 1y /m);
 });
 
-test("a configuration file sets the validity, and a bad one changes nothing", () => {
+test("a configuration file sets the validity, and a bad one changes nothing", async () => {
   const { kubeadm, files } = controlPlane(1);
-  const renewFor = (period: string) => {
+  const renewFor = async (period: string) => {
     files.set(
       "config.yaml",
       `kind: InitConfiguration\n---\nkind: ClusterConfiguration\ncertificateValidityPeriod: ${period}\n`,
     );
-    return kubeadm("certs renew apiserver --config config.yaml").code;
+    return (await kubeadm("certs renew apiserver --config config.yaml")).code;
   };
-  assert.deepEqual([renewFor("48h"), renewFor("soon")], [0, 1]);
-  assert.match(kubeadm("certs check-expiration").text, /^apiserver .* 2d /m);
+  assert.deepEqual([await renewFor("48h"), await renewFor("soon")], [0, 1]);
+  assert.match((await kubeadm("certs check-expiration")).text, /^apiserver .* 2d /m);
 });
 
-test("kubeconfig user prints credentials for a user, but only where the CA's key is", () => {
+test("kubeconfig user prints credentials for a user, but only where the CA's key is", async () => {
   const { kubeadm, files, read, caKey } = controlPlane(1);
   const command = "kubeconfig user --org system:nodes --client-name system:node:worker1";
-  const { server, tls } = parseKubeconfig(kubeadm(command).text, read, "/");
+  const { server, tls } = parseKubeconfig((await kubeadm(command)).text, read, "/");
   const certificate = new X509Certificate(tls.cert ?? "");
   assert.deepEqual(
     [server, certificate.subject],
@@ -134,11 +137,5 @@ test("kubeconfig user prints credentials for a user, but only where the CA's key
   );
   assert.ok(certificate.verify(caKey));
   files.delete(`${PKI}/ca.key`);
-  assert.match(kubeadm(command).text, /^error: .* only control plane nodes have it\n$/);
-});
-
-test("other commands are refused", () => {
-  const { code, text } = controlPlane(1).kubeadm("reset");
-  assert.equal(code, 1);
-  assert.match(text, /unknown command 'reset'.*This node's kubeadm has/s);
+  assert.match((await kubeadm(command)).text, /^error: .* only control plane nodes have it\n/);
 });

@@ -1,6 +1,7 @@
-import { errorMessage, parseDuration } from "@flotilla/base";
+import { parseDuration } from "@flotilla/base";
 import {
   CERTIFICATES,
+  type CertificateFiles,
   caFile,
   formatExpiration,
   type ManagedCertificate,
@@ -8,36 +9,26 @@ import {
   readCa,
   renewCertificate,
 } from "@flotilla/cluster-spec/certificates/index.ts";
-import { issue, kubeconfigYaml } from "@flotilla/pki";
-import { Command, CommanderError } from "commander";
+import { type IssueEnv, issue, kubeconfigYaml } from "@flotilla/pki";
+import type { Command } from "commander";
 import { parseAllDocuments } from "yaml";
-import type { KubeadmDeps } from "./deps.ts";
+import { createCertificateKey } from "../shared-certificates.ts";
 
-/**
- * Runs one command line of kubeadm, and returns the exit code. It has the commands that repair a
- * node's credentials.
- */
-export function runKubeadm(deps: KubeadmDeps, argv: readonly string[]): number {
-  const program = new Command("kubeadm")
-    .description("Manage this node's certificates and kubeconfig files")
-    .exitOverride()
-    .configureOutput({ writeOut: deps.print, writeErr: deps.printErr })
-    .showHelpAfterError(
-      "This node's kubeadm has: certs check-expiration, certs renew, kubeconfig user.",
-    );
-  addCertsCommands(program, deps);
-  addKubeconfigCommands(program, deps);
-  try {
-    program.parse([...argv], { from: "user" });
-    return 0;
-  } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode;
-    deps.printErr(`error: ${errorMessage(error)}\n`);
-    return 1;
-  }
+export interface CredentialDeps extends CertificateFiles {
+  clusterName: string;
+  /** The URL at which nodes reach the API: kubeadm's controlPlaneEndpoint. */
+  server: string;
+  issueEnv: IssueEnv;
+  print: (text: string) => void;
 }
 
-function addCertsCommands(program: Command, deps: KubeadmDeps): void {
+/** Adds the commands that repair a node's credentials. */
+export function addCredentialCommands(program: Command, deps: CredentialDeps): void {
+  addCertsCommands(program, deps);
+  addKubeconfigCommands(program, deps);
+}
+
+function addCertsCommands(program: Command, deps: CredentialDeps): void {
   const certs = program
     .command("certs")
     .alias("certificates")
@@ -47,6 +38,11 @@ function addCertsCommands(program: Command, deps: KubeadmDeps): void {
     .command("check-expiration")
     .summary("Check certificates expiration for a Kubernetes cluster")
     .action(() => deps.print(formatExpiration(deps, deps.issueEnv.nowMs)));
+
+  certs
+    .command("certificate-key")
+    .summary("Generate a key for --upload-certs and --certificate-key")
+    .action(() => deps.print(`${createCertificateKey(deps.issueEnv.random)}\n`));
 
   const renewCommand = certs
     .command("renew")
@@ -77,7 +73,7 @@ function addCertsCommands(program: Command, deps: KubeadmDeps): void {
     add(certificate.name, `Renew the ${certificate.description}`, [certificate]);
 }
 
-function configuredValidityMs(deps: KubeadmDeps, path: string): number | undefined {
+function configuredValidityMs(deps: CredentialDeps, path: string): number | undefined {
   const text = deps.readFile(path);
   if (text === undefined)
     throw new Error(`unable to read config from "${path}": no such file or directory`);
@@ -97,7 +93,7 @@ function parsePeriodMs(text: string): number {
   return periodMs;
 }
 
-function addKubeconfigCommands(program: Command, deps: KubeadmDeps): void {
+function addKubeconfigCommands(program: Command, deps: CredentialDeps): void {
   program
     .command("kubeconfig")
     .summary("Kubeconfig file utilities")

@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { withConfigFile } from "./config-file.ts";
+
+const HEAD = "apiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\n";
+const FLAGS = ["--config=config.conf", "--proxy-mode=userspace", "--nodeport-addresses=primary"];
+
+const expand = (fields: string) => withConfigFile(FLAGS, () => HEAD + fields);
+
+test("fields replace flags, unless they are empty", () => {
+  assert.deepEqual(expand('mode: ""\nipvs: {syncPeriod: 0s}\nnodePortAddresses: null'), FLAGS);
+  assert.deepEqual(
+    expand("mode: nftables\nnodePortAddresses: [10.0.0.0/8]\nmetricsBindAddress: 0.0.0.0"),
+    [
+      "--config=config.conf",
+      "--proxy-mode=nftables",
+      "--nodeport-addresses=10.0.0.0/8",
+      "--metrics-bind-address=0.0.0.0:10249",
+    ],
+  );
+});
+
+test("a field without an effect is refused, and so is another kind", () => {
+  assert.throws(() => expand("ipvs: {strictARP: true}"), /not supported: ipvs.strictARP/);
+  assert.throws(() => withConfigFile(FLAGS, () => "kind: Pod"), /must be a KubeProxyConfiguration/);
+});
