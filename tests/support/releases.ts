@@ -12,7 +12,7 @@ import { copyFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { DISTRIBUTED_COMPONENTS, getOfficialImage } from "@flotilla/cluster-spec";
+import { DISTRIBUTED_COMPONENTS, getOfficialImage, NODE_PROGRAMS } from "@flotilla/cluster-spec";
 import { createLayer, createTestImage } from "@flotilla/oci/testing/images.ts";
 import { startRegistry, type TestRegistry } from "@flotilla/oci/testing/registry.ts";
 import type { TestCluster } from "./cluster.ts";
@@ -24,15 +24,29 @@ export const PREVIOUS_RELEASE = "1.33.4";
 const CACHE = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "flotilla/upstream");
 
 /** Resolves to a directory for `--upstream`. It is cached. */
-export async function fetchRelease(version: string): Promise<string> {
-  const directory = join(CACHE, version);
+export const fetchRelease = (version: string): Promise<string> =>
+  fetchPrograms(version, [`kubernetes-server=${version}`, "etcd"], DISTRIBUTED_COMPONENTS);
+
+/** Like `fetchRelease`, for blank nodes. The directory also has CoreDNS. */
+export const fetchNodeRelease = (version: string): Promise<string> =>
+  fetchPrograms(
+    `${version}-node`,
+    [`kubernetes-server=${version}`, `kubernetes-node=${version}`, "etcd", "coredns"],
+    [...DISTRIBUTED_COMPONENTS, ...NODE_PROGRAMS, "coredns"],
+  );
+
+async function fetchPrograms(
+  cacheKey: string,
+  packages: readonly string[],
+  programs: readonly string[],
+): Promise<string> {
+  const directory = join(CACHE, cacheKey);
   if (existsSync(directory)) return directory;
 
   mkdirSync(CACHE, { recursive: true });
   const scratch = mkdtempSync(join(CACHE, "fetching-"));
   try {
     const prefix = join(scratch, "env");
-    const packages = [`kubernetes-server=${version}`, "etcd"];
     const channel = ["--override-channels", "--channel=conda-forge"];
     await ok("micromamba", [
       "create",
@@ -44,7 +58,7 @@ export async function fetchRelease(version: string): Promise<string> {
     ]);
 
     mkdirSync(join(scratch, "bin"));
-    for (const name of DISTRIBUTED_COMPONENTS)
+    for (const name of programs)
       await copyFile(join(prefix, "bin", name), join(scratch, "bin", name));
     renameSync(join(scratch, "bin"), directory);
   } finally {

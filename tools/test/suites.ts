@@ -21,6 +21,7 @@ export const SUITES = {
   hosts: "init, join and reset on several hosts",
   image: "deploy/Dockerfile, built without Docker Hub",
   ipv6: "an IPv6-only cluster",
+  kubeadm: "clusters that kubeadm builds on blank nodes, and kubeadm's files in all others",
   nodes: "the contract of a node, under each driver",
   observability:
     "a real Prometheus that scrapes all components, an experiment that expects an alert, and a trace across all components",

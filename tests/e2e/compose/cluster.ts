@@ -68,18 +68,22 @@ export async function startCluster(
     await ok("sh", ["deploy/build-image.sh"], {
       env: { KUBECTL: clients.kubectl(), HELM: clients.helm() },
     });
+  const isBlank = "FLOTILLA_BLANK" in variables;
   const project = new DockerComposeEnvironment(ROOT, ["docker-compose.yml", ...overrides])
     .withProjectName(PROJECT)
     .withEnvironment(env)
     .withClientOptions({ executable: { standalone: true, executablePath: "docker-compose" } })
     .withAutoCleanup(false) // that would need a container from Docker Hub
-    .withWaitStrategy(`${PROJECT}_flotilla_1`, Wait.forLogMessage(IS_UP))
+    .withWaitStrategy(
+      `${PROJECT}_flotilla_1`,
+      Wait.forLogMessage(isBlank ? /without a cluster/ : IS_UP),
+    )
     .withDefaultWaitStrategy(Wait.forHealthCheck())
     .withStartupTimeout(STARTUP_TIMEOUT_MS);
   const cluster = new StartedFlotillaContainer(
     (await project.up(services)).getContainer(`${PROJECT}_flotilla_1`),
   );
-  writeFileSync(env.KUBECONFIG, await cluster.getKubeConfig(), { mode: 0o600 });
+  if (!isBlank) writeFileSync(env.KUBECONFIG, await cluster.getKubeConfig(), { mode: 0o600 });
   return cluster;
 }
 

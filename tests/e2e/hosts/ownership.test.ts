@@ -83,4 +83,17 @@ ip link add cni0 type bridge; nft add table ip kube-proxy`);
     assert.match((await host.flotilla("reset", "--force")).stdout, /Nothing was changed/);
     assert.deepEqual(await host.traces(), before);
   });
+
+  test("reset deletes nothing while a user's directory is mounted among the node's files", async (t) => {
+    const lan = new Lan();
+    t.after(() => lan.destroy());
+    const host = await lan.addHost("porto");
+    assert.equal((await host.flotilla("init")).code, 0);
+    await host.sh(`mkdir /var/lib/disk /var/lib/etcd/backups && echo mine >/var/lib/disk/canary
+mount --bind /var/lib/disk /var/lib/etcd/backups`);
+
+    const { stderr } = await host.flotilla("reset", "--force");
+    assert.match(stderr, /still mounted: \/var\/lib\/etcd\/backups$/m);
+    assert.equal((await host.sh("cat /var/lib/disk/canary")).trim(), "mine");
+  });
 });
