@@ -3,11 +3,12 @@ import { parseArgs } from "node:util";
 import { table } from "@flotilla/base";
 import { TestCluster } from "../../support/cluster.ts";
 import { compareRuns } from "./compare.ts";
+import { buildWithKubeadm } from "./kubeadm.ts";
 import { writePage } from "./page.ts";
 import { type Run, readRuns, writeRuns } from "./recordings.ts";
 import { getScenario, NO_BACKOFF, SCENARIOS } from "./scenarios.ts";
 import { findEvidence, listShortcutFlags, WITNESSES } from "./shortcuts.ts";
-import { observe, setUp } from "./testbed.ts";
+import { type Build, observe, setUp } from "./testbed.ts";
 
 const USAGE = `Usage, as root and after npm run build: npm run compare -- failures [FLAG...] [WORD...]
 
@@ -15,6 +16,8 @@ Runs the scenarios whose names contain one of the words, and exits with 1 if any
 One run of all scenarios takes about 20 minutes on each side.
 
   --upstream VERSION|DIRECTORY   measure upstream's side too, instead of using its recording
+  --kubeadm DIRECTORY            compare the kubelets instead: upstream's, in a cluster that its
+                                 kubeadm builds, and Flotilla's under upstream's control plane
   --proxy-mode MODE              of Flotilla's kube-proxy: userspace (default) or nftables
   --shortcuts                    turn on one failover shortcut at a time, and exit with 1 unless
                                  each is caught; the words select shortcuts
@@ -29,6 +32,7 @@ interface Options {
   record: boolean;
   resume: boolean;
   interrupted: AbortSignal;
+  build?: Build;
 }
 
 /** Returns the exit code. */
@@ -38,6 +42,7 @@ export default async function main(args: string[]): Promise<number> {
     allowPositionals: true,
     options: {
       upstream: { type: "string" },
+      kubeadm: { type: "string" },
       "proxy-mode": { type: "string", default: "userspace" },
       shortcuts: { type: "boolean" },
       runs: { type: "string", default: "5" },
@@ -67,6 +72,18 @@ export default async function main(args: string[]): Promise<number> {
   const missing = scenarios.find((name) => !upstream.some(({ scenario }) => scenario === name));
   if (missing) throw new Error(`${missing} has not been recorded; add --upstream`);
 
+  const { kubeadm: directory } = values;
+  if (directory) {
+    const build: Build = (cluster, flags) => buildWithKubeadm(cluster, directory, flags);
+    const reference = await measure("kubeadm", [], scenarios, { ...options, build });
+    return report(
+      reference,
+      upstream.filter(({ scenario }) => scenarios.includes(scenario)),
+    )
+      ? 0
+      : 1;
+  }
+
   const mode = values["proxy-mode"];
   const hasPassed = values.shortcuts
     ? await catchShortcuts(names, upstream, options)
@@ -90,7 +107,7 @@ async function measure(
   for (const [scenarioFlags = [NO_BACKOFF], group] of groups) {
     const cluster = new TestCluster("failures");
     try {
-      await setUp(cluster, [...scenarioFlags, ...flags]);
+      await setUp(cluster, [...scenarioFlags, ...flags], options.build);
       const { distribution } = await cluster.status();
 
       for (const scenario of group) {

@@ -10,7 +10,7 @@ export interface Run extends Observation {
 
 const locate = (side: string) => new URL(`results/${side}.jsonl`, import.meta.url);
 
-/** @param side "upstream", "userspace", "nftables", or the name of a shortcut */
+/** @param side "upstream", "kubeadm", "userspace", "nftables", or the name of a shortcut */
 export function readRuns(side: string, scenario?: string): Run[] {
   const text = existsSync(locate(side)) ? readFileSync(locate(side), "utf8") : "";
   const runs = text.split("\n").flatMap((line): Run | [] => (line ? JSON.parse(line) : []));

@@ -38,9 +38,18 @@ const SETTLE_MS = 1000;
 const CONNECTION_COUNT = 10;
 const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 
-/** Starts three control plane nodes and two workers. */
-export async function setUp(cluster: TestCluster, flags: string[]): Promise<void> {
-  await cluster.flotilla(["up", "--runtime=process", "--workers=2", ...flags]);
+/** Starts three control plane nodes and two workers, with these flags of `flotilla up`. */
+export type Build = (cluster: TestCluster, flags: string[]) => Promise<unknown>;
+
+const upTestbed: Build = (cluster, flags) =>
+  cluster.flotilla(["up", "--runtime=process", "--workers=2", ...flags]);
+
+export async function setUp(
+  cluster: TestCluster,
+  flags: string[],
+  build = upTestbed,
+): Promise<void> {
+  await build(cluster, flags);
   cluster.prioritize();
   await installApplication(cluster);
 }
