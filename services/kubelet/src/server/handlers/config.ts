@@ -1,7 +1,28 @@
 import type { KubeletConfig } from "../../config.ts";
+import type { Amount, Threshold } from "../../eviction/thresholds.ts";
 import { type Handler, respondJson } from "../http.ts";
 
 const duration = (ms: number): string => `${ms / 1000}s`;
+
+const formatAmount = (amount: Amount): string =>
+  "value" in amount ? String(amount.value) : `${Number((amount.fraction * 100).toFixed(6))}%`;
+
+function formatEviction({ eviction }: KubeletConfig) {
+  const { thresholds } = eviction;
+  const hard = thresholds.filter(({ graceMs }) => graceMs === 0);
+  const soft = thresholds.filter(({ graceMs }) => graceMs > 0);
+  const bySignal = (some: readonly Threshold[], format: (each: Threshold) => string | undefined) =>
+    Object.fromEntries(some.map((each) => [each.signal, format(each)]));
+
+  return {
+    evictionHard: bySignal(hard, ({ least }) => formatAmount(least)),
+    evictionSoft: bySignal(soft, ({ least }) => formatAmount(least)),
+    evictionSoftGracePeriod: bySignal(soft, ({ graceMs }) => duration(graceMs)),
+    evictionMinimumReclaim: bySignal(thresholds, ({ reclaim }) => reclaim && formatAmount(reclaim)),
+    evictionPressureTransitionPeriod: duration(eviction.pressureTransitionMs),
+    evictionMaxPodGracePeriod: eviction.softGraceSeconds,
+  };
+}
 
 /**
  * /configz: returns the kubelet's configuration, with the field names of KubeletConfiguration
@@ -64,7 +85,10 @@ export const configzHandler =
       maxPods: config.maxPods,
       podCIDR: config.podCIDRs.join(","),
       resolvConf: config.resolvConf,
+      ...formatEviction(config),
       systemReserved: config.systemReserved,
+      kubeReserved: config.kubeReserved,
+      allowedUnsafeSysctls: config.allowedUnsafeSysctls,
       registerWithTaints: config.registerTaints,
       registerNode: config.registerNode,
       featureGates: { WatchListClient: config.consistentPodList },
