@@ -27,11 +27,12 @@ export function addImageCommands(program: Command, session: Session): void {
   listCommand(
     program.command("images [repository]").aliases(["image", "img"]).summary("List images"),
   ).action(async (repository: string | undefined, options: ListOptions) => {
-    const image = ImageSpec.create({ image: repository === "ls" ? "" : (repository ?? "") });
-    const response = await call(Images.listImages, { filter: { image } });
-    const images = response.images.toSorted((a, b) =>
-      String(namesOf(a)).localeCompare(String(namesOf(b))),
-    );
+    // The runtime's own filter would add the tag "latest" to a repository.
+    const part = repository === "ls" ? "" : (repository ?? "");
+    const response = await call(Images.listImages, { filter: undefined });
+    const images = response.images
+      .filter((image) => namesOf(image).some((name) => name.join(":").includes(part)))
+      .toSorted((a, b) => String(namesOf(a)).localeCompare(String(namesOf(b))));
     printList(session, options, {
       ids: images.map(({ id }) => id),
       response: { images },
