@@ -1,3 +1,4 @@
+import { getRole } from "@flotilla/cluster-spec";
 import { CONTROL_PLANE_COMPONENTS } from "@flotilla/cluster-spec/manifests/index.ts";
 import { COMPONENT_STATES } from "@flotilla/control/nodes.ts";
 import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
@@ -31,10 +32,15 @@ export function processes(sources: Sources): Collector<Cluster> {
       const existing = new Set<Key>();
       for (const node of cluster.all()) {
         node.agent.watchFast(clock.monotonic() - polledMs < FAST_POLL_MS);
+        const isBlank = getRole(cluster.spec, node.context.node) === "blank";
         // Components that run in regular pods, such as kube-proxy, are shown as pods.
         for (const component of node
           .knownComponents()
           .filter((each) => each.service || STATIC_PODS.has(each.component))) {
+          // Until kubeadm has configured it, the kubelet has neither failed nor is it starting.
+          const hasExited = COMPONENT_STATES[component.state] === "exited";
+          if (isBlank && component.component === "kubelet" && hasExited) continue;
+
           const key: Key<"process"> = `process/${node.name}/${component.component}`;
           existing.add(key);
           known.set(key, record(sources, key, known.get(key), component));
