@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, realpathSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
 import {
   isWithin,
@@ -98,10 +98,17 @@ async function reset(deps: CommandDeps, node: KubeadmNode, address: string): Pro
   terminal.print(`[reset] Deleting files: [${files.join(" ")}]`);
 
   const contents = directories.flatMap((directory) =>
-    readdirSync(directory).map((name) => join(realpathSync(directory), name)),
+    readdirSync(directory).map((name) => join(directory, name)),
   );
   const mounts = ownMountPoints();
   for (const path of [...contents, ...files]) {
+    // A link may lead into the user's files, through one of `extraMounts`.
+    const parent = dirname(path);
+    if (existsSync(parent) && realpathSync(parent) !== parent) {
+      terminal.warn(`[reset] Keeping ${path}, which is behind a symbolic link`);
+      continue;
+    }
+
     // A recursive delete would descend into a mount, such as one of `extraMounts`.
     if (mounts.some((point) => isWithin(point, path)))
       terminal.warn(`[reset] Keeping ${path}, which has mounted files`);
