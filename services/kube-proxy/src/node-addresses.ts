@@ -1,7 +1,9 @@
+import { readFileSync } from "node:fs";
 import net from "node:net";
 import type { NetworkInterfaceInfo } from "node:os";
 import os from "node:os";
-import { type IpFamily, split } from "@flotilla/base";
+import { getIpFamily, type IpFamily, split } from "@flotilla/base";
+import { run } from "@flotilla/process/command.ts";
 
 /** Returns all addresses of these network interfaces, except link-local ones (fe80::1). */
 export const localAddresses = (
@@ -50,24 +52,34 @@ export function inCIDR(ip: string, cidr: string): boolean {
   );
 }
 
+/** An interface, as `ip -json address` prints it. */
+interface Link {
+  ifname: string;
+  addr_info: { local: string; scope: string }[];
+}
+
 /**
  * Returns the addresses of the interface with the default route. One that lo has too is preferred,
  * because routes with that source address outlast the interface. A node in a container has its own
  * address on both, next to one of Docker's.
- * @param routes contents of /proc/net/route
  */
-export function mainAddresses(
-  routes: string,
-  interfaces: Record<string, NetworkInterfaceInfo[] | undefined>,
-): Partial<Record<IpFamily, string>> {
-  const [device = ""] = /^\S+\t0{8}\t/m.exec(routes)?.[0].split("\t") ?? [];
-  const global = (interfaces[device] ?? []).filter(({ scopeid }) => !scopeid);
-  const stable = global.filter(({ address }) =>
-    interfaces["lo"]?.some((other) => other.address === address),
-  );
+export async function readMainAddresses(): Promise<Partial<Record<IpFamily, string>>> {
+  // os.networkInterfaces() omits an interface without a carrier, and the kernel can take a second
+  // to report that of a new one.
+  const links: Link[] = JSON.parse(await run(["ip", "-json", "address"]));
+  const listAddresses = (name: string | undefined) =>
+    (links.find(({ ifname }) => ifname === name)?.addr_info ?? [])
+      .filter(({ scope }) => scope !== "link")
+      .map(({ local }) => local);
+
+  const device = /^(\S+)\t0{8}\t/m.exec(readFileSync("/proc/net/route", "utf8"))?.[1];
+  const addresses = listAddresses(device);
+  const stable = addresses.filter((address) => listAddresses("lo").includes(address));
+
+  // The first address of each family wins.
   return Object.fromEntries(
-    [...stable, ...global].toReversed().map(({ family, address }) => [family, address]),
-  ); // the first address of each family wins
+    [...stable, ...addresses].toReversed().map((address) => [getIpFamily(address), address]),
+  );
 }
 
 /** Returns the IP families of the node's addresses. Kernels without IPv6 reject IPv6 rules. */

@@ -8,7 +8,7 @@ import { ROUTE_LOCALNET } from "./kernel-mode/index.ts";
 import { TABLE } from "./kernel-mode/render.ts";
 import type { Mode, ModeConfig, ModeDeps } from "./mode.ts";
 import { removeAll } from "./nft/script.ts";
-import { inCIDR, mainAddresses } from "./node-addresses.ts";
+import { inCIDR, readMainAddresses } from "./node-addresses.ts";
 import { ServiceNamespace } from "./service-network/namespace.ts";
 import { SilenceMonitor } from "./silence.ts";
 
@@ -109,13 +109,13 @@ async function serviceNamespace({
   const localAddresses = () =>
     Object.values(interfaces()).flatMap((list) => (list ?? []).map(({ address }) => address));
   const isService = (address: string) => serviceRanges().some((range) => inCIDR(address, range));
-  const main = mainAddresses(readFileSync("/proc/net/route", "utf8"), interfaces());
+
   try {
     return await ServiceNamespace.create({
       log,
       isService,
       localAddresses,
-      mainAddresses: main,
+      mainAddresses: await readMainAddresses(),
     });
   } catch (error) {
     const why =

@@ -1,10 +1,10 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { formatCidr, getIpFamily, mustParseCidr } from "@flotilla/base";
 import { ip, runNft } from "@flotilla/forwarding/kernel.ts";
 import { deleteUdpFlows } from "@flotilla/linux/conntrack.ts";
 import { BridgeRedirects } from "../bridge-redirects.ts";
 import type { Mode, ModeConfig, ModeDeps } from "../mode.ts";
-import { mainAddresses, nodeFamilies } from "../node-addresses.ts";
+import { nodeFamilies, readMainAddresses } from "../node-addresses.ts";
 import { KernelForwarder } from "./kernel-forwarder.ts";
 
 /**
@@ -17,10 +17,10 @@ export const ROUTE_LOCALNET = "/proc/sys/net/ipv4/conf/all/route_localnet";
  * name (KEP-3866).
  */
 export function kernelMode(
-  deps: Pick<ModeDeps, "clock" | "log" | "interfaces" | "serviceRanges">,
+  deps: Pick<ModeDeps, "clock" | "log" | "serviceRanges">,
   { podRanges }: ModeConfig,
 ): Mode {
-  const { clock, log, interfaces, serviceRanges } = deps;
+  const { clock, log, serviceRanges } = deps;
   const redirects = new BridgeRedirects(log);
   let lacksConntrack = false;
   const forwarder = new KernelForwarder({
@@ -53,9 +53,7 @@ export function kernelMode(
     // Traffic that no rule matches must terminate on this node instead of following the default
     // route.
     async add(range) {
-      const main = mainAddresses(readFileSync("/proc/net/route", "utf8"), interfaces())[
-        getIpFamily(range)
-      ];
+      const main = (await readMainAddresses())[getIpFamily(range)];
       await ip(
         range,
         `route replace local ${normalize(range)} dev lo${main ? ` src ${main}` : ""}`,

@@ -5,7 +5,6 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import net from "node:net";
-import os from "node:os";
 import { promisify } from "node:util";
 import { silentLogger } from "@flotilla/base";
 import { allBackends, type Rule } from "@flotilla/forwarding";
@@ -97,9 +96,10 @@ await startPeer("node", "10.9.9.2", "10.9.9.1", "uplink");
 await ip(
   "",
   "address add 10.9.9.1/24 dev uplink",
+  // The kernel then doesn't report the link as running, as for a moment after it was created.
+  "link set uplink mode dormant",
   "link set uplink up",
   "route add default via 10.9.9.2",
-  "route add local 10.96.0.0/12 dev lo src 10.9.9.1",
 );
 
 const problems: string[] = [];
@@ -109,7 +109,6 @@ const mode = kernelMode(
   {
     clock: systemClock,
     log: { ...silentLogger, warn: recordProblem, error: recordProblem },
-    interfaces: os.networkInterfaces,
     serviceRanges: () => ["10.96.0.0/12"],
   },
   { podRanges: ["10.244.0.0/16"], routes: true },
