@@ -24,3 +24,15 @@ test("a field without an effect is refused, and so is another kind", () => {
   assert.throws(() => expand("ipvs: {strictARP: true}"), /not supported: ipvs.strictARP/);
   assert.throws(() => withConfigFile(FLAGS, () => "kind: Pod"), /must be a KubeProxyConfiguration/);
 });
+
+test("false and 0 are settings where upstream's default is another value", () => {
+  assert.throws(
+    () => expand("iptables: {localhostNodePorts: false, masqueradeAll: false}\noomScoreAdj: 0"),
+    /not supported: iptables.localhostNodePorts, oomScoreAdj$/,
+  );
+  assert.throws(() => expand("featureGates: {A: false}"), /not supported: featureGates.A/);
+  assert.equal(
+    expand("conntrack: {tcpEstablishedTimeout: 0s}").at(-1),
+    "--conntrack-tcp-timeout-established=0s",
+  );
+});

@@ -61,7 +61,7 @@ function toFlags(document: unknown): Map<string, string> {
   if (apiVersion !== API_VERSION || kind !== "KubeProxyConfiguration")
     throw new Error(`it must be a KubeProxyConfiguration of ${API_VERSION}`);
 
-  const set = listFields(fields).filter(([, value]) => !isEmpty(value));
+  const set = listFields(fields).filter(([field, value]) => !isDefault(field, value));
   const unsupported = set.filter(([field]) => !FLAG_OF[field]).map(([field]) => field);
   if (unsupported.length > 0) throw new Error(`not supported: ${unsupported.join(", ")}`);
 
@@ -78,5 +78,12 @@ const listFields = (object: object, prefix = ""): [field: string, value: unknown
     isObject(value) ? listFields(value, `${prefix}${name}.`) : [[prefix + name, value]],
   );
 
-/** kubeadm writes all fields, with these values for the defaults. */
-const isEmpty = (value: unknown): boolean => !value || ["0", "0s", ""].includes(String(value));
+/** Upstream tells false and 0 from null in these fields, and their defaults are other values. */
+const NULLABLE =
+  /^(featureGates\.|oomScoreAdj$|conntrack\.tcp\w+Timeout$|iptables\.localhostNodePorts$|\w+\.masqueradeBit$)/;
+
+/** kubeadm writes all fields, with null, false, 0 or "" for the defaults. */
+function isDefault(field: string, value: unknown): boolean {
+  if (NULLABLE.test(field)) return value === null;
+  return !value || ["0", "0s", ""].includes(String(value));
+}
