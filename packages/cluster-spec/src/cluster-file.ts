@@ -65,6 +65,8 @@ export interface ClusterFile {
   flags: ComponentFlags;
   nodes?: NodeSpec[];
   hollowPools?: HollowPool[];
+  /** Messages for the user about settings of a kind file that were replaced by an equivalent. */
+  notes?: string[];
 }
 
 const formatTaint = ({ key, value, effect }: TaintDoc): string =>
@@ -84,14 +86,16 @@ export function parseClusterFile(
 ): ClusterFile {
   try {
     const errors = new FieldErrors();
-    const native = isKindFile(text) ? fromKindFile(text, FILE_DESCRIPTION) : text;
+    const { text: native, notes } = isKindFile(text)
+      ? fromKindFile(text, FILE_DESCRIPTION)
+      : { text, notes: [] };
     const file = complete(
       parseFile(native, CLUSTER_SCHEMA, FILE_DESCRIPTION),
       { dir, exists },
       errors,
     );
     if (!errors.empty) throw new ConfigFileError(FILE_DESCRIPTION, errors);
-    return file;
+    return notes.length > 0 ? { ...file, notes } : file;
   } catch (error) {
     throw error instanceof ConfigFileError ? new SpecError(error.message) : error;
   }

@@ -156,3 +156,28 @@ test("kind: patches configure all kubelets, kube-proxy, and the API server's nam
     extraVolumes: [{ component: "kube-apiserver", name: "logs", hostPath: "/a", mountPath: "/b" }],
   });
 });
+
+test("kind: the iptables mode becomes the nftables mode, and a note says so", () => {
+  const { flags, notes } = parse("networking: { kubeProxyMode: iptables }");
+  assert.deepEqual(flags["kube-proxy"], { "proxy-mode": "nftables" });
+  assert.match(String(notes), /nftables instead of iptables/);
+});
+
+test("kind: JSON patches add to what merge patches have set", () => {
+  const withOperations = (...operations: object[]) =>
+    parse(`kubeadmConfigPatches: ["{ kind: ClusterConfiguration, apiServer: { certSANs: [a] } }"]
+kubeadmConfigPatchesJSON6902:
+  - { group: kubeadm.k8s.io, version: v1beta3, kind: ClusterConfiguration, patch: '${JSON.stringify(operations)}' }`);
+  const add = (path: string, value: string) => ({ op: "add", path, value });
+
+  const { controlPlane, flags } = withOperations(
+    add("/apiServer/certSANs/-", "b"),
+    add("/scheduler/extraArgs/v", "4"),
+  );
+  assert.deepEqual(controlPlane?.certSANs, ["a", "b"]);
+  assert.deepEqual(flags["kube-scheduler"], { v: "4" });
+
+  assert.throws(() => withOperations({ op: "remove", path: "/a" }), /\[0\].patch: Forbidden/);
+  assert.throws(() => withOperations(add("/networking/dnsDomain", "a")), /networking: Forbidden/);
+  assert.throws(() => withOperations(add("/__proto__/a/b", "c")), /\[0\].patch: Forbidden/);
+});

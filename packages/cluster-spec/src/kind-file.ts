@@ -8,12 +8,18 @@ import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { FieldErrors } from "@flotilla/api/field-error.ts";
 import { KUBERNETES_MAJOR, KUBERNETES_MINOR } from "@flotilla/base";
 import { parseDocument } from "yaml";
-import { type KubeadmPatch, parseKubeadmPatch } from "./kubeadm-patch.ts";
+import {
+  type JsonPatchEntry,
+  type KubeadmPatch,
+  parseKubeadmJsonPatch,
+  parseKubeadmPatch,
+} from "./kubeadm-patch.ts";
 
 const KIND_GROUP = "kind.x-k8s.io";
 
 interface Patches {
   kubeadmConfigPatches?: string[];
+  kubeadmConfigPatchesJSON6902?: JsonPatchEntry[];
 }
 
 interface KindNode extends Patches {
@@ -43,7 +49,12 @@ const string = { type: "string" };
 const boolean = { type: "boolean" };
 const integer = { type: "integer" };
 const map: JsonSchema = { type: "object", additionalProperties: {} };
-const patches = { kubeadmConfigPatches: list(string), kubeadmConfigPatchesJSON6902: list(map) };
+const patches = {
+  kubeadmConfigPatches: list(string),
+  kubeadmConfigPatchesJSON6902: list(
+    object({ group: string, version: string, kind: string, patch: string }),
+  ),
+};
 
 /**
  * The fields of kind's v1alpha4. Their values are validated after the translation, by Flotilla's
@@ -98,24 +109,27 @@ const KIND_SCHEMA = object(
   ["kind", "apiVersion"],
 );
 
+const IPTABLES_NOTE =
+  "Proxy mode: nftables instead of iptables. The kernel forwards Services alike, and `nft list ruleset` shows the rules";
+
 const REGISTRIES =
   "not supported; configure mirrors and registries in registries.yaml (docs/guides/images.md)";
 
 /**
- * kind's fields that Flotilla can't honor, with the reason. Each may be empty or false, or have the
- * value `except`.
+ * kind's fields that Flotilla can't honor, with the reason. Each may be empty or false, or have one
+ * of the values in `except`.
  */
-const UNSUPPORTED: Record<string, { reason: string; except?: string }> = {
-  apiServerAddress: { reason: "the API only listens on 127.0.0.1", except: "127.0.0.1" },
-  kubeProxyMode: { reason: "only nftables is supported; or remove this field", except: "nftables" },
-  dnsSearch: { reason: "nodes have the host's search domains; set dnsConfig in the pods instead" },
-  kubeadmConfigPatchesJSON6902: {
-    reason: "not supported; use kubeadmConfigPatches instead",
+const UNSUPPORTED: Record<string, { reason: string; except?: unknown[] }> = {
+  apiServerAddress: { reason: "the API only listens on 127.0.0.1", except: ["127.0.0.1"] },
+  kubeProxyMode: {
+    reason: "use iptables or nftables, or remove this field",
+    except: ["iptables", "nftables"],
   },
+  dnsSearch: { reason: "nodes have the host's search domains; set dnsConfig in the pods instead" },
   containerdConfigPatches: { reason: REGISTRIES },
   containerdConfigPatchesJSON6902: { reason: REGISTRIES },
   selinuxRelabel: { reason: "Flotilla doesn't label files for SELinux" },
-  propagation: { reason: "only None is supported", except: "None" },
+  propagation: { reason: "only None is supported", except: ["None"] },
 };
 
 function rejectUnsupported(fields: object, prefix: string, errors: FieldErrors): void {
@@ -123,7 +137,7 @@ function rejectUnsupported(fields: object, prefix: string, errors: FieldErrors):
     const unsupported = UNSUPPORTED[name];
     // An empty dnsSearch removes the host's domains.
     const isEmpty = !value || (Array.isArray(value) && value.length === 0 && name !== "dnsSearch");
-    if (unsupported && !isEmpty && value !== unsupported.except)
+    if (unsupported && !isEmpty && !unsupported.except?.includes(value))
       errors.forbidden(prefix + name, unsupported.reason);
   }
 }
@@ -133,11 +147,11 @@ export const isKindFile = (text: string): boolean =>
 
 /**
  * Returns the text of the equivalent Flotilla cluster file. The fields that both formats have keep
- * their paths.
+ * their paths. `notes` tell the user what was replaced by an equivalent.
  * @param what names the file in messages
  * @throws ConfigFileError that lists the unknown and the unsupported fields
  */
-export function fromKindFile(text: string, what: string): string {
+export function fromKindFile(text: string, what: string): { text: string; notes: string[] } {
   const cluster = readConfigFile<KindCluster>(text, KIND_SCHEMA, what);
   const { name, featureGates, networking = {}, runtimeConfig = {} } = cluster;
   const errors = new FieldErrors();
@@ -165,7 +179,10 @@ export function fromKindFile(text: string, what: string): string {
       taints = patch.taints ?? taints;
       for (const [component, values] of Object.entries(patch.flags))
         flags[component] = { ...flags[component], ...values };
-      if (patch.certSANs) controlPlane.certSANs = patch.certSANs;
+      if (patch.certSANs) {
+        const earlier = (patch.appends && controlPlane.certSANs) || [];
+        controlPlane.certSANs = [...new Set([earlier, patch.certSANs].flat())];
+      }
       if (patch.extraVolumes.length > 0)
         controlPlane.extraVolumes = [...(controlPlane.extraVolumes ?? []), ...patch.extraVolumes];
     }
@@ -175,7 +192,7 @@ export function fromKindFile(text: string, what: string): string {
   if (!errors.empty) throw new ConfigFileError(what, errors);
 
   const { ipFamily, podSubnet, serviceSubnet, apiServerPort = 0 } = networking;
-  return JSON.stringify({
+  const translated = JSON.stringify({
     kind: "Cluster",
     apiVersion: "flotilla.dev/v1alpha1",
     name,
@@ -186,7 +203,7 @@ export function fromKindFile(text: string, what: string): string {
       podSubnet,
       serviceSubnet,
       disableDefaultCNI: networking.disableDefaultCNI,
-      kubeProxyMode: networking.kubeProxyMode || undefined,
+      kubeProxyMode: networking.kubeProxyMode ? "nftables" : undefined,
       apiServerPort: apiServerPort > 0 ? apiServerPort : undefined,
     },
     controlPlane: Object.keys(controlPlane).length > 0 ? controlPlane : undefined,
@@ -194,16 +211,25 @@ export function fromKindFile(text: string, what: string): string {
     flags,
     nodes,
   });
+  return {
+    text: translated,
+    notes: networking.kubeProxyMode === "iptables" ? [IPTABLES_NOTE] : [],
+  };
 }
 
+/** As in kind, JSON patches apply after merge patches. */
 const patchesOf = (
-  { kubeadmConfigPatches = [] }: Patches,
+  { kubeadmConfigPatches = [], kubeadmConfigPatchesJSON6902 = [] }: Patches,
   prefix: string,
   errors: FieldErrors,
-): KubeadmPatch[] =>
-  kubeadmConfigPatches.map((text, i) =>
+): KubeadmPatch[] => [
+  ...kubeadmConfigPatches.map((text, i) =>
     parseKubeadmPatch(text, `${prefix}kubeadmConfigPatches[${i}]`, errors),
-  );
+  ),
+  ...kubeadmConfigPatchesJSON6902.map((entry, i) =>
+    parseKubeadmJsonPatch(entry, `${prefix}kubeadmConfigPatchesJSON6902[${i}]`, errors),
+  ),
+];
 
 /**
  * kind's own images only select the version of Kubernetes.

@@ -1,6 +1,8 @@
 import { isObject } from "@flotilla/api";
 import type { FieldErrors } from "@flotilla/api/field-error.ts";
 import { toKubeletFlags } from "@flotilla/api/kubelet-configuration.ts";
+import { applyJsonPatch } from "@flotilla/api/patch/json-patch.ts";
+import { errorMessage } from "@flotilla/base";
 import { parseDocument } from "yaml";
 
 /** What an entry of kind's `kubeadmConfigPatches` sets. */
@@ -13,6 +15,8 @@ export interface KubeadmPatch {
   kubeletFlags?: object;
   taints?: unknown;
   certSANs?: unknown;
+  /** Whether `certSANs` adds to the names of earlier patches. Otherwise it replaces them. */
+  appends?: boolean;
   extraVolumes: unknown[];
 }
 
@@ -91,8 +95,59 @@ const FIELDS: Record<string, Record<string, Setter>> = {
  * here to `errors`.
  */
 export function parseKubeadmPatch(text: string, path: string, errors: FieldErrors): KubeadmPatch {
+  return toPatch(parseYaml(text), path, errors);
+}
+
+/** An entry of kind's `kubeadmConfigPatchesJSON6902`. */
+export interface JsonPatchEntry {
+  group?: string;
+  version?: string;
+  kind?: string;
+  patch?: string;
+}
+
+/**
+ * Like `parseKubeadmPatch`, for a JSON patch (RFC 6902). It can only add values, and only at the
+ * ends of lists.
+ */
+export function parseKubeadmJsonPatch(
+  { group, version, kind, patch = "" }: JsonPatchEntry,
+  path: string,
+  errors: FieldErrors,
+): KubeadmPatch {
+  const content = { kind, apiVersion: `${group}/${version}` };
+  const operations = parseYaml(patch);
+
+  try {
+    if (!Array.isArray(operations) || operations.some((operation) => operation?.op !== "add"))
+      throw new Error('must be a list of "add" operations');
+    for (const operation of operations)
+      applyJsonPatch(withParents(content, String(operation.path)), [operation]);
+  } catch (error) {
+    errors.forbidden(`${path}.patch`, errorMessage(error));
+  }
+
+  return { ...toPatch(content, path, errors), appends: true };
+}
+
+/** Adds the maps and lists that lead to a JSON pointer, which kind's own configuration has. */
+function withParents(document: object, pointer: string): object {
+  const [, ...names] = pointer.split("/");
+  let parent: unknown = document;
+  for (const [i, name] of names.slice(0, -1).entries()) {
+    if (!isObject(parent) || name === "__proto__") break;
+    if (!Object.hasOwn(parent, name)) parent[name] = names[i + 1] === "-" ? [] : {};
+    parent = parent[name];
+  }
+  return document;
+}
+
+function parseYaml(text: string): unknown {
   const document = parseDocument(text);
-  const content: unknown = document.errors.length === 0 ? document.toJS() : undefined;
+  return document.errors.length === 0 ? document.toJS() : undefined;
+}
+
+function toPatch(content: unknown, path: string, errors: FieldErrors): KubeadmPatch {
   const { kind, apiVersion, metadata: _, ...settings } = isObject(content) ? content : {};
   const patch: KubeadmPatch = { kind: String(kind), flags: {}, extraVolumes: [] };
   // kind skips a patch for another version than the one that it generates.

@@ -271,6 +271,8 @@ export class Daemon {
     return this.mutex.runExclusive(async () => {
       try {
         const request = { config, requested: await parseUpRequest(config) };
+        for (const note of request.requested.file?.notes ?? []) steps.info(note);
+
         if (this.current) await this.update(request, source, startup);
         else if (source) await this.clone(request, source, startup);
         else await this.create(request, startup);
