@@ -25,7 +25,9 @@ nodes:
 - {role: control-plane}
 - {role: control-plane}
 - role: worker
-  extraMounts: [{hostPath: ${cluster.home}/mounted, containerPath: /etc/kubernetes/pki/mine, readOnly: true}]
+  extraMounts:
+  - {hostPath: ${cluster.home}/mounted, containerPath: /etc/kubernetes/pki/mine, readOnly: true}
+  - {hostPath: ${cluster.home}/mounted, containerPath: /mnt/mine}
 - {role: worker}
 `;
 
@@ -94,6 +96,7 @@ describe("a cluster on blank nodes", { concurrency: 1 }, () => {
 
   test("a snapshot brings a node back after a reset, and so do stop and start", async () => {
     await flotilla("snapshot", "save", "built");
+    await on("worker1", "rm -rf /var/lib/etcd && ln -s /mnt/mine /var/lib/etcd");
     await on("worker1", "kubeadm reset --force");
     await becomes("worker1", "blank");
     assert.equal(readFileSync(canary, "utf8"), "mine");
