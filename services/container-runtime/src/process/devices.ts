@@ -1,4 +1,4 @@
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { DEVICES } from "./spec/input.ts";
 
 /** Lists the node's device files and directories that only privileged containers get. */
@@ -17,7 +17,15 @@ export function nodeDevices(): { containerPath: string; hostPath: string }[] {
     .filter(
       (entry) =>
         !standard.has(entry.name) &&
-        (entry.isCharacterDevice() || entry.isBlockDevice() || entry.isDirectory()),
+        (entry.isCharacterDevice() || entry.isBlockDevice() || entry.isDirectory()) &&
+        !isSpareLoopDevice(entry.name),
     )
     .map((entry) => ({ containerPath: `/dev/${entry.name}`, hostPath: `/dev/${entry.name}` }));
 }
+
+/**
+ * A node has hundreds of files for loop devices that the kernel may create later. Each would cost a
+ * container two mounts.
+ */
+const isSpareLoopDevice = (name: string): boolean =>
+  /^loop\d+$/.test(name) && !existsSync(`/sys/block/${name}`);
