@@ -4,14 +4,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import type { Layout, NodeLayout } from "@flotilla/cluster-spec";
+import { DEFAULT_NETWORK, type Layout, nodeLayout } from "@flotilla/cluster-spec";
 import { createClusterCas } from "@flotilla/pki";
 import { loadCas } from "./ca.ts";
 import { writeNodeCredentials } from "./node-files.ts";
 
 const env = { nowMs: Date.UTC(2026, 0, 1), random: seededRandom(1) };
 
-test("a cluster created before API aggregation gets the missing certificates and keeps the existing ones", (t) => {
+test("a cluster created before API aggregation gets the missing CA and keeps the existing ones", (t) => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
   t.after(() => rmSync(root, { recursive: true }));
   const layout = { pki: join(root, "pki") } as Layout;
@@ -21,15 +21,32 @@ test("a cluster created before API aggregation gets the missing certificates and
   const cas = loadCas(layout, env);
   assert.equal(cas.ca.cert, old.ca.cert);
   assert.equal(loadCas(layout, env).frontProxyCa.cert, cas.frontProxyCa.cert, "made once");
+});
 
-  const node = {
-    kubernetes: join(root, "kubernetes"),
-    pki: join(root, "kubernetes/pki"),
-  } as NodeLayout;
-  mkdirSync(node.pki, { recursive: true });
-  writeFileSync(join(node.kubernetes, "kubelet.conf"), "as it was");
-  const spec = { name: "cp1", role: "control-plane" } as never;
-  writeNodeCredentials({ spec: {} as never, node: spec, layout: node, cas, env });
-  assert.ok(existsSync(join(node.pki, "front-proxy-client.key")));
-  assert.equal(readFileSync(join(node.kubernetes, "kubelet.conf"), "utf8"), "as it was");
+test("a node gets missing credentials back only on request, and keeps all others", (t) => {
+  const root = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
+  t.after(() => rmSync(root, { recursive: true }));
+  const layout = nodeLayout(root);
+  const node = { name: "cp1", role: "control-plane", address: "172.30.0.11" } as const;
+  const spec = {
+    name: "test",
+    nodes: [node],
+    network: DEFAULT_NETWORK,
+    loadBalancer: "172.30.0.1",
+  };
+  const input = { spec: spec as never, node, layout, cas: createClusterCas(env), env };
+  const at = (name: string) => join(layout.kubernetes, name);
+
+  writeNodeCredentials(input, false);
+  writeFileSync(at("admin.conf"), "edited");
+  rmSync(at("pki/apiserver.crt"));
+  writeNodeCredentials(input, false);
+  assert.equal(existsSync(at("pki/apiserver.crt")), false);
+  writeNodeCredentials(input, true);
+  assert.equal(existsSync(at("pki/apiserver.crt")), true);
+
+  rmSync(at("kubelet.conf"));
+  writeNodeCredentials(input, false);
+  assert.equal(existsSync(at("kubelet.conf")), true);
+  assert.equal(readFileSync(at("admin.conf"), "utf8"), "edited");
 });

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, lstatSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
 import type { NodeLayout } from "@flotilla/cluster-spec";
 import {
@@ -21,14 +21,15 @@ import {
   issue,
   issueAdmin,
   issueControlPlane,
-  issueFrontProxy,
   issueKubelet,
   type KeyPair,
   type KubeconfigOptions,
   kubeconfigYaml,
 } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
+import { makeNodeDirectory } from "@flotilla/supervisor";
 
+const PUBLIC_MODE = 0o644;
 const SECRET_MODE = 0o600;
 const CURRENT = "pki/kubelet-client-current.pem";
 const CLOUD_MANAGER = "system:cloud-controller-manager";
@@ -68,65 +69,89 @@ export function credentialFiles({ pki, kubelet, kubernetes }: NodeLayout): strin
 }
 
 /**
- * Writes a node's certificates and kubeconfigs, with the same names as kubeadm. Existing files are
- * kept.
+ * Writes those of a node's certificates and kubeconfigs that are missing, with the same names as
+ * kubeadm. A certificate and its key are only written together.
+ * @param restore whether to do so on a node that has had them all
  */
-export function writeNodeCredentials(input: NodeCredentialsInput): void {
-  const { node, layout, cas, env } = input;
-  const pki = (name: string) => join(layout.pki, name);
-  if (existsSync(join(layout.kubernetes, "kubelet.conf"))) {
-    if (node.role === "control-plane" && !existsSync(pki("front-proxy-client.crt")))
-      writeFrontProxy(input);
-    return;
-  }
-  replaceFile(pki("ca.crt"), cas.ca.cert);
-  const kubelet = issueKubelet(
-    cas,
-    { name: node.name, addresses: getNodeAddresses(input.spec.network, node.address) },
-    env,
-  );
-  writeKeyPair(join(layout.kubelet, "pki/kubelet"), kubelet.serving);
+export function writeNodeCredentials(input: NodeCredentialsInput, restore: boolean): void {
+  const { spec, node, layout, cas, env } = input;
+  if (!restore && existsSync(join(layout.kubernetes, "kubelet.conf"))) return;
+
+  const addresses = getNodeAddresses(spec.network, node.address);
+  const kubelet = lazily(() => issueKubelet(cas, { name: node.name, addresses }, env));
+  ensureFile(input, join(layout.pki, "ca.crt"), () => cas.ca.cert, PUBLIC_MODE);
+  ensureKeyPair(input, join(layout.kubelet, "pki/kubelet"), () => kubelet().serving);
   // The kubelet rotates the certificate in this file.
-  replaceFile(join(layout.kubelet, CURRENT), kubelet.client.cert + kubelet.client.key, SECRET_MODE);
-  const proxy = user(input, "system:kube-proxy");
-  const dns = user(input, "system:kube-dns");
-  writeConf(input, "kube-proxy.conf", "system:kube-proxy", proxy);
-  writeConf(input, "dns.conf", "system:kube-dns", dns);
+  ensureFile(
+    input,
+    join(layout.kubelet, CURRENT),
+    () => kubelet().client.cert + kubelet().client.key,
+  );
+  ensureConf(input, "kube-proxy.conf", "system:kube-proxy");
+  ensureConf(input, "dns.conf", "system:kube-dns");
   if (node.role === "control-plane") writeControlPlane(input);
+
   // This file must be written last: it marks the set as complete for the next start.
   const current = join(NODE_PATHS.kubelet, CURRENT);
-  writeConf(input, "kubelet.conf", `system:node:${node.name}`, {
+  ensureConf(input, "kubelet.conf", `system:node:${node.name}`, () => ({
     certFile: current,
     keyFile: current,
-  });
+  }));
 }
 
 function writeControlPlane(input: NodeCredentialsInput): void {
-  const { node, layout, cas, env } = input;
+  const { spec, node, layout, cas, env } = input;
   const pki = (name: string) => join(layout.pki, name);
-  const certs = issueControlPlane(cas, listCertificateNames(input.spec, node), env);
+  const certs = lazily(() => issueControlPlane(cas, listCertificateNames(spec, node), env));
 
-  replaceFile(pki("ca.key"), cas.ca.key, SECRET_MODE);
-  writeKeyPair(pki("etcd/ca"), cas.etcdCa);
-  replaceFile(pki("front-proxy-ca.crt"), cas.frontProxyCa.cert);
-  replaceFile(pki("sa.pub"), cas.serviceAccount.publicPem);
-  replaceFile(pki("sa.key"), cas.serviceAccount.privatePem, SECRET_MODE);
+  const shared = {
+    "ca.key": cas.ca.key,
+    "etcd/ca.crt": cas.etcdCa.cert,
+    "etcd/ca.key": cas.etcdCa.key,
+    "front-proxy-ca.crt": cas.frontProxyCa.cert,
+    "sa.pub": cas.serviceAccount.publicPem,
+    "sa.key": cas.serviceAccount.privatePem,
+  };
+  for (const [name, text] of Object.entries(shared))
+    ensureFile(input, pki(name), () => text, name.endsWith(".key") ? SECRET_MODE : PUBLIC_MODE);
+  for (const base of CONTROL_PLANE_KEY_PAIRS) ensureKeyPair(input, pki(base), () => certs()[base]);
 
-  for (const base of CONTROL_PLANE_KEY_PAIRS) writeKeyPair(pki(base), certs[base]);
-
-  writeConf(input, "scheduler.conf", "system:kube-scheduler", certs.scheduler);
-  writeConf(
+  ensureConf(input, "scheduler.conf", "system:kube-scheduler", () => certs().scheduler);
+  ensureConf(
     input,
     "controller-manager.conf",
     "system:kube-controller-manager",
-    certs.controllerManager,
+    () => certs().controllerManager,
   );
-  if (input.spec.cloud)
-    writeConf(input, "cloud-controller-manager.conf", CLOUD_MANAGER, user(input, CLOUD_MANAGER));
-  if (input.spec.federation)
-    writeConf(input, "federation.conf", FEDERATION, user(input, FEDERATION));
-  writeConf(input, "admin.conf", "kubernetes-admin", issueAdmin(cas, env));
-  writeConf(input, "super-admin.conf", SUPER_ADMIN, issueAdmin(cas, env, SUPER_ADMIN));
+  if (spec.cloud) ensureConf(input, "cloud-controller-manager.conf", CLOUD_MANAGER);
+  if (spec.federation) ensureConf(input, "federation.conf", FEDERATION);
+  ensureConf(input, "admin.conf", "kubernetes-admin", () => issueAdmin(cas, env));
+  ensureConf(input, "super-admin.conf", SUPER_ADMIN, () => issueAdmin(cas, env, SUPER_ADMIN));
+}
+
+function lazily<T>(create: () => T): () => T {
+  let value: T | undefined;
+  return () => (value ??= create());
+}
+
+/** A symlink counts as present, because its target is a path on the node. */
+function isMissing({ layout }: NodeCredentialsInput, file: string): boolean {
+  makeNodeDirectory(layout.root, dirname(file));
+  return !lstatSync(file, { throwIfNoEntry: false });
+}
+
+function ensureFile(
+  input: NodeCredentialsInput,
+  file: string,
+  getText: () => string,
+  mode = SECRET_MODE,
+): void {
+  if (isMissing(input, file)) replaceFile(file, getText(), mode);
+}
+
+function ensureKeyPair(input: NodeCredentialsInput, base: string, getPair: () => KeyPair): void {
+  if (isMissing(input, `${base}.crt`) || isMissing(input, `${base}.key`))
+    writeKeyPair(base, getPair());
 }
 
 /** Returns the subject alternative names for a control plane node's serving certificates. */
@@ -153,22 +178,19 @@ export const formatAdminKubeconfig = (spec: ClusterSpec, cas: ClusterCas, env: I
     credentials: issueAdmin(cas, env),
   });
 
-function writeFrontProxy({ layout, cas, env }: NodeCredentialsInput): void {
-  replaceFile(join(layout.pki, "front-proxy-ca.crt"), cas.frontProxyCa.cert);
-  writeKeyPair(join(layout.pki, "front-proxy-client"), issueFrontProxy(cas, env));
-}
-
 function user(input: NodeCredentialsInput, commonName: string): KeyPair {
   return issue(input.cas.ca, { subject: { commonName }, usages: ["client"] }, input.env);
 }
 
-function writeConf(
+function ensureConf(
   input: NodeCredentialsInput,
   name: string,
   userName: string,
-  credentials: KubeconfigOptions["credentials"],
+  getCredentials = (): KubeconfigOptions["credentials"] => user(input, userName),
 ): void {
   const { spec, node, layout, cas } = input;
+  if (!isMissing(input, join(layout.kubernetes, name))) return;
+
   // As with kubeadm, addons use the load balancer on control plane nodes too.
   const isLocal = node.role === "control-plane" && !["kube-proxy.conf", "dns.conf"].includes(name);
   const server = isLocal ? nodeAddress(spec, node) : spec.loadBalancer;
@@ -177,7 +199,7 @@ function writeConf(
     server: `https://${joinHostPort(server, 6443)}`,
     caCert: cas.ca.cert,
     user: userName,
-    credentials,
+    credentials: getCredentials(),
     grpcServers: grpcServers(spec, node),
   };
   replaceFile(join(layout.kubernetes, name), kubeconfigYaml(options), SECRET_MODE);

@@ -1,4 +1,4 @@
-import { accessSync, constants, readFileSync } from "node:fs";
+import { accessSync, constants, lstatSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort, type Random, shellQuote, unlessErrorCode } from "@flotilla/base";
 import type { Layout, NodeLayout } from "@flotilla/cluster-spec";
@@ -60,7 +60,7 @@ export function ensureMirrorToken(layout: Layout, random: Random): string {
   return token;
 }
 
-/** Writes a node's containerd configuration and CNI plugins. */
+/** Writes a node's containerd configuration and CNI plugins. It keeps what users commonly replace. */
 export function writeContainerdFiles(
   layout: NodeLayout,
   cniBinDirs: readonly string[],
@@ -74,7 +74,11 @@ export function writeContainerdFiles(
     replaceFile(layout.root + file, text, text.startsWith("#!") ? 0o755 : 0o600);
   };
 
-  write(paths.config, config(paths));
+  const writeDefault = (file: string, text: string) => {
+    if (!lstatSync(layout.root + file, { throwIfNoEntry: false })) write(file, text);
+  };
+
+  writeDefault(paths.config, config(paths));
   write(paths.runc, wrapRunc(["/sys", ...listKernelSettings()]));
   const header = `${MIRROR_TOKEN_HEADER} = "${mirrorToken}"`;
   write(
@@ -95,7 +99,7 @@ export function writeContainerdFiles(
 
   const quoted = nodeCommand(NODE_INSTALL, "cni").map(shellQuote);
   write(join(paths.cniBin, "flotilla"), `#!/bin/sh\nexec ${quoted.join(" ")}\n`);
-  write(join(paths.cniBin, "loopback"), LOOPBACK);
+  writeDefault(join(paths.cniBin, "loopback"), LOOPBACK);
 }
 
 /**

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -30,4 +30,8 @@ test("a new or unmodified manifest is written; an edited one is kept", (t) => {
   rmSync(file);
   assert.equal(writer().put("etcd.yaml", "4", false), "removed");
   assert.equal(writer().put("etcd.yaml", "4", true), "written");
+
+  rmSync(file);
+  symlinkSync("/a/path/on/the/node", file);
+  assert.equal(writer().put("etcd.yaml", "4", true), "edited");
 });

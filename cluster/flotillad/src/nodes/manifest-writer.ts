@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { lstatSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFile } from "@flotilla/process";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
@@ -38,9 +38,13 @@ export class ManifestWriter {
     const file = join(this.dir, name);
     const hashes = this.hashes();
     const known = hashes[name];
-    if (!existsSync(file)) {
+    const found = lstatSync(file, { throwIfNoEntry: false });
+    if (!found) {
       if (known !== undefined && !restore) return "removed";
     } else {
+      // A symlink's target is a path on the node, so it can't be read from here.
+      if (!found.isFile()) return "edited";
+
       const current = readFileSync(file, "utf8");
       if (current === text) {
         if (known !== hashOf(text)) this.remember(hashes, name, text);
@@ -56,7 +60,9 @@ export class ManifestWriter {
   /** Whether a user has changed the manifest since it was written. */
   isEdited(name: string): boolean {
     const file = join(this.dir, name);
-    return existsSync(file) && this.hashes()[name] !== hashOf(readFileSync(file, "utf8"));
+    const found = lstatSync(file, { throwIfNoEntry: false });
+    if (!found) return false;
+    return !found.isFile() || this.hashes()[name] !== hashOf(readFileSync(file, "utf8"));
   }
 
   /** Returns the paths of those of these manifests that are as they were written. */

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   type ClusterSpec,
@@ -22,7 +21,7 @@ import {
 } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas, IssueEnv } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
-import { makeNodeDirectory } from "@flotilla/supervisor";
+import { makeNodeDirectory, readNodeFile } from "@flotilla/supervisor";
 import { parseDocument } from "yaml";
 import { writeNodeCredentials } from "../certificates/index.ts";
 import { ManifestWriter } from "./manifest-writer.ts";
@@ -37,7 +36,7 @@ export interface PrepareOptions {
   cloudToken: string;
   /** The texts of the files in the kubelet's directory, by name. */
   kubeletFiles: Record<string, string>;
-  /** Whether to rewrite manifests that the user has removed. */
+  /** Whether to rewrite manifests and certificates that the user has removed. */
   restore: boolean;
 }
 
@@ -66,7 +65,7 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   const { spec, node, layout, cas, env, restore } = options;
 
   for (const dir of nodeDirs(layout)) makeNodeDirectory(layout.root, dir);
-  writeNodeCredentials({ spec, node, layout, cas, env });
+  writeNodeCredentials({ spec, node, layout, cas, env }, restore);
   for (const [name, text] of Object.entries(options.kubeletFiles)) {
     if (kubeletConfigWriter(layout).put(name, text, true) !== "edited") continue;
     prepared.kept.push(
@@ -115,7 +114,8 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
  * waiting.
  */
 function yamlError(layout: NodeLayout, name: string): string {
-  const [syntaxError] = parseDocument(readFileSync(join(layout.manifests, name), "utf8")).errors;
+  const text = readNodeFile(layout.root, join(NODE_PATHS.manifests, name)) ?? "";
+  const [syntaxError] = parseDocument(text).errors;
   return syntaxError
     ? `, though no kubelet can read it: ${syntaxError.message.split("\n")[0]}`
     : "";

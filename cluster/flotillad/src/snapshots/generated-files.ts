@@ -13,6 +13,7 @@ const SYSTEM_FILES = [
   "etc/machine-id",
   "etc/resolv.conf",
   "etc/crictl.yaml",
+  "etc/containerd/config.toml",
   "etc/cni/net.d/10-flotilla.conflist",
 ];
 
