@@ -252,6 +252,10 @@ export function filesContract(cluster: ContractCluster): void {
     assert.equal(await on(worker, script), "");
     const bounding = await on(worker, "sed -n 's/^CapBnd:.//p' /proc/self/status");
     assert.equal(BigInt(`0x${bounding}`) & (CAP_SYS_MODULE | CAP_SYS_TIME), 0n);
+    assert.match(
+      await on(worker, "/sbin/swapon --version 2>&1 || true"),
+      /share the host's kernel/,
+    );
     await on(worker, "echo 1 >/proc/sys/net/ipv4/ip_forward");
   });
 

@@ -65,6 +65,7 @@ export function writeShellTools(context: NodeContext, kubeconfig: () => string):
 
   const locations = {
     ...SYSTEM_TOOLS,
+    "/sbin": [...SYSTEM_TOOLS["/sbin"], "swapon"],
     "/usr/bin": NODE_PROGRAMS,
     "/usr/local/bin": Object.keys(scripts).filter(
       (name) => !isNodeProgram(name) || existsSync(join("/usr/local/bin", name)),
