@@ -1,16 +1,18 @@
-import { existsSync, renameSync, rmSync, statSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { siBytes } from "@flotilla/base";
-import { getDistribution, getHollowCount } from "@flotilla/cluster-spec";
+import { getDistribution, getHollowCount, isWithin } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { ImageStore } from "@flotilla/oci";
+import { parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
 import type { Tree } from "./archive/pack.ts";
 import type { SnapshotDeps } from "./deps.ts";
 import { type ExportFile, formatClusterFile, imageSettings } from "./export-file.ts";
 import { generatedFiles } from "./generated-files.ts";
 import { runPack } from "./run-archive.ts";
 import { withDiskSpaceGuard } from "./space.ts";
+import { volumeDirectories } from "./volumes.ts";
 
 /** What a node's shell leaves behind, such as its history and copies of admin.conf. */
 const PERSONAL_FILES = ["root", "tmp", "var/tmp"];
@@ -84,6 +86,7 @@ export async function exportSnapshot(
     images: sources.map(({ image }) => imageSettings(image)),
   };
 
+  const keys = parseKeyLines(readFileSync(paths.keys));
   const trees: Tree[] = [
     // The user's directory may be a symlink.
     ...sources.map(({ layers }, index) => ({
@@ -91,12 +94,17 @@ export async function exportSnapshot(
       layers: layers.map((layer) => `${layer}/`),
       exclude: [],
     })),
-    ...spec.nodes.map(({ name }) => ({
-      path: `nodes/${name}`,
-      layers: [paths.node(name)],
-      exclude: [...PERSONAL_FILES, ...generatedFiles(paths.node(name))],
+    ...spec.nodes.map((node) => ({
+      path: `nodes/${node.name}`,
+      layers: [paths.node(node.name)],
+      exclude: [...PERSONAL_FILES, ...generatedFiles(paths.node(node.name))],
+      volumes: volumeDirectories(keys, node),
     })),
   ];
+  for (const directory of new Set(trees.flatMap(({ volumes }) => volumes ?? []))) {
+    if (PERSONAL_FILES.some((each) => isWithin(directory, each)))
+      steps.info(`Warning: the data of the PersistentVolume in /${directory} is left out`);
+  }
 
   const output = join(dirname(file), `.${basename(file)}.flotilla.new`);
   const job = {

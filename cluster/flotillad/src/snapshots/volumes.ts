@@ -48,3 +48,9 @@ export const externalVolumes = (keys: readonly KeyLine[], nodes: readonly NodeSp
   listObjects<PersistentVolume>(keys, "persistentvolumes")
     .filter((volume) => volume.spec?.claimRef && !nodes.some((node) => directoryOn(node, volume)))
     .map(({ metadata }) => metadata.name ?? "");
+
+/** Returns the directories that PersistentVolumes may have on a node, relative to the node's. */
+export const volumeDirectories = (keys: readonly KeyLine[], node: NodeSpec): string[] =>
+  listObjects<PersistentVolume>(keys, "persistentvolumes").flatMap(
+    (volume) => directoryOn(node, volume) ?? [],
+  );

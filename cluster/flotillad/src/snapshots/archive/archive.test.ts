@@ -83,6 +83,27 @@ test("volumes keep their links, modes and holes, and of a node's other files onl
   assert.equal(readFileSync(join(target, "images/0/bin/app"), "utf8"), "new");
 });
 
+test("a volume among a node's files keeps its empty directories, and its symlinks are reported", async (t) => {
+  const { dir, target, input, write, unpack } = scratch(t);
+  const data = "nodes/cp1/mnt/data";
+  mkdirSync(join(dir, data, "empty"), { recursive: true });
+  symlinkSync("/etc/passwd", join(dir, data, "link"));
+  const trees = [
+    { path: "nodes/cp1", layers: [join(dir, "nodes/cp1")], exclude: [], volumes: ["mnt/data"] },
+  ];
+
+  const { omitted } = await packArchive({
+    output: input,
+    description: "{}",
+    keys: write("keys"),
+    trees,
+  });
+  await unpack();
+
+  assert.deepEqual(omitted, [`the symlink ${data}/link`]);
+  assert.deepEqual(readdirSync(join(target, data)), ["empty"]);
+});
+
 const directory = (name: string): TestEntry => [{ name, type: "directory" }];
 const PARENTS = VOLUME.split("/").map((_, at, names) =>
   directory(names.slice(0, at + 1).join("/")),

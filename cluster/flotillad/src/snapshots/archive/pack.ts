@@ -8,6 +8,7 @@ import {
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { constants, createZstdCompress } from "node:zlib";
+import { isWithin } from "@flotilla/cluster-spec";
 import { readXattrs } from "@flotilla/linux/files.ts";
 import { locate, namesIn } from "@flotilla/oci/stack.ts";
 import { encodePath, readLink } from "@flotilla/process/raw-paths.ts";
@@ -32,10 +33,12 @@ export interface Tree {
   layers: string[];
   /** Paths in the tree that are left out. */
   exclude: string[];
+  /** The paths of PersistentVolumes in the tree, which users may have put anywhere. */
+  volumes?: string[];
 }
 
 export interface PackResult {
-  /** What an archive can't have: device files, and the host's extended attributes. */
+  /** What an archive can't have: device files, the host's extended attributes, and some symlinks. */
   omitted: string[];
 }
 
@@ -102,11 +105,12 @@ function* walk(tree: Tree, path: string): Generator<Entry> {
     stats: lstatSync(encodePath(source), { bigint: true }),
   };
   const zone = getZone(entry.path);
+  const isData = zone === "content" || tree.volumes?.some((each) => isWithin(path, each));
   if (!entry.stats.isDirectory()) {
-    if (zone === "content" || (zone === "node-file" && entry.stats.isFile())) yield entry;
+    if (isData || (zone === "node-file" && entry.stats.isFile())) yield entry;
     return;
   }
-  let isListed = zone === "content" || zone === "root" || path === "";
+  let isListed = isData || zone === "root" || path === "";
   if (isListed) yield entry;
   for (const name of namesIn(tree.layers, path).sort()) {
     for (const child of walk(tree, join(path, name))) {
@@ -134,6 +138,8 @@ class Packer {
     if (stats.isSocket()) return;
     if (stats.isCharacterDevice() || stats.isBlockDevice())
       return void this.omitted.push(`the device file ${path}`);
+    if (getZone(path) !== "content" && !stats.isFile() && !stats.isDirectory())
+      return void this.omitted.push(`the ${stats.isFIFO() ? "FIFO" : "symlink"} ${path}`);
     if (encodePath(path).length > MAX_PATH_BYTES)
       throw new Error(`${path.slice(0, 200)}… is longer than ${MAX_PATH_BYTES} bytes`);
 
