@@ -30,7 +30,8 @@ test("false and 0 are settings where upstream's default is another value", () =>
     () => expand("iptables: {localhostNodePorts: false, masqueradeAll: false}\noomScoreAdj: 0"),
     /not supported: iptables.localhostNodePorts, oomScoreAdj$/,
   );
-  assert.throws(() => expand("featureGates: {A: false}"), /not supported: featureGates.A/);
+  assert.deepEqual(expand("oomScoreAdj: -999"), FLAGS);
+  assert.equal(expand("featureGates: {A: false}").at(-1), "--feature-gates=A=false");
   assert.equal(
     expand("conntrack: {tcpEstablishedTimeout: 0s}").at(-1),
     "--conntrack-tcp-timeout-established=0s",

@@ -13,6 +13,7 @@ const FLAG_OF: Readonly<Record<string, string>> = {
   clusterCIDR: "cluster-cidr",
   "conntrack.tcpCloseWaitTimeout": "conntrack-tcp-timeout-close-wait",
   "conntrack.tcpEstablishedTimeout": "conntrack-tcp-timeout-established",
+  featureGates: "feature-gates",
   healthzBindAddress: "healthz-bind-address",
   "logging.verbosity": "v",
   metricsBindAddress: "metrics-bind-address",
@@ -57,11 +58,14 @@ export function withConfigFile(
 }
 
 function toFlags(document: unknown): Map<string, string> {
-  const { apiVersion, kind, ...fields } = isObject(document) ? document : {};
+  const { apiVersion, kind, featureGates, ...fields } = isObject(document) ? document : {};
   if (apiVersion !== API_VERSION || kind !== "KubeProxyConfiguration")
     throw new Error(`it must be a KubeProxyConfiguration of ${API_VERSION}`);
 
-  const set = listFields(fields).filter(([field, value]) => !isDefault(field, value));
+  const gates = Object.entries(featureGates ?? {}).map((pair) => pair.join("="));
+  const set = listFields({ ...fields, featureGates: gates }).filter(
+    ([field, value]) => !isDefault(field, value),
+  );
   const unsupported = set.filter(([field]) => !FLAG_OF[field]).map(([field]) => field);
   if (unsupported.length > 0) throw new Error(`not supported: ${unsupported.join(", ")}`);
 
@@ -78,12 +82,18 @@ const listFields = (object: object, prefix = ""): [field: string, value: unknown
     isObject(value) ? listFields(value, `${prefix}${name}.`) : [[prefix + name, value]],
   );
 
-/** Upstream tells false and 0 from null in these fields, and their defaults are other values. */
-const NULLABLE =
-  /^(featureGates\.|oomScoreAdj$|conntrack\.tcp\w+Timeout$|iptables\.localhostNodePorts$|\w+\.masqueradeBit$)/;
+/** The fields in which upstream tells false and 0 from null, with their defaults. */
+const NULLABLE: Readonly<Record<string, unknown>> = {
+  "conntrack.tcpCloseWaitTimeout": null,
+  "conntrack.tcpEstablishedTimeout": null,
+  "iptables.localhostNodePorts": true,
+  "iptables.masqueradeBit": 14,
+  "nftables.masqueradeBit": 14,
+  oomScoreAdj: -999,
+};
 
 /** kubeadm writes all fields, with null, false, 0 or "" for the defaults. */
 function isDefault(field: string, value: unknown): boolean {
-  if (NULLABLE.test(field)) return value === null;
+  if (Object.hasOwn(NULLABLE, field)) return value === null || value === NULLABLE[field];
   return !value || ["0", "0s", ""].includes(String(value));
 }

@@ -22,6 +22,19 @@ const FORMATTERS: Readonly<Record<string, (value: any) => string>> = {
       .join(","),
 };
 
+/**
+ * In these fields, an empty value is not the same as none. For example, it turns the health port
+ * off, and tracing on.
+ */
+const NULLABLE = [
+  "evictionHard",
+  "healthzPort",
+  "imageGCHighThresholdPercent",
+  "imageGCLowThresholdPercent",
+  "resolvConf",
+  "tracing",
+];
+
 function thresholds(map: Record<string, string>): string {
   return Object.entries(map)
     .map(([signal, value]) => `${signal}<${value}`)
@@ -42,10 +55,7 @@ export function toKubeletFlags(configuration: object): {
   const visit = (value: unknown, field: string): void => {
     const flag = FLAG_OF[field];
     if (flag) {
-      // These two values are not the same as leaving the field out: they turn the health port off,
-      // and tracing on.
-      const isSignificant =
-        (field === "healthzPort" && value === 0) || (field === "tracing" && isObject(value));
+      const isSignificant = NULLABLE.includes(field) && value !== null && value !== undefined;
       if (field === "tracing" && value !== null && !isObject(value))
         problems.push("tracing: must be an object");
       else if (!isEmpty(value) || isSignificant)

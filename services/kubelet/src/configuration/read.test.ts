@@ -24,6 +24,7 @@ evictionHard: {memory.available: 200Mi, nodefs.available: 10%}
 registerWithTaints: [{key: a, value: b, effect: NoSchedule}, {key: c, effect: NoExecute}]
 shutdownGracePeriodByPodPriority: [{priority: 0, shutdownGracePeriodSeconds: 20}, {priority: 100000, shutdownGracePeriodSeconds: 10}]
 systemReserved: {cpu: 200m, memory: 100Mi}
+resolvConf: ""
 healthzPort: 0`;
   assert.deepEqual(read(file), [
     "--cluster-dns=10.96.0.10",
@@ -33,6 +34,7 @@ healthzPort: 0`;
     "--register-with-taints=a=b:NoSchedule,c:NoExecute",
     "--shutdown-grace-period-by-pod-priority=0=20,100000=10",
     "--system-reserved=cpu=200m,memory=100Mi",
+    "--resolv-conf=",
     "--healthz-port=0",
   ]);
 });
