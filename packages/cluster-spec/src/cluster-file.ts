@@ -65,7 +65,7 @@ export interface ClusterFile {
   flags: ComponentFlags;
   nodes?: NodeSpec[];
   hollowPools?: HollowPool[];
-  /** Messages for the user about settings of a kind file that were replaced by an equivalent. */
+  /** Messages for the user about settings of a kind file that were replaced or have no effect. */
   notes?: string[];
 }
 

@@ -158,9 +158,20 @@ test("kind: patches configure all kubelets, kube-proxy, and the API server's nam
 });
 
 test("kind: the iptables mode becomes the nftables mode, and a note says so", () => {
-  const { flags, notes } = parse("networking: { kubeProxyMode: iptables }");
-  assert.deepEqual(flags["kube-proxy"], { "proxy-mode": "nftables" });
-  assert.match(String(notes), /nftables instead of iptables/);
+  for (const fields of [
+    "networking: { kubeProxyMode: iptables }",
+    "kubeadmConfigPatches: ['{ kind: KubeProxyConfiguration, mode: iptables }']",
+  ]) {
+    const { flags, notes } = parse(fields);
+    assert.deepEqual(flags["kube-proxy"], { "proxy-mode": "nftables" });
+    assert.match(String(notes), /nftables instead of iptables/);
+  }
+});
+
+test("kind: a note names a node's patch that kubeadm join wouldn't read", () => {
+  const patch = "kubeadmConfigPatches: ['{ kind: KubeletConfiguration, maxPods: 5 }']";
+  const { notes } = parse(`nodes: [{}, { role: worker, ${patch} }]`);
+  assert.match(String(notes), /KubeletConfiguration has no effect on nodes\[1\]/);
 });
 
 test("kind: JSON patches add to what merge patches have set", () => {
@@ -178,6 +189,6 @@ kubeadmConfigPatchesJSON6902:
   assert.deepEqual(flags["kube-scheduler"], { v: "4" });
 
   assert.throws(() => withOperations({ op: "remove", path: "/a" }), /\[0\].patch: Forbidden/);
-  assert.throws(() => withOperations(add("/networking/dnsDomain", "a")), /networking: Forbidden/);
-  assert.throws(() => withOperations(add("/__proto__/a/b", "c")), /\[0\].patch: Forbidden/);
+  assert.throws(() => withOperations(add("/networking/dnsDomain", "a")), /\[0\].patch: Forbidden/);
+  assert.throws(() => withOperations(add("/apiServer/certSANs/0", "c")), /\[0\].patch: Forbidden/);
 });

@@ -147,7 +147,7 @@ export const isKindFile = (text: string): boolean =>
 
 /**
  * Returns the text of the equivalent Flotilla cluster file. The fields that both formats have keep
- * their paths. `notes` tell the user what was replaced by an equivalent.
+ * their paths. `notes` tell the user what was replaced or has no effect.
  * @param what names the file in messages
  * @throws ConfigFileError that lists the unknown and the unsupported fields
  */
@@ -158,19 +158,25 @@ export function fromKindFile(text: string, what: string): { text: string; notes:
   rejectUnsupported(cluster, "", errors);
   rejectUnsupported(networking, "networking.", errors);
 
+  const notes = new Set<string>();
   const kindNodes = cluster.nodes?.length ? cluster.nodes : [{}];
   const initIndex = kindNodes.findIndex(({ role }) => role !== "worker");
   const clusterPatches = patchesOf(cluster, "", errors);
   const apis = Object.entries(runtimeConfig).map((pair) => pair.join("="));
-  const flags: Record<string, object> =
-    apis.length > 0 ? { apiServer: { "runtime-config": apis.join(",") } } : {};
+  const flags: Record<string, Record<string, unknown>> = apis.length > 0
+    ? { apiServer: { "runtime-config": apis.join(",") } }
+    : {};
   const controlPlane: { certSANs?: unknown; extraVolumes?: unknown[] } = {};
   const nodes = kindNodes.map((node, i) => {
     // As in kubeadm, the first control plane node is initialized and configures the cluster. The
     // others join it.
-    const applied = [...clusterPatches, ...patchesOf(node, `nodes[${i}].`, errors)].filter(
-      ({ kind }) => (kind === "JoinConfiguration") !== (i === initIndex),
-    );
+    const applies = ({ kind }: KubeadmPatch) =>
+      (kind === "JoinConfiguration") !== (i === initIndex);
+    const own = patchesOf(node, `nodes[${i}].`, errors);
+    for (const { kind } of own.filter((patch) => !applies(patch)))
+      notes.add(`As in kind, a patch of ${kind} has no effect on nodes[${i}]`);
+
+    const applied = [...clusterPatches, ...own].filter(applies);
     let kubeletFlags: object | undefined;
     // The only node of a cluster also runs pods.
     let taints: unknown = kindNodes.length === 1 ? [] : undefined;
@@ -190,6 +196,11 @@ export function fromKindFile(text: string, what: string): { text: string; notes:
   });
   const upstream = findUpstreamVersion(kindNodes, errors);
   if (!errors.empty) throw new ConfigFileError(what, errors);
+
+  const proxyMode = flags["kubeProxy"]?.["proxy-mode"];
+  if (proxyMode === "iptables")
+    flags["kubeProxy"] = { ...flags["kubeProxy"], "proxy-mode": "nftables" };
+  if ([proxyMode, networking.kubeProxyMode].includes("iptables")) notes.add(IPTABLES_NOTE);
 
   const { ipFamily, podSubnet, serviceSubnet, apiServerPort = 0 } = networking;
   const translated = JSON.stringify({
@@ -211,10 +222,7 @@ export function fromKindFile(text: string, what: string): { text: string; notes:
     flags,
     nodes,
   });
-  return {
-    text: translated,
-    notes: networking.kubeProxyMode === "iptables" ? [IPTABLES_NOTE] : [],
-  };
+  return { text: translated, notes: [...notes] };
 }
 
 /** As in kind, JSON patches apply after merge patches. */
@@ -226,7 +234,7 @@ const patchesOf = (
   ...kubeadmConfigPatches.map((text, i) =>
     parseKubeadmPatch(text, `${prefix}kubeadmConfigPatches[${i}]`, errors),
   ),
-  ...kubeadmConfigPatchesJSON6902.map((entry, i) =>
+  ...kubeadmConfigPatchesJSON6902.flatMap((entry, i) =>
     parseKubeadmJsonPatch(entry, `${prefix}kubeadmConfigPatchesJSON6902[${i}]`, errors),
   ),
 ];

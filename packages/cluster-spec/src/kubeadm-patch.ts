@@ -1,8 +1,6 @@
 import { isObject } from "@flotilla/api";
 import type { FieldErrors } from "@flotilla/api/field-error.ts";
 import { toKubeletFlags } from "@flotilla/api/kubelet-configuration.ts";
-import { applyJsonPatch } from "@flotilla/api/patch/json-patch.ts";
-import { errorMessage } from "@flotilla/base";
 import { parseDocument } from "yaml";
 
 /** What an entry of kind's `kubeadmConfigPatches` sets. */
@@ -106,40 +104,35 @@ export interface JsonPatchEntry {
   patch?: string;
 }
 
-/**
- * Like `parseKubeadmPatch`, for a JSON patch (RFC 6902). It can only add values, and only at the
- * ends of lists.
- */
+/** The JSON pointers at which a JSON patch can add a value: a flag, or the end of a list. */
+const ADDABLE =
+  /^(\/[a-zA-Z]+){1,2}\/((certSANs|extraVolumes)\/-|(extra|kubeletExtra)Args\/[-a-z\d]+)$/;
+
+/** Like `parseKubeadmPatch`, for a JSON patch (RFC 6902). */
 export function parseKubeadmJsonPatch(
   { group, version, kind, patch = "" }: JsonPatchEntry,
   path: string,
   errors: FieldErrors,
-): KubeadmPatch {
-  const content = { kind, apiVersion: `${group}/${version}` };
+): KubeadmPatch[] {
   const operations = parseYaml(patch);
-
-  try {
-    if (!Array.isArray(operations) || operations.some((operation) => operation?.op !== "add"))
-      throw new Error('must be a list of "add" operations');
-    for (const operation of operations)
-      applyJsonPatch(withParents(content, String(operation.path)), [operation]);
-  } catch (error) {
-    errors.forbidden(`${path}.patch`, errorMessage(error));
+  const isSupported = (operation: unknown): operation is { path: string; value: unknown } =>
+    isObject(operation) && operation["op"] === "add" && ADDABLE.test(String(operation["path"]));
+  if (!Array.isArray(operations) || !operations.every(isSupported)) {
+    errors.forbidden(
+      `${path}.patch`,
+      "can only add flags, and append to certSANs and extraVolumes",
+    );
+    return [];
   }
 
-  return { ...toPatch(content, path, errors), appends: true };
-}
-
-/** Adds the maps and lists that lead to a JSON pointer, which kind's own configuration has. */
-function withParents(document: object, pointer: string): object {
-  const [, ...names] = pointer.split("/");
-  let parent: unknown = document;
-  for (const [i, name] of names.slice(0, -1).entries()) {
-    if (!isObject(parent) || name === "__proto__") break;
-    if (!Object.hasOwn(parent, name)) parent[name] = names[i + 1] === "-" ? [] : {};
-    parent = parent[name];
-  }
-  return document;
+  return operations.map(({ path: pointer, value }) => {
+    const fields = pointer
+      .split("/")
+      .slice(1)
+      .reduceRight((inner, name) => (name === "-" ? [inner] : { [name]: inner }), value);
+    const content = { ...(fields as object), kind, apiVersion: `${group}/${version}` };
+    return { ...toPatch(content, path, errors), appends: true };
+  });
 }
 
 function parseYaml(text: string): unknown {
