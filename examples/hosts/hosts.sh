@@ -3,6 +3,7 @@
 #
 #   flotilla hosts up berlin madrid     starts hosts, each in its own network with a firewall, and a router between them
 #   flotilla hosts up --nat rome        starts a host behind its own NAT router
+#   flotilla hosts up --offline oslo    doesn't connect the router with this computer's networks, so no image can be pulled
 #   flotilla hosts enter berlin         opens a shell on a host, or runs the given command
 #   flotilla hosts off berlin           powers off a host, like a power failure; up restarts it
 #   flotilla hosts down                 removes all of them
@@ -18,6 +19,7 @@ case $dir in /*) ;; *) dir=$PWD/$dir ;; esac
 OWN="/etc /var/log /var/lib" # /var/lib comes last, because it may hide HOSTS_DIR
 MARKER=.flotilla-hosts
 HOST_HOME=/var/lib/root
+UPLINK=169.254.78 # slirp4netns relays DNS at .3
 install=$(cd "$(dirname "$0")/../.." && pwd)
 
 # `down` deletes the directory, so it must be empty or have the marker that `up` writes.
@@ -62,6 +64,25 @@ router() { # NAME
   runs "$1" && return
   mkdir -p "$dir/$1"
   start "$1" 'ip link set lo up && echo 1 >/proc/sys/net/ipv4/ip_forward && touch "$HOST_DIR/ready" && exec sleep infinity'
+}
+
+# Gives the router a way out. slirp4netns opens the connections as a process, so this computer's routes and firewall stay as they are.
+uplink() {
+  runs .uplink && return
+  command -v slirp4netns >/dev/null || { echo "The hosts can't pull images, because slirp4netns is not installed" >&2; return; }
+  mkdir -p "$dir/.uplink"
+  : >"$dir/.uplink/ready"
+  setsid slirp4netns --configure --disable-host-loopback --cidr=$UPLINK.0/24 --ready-fd=3 "$(pid .router)" uplink \
+    3>"$dir/.uplink/ready" >"$dir/.uplink/log" 2>&1 </dev/null &
+  echo $! >"$dir/.uplink/pid"
+  identity $! >"$dir/.uplink/started"
+  until [ -s "$dir/.uplink/ready" ]; do
+    runs .uplink || { echo "The hosts can't pull images: $(head -n 1 "$dir/.uplink/log")" >&2; return; }
+    sleep 0.1
+  done
+  # Packets for hosts, pods and Services must not reach real devices that have these addresses.
+  for range in 10.61.0.0/16 192.168.1.2 10.244.0.0/16 10.96.0.0/12; do on_network_of .router ip route replace unreachable $range; done
+  on_network_of .router nft 'table ip uplink { chain outgoing { type nat hook postrouting priority 100; oifname "uplink" masquerade; }; }'
 }
 
 on_network_of() { # NAME COMMAND…
@@ -145,6 +166,8 @@ up() {
   fi
   # `hostname -i` prints the address that the name has here.
   inside "$name" sh -c 'echo "$1 $0" >>/etc/hosts' "$name" "$subnet.2"
+  # This computer's nameserver may be on its loopback address.
+  ! runs .uplink || inside "$name" sh -c 'rm -f /etc/resolv.conf && echo "nameserver $0" >/etc/resolv.conf' $UPLINK.3
   inside "$name" nft -f - <<END
 # Only the ports that docs/guides/multi-host.md names are open to other hosts.
 table inet firewall {
@@ -184,7 +207,7 @@ down() {
     done
   done
   # Only hosts and routers are deleted, and not what the user has put beside them.
-  for path in "$dir"/* "$dir"/.router "$dir"/.home-*; do
+  for path in "$dir"/* "$dir"/.router "$dir"/.uplink "$dir"/.home-*; do
     case ${path##*/} in .*) ;; *) [ -e "$path/number" ] || continue ;; esac
     rm -rf "$path"
   done
@@ -196,10 +219,21 @@ command=${1:-}
 [ $# -gt 0 ] && shift
 case $command in
   up)
-    nat=
-    [ "${1:-}" != --nat ] || { nat=yes && shift; }
+    nat= offline=
+    while :; do
+      case ${1:-} in --nat) nat=yes ;; --offline) offline=yes ;; *) break ;; esac
+      shift
+    done
     check_directory
-    mkdir -p "$dir" && touch "$dir/$MARKER" && router .router && for name in "$@"; do up "$name"; done
+    mkdir -p "$dir"
+    touch "$dir/$MARKER"
+    router .router
+    if [ "$offline" ]; then
+      ! runs .uplink || { echo "flotilla hosts: the router is online; for --offline, run 'flotilla hosts down' first" >&2; exit 1; }
+      touch "$dir/.router/offline"
+    fi
+    [ -e "$dir/.router/offline" ] || uplink
+    for name in "$@"; do up "$name"; done
     ;;
   enter)
     name=${1:?which host?}

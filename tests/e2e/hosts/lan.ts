@@ -15,7 +15,7 @@ export class Lan {
 
   /** @param behindNat puts the host behind its own NAT router */
   async addHost(name: string, behindNat = false): Promise<Host> {
-    const printed = await this.run("up", ...(behindNat ? ["--nat"] : []), name);
+    const printed = await this.run("up", "--offline", ...(behindNat ? ["--nat"] : []), name);
     const address = /has the address (\S+)/.exec(printed)![1]!;
     const dir = join(this.dir, name);
     return new Host(name, address, dir, Number(readFileSync(join(dir, "pid"), "utf8")));

@@ -1,12 +1,14 @@
 // Tests that `flotilla hosts`, `init` and `reset` don't touch what they don't own. It needs root.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, type TestContext, test } from "node:test";
-import { ROOT, run } from "../../support/run.ts";
+import { ok, ROOT, run } from "../../support/run.ts";
 import { Lan } from "./lan.ts";
 
 const hosts = (directory: string, ...args: string[]) =>
@@ -60,6 +62,26 @@ describe("ownership on hosts", {
     const entered = await hosts(directory, "enter", "oslo", "cat", "/etc/hostname");
     await hosts(directory, "down");
     assert.equal(entered.stdout, "oslo\n", up.stderr);
+    assert.equal(existsSync(directory), false);
+  });
+
+  test("a host reaches this computer's networks, and not its loopback address", {
+    skip: spawnSync("slirp4netns", ["--version"]).error !== undefined && "needs slirp4netns",
+  }, async (t) => {
+    const server = createServer((_request, response) => response.end("outside")).listen(0);
+    await once(server, "listening");
+    t.after(() => server.close());
+    const { port } = server.address() as AddressInfo;
+    const [address] = (await ok("hostname", ["-I"])).split(" ");
+
+    const directory = temporaryDirectory(t);
+    const get = (host: string | undefined) =>
+      hosts(directory, "enter", "oslo", "curl", "-sm5", "--noproxy", "*", `${host}:${port}`);
+    await hosts(directory, "up", "oslo");
+    const [outside, loopback] = [await get(address), await get("169.254.78.2")];
+    await hosts(directory, "down");
+
+    assert.deepEqual([outside.stdout, loopback.stdout], ["outside", ""]);
     assert.equal(existsSync(directory), false);
   });
 
