@@ -2,6 +2,8 @@
 // disableDefaultCNI.
 // Requires: root
 import assert from "node:assert/strict";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { after, describe, test } from "node:test";
 import { POD_NETWORK_MANIFEST } from "@flotilla/cluster-spec";
 import { eventually } from "@flotilla/testing";
@@ -12,11 +14,16 @@ import { createShells, runOn } from "./blank-nodes.ts";
 const cluster = new TestCluster("kubeadm-settings");
 const { flotilla, on, kubectl, fail } = createShells(runOn(cluster));
 
+const mounted = join(cluster.home, "mine.conf");
+writeFileSync(mounted, "old");
+
 const KIND_FILE = `
 kind: Cluster
 apiVersion: kind.x-k8s.io/v1alpha4
 networking: {disableDefaultCNI: true}
-nodes: [{role: control-plane}, {role: worker}]
+nodes:
+- {role: control-plane}
+- {role: worker, extraMounts: [{hostPath: ${mounted}, containerPath: /etc/mine.conf}]}
 kubeadmConfigPatches:
 - '{kind: ClusterConfiguration, apiServer: {extraArgs: {kubernetes-service-node-port: "31000"}}}'
 `;
@@ -39,6 +46,14 @@ describe("a cluster with kubeadm's settings", { concurrency: 1 }, () => {
     await kubectl(`apply -f ${POD_NETWORK_MANIFEST}`);
     await kubectl("-n kube-system rollout status deployment/coredns --timeout=2m");
     await flotilla("image", "add", BUSYBOX, "--path", busyboxRootfs(cluster.home));
+  });
+
+  test("system pods start after the host has replaced a file that their node mounts", async () => {
+    rmSync(mounted);
+    writeFileSync(mounted, "new");
+
+    await kubectl("-n kube-system rollout restart daemonset/kube-proxy");
+    await kubectl("-n kube-system rollout status daemonset/kube-proxy --timeout=1m");
   });
 
   test("the Service kubernetes has its node port", async () => {

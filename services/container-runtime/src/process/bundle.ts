@@ -9,9 +9,11 @@ import {
   chownSync,
   closeSync,
   constants,
+  copyFileSync,
   existsSync,
   mkdirSync,
   openSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -261,11 +263,18 @@ function mountPrograms(rootfs: string, layer: string, targets: readonly string[]
     if (isIncluded) continue;
 
     describeFailure(`mount ${path}`, () => {
-      if (isWritten(path))
+      // The kernel can't mount a file that was replaced outside of the node, as by ldconfig.
+      if (isUnlinkedFile(path)) copyFileSync(path, rootfs + path);
+      else if (isWritten(path))
         mountOverlay(rootfs + path, [path], makeWritableLayer(`${layer}/programs-${index}`));
       else bindMount(path, rootfs + path, { recursive: true, readonly: kernelAtLeast(5, 12) });
     });
   }
+}
+
+function isUnlinkedFile(path: string): boolean {
+  const stats = statSync(path);
+  return stats.isFile() && stats.nlink === 0;
 }
 
 /**
