@@ -12,7 +12,7 @@ export interface SystemContainer {
   main: ProcessId | undefined;
 }
 
-type ContainerInfo = SystemContainer & { pod: string };
+type ContainerInfo = SystemContainer & { podName: string; podUid: string; createdAtNs: number };
 
 /** Short, because `flotilla status` and others must not block on a hung runtime. */
 const TIMEOUT_MS = 2000;
@@ -79,14 +79,9 @@ export class SystemContainers {
     const newest = new Map<string, ContainerInfo>();
     for (const { found } of all) {
       if (!found) continue;
-      const key = `${found.pod}/${found.component}`;
+      const key = `${found.podName}/${found.component}`;
       const other = newest.get(key);
-      if (
-        !other ||
-        other.attempt < found.attempt ||
-        (other.attempt === found.attempt && found.main)
-      )
-        newest.set(key, found);
+      if (!other || isNewer(found, other)) newest.set(key, found);
     }
 
     return [...newest.values()];
@@ -105,12 +100,23 @@ export class SystemContainers {
     const { pid = 0 } = JSON.parse(response?.info["info"] ?? "{}") as { pid?: number };
     const stat = pid > 0 ? readStat(pid) : undefined;
     return {
-      pod: status.labels["io.kubernetes.pod.uid"] ?? "",
+      podName: status.labels["io.kubernetes.pod.name"] ?? "",
+      podUid: status.labels["io.kubernetes.pod.uid"] ?? "",
+      createdAtNs: Number(status.createdAt),
       component: status.labels["io.kubernetes.container.name"] ?? "",
       attempt: status.metadata?.attempt ?? 0,
       main: stat && { pid, startTicks: stat.startTicks },
     };
   }
+}
+
+/**
+ * A static pod keeps its name when its manifest changes, and upstream's kubelet keeps the old pod's
+ * containers for up to a minute.
+ */
+function isNewer(a: ContainerInfo, b: ContainerInfo): boolean {
+  if (a.podUid !== b.podUid) return a.createdAtNs > b.createdAtNs;
+  return a.attempt > b.attempt || (a.attempt === b.attempt && a.main !== undefined);
 }
 
 /** They are components whatever their image is, which a user may have replaced. */
