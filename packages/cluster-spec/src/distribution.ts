@@ -1,6 +1,6 @@
 /**
  * A distribution provides etcd, the control plane and kube-proxy: Flotilla's own, or a release of
- * upstream's. On blank nodes, it also provides kubeadm and the kubelet. Everything else is always
+ * upstream's. It may also provide kubeadm and the kubelet. Everything else is always
  * Flotilla's. This file has all differences between the two. Other code asks for a binary, a flag or
  * a capability.
  */
@@ -16,7 +16,7 @@ export const DISTRIBUTED_COMPONENTS = [
   "kube-proxy",
 ] as const;
 
-/** What a release for blank nodes has in addition. No image contains them. */
+/** What a release from a directory may have in addition. No image contains them. */
 export const NODE_PROGRAMS = ["kubeadm", "kubelet"] as const;
 
 /** Upstream's binaries, installed in a cluster's state directory. */
@@ -27,6 +27,8 @@ export interface Release {
   directory: string;
   /** The program in `directory` that can restore a snapshot with a higher revision, if any. */
   restoreTool?: string;
+  /** Whether the nodes run its kubeadm and kubelet. */
+  hasNodePrograms?: true;
 }
 
 export interface UpstreamSpec {
@@ -56,7 +58,7 @@ export interface Distribution {
   /** Returns undefined if a bundle of Flotilla runs this component. */
   findBinary(component: string, node?: string): Binary | undefined;
   /** Returns a program's path on the host, or undefined if it is Flotilla's. */
-  findNodeProgram(name: (typeof NODE_PROGRAMS)[number]): string | undefined;
+  findNodeProgram(name: (typeof NODE_PROGRAMS)[number], node?: string): string | undefined;
   /** Whether the components have a flag that Flotilla's have. */
   hasFlag(name: string): boolean;
   /** Converts the arguments for Flotilla's component, each of the form --name=value. */
@@ -69,6 +71,11 @@ interface Capabilities {
    * Otherwise upstream's kubeadm does.
    */
   ownManifests: boolean;
+  /**
+   * The kubelet sets up the pod network, gives claims a file system of their size, and injects disk
+   * faults. Otherwise an addon does the first.
+   */
+  ownKubelet: boolean;
   /** The API server serves flotilla.api.v1. Otherwise its clients use REST. */
   grpcApi: boolean;
   /** etcd injects faults into its disk, and records its elections. */
@@ -95,6 +102,7 @@ const FLOTILLA: Distribution = {
   gitVersion: GIT_VERSION,
   capabilities: {
     ownManifests: true,
+    ownKubelet: true,
     grpcApi: true,
     etcdExtensions: true,
     builtInAddons: true,
@@ -124,6 +132,21 @@ const OWN_FLAGS = new Set([
   "leader-elect-release-on-cancel",
   "load-balancer-addresses",
   "min-sync-period",
+]);
+
+/** The flags that a cluster may set, and that upstream's kubelet doesn't have. */
+const OWN_KUBELET_FLAGS = new Set([
+  "cluster-starting-file",
+  "cni-conf-dir",
+  "faultfs",
+  "max-container-restart-period",
+  "mount-subpaths",
+  "node-cgroup",
+  "node-lease-duration-seconds",
+  "parallel-starts-dir",
+  "pod-routes",
+  "secrets-in-memory",
+  "static-pod-runtime-handler",
 ]);
 
 const UPSTREAM_FLAGS: Record<string, FlagValues> = {
@@ -164,16 +187,24 @@ function expandDefaultAudit(arg: string): string[] {
 }
 
 function createUpstream({ release, upgrade }: UpstreamSpec, isBlank: boolean): Distribution {
-  const hasFlag = (name: string) => !OWN_FLAGS.has(name);
+  const ownKubelet = !isBlank && !release.hasNodePrograms;
+  const hasFlag = (name: string) =>
+    !OWN_FLAGS.has(name) && (ownKubelet || !OWN_KUBELET_FLAGS.has(name));
+  const findRelease = (component: string, node?: string) =>
+    upgrade?.instances[formatInstance(component, node)] ?? release;
+  const kubelets = ownKubelet
+    ? `the kubelets of Flotilla ${FLOTILLA_VERSION}`
+    : "upstream's kubelets";
   const progress = upgrade ? `, partly upgraded to ${describeRelease(upgrade.release)}` : "";
 
   return {
     description: isBlank
       ? `upstream's, as kubeadm has set them up; the nodes came with ${describeRelease(release)}`
-      : `upstream ${describeRelease(release)}${progress}, with the kubelets of Flotilla ${FLOTILLA_VERSION}`,
+      : `upstream ${describeRelease(release)}${progress}, with ${kubelets}`,
     gitVersion: `v${release.version}`,
     capabilities: {
       ownManifests: !isBlank,
+      ownKubelet,
       grpcApi: false,
       etcdExtensions: false,
       builtInAddons: false,
@@ -184,9 +215,9 @@ function createUpstream({ release, upgrade }: UpstreamSpec, isBlank: boolean): D
       proxyConfigFile: false,
     },
     releases: upgrade ? [release, ...Object.values(upgrade.instances), upgrade.release] : [release],
-    findBinary: (component, node) =>
-      findInRelease(upgrade?.instances[formatInstance(component, node)] ?? release, component),
-    findNodeProgram: (name) => (isBlank ? `${release.directory}/${name}` : undefined),
+    findBinary: (component, node) => findInRelease(findRelease(component, node), component),
+    findNodeProgram: (name, node) =>
+      ownKubelet ? undefined : `${findRelease("kubelet", node).directory}/${name}`,
     hasFlag,
     adaptArgs(component, args) {
       const isKnown = (name: string) =>

@@ -193,6 +193,7 @@ export function componentCommand(
   install: Install,
   spec: DistributionSpec,
 ): string[] {
-  const binary = getDistribution(spec).findBinary(component);
-  return binary ? [binary.path] : nodeCommand(install, component);
+  const { findBinary, findNodeProgram } = getDistribution(spec);
+  const path = component === "kubelet" ? findNodeProgram(component) : findBinary(component)?.path;
+  return path ? [path] : nodeCommand(install, component);
 }

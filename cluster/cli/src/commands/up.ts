@@ -83,7 +83,7 @@ export function upCommand(program: Command, context: Context): void {
     )
     .option(
       "--upstream <version|directory>",
-      "run upstream's etcd, control plane and kube-proxy: the official images of a version such as 1.34.3, or a directory of binaries",
+      "run upstream's etcd, control plane and kube-proxy: the official images of a version such as 1.34.3, or a directory of binaries, which may include the kubelet and kubeadm",
       (source: string) => source && resolveSource(source, "."),
     )
     .addOption(

@@ -36,8 +36,8 @@ interface InstallOptions {
   /** A version, or the absolute path of a directory. */
   source: string;
   steps: Steps;
-  /** Whether it is for blank nodes, which also need kubeadm and the kubelet. */
-  isForBlankNodes?: boolean;
+  /** Whether the nodes run its kubeadm and kubelet. */
+  withNodePrograms?: boolean;
   /** May try the binaries, and throws to refuse them. Nothing is installed then. */
   check: (release: Release) => Promise<void>;
 }
@@ -49,17 +49,17 @@ interface InstallOptions {
 export async function installRelease(
   layout: Layout,
   deps: InstallDeps,
-  { source, steps, isForBlankNodes, check }: InstallOptions,
+  { source, steps, withNodePrograms, check }: InstallOptions,
 ): Promise<Release> {
-  if (isForBlankNodes && !isAbsolute(source))
+  if (withNodePrograms && !isAbsolute(source))
     throw new SpecError(
-      "no image has kubeadm and the kubelet, so with --blank, --upstream must be a directory of binaries",
+      "these nodes need kubeadm and the kubelet, which no image has; use a directory of binaries",
     );
 
   const files = isAbsolute(source)
     ? findInDirectory(source, [
         ...DISTRIBUTED_COMPONENTS,
-        ...(isForBlankNodes ? NODE_PROGRAMS : []),
+        ...(withNodePrograms ? NODE_PROGRAMS : []),
       ])
     : await findInImages(layout, deps, source, steps);
 
@@ -73,7 +73,7 @@ export async function installRelease(
       await chmod(join(staging, name), 0o755);
     }
 
-    const release = await inspectRelease(staging);
+    const release = await inspectRelease(staging, withNodePrograms);
     if (!isAbsolute(source) && release.version !== source)
       throw new SpecError(`the images of Kubernetes ${source} contain version ${release.version}`);
     await check(release);
@@ -111,6 +111,10 @@ async function addMissingPrograms(from: string, to: string, release: Release): P
 }
 
 const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+
+/** Whether the value of `--upstream` is a directory with kubeadm and the kubelet. */
+export const hasNodePrograms = (source: string): boolean =>
+  isAbsolute(source) && NODE_PROGRAMS.every((name) => existsSync(join(source, name)));
 
 /** Returns the paths of the programs by name. */
 function findInDirectory(directory: string, required: readonly string[]): Map<string, string> {
@@ -159,9 +163,10 @@ async function findInImages(
   return files;
 }
 
-async function inspectRelease(directory: string): Promise<Release> {
+async function inspectRelease(directory: string, withNodePrograms = false): Promise<Release> {
   const versions = new Map<string, string>();
-  for (const name of DISTRIBUTED_COMPONENTS) versions.set(name, await readVersion(directory, name));
+  for (const name of [...DISTRIBUTED_COMPONENTS, ...(withNodePrograms ? ["kubelet"] : [])])
+    versions.set(name, await readVersion(directory, name));
 
   const version = versions.get("kube-apiserver") ?? "";
   const etcdVersion = versions.get("etcd") ?? "";
@@ -172,7 +177,13 @@ async function inspectRelease(directory: string): Promise<Release> {
       throw new SpecError(`${name} has version ${other}, but kube-apiserver has ${version}`);
   }
 
-  return { version, etcdVersion, directory, restoreTool: await findRestoreTool(directory) };
+  return {
+    version,
+    etcdVersion,
+    directory,
+    restoreTool: await findRestoreTool(directory),
+    ...(withNodePrograms && { hasNodePrograms: true }),
+  };
 }
 
 async function readVersion(directory: string, name: string): Promise<string> {

@@ -46,15 +46,13 @@ export async function parseUpRequest(config: ClusterConfig): Promise<ChangeReque
     ? await loadClusterFile(config.configFile, config.configDir || "/")
     : undefined;
   const upstream = config.upstream || file?.upstream;
-  // Upstream's kubelet has only one runtime, and only this one has the components' images.
-  const defaultRuntime = config.blank && upstream && !file?.runtime ? "process" : undefined;
 
   return {
     file,
     controlPlanes: config.controlPlanes || undefined,
     workers: config.workers < 0 ? undefined : config.workers,
     hollowNodes: config.hollowNodes,
-    runtime: (config.runtime || defaultRuntime) as ChangeRequest["runtime"],
+    runtime: (config.runtime || undefined) as ChangeRequest["runtime"],
     failover: (config.failover || undefined) as ChangeRequest["failover"],
     apiPort: config.apiPort || file?.apiPort,
     servicesPort: config.servicesPort || file?.servicesPort,
@@ -215,7 +213,8 @@ function componentCheck(install: Install, spec: ClusterSpec, layout: Layout): Fl
       return undefined;
     } catch (error) {
       const { message } = error as Error;
-      const problem = /(?:Error: |(?=flag provided))(.*)/.exec(message)?.[1] ?? message;
+      const [, line, quoted] = /(?:Error: |(?=flag provided))(.*)| err="(.*)"/.exec(message) ?? [];
+      const problem = line ?? quoted ?? message;
       const root = node && layout.node(node.name).root;
       return root && problem.includes(root)
         ? `${problem.replaceAll(root, "")}. That is a path on the node: to give it one of your files, use extraMounts in a cluster file`

@@ -51,6 +51,7 @@ async function prepareRealFault(
 ): Promise<InjectedFault> {
   const preparation = { cluster: agentsOf(cluster, deps), clock: deps.clock, id };
   const { kind } = fault;
+  if (!getDistribution(cluster.spec).capabilities.ownKubelet) refuseKubeletFaults(fault);
 
   const wholeNode = kind?.$case === "process" && cluster.node(kind.value.target);
   if (wholeNode)
@@ -99,6 +100,14 @@ async function prepareRealFault(
     default:
       return prepareNodeFault(preparation, fault);
   }
+}
+
+/** Upstream's kubelet would ignore the requests for these. */
+function refuseKubeletFaults({ kind }: Fault): void {
+  if (kind?.$case === "restart")
+    throw new UsageError("upstream's kubelet always backs off, so remove restartBackOff: none");
+  if (kind?.$case === "volume" && kind.value.kind?.$case !== "damage")
+    throw new UsageError("this disk fault needs Flotilla's kubelet, and the nodes run upstream's");
 }
 
 const agentsOf = (cluster: Cluster, { clock, gateway }: FaultDeps): AgentCluster => ({

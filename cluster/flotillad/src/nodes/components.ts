@@ -7,6 +7,7 @@ import {
   dnsAddress,
   FLOTILLA_PATHS,
   failoverArgs,
+  getDistribution,
   getNodeAddresses,
   getResources,
   type Install,
@@ -224,7 +225,9 @@ export function kubeletFiles(
   context: NodeContext,
   role: Role = context.node.role,
 ): Record<typeof KUBELET_CONFIG | typeof KUBEADM_FLAGS, string> {
-  const settings = kubeletSettings(context, role);
+  const { capabilities, adaptArgs } = getDistribution(context.spec);
+  const own = kubeletSettings(context, role);
+  const settings = capabilities.ownKubelet ? own : adaptArgs("kubelet", own);
   const { config, flags } = splitKubeletSettings(settings);
   // kubeadm gives all blank nodes one config.yaml, but the thresholds depend on a node's disk.
   const { spec } = context;

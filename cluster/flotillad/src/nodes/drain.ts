@@ -29,13 +29,14 @@ export async function drain(
   clock: Clock,
   node: string,
   deadlineMs: number,
+  purpose: "removed" | "upgraded" = "removed",
 ): Promise<void> {
   const pods = async () =>
     (await client.list(Pods, { fieldSelector: `spec.nodeName=${node}` })).items;
   const unmanaged = (await pods()).filter((pod) => drainVerdict(pod) === "refuse");
   if (unmanaged.length > 0) {
     throw new Error(
-      `${node} was not removed: no controller would recreate these pods: ${unmanaged.map(nameOf).join(", ")}. Delete them first, or: kubectl drain ${node} --force --ignore-daemonsets`,
+      `${node} was not ${purpose}: no controller would recreate these pods: ${unmanaged.map(nameOf).join(", ")}. Delete them first, or: kubectl drain ${node} --force --ignore-daemonsets`,
     );
   }
   await cordon(client, node, true);
@@ -47,14 +48,18 @@ export async function drain(
     if (clock.monotonic() > deadlineMs) {
       await cordon(client, node, false);
       throw new Error(
-        `${node} was not removed: ${remaining.map(nameOf).join(", ")} were not evicted in time${why ? ` (${why})` : ""}`,
+        `${node} was not ${purpose}: ${remaining.map(nameOf).join(", ")} were not evicted in time${why ? ` (${why})` : ""}`,
       );
     }
     await sleep(clock, RETRY_MS);
   }
 }
 
-async function cordon(client: ApiClient, node: string, unschedulable: boolean): Promise<void> {
+export async function cordon(
+  client: ApiClient,
+  node: string,
+  unschedulable: boolean,
+): Promise<void> {
   await client
     .patch(Nodes, node, { type: "merge", body: { spec: { unschedulable: unschedulable || null } } })
     .catch((error) => {

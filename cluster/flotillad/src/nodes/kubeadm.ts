@@ -25,11 +25,12 @@ export function writeKubeadmFiles(context: NodeContext): void {
   const write = (onNode: string, text: string, mode?: number) =>
     writeIfChanged(join(layout.nodeTools(node.name), basename(onNode)), text, mode);
 
-  const { releases, findNodeProgram } = getDistribution(spec);
-  if (findNodeProgram("kubeadm")) {
+  const { releases, capabilities } = getDistribution(spec);
+  if (capabilities.ownKubelet) write(KUBEADM_NODE_FILE, JSON.stringify(describeNode(context)));
+  else write(KUBELET_WRAPPER, START_KUBELET, 0o755);
+
+  if (!capabilities.ownManifests)
     write(KUBEADM_CONFIG_FILE, formatInitConfiguration(context, releases[0]!));
-    write(SYSCTL_WRAPPER, MASK_SYSCTLS, 0o755);
-  } else write(KUBEADM_NODE_FILE, JSON.stringify(describeNode(context)));
 
   if (spec.disableDefaultCNI)
     write(POD_NETWORK_MANIFEST, formatPodNetwork(createAddonConfig(spec)));
@@ -76,22 +77,26 @@ function formatInitConfiguration({ spec, node }: NodeContext, release: Release):
   return documents.map((document) => stringify(document)).join("---\n");
 }
 
-/**
- * Returns the drop-in for the kubelet of a blank node. As in kind, it doesn't start before kubeadm
- * has configured it. With kubeadm's packages it would crash every few seconds.
- */
-export function formatBlankDropIn(context: NodeContext): string {
-  const condition = `[Unit]\nConditionPathExists=${kubeletConfigFile(NODE_PATHS)}\n`;
-  if (!getDistribution(context.spec).findNodeProgram("kubelet")) return condition;
+/** Returns Flotilla's drop-in for the kubelet's unit, or "" if it needs none. */
+export function formatKubeletDropIn(context: NodeContext): string {
+  const { spec } = context;
+  // As in kind, it waits for kubeadm. With kubeadm's packages it would crash every few seconds.
+  const condition = spec.blank
+    ? `[Unit]\nConditionPathExists=${kubeletConfigFile(NODE_PATHS)}\n`
+    : "";
+  if (getDistribution(spec).capabilities.ownKubelet) return condition;
 
-  const kubeconfigs = `--bootstrap-kubeconfig=${NODE_PATHS.kubernetes}/bootstrap-kubelet.conf --kubeconfig=${NODE_PATHS.kubernetes}/kubelet.conf`;
+  // Upstream's kubeadm leaves the first to the unit, and doesn't know the node's disk.
+  const forKubeadm = [
+    `--bootstrap-kubeconfig=${NODE_PATHS.kubernetes}/bootstrap-kubelet.conf`,
+    evictionFlag(context),
+  ];
   return `${condition}
 # This node shares its kernel and its images, and its container runtime creates the pods' cgroups.
 [Service]
-Environment="KUBELET_KUBECONFIG_ARGS=${kubeconfigs}"
-Environment="KUBELET_NODE_ARGS=${[...SHARED_KERNEL_FLAGS, evictionFlag(context)].join(" ")}"
+Environment="KUBELET_NODE_ARGS=${[...(spec.blank ? forKubeadm : []), ...SHARED_KERNEL_FLAGS].join(" ")}"
 ExecStart=
-ExecStart=${SYSCTL_WRAPPER} /usr/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELET_NODE_ARGS $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
+ExecStart=${KUBELET_WRAPPER} /usr/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELET_NODE_ARGS $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
 `;
 }
 
@@ -106,7 +111,7 @@ const SHARED_KERNEL_FLAGS = [
   "--image-gc-high-threshold=100",
 ];
 
-const SYSCTL_WRAPPER = `${FLOTILLA_PATHS.nodeTools}/mask-sysctls`;
+const KUBELET_WRAPPER = `${FLOTILLA_PATHS.nodeTools}/start-kubelet`;
 
 /** Upstream's kubelet exits unless it can set these for the whole host, or finds them set. */
 const KUBELET_SYSCTLS = {
@@ -118,8 +123,11 @@ const KUBELET_SYSCTLS = {
   "kernel/keys/root_maxbytes": 25_000_000,
 };
 
-/** Covers those files on the node, and runs its arguments. The host's kernel stays as it is. */
-const MASK_SYSCTLS = `#!/bin/sh
+/**
+ * Covers those files on the node, so that the host's kernel stays as it is. It runs its arguments
+ * when the container runtime listens, or after 10 s.
+ */
+const START_KUBELET = `#!/bin/sh
 mask() {
   [ "$(cat /proc/sys/$1)" = $2 ] && return
   file=/run/sysctl-$(basename $1)
@@ -128,5 +136,6 @@ mask() {
 ${Object.entries(KUBELET_SYSCTLS)
   .map(([path, value]) => `mask ${path} ${value}`)
   .join("\n")}
+for _ in $(seq 100); do [ -S ${NODE_PATHS.criSocket} ] && break; sleep 0.1; done
 exec "$@"
 `;

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { componentEnv, getResources, nodeCommand } from "@flotilla/cluster-spec";
+import { componentEnv, getDistribution, getResources, nodeCommand } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import {
   type AgentNode,
@@ -151,6 +151,7 @@ export class NodeHandle implements AgentNode {
     const kubelet = nodeServices(context).find(({ name }) => name === "kubelet");
     return JSON.stringify([
       kubelet,
+      getDistribution(context.spec).findNodeProgram("kubelet", this.name),
       kubeletFiles(context),
       getResources(context.spec, context.node),
     ]);

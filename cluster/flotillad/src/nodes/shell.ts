@@ -118,7 +118,7 @@ function toolScripts(context: NodeContext): Record<string, string> {
   const distribution = getDistribution(spec);
   const etcd = distribution.findBinary("etcd", node.name);
   const findNodeProgram = (name: "kubeadm" | "kubelet") => {
-    const path = distribution.findNodeProgram(name);
+    const path = distribution.findNodeProgram(name, node.name);
     return path && forward(locateOnNode(path));
   };
   const crictl = findProgram("crictl");

@@ -5,7 +5,7 @@ import { NODE_PATHS } from "@flotilla/cluster-spec";
 import { createHostAccessPolicy } from "@flotilla/cluster-spec/addons/index.ts";
 import { makeNodeDirectory } from "@flotilla/supervisor";
 import { getPodRuntimeSocket, HOST_ACCESS_POLICY, type NodeContext } from "./components.ts";
-import { formatBlankDropIn } from "./kubeadm.ts";
+import { formatKubeletDropIn } from "./kubeadm.ts";
 import { KUBELET_UNIT_FILES } from "./kubelet-config.ts";
 import { nodeResolvConf } from "./resolv-conf.ts";
 import { writeIfChanged } from "./write-file.ts";
@@ -16,7 +16,7 @@ import { writeIfChanged } from "./write-file.ts";
  */
 const CRI_SOCKET = "/run/containerd/containerd.sock";
 
-const BLANK_DROP_IN = "/etc/systemd/system/kubelet.service.d/11-flotilla.conf";
+const DROP_IN = "/etc/systemd/system/kubelet.service.d/11-flotilla.conf";
 
 const DIRECTORIES = ["/opt/cni/bin", "/var/log/containers", dirname(CRI_SOCKET)];
 
@@ -33,10 +33,11 @@ export function writeSystemFiles(context: NodeContext, random: Random): void {
   const { spec, node, layout } = context;
   const { root } = layout.node(node.name);
   const socket = getPodRuntimeSocket(spec, NODE_PATHS);
+  const dropIn = formatKubeletDropIn(context);
 
   const files = {
     ...DEFAULT_FILES,
-    ...(spec.blank && { [BLANK_DROP_IN]: formatBlankDropIn(context) }),
+    ...(dropIn && { [DROP_IN]: dropIn }),
     "/etc/crictl.yaml": `runtime-endpoint: unix://${socket}\n`,
     "/etc/hostname": `${node.name}\n`,
     "/etc/hosts": `127.0.0.1\tlocalhost\n::1\tlocalhost\n${node.address}\t${node.name}\n`,

@@ -97,6 +97,11 @@ const accountAddons = (_spec: ClusterSpec): Addon[] => [
   addon(ClusterRoleBindings, proxierBinding),
 ];
 
+/** On other clusters, the kubelets connect the pods, or the user installs a network. */
+const hasNetworkAddon = (spec: ClusterSpec): boolean =>
+  spec.multiHost !== undefined ||
+  (!getDistribution(spec).capabilities.ownKubelet && !spec.disableDefaultCNI);
+
 const podNetworkAccess = (spec: ClusterSpec): Addon[] => [
   addon(ServiceAccounts, serviceAccount("pod-network")),
   ...podNetworkPermissions().map((object) => addon(TYPES[object.kind]!, object)),
@@ -157,9 +162,11 @@ const clusterAddons = (config: AddonConfig): Addon[][] => [
     ...(hasProxyConfig(config.spec) ? [addon(ConfigMaps, kubeProxyConfig(config.spec))] : []),
     addon(Services, dnsService(config.spec)),
     ...(usesServiceAccounts(config.spec) ? accountAddons(config.spec) : []),
-    ...(config.spec.multiHost ? podNetworkAccess(config.spec) : []),
+    ...(hasNetworkAddon(config.spec) ? podNetworkAccess(config.spec) : []),
   ],
-  config.spec.multiHost ? [addon(DaemonSets, podNetwork(config))] : [],
+  hasNetworkAddon(config.spec)
+    ? [addon(DaemonSets, podNetwork(config, config.spec.multiHost ? [] : ["--cni-config=always"]))]
+    : [],
   [addon(DaemonSets, kubeProxy(config)), addon(Deployments, dnsDeployment(config))],
   getDistribution(config.spec).capabilities.builtInAddons ? [] : standaloneAddons(config),
   [

@@ -12,7 +12,9 @@ import type { AddonConfig } from "./objects.ts";
 export function standardStorageClass(
   config: Pick<AddonConfig, "image"> & Partial<Pick<AddonConfig, "spec">>,
 ): StorageClass {
-  const storage = config.spec?.deniesHostAccess ? "directory" : config.spec?.nodeStorage?.kind;
+  const { builtInAddons, ownKubelet } = getDistribution(config.spec ?? {}).capabilities;
+  const storage =
+    config.spec?.deniesHostAccess || !ownKubelet ? "directory" : config.spec?.nodeStorage?.kind;
   return {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
@@ -26,11 +28,7 @@ export function standardStorageClass(
     parameters: {
       nodePath: config.spec?.multiHost ? "/var/lib/flotilla/volumes" : NODE_PATHS.volumes,
       // Parameters are immutable, so this must be an image that no upgrade replaces.
-      helperImage: config.image(
-        getDistribution(config.spec ?? {}).capabilities.builtInAddons
-          ? "kube-proxy"
-          : "addon-controllers",
-      ),
+      helperImage: config.image(builtInAddons ? "kube-proxy" : "addon-controllers"),
       ...((storage === "disk" || storage === "volumes") && { fsType: "ext4" }),
     },
     reclaimPolicy: "Delete",

@@ -4,6 +4,7 @@ import {
   type ChangeRequest,
   type ClusterSpec,
   getDistribution,
+  getFamilies,
   type Layout,
   type Release,
   SpecError,
@@ -12,7 +13,12 @@ import {
 import type { Steps } from "@flotilla/control";
 import type { ClusterConfig } from "@flotilla/rpc/control";
 import { claimSharedImages } from "../../cluster/index.ts";
-import { checkFlags, installRelease, type RegistryAccess } from "../../config/index.ts";
+import {
+  checkFlags,
+  hasNodePrograms,
+  installRelease,
+  type RegistryAccess,
+} from "../../config/index.ts";
 import { type Finding, formatFinding } from "../../doctor/index.ts";
 import {
   checkResources,
@@ -74,8 +80,14 @@ function chooseSpec(
   { config, requested, rangeClaims }: CreateOptions,
 ) {
   const reserved = deps.driver.capabilities.usesHostNetwork ? [] : ENGINE_POOLS;
+  // Upstream's kubelet has only one runtime, and only this one has the components' images.
+  const needsProcess =
+    requested.upstream && (requested.blank || hasNodePrograms(requested.upstream));
+  const runtime =
+    requested.runtime ?? requested.file?.runtime ?? (needsProcess ? "process" : undefined);
+
   return rangeClaims.choose((claimed) =>
-    planCluster(layout, config, requested, deps, [...reserved, ...claimed]),
+    planCluster(layout, config, { ...requested, runtime }, deps, [...reserved, ...claimed]),
   );
 }
 
@@ -103,11 +115,24 @@ async function chooseDistribution(
     release: await installRelease(layout, deps, {
       source,
       steps,
-      isForBlankNodes: spec.blank !== undefined,
+      withNodePrograms:
+        spec.blank !== undefined || (hasNodePrograms(source) && canRunUpstreamKubelet(spec, deps)),
       check,
     }),
   };
   steps.info(`Components: ${getDistribution(spec).description}`);
+}
+
+/**
+ * The addon that gives it a pod network only has IPv4. In containers, only the claims of Flotilla's
+ * kubelet lose writes in a power failure.
+ */
+function canRunUpstreamKubelet(
+  { runtime, network }: ClusterSpec,
+  { isRoot, driver }: UpDeps,
+): boolean {
+  const hasOnlyIPv4 = !getFamilies(network).includes("IPv6");
+  return isRoot && driver.capabilities.managesNodes && runtime === "process" && hasOnlyIPv4;
 }
 
 function requireUsableHost(findings: readonly Finding[]): void {

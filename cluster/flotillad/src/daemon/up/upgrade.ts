@@ -2,7 +2,14 @@
 // is part of the cluster's spec, so the same command resumes an interrupted upgrade.
 import assert from "node:assert/strict";
 import { isAbsolute } from "node:path";
-import { type DaemonSet, DaemonSets, isConditionTrue, isNotFound, Pods } from "@flotilla/api";
+import {
+  type DaemonSet,
+  DaemonSets,
+  isConditionTrue,
+  isNotFound,
+  Nodes,
+  Pods,
+} from "@flotilla/api";
 import { errorMessage } from "@flotilla/base";
 import {
   type ClusterSpec,
@@ -27,6 +34,7 @@ import {
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import { checkFlags, installRelease } from "../../config/index.ts";
+import { cordon, drain } from "../../nodes/index.ts";
 import type { UpDeps } from "./create.ts";
 import { rollOut } from "./rollout.ts";
 import { requireUneditedManifests } from "./update.ts";
@@ -69,6 +77,9 @@ export async function upgradeCluster(
     await upgradeStaticPods(cluster, deps, release, options);
     cluster.change(withUpgraded(cluster.spec, release, ["kube-proxy"]));
     await upgradeAddons(cluster, deps, { ...cluster.spec, upstream: upgraded }, options);
+    if (release.hasNodePrograms)
+      for (const { name } of cluster.all())
+        await upgradeKubelet(cluster, deps, release, { ...options, node: name });
   } catch (error) {
     if (signal.aborted || !cluster.spec.upstream?.upgrade) throw error;
     throw new Error(
@@ -127,6 +138,46 @@ async function upgradeStaticPods(
   for (const pod of pods) {
     await waitForControlPlane(cluster, deps, options);
     await replace(pod);
+  }
+}
+
+/** Drains a node, restarts its kubelet from the release, and makes it schedulable again. */
+async function upgradeKubelet(
+  cluster: Cluster,
+  { clock }: UpDeps,
+  release: Release,
+  { node, ...options }: UpgradeOptions & { node: string },
+): Promise<void> {
+  const { steps, signal, timeoutMs } = options;
+  signal.throwIfAborted();
+  const instance = formatInstance("kubelet", node);
+  if (cluster.spec.upstream?.upgrade?.instances[instance]?.directory === release.directory) return;
+
+  const client = cluster.apiClient();
+  const getDeadlineMs = () => clock.monotonic() + timeoutMs;
+  const wasCordoned = (await client.get(Nodes, node)).spec?.unschedulable === true;
+  const checkVersion = async () => {
+    const { status } = await client.get(Nodes, node);
+    const isUpgraded = status?.nodeInfo?.kubeletVersion === `v${release.version}`;
+    if (isUpgraded && isConditionTrue(status.conditions, "Ready")) return true;
+    throw new Error(`${node} is not Ready with the new kubelet`);
+  };
+
+  try {
+    await steps.step("drain", `Draining ${node}`, () =>
+      drain(client, clock, node, getDeadlineMs(), "upgraded"),
+    );
+    await rollOut(cluster, withUpgraded(cluster.spec, release, [instance]), { ...options, clock });
+    await pollUntil(
+      clock,
+      getDeadlineMs(),
+      POLL_INTERVAL_MS,
+      checkVersion,
+      cluster.watchFailures(),
+    );
+    await waitForControlPlane(cluster, { clock }, options);
+  } finally {
+    await retryUnavailable(clock, getDeadlineMs(), () => cordon(client, node, wasCordoned));
   }
 }
 
@@ -192,13 +243,18 @@ function installTarget(
     requireAllowedUpgrade(current, release);
     await checkFlags({ ...spec, upstream: { sources: [], release } }, deps.install, layout);
   };
-  return installRelease(layout, deps, { source, steps, check });
+  return installRelease(layout, deps, {
+    source,
+    steps,
+    withNodePrograms: current.hasNodePrograms,
+    check,
+  });
 }
 
 /** No component may be restarted while another is down, or etcd could lose its quorum. */
 async function waitForControlPlane(
   cluster: Cluster,
-  { clock }: UpDeps,
+  { clock }: Pick<UpDeps, "clock">,
   { timeoutMs, signal }: Startup,
 ): Promise<void> {
   const check = async () => {
