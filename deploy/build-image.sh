@@ -58,7 +58,7 @@ else echo "helm not found: this image won't have it" >&2; fi
 if command -v bindfs >/dev/null; then take "$(command -v bindfs)" /usr/bin/bindfs
 else echo "bindfs not found: with this image, Docker Compose only starts if the workspace belongs to root" >&2; fi
 # Tools for working in the container. git runs its HTTP transport as a separate binary.
-for program in /usr/bin/mktemp /usr/bin/jq /usr/bin/less /usr/bin/nano /usr/bin/strace /usr/bin/git /usr/lib/git-core/git-remote-http; do
+for program in /usr/bin/mktemp /usr/bin/jq /usr/bin/less /usr/bin/nano /usr/bin/findmnt /usr/bin/mountpoint /usr/bin/slirp4netns /usr/bin/strace /usr/bin/git /usr/lib/git-core/git-remote-http; do
   if [ -x $program ]; then take $program $program
   else echo "$program not found: this image won't have it" >&2; fi
 done
