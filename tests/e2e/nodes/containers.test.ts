@@ -141,9 +141,10 @@ describe("nodes as containers", { concurrency: 1 }, () => {
   });
 
   test("network disconnect partitions a node, which keeps its address and its routes to pods and Services", async () => {
+    // The pods' bridge is "linkdown" once the pod of the previous test is gone.
     const routes = async () =>
       (await docker("exec", WORKER, "ip", "route", "show", "root", "10.0.0.0/8")).replace(
-        / dev eth\d+/g,
+        / dev eth\d+| linkdown/g,
         "",
       );
     const before = await eventually(

@@ -151,6 +151,19 @@ test("a shutdown resumes a paused node, stops the kubelet first, and syncs last"
   ]);
 });
 
+test("a boot waits for a shutdown, and a power failure meanwhile cancels it", async () => {
+  const { power, events, perform } = setUp();
+  const performAtOnce = (...actions: Action[]) =>
+    Promise.all(actions.map((action) => power.perform(action)));
+
+  await perform(Action.ON);
+  await performAtOnce(Action.SHUT_DOWN, Action.ON);
+  assert.deepEqual(events.slice(-BOOT.length - 1), ["sync disk", ...BOOT]);
+
+  await performAtOnce(Action.SHUT_DOWN, Action.ON, Action.CUT);
+  assert.equal(power.state, State.OFF);
+});
+
 test("a node whose disk has failed is powered off before the disk is remounted", async () => {
   const { power, disk, perform } = setUp();
   await perform(Action.ON);

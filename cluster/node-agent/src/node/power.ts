@@ -81,6 +81,8 @@ export class Power {
   private toFreeze: readonly ProcessId[] = [];
   /** How often somebody has switched the node off. */
   private switchedOff = 0;
+  /** The shutdowns that haven't finished. */
+  private readonly shutdowns = new Set<Promise<void>>();
   /** Unix time at which FREEZE last stopped them. */
   frozenMs = 0;
 
@@ -196,6 +198,12 @@ export class Power {
   }
 
   private async powerOn(): Promise<void> {
+    // A shutdown in progress would kill the processes of this boot too.
+    if (this.shutdowns.size > 0) {
+      const before = this.switchedOff;
+      await Promise.allSettled(this.shutdowns);
+      if (this.switchedOff !== before) return;
+    }
     if (this.isPowered) return;
 
     // A node that a previous agent has paused stays paused.
@@ -290,13 +298,18 @@ export class Power {
   }
 
   private async shutDown(): Promise<void> {
+    const shutdown = this.stopEverything();
+    this.shutdowns.add(shutdown);
+    await shutdown.finally(() => this.shutdowns.delete(shutdown));
+  }
+
+  private async stopEverything(): Promise<void> {
     await this.quiesce();
     await Promise.all(this.supervised.map((process) => process.stop(STOP_GRACE_MS)));
     await Promise.all([this.terminate(this.allProcesses(), STOP_GRACE_MS), this.killContainers()]);
     await this.terminate(this.allProcesses(), 0);
     await this.mutex.runExclusive(async () => {
-      // It may have been powered on in the meantime.
-      if (!this.isPowered) await this.tearDownSandbox();
+      await this.tearDownSandbox();
       await this.storage.sync();
     });
   }
