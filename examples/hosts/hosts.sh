@@ -125,7 +125,8 @@ mkdir -p "$2"
 for path in /proc/sys /proc/sys/net /proc/sysrq-trigger; do [ ! -e $path ] || mount -n --bind $path $path; done
 mounts=$(findmnt --list --noheadings --output TARGET)
 printf '%s\n' "$mounts" | while read -r point; do
-  case $point/ in /proc/ | /proc/sys/net/* | /sys/* | /dev/* | /etc/* | /var/lib/* | /var/log/* | /run/* | /tmp/*) continue ;; esac
+  # The host's own /proc hides a container's other mounts there.
+  case $point/ in /proc/sys/ | /proc/sysrq-trigger/) ;; /proc/* | /sys/* | /dev/* | /etc/* | /var/lib/* | /var/log/* | /run/* | /tmp/*) continue ;; esac
   # Hidden mounts are listed too.
   if mountpoint -q "$point"; then mount -n -o remount,bind,ro "$point"; fi
 done
