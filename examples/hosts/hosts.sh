@@ -66,7 +66,7 @@ router() { # NAME
   start "$1" 'ip link set lo up && echo 1 >/proc/sys/net/ipv4/ip_forward && touch "$HOST_DIR/ready" && exec sleep infinity'
 }
 
-# Gives the router a way out. slirp4netns opens the connections as a process, so this computer's routes and firewall stay as they are.
+# Gives the router an uplink. slirp4netns opens the connections as a process, so this computer's routes and firewall stay as they are.
 uplink() {
   runs .uplink && return
   command -v slirp4netns >/dev/null || { echo "The hosts can't pull images, because slirp4netns is not installed" >&2; return; }
