@@ -65,12 +65,12 @@ test("a claim's data survives a reboot", async () => {
   await until(async () => assert.equal(await shell(cluster, "db", "cat /data/file"), "x"));
 });
 
-test("an upgrade needs a new kubelet, stops at a pod that a drain would lose, and resumes", async () => {
+test("an upgrade needs a new kubelet, and doesn't begin if a drain would lose a pod", async () => {
   const upgrade = (source: string) => cluster.flotilla(["upgrade", source]);
   const next = await fetchNodeRelease(CURRENT_RELEASE);
 
   await assert.rejects(upgrade(await fetchRelease(CURRENT_RELEASE)), /lacks kubeadm, kubelet/);
-  await assert.rejects(upgrade(next), /cp1 was not upgraded: .* default\/db/);
+  await assert.rejects(upgrade(next), /cp1 was not upgraded: .* default\/db.*daemonsets$/m);
   await cluster.kubectl("delete", "pod", "db", "--now");
   await upgrade(next);
 

@@ -17,7 +17,7 @@ export {
 export { currentContainerId } from "./current-container.ts";
 export { limitDisksToHost } from "./disk-space.ts";
 export { chooseNodeStorage, freeSpaceBytes, powerFailureLimit } from "./disk-support.ts";
-export { cordon, drain, removeNode } from "./drain.ts";
+export { cordon, drain, removeNode, requireDrainable } from "./drain.ts";
 export type { Driver } from "./driver.ts";
 export { ComponentFailedError, CrashLoopDetector, lastError } from "./failures.ts";
 export { describeNodes, HollowNodes, notOnHollowNode } from "./hollow-nodes.ts";

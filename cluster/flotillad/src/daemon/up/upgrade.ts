@@ -34,7 +34,7 @@ import {
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import { checkFlags, installRelease } from "../../config/index.ts";
-import { cordon, drain } from "../../nodes/index.ts";
+import { cordon, drain, requireDrainable } from "../../nodes/index.ts";
 import type { UpDeps } from "./create.ts";
 import { rollOut } from "./rollout.ts";
 import { requireUneditedManifests } from "./update.ts";
@@ -70,6 +70,11 @@ export async function upgradeCluster(
     steps.info(
       "These binaries lack etcdutl, which snapshots need. To add it later, repeat the command",
     );
+
+  // An upgrade that is resumed may have to repair the API first.
+  if (upstream.release.hasNodePrograms && !upstream.upgrade)
+    for (const { name } of cluster.all())
+      await requireDrainable(cluster.apiClient(), name, "upgraded");
 
   // kube-proxy comes last, because it must not be newer than any API server.
   const upgraded = { sources: [...upstream.sources, source], release };
@@ -150,31 +155,30 @@ async function upgradeKubelet(
 ): Promise<void> {
   const { steps, signal, timeoutMs } = options;
   signal.throwIfAborted();
-  const instance = formatInstance("kubelet", node);
-  if (cluster.spec.upstream?.upgrade?.instances[instance]?.directory === release.directory) return;
 
   const client = cluster.apiClient();
   const getDeadlineMs = () => clock.monotonic() + timeoutMs;
-  const wasCordoned = (await client.get(Nodes, node)).spec?.unschedulable === true;
   const checkVersion = async () => {
     const { status } = await client.get(Nodes, node);
     const isUpgraded = status?.nodeInfo?.kubeletVersion === `v${release.version}`;
     if (isUpgraded && isConditionTrue(status.conditions, "Ready")) return true;
     throw new Error(`${node} is not Ready with the new kubelet`);
   };
+  const waitUntilReady = () =>
+    pollUntil(clock, getDeadlineMs(), POLL_INTERVAL_MS, checkVersion, cluster.watchFailures());
 
+  // An earlier attempt may have failed while it waited for this node.
+  const instance = formatInstance("kubelet", node);
+  if (cluster.spec.upstream?.upgrade?.instances[instance]?.directory === release.directory)
+    return void (await waitUntilReady());
+
+  const wasCordoned = (await client.get(Nodes, node)).spec?.unschedulable === true;
   try {
     await steps.step("drain", `Draining ${node}`, () =>
       drain(client, clock, node, getDeadlineMs(), "upgraded"),
     );
     await rollOut(cluster, withUpgraded(cluster.spec, release, [instance]), { ...options, clock });
-    await pollUntil(
-      clock,
-      getDeadlineMs(),
-      POLL_INTERVAL_MS,
-      checkVersion,
-      cluster.watchFailures(),
-    );
+    await waitUntilReady();
     await waitForControlPlane(cluster, { clock }, options);
   } finally {
     await retryUnavailable(clock, getDeadlineMs(), () => cordon(client, node, wasCordoned));

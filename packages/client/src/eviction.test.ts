@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Pod } from "@flotilla/api";
-import { drainVerdict } from "./drain.ts";
+import { drainVerdict } from "./eviction.ts";
 
 const ownedBy = (kind: string) => ({
   ownerReferences: [{ apiVersion: "apps/v1", kind, name: "o", uid: "1", controller: true }],
