@@ -1,11 +1,15 @@
 import type { Socket } from "node:net";
-import type { Clock } from "@flotilla/base";
+import { type Clock, hasErrorCode } from "@flotilla/base";
 import { relayDatagrams, UDP_SCHEME } from "@flotilla/forwarding/udp-tunnel.ts";
 import { parseBackend } from "./backends.ts";
 import { dial, splice } from "./splice.ts";
 
 const MAX_LINE_BYTES = 256;
 const DIAL_TIMEOUT_MS = 3000;
+/** Linux's ephemeral ports. */
+const SOURCE_PORTS = { first: 32_768, count: 28_232 };
+
+let connectionCount = 0;
 
 /**
  * Connects flotillad, which runs on the host, to an address inside of the cluster's network. The
@@ -24,12 +28,25 @@ export async function handleForward(client: Socket, clock: Clock): Promise<void>
       return void client.write("OK\n");
     }
     const { host, port } = parseBackend(target);
-    const upstream = await dial(clock, host, port, DIAL_TIMEOUT_MS);
+    const upstream = await dialFromNextPort(clock, host, port);
     client.write("OK\n");
     splice(client, upstream);
   } catch (error) {
     client.end(`ERROR ${(error as Error).message}\n`);
   }
+}
+
+/**
+ * The relay stands for many clients, but has one address. conntrack remembers an unanswered SYN for
+ * two minutes, and sends the next one from that port to the same dead pod. The kernel's own choice
+ * repeats ports within seconds, so they are used in turn instead.
+ */
+function dialFromNextPort(clock: Clock, host: string, port: number): Promise<Socket> {
+  const localPort = SOURCE_PORTS.first + (connectionCount++ % SOURCE_PORTS.count);
+  return dial(clock, host, port, DIAL_TIMEOUT_MS, localPort).catch((error) => {
+    if (!hasErrorCode(error, "EADDRINUSE", "EADDRNOTAVAIL")) throw error;
+    return dial(clock, host, port, DIAL_TIMEOUT_MS);
+  });
 }
 
 function readLine(client: Socket): Promise<string | undefined> {

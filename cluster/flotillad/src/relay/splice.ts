@@ -24,13 +24,21 @@ export function splice(a: Socket, b: Socket): void {
 
 /**
  * Connects to an address.
+ * @param localPort by default, the kernel chooses it
  * @throws Error if the connection isn't accepted within `timeoutMs`
  */
-export function dial(clock: Clock, host: string, port: number, timeoutMs: number): Promise<Socket> {
+export function dial(
+  clock: Clock,
+  host: string,
+  port: number,
+  timeoutMs: number,
+  localPort?: number,
+): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect({
       host,
       port,
+      localPort,
       allowHalfOpen: true,
       keepAlive: true,
       keepAliveInitialDelay: KEEPALIVE_MS,
