@@ -16,6 +16,7 @@ import {
 import { FaultAgent } from "./faults/fault-agent.ts";
 import { LocalFaults } from "./faults/fault-host.ts";
 import { createNodeFault } from "./faults/node-faults.ts";
+import { watchConnections } from "./node/connections.ts";
 import { serveExec } from "./node/exec.ts";
 import { execInPod } from "./node/exec-in-pod.ts";
 import { listeningPods } from "./node/listening.ts";
@@ -112,6 +113,7 @@ export class Agent {
         pods: await listeningPods(this.require().node.runtime, pods),
       })),
       execInPod: unaryHandler((request) => execInPod(this.runningNode().runtime, request)),
+      watchConnections: streamHandler((_, send, signal) => watchConnections(clock, send, signal)),
       warmUp: unaryHandler(() => done(this.require().faultAgent.prepare())),
       prepareFault: unaryHandler((fault) => this.require().faults.prepare(fault)),
       applyFault: unaryHandler((fault) => this.require().faults.apply(fault)),

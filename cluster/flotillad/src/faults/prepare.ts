@@ -14,6 +14,7 @@ import type { EtcdWatchTask } from "@flotilla/rpc/control/agent";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import { powerFailureLimit } from "../nodes/index.ts";
 import { cloudFault } from "./cloud-fault.ts";
+import { cordonFault } from "./cordon.ts";
 import type { FaultDeps } from "./dependencies.ts";
 import { EtcdMemberFault } from "./etcd-fault.ts";
 import { ExpiredCertificate } from "./expired-certificate.ts";
@@ -97,6 +98,8 @@ async function prepareRealFault(
     }
     case "cloud":
       return cloudFault(cluster, id, kind.value);
+    case "cordon":
+      return cordonFault(() => cluster.apiClient(), id, cluster.requireNode(kind.value.node).name);
     default:
       return prepareNodeFault(preparation, fault);
   }

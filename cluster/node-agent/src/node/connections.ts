@@ -1,4 +1,30 @@
+import { type Clock, sleep } from "@flotilla/base";
+import { watchTcpConnections } from "@flotilla/linux/conntrack.ts";
 import { run } from "@flotilla/process/command.ts";
+import type { ConnectionEvents } from "@flotilla/rpc/node";
+
+/** The kernel's events have no timestamps, so this is their resolution. */
+const POLL_INTERVAL_MS = 25;
+const MAX_EVENTS_PER_POLL = 2000;
+
+/** Implements WatchConnections. */
+export async function watchConnections(
+  clock: Clock,
+  send: (message: ConnectionEvents) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const queue = watchTcpConnections();
+  try {
+    send({ events: [], readMs: clock.now(), overflowed: false });
+    for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+      const { events, hasOverflowed } = queue.read(MAX_EVENTS_PER_POLL);
+      if (events.length > 0 || hasOverflowed)
+        send({ events, readMs: clock.now(), overflowed: hasOverflowed });
+    }
+  } finally {
+    queue.close();
+  }
+}
 
 /**
  * Makes a node's kernel forget the connections of its killed processes, as a reboot does. It would

@@ -284,7 +284,12 @@ export interface Fault {
     | { $case: "cloud"; value: CloudFault }
     | { $case: "power"; value: PowerFault }
     | { $case: "volume"; value: VolumeFault }
+    | { $case: "cordon"; value: CordonFault }
     | undefined;
+}
+
+export interface CordonFault {
+  node: string;
 }
 
 export interface PowerFault {
@@ -3770,6 +3775,9 @@ export const Fault: MessageFns<Fault> = {
       case "volume":
         VolumeFault.encode(message.kind.value, writer.uint32(114).fork()).join();
         break;
+      case "cordon":
+        CordonFault.encode(message.kind.value, writer.uint32(122).fork()).join();
+        break;
     }
     return writer;
   },
@@ -3894,6 +3902,14 @@ export const Fault: MessageFns<Fault> = {
             message.kind = { $case: "volume", value: VolumeFault.decode(reader, reader.uint32()) };
             continue;
           }
+          case 15: {
+            if (tag !== 122) {
+              break;
+            }
+
+            message.kind = { $case: "cordon", value: CordonFault.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3996,7 +4012,63 @@ export const Fault: MessageFns<Fault> = {
         }
         break;
       }
+      case "cordon": {
+        if (object.kind?.value !== undefined && object.kind?.value !== null) {
+          message.kind = { $case: "cordon", value: CordonFault.fromPartial(object.kind.value) };
+        }
+        break;
+      }
     }
+    return message;
+  },
+};
+
+function createBaseCordonFault(): CordonFault {
+  return { node: "" };
+}
+
+export const CordonFault: MessageFns<CordonFault> = {
+  encode(message: CordonFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CordonFault {
+    const reader = enterMessage(input);
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCordonFault();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      reader.depth--;
+    }
+  },
+
+  create(base?: DeepPartial<CordonFault>): CordonFault {
+    return CordonFault.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<CordonFault>): CordonFault {
+    const message = createBaseCordonFault();
+    message.node = object.node ?? "";
     return message;
   },
 };

@@ -320,6 +320,24 @@ export interface ExecReply {
     | undefined;
 }
 
+export interface ConnectionEvents {
+  events: ConnectionEvent[];
+  readMs: number;
+  overflowed: boolean;
+}
+
+export interface ConnectionEvent {
+  type: string;
+  client: TcpAddress | undefined;
+  destination: TcpAddress | undefined;
+  server: TcpAddress | undefined;
+}
+
+export interface TcpAddress {
+  host: string;
+  port: number;
+}
+
 export interface NodeFault {
   id: string;
   components: string[];
@@ -3155,6 +3173,234 @@ export const ExecReply: MessageFns<ExecReply> = {
   },
 };
 
+function createBaseConnectionEvents(): ConnectionEvents {
+  return { events: [], readMs: 0, overflowed: false };
+}
+
+export const ConnectionEvents: MessageFns<ConnectionEvents> = {
+  encode(message: ConnectionEvents, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.events) {
+      ConnectionEvent.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.readMs !== 0) {
+      writer.uint32(17).double(message.readMs);
+    }
+    if (message.overflowed !== false) {
+      writer.uint32(24).bool(message.overflowed);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ConnectionEvents {
+    const reader = enterMessage(input);
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseConnectionEvents();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.events.push(ConnectionEvent.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 17) {
+              break;
+            }
+
+            message.readMs = reader.double();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.overflowed = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      reader.depth--;
+    }
+  },
+
+  create(base?: DeepPartial<ConnectionEvents>): ConnectionEvents {
+    return ConnectionEvents.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ConnectionEvents>): ConnectionEvents {
+    const message = createBaseConnectionEvents();
+    message.events = object.events?.map((e) => ConnectionEvent.fromPartial(e)) || [];
+    message.readMs = object.readMs ?? 0;
+    message.overflowed = object.overflowed ?? false;
+    return message;
+  },
+};
+
+function createBaseConnectionEvent(): ConnectionEvent {
+  return { type: "", client: undefined, destination: undefined, server: undefined };
+}
+
+export const ConnectionEvent: MessageFns<ConnectionEvent> = {
+  encode(message: ConnectionEvent, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.type !== "") {
+      writer.uint32(10).string(message.type);
+    }
+    if (message.client !== undefined) {
+      TcpAddress.encode(message.client, writer.uint32(18).fork()).join();
+    }
+    if (message.destination !== undefined) {
+      TcpAddress.encode(message.destination, writer.uint32(26).fork()).join();
+    }
+    if (message.server !== undefined) {
+      TcpAddress.encode(message.server, writer.uint32(34).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ConnectionEvent {
+    const reader = enterMessage(input);
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseConnectionEvent();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.type = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.client = TcpAddress.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.destination = TcpAddress.decode(reader, reader.uint32());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.server = TcpAddress.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      reader.depth--;
+    }
+  },
+
+  create(base?: DeepPartial<ConnectionEvent>): ConnectionEvent {
+    return ConnectionEvent.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ConnectionEvent>): ConnectionEvent {
+    const message = createBaseConnectionEvent();
+    message.type = object.type ?? "";
+    message.client = (object.client !== undefined && object.client !== null)
+      ? TcpAddress.fromPartial(object.client)
+      : undefined;
+    message.destination = (object.destination !== undefined && object.destination !== null)
+      ? TcpAddress.fromPartial(object.destination)
+      : undefined;
+    message.server = (object.server !== undefined && object.server !== null)
+      ? TcpAddress.fromPartial(object.server)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseTcpAddress(): TcpAddress {
+  return { host: "", port: 0 };
+}
+
+export const TcpAddress: MessageFns<TcpAddress> = {
+  encode(message: TcpAddress, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.host !== "") {
+      writer.uint32(10).string(message.host);
+    }
+    if (message.port !== 0) {
+      writer.uint32(16).int32(message.port);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TcpAddress {
+    const reader = enterMessage(input);
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTcpAddress();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.host = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.port = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      reader.depth--;
+    }
+  },
+
+  create(base?: DeepPartial<TcpAddress>): TcpAddress {
+    return TcpAddress.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<TcpAddress>): TcpAddress {
+    const message = createBaseTcpAddress();
+    message.host = object.host ?? "";
+    message.port = object.port ?? 0;
+    return message;
+  },
+};
+
 function createBaseNodeFault(): NodeFault {
   return { id: "", components: [], kind: undefined };
 }
@@ -4273,6 +4519,15 @@ export const NodeAgentService = {
     responseSerialize: (value: ExecInPodReply): Buffer => Buffer.from(ExecInPodReply.encode(value).finish()),
     responseDeserialize: (value: Buffer): ExecInPodReply => ExecInPodReply.decode(value),
   },
+  watchConnections: {
+    path: "/flotilla.node.v1.NodeAgent/WatchConnections" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: Empty): Buffer => Buffer.from(Empty.encode(value).finish()),
+    requestDeserialize: (value: Buffer): Empty => Empty.decode(value),
+    responseSerialize: (value: ConnectionEvents): Buffer => Buffer.from(ConnectionEvents.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ConnectionEvents => ConnectionEvents.decode(value),
+  },
   warmUp: {
     path: "/flotilla.node.v1.NodeAgent/WarmUp" as const,
     requestStream: false as const,
@@ -4376,6 +4631,7 @@ export interface NodeAgentServer extends UntypedServiceImplementation {
   exec: handleBidiStreamingCall<ExecRequest, ExecReply>;
   listening: handleUnaryCall<ListeningRequest, ListeningReply>;
   execInPod: handleUnaryCall<ExecInPodRequest, ExecInPodReply>;
+  watchConnections: handleServerStreamingCall<Empty, ConnectionEvents>;
   warmUp: handleUnaryCall<Empty, Empty>;
   prepareFault: handleUnaryCall<NodeFault, PrepareFaultReply>;
   applyFault: handleUnaryCall<NodeFault, ApplyFaultReply>;

@@ -1,0 +1,30 @@
+import { ignoreNotFound, Nodes } from "@flotilla/api";
+import type { ApiClient } from "@flotilla/client";
+import type { InjectedFault } from "@flotilla/control";
+
+/** Has the fault's ID, so that a restarted flotillad doesn't uncordon a node that the user cordoned. */
+const ANNOTATION = "flotilla.dev/cordoned-by";
+
+/** Keeps new pods off a node while an experiment drains it. */
+export function cordonFault(api: () => ApiClient, id: string, node: string): InjectedFault {
+  let isApplied = false;
+  const patch = (annotation: string | null, unschedulable: true | null) =>
+    api().patch(Nodes, node, {
+      type: "merge",
+      body: { metadata: { annotations: { [ANNOTATION]: annotation } }, spec: { unschedulable } },
+    });
+
+  return {
+    exclusive: [`the cordon of ${node}`],
+    async apply() {
+      if (isApplied) return;
+      if (!(await api().get(Nodes, node)).spec?.unschedulable) await patch(id, true);
+      isApplied = true;
+    },
+    effect: async () => ({ hits: isApplied ? 1 : 0, text: `${node} is unschedulable` }),
+    async heal() {
+      const current = await api().get(Nodes, node).catch(ignoreNotFound);
+      if (current?.metadata.annotations?.[ANNOTATION] === id) await patch(null, null);
+    },
+  };
+}
