@@ -3,6 +3,8 @@ import { basename, dirname, join } from "node:path";
 import { type Clock, rfc3339, sleep } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
+import { restDeps } from "@flotilla/client/rest/call.ts";
+import { discoverKinds } from "@flotilla/client/rest/discovery.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { Install } from "@flotilla/cluster-spec";
 import type { BaseDeps, Component } from "@flotilla/process";
@@ -131,6 +133,7 @@ export function connectCluster(
     requests: {
       api,
       connectApi: connect,
+      discoverKinds: () => discoverKinds(restDeps({ clock, readFile, http: logs }, config)),
       connectHttp: createHttpConnection,
       serviceUrls,
       openTunnel,

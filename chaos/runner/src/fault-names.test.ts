@@ -22,7 +22,20 @@ const COMPONENTS = ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller
 const createPods = (component: string, namespace: string) =>
   NODES.map((nodeName, i) =>
     asStored<Pod>({
-      metadata: { name: `${component}-${nodeName}`, namespace, labels: { component } },
+      metadata: {
+        name: `${component}-${nodeName}`,
+        namespace,
+        labels: { component },
+        ownerReferences: [
+          {
+            apiVersion: "apps/v1",
+            kind: "StatefulSet",
+            name: component,
+            uid: "1",
+            controller: true,
+          },
+        ],
+      },
       spec: { nodeName, containers: [{ name: component }] },
       status: { phase: "Running", podIPs: [{ ip: `10.244.${i}.2` }] },
     }),
@@ -59,6 +72,8 @@ const context: FaultContext = {
 /** Checks that the dashboard and the report call an experiment's fault by this name. */
 function assertNamed(file: string, name: FaultName): void {
   const template = readExperiment(file, "test.yaml").spec.faults.templates[0]!;
+  if (template.operation) return assert.equal(template.operation.action, name);
+
   const kind = faultKind(template.templateType);
   const injection = kind.injections(template[kind.field], context)[0]!;
 

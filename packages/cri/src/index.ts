@@ -13,7 +13,7 @@ export { type CriLine, parseCriLine } from "./log/cri-format.ts";
 export { punchHole } from "./log/hole.ts";
 export { OutputWatch } from "./log/output-watch.ts";
 export { LogPump } from "./log/pump.ts";
-export { PAUSE_COMMAND, pauseBinary } from "./pause.ts";
+export { PAUSE_COMMAND, PAUSE_IMAGE, pauseBinary } from "./pause.ts";
 export { resolvConf } from "./resolv-conf.ts";
 export { serveCri } from "./server/serve.ts";
 export { LAST_OUTPUT_MS } from "./streaming/remote-command.ts";

@@ -4,6 +4,9 @@
 import { readFileSync } from "node:fs";
 import { tool } from "./tools.ts";
 
+/** An image with only the pause process. It is built locally on demand. */
+export const PAUSE_IMAGE = "flotilla/pause:0.2.0";
+
 /**
  * The command of a pause container whose /pause is `pauseBinary()`. Like upstream's pause, it exits
  * on SIGTERM and SIGINT.

@@ -248,7 +248,28 @@ const DEFINITIONS = {
     matches: ({ cloud }) => cloud && cloud.kind !== THROTTLED,
   },
 
-  // Experiments hold these two to prepare for other faults.
+  // Operations last until they are complete.
+  rollout: {
+    summary: "replace the pods of a workload",
+    predicate: "was rolled out",
+    isInstant: true,
+  },
+  "broken-rollout": {
+    summary: "roll out a version that doesn't serve, and undo it",
+    predicate: "had a broken rollout",
+    isInstant: true,
+  },
+  "scale-down": {
+    summary: "remove a replica, and add it again",
+    predicate: "was scaled down",
+    isInstant: true,
+  },
+  evict: { summary: "evict a pod", predicate: "was evicted", isInstant: true },
+  drain: { summary: "evict all pods from a node", predicate: "was drained", isInstant: true },
+  maintenance: { summary: "drain all workers in turn", predicate: "was drained", isInstant: true },
+
+  // Experiments hold these to prepare for other faults.
+  cordon: { summary: "keep new pods off a node", matches: ({ cordon }) => cordon },
   "no-backoff": {
     summary: "restart containers without the kubelet's backoff",
     matches: ({ restart }) => restart,

@@ -1,9 +1,7 @@
+import { PAUSE_IMAGE } from "@flotilla/cri/pause.ts";
 import { DEFAULT_IMAGE_GC_POLICY, type Proxies } from "@flotilla/oci";
 import type { FlagSpecs, Flags } from "@flotilla/process";
 import type { PullSettings } from "./process/image-source.ts";
-
-/** The default pause image, which is built locally on demand. */
-export const PAUSE_IMAGE = "flotilla/pause:0.2.0";
 
 export const FLAGS = {
   listen: {

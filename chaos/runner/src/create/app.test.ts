@@ -82,6 +82,7 @@ test("an application experiment sends requests to its Service, targets one of it
     assert.deepEqual(spec.load[0]!.http!.service, {
       namespace: "shop",
       name: "web",
+      port: 80,
       path: "/cart",
     });
     assert.deepEqual((spec.faults.templates[0]!["podChaos"] as { selector: object }).selector, {
@@ -123,7 +124,12 @@ test("the wizard reports which Service and port get the requests", async () => {
     /Deployment frontend.* port 80 of the Service web/,
   );
   const { spec } = await experiment({ ...web, app: "lonely", action: "kill", path: "/metrics" });
-  assert.equal(spec.load[0]!.http!.url, "http://lonely.shop.svc:9187/metrics");
+  assert.deepEqual(spec.load[0]!.http!.service, {
+    namespace: "shop",
+    name: "lonely",
+    port: 9187,
+    path: "/metrics",
+  });
 });
 
 test("the wizard prompts for application settings that no flag provides", async () => {

@@ -6,10 +6,12 @@ import {
   StatefulSets,
   type Stored,
 } from "@flotilla/api";
-import { beforeFirst, hasLength } from "@flotilla/base";
+import { hasLength } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { FaultName } from "@flotilla/faults";
-import { describeAction, podFault, writeExperiment } from "./compose.ts";
+import { isOperation, OPERATION_ACTIONS } from "../kinds/operation.ts";
+import { guessProtocol } from "../kinds/protocols.ts";
+import { describeAction, describeSubject, podFault, writeExperiment } from "./compose.ts";
 import { type Inventory, readInventory } from "./inventory.ts";
 
 interface Workload {
@@ -34,8 +36,6 @@ export interface App {
 interface HttpPort {
   service: string;
   port: number;
-  /** Whether it is the port that experiments use if they only name the Service. */
-  isDefault: boolean;
 }
 
 /** The answers to `flotilla chaos new` when the target is an application. */
@@ -51,63 +51,21 @@ export interface AppAnswers {
   recovery: string;
 }
 
-export const APP_ACTIONS: FaultName[] = ["pod-kill", "pause", "isolate", "delay"];
-
-/**
- * Well-known ports that don't serve plain HTTP. A Service overrides this with `appProtocol: http`
- * or a port named "http".
- */
-const OTHER_PROTOCOLS: Readonly<Record<string, readonly number[]>> = {
-  amqp: [5672],
-  cql: [9042],
-  dns: [53],
-  etcd: [2379, 2380],
-  grpc: [50051],
-  https: [443, 8443],
-  kafka: [9092],
-  memcached: [11211],
-  mongodb: [27017],
-  mqtt: [1883],
-  mysql: [3306],
-  nats: [4222],
-  postgres: [5432],
-  redis: [6379, 26379],
-  zookeeper: [2181],
-};
-
-type ServicePort = NonNullable<NonNullable<Service["spec"]>["ports"]>[number];
-
-/** Returns the protocol of a port, or "http" if nothing suggests another one. */
-function protocolOf({
-  protocol = "TCP",
-  appProtocol,
-  name = "",
-  port,
-  targetPort,
-}: ServicePort): string {
-  if (protocol !== "TCP") return protocol;
-  if (appProtocol) return appProtocol;
-  const prefix = beforeFirst(name, "-");
-  if (prefix === "http" || Object.hasOwn(OTHER_PROTOCOLS, prefix)) return prefix;
-  return (
-    Object.entries(OTHER_PROTOCOLS).find(([, ports]) =>
-      ports.some((each) => each === port || each === targetPort),
-    )?.[0] ?? "http"
-  );
-}
+export const APP_ACTIONS: FaultName[] = [
+  "pod-kill",
+  "pause",
+  "isolate",
+  "delay",
+  ...OPERATION_ACTIONS,
+];
 
 function httpPortOf({ metadata, spec }: Stored<Service>): App["http"] {
   const service = metadata.name;
   const { clusterIP = "None", ports = [] } = spec ?? {};
   if (clusterIP === "None") return { whyNot: `the Service ${service} is headless` };
-  const found = ports.find((port) => protocolOf(port) === "http");
-  if (found)
-    return {
-      service,
-      port: found.port,
-      isDefault: found === ports.find(({ protocol }) => protocol !== "UDP"),
-    };
-  const others = ports.map((port) => `${port.port} is ${protocolOf(port)}`).join(", ");
+  const found = ports.find((port) => guessProtocol(port) === "http");
+  if (found) return { service, port: found.port };
+  const others = ports.map((port) => `${port.port} is ${guessProtocol(port)}`).join(", ");
   return {
     whyNot: `the Service ${service} has no HTTP port (${others}; if that is wrong, set appProtocol: http on the port)`,
   };
@@ -177,22 +135,15 @@ function onlyHttpPort(services: readonly App[]): App["http"] {
 }
 
 /** Describes what the experiment will hit and check, so that no choice is made silently. */
-export function describeApp({ text, http }: App, path: string): string {
+export function describeApp({ text, namespace, http }: App, path: string): string {
   const hit = `No workload checks its data, because no database or message broker was recognized or chosen.\nThe experiment targets a pod of the ${text}`;
   if (!("whyNot" in http))
-    return `${hit}, and sends HTTP requests for ${path} to port ${http.port} of the Service ${http.service}.\n`;
+    return `${hit}, and sends HTTP requests for ${path} to port ${http.port} of the Service ${http.service}.\nTo run all ordinary operations and failures, and learn their causes: flotilla check -n ${namespace}\n`;
   return `${hit}. It sends no requests, because ${http.whyNot}.\nIt only checks that the pods become ready again. To check more, add a \`command\` probe to its steadyState.\n`;
 }
 
-function requestsTo(
-  { service, port, isDefault }: HttpPort,
-  namespace: string,
-  path: string,
-): object {
-  const http = isDefault
-    ? { service: { namespace, name: service, path } }
-    : { url: `http://${service}.${namespace}.svc:${port}${path}` };
-  return { name: "customers", perSecond: 50, http };
+function requestsTo({ service: name, port }: HttpPort, namespace: string, path: string): object {
+  return { name: "customers", perSecond: 50, http: { service: { namespace, name, port, path } } };
 }
 
 /** Generates an experiment that injects a fault into one pod of an application under load. */
@@ -223,15 +174,17 @@ export function composeApp({
     },
   };
   const load = "whyNot" in http ? [] : [requestsTo(http, namespace, path)];
+  const subject = describeSubject(action, `a pod of ${namespace}/${app.name}`);
 
   return writeExperiment(name, {
-    description: `A pod of ${namespace}/${app.name} ${describeAction(action)}${duration ? ` for ${duration}` : ""}.`,
+    description: `${subject.replace(/^./, (first) => first.toUpperCase())} ${describeAction(action)}${duration ? ` for ${duration}` : ""}.`,
     proxyMode: "nftables",
     steadyState: ready.length > 0 ? ready : [pods],
     load,
     faults: podFault(action, duration, { namespaces: [namespace], labelSelectors: labels }),
     expect: {
       ...(load.length > 0 ? { longestGap: gap } : {}),
+      ...(load.length > 0 && isOperation(action) ? { failedRequests: 0 } : {}),
       ...(isReplaced ? { rescheduling: recovery } : {}),
       recovery,
     },

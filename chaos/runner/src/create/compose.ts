@@ -2,6 +2,7 @@ import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
 import { assert } from "@flotilla/base";
 import { FAULTS, type FaultName } from "@flotilla/faults";
 import { stringify } from "yaml";
+import { isOperation } from "../kinds/operation.ts";
 import { buildTemplate, type FaultTemplate } from "../kinds/templates.ts";
 
 /** The answers to `flotilla chaos new` when the target is a cluster component. */
@@ -66,6 +67,13 @@ export const describeAction = (action: FaultName): string =>
   FAULTS[action].predicate?.replace(/^\w+/, (verb) => PRESENT_TENSE[verb] ?? verb) ??
   `has the fault ${action}`;
 
+/** Names what a fault on a pod happens to. */
+export function describeSubject(action: FaultName, pod: string): string {
+  if (action === "maintenance") return "each worker";
+  if (action === "power-off" || action === "drain") return `the node of ${pod}`;
+  return isOperation(action) && action !== "evict" ? `the workload of ${pod}` : pod;
+}
+
 export const LOADS: Readonly<Record<string, Choice & { load: object; expect?: object }>> = {
   writes: { text: "writes to the API", load: { name: "writes", api: { verb: "write" } } },
   etcd: {
@@ -117,4 +125,7 @@ export const workflow = (duration: string, { templateType, ...fields }: FaultTem
 
 /** Injects a fault into one of the selected pods. */
 export const podFault = (action: FaultName, duration: string, selector: object): object =>
-  workflow(duration, buildTemplate(action, "pods", { mode: "one", selector }));
+  workflow(
+    duration,
+    buildTemplate(action, "pods", action === "maintenance" ? {} : { mode: "one", selector }),
+  );

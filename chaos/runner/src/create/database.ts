@@ -5,7 +5,7 @@ import { durationToMs } from "../kinds/duration.ts";
 import { API_SERVICE } from "../kinds/network/peers.ts";
 import { buildTemplate } from "../kinds/templates.ts";
 import { APP_ACTIONS, type App } from "./app.ts";
-import { describeAction, podFault, workflow, writeExperiment } from "./compose.ts";
+import { describeAction, describeSubject, podFault, workflow, writeExperiment } from "./compose.ts";
 import type { Recognized } from "./recognize.ts";
 
 export interface DatabaseAnswers {
@@ -50,7 +50,7 @@ export const proposedRecovery = (duration: string): string =>
 export function describeFault({ recognized, action, duration }: DatabaseAnswers): string {
   const pod =
     recognized.replicas === 1 ? "the server" : recognized.primary ? `the ${ROLE}` : "one server";
-  const subject = action === "power-off" ? `the node of ${pod}` : pod;
+  const subject = describeSubject(action, pod);
   const peers = action === "partition" ? " from its peers" : "";
   const api = action === "partition" && recognized.locksInApi ? " and the Kubernetes API" : "";
   const length = awaitsFailover(recognized, action)

@@ -176,7 +176,7 @@ async function completeApp(app: App, provided: FlagValues, prompt: Prompt): Prom
   const { action, duration } = await completeFault(
     provided,
     APP_ACTIONS,
-    "Which fault should be injected into one of its pods?",
+    "Which fault or operation should it get?",
     prompt,
   );
 

@@ -13,6 +13,10 @@ export const EXPLORE_ACTIONS = [
   "partition",
   "delay",
   "power-off",
+  "rollout",
+  "scale-down",
+  "evict",
+  "drain",
 ] as const;
 export type ExploreAction = (typeof EXPLORE_ACTIONS)[number];
 
@@ -44,7 +48,7 @@ export const EXPLORE = z.strictObject({
     .array(action)
     .min(1)
     .prefault([...EXPLORE_ACTIONS])
-    .describe("The kinds of faults to draw. The values after `power-off` are former names."),
+    .describe("The kinds of faults to draw. The values after `drain` are former names."),
   maxFaults: z
     .int()
     .min(1)

@@ -4,7 +4,7 @@ import { realpathSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, resolve } from "node:path";
 import type { Pod, PodSpec } from "@flotilla/api";
 import type { Role } from "./roles.ts";
-import type { ExperimentWithoutFaults } from "./types.ts";
+import type { ExperimentWithoutFaults, HttpTarget } from "./types.ts";
 
 /**
  * Its pods may have the host's root directory, and its Secrets and ServiceAccounts control the
@@ -21,6 +21,7 @@ const CONFINED_VOLUME_FIELDS = new Set([
   "projected",
   "secret",
 ]);
+const SAFE_METHODS = ["GET", "HEAD", "OPTIONS"];
 const READABLE_BY_OTHERS = 0o004;
 
 export interface HostAccess {
@@ -87,7 +88,14 @@ export async function findHostAccess(
     addPod(`roles[${i}]`, role.namespace, privileges, role.command);
   }
 
-  for (const [i, { task, statusCheck, upgrade }] of (spec.faults?.templates ?? []).entries()) {
+  for (const field of ["steadyState", "load"] as const) {
+    for (const [i, { http }] of spec[field].entries())
+      if (http && !SAFE_METHODS.includes(http.method ?? "GET") && mayLeaveCluster(http))
+        add(`${field}[${i}]`, `sends ${http.method} requests from the host`, http);
+  }
+
+  for (const [i, template] of (spec.faults?.templates ?? []).entries()) {
+    const { task, statusCheck, upgrade, operation } = template;
     if (task)
       addPod(
         `faults.templates[${i}]`,
@@ -99,9 +107,15 @@ export async function findHostAccess(
       add(`faults.templates[${i}]`, "sends a POST request from the host", statusCheck.http);
     if (upgrade && isAbsolute(upgrade.to))
       add(`faults.templates[${i}]`, "runs the programs in a directory of the host", upgrade.to);
+    if (operation?.images || operation?.manifests)
+      add(`faults.templates[${i}]`, "changes pods, which may have access to the host", operation);
   }
   return found;
 }
+
+/** A path such as "//example.com/" replaces the Service's address. */
+const mayLeaveCluster = ({ service }: Pick<HttpTarget, "service">): boolean =>
+  !service || service.namespace === SYSTEM_NAMESPACE || !/^\/(?![/\\\s])/.test(service.path);
 
 /**
  * Whether a file looks like part of the experiment: it is next to it, and is neither hidden nor

@@ -5,7 +5,7 @@ import * as z from "zod";
 import { EXPERIMENT_WORKFLOW } from "../flow/schema.ts";
 import type { Workflow } from "../flow/types.ts";
 import { EXPLORE } from "./explore-schema.ts";
-import { duration, someTexts } from "./fields.ts";
+import { duration, HTTP_REQUEST, someTexts } from "./fields.ts";
 import { ROLE } from "./roles.ts";
 import { CHECK, WORKLOAD } from "./workload-schema.ts";
 
@@ -18,6 +18,7 @@ const service = z
   .strictObject({
     namespace: text.default("default").describe("The Service's namespace."),
     name: text.describe("The Service's name."),
+    port: port.optional().describe("The Service's port. Defaults to its first TCP port."),
     path: text.default("/").describe("The URL path."),
   })
   .optional()
@@ -25,6 +26,7 @@ const service = z
 const http = {
   url: text.optional().describe("The URL to request. Set either this or `service`."),
   service,
+  ...HTTP_REQUEST,
   status: z.int().default(200).describe("The expected status code."),
 };
 /** As in `kubectl get deployments.v1.apps`. */
@@ -214,9 +216,7 @@ const expectations = z.strictObject({
     .describe("The time until every deleted or lost pod has a ready replacement."),
   recovery: duration
     .default("2m")
-    .describe(
-      "The time until probes and loads work as they did before the faults. It is also how long the experiment waits after its last fault.",
-    ),
+    .describe("The time until probes and loads work as they did before the faults."),
   longestGap: duration
     .optional()
     .describe("The longest period in which a load had no successful request."),
@@ -335,6 +335,11 @@ const specFields = z.strictObject({
     .prefault({})
     .describe(
       "Limits that every run must meet. Times count from the first fault, and requests from the moment the steady state is reached.",
+    ),
+  recoveryTimeout: duration
+    .optional()
+    .describe(
+      "How long the experiment waits for the steady state after its last fault. Defaults to `expect.recovery`.",
     ),
   abortWhen: z
     .strictObject({

@@ -30,7 +30,7 @@ export type Connections = Exclude<NonNullable<Load["http"]>["connections"], "bot
 
 export type HttpTarget = NonNullable<Probe["http"]>;
 
-/** The first TCP port of a Service. */
+/** A path on a port of a Service. */
 export type ServicePort = NonNullable<HttpTarget["service"]>;
 
 /** Limits that every run must meet. See `measure/metrics.ts` for the metrics. */

@@ -52,6 +52,7 @@ export function buildCatalog(
     ...networkFaults(group),
     ...shapeFaults(group),
     ...powerFaults(group),
+    ...operations(group),
   ]);
   // Groups may share their nodes.
   const distinct = new Map(all.map((fault) => [JSON.stringify(fault.template), fault]));
@@ -191,4 +192,17 @@ function powerFaults({ nodes, roles }: TargetGroup): CatalogFault[] {
       powerOff(`${text} of ${names}`, false, { ...choice, address: nodes }),
     ),
   ];
+}
+
+function operations(group: TargetGroup): CatalogFault[] {
+  const all = { mode: "all", selector: group.selector };
+  const faults = [
+    createFault("rollout", `roll out ${group.name}`, false, all),
+    createFault("scale-down", `scale down ${group.name}`, false, all),
+    ...singleAims(group).flatMap(({ text, needsLeader, pods }) => [
+      createFault("evict", `evict ${text}`, needsLeader, pods),
+      createFault("drain", `drain the node of ${text}`, needsLeader, pods),
+    ]),
+  ];
+  return faults.filter(({ action }) => group.operations.some((each) => each === action));
 }

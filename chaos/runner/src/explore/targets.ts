@@ -3,7 +3,9 @@ import { assert, groupBy } from "@flotilla/base";
 import type { Component } from "@flotilla/rpc/control";
 import type { Role } from "../experiment/roles.ts";
 import type { ExperimentWithoutFaults } from "../experiment/types.ts";
+import type { OperationAction } from "../kinds/operation.ts";
 import type { PodSelector } from "../kinds/selector.ts";
+import { findWorkload } from "../kinds/workload-ref.ts";
 import { findCandidates } from "../roles/holders.ts";
 
 /** The replicas of one system, as they are when a search begins. */
@@ -20,6 +22,8 @@ export interface TargetGroup {
    * the API, as Patroni does.
    */
   usesApi: boolean;
+  /** The operations that its pods and their workload allow. */
+  operations: OperationAction[];
   roles: Pick<Role, "name" | "holders">[];
   /** Set for a component of the control plane. Its leader has a label instead of a role. */
   component?: { hasLeader: boolean };
@@ -63,12 +67,23 @@ export function findTargetGroups(
       nodes: [...new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []))].sort(),
       containers: containers.filter((name) => others.every((names) => names.includes(name))),
       usesApi: pods.some(({ spec }) => (spec?.serviceAccountName ?? "default") !== "default"),
+      operations: listOperations(pods),
       roles: roles.filter((role) => same.includes(role)),
       ...(components.length > 0 && {
         component: { hasLeader: components.some(({ leader }) => leader) },
       }),
     };
   });
+}
+
+function listOperations(pods: readonly Pod[]): OperationAction[] {
+  const kinds = pods.map((pod) => findWorkload(pod)?.kind);
+  if (kinds.includes(undefined)) return [];
+  if (kinds.includes("DaemonSet")) return ["rollout", "evict"];
+
+  const isOneWorkload = new Set(pods.map((pod) => findWorkload(pod)?.name)).size === 1;
+  const canScale = isOneWorkload && pods.length > 1;
+  return ["rollout", "evict", "drain", ...(canScale ? (["scale-down"] as const) : [])];
 }
 
 const OPERATORS = {

@@ -1,5 +1,6 @@
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
+import { OPERATION } from "../kinds/operation.ts";
 import { roleName } from "../kinds/roles.ts";
 import { forbids, requires } from "../kinds/rules.ts";
 import {
@@ -305,7 +306,7 @@ const defineTemplate = (more: readonly StepType[]): JsonSchema =>
     ],
   );
 
-export const TEMPLATE: JsonSchema = defineTemplate([UPGRADE]);
+export const TEMPLATE: JsonSchema = defineTemplate([UPGRADE, OPERATION]);
 
 /**
  * Requires the names in a template field to refer to existing templates. The known names are map

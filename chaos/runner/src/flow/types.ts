@@ -1,4 +1,5 @@
 import type { Pod } from "@flotilla/api";
+import type { Operation } from "../kinds/operation.ts";
 
 type PodSpec = NonNullable<Pod["spec"]>;
 
@@ -15,6 +16,7 @@ export interface Template extends StepFields {
   /** A role. The fault is healed when it has moved to another pod, or at the deadline. */
   untilFailover?: string;
   upgrade?: { to: string };
+  operation?: Operation;
 }
 
 /** What a step does. */

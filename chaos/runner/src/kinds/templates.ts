@@ -1,6 +1,7 @@
-// How `chaos new` and `chaos explore` write the registry's faults in Chaos Mesh's terms.
+// How `chaos new`, `chaos explore` and `check` write the registry's faults in Chaos Mesh's terms.
 import type { FaultName } from "@flotilla/faults";
 import { faultKind } from "./index.ts";
+import { isOperation, OPERATION } from "./operation.ts";
 
 type Templates = Partial<Record<FaultName, [kind: string, spec: object]>>;
 
@@ -9,6 +10,8 @@ const TEMPLATES: Record<"pods" | "nodes", Templates> = {
     kill: ["PodChaos", { action: "container-kill" }],
     "pod-kill": ["PodChaos", { action: "pod-kill" }],
     pause: ["PodChaos", { action: "pod-pause" }],
+    down: ["PodChaos", { action: "pod-failure" }],
+    dns: ["DNSChaos", { action: "error" }],
     partition: ["NetworkChaos", { action: "partition" }],
     isolate: ["NetworkChaos", { action: "partition", direction: "both" }],
     delay: ["NetworkChaos", { action: "delay", delay: { latency: "300ms" } }],
@@ -33,6 +36,9 @@ export function buildTemplate(
   on: "pods" | "nodes",
   fields: object,
 ): FaultTemplate {
+  if (isOperation(name))
+    return { templateType: OPERATION.type, [OPERATION.field]: { action: name, ...fields } };
+
   const template = TEMPLATES[on][name];
   if (!template) throw new Error(`there is no template for ${name} on ${on}`);
 

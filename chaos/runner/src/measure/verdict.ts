@@ -73,6 +73,8 @@ export interface Finding {
   check?: string;
   /** The tail of its output. */
   output?: string;
+  /** Set if an operation didn't complete. `budget` is the PodDisruptionBudget that forbids it. */
+  blocked?: { budget?: { namespace: string; name: string } };
 }
 
 export interface RunResult {

@@ -66,7 +66,7 @@ ${sections.join("")}`,
   );
 }
 
-const section = (title: string, body: string): string =>
+export const section = (title: string, body: string): string =>
   body ? `<section><h2>${title}</h2>\n${body}</section>\n` : "";
 
 function observations(run: Run): string {

@@ -11,12 +11,12 @@ import { firstAnomalies, workloadLine } from "./workloads.ts";
 const MAX_EVENTS = 20;
 
 /** What a client or a check has printed must not become markup, nor mention anyone. */
-const escaped = (text: string): string =>
+export const escaped = (text: string): string =>
   text.replace(/[\\`*_[\]<>|&~@#$]/g, "\\$&").replace(/\s+/g, " ");
-const bullets = (lines: readonly string[]): string =>
+export const bullets = (lines: readonly string[]): string =>
   lines.map((line) => `- ${escaped(line)}`).join("\n");
 
-function codeBlock(text: string): string {
+export function codeBlock(text: string): string {
   const longest = (text.match(/`+/g) ?? []).reduce(
     (length, run) => Math.max(length, run.length),
     2,

@@ -1,4 +1,8 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
+import { PAUSE_COMMAND, PAUSE_IMAGE, pauseBinary } from "@flotilla/cri/pause.ts";
 import { Channel, Code, RpcError } from "@flotilla/rpc";
 import {
   type ActiveFault,
@@ -7,11 +11,15 @@ import {
   type ExecInPodReply,
   type ExecInPodRequest,
   type Fault,
+  Image,
   LifecycleAction,
+  type ListeningPod,
+  type PodRef,
   Progress_State,
   type RunActionReply,
   type StatusReply,
 } from "@flotilla/rpc/control";
+import { type ConnectionEvents, NodeAgentService } from "@flotilla/rpc/node";
 
 /** The subset of flotillad's control API that experiments use. */
 export interface Control {
@@ -63,6 +71,16 @@ export interface Control {
   agentSocket(node: string): Promise<string>;
   /** @throws Error if the command can't be started, or doesn't exit in time */
   execInPod(request: ExecInPodRequest): Promise<ExecInPodReply>;
+  /** Omits the pods that have terminated. */
+  listListeningPorts(pods: PodRef[]): Promise<ListeningPod[]>;
+  /** Yields the changes of the TCP connections through a node, beginning with an empty message. */
+  watchConnections(node: string, signal: AbortSignal): AsyncIterable<ConnectionEvents>;
+  removeImage(name: string): Promise<void>;
+  /**
+   * Makes `PAUSE_IMAGE` available to pods.
+   * @returns whether it had to be added
+   */
+  ensurePauseImage(): Promise<boolean>;
   close(): void;
 }
 
@@ -93,6 +111,9 @@ export function connectControl(socket: string, clock: Clock, restores?: RestoreP
     if (error instanceof RpcError && error.code === Code.ABORTED) return "healed";
     throw error;
   };
+
+  const agentSocket = async (node: string) =>
+    (await channel.call(ControlService.nodeShell, { node }, options)).agentSocket;
 
   return {
     status: () => channel.call(ControlService.status, {}, options),
@@ -134,8 +155,19 @@ export function connectControl(socket: string, clock: Clock, restores?: RestoreP
         .urls,
     openTunnel: async (address) =>
       (await channel.call(ControlService.openTunnel, { address }, options)).socket,
-    agentSocket: async (node) =>
-      (await channel.call(ControlService.nodeShell, { node }, options)).agentSocket,
+    agentSocket,
+    async *watchConnections(node, signal) {
+      const agent = new Channel(`unix://${await agentSocket(node)}`, { clock });
+      try {
+        yield* agent.replies(NodeAgentService.watchConnections, {}, { signal });
+      } finally {
+        agent.close();
+      }
+    },
+    listListeningPorts: async (pods) =>
+      (await channel.call(ControlService.listening, { pods }, options)).pods,
+    removeImage: async (name) =>
+      void (await channel.call(ControlService.removeImage, { name }, options)),
     etcdAccess: () => channel.call(ControlService.etcdAccess, {}, options),
     execInPod: (request) =>
       channel.call(ControlService.execInPod, request, {
@@ -176,6 +208,7 @@ export function connectControl(socket: string, clock: Clock, restores?: RestoreP
         });
       }
     },
+    ensurePauseImage: () => ensurePauseImage(channel),
     close: () => channel.close(),
   };
 }
@@ -209,5 +242,26 @@ async function holdNftables(
     throw error;
   } finally {
     signal.removeEventListener("abort", close);
+  }
+}
+
+async function ensurePauseImage(channel: Channel): Promise<boolean> {
+  const options = { timeoutMs: TIMEOUT_MS };
+  const { config } = await channel.call(ControlService.status, {}, options);
+  if (config?.runtime === "docker") return false; // its adapter has built the image
+
+  const { images } = await channel.call(ControlService.listImages, {}, options);
+  if (images.some(({ name }) => name === PAUSE_IMAGE)) return false;
+
+  const directory = mkdtempSync(join(tmpdir(), "flotilla-pause-"));
+  try {
+    const path = join(directory, "root");
+    mkdirSync(path, { mode: 0o755 });
+    writeFileSync(join(path, PAUSE_COMMAND[0]), pauseBinary(), { mode: 0o755 });
+    const image = Image.create({ name: PAUSE_IMAGE, entrypoint: [...PAUSE_COMMAND] });
+    await channel.call(ControlService.addImage, { image, path }, options);
+    return true;
+  } finally {
+    rmSync(directory, { recursive: true });
   }
 }

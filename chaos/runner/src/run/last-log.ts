@@ -7,6 +7,12 @@ import { join } from "node:path";
  */
 const UNPRINTABLE = /[^\P{Cc}\n\t]|[\p{Cf}\p{Zl}\p{Zp}]/gu;
 
+export const escapeUnprintable = (text: string): string =>
+  text.replace(
+    UNPRINTABLE,
+    (character) => `\\u${character.codePointAt(0)?.toString(16).padStart(4, "0")}`,
+  );
+
 /**
  * Returns a function that escapes unprintable characters, and also writes to `last.log`, which the
  * dashboard reads. An older run keeps writing to its unlinked file.
@@ -17,10 +23,7 @@ export function lastLog(dir: string, print: (text: string) => void): (text: stri
   for (const old of [file, join(dir, "last.view")]) rmSync(old, { force: true });
   const log = openSync(file, "w");
   return (raw) => {
-    const text = raw.replace(
-      UNPRINTABLE,
-      (character) => `\\u${character.codePointAt(0)?.toString(16).padStart(4, "0")}`,
-    );
+    const text = escapeUnprintable(raw);
     print(text);
     try {
       writeSync(log, text);

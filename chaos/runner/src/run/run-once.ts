@@ -84,6 +84,8 @@ export interface Run extends RunResult {
    * failing or recovered.
    */
   events: { atMs: number; text: string; mark: boolean }[];
+  /** Whether all probes, loads and workloads worked again in the end. */
+  hasRecovered: boolean;
   roles: RoleHistory[];
   faults: readonly FaultPeriod[];
   evidence: Evidence;
@@ -318,9 +320,9 @@ class ExperimentRun {
   /** Waits concurrently for the steady state, the expected alerts, and a holder for each role. */
   async waitForRecovery(steadyMs: number, alerts: readonly AlertWatch[]): Promise<void> {
     const { signal } = this.deps;
-    const limitMs = durationToMs(this.experiment.spec.expect.recovery);
+    const { expect, recoveryTimeout = expect.recovery } = this.experiment.spec;
 
-    const unheld = this.roleTracker.waitUntilHeld(limitMs, signal);
+    const unheld = this.roleTracker.waitUntilHeld(durationToMs(recoveryTimeout), signal);
     const alerted = Promise.all(alerts.map((alert) => alert.result()));
     this.recovery = await this.waitUntilSteadyAgain(steadyMs, alerted);
 
@@ -401,6 +403,7 @@ class ExperimentRun {
       ...redactResults({ findings, workloads, aborted, events }, redact),
       load: this.load.summary(),
       observations,
+      hasRecovered: this.recovery?.isSteady ?? false,
       roles,
       faults: this.workloads.faults,
       evidence,
@@ -426,6 +429,7 @@ class ExperimentRun {
       clock: deps.clock,
       control: deps.control,
       requests: deps.requests,
+      readFile: deps.workloadHost.readFile,
       owner: this.owner,
       progress: this.progress,
       report: this.report,
@@ -453,14 +457,14 @@ class ExperimentRun {
     const { observer, probeRunner, progress } = this;
     const { clock, signal } = this.deps;
     const { series } = probeRunner;
-    const limit = this.experiment.spec.expect.recovery;
-    const limitMs = durationToMs(limit);
+    const { expect, recoveryTimeout: timeout = expect.recovery } = this.experiment.spec;
+    const timeoutMs = durationToMs(timeout);
 
     const endedMs = clock.monotonic();
     probeRunner.faultsEnded();
 
     // Recovery and the steady state share one timeout.
-    await Promise.race([observer.results(), sleep(clock, limitMs, signal, this.finished.signal)]);
+    await Promise.race([observer.results(), sleep(clock, timeoutMs, signal, this.finished.signal)]);
     // The probes keep running until the expected alerts are decided, so the steady state must
     // be proved after that.
     await alerted;
@@ -470,7 +474,7 @@ class ExperimentRun {
       afterFaults(
         judged(),
         endedMs,
-        endedMs + limitMs,
+        endedMs + timeoutMs,
         clock.monotonic(),
         probeRunner.oldestPendingMs(),
       );
@@ -479,15 +483,16 @@ class ExperimentRun {
     const stuck = observer.stuck();
     const problems = unrecovered.map(({ reason }) => reason);
     if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);
-    if (problems.length > 0) progress(`not recovered after ${limit}: ${problems.join("; ")}`);
+    if (problems.length > 0) progress(`not recovered after ${timeout}: ${problems.join("; ")}`);
 
     const firstMs = observer.injectedMs ?? endedMs;
     const wasSustained = this.proofs.some(({ healMs }) => healMs !== undefined);
     const unobserved = wasSustained ? unobservedDuring(series, firstMs, endedMs) : [];
+    const late = recoveredLate(series, firstMs, durationToMs(expect.recovery));
     return {
       isSteady: unrecovered.length === 0,
       faultsEndedMs: endedMs,
-      findings: [...unrecovered, ...recoveredLate(series, firstMs, limitMs), ...unobserved],
+      findings: [...unrecovered, ...late, ...unobserved],
       stuck,
     };
   }

@@ -81,6 +81,7 @@ async function runTemplates(templates: Template[], ended?: "lost" | "healed") {
       control,
       context,
       waitForFailover: () => assert.fail("there are no roles"),
+      readFile: () => assert.fail(),
       hasInjected: () => false,
       onInjection: async () => ({ injected: () => clock.monotonic(), healed: () => {} }),
       progress: () => {},

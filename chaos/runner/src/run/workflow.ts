@@ -12,6 +12,7 @@ import { FAULT_KINDS } from "../kinds/index.ts";
 import type { RunResult } from "../measure/verdict.ts";
 import type { StepDeps } from "./steps/deps.ts";
 import { runFault } from "./steps/fault.ts";
+import { runOperation } from "./steps/operation.ts";
 import { runSchedule } from "./steps/schedule.ts";
 import { runStatusCheck } from "./steps/status-check.ts";
 import { runTask } from "./steps/task.ts";
@@ -159,6 +160,9 @@ class WorkflowRun {
         return [];
       case "Upgrade":
         this.addProofs(template, await runUpgrade(template.upgrade!.to, deps));
+        return [];
+      case "Operation":
+        this.addProofs(template, await runOperation(template.operation!, deps));
         return [];
       default:
         this.addProofs(template, await runFault(template, deps));

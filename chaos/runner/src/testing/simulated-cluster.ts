@@ -244,6 +244,7 @@ export class SimulatedCluster {
         },
         close: () => {},
       }),
+      discoverKinds: unused,
       serviceUrls: unused,
       openTunnel: unused,
       readLog: async () => this.task!.log,

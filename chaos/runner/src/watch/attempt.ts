@@ -1,4 +1,5 @@
 import type { ApiClient } from "@flotilla/client";
+import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
 import type { createHttpConnection } from "./http-connection.ts";
 
 /** Does one request or check. Rejects with the reason if it failed. */
@@ -22,6 +23,8 @@ export interface RequestDeps {
   api: ApiClient;
   /** Opens another API connection, which the load balancer may route to another server. */
   connectApi: () => ApiClient;
+  /** Returns the kinds that the API serves, custom ones included. */
+  discoverKinds: () => Promise<ServedKind[]>;
   connectHttp: typeof createHttpConnection;
   /** The URLs at which a Service is reachable from the host, one per port. */
   serviceUrls: (namespace: string, name: string) => Promise<string[]>;

@@ -20,7 +20,7 @@ const SERVICE_NAME = /^([a-z0-9-]+)\.([a-z0-9-]+)(\.svc(\.cluster\.local)?)?$/;
 
 export interface HttpCall {
   destination: Destination;
-  method: "GET" | "POST";
+  method: NonNullable<HttpTarget["method"]>;
   headers: Record<string, string>;
   body?: string;
   /** How much of the response to keep. */
@@ -88,10 +88,21 @@ export async function targetUrl(
 ): Promise<Destination> {
   if (url) return reachableUrl(url, deps);
   assert(serviceRef, "a validated target has a url or a service");
-  const { namespace, name, path } = serviceRef;
+  const { namespace, name, port, path } = serviceRef;
   const service = await deps.api.get(Services, name, { namespace });
   const first = service.spec?.ports?.find(({ protocol }) => protocol !== "UDP")?.port ?? 80;
-  return resolveServicePort(service, new URL(path, `http://${name}.${namespace}:${first}`), deps);
+  const origin = `http://${name}.${namespace}:${port ?? first}`;
+  return resolveServicePort(service, new URL(path, origin), deps);
+}
+
+/** @throws Error if there is no such Service */
+export async function prepareCall(
+  target: Omit<HttpTarget, "status">,
+  deps: RequestDeps,
+): Promise<HttpCall> {
+  const { method = "GET", headers = {}, body } = target;
+  const destination = await targetUrl(target, deps);
+  return { destination, method, headers, body, maxBodyBytes: MAX_ERROR_BODY_BYTES };
 }
 
 interface HttpResult {
@@ -138,7 +149,7 @@ export function httpCaller(
 }
 
 /**
- * Creates a client that sends GET requests to a target. They use its idle connections in turn, and
+ * Creates a client that sends requests to a target. They use its idle connections in turn, and
  * open another one if all are busy.
  *
  * @param keptAlive how many idle connections it keeps. With 0, every request has a new connection
@@ -149,13 +160,8 @@ export async function createHttpClient(
   keptAlive: number,
   deps: RequestDeps,
 ): Promise<{ attempt: Attempt; close: () => void }> {
-  const destination = await targetUrl(target, deps);
-  const call: HttpCall = {
-    destination,
-    method: "GET",
-    headers: {},
-    maxBodyBytes: MAX_ERROR_BODY_BYTES,
-  };
+  const call = await prepareCall(target, deps);
+  const { destination } = call;
   const connect = () => deps.connectHttp(destination.url.origin, destination.socketPath);
   const idle = Array.from({ length: keptAlive }, connect);
 

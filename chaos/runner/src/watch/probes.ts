@@ -1,8 +1,6 @@
 import { connect } from "node:net";
 import {
-  DaemonSets,
   type Deployment,
-  Deployments,
   findCondition,
   isConditionTrue,
   type KubeObject,
@@ -12,13 +10,13 @@ import {
   type Pod,
   Pods,
   resourceType,
-  StatefulSets,
   scaledValue,
 } from "@flotilla/api";
 import { split } from "@flotilla/base";
 import type { ApiClient, Lister } from "@flotilla/client";
 import type { Probe } from "../experiment/types.ts";
 import { nameList } from "../kinds/name-list.ts";
+import { getWorkloadType } from "../kinds/workload-ref.ts";
 import type { Attempt, RequestDeps } from "./attempt.ts";
 import { commandAttempt } from "./command.ts";
 import { dnsAttempt } from "./dns.ts";
@@ -66,12 +64,6 @@ const tcpAttempt =
       });
       socket.once("error", reject);
     });
-
-const WORKLOADS = {
-  Deployment: Deployments,
-  StatefulSet: StatefulSets,
-  DaemonSet: DaemonSets,
-} as const;
 
 const isSelected = ({ metadata, spec }: Pick<Deployment, "metadata" | "spec">, pod: Pod): boolean =>
   pod.metadata.namespace === metadata.namespace &&
@@ -138,7 +130,7 @@ function readyAttempt(
           missing.push(`${metadata.name} ${STALE}`);
       }
     } else {
-      const { items } = await api.list(WORKLOADS[kind] as typeof Deployments, {
+      const { items } = await api.list(getWorkloadType(kind), {
         ...options,
         namespace,
       });

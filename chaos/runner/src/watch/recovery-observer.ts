@@ -116,6 +116,7 @@ export class RecoveryObserver {
         healed.abort();
         if (hits.nodes.length > 0) this.losses?.healed();
         this.replacements.nodesRecovered(hits.nodes);
+        if (hits.pods.length > 0) this.replacements.podsSpared(view.pods.lister.list(), hits);
         view.recheck(); // the pods on these nodes may be ready already
       },
     };

@@ -52,6 +52,14 @@ export class Replacements {
     for (const nodeName of nodes) this.nodes.delete(nodeName);
   }
 
+  /** Counts those of an injection's pods again that it has left running, as a blocked drain does. */
+  podsSpared(pods: readonly Pod[], hits: Hits): void {
+    for (const {
+      metadata: { uid = "", deletionTimestamp },
+    } of pods)
+      if (hits.pods.includes(uid) && !deletionTimestamp) this.lost.delete(uid);
+  }
+
   get any(): boolean {
     return this.desired.size > 0;
   }

@@ -121,6 +121,13 @@ export async function readTexts(
   return texts;
 }
 
+/**
+ * Returns the objects in YAML or JSON documents, without looking up their kinds.
+ * @throws CommandError
+ */
+export const parseObjects = ({ source, text }: Text): KubeObject[] =>
+  splitDocuments(text).flatMap((document) => objectsOf(document, source));
+
 function objectsOf(document: string, source: string): KubeObject[] {
   const tree = parse(document, source);
   return tree === null ? [] : objectsIn(tree, source);

@@ -1,11 +1,10 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { PAUSE_COMMAND, pauseBinary, tool } from "@flotilla/cri";
+import { PAUSE_COMMAND, PAUSE_IMAGE, pauseBinary, tool } from "@flotilla/cri";
 import { copyBinary } from "@flotilla/oci/copy-binary.ts";
 import type Docker from "dockerode";
 import { type Pack, pack } from "tar-stream";
-import { PAUSE_IMAGE } from "../flags.ts";
 import { followProgress, getHttpStatus } from "./api.ts";
 
 /**

@@ -11,6 +11,8 @@ export interface StepDeps {
   clock: Clock;
   control: Control;
   requests: RequestDeps;
+  /** Reads a file by its path relative to the experiment file. */
+  readFile: (path: string) => Buffer;
   /**
    * Takes a snapshot of the cluster, from which faults select their targets. It first waits until
    * these roles are resolved.

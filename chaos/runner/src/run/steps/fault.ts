@@ -1,7 +1,12 @@
 import { sleep } from "@flotilla/base";
 import type { Template } from "../../flow/types.ts";
 import { durationToMs } from "../../kinds/duration.ts";
-import { type FaultKind, type Injection, NoTargetError } from "../../kinds/fault-kind.ts";
+import {
+  type FaultContext,
+  type FaultKind,
+  type Injection,
+  NoTargetError,
+} from "../../kinds/fault-kind.ts";
 import { faultKind } from "../../kinds/index.ts";
 import { roleReferences } from "../../kinds/roles.ts";
 import type { RunResult } from "../../measure/verdict.ts";
@@ -57,30 +62,38 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
   return proofs;
 }
 
-/**
- * Retries if there is no target, since a leader election may be in progress.
- * @throws NoTargetError, UnresolvedRoleError
- */
-async function findTargets(
+function findTargets(
   kind: FaultKind<unknown>,
   template: Template,
   deps: StepDeps,
 ): Promise<Injection[]> {
-  const { clock, context, signal } = deps;
-  const isAfterFault = deps.hasInjected();
-  const searchMs = isAfterFault ? SEARCH_AFTER_FAULT_MS : SEARCH_MS;
   const spec = template[kind.field];
   const roles = roleReferences(kind.schema, spec).map(({ name }) => name);
   if (template.untilFailover) roles.push(template.untilFailover);
-  for (
-    const endMs = clock.monotonic() + searchMs;
-    ;
-    await sleep(clock, SEARCH_INTERVAL_MS, signal)
-  ) {
+
+  const choose = (context: FaultContext) => kind.injections(spec, context);
+  return searchTargets(roles, deps, choose, ({ isTargetDown }) => isTargetDown === true);
+}
+
+/**
+ * Retries if there is no target, since a leader election may be in progress.
+ * @param isDown whether to wait for a target that an earlier fault has taken down
+ * @throws NoTargetError, UnresolvedRoleError
+ */
+export async function searchTargets<T>(
+  roles: readonly string[],
+  { clock, context, hasInjected, signal }: StepDeps,
+  choose: (context: FaultContext) => T[],
+  isDown: (target: T) => boolean = () => false,
+): Promise<T[]> {
+  const isAfterFault = hasInjected();
+  const endMs = clock.monotonic() + (isAfterFault ? SEARCH_AFTER_FAULT_MS : SEARCH_MS);
+
+  for (; ; await sleep(clock, SEARCH_INTERVAL_MS, signal)) {
     try {
-      const injections = kind.injections(spec, await context(roles, signal));
-      const mayRestart = isAfterFault && injections.some(({ isTargetDown }) => isTargetDown);
-      if (!mayRestart || clock.monotonic() > endMs) return injections;
+      const targets = choose(await context(roles, signal));
+      const mayRestart = isAfterFault && targets.some(isDown);
+      if (!mayRestart || clock.monotonic() > endMs) return targets;
       if (signal.aborted) return [];
     } catch (error) {
       if (!(error instanceof NoTargetError) || signal.aborted || clock.monotonic() > endMs)

@@ -1,0 +1,49 @@
+import { isApiError } from "@flotilla/api";
+import { type Clock, errorMessage, isProgrammingError, sleep } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import type { Finding } from "../measure/verdict.ts";
+
+const POLL_INTERVAL_MS = 250;
+
+export interface OperationDeps {
+  clock: Clock;
+  api: ApiClient;
+  /** How long each wait may take. */
+  timeoutMs: number;
+  /** The operation then stops waiting, and undoes what it would have undone anyway. */
+  signal: AbortSignal;
+}
+
+/** An operation can't complete. That is a finding about the application. */
+export class BlockedError extends Error {
+  override name = "BlockedError";
+  readonly blocked: NonNullable<Finding["blocked"]>;
+
+  constructor(message: string, blocked: BlockedError["blocked"] = {}) {
+    super(message);
+    this.blocked = blocked;
+  }
+}
+
+/**
+ * Polls until nothing is pending, or `signal` aborts. Another fault may hit the API meanwhile, so a
+ * request that fails is repeated.
+ * @param findPending says what is still missing
+ * @throws BlockedError after `timeoutMs`
+ */
+export async function waitUntilDone(
+  { clock, timeoutMs, signal }: OperationDeps,
+  findPending: () => Promise<string | undefined>,
+): Promise<void> {
+  const deadlineMs = clock.monotonic() + timeoutMs;
+  for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+    const pending = await findPending().catch((error) => {
+      if (error instanceof BlockedError || isProgrammingError(error)) throw error;
+      if (isApiError(error, "NotFound")) throw error;
+      return errorMessage(error);
+    });
+    if (pending === undefined) return;
+    if (clock.monotonic() > deadlineMs)
+      throw new BlockedError(`after ${timeoutMs / 1000} s, ${pending}`);
+  }
+}

@@ -1,0 +1,220 @@
+import { isPodReady, type Pod, type Stored } from "@flotilla/api";
+import { isHollow } from "@flotilla/api/hollow.ts";
+import { FAULTS } from "@flotilla/faults";
+import { parseObjects } from "@flotilla/kubectl/objects/files.ts";
+import { getPodId, podTargets } from "../../kinds/components.ts";
+import { durationToMs } from "../../kinds/duration.ts";
+import { type FaultContext, NOTHING_HIT, NoTargetError } from "../../kinds/fault-kind.ts";
+import { OPERATION, type Operation } from "../../kinds/operation.ts";
+import { roleReferences } from "../../kinds/roles.ts";
+import {
+  findWorkload,
+  formatWorkload,
+  isWorkloadKind,
+  type WorkloadRef,
+} from "../../kinds/workload-ref.ts";
+import type { Proof } from "../../measure/verdict.ts";
+import { evictPods, listDrainedPods, requireControllers } from "../../operations/evict.ts";
+import { findServedKind } from "../../operations/kinds.ts";
+import {
+  rollOut,
+  rollOutBrokenVersion,
+  scaleDown,
+  waitForRollout,
+} from "../../operations/rollout.ts";
+import { BlockedError, type OperationDeps } from "../../operations/wait.ts";
+import { LeasedFault } from "../leased-fault.ts";
+import type { StepDeps } from "./deps.ts";
+import { searchTargets } from "./fault.ts";
+
+/** The part of an operation that concerns one workload, pod or node. */
+interface Part {
+  /** As the `id` of an injection. */
+  id: string;
+  what: string;
+  /** The pods that it evicts. */
+  pods?: readonly Stored<Pod>[];
+  /** Whether there is nothing to do. */
+  isEmpty?: boolean;
+  run(): Promise<void>;
+}
+
+type Deps = StepDeps & OperationDeps;
+
+/**
+ * Runs an operation on its targets. One that is blocked is reported as a finding.
+ * @throws NoTargetError, UnresolvedRoleError
+ */
+export async function runOperation(operation: Operation, stepDeps: StepDeps): Promise<Proof[]> {
+  const timeoutMs = durationToMs(operation.timeout);
+  const deps: Deps = { ...stepDeps, api: stepDeps.requests.api, timeoutMs };
+  const { action, manifests } = operation;
+  if (manifests) return [await perform(await planApply(manifests, deps), operation, deps)];
+
+  const roles = roleReferences(OPERATION.schema, operation).map(({ name }) => name);
+  if (action === "drain" || action === "maintenance") {
+    const nodes = await searchTargets(roles, deps, (context) => chooseNodes(operation, context));
+    return drainInTurn(nodes, operation, deps);
+  }
+
+  if (action === "broken-rollout") await deps.control.ensurePauseImage();
+  const pods = await searchTargets(roles, deps, (context) => choosePods(operation, context));
+  const parts =
+    action === "evict"
+      ? pods.map((pod) => planEviction(pod, deps))
+      : listWorkloads(pods).map((ref) => planChange(ref, operation, deps));
+
+  // Each part must have undone its change before an error ends the step.
+  const results = await Promise.allSettled(parts.map((part) => perform(part, operation, deps)));
+  return results.map((result) => {
+    if (result.status === "rejected") throw result.reason;
+    return result.value;
+  });
+}
+
+function choosePods({ selector = {}, ...choice }: Operation, context: FaultContext): Stored<Pod>[] {
+  return podTargets({ ...choice, selector }, context, "Running").map(({ pod, component }) => {
+    if (component) throw new NoTargetError(`${getPodId(pod)} is a static pod`);
+    return pod;
+  });
+}
+
+function chooseNodes(operation: Operation, context: FaultContext): string[] {
+  if (operation.nodes) return operation.nodes;
+  if (operation.selector)
+    return [...new Set(choosePods(operation, context).flatMap(({ spec }) => spec.nodeName ?? []))];
+
+  const workers = context.nodeStatuses.filter(({ name, role, state }) => {
+    const node = context.nodes.find(({ metadata }) => metadata.name === name);
+    return role === "worker" && state === "running" && node && !isHollow(node);
+  });
+  if (workers.length === 0) throw new NoTargetError("no worker is running");
+  return workers.map(({ name }) => name);
+}
+
+function listWorkloads(pods: readonly Stored<Pod>[]): WorkloadRef[] {
+  const refs = pods.map((pod) => {
+    const ref = findWorkload(pod);
+    if (ref) return ref;
+    throw new NoTargetError(`${getPodId(pod)} belongs to no Deployment, StatefulSet or DaemonSet`);
+  });
+  return [...new Map(refs.map((ref) => [JSON.stringify(ref), ref])).values()];
+}
+
+const planEviction = (pod: Stored<Pod>, deps: Deps): Part => ({
+  id: getPodId(pod),
+  what: `pod ${getPodId(pod)}`,
+  pods: [pod],
+  run: () => evictPods([pod], deps),
+});
+
+function planChange(ref: WorkloadRef, { action, images, container }: Operation, deps: Deps): Part {
+  const run = () => {
+    if (action === "rollout") return rollOut(ref, images, deps);
+    return action === "scale-down"
+      ? scaleDown(ref, deps)
+      : rollOutBrokenVersion(ref, container, deps);
+  };
+  return { id: `${ref.namespace}/${ref.name}`, what: formatWorkload(ref), run };
+}
+
+/** As `kubectl apply --server-side --force-conflicts`, and then `kubectl rollout status`. */
+async function planApply(files: readonly string[], deps: Deps): Promise<Part> {
+  const kinds = await deps.requests.discoverKinds();
+  const objects = files.flatMap((source) =>
+    parseObjects({ source, text: deps.readFile(source).toString() }).map((object) => {
+      const type = findServedKind(kinds, object);
+      if (!type) throw new Error(`${source}: the cluster has no kind ${object.kind}`);
+      const { name = "", namespace = "default" } = object.metadata ?? {};
+      return { object, type, name, namespace };
+    }),
+  );
+
+  async function run() {
+    const changed: WorkloadRef[] = [];
+    for (const { object, type, name, namespace } of objects) {
+      const options = { ...(type.namespaced && { namespace }), fieldManager: "flotilla-chaos" };
+      await deps.api.patch(
+        type,
+        name,
+        { type: "apply", body: object },
+        { ...options, force: true },
+      );
+      if (type.group === "apps" && isWorkloadKind(type.kind))
+        changed.push({ kind: type.kind, namespace, name });
+    }
+    for (const ref of changed) await waitForRollout(ref, deps);
+  }
+
+  const what = files.join(", ");
+  return { id: "manifests", what, isEmpty: objects.length === 0, run };
+}
+
+/** Like the tools that patch nodes, it only waits for what the budgets make it wait for. */
+async function drainInTurn(
+  nodes: readonly string[],
+  operation: Operation,
+  deps: Deps,
+): Promise<Proof[]> {
+  const { api, clock, control, owner, signal } = deps;
+  const proofs: Proof[] = [];
+  let isBlocked = false;
+  const report: Deps["report"] = (finding) => {
+    isBlocked = true;
+    deps.report(finding);
+  };
+
+  for (const node of nodes) {
+    if (isBlocked || signal.aborted) break;
+    const fault = { kind: { $case: "cordon", value: { node } } } as const;
+    const cordon = await LeasedFault.begin(control, clock, fault, owner);
+    try {
+      const pods = await listDrainedPods(api, node, operation.onlyNamespaces);
+      const run = async () => {
+        requireControllers(pods);
+        await evictPods(pods, deps);
+      };
+      const part = { id: node, what: node, pods, isEmpty: pods.length === 0, run };
+      proofs.push(await perform(part, operation, { ...deps, report }));
+    } finally {
+      await cordon.release();
+    }
+  }
+
+  const effective = proofs.filter(({ tookEffect }) => tookEffect);
+  return effective.length > 0 ? effective : proofs;
+}
+
+/** For the measurements, a part is a fault that lasts until it is complete. */
+async function perform(part: Part, operation: Operation, deps: Deps): Promise<Proof> {
+  const action = operation.action === "maintenance" ? "drain" : operation.action;
+  const { clock, progress, signal } = deps;
+  const { id, what, pods = [] } = part;
+  const { predicate = "" } = FAULTS[action];
+  const proof = { what, tookEffect: true, delayMs: 0, healMs: 0 };
+  if (part.isEmpty) return { ...proof, tookEffect: false, effect: "there was nothing to do" };
+
+  const hits = { ...NOTHING_HIT, pods: pods.filter(isPodReady).map((pod) => pod.metadata.uid) };
+  const run = async () => {
+    await part.run();
+    return { message: `${what} ${predicate}`, atMs: clock.now() };
+  };
+  const watched = await deps.onInjection({ id, what, hits, predicate, kind: "once", run });
+  progress(`${action} of ${what} begins`, watched.injected(clock.now()));
+
+  try {
+    const { message } = await run();
+    const effect = signal.aborted ? `the ${action} of ${what} was stopped` : message;
+    if (signal.aborted) deps.report({ kind: "unproven", reason: effect });
+    progress(effect);
+    return { ...proof, effect };
+  } catch (error) {
+    if (!(error instanceof BlockedError)) throw error;
+    const effect = `the ${action} of ${what} is blocked: ${error.message}`;
+    deps.report({ kind: "unavailable", reason: effect, blocked: error.blocked });
+    progress(effect);
+    return { ...proof, effect };
+  } finally {
+    watched.healed();
+  }
+}
