@@ -122,6 +122,8 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "cluster-spec",
     "node-agent",
     "workload-clients",
+    // Operations and `flotilla check` reuse kubectl's code, the pause image and `flotilla why`.
+    ...["kubectl", "cri", "cli", "explain"],
   ],
   "chaos/clients": ["api", "base", "checkers", "client", "process", "rpc"],
   "chaos/fault-agent": ["api", "base", "linux", "pki", "process", "rpc"],

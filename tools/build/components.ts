@@ -49,6 +49,7 @@ const PROGRAMS = {
   overlay: "cluster/overlay/src/main.ts",
 
   chaos: "chaos/runner/src/main.ts",
+  check: "chaos/runner/src/check/main.ts",
   workload: "chaos/clients/src/main.ts",
   "fault-agent": "chaos/fault-agent/src/main.ts",
   faultfs: "chaos/fault-agent/src/faultfs/main.ts",

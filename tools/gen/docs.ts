@@ -4,6 +4,7 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { CHECK_SCHEMA } from "../../chaos/runner/src/check/input/config.ts";
 import { EXPERIMENT_SCHEMA } from "../../chaos/runner/src/experiment/schema.ts";
 import { FAULT_KINDS } from "../../chaos/runner/src/kinds/index.ts";
 import { APPLICATION, CAUSE, SYMPTOM } from "../../learn/exercises/src/drills/schemas.ts";
@@ -51,6 +52,13 @@ export function referencePages(): Map<string, string> {
     ]),
   );
 
+  const check = page(
+    "Check file",
+    "chaos/runner/src/check/input/config.ts",
+    `\`flotilla check --config FILE\` reads this format. [Checking an application](../guides/check.md) explains how to use it. ${FORMATS}`,
+    schemaSections("Check", toOpenApiSchema(CHECK_SCHEMA)),
+  );
+
   const faults = page(
     "Faults",
     "packages/faults/src/registry.ts",
@@ -86,6 +94,7 @@ export function referencePages(): Map<string, string> {
     ["docs/reference/drill-files.md", drill],
     ["docs/reference/faults.md", faults],
     ["docs/reference/scenario-file.md", scenario],
+    ["docs/reference/check-file.md", check],
     ["docs/reference/cli.md", cli],
     ["docs/reference/cluster-file.md", cluster],
     ["docs/reference/experiment-file.md", experiment],

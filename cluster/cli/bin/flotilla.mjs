@@ -4,7 +4,7 @@ import { installSystemPackages } from "./system-packages.mjs";
 
 const [command, ...args] = process.argv.slice(2);
 if (
-  ["up", "init", "join"].includes(command) &&
+  ["up", "init", "join", "check"].includes(command) &&
   process.platform === "linux" &&
   !args.includes("--help") &&
   !args.includes("-h")

@@ -40,7 +40,11 @@ const READS_FILES = /^(image (load|add)|chaos run) /;
  * Commands that write a file to the working directory, where it would be hard to find in the
  * container.
  */
-const WRITES_FILES = /^(lab results|snapshot export|chaos (new|compare)) |^timeline .*--save[ =]/;
+const WRITES_FILES =
+  /^(check|lab results|snapshot export|chaos (new|compare)) |^timeline .*--save[ =]/;
+
+/** The flags with which `check` creates a temporary cluster. */
+const CREATES_CLUSTER = /^--(temporary|upstream|runtime)(=|$)/;
 
 interface Container {
   name: string;
@@ -111,7 +115,8 @@ export async function runInDocker(
   )
     return undefined;
   const container = await findContainer(deps.run);
-  if (!container) return undefined;
+  if (!container || (argv[0] === "check" && argv.some((arg) => CREATES_CLUSTER.test(arg))))
+    return undefined;
   const { name } = container;
   if (argv[0] === "down") {
     deps.printErr(

@@ -26,6 +26,7 @@ const GROUPS: Record<string, Record<string, string>> = {
   },
   "Run workloads:": { kubeconfig: "> kubeconfig.yaml", service: "web --url", image: "ls" },
   "Inject faults:": {
+    check: "./manifests",
     kill: "etcd-leader",
     pause: "worker1",
     resume: "worker1",

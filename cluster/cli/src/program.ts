@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import { actCommands } from "./commands/actions.ts";
 import { hostCommands } from "./commands/bootstrap.ts";
 import { chaosCommands } from "./commands/chaos.ts";
+import { checkCommand } from "./commands/check.ts";
 import { cloudCommands } from "./commands/cloud.ts";
 import { clusterCommands } from "./commands/cluster.ts";
 import { completionCommands } from "./commands/completion.ts";
@@ -38,6 +39,7 @@ function addCommands(program: Command, context: Context): void {
   imageCommands(program, context);
   cloudCommands(program, context);
   federationCommands(program, context);
+  checkCommand(program, context);
   chaosCommands(program, context);
   whyCommand(program, context, {
     locale: context.hostEnv.locale,

@@ -19,7 +19,7 @@ import { common, count, DISCARD_HELP, parseInteger } from "./common.ts";
 import { faultCommands } from "./faults.ts";
 
 /** All clusters share one report directory, so that their reports can be compared. */
-function reportsOf({ stateDir }: Settings, dir?: string): string {
+export function reportsOf({ stateDir }: Settings, dir?: string): string {
   if (dir !== undefined) return resolve(dir);
 
   // Under Docker Compose it is a link into the workspace, whose target may not exist yet.
@@ -29,12 +29,12 @@ function reportsOf({ stateDir }: Settings, dir?: string): string {
   return resolve(stateDir, "..", target ?? ".reports");
 }
 
-const kubeconfigOf = ({ stateDir }: Settings): string => join(stateDir, "admin.conf");
+export const kubeconfigOf = ({ stateDir }: Settings): string => join(stateDir, "admin.conf");
 /** The command that runs an experiment on this cluster, without the file argument. */
 const runCommand = ({ name }: Settings, { hostEnv }: Context): string =>
   `${hostEnv.command} chaos run${name === DEFAULT_NAME ? "" : ` --name ${name}`}`;
 const examplesOf = ({ hostEnv }: Context): string => join(hostEnv.dist, "../examples/chaos");
-const runningOf = ({ stateDir }: Settings): string => join(stateDir, "run/experiments");
+export const runningOf = ({ stateDir }: Settings): string => join(stateDir, "run/experiments");
 
 /** Adds `flotilla chaos` with its subcommands. */
 export function chaosCommands(program: Command, context: Context): void {

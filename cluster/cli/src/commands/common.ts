@@ -40,3 +40,6 @@ export function parseInteger(text: string): number {
 
 /** The help of `--discard`, which all commands have that may restore a snapshot on their own. */
 export const DISCARD_HELP = "when a snapshot is restored, don't first save what it replaces";
+
+/** The parser of an option that can be repeated. */
+export const collect = (value: string, before: string[] = []): string[] => [...before, value];

@@ -10,9 +10,7 @@ import type { Control } from "../control.ts";
 import { dockerConfigDir } from "../docker-context.ts";
 import { UsageError } from "../errors.ts";
 import { isStdin, withInputFile } from "../input-file.ts";
-import { common } from "./common.ts";
-
-const collect = (value: string, before: string[]) => [...before, value];
+import { collect, common } from "./common.ts";
 
 /** Adds the commands image add, pull, load, ls, rm and prune. */
 export function imageCommands(program: Command, context: Context): void {

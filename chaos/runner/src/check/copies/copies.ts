@@ -1,0 +1,319 @@
+import {
+  Ingresses,
+  ignoreNotFound,
+  isApiError,
+  type KubeObject,
+  Namespaces,
+  type Pod,
+  Pods,
+  type ResourceType,
+  type Stored,
+} from "@flotilla/api";
+import { type Clock, errorMessage, retry, sleep } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
+import { nameList } from "../../kinds/name-list.ts";
+import { findWorkload, isSameWorkload } from "../../kinds/workload-ref.ts";
+import { findServedKind } from "../../operations/kinds.ts";
+import { isReady, unreadyPod } from "../../watch/unready.ts";
+import { type Placement, placeNamespace, type Workload } from "../model/application.ts";
+import { describeObject, listNamespaces, relocate } from "./relocate.ts";
+import { readWorkloads } from "./workloads.ts";
+
+/** Has the ID of the check, on its namespaces and cluster-scoped objects. */
+export const CHECK_LABEL = "flotilla.dev/check";
+const POLL_INTERVAL_MS = 250;
+const REMOVAL_TIMEOUT_MS = 90_000;
+/** For a CustomResourceDefinition to be served, and for a namespace's ServiceAccount. */
+const CREATE_RETRY = { timeoutMs: 15_000, intervalMs: 200 };
+/** A pod that has been stuck for this long is unlikely to start. */
+const STUCK_MS = 20_000;
+const MAX_RESTARTS = 3;
+const STUCK_REASON = /Image|ConfigError/;
+/** These run pods, or need what the others define. */
+const LAST_KINDS =
+  /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|Job|CronJob|Pod)$|Webhook|Policy$/;
+
+/** One instance of the application. */
+export interface Copy {
+  placement: Placement;
+  workloads: Workload[];
+}
+
+/** A copy's pods didn't become ready. It still exists, so that they can be diagnosed. */
+export class NotReadyError extends Error {
+  override name = "NotReadyError";
+  readonly placement: Placement;
+
+  constructor(message: string, placement: Placement) {
+    super(message);
+    this.placement = placement;
+  }
+}
+
+export interface CopiesDeps {
+  clock: Clock;
+  api: ApiClient;
+  discoverKinds: () => Promise<ServedKind[]>;
+  /** From an informer. */
+  listPods: () => Stored<Pod>[];
+  note: (text: string) => void;
+  signal: AbortSignal;
+}
+
+interface Created {
+  placement: Placement;
+  type: ResourceType<unknown>;
+  name: string;
+  /** Undefined while its creation is in flight. */
+  uid?: string;
+}
+
+/**
+ * Deploys and removes the copies of an application. It owns the namespaces and cluster-scoped
+ * objects that it has created, and never changes or deletes any other.
+ */
+export class Copies {
+  private readonly id: string;
+  private readonly keepsNames: boolean;
+  private readonly deps: CopiesDeps;
+  private readonly created = new Set<Created>();
+  private count = 0;
+
+  /**
+   * @param id a DNS label that is unique to this check
+   * @param isTemporary whether the cluster is the check's own. Its main copy then keeps the names of
+   *   the manifests' namespaces, since an image may have an address built in. In another cluster,
+   *   someone could deploy into such a namespace, and lose that with the copy
+   */
+  constructor({ id, isTemporary }: { id: string; isTemporary: boolean }, deps: CopiesDeps) {
+    this.id = id;
+    this.keepsNames = isTemporary;
+    this.deps = deps;
+  }
+
+  /**
+   * Creates a copy, and waits until its workloads are ready.
+   * @param isExtra whether another copy exists
+   * @throws NotReadyError, or Error if the API rejects an object
+   */
+  async deploy(
+    objects: readonly KubeObject[],
+    { isExtra, timeoutMs }: { isExtra: boolean; timeoutMs: number },
+  ): Promise<Copy> {
+    const placement = await this.place(objects, isExtra);
+    try {
+      await this.createAll(objects, placement);
+    } catch (error) {
+      if (!this.deps.signal.aborted) await this.remove(placement);
+      throw error;
+    }
+    return this.waitUntilReady(placement, timeoutMs);
+  }
+
+  /**
+   * Replaces the pods whose containers have restarted, because the kubelet would delay their next
+   * restart.
+   * @throws NotReadyError
+   */
+  async refresh({ placement }: Copy, timeoutMs: number): Promise<Copy> {
+    const { api, clock, signal } = this.deps;
+    const restarted = this.listPods(placement).filter(
+      (pod) => findWorkload(pod) && countRestarts(pod) > 0,
+    );
+    for (const { metadata } of restarted) {
+      const { name, namespace, uid } = metadata;
+      await api
+        .delete(Pods, name, { namespace, gracePeriodSeconds: 1, preconditions: { uid } })
+        .catch(ignoreNotFound);
+    }
+
+    if (restarted.length > 0) await sleep(clock, POLL_INTERVAL_MS, signal);
+    return this.waitUntilReady(placement, timeoutMs);
+  }
+
+  /**
+   * Deletes a copy, and waits until its pods are gone. If the next copy may need its names, it
+   * also waits for those.
+   */
+  async remove(placement: Placement): Promise<void> {
+    const own = [...this.created].filter((each) => each.placement === placement);
+    await this.delete(own);
+
+    const isReusable = own.some(({ name }) => !name.startsWith(this.id));
+    if (isReusable) await this.waitUntilDeleted(own);
+    else await this.waitFor(async () => this.listPods(placement).length === 0);
+  }
+
+  /** Deletes all copies, also after an interruption. Resolves to the names of what is left. */
+  async removeAll(): Promise<string[]> {
+    const all = [...this.created];
+    await this.delete(all);
+    await this.waitUntilDeleted(all);
+    return [...this.created].map(({ type, name }) => `${type.kind.toLowerCase()}/${name}`);
+  }
+
+  listPods({ namespaces }: Placement): Stored<Pod>[] {
+    const own = new Set(namespaces.values());
+    return this.deps.listPods().filter(({ metadata }) => own.has(metadata.namespace));
+  }
+
+  private async place(objects: readonly KubeObject[], isExtra: boolean): Promise<Placement> {
+    const { api } = this.deps;
+    const prefix = `${this.id}-${++this.count}`;
+    const taken = (await api.list(Namespaces)).items.map(({ metadata }) => metadata.name);
+    const written = listNamespaces(objects);
+
+    const namespaces = written.map((name, i): [string, string] => {
+      const isFree = this.keepsNames && !isExtra && !taken.includes(name);
+      return [name, isFree ? name : `${prefix}${written.length > 1 ? `-${i + 1}` : ""}`];
+    });
+    const hasIngresses = isExtra || (await api.list(Ingresses, { limit: 1 })).items.length > 0;
+    return { namespaces: new Map(namespaces), ...(hasIngresses && { hostPrefix: prefix }) };
+  }
+
+  private async createAll(objects: readonly KubeObject[], placement: Placement): Promise<void> {
+    for (const [written, name] of placement.namespaces) {
+      const { labels, annotations } =
+        objects.find(({ kind, metadata }) => kind === "Namespace" && metadata.name === written)
+          ?.metadata ?? {};
+      const namespace = { metadata: { name, labels, annotations } };
+      await this.createGlobal(Namespaces, namespace, placement);
+    }
+
+    let kinds = await this.deps.discoverKinds();
+    const rank = (object: KubeObject) =>
+      findServedKind(kinds, object) ? Number(LAST_KINDS.test(object.kind ?? "")) : 2;
+    for (const object of relocate(objects, placement).sort((a, b) => rank(a) - rank(b))) {
+      this.deps.signal.throwIfAborted();
+      const type = await retry(this.deps.clock, CREATE_RETRY, async (attempt) => {
+        if (attempt > 0) kinds = await this.deps.discoverKinds();
+        return findServedKind(kinds, object) ?? Promise.reject(new Error("its kind isn't served"));
+      });
+      await this.create(type, object, placement).catch((error) => {
+        throw new Error(`${describeObject(object)}: ${errorMessage(error)}`, { cause: error });
+      });
+    }
+  }
+
+  private async create(type: ServedKind, object: KubeObject, placement: Placement): Promise<void> {
+    const { api, clock, note } = this.deps;
+    const { name = "", namespace } = object.metadata;
+
+    if (namespace) {
+      // Applying also works for the default ServiceAccount, which a controller may have created.
+      const options = { namespace, fieldManager: "flotilla-check", force: true };
+      const isRetriable = (error: unknown) => type.kind === "Pod" && isApiError(error, "Forbidden");
+      const { resourceVersion, uid, managedFields, ownerReferences, ...metadata } = object.metadata;
+      await retry(clock, { ...CREATE_RETRY, isRetriable }, () =>
+        api.patch(type, name, { type: "apply", body: { ...object, metadata } }, options),
+      );
+      return;
+    }
+
+    // The original's binding doesn't name the copy's ServiceAccounts.
+    const own = type.kind === "ClusterRoleBinding" ? `${name}-${this.id}` : name;
+    const renamed = { ...object, metadata: { ...object.metadata, name: own } };
+    await this.createGlobal(type, renamed, placement).catch((error) => {
+      if (!isApiError(error, "AlreadyExists")) throw error;
+      note(`The cluster already has the ${describeObject(object)}, which is used as it is`);
+    });
+  }
+
+  private async createGlobal(
+    type: ResourceType<KubeObject>,
+    { metadata, ...rest }: KubeObject,
+    placement: Placement,
+  ): Promise<void> {
+    const labels = { ...metadata.labels, [CHECK_LABEL]: this.id };
+    // If the response gets lost, the label proves whose it is.
+    const entry: Created = { placement, type, name: metadata.name ?? "" };
+    this.created.add(entry);
+
+    const stored = await this.deps.api.create(type, { ...rest, metadata: { ...metadata, labels } });
+    entry.uid = stored.metadata.uid;
+  }
+
+  private async waitUntilReady(placement: Placement, timeoutMs: number): Promise<Copy> {
+    const { api, clock, signal } = this.deps;
+    const startMs = clock.monotonic();
+
+    for (; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+      signal.throwIfAborted();
+      const workloads = await readWorkloads(api, placement);
+      const pods = this.listPods(placement);
+
+      const missing = workloads.flatMap((workload) => {
+        const ref = { ...workload, namespace: placeNamespace(placement, workload.namespace) };
+        const own = pods.filter((pod) => isSameWorkload(ref, findWorkload(pod)));
+        const unready = own.filter((pod) => !isReady(pod) && pod.status?.phase !== "Failed");
+        if (unready.length > 0) return unready.map(unreadyPod);
+        return own.length < workload.replicas ? `${workload.id} (no pod was created)` : [];
+      });
+      if (workloads.length > 0 && missing.length === 0) return { placement, workloads };
+
+      const waitedMs = clock.monotonic() - startMs;
+      const isFinal = waitedMs > STUCK_MS && (pods.length === 0 || pods.some(isStuck));
+      if (!isFinal && waitedMs < timeoutMs) continue;
+      const problem =
+        workloads.length > 0
+          ? `these are not ready: ${nameList(missing)}`
+          : "there is no Deployment, StatefulSet or DaemonSet with pods";
+      throw new NotReadyError(`after ${Math.round(waitedMs / 1000)} s, ${problem}`, placement);
+    }
+  }
+
+  private async delete(entries: readonly Created[]): Promise<void> {
+    const { api } = this.deps;
+    for (const entry of entries.toReversed()) {
+      const { type, name } = entry;
+      const uid = await this.findUid(entry);
+      if (!uid) continue;
+
+      await api.delete(type, name, { preconditions: { uid } }).catch(ignoreNotFound);
+      if (type === Namespaces)
+        await api.deleteCollection(Pods, { namespace: name, gracePeriodSeconds: 1 });
+    }
+  }
+
+  /** Returns undefined, and forgets the entry, if its object is gone or someone else's. */
+  private async findUid(entry: Created): Promise<string | undefined> {
+    const type = entry.type as ResourceType<KubeObject>;
+    const { metadata } = (await this.deps.api.get(type, entry.name).catch(ignoreNotFound)) ?? {};
+    const isOurs = entry.uid
+      ? metadata?.uid === entry.uid
+      : metadata?.labels?.[CHECK_LABEL] === this.id;
+    if (isOurs) return metadata?.uid;
+    this.created.delete(entry);
+    return undefined;
+  }
+
+  private waitUntilDeleted(entries: readonly Created[]): Promise<void> {
+    return this.waitFor(async () => {
+      const uids = await Promise.all(entries.map((entry) => this.findUid(entry)));
+      return uids.every((uid) => uid === undefined);
+    });
+  }
+
+  /** Gives up silently, since a finalizer may never be removed. */
+  private async waitFor(isDone: () => Promise<boolean>): Promise<void> {
+    const { clock } = this.deps;
+    const deadlineMs = clock.monotonic() + REMOVAL_TIMEOUT_MS;
+    while (!(await isDone()) && clock.monotonic() < deadlineMs)
+      await sleep(clock, POLL_INTERVAL_MS);
+  }
+}
+
+const listStatuses = ({ status }: Pod) => [
+  ...(status?.initContainerStatuses ?? []),
+  ...(status?.containerStatuses ?? []),
+];
+
+const countRestarts = (pod: Pod): number =>
+  Math.max(0, ...listStatuses(pod).map(({ restartCount }) => restartCount));
+
+const isStuck = (pod: Pod): boolean =>
+  !isReady(pod) &&
+  (!pod.spec?.nodeName ||
+    countRestarts(pod) >= MAX_RESTARTS ||
+    listStatuses(pod).some(({ state }) => STUCK_REASON.test(state?.waiting?.reason ?? "")));

@@ -1,0 +1,63 @@
+import { findContainer } from "../model/application.ts";
+import type { ConnectionRecord } from "../model/records.ts";
+import { defineDiagnosis } from "./diagnosis.ts";
+import {
+  formatSeconds,
+  isTerminatingAt,
+  listConnectionsTo,
+  listFailures,
+  matchAttempts,
+  selectWorstPod,
+  TOLERANCE_MS,
+} from "./evidence.ts";
+import { patchContainer } from "./patches.ts";
+
+export const noReadinessProbe = defineDiagnosis({
+  name: "no-readiness-probe",
+  explain: (evidence, failures) =>
+    evidence.workloads.flatMap((workload) => {
+      const connections = listConnectionsTo(evidence, workload);
+      const accepted = connections.filter(({ isAccepted }) => isAccepted);
+
+      /** Returns when the pod became ready, if it has accepted no connection since. */
+      const findEarlyReadiness = ({ server, startMs }: ConnectionRecord) => {
+        const period = server.readyPeriods.findLast(
+          ({ fromMs }) => fromMs <= startMs + TOLERANCE_MS,
+        );
+        if (!period || period.fromMs < evidence.startMs) return undefined;
+        const isSince = (each: ConnectionRecord) =>
+          each.server === server && each.startMs >= period.fromMs && each.startMs < startMs;
+        // A pod that has been ready for a moment may be terminating before kube-proxy adds it.
+        const mayHaveClosed =
+          isTerminatingAt(server, startMs) && evidence.scenario.type !== "broken-rollout";
+        return mayHaveClosed || accepted.some(isSince) ? undefined : period.fromMs;
+      };
+
+      const refused = connections.filter(
+        (each) => !each.isAccepted && findEarlyReadiness(each) !== undefined,
+      );
+      const matches = matchAttempts(failures, refused);
+      const worst = selectWorstPod(matches)[0]?.connection.server;
+      const last = refused.findLast(({ server }) => server === worst);
+      const container = last && findContainer(workload, last.port);
+      if (!last || !container) return [];
+
+      const { server, port, startMs } = last;
+      const text = `${server.name} counted as ready for ${formatSeconds(startMs - (findEarlyReadiness(last) ?? startMs))} without listening on port ${port}`;
+      const found = { workload: workload.id, failures: listFailures(matches) };
+      if (container.readinessProbe)
+        return {
+          ...found,
+          text: `${text}, because its readiness probe doesn't check that`,
+          advice: `The readiness probe must fail until port ${port} serves requests.`,
+        };
+
+      const readinessProbe = { tcpSocket: { port }, periodSeconds: 2 };
+      return {
+        ...found,
+        text: `${text}, because it has no readiness probe`,
+        advice: "Add a readiness probe. One that requests an HTTP path is better still.",
+        patches: [patchContainer(workload, container, { readinessProbe })],
+      };
+    }),
+});

@@ -1,0 +1,46 @@
+import { homedir } from "node:os";
+import { dirname } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { CheckOptions } from "@flotilla/cli/check-options.ts";
+import { nodeEnvironment } from "@flotilla/cli/kubectl/environment.ts";
+import { createLogger, systemClock, systemRandom } from "@flotilla/process";
+import { EXIT_CODES } from "../measure/verdict.ts";
+import { escapeUnprintable } from "../run/last-log.ts";
+import { checkApplication } from "./app.ts";
+
+// The CLI starts this program, and has validated the options.
+const options: CheckOptions = JSON.parse(process.argv[2] ?? "");
+const printErr = (text: string) => void process.stderr.write(escapeUnprintable(text));
+
+const interrupted = new AbortController();
+for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+  process.on(name, () => {
+    // The leading newline terminates the line on which the terminal echoed ^C.
+    if (!interrupted.signal.aborted) printErr("\nInterrupted: cleaning up before exiting.\n");
+    interrupted.abort();
+  });
+}
+// The cleanup must go on if the terminal or the pipe has been closed.
+for (const stream of [process.stdout, process.stderr])
+  stream.on("error", () => interrupted.abort());
+
+// Node's own exit code would read as a finding.
+process.on("uncaughtException", (error) => {
+  printErr(`ABORTED: ${error.stack}\n`);
+  process.exit(EXIT_CODES.aborted);
+});
+
+const base = { clock: systemClock, random: systemRandom, signal: interrupted.signal };
+const code = await checkApplication(options, {
+  ...base,
+  log: createLogger("flotilla-check", 0),
+  print: (text) => void process.stdout.write(escapeUnprintable(text)),
+  printErr,
+  kubectl: nodeEnvironment({ ...base, home: homedir(), kubeconfig: undefined, editor: "" }),
+  install: {
+    node: process.execPath,
+    dist: dirname(fileURLToPath(import.meta.url)),
+    path: process.env["PATH"] ?? "",
+  },
+});
+process.stdout.write("", () => process.exit(code));

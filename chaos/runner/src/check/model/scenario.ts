@@ -1,0 +1,35 @@
+export const SCENARIO_TYPES = [
+  "rollout",
+  "broken-rollout",
+  "scale-down",
+  "crash",
+  "dependency-down",
+  "dependency-slow",
+  "dns-outage",
+  "cold-start",
+  "power-failure",
+  "drain",
+] as const;
+export type ScenarioType = (typeof SCENARIO_TYPES)[number];
+
+export interface Scenario {
+  /** Also the name of its experiment, such as "rollout-web". */
+  name: string;
+  type: ScenarioType;
+  /** Completes "requests failed in …": "a rollout of web". */
+  title: string;
+  /** The ID of the workload that it hits. Undefined if it concerns the whole application. */
+  target?: string;
+}
+
+/** Whether it would disturb the other copies of the application. */
+export const touchesNodes = ({ type }: Scenario): boolean =>
+  type === "power-failure" || type === "drain";
+
+/** Whether Kubernetes announces it to the pods, so that no request has to fail. */
+export const isGraceful = ({ type }: Scenario): boolean =>
+  ["rollout", "broken-rollout", "scale-down", "drain"].includes(type);
+
+/** Whether it takes away something that the application calls. */
+export const removesDependency = ({ type }: Scenario): boolean =>
+  ["dependency-down", "dependency-slow", "dns-outage"].includes(type);

@@ -1,0 +1,50 @@
+import { table } from "@flotilla/base";
+import { describeCause } from "../run/result.ts";
+import {
+  buildHeadline,
+  type Fact,
+  formatFailures,
+  formatPatchCommand,
+  formatTitle,
+  listDetails,
+  listPatchFiles,
+  type Report,
+  summarizeResult,
+} from "./report.ts";
+
+export const formatFacts = (facts: readonly Fact[], indent = "  "): string =>
+  facts.map(([label, text]) => `${indent}${label}: ${text}\n`).join("");
+
+/**
+ * The end of what `flotilla check` prints.
+ * @param directory has the report's files
+ */
+export function toText(report: Report, directory: string): string {
+  const rows = report.results.map((result) => [
+    result.scenario.name,
+    result.verdict,
+    formatFailures(result),
+    summarizeResult(result),
+  ]);
+
+  const findings = report.findings.map((finding, i) => {
+    const commands = listPatchFiles(finding).map(
+      (file): Fact => ["Patch", formatPatchCommand(file, `${directory}/${file.path}`)],
+    );
+    return [
+      `\n${i + 1}. ${formatTitle(finding)}\n`,
+      `   ${describeCause(finding.cause, finding.result)}.\n`,
+      formatFacts([...listDetails(finding), ...commands], "   "),
+    ].join("");
+  });
+
+  return [
+    rows.length > 0
+      ? `\n${table([["SCENARIO", "RESULT", "FAILED REQUESTS", "CAUSE"], ...rows])}`
+      : "",
+    ...findings,
+    `\n${report.verdict.toUpperCase()}: ${buildHeadline(report)}\n`,
+    formatFacts([...report.conditions, ...report.notes.map((note): Fact => ["Note", `${note}.`])]),
+    `Report: ${directory}/report.html\n`,
+  ].join("");
+}

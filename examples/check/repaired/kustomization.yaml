@@ -1,0 +1,4 @@
+resources: [web.yaml, api.yaml]
+configMapGenerator:
+  - name: server
+    files: [server.js]
