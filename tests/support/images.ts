@@ -1,4 +1,14 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { hash } from "node:crypto";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ok } from "./run.ts";
@@ -61,4 +71,32 @@ export async function buildBusybox(): Promise<void> {
   } finally {
     rmSync(root, { recursive: true, force: true });
   }
+}
+
+/**
+ * Writes an archive as `docker save` does, in which this Node.js and its libraries stand in for
+ * node:24-alpine. Resolves to its path.
+ */
+export async function saveNodeImage(parent: string): Promise<string> {
+  const dir = mkdtempSync(join(parent, "flotilla-node-"));
+  const root = join(dir, "root");
+  cpSync(process.execPath, join(root, "bin/node"));
+  for (const library of (await ok("ldd", [process.execPath])).match(/\/\S+/g) ?? [])
+    cpSync(realpathSync(library), join(root, library));
+  await ok("tar", ["-C", root, "-cf", join(dir, "layer.tar"), "."]);
+
+  const config = {
+    architecture: process.arch === "x64" ? "amd64" : process.arch,
+    os: "linux",
+    config: { Env: ["PATH=/bin"] },
+    rootfs: {
+      type: "layers",
+      diff_ids: [`sha256:${hash("sha256", readFileSync(join(dir, "layer.tar")))}`],
+    },
+  };
+  const manifest = [{ Config: "config.json", RepoTags: ["node:24-alpine"], Layers: ["layer.tar"] }];
+  writeFileSync(join(dir, "config.json"), JSON.stringify(config));
+  writeFileSync(join(dir, "manifest.json"), JSON.stringify(manifest));
+  await ok("tar", ["-cf", "image.tar", "manifest.json", "config.json", "layer.tar"], { cwd: dir });
+  return join(dir, "image.tar");
 }

@@ -107,8 +107,10 @@ const TIMEOUTS_SECONDS = {
   e2e: 1800,
   simulation: 3600,
   vm: 10_800,
-  databases: 3600,
+  repeated: 3600,
 };
+/** FLOTILLA_TEST_RUNS repeats their tests. */
+const REPEATED = /^tests\/e2e\/(databases\/|chaos\/check\.)/;
 /** These have the largest clusters. They take longest, so they start first. */
 const LARGE = [
   "tests/e2e/cluster/docker-cluster.test.ts",
@@ -121,8 +123,8 @@ const NO_CLUSTER =
 
 function timeoutOf(file: string): number {
   if (file.startsWith(`${getSuiteDirectory("vm")}/`)) return TIMEOUTS_SECONDS.vm;
-  if (file.startsWith(`${getSuiteDirectory("databases")}/`))
-    return TIMEOUTS_SECONDS.databases * (Number(process.env["FLOTILLA_TEST_RUNS"]) || 1);
+  if (REPEATED.test(file))
+    return TIMEOUTS_SECONDS.repeated * (Number(process.env["FLOTILLA_TEST_RUNS"]) || 1);
   return TIMEOUTS_SECONDS.e2e;
 }
 

@@ -1,5 +1,7 @@
 // Requires: root, fuse
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
 import { TestCluster } from "../../support/cluster.ts";
 import { createClaim, pinnedPod, shell } from "../../support/power-failure.ts";
@@ -26,4 +28,41 @@ spec: {action: fault, errno: 5, volumePath: /data, mode: all, selector: {pods: {
 
   await cluster.fastKubectl("delete", "iochaos/eio");
   assert.match(await write(), /0\+1 records out/);
+});
+
+test("`check` finds the pod that refuses requests because it has no readiness probe", async (t) => {
+  const cluster = new TestCluster("smoke-check");
+  t.after(() => cluster.destroy());
+  await upSingleNode(cluster, { networking: { kubeProxyMode: "nftables" } });
+  const image = await addBusybox(cluster);
+
+  const metadata = { name: "web", labels: { app: "web" } };
+  // It serves until after SIGTERM, so that only its start fails requests.
+  const script =
+    "trap 'sleep 2; exit' TERM; echo hi > /www/index.html; sleep 3; httpd -p 8080 -h /www; sleep 9999 & wait";
+  const containers = [{ name: "web", image, command: ["sh", "-c", script] }];
+  const deployment = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata,
+    spec: {
+      selector: { matchLabels: metadata.labels },
+      template: { metadata, spec: { containers } },
+    },
+  };
+  const spec = { selector: metadata.labels, ports: [{ port: 8080 }] };
+  const items = [deployment, { apiVersion: "v1", kind: "Service", metadata, spec }];
+  const file = join(cluster.home, "web.json");
+  writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+
+  const flags = ["--scenario=rollout", "--no-proof"];
+  const { code, stdout, stderr } = await cluster.tryFlotilla(["check", file, ...flags], {
+    timeoutMs: 300_000,
+  });
+  assert.equal(code, 1, stdout + stderr);
+  assert.match(
+    stdout,
+    /requests failed in a rollout of web: web-\S+ counted as ready for .* port 8080/,
+  );
+  assert.doesNotMatch(await cluster.fastKubectl("get", "namespaces"), /check-/);
 });
