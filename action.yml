@@ -21,12 +21,20 @@ inputs:
   options:
     description: Further options of `flotilla up`, separated by spaces, such as `--failover=fast`.
     default: ""
+  check:
+    description: The path of manifests, a kustomization or a Helm chart on which to run `flotilla check`. Its report becomes the job's summary, and the step fails unless it passes.
+    default: ""
+  check-options:
+    description: Further options of `flotilla check`, separated by spaces, such as `--request=/cart`.
+    default: ""
   cleanup:
     description: Whether the cluster is removed at the end of the job. `false` leaves it on a runner of your own.
     default: "true"
 outputs:
   kubeconfig:
     description: The path of the kubeconfig. The variable KUBECONFIG has it, too, so that kubectl and Helm find the cluster.
+  report:
+    description: The directory with the report, patches and experiments of `check`.
 runs:
   using: node24
   main: deploy/github-action/main.mjs

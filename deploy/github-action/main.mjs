@@ -1,15 +1,26 @@
-// Installs Flotilla, starts a cluster, and exports its kubeconfig to the job's later steps.
+// Installs Flotilla, starts a cluster, and exports its kubeconfig to the job's later steps. It
+// may also check an application.
 import { spawnSync } from "node:child_process";
-import { appendFileSync, chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  chmodSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 
 const input = (name) => (process.env[`INPUT_${name.toUpperCase()}`] ?? "").trim();
+const words = (name) => input(name).split(/\s+/).filter(Boolean);
 /** Appends a line to one of GitHub's environment files. */
 const appendTo = (variable, line) => appendFileSync(process.env[variable], `${line}\n`);
 
-function run(command, args) {
+/** @param afterward runs before a failure ends the step */
+function run(command, args, afterward = () => {}) {
   console.log(`[command]${command} ${args.join(" ")}`);
   const { status, error } = spawnSync(command, args, { stdio: "inherit" });
+  afterward();
   if (status === 0) return;
   console.log(
     `::error::${command} ${args.join(" ")} ${error ? `could not be run: ${error.message}` : `exited with ${status}`}`,
@@ -59,9 +70,23 @@ const options = [
   `--workers=${input("workers") || 2}`,
   ...(runtime ? [`--runtime=${runtime}`] : []),
 ];
-run(command, ["up", "--name", name, ...options, ...input("options").split(/\s+/).filter(Boolean)]);
+run(command, ["up", "--name", name, ...options, ...words("options")]);
 if (!isRoot) run("sudo", ["chown", `${process.getuid()}:${process.getgid()}`, kubeconfig]);
 
 appendTo("GITHUB_PATH", bin);
 appendTo("GITHUB_ENV", `KUBECONFIG=${kubeconfig}`);
 appendTo("GITHUB_OUTPUT", `kubeconfig=${kubeconfig}`);
+
+if (input("check")) {
+  const reports = join(dir, "reports");
+  mkdirSync(reports, { recursive: true });
+  const flags = ["--name", name, "--report", reports, ...words("check-options")];
+
+  run(command, ["check", ...flags, "--", input("check")], () => {
+    // There is none if the application didn't start.
+    const [report] = readdirSync(reports);
+    if (!report) return;
+    appendTo("GITHUB_OUTPUT", `report=${join(reports, report)}`);
+    appendTo("GITHUB_STEP_SUMMARY", readFileSync(join(reports, report, "report.md"), "utf8"));
+  });
+}

@@ -6,11 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { kubectl } from "@flotilla/testing/clients.ts";
+import { saveNodeImage } from "../../support/images.ts";
 import { ok, ROOT } from "../../support/run.ts";
 
-const FILES = ["GITHUB_STATE", "GITHUB_PATH", "GITHUB_ENV", "GITHUB_OUTPUT"];
+const FILES = ["GITHUB_STATE", "GITHUB_PATH", "GITHUB_ENV", "GITHUB_OUTPUT", "GITHUB_STEP_SUMMARY"];
 
-test("the GitHub Action starts a cluster for the next steps, and removes it at the end", async (t) => {
+test("the GitHub Action starts a cluster, checks an application, and removes the cluster at the end", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-action-"));
   t.after(() => rmSync(dir, { recursive: true, force: true }));
   const file = (name: string): string => join(dir, name);
@@ -38,8 +39,10 @@ test("the GitHub Action starts a cluster for the next steps, and removes it at t
   const inputs = {
     INPUT_VERSION: join(ROOT, packed.trim()),
     INPUT_NAME: "action",
-    INPUT_WORKERS: "1",
+    INPUT_WORKERS: "2",
     INPUT_RUNTIME: "process",
+    INPUT_CHECK: join(ROOT, "examples/check/repaired"),
+    "INPUT_CHECK-OPTIONS": `--scenario=crash-web --load-image=${await saveNodeImage(dir)}`,
   };
   await ok(process.execPath, [script("main.mjs")], {
     env: { ...env, ...inputs },
@@ -49,6 +52,8 @@ test("the GitHub Action starts a cluster for the next steps, and removes it at t
     const { KUBECONFIG = "" } = exported("GITHUB_ENV");
     assert.equal(exported("GITHUB_OUTPUT")["kubeconfig"], KUBECONFIG);
     assert.match(await ok(kubectl(), ["get", "nodes"], { env: { KUBECONFIG } }), /worker1 +Ready/);
+    assert.match(readFileSync(file("GITHUB_STEP_SUMMARY"), "utf8"), /^## PASSED: no finding/);
+    assert.ok(existsSync(join(exported("GITHUB_OUTPUT")["report"] ?? "", "report.xml")));
     const flotilla = join(readFileSync(file("GITHUB_PATH"), "utf8").trim(), "flotilla");
     assert.match(await ok(flotilla, ["kill", "kubelet@worker1"]), /^killed kubelet-worker1/);
   } finally {
