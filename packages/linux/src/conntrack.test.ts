@@ -1,4 +1,4 @@
-// Requires: root, nft
+// Requires: root, namespaces, cluster-tools
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
