@@ -96,11 +96,9 @@ export const noReconnection = defineDiagnosis({
       /** Returns when a pod has lost its last connection, if it has made no attempt since. */
       const findLoss = (pod: PodRecord) => {
         const own = connections.filter(({ client }) => client === pod);
-        const lostMs = Math.max(
-          ...own.map(({ end, isAccepted, startMs }) =>
-            isAccepted ? (end?.atMs ?? Infinity) : startMs,
-          ),
-        );
+        const lostMs = own
+          .map(({ end, isAccepted, startMs }) => (isAccepted ? (end?.atMs ?? Infinity) : startMs))
+          .reduce((a, b) => Math.max(a, b), -Infinity);
         const isSilent = lostMs >= startMs && lostMs < (Math.max(readyMs, startMs) + endMs) / 2;
         return isSilent && !pod.termination ? [{ pod, lostMs }] : [];
       };

@@ -150,7 +150,7 @@ export const noPreStop = defineDiagnosis({
       if (!server || !container) return [];
 
       const times = refused.flatMap((each) => (each.server === server ? each.startMs : []));
-      const gapMs = Math.max(...times) - Math.min(...times);
+      const gapMs = times.reduce((a, b) => Math.max(a, b)) - times.reduce((a, b) => Math.min(a, b));
       const gap = gapMs < 100 ? "just" : formatSeconds(gapMs);
       const removal = isToService ? "kube-proxy removed it" : "its clients stopped connecting";
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sleep } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
+import type { Proof } from "../../measure/verdict.ts";
 import type { Outcome } from "../../run/run-all.ts";
 import type { Copy } from "../copies/copies.ts";
 import type { Cause, CauseName } from "../diagnoses/index.ts";
@@ -14,6 +15,7 @@ import { createWorkload, fail } from "../testing/fixtures.ts";
 import { Lanes } from "./lanes.ts";
 import { proveFixes } from "./prove.ts";
 import { decideVerdict, judgeCauses, listFindings, type ScenarioResult } from "./result.ts";
+import { findDoubt } from "./run-scenario.ts";
 
 const web = createWorkload("web");
 const scenario = (name: string, type: ScenarioType = "rollout"): Scenario => ({
@@ -138,6 +140,13 @@ test("accepted findings and tolerated failures are marked", () => {
   assert.deepEqual(judge({ accept: accept("api") }), [false, false, false]);
   assert.deepEqual(judge({ limits: { failedRequests: 1 } }), [false, false, false]);
   assert.deepEqual(judge({ limits: { failedRequests: 2 } }), [true, true, false]);
+});
+
+test("a run that didn't recover is no pass, unless an accepted finding explains that", () => {
+  const run = { findings: [], proofs: [{ tookEffect: true } as Proof], hasRecovered: false };
+  assert.match(findDoubt(scenario("a"), run, []) ?? "", /didn't recover/);
+  assert.equal(findDoubt(scenario("a"), run, [cause("no-reconnection")]), undefined);
+  assert.equal(findDoubt(scenario("a"), { ...run, hasRecovered: true }, []), undefined);
 });
 
 /** @param rerun gets the patched number of replicas */

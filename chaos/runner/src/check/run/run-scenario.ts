@@ -120,7 +120,15 @@ function redact(behavior: Behavior): Behavior {
 }
 
 /** Returns why a run without a finding is no pass. */
-function findDoubt({ type }: Scenario, { findings, proofs }: Run): string | undefined {
+export function findDoubt(
+  { type }: Scenario,
+  { findings, proofs, hasRecovered }: Pick<Run, "findings" | "proofs" | "hasRecovered">,
+  causes: ScenarioResult["causes"],
+): string | undefined {
+  // For example, a pod that no request reaches was never replaced.
+  if (!hasRecovered && listFlaws({ causes }).length === 0)
+    return "the application didn't recover, and nothing explains why";
+
   const unproven = findings.find(({ kind }) => kind === "unproven");
   if (unproven) return unproven.reason;
   if (proofs.some(({ tookEffect }) => tookEffect) || type === "dns-outage") return undefined;
@@ -175,7 +183,7 @@ export async function runScenario(
   if (listFlaws({ causes: certain }).some(({ accepted }) => !accepted))
     return { ...result, causes: certain, verdict: "failed" };
 
-  const doubt = (certain.length < causes.length && excuse) || findDoubt(scenario, run);
+  const doubt = (certain.length < causes.length && excuse) || findDoubt(scenario, run, causes);
   if (doubt) return { ...result, causes: certain, verdict: "inconclusive", remark: doubt };
 
   const isIdle = !run.proofs.some(({ tookEffect }) => tookEffect);
