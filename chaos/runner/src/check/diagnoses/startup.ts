@@ -17,20 +17,25 @@ export const noReadinessProbe = defineDiagnosis({
   explain: (evidence, failures) =>
     evidence.workloads.flatMap((workload) => {
       const connections = listConnectionsTo(evidence, workload);
-      const accepted = connections.filter(({ isAccepted }) => isAccepted);
+      const findPeriod = ({ server, startMs }: ConnectionRecord) =>
+        server.readyPeriods.findLast(({ fromMs }) => fromMs <= startMs + TOLERANCE_MS);
+
+      const firstAcceptedMs = new Map<object, number>();
+      for (const { server, startMs } of connections.filter(({ isAccepted }) => isAccepted)) {
+        for (const period of server.readyPeriods.filter(({ fromMs }) => fromMs <= startMs))
+          firstAcceptedMs.set(period, Math.min(startMs, firstAcceptedMs.get(period) ?? startMs));
+      }
 
       /** Returns when the pod became ready, if it has accepted no connection since. */
-      const findEarlyReadiness = ({ server, startMs }: ConnectionRecord) => {
-        const period = server.readyPeriods.findLast(
-          ({ fromMs }) => fromMs <= startMs + TOLERANCE_MS,
-        );
+      const findEarlyReadiness = (connection: ConnectionRecord) => {
+        const { server, startMs } = connection;
+        const period = findPeriod(connection);
         if (!period || period.fromMs < evidence.startMs) return undefined;
-        const isSince = (each: ConnectionRecord) =>
-          each.server === server && each.startMs >= period.fromMs && each.startMs < startMs;
+        const hasAccepted = (firstAcceptedMs.get(period) ?? startMs) < startMs;
         // A pod that has been ready for a moment may be terminating before kube-proxy adds it.
         const mayHaveClosed =
           isTerminatingAt(server, startMs) && evidence.scenario.type !== "broken-rollout";
-        return mayHaveClosed || accepted.some(isSince) ? undefined : period.fromMs;
+        return mayHaveClosed || hasAccepted ? undefined : period.fromMs;
       };
 
       const refused = connections.filter(
