@@ -9,6 +9,7 @@ import {
   NodeAgentService,
   NodeComponent_State,
   type NodeConfig,
+  NodeServiceRequest_Action,
   type NodeStatus,
   NodeStatus_Power,
   PowerRequest_Action,
@@ -24,6 +25,7 @@ import { type AgentDeps, Node } from "./node/node.ts";
 import { signalTarget } from "./node/signals.ts";
 import { NodeFiles } from "./snapshots/files.ts";
 import { Freezer } from "./snapshots/freezer.ts";
+import { removePods } from "./snapshots/pods.ts";
 
 const HEARTBEAT_MS = 1000;
 /** The time for `reboot` and its shell to exit before the node shuts down. */
@@ -144,6 +146,19 @@ export class Agent {
       replaceFiles: unaryHandler(async (request) => {
         await this.require().files.replace(request);
         return this.status();
+      }),
+      findChangedFile: unaryHandler(async (request) => ({
+        path: await this.require().files.findChanged(request),
+      })),
+      replacePods: unaryHandler(async (request) => {
+        await this.require().files.replacePods(request);
+        return {};
+      }),
+      removePods: unaryHandler(async (scope) => {
+        const node = this.runningNode();
+        const start = { action: NodeServiceRequest_Action.START, name: "kubelet" };
+        await removePods(node, scope).finally(() => node.services.control(start));
+        return {};
       }),
     };
   }

@@ -1,4 +1,5 @@
 import { existsSync, realpathSync } from "node:fs";
+import { join } from "node:path";
 import type { Logger } from "@flotilla/base";
 import { run } from "@flotilla/process/command.ts";
 import { mountsThatPropagate, ownMountPoints } from "@flotilla/process/mount-table.ts";
@@ -13,14 +14,15 @@ export const unmountAll = (dir: string, log: Logger): Promise<void> =>
 /**
  * Unmounts everything below a directory that is about to be deleted. A recursive delete would
  * follow a remaining mount into files that aren't ours, such as those of a hostPath volume.
+ * @param entries relative paths, if only these are deleted. Their symlinks aren't followed
  * @throws Error if a mount remains
  */
-export async function unmountForRemoval(dir: string, log: Logger): Promise<void> {
-  let mounts = mountsBelow(dir);
+export async function unmountForRemoval(dir: string, log: Logger, entries = [""]): Promise<void> {
+  let mounts = mountsBelow(dir, entries);
   // A mount can hide others, which can only be unmounted after it.
   while (mounts.length > 0) {
     await unmount(mounts, log);
-    const remaining = mountsBelow(dir);
+    const remaining = mountsBelow(dir, entries);
     if (remaining.length >= mounts.length)
       throw new Error(`${remaining[0]} could not be unmounted, so ${dir} was not deleted`);
     mounts = remaining;
@@ -37,10 +39,13 @@ export const unmountSecrets = (dir: string, log: Logger): Promise<void> =>
     log,
   );
 
-function mountsBelow(dir: string): string[] {
+function mountsBelow(dir: string, entries = [""]): string[] {
   // The kernel lists mount points with symlinks resolved.
   const real = existsSync(dir) ? realpathSync(dir) : dir;
-  return ownMountPoints().filter((point) => point.startsWith(`${real}/`));
+  const prefixes = entries.map((entry) => join(real, entry, "/"));
+  return ownMountPoints().filter(
+    (point) => point !== real && prefixes.some((prefix) => `${point}/`.startsWith(prefix)),
+  );
 }
 
 async function unmount(points: readonly string[], log: Logger): Promise<void> {

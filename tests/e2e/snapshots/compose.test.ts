@@ -75,6 +75,18 @@ describe("snapshots under Compose", () => {
     );
   });
 
+  test("so does a restore in place", async () => {
+    await shell("echo later >/data/marker; echo done");
+    await kubectl("create", "configmap", "later");
+
+    // It has no fallback.
+    await cluster.flotilla("snapshot", "restore", "base", "--namespace=default");
+    assert.deepEqual(
+      [await shell("cat /data/marker"), await configMaps()],
+      ["saved\n", "kube-root-ca.crt"],
+    );
+  });
+
   test("a new project is a clone of the exported file", async () => {
     await cluster.flotilla("snapshot", "export", "base");
     await compose("down", "-v", "--timeout", "20");

@@ -1,5 +1,5 @@
-// Measures `flotilla snapshot save` and `restore` with six nodes, 20 pods, and 200 MB of random
-// data in their claims.
+// Measures `flotilla snapshot save`, and `restore` with a reboot and in place, with six nodes, 20
+// pods, and 200 MB of random data in their claims.
 // Usage: snapshot [RUNS [OPTIONS OF flotilla up]]
 import { chmodSync } from "node:fs";
 import { HostLoad, systemClock } from "@flotilla/process";
@@ -54,8 +54,10 @@ export default async function snapshot([runs = "3", ...upOptions]: string[]): Pr
     const load = new HostLoad(systemClock);
     const saves: number[] = [];
     const restores: number[] = [];
+    const inPlace: number[] = [];
     for (let run = 0; run < Number(runs); run++) {
       saves.push(await timedSeconds(() => cluster.flotilla(["snapshot", "save", `run${run}`])));
+      inPlace.push(await timedSeconds(() => restoreInPlace(cluster, `run${run}`)));
       // It returns when all pods are Ready.
       restores.push(
         await timedSeconds(() =>
@@ -72,6 +74,9 @@ export default async function snapshot([runs = "3", ...upOptions]: string[]): Pr
     return {
       saveSeconds: round(median(saves)),
       restoreSeconds: round(median(restores)),
+      inPlaceSeconds: round(median(inPlace)),
+      inPlaceRatio: round(median(inPlace) / median(restores), 2),
+      inPlaceSecondsAll: inPlace.map((each) => round(each)),
       saveSecondsAll: saves.map((each) => round(each)),
       restoreSecondsAll: restores.map((each) => round(each)),
       runningProcessesCpuSeconds: round(total(restarted, "cpuSeconds"), 1),
@@ -80,6 +85,11 @@ export default async function snapshot([runs = "3", ...upOptions]: string[]): Pr
   } finally {
     await cluster.destroy();
   }
+}
+
+async function restoreInPlace(cluster: TestCluster, name: string): Promise<void> {
+  const { stderr } = await cluster.tryFlotilla(["snapshot", "restore", name, "--in-place"]);
+  if (!stderr.includes(`"${name}" in place`)) throw new Error(`it was not in place: ${stderr}`);
 }
 
 async function fill(cluster: TestCluster, upOptions: string[]): Promise<void> {

@@ -62,8 +62,15 @@ export interface Control {
   removeSnapshot(name: string): Promise<void>;
   /** @param progress gets a line for each step that is complete */
   upgrade(source: string, progress: (text: string) => void, signal: AbortSignal): Promise<void>;
-  /** Resolves when the snapshot's pods are Ready again. */
-  restoreSnapshot(name: string, signal: AbortSignal): Promise<void>;
+  /**
+   * Restores in place if that is possible. Resolves when the snapshot's pods are Ready again.
+   * @param onReboot gets a line that says why it isn't
+   */
+  restoreSnapshot(
+    name: string,
+    signal: AbortSignal,
+    onReboot?: (text: string) => void,
+  ): Promise<void>;
   /**
    * Returns the Unix socket of a node's agent.
    * @throws RpcError if the node is off
@@ -190,15 +197,23 @@ export function connectControl(socket: string, clock: Clock, restores?: RestoreP
       }))
         if (state === Progress_State.DONE || state === Progress_State.INFO) progress(message);
     },
-    async restoreSnapshot(name, signal) {
-      const request = { name, timeoutMs: RESTORE_TIMEOUT_MS, discard: restores?.discard ?? false };
+    async restoreSnapshot(name, signal, onReboot) {
+      const discard = restores?.discard ?? false;
+      const request = {
+        name,
+        timeoutMs: RESTORE_TIMEOUT_MS,
+        discard,
+        inPlace: true,
+        namespace: "",
+      };
       try {
-        for await (const { undoSnapshot } of channel.replies(
+        for await (const { undoSnapshot, message } of channel.replies(
           ControlService.restoreSnapshot,
           request,
           { signal },
         )) {
           if (undoSnapshot) restores?.onSaved(undoSnapshot);
+          if (message.startsWith("Rebooting")) onReboot?.(message);
         }
       } catch (error) {
         if (!(error instanceof RpcError) || error.code !== Code.ABORTED) throw error;

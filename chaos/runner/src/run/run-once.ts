@@ -596,7 +596,8 @@ async function startFromSnapshot(
   load: HostLoad,
 ): Promise<void> {
   progress(`restoring snapshot ${name}`, clock.monotonic());
-  await control.restoreSnapshot(name, signal).finally(load.suspend());
+  const onReboot = (text: string) => progress(text, clock.monotonic());
+  await control.restoreSnapshot(name, signal, onReboot).finally(load.suspend());
   await onRestore?.();
 }
 

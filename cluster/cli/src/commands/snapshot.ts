@@ -7,6 +7,7 @@ import { display } from "../command-context.ts";
 import { formatFileHint } from "../container-hints.ts";
 import { type Context, withControl } from "../context.ts";
 import { addContext } from "../context-files.ts";
+import { UsageError } from "../errors.ts";
 import { common, count } from "./common.ts";
 
 /** Adds the commands snapshot save, restore, ls, rm and export. */
@@ -34,10 +35,25 @@ export function snapshotCommands(program: Command, context: Context): void {
     .description(
       "Verifies the snapshot, discards everything that has happened since, restarts all nodes from it, and waits for the pods that were Ready. The snapshot is kept.",
     )
+    .option(
+      "--in-place",
+      "restart only the pods outside kube-system, and reboot only if more has changed",
+    )
+    .option("-n, --namespace <namespace>", "restore only this namespace, in place")
     .option("--timeout <seconds>", "how long to wait for the cluster", count(1, 86_400), 120)
     .action((name: string, options) =>
       withControl(context, options, async ({ control, settings }) => {
-        const request = { name, timeoutMs: options.timeout * 1000, discard: true };
+        // An unset variable in a script must not restore the whole cluster.
+        if (options.namespace === "") throw new UsageError("--namespace must not be empty");
+
+        const { inPlace = false, namespace = "" } = options;
+        const request = {
+          name,
+          timeoutMs: options.timeout * 1000,
+          discard: true,
+          inPlace,
+          namespace,
+        };
         await control.callWithProgress(ControlService.restoreSnapshot, request, display(context));
         // A cluster that was stopped may have another port now.
         await addContext(

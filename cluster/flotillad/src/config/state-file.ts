@@ -40,7 +40,9 @@ export interface ClusterState {
   mustRestoreProxyMode?: true;
   /** The snapshot that is being restored. No node may start until it is. */
   restoring?: string | undefined;
-  /** etcd's revisions are higher than this since the last restore. */
+  /** The namespace that is being restored in place. The nodes run meanwhile. */
+  restoringNamespace?: { snapshot: string; namespace: string } | undefined;
+  /** The last restore had etcd's revisions continue above this, unless it was in place. */
   restoredRevision?: number | undefined;
   /** The file of `flotilla up --from`. */
   clonedFrom?: string;

@@ -130,7 +130,7 @@ function setUp(t: TestContext, saved?: Partial<ClusterState>) {
   const up = () => daemon.up(config, { timeoutMs: 0, steps });
   const restore = ({ discard = false } = {}) =>
     daemon.restoreSnapshot(
-      { name: "base", timeoutMs: 0, discard },
+      { name: "base", timeoutMs: 0, discard, inPlace: false, namespace: "" },
       { steps, canceled, onSaved() {} },
     );
   return { daemon, layout, host, clock, steps, events, failures, up, restore };

@@ -36,6 +36,7 @@ import {
   type CloneSource,
   discardStaged,
   exportSnapshot,
+  InPlaceRestore,
   importSnapshot,
   Restore,
   readyPods,
@@ -107,6 +108,14 @@ interface RestoreOptions {
   /** Gets the name of the snapshot that undoes the restore. */
   onSaved: (name: string) => void;
 }
+
+interface InPlaceOptions extends Startup, Pick<RestoreOptions, "canceled"> {
+  /** Undefined if no such snapshot is wanted. */
+  onSaved: RestoreOptions["onSaved"] | undefined;
+}
+
+/** How a restore that has failed leaves the cluster. */
+type AbortedState = "unchanged" | "restored, but not ready" | "partly restored; repeat the restore";
 
 const TIMEOUT_MS = 120_000;
 /** Grace period in which the chaos controller heals its faults. */
@@ -200,6 +209,9 @@ export class Daemon {
     await cluster
       .openPorts()
       .catch((error) => log.warn("could not open the host ports", { error }));
+    await this.finishInterruptedNamespace(cluster).catch((error) =>
+      log.error("could not finish the restore of a namespace; repeat it", { error }),
+    );
   }
 
   /** Keeps the free space of the nodes' disks within the host's. Runs until `release`. */
@@ -307,6 +319,7 @@ export class Daemon {
     // even if a real one isn't Ready.
     await host.waitUntilReady(cluster, deps, options).finally(() => cluster.hollow.start());
     await waitForHollowNodes(cluster, deps.clock, options);
+    await this.finishInterruptedNamespace(cluster);
   }
 
   private async startProcesses(cluster: Cluster, options: LaunchOptions): Promise<void> {
@@ -465,15 +478,14 @@ export class Daemon {
       if (!getDistribution(cluster.spec).capabilities.ownManifests)
         throw new UsageError("snapshots can't read etcd in the format of upstream's kubeadm");
       // Some faults change a node's files, and nothing would heal them after a restore.
-      if ((await this.faults.leases.list()).length > 0)
-        throw new UsageError("faults are active; heal them with: flotilla chaos stop --all");
+      await this.requireNoFaults();
       await saveSnapshot(this.snapshots, cluster, request, steps, signal);
     });
   }
 
   /** Returns the cluster to a snapshot. `snapshots/restore.ts` explains the two phases. */
   restoreSnapshot(request: RestoreSnapshotRequest, options: RestoreOptions): Promise<void> {
-    const { name, timeoutMs, discard } = request;
+    const { name, timeoutMs, discard, inPlace, namespace } = request;
     const { steps, onSaved } = options;
     const startup = this.newStartup(timeoutMs, steps);
     const canceled = AbortSignal.any([options.canceled, startup.signal, this.released.signal]);
@@ -481,13 +493,18 @@ export class Daemon {
     return this.mutex.runExclusive(async () => {
       const restore = await Restore.open(this.snapshots, this.cluster(), { name, steps, canceled });
 
+      const how = { ...startup, canceled, onSaved: discard ? undefined : onSaved };
+      if (namespace) return this.restoreNamespace(restore, namespace, how);
+      const result = inPlace ? await this.tryRestoreInPlace(restore, how) : "unchanged";
+      if (result === "restored") return;
+
       try {
         await restore.stage(steps, canceled);
         await this.stopFaults();
         if (discard) restore.commit();
         else await restore.saveAndCommit(canceled, onSaved);
       } catch (error) {
-        return this.abortRestore(error);
+        return this.abortRestore(error, result);
       }
 
       await this.finishRestore(restore, steps);
@@ -495,8 +512,143 @@ export class Daemon {
     });
   }
 
-  /** Cleans up after a restore that has failed before its commit, and throws the reason. */
-  private async abortRestore(error: unknown): Promise<never> {
+  /** Unless the result is "restored", the caller has to restore the snapshot with a reboot. */
+  private async tryRestoreInPlace(
+    restore: Restore,
+    options: InPlaceOptions,
+  ): Promise<"restored" | AbortedState> {
+    const { steps, canceled, onSaved } = options;
+    const cluster = this.cluster();
+    const inPlace = new InPlaceRestore(this.snapshots, cluster, restore, "");
+    const explain = (error: unknown) =>
+      steps.info(`Rebooting the nodes, because ${errorMessage(error)}`);
+    let isCommitted = false;
+    const commit = () => {
+      restore.commit();
+      isCommitted = true;
+    };
+
+    let pods: string[];
+    try {
+      await this.stopFaults();
+      await restore.chooseRevision();
+      pods = await inPlace.run(steps, canceled, { onSaved, commit });
+    } catch (error) {
+      if (!isCommitted && (canceled.aborted || error instanceof IrreversibleRestoreError))
+        return this.abortRestore(error);
+      explain(error);
+      if (!isCommitted) return "unchanged";
+
+      await this.finishRestore(restore, steps);
+      await this.bringUpRestored(restore, options);
+      return "restored";
+    }
+    restore.markFinished();
+
+    try {
+      // The other half is for the reboot.
+      await this.waitAfterInPlace(inPlace, pods, { ...options, timeoutMs: options.timeoutMs / 2 });
+    } catch (error) {
+      canceled.throwIfAborted();
+      explain(error);
+      return "restored, but not ready";
+    }
+    steps.info(`Restored snapshot "${restore.snapshot.name}" in place`);
+    return "restored";
+  }
+
+  /** It can't fall back to a reboot, which would discard the changes in all other namespaces. */
+  private async restoreNamespace(
+    restore: Restore,
+    namespace: string,
+    options: InPlaceOptions,
+  ): Promise<void> {
+    const { steps, canceled, onSaved } = options;
+    const cluster = this.cluster();
+    const snapshot = restore.snapshot.name;
+    const inPlace = new InPlaceRestore(this.snapshots, cluster, restore, namespace);
+    const record = (restoringNamespace: ClusterState["restoringNamespace"]) => {
+      Object.assign(cluster.state, { restoringNamespace });
+      cluster.save();
+    };
+    let isCommitted = false;
+    const commit = () => {
+      record({ snapshot, namespace });
+      isCommitted = true;
+    };
+    await this.requireNoFaults();
+
+    let pods: string[];
+    try {
+      await this.stopFaults();
+      pods = await inPlace.run(steps, canceled, { onSaved, commit });
+    } catch (cause) {
+      const error = new Error(
+        `the namespace ${namespace} can't be restored: ${errorMessage(cause)}`,
+        { cause },
+      );
+      cluster.state.restoringNamespace = undefined;
+      if (!isCommitted) return this.abortRestore(error);
+
+      // The disk may be full, or an agent down.
+      await Promise.allSettled([(async () => cluster.save())(), startServices(cluster, steps)]);
+      return this.abortRestore(error, "partly restored; repeat the restore");
+    }
+    record(undefined);
+
+    await this.waitAfterInPlace(inPlace, pods, options).catch((error) => {
+      throw new Error(
+        `the namespace ${namespace} is restored, but isn't ready: ${errorMessage(error)}`,
+        { cause: error },
+      );
+    });
+    steps.info(`Restored the namespace ${namespace} from snapshot "${snapshot}"`);
+  }
+
+  private async waitAfterInPlace(
+    inPlace: InPlaceRestore,
+    pods: readonly string[],
+    { steps, timeoutMs, canceled }: InPlaceOptions,
+  ): Promise<void> {
+    const cluster = this.cluster();
+    if (cluster.state.chaos) this.faults.controller.start();
+
+    await this.waitForPods(pods, steps, canceled, this.deps.clock.monotonic() + timeoutMs);
+    await inPlace.waitForComponents();
+  }
+
+  private waitForPods(
+    uids: readonly string[],
+    steps: Steps,
+    signal: AbortSignal,
+    deadlineMs: number,
+  ): Promise<void> {
+    const cluster = this.cluster();
+    const { deniesHostAccess = false } = cluster.spec;
+    const deps = { ...this.deps, client: cluster.apiClient(), signal, deniesHostAccess };
+    return this.host.waitForPods(deps, uids, steps, deadlineMs);
+  }
+
+  /** Tries only once, because a later attempt could discard what the user has done by then. */
+  private async finishInterruptedNamespace(cluster: Cluster): Promise<void> {
+    const { snapshot: name, namespace } = cluster.state.restoringNamespace ?? {};
+    if (!name || !namespace) return;
+    cluster.state.restoringNamespace = undefined;
+    cluster.save();
+
+    const startup = this.newStartup(0, silentSteps(this.deps));
+    await startServices(cluster, startup.steps);
+    const restore = await Restore.open(this.snapshots, cluster, { name, steps: startup.steps });
+    await new InPlaceRestore(this.snapshots, cluster, restore, namespace).waitForComponents();
+    await this.restoreNamespace(restore, namespace, {
+      ...startup,
+      canceled: startup.signal,
+      onSaved: undefined,
+    });
+  }
+
+  /** Cleans up after a restore that has failed and won't be retried, and throws the reason. */
+  private async abortRestore(error: unknown, state: AbortedState = "unchanged"): Promise<never> {
     const cluster = this.cluster();
     await discardStaged(this.deps.clock, cluster.all());
     // Staging has started the agents of a stopped cluster.
@@ -504,7 +656,7 @@ export class Daemon {
     else if (cluster.state.chaos) this.faults.controller.start();
 
     if (error instanceof IrreversibleRestoreError) throw error;
-    throw new UsageError(`${errorMessage(error)}. The cluster is unchanged`, { cause: error });
+    throw new UsageError(`${errorMessage(error)}. The cluster is ${state}`, { cause: error });
   }
 
   /** Replaces the nodes' data. After a failure or a crash, `resume` retries. */
@@ -530,10 +682,7 @@ export class Daemon {
 
     try {
       await this.bringUp(cluster, startup);
-
-      const { deniesHostAccess = false } = cluster.spec;
-      const deps = { ...this.deps, client: cluster.apiClient(), signal, deniesHostAccess };
-      await this.host.waitForPods(deps, readyPods(restore.keys, down), steps, deadlineMs);
+      await this.waitForPods(readyPods(restore.keys, down), steps, signal, deadlineMs);
     } catch (error) {
       throw new Error(
         `snapshot "${name}" is restored, but the cluster isn't ready: ${errorMessage(error)}`,
@@ -677,6 +826,11 @@ export class Daemon {
     await this.deps.watchdog?.stop(0);
     await steps.step("stop", "Stopping all nodes", () => cluster.stop());
     this.deps.exit();
+  }
+
+  private async requireNoFaults(): Promise<void> {
+    if ((await this.faults.leases.list()).length > 0)
+      throw new UsageError("faults are active; heal them with: flotilla chaos stop --all");
   }
 
   private async stopFaults(): Promise<void> {

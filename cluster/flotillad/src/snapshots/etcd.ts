@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Clock, siBytes } from "@flotilla/base";
+import { type Clock, retry, siBytes } from "@flotilla/base";
 import {
   type ClusterSpec,
   componentEnv,
@@ -12,12 +12,14 @@ import {
 } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
-import type { Channel } from "@flotilla/rpc";
+import { type Channel, RpcError } from "@flotilla/rpc";
 import {
   AuthService,
+  DeleteRangeRequest,
   KVService,
   LeaseService,
   MaintenanceService,
+  PutRequest,
   RangeRequest,
 } from "@flotilla/rpc/etcd";
 import { formatKeyLines, type KeyLine } from "@flotilla/rpc/etcd/key-lines";
@@ -30,9 +32,23 @@ import { buildDatabase } from "./upstream-etcd.ts";
 /** flotillad has all keys in memory, several times. */
 export const MAX_ETCD_BYTES = 256 * 2 ** 20;
 const PAGE_KEYS = 500;
-const READ_TIMEOUT_MS = 30_000;
+const REQUEST_TIMEOUT_MS = 30_000;
 const STATUS_TIMEOUT_MS = 1000;
+const CONCURRENT_WRITES = 64;
 const NUL = Buffer.of(0);
+
+/**
+ * Gives a shared channel time to reconnect. After its node has lost power, only a call that fails
+ * shows that its connection is gone.
+ */
+export async function reachMember(clock: Clock, channel: Promise<Channel>): Promise<Channel> {
+  const member = await channel;
+  const isRetriable = (error: unknown) => error instanceof RpcError;
+  await retry(clock, { timeoutMs: 5000, intervalMs: 50, isRetriable }, () =>
+    member.call(MaintenanceService.status, {}, { timeoutMs: STATUS_TIMEOUT_MS }),
+  ).catch(() => {}); // the caller's own call reports it
+  return member;
+}
 
 /**
  * Reads all keys at one revision, which has every write that etcd has acknowledged.
@@ -42,7 +58,7 @@ export async function readKeys(
   member: Pick<Channel, "call">,
   signal: AbortSignal,
 ): Promise<KeyLine[]> {
-  const options = { timeoutMs: READ_TIMEOUT_MS, signal };
+  const options = { timeoutMs: REQUEST_TIMEOUT_MS, signal };
   if ((await member.call(AuthService.authStatus, {}, options)).enabled)
     throw new UsageError("snapshots don't support etcd's authentication");
 
@@ -80,6 +96,28 @@ export async function readKeys(
   }
 
   return all.map((each) => ({ ...each, ttlSeconds: ttls.get(each.lease) ?? 0 }));
+}
+
+/**
+ * Deletes keys, and then puts others. Each write gets its own revision, as the API server expects.
+ * @throws RpcError
+ */
+export async function writeKeys(
+  member: Pick<Channel, "call">,
+  { deletes, puts }: { deletes: readonly Buffer[]; puts: readonly KeyLine[] },
+): Promise<void> {
+  const options = { timeoutMs: REQUEST_TIMEOUT_MS };
+  const writeAll = async <T>(all: readonly T[], write: (item: T) => Promise<unknown>) => {
+    for (let start = 0; start < all.length; start += CONCURRENT_WRITES)
+      await Promise.all(all.slice(start, start + CONCURRENT_WRITES).map(write));
+  };
+
+  await writeAll(deletes, (key) =>
+    member.call(KVService.deleteRange, DeleteRangeRequest.create({ key }), options),
+  );
+  await writeAll(puts, ({ key, value }) =>
+    member.call(KVService.put, PutRequest.create({ key, value }), options),
+  );
 }
 
 /**

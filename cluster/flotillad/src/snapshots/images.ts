@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { Clock } from "@flotilla/base";
 import { isWithin, type Layout } from "@flotilla/cluster-spec";
 import { addImage, createUnpackDir, findImage, listImages } from "@flotilla/cri/images.ts";
@@ -63,6 +64,20 @@ export async function saveImages(
     if (store.use(user, pulled, paths.directory)) images.pulled.push(pulled);
   }
   return images;
+}
+
+/** Returns the name of a saved image that `restoreImages` would have to restore. */
+export async function findChangedImage(
+  { clock, layout }: ImageDeps,
+  { registered, pulled }: SnapshotImages,
+): Promise<string | undefined> {
+  const current = await listImages(layout.images);
+  const store = new ImageStore(layout.imageStore, clock);
+
+  const added = registered.find(
+    ({ image }) => !current.some((each) => isDeepStrictEqual(each, image)),
+  );
+  return added?.image.name ?? pulled.find(({ name, id }) => store.find(name)?.id !== id)?.name;
 }
 
 /**

@@ -7,6 +7,7 @@ export type { SnapshotDeps } from "./deps.ts";
 export { writeMember } from "./etcd.ts";
 export { exportSnapshot } from "./export.ts";
 export { discardStaged, Restore } from "./restore.ts";
+export { InPlaceRestore } from "./restore-in-place.ts";
 export { readyPods } from "./restored-keys.ts";
 export { saveSnapshot, snapshotProblem } from "./save.ts";
 export { SnapshotStore } from "./store.ts";

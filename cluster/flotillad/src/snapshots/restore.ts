@@ -87,7 +87,7 @@ export class Restore {
   private readonly deps: SnapshotDeps;
   private readonly cluster: Cluster;
   private readonly staged = new Set<string>();
-  /** Undefined until `stage` has chosen it. */
+  /** Undefined until `chooseRevision` has been called. */
   private revision: number | undefined;
 
   /**
@@ -124,8 +124,7 @@ export class Restore {
 
     await steps.step("stage", `Copying snapshot "${snapshot.name}" to the nodes`, async () => {
       await cluster.provision();
-      this.revision = await this.chooseRevision();
-      await this.stageNodes(nodes, this.revision, canceled);
+      await this.stageNodes(nodes, await this.chooseRevision(), canceled);
     });
   }
 
@@ -161,6 +160,7 @@ export class Restore {
     Object.assign(state, {
       desired: "running",
       restoring: snapshot.name,
+      restoringNamespace: undefined,
       restoredRevision: this.revision,
       chaos: snapshot.chaos,
     });
@@ -214,14 +214,15 @@ export class Restore {
     return nodes;
   }
 
-  /** Returns a revision that is higher than any that a client may have seen. */
-  private async chooseRevision(): Promise<number> {
+  /** Chooses a revision that is higher than any that a client may have seen, for `commit`. */
+  async chooseRevision(): Promise<number> {
     const { cluster, deps } = this;
     const live = await highestRevision(
       listControlPlanes(cluster.spec).map(({ name }) => deps.etcdClient(name)),
     );
     const saved = this.keys.reduce((highest, { modRevision }) => Math.max(highest, modRevision), 0);
-    return Math.max(live, saved, cluster.state.restoredRevision ?? 0) + REVISION_BUMP;
+    this.revision = Math.max(live, saved, cluster.state.restoredRevision ?? 0) + REVISION_BUMP;
+    return this.revision;
   }
 
   /** Covers the nodes that `stage` hasn't: new ones, or all of them after a crash. */
@@ -252,7 +253,7 @@ export class Restore {
   }
 
   /** Allows the cluster to start again. */
-  private markFinished(): void {
+  markFinished(): void {
     const { cluster, snapshot } = this;
     cluster.state.down = [...snapshot.down];
     cluster.state.leavingHollow = undefined;
@@ -299,7 +300,7 @@ export class Restore {
         const source = store.paths(snapshot.name).node(node.name);
         await handle.stream(
           Agent.stageFiles,
-          { source, volumes: volumeImages(this.keys, snapshot.spec, node) },
+          { source, volumes: volumeImages(this.keys, snapshot.spec, node), files: undefined },
           signal,
         );
         if (getRole(snapshot.spec, node) === "control-plane")
@@ -323,7 +324,9 @@ export class Restore {
 export async function discardStaged(clock: Clock, nodes: readonly NodeHandle[]): Promise<void> {
   await withTimeout(clock, DISCARD_TIMEOUT_MS, (signal) =>
     Promise.allSettled(
-      nodes.map((node) => node.stream(Agent.stageFiles, { source: "", volumes: [] }, signal)),
+      nodes.map((node) =>
+        node.stream(Agent.stageFiles, { source: "", volumes: [], files: undefined }, signal),
+      ),
     ),
   );
 }

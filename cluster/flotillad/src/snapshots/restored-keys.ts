@@ -39,7 +39,7 @@ export function restoredKeys(
  * No container runs after a restore. The node lifecycle controller does the same with the pods of a
  * node that is down.
  */
-function markNotReady({ status }: Pod, nowMs: number): void {
+export function markNotReady({ status }: Pod, nowMs: number): void {
   for (const condition of status?.conditions ?? []) {
     if (!READY_CONDITIONS.includes(condition.type) || condition.status !== "True") continue;
     condition.status = "False";

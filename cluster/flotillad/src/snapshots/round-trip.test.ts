@@ -201,7 +201,10 @@ async function checkRoundTrip(
   );
 
   const volumes = hasImage ? [{ directory: VOLUME, sizeBytes: 2 ** 24 }] : [];
-  await createAgent(at("clone")).stage({ source: at("imported/nodes/cp1"), volumes }, signal);
+  await createAgent(at("clone")).stage(
+    { source: at("imported/nodes/cp1"), volumes, files: undefined },
+    signal,
+  );
   await replaceWithStaged(at("clone"), at("clone/.staging"), { exclude: [], include: [] });
   if (hasImage) await save("clone", "from-image", volumes);
 

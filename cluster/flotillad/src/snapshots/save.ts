@@ -11,7 +11,7 @@ import { NodeAgentService as Agent } from "@flotilla/rpc/node";
 import type { Cluster } from "../cluster/index.ts";
 import type { NodeHandle } from "../nodes/index.ts";
 import { imageDeps, type SnapshotDeps } from "./deps.ts";
-import { readKeys } from "./etcd.ts";
+import { reachMember, readKeys } from "./etcd.ts";
 import { imageNames, saveImages } from "./images.ts";
 import { savedFiles } from "./node-files.ts";
 import { requireReadable } from "./objects.ts";
@@ -57,7 +57,7 @@ export async function saveSnapshot(
   requireSnapshots(cluster.spec, deps.isRoot);
 
   const write = async (paths: SnapshotPaths) => {
-    const etcd = await deps.etcdClient(await findLeader(clock, cluster));
+    const etcd = await reachMember(clock, deps.etcdClient(await findLeader(clock, cluster)));
     const keys = await steps.step("save", "Pausing the nodes to copy etcd and the volumes", () =>
       withDiskSpaceGuard(clock, layout.state, canceled, (signal) =>
         whileFrozen(clock, cluster.all(), signal, (frozen) =>
@@ -86,12 +86,26 @@ export async function saveUndoSnapshot(
   canceled: AbortSignal,
   onSaved: (name: string) => Promise<void>,
 ): Promise<void> {
-  const { clock, layout, store } = deps;
+  const { clock } = deps;
   if (cluster.state.desired !== "running" || cluster.state.restoring)
     throw new UsageError("the cluster is not running");
   requireSnapshots(cluster.spec, deps.isRoot);
 
-  const etcd = await deps.etcdClient(await findLeader(clock, cluster));
+  const etcd = await reachMember(clock, deps.etcdClient(await findLeader(clock, cluster)));
+  await whileFrozen(clock, cluster.all(), canceled, async (frozen) =>
+    onSaved(await addUndoSnapshot(deps, cluster, target, etcd, frozen)),
+  );
+}
+
+/** Like `saveUndoSnapshot`, for nodes that are frozen already. Resolves to the snapshot's name. */
+export async function addUndoSnapshot(
+  deps: SnapshotDeps,
+  cluster: Cluster,
+  target: Snapshot,
+  etcd: Channel,
+  frozen: AbortSignal,
+): Promise<string> {
+  const { clock, layout, store } = deps;
   // A restore doesn't touch the data of external volumes. It does replace the target's images, even
   // those that no pod uses now.
   const request = {
@@ -100,16 +114,13 @@ export async function saveUndoSnapshot(
   };
   const replacedImages = target.images.pulled.map(({ name }) => name);
 
-  await whileFrozen(clock, cluster.all(), canceled, async (frozen) => {
-    const write = async (paths: SnapshotPaths) => {
-      const keys = await withDiskSpaceGuard(clock, layout.state, frozen, (signal) =>
-        copyState(cluster, etcd, request, paths, signal),
-      );
-      return completeSnapshot(deps, cluster, keys, paths, replacedImages);
-    };
-    await store.add(request.name, write, frozen);
-    await onSaved(request.name);
-  });
+  const write = async (paths: SnapshotPaths) => {
+    const keys = await withDiskSpaceGuard(clock, layout.state, frozen, (signal) =>
+      copyState(cluster, etcd, request, paths, signal),
+    );
+    return completeSnapshot(deps, cluster, keys, paths, replacedImages);
+  };
+  return (await store.add(request.name, write, frozen)).name;
 }
 
 /** Adds etcd's keys and the images to a snapshot that has the nodes' files, and describes it. */
@@ -196,15 +207,14 @@ export async function whileFrozen<T>(
   nodes: readonly Pick<NodeHandle, "name" | "stream">[],
   canceled: AbortSignal,
   task: (signal: AbortSignal) => Promise<T>,
+  exceptComponents = ["etcd"],
 ): Promise<T> {
   const thawed = new AbortController();
   const signal = AbortSignal.any([canceled, thawed.signal]);
 
   const freeze = (node: (typeof nodes)[number]) => {
     const frozen = Promise.withResolvers<void>();
-    const ended = node.stream(Agent.freeze, { exceptComponents: ["etcd"] }, signal, () =>
-      frozen.resolve(),
-    );
+    const ended = node.stream(Agent.freeze, { exceptComponents }, signal, () => frozen.resolve());
     ended.then(
       () => thawed.abort(new Error(`${node.name} has resumed too early`)),
       (error) => thawed.abort(error),

@@ -1,16 +1,20 @@
-import { existsSync, lstatSync, mkdirSync, renameSync, rmdirSync } from "node:fs";
-import { join } from "node:path";
+import { closeSync, existsSync, lstatSync, mkdirSync, renameSync, rmdirSync } from "node:fs";
+import { join, relative } from "node:path";
 import { type Clock, type Logger, Mutex } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { createImage, mkfs, VOLUME_IMAGE } from "@flotilla/linux/disk-image.ts";
+import { cloneTree } from "@flotilla/linux/mounts.ts";
 import { removeTree } from "@flotilla/process";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import { encodePath, readNames } from "@flotilla/process/raw-paths.ts";
 import {
   FileSelection,
+  type FindChangedFileRequest,
   NodeStatus_Power,
+  PodScope,
   PowerRequest_Action,
   type ReplaceFilesRequest,
+  type ReplacePodsRequest,
   type SaveFilesRequest,
   type StageFilesRequest,
 } from "@flotilla/rpc/node";
@@ -22,6 +26,8 @@ import {
   unmountForRemoval,
 } from "@flotilla/supervisor";
 import type { Node } from "../node/node.ts";
+import { findChangedFile } from "./compare.ts";
+import { killPods, listLogs } from "./pods.ts";
 import { selectPaths } from "./selection.ts";
 
 /**
@@ -111,18 +117,17 @@ export class NodeFiles {
     });
   }
 
-  stage({ source, volumes }: StageFilesRequest, signal: AbortSignal): Promise<void> {
+  stage(
+    { source, volumes, files = FileSelection.create() }: StageFilesRequest,
+    signal: AbortSignal,
+  ): Promise<void> {
     return this.exclusively(async () => {
       const { staging } = this.node.paths;
       await removeTree(staging);
       if (!source) return;
 
-      await copyPaths(
-        source,
-        { exclude: volumes.map(({ directory }) => directory), include: [] },
-        staging,
-        signal,
-      );
+      const exclude = [...files.exclude, ...volumes.map(({ directory }) => directory)];
+      await copyPaths(source, { ...files, exclude }, staging, signal);
 
       for (const { directory, sizeBytes } of volumes.filter((volume) =>
         existsSync(join(source, volume.directory)),
@@ -147,9 +152,7 @@ export class NodeFiles {
     return this.exclusively(async (root) => {
       const { deps } = this;
       const { config, paths, power } = this.node;
-      if (onlyDelete) await removeTree(paths.staging);
-      else if (!existsSync(paths.staging))
-        throw new UsageError(`the files that were staged on ${config.name} are gone`);
+      await this.checkStaged(onlyDelete);
       if (power.state !== NodeStatus_Power.OFF) await power.perform(PowerRequest_Action.CUT);
       if (config.docker)
         await removeContainers(
@@ -163,7 +166,39 @@ export class NodeFiles {
     });
   }
 
-  private exclusively(action: (root: string) => Promise<void>): Promise<void> {
+  findChanged({ source, files = FileSelection.create() }: FindChangedFileRequest): Promise<string> {
+    return this.exclusively(async (root) => findChangedFile(root, source, files) ?? "");
+  }
+
+  replacePods(request: ReplacePodsRequest): Promise<void> {
+    const { scope = PodScope.create(), directories, stopKubelet, onlyDelete } = request;
+    return this.exclusively(async (root) => {
+      const { node } = this;
+      await this.checkStaged(onlyDelete);
+      if (stopKubelet) await node.services.find("kubelet")?.stop(0);
+      await killPods(node, scope);
+
+      // A process that is still dying only has the old files, which are unlinked.
+      const files = { exclude: ["*"], include: [...directories, ...listLogs(root, scope)] };
+      await unmountForRemoval(root, this.deps.log, selectPaths(root, files));
+
+      // The kubelet's directory is a mount of its own, into which nothing could be renamed.
+      const tree = cloneTree(root);
+      const view = `/proc/self/fd/${tree}`;
+      const staging = join(view, relative(root, node.paths.staging));
+      await replaceWithStaged(view, staging, files).finally(() => closeSync(tree));
+      await run(["sync", "--file-system", root]);
+    });
+  }
+
+  private async checkStaged(onlyDelete: boolean): Promise<void> {
+    const { config, paths } = this.node;
+    if (onlyDelete) await removeTree(paths.staging);
+    else if (!existsSync(paths.staging))
+      throw new UsageError(`the files that were staged on ${config.name} are gone`);
+  }
+
+  private exclusively<T>(action: (root: string) => Promise<T>): Promise<T> {
     const { sandbox, config, paths } = this.node;
     if (!sandbox.isDedicated)
       throw new UsageError(`${config.name} is a separate host, whose files a snapshot can't have`);

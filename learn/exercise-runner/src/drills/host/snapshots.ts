@@ -33,6 +33,9 @@ export function hostSnapshots(clock: Clock, control: Channel): Snapshots {
         const progress = control.replies(ControlService.restoreSnapshot, {
           name,
           discard,
+          // Drills also break what only a reboot repairs, such as a node's firewall.
+          inPlace: false,
+          namespace: "",
           timeoutMs: RESTORE_TIMEOUT_MS,
         });
         for await (const { undoSnapshot } of progress) if (undoSnapshot) onSaved(undoSnapshot);

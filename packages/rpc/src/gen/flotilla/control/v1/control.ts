@@ -30,6 +30,8 @@ export interface RestoreSnapshotRequest {
   name: string;
   timeoutMs: number;
   discard: boolean;
+  inPlace: boolean;
+  namespace: string;
 }
 
 export interface ListSnapshotsRequest {
@@ -802,7 +804,7 @@ export const SaveSnapshotRequest: MessageFns<SaveSnapshotRequest> = {
 };
 
 function createBaseRestoreSnapshotRequest(): RestoreSnapshotRequest {
-  return { name: "", timeoutMs: 0, discard: false };
+  return { name: "", timeoutMs: 0, discard: false, inPlace: false, namespace: "" };
 }
 
 export const RestoreSnapshotRequest: MessageFns<RestoreSnapshotRequest> = {
@@ -815,6 +817,12 @@ export const RestoreSnapshotRequest: MessageFns<RestoreSnapshotRequest> = {
     }
     if (message.discard !== false) {
       writer.uint32(24).bool(message.discard);
+    }
+    if (message.inPlace !== false) {
+      writer.uint32(32).bool(message.inPlace);
+    }
+    if (message.namespace !== "") {
+      writer.uint32(42).string(message.namespace);
     }
     return writer;
   },
@@ -851,6 +859,22 @@ export const RestoreSnapshotRequest: MessageFns<RestoreSnapshotRequest> = {
             message.discard = reader.bool();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.inPlace = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.namespace = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -871,6 +895,8 @@ export const RestoreSnapshotRequest: MessageFns<RestoreSnapshotRequest> = {
     message.name = object.name ?? "";
     message.timeoutMs = object.timeoutMs ?? 0;
     message.discard = object.discard ?? false;
+    message.inPlace = object.inPlace ?? false;
+    message.namespace = object.namespace ?? "";
     return message;
   },
 };

@@ -406,10 +406,32 @@ export interface SaveFilesRequest {
 export interface StageFilesRequest {
   source: string;
   volumes: VolumeImage[];
+  files: FileSelection | undefined;
 }
 
 export interface ReplaceFilesRequest {
   files: FileSelection | undefined;
+  onlyDelete: boolean;
+}
+
+export interface FindChangedFileRequest {
+  source: string;
+  files: FileSelection | undefined;
+}
+
+export interface FindChangedFileReply {
+  path: string;
+}
+
+export interface PodScope {
+  namespace: string;
+  components: string[];
+}
+
+export interface ReplacePodsRequest {
+  scope: PodScope | undefined;
+  directories: string[];
+  stopKubelet: boolean;
   onlyDelete: boolean;
 }
 
@@ -4261,7 +4283,7 @@ export const SaveFilesRequest: MessageFns<SaveFilesRequest> = {
 };
 
 function createBaseStageFilesRequest(): StageFilesRequest {
-  return { source: "", volumes: [] };
+  return { source: "", volumes: [], files: undefined };
 }
 
 export const StageFilesRequest: MessageFns<StageFilesRequest> = {
@@ -4271,6 +4293,9 @@ export const StageFilesRequest: MessageFns<StageFilesRequest> = {
     }
     for (const v of message.volumes) {
       VolumeImage.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.files !== undefined) {
+      FileSelection.encode(message.files, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -4299,6 +4324,14 @@ export const StageFilesRequest: MessageFns<StageFilesRequest> = {
             message.volumes.push(VolumeImage.decode(reader, reader.uint32()));
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.files = FileSelection.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4318,6 +4351,9 @@ export const StageFilesRequest: MessageFns<StageFilesRequest> = {
     const message = createBaseStageFilesRequest();
     message.source = object.source ?? "";
     message.volumes = object.volumes?.map((e) => VolumeImage.fromPartial(e)) || [];
+    message.files = (object.files !== undefined && object.files !== null)
+      ? FileSelection.fromPartial(object.files)
+      : undefined;
     return message;
   },
 };
@@ -4381,6 +4417,270 @@ export const ReplaceFilesRequest: MessageFns<ReplaceFilesRequest> = {
     message.files = (object.files !== undefined && object.files !== null)
       ? FileSelection.fromPartial(object.files)
       : undefined;
+    message.onlyDelete = object.onlyDelete ?? false;
+    return message;
+  },
+};
+
+function createBaseFindChangedFileRequest(): FindChangedFileRequest {
+  return { source: "", files: undefined };
+}
+
+export const FindChangedFileRequest: MessageFns<FindChangedFileRequest> = {
+  encode(message: FindChangedFileRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.source !== "") {
+      writer.uint32(10).string(message.source);
+    }
+    if (message.files !== undefined) {
+      FileSelection.encode(message.files, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FindChangedFileRequest {
+    const reader = enterMessage(input);
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFindChangedFileRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.source = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.files = FileSelection.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      reader.depth--;
+    }
+  },
+
+  create(base?: DeepPartial<FindChangedFileRequest>): FindChangedFileRequest {
+    return FindChangedFileRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FindChangedFileRequest>): FindChangedFileRequest {
+    const message = createBaseFindChangedFileRequest();
+    message.source = object.source ?? "";
+    message.files = (object.files !== undefined && object.files !== null)
+      ? FileSelection.fromPartial(object.files)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseFindChangedFileReply(): FindChangedFileReply {
+  return { path: "" };
+}
+
+export const FindChangedFileReply: MessageFns<FindChangedFileReply> = {
+  encode(message: FindChangedFileReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.path !== "") {
+      writer.uint32(10).string(message.path);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FindChangedFileReply {
+    const reader = enterMessage(input);
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFindChangedFileReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      reader.depth--;
+    }
+  },
+
+  create(base?: DeepPartial<FindChangedFileReply>): FindChangedFileReply {
+    return FindChangedFileReply.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FindChangedFileReply>): FindChangedFileReply {
+    const message = createBaseFindChangedFileReply();
+    message.path = object.path ?? "";
+    return message;
+  },
+};
+
+function createBasePodScope(): PodScope {
+  return { namespace: "", components: [] };
+}
+
+export const PodScope: MessageFns<PodScope> = {
+  encode(message: PodScope, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.namespace !== "") {
+      writer.uint32(10).string(message.namespace);
+    }
+    for (const v of message.components) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PodScope {
+    const reader = enterMessage(input);
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePodScope();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.namespace = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.components.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      reader.depth--;
+    }
+  },
+
+  create(base?: DeepPartial<PodScope>): PodScope {
+    return PodScope.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PodScope>): PodScope {
+    const message = createBasePodScope();
+    message.namespace = object.namespace ?? "";
+    message.components = object.components?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseReplacePodsRequest(): ReplacePodsRequest {
+  return { scope: undefined, directories: [], stopKubelet: false, onlyDelete: false };
+}
+
+export const ReplacePodsRequest: MessageFns<ReplacePodsRequest> = {
+  encode(message: ReplacePodsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.scope !== undefined) {
+      PodScope.encode(message.scope, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.directories) {
+      writer.uint32(18).string(v!);
+    }
+    if (message.stopKubelet !== false) {
+      writer.uint32(24).bool(message.stopKubelet);
+    }
+    if (message.onlyDelete !== false) {
+      writer.uint32(32).bool(message.onlyDelete);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReplacePodsRequest {
+    const reader = enterMessage(input);
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReplacePodsRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.scope = PodScope.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.directories.push(reader.string());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.stopKubelet = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.onlyDelete = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      reader.depth--;
+    }
+  },
+
+  create(base?: DeepPartial<ReplacePodsRequest>): ReplacePodsRequest {
+    return ReplacePodsRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ReplacePodsRequest>): ReplacePodsRequest {
+    const message = createBaseReplacePodsRequest();
+    message.scope = (object.scope !== undefined && object.scope !== null)
+      ? PodScope.fromPartial(object.scope)
+      : undefined;
+    message.directories = object.directories?.map((e) => e) || [];
+    message.stopKubelet = object.stopKubelet ?? false;
     message.onlyDelete = object.onlyDelete ?? false;
     return message;
   },
@@ -4609,6 +4909,35 @@ export const NodeAgentService = {
     responseSerialize: (value: NodeStatus): Buffer => Buffer.from(NodeStatus.encode(value).finish()),
     responseDeserialize: (value: Buffer): NodeStatus => NodeStatus.decode(value),
   },
+  findChangedFile: {
+    path: "/flotilla.node.v1.NodeAgent/FindChangedFile" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: FindChangedFileRequest): Buffer =>
+      Buffer.from(FindChangedFileRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): FindChangedFileRequest => FindChangedFileRequest.decode(value),
+    responseSerialize: (value: FindChangedFileReply): Buffer =>
+      Buffer.from(FindChangedFileReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): FindChangedFileReply => FindChangedFileReply.decode(value),
+  },
+  replacePods: {
+    path: "/flotilla.node.v1.NodeAgent/ReplacePods" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ReplacePodsRequest): Buffer => Buffer.from(ReplacePodsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ReplacePodsRequest => ReplacePodsRequest.decode(value),
+    responseSerialize: (value: Empty): Buffer => Buffer.from(Empty.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Empty => Empty.decode(value),
+  },
+  removePods: {
+    path: "/flotilla.node.v1.NodeAgent/RemovePods" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: PodScope): Buffer => Buffer.from(PodScope.encode(value).finish()),
+    requestDeserialize: (value: Buffer): PodScope => PodScope.decode(value),
+    responseSerialize: (value: Empty): Buffer => Buffer.from(Empty.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Empty => Empty.decode(value),
+  },
   sendContainerFile: {
     path: "/flotilla.node.v1.NodeAgent/SendContainerFile" as const,
     requestStream: false as const,
@@ -4641,6 +4970,9 @@ export interface NodeAgentServer extends UntypedServiceImplementation {
   saveFiles: handleServerStreamingCall<SaveFilesRequest, Empty>;
   stageFiles: handleServerStreamingCall<StageFilesRequest, Empty>;
   replaceFiles: handleUnaryCall<ReplaceFilesRequest, NodeStatus>;
+  findChangedFile: handleUnaryCall<FindChangedFileRequest, FindChangedFileReply>;
+  replacePods: handleUnaryCall<ReplacePodsRequest, Empty>;
+  removePods: handleUnaryCall<PodScope, Empty>;
   sendContainerFile: handleUnaryCall<SendContainerFileRequest, Empty>;
 }
 
