@@ -4,7 +4,8 @@ import { apiError, PodDisruptionBudgets, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
-import { evictPods } from "./evict.ts";
+import { EXPERIMENT_LABEL } from "../watch/loads.ts";
+import { evictPods, listDrainedPods } from "./evict.ts";
 
 /**
  * Evicts one of two pods, which its budget refuses at first.
@@ -48,4 +49,20 @@ test("an eviction waits while a budget waits for another pod", async () => {
 test("a budget that refuses although all pods are ready blocks it, without waiting for the timeout", async () => {
   const { error, seconds } = await evict(2, Infinity);
   assert.deepEqual([error.blocked, seconds], [{ budget: { namespace: "shop", name: "web" } }, 4]);
+});
+
+test("a drain isn't blocked by the clients of a workload", async () => {
+  const api = new FakeApiClient(new FakeClock());
+  const spec = { nodeName: "worker1", containers: [] };
+  api.seed(Pods, { metadata: { name: "bare", namespace: "shop" }, spec });
+  api.seed(Pods, {
+    metadata: { name: "client", namespace: "shop", labels: { [EXPERIMENT_LABEL]: "test" } },
+    spec,
+  });
+
+  const pods = await listDrainedPods(api, "worker1", undefined);
+  assert.deepEqual(
+    pods.map(({ metadata }) => metadata.name),
+    ["bare"],
+  );
 });

@@ -10,6 +10,7 @@ import {
 import type { ApiClient } from "@flotilla/client";
 import { drainVerdict, evict } from "@flotilla/client/eviction.ts";
 import { nameList } from "../kinds/name-list.ts";
+import { EXPERIMENT_LABEL } from "../watch/loads.ts";
 import { BlockedError, type OperationDeps, waitUntilDone } from "./wait.ts";
 
 /** A budget's status follows its pods with a delay. */
@@ -17,7 +18,7 @@ const BLOCKED_MS = 4000;
 
 /**
  * Returns the pods that `kubectl drain --ignore-daemonsets --delete-emptydir-data` would have to
- * remove from a node.
+ * remove from a node. The clients of workloads stay, since they stand for users outside the cluster.
  */
 export async function listDrainedPods(
   api: ApiClient,
@@ -27,7 +28,9 @@ export async function listDrainedPods(
   const { items } = await api.list(Pods, { fieldSelector: `spec.nodeName=${node}` });
   return items.filter(
     (pod) =>
-      drainVerdict(pod) !== "leave" && (onlyNamespaces?.includes(pod.metadata.namespace) ?? true),
+      drainVerdict(pod) !== "leave" &&
+      !pod.metadata.labels?.[EXPERIMENT_LABEL] &&
+      (onlyNamespaces?.includes(pod.metadata.namespace) ?? true),
   );
 }
 
