@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ClusterRoles, type KubeObject, Namespaces, Pods, Services } from "@flotilla/api";
+import {
+  ClusterRoles,
+  type KubeObject,
+  Namespaces,
+  type Pod,
+  Pods,
+  Services,
+  StatefulSets,
+  type Stored,
+} from "@flotilla/api";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
@@ -72,4 +81,46 @@ test("an object that someone has replaced meanwhile is left alone", async () => 
 test("on a cluster that others use, a copy never has the name of a written namespace", async () => {
   const { names } = await deploy([service("free")], () => {}, false);
   assert.deepEqual(names(), ["check-x-1"]);
+});
+
+test("a pod that has no node for a moment doesn't fail a copy that starts slowly", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  const metadata = { name: "db", namespace: "shop" };
+  api.react("patch", Services.resource, () => ({ metadata: {} }));
+  api.seed(StatefulSets, { metadata, spec: { replicas: 1, selector: {}, template: {} } });
+
+  const owner = {
+    apiVersion: "apps/v1",
+    kind: "StatefulSet",
+    name: "db",
+    uid: "",
+    controller: true,
+  };
+  const startMs = clock.monotonic();
+  const listPods = () => {
+    const seconds = (clock.monotonic() - startMs) / 1000;
+    const conditions = [{ type: "Ready", status: seconds > 30 ? "True" : "False" }];
+    const spec = { containers: [], nodeName: seconds > 25 && seconds < 27 ? "" : "worker1" };
+    const status = { phase: "Running", conditions };
+    return [
+      {
+        metadata: { ...metadata, ownerReferences: [owner] },
+        spec,
+        status,
+      } as object as Stored<Pod>,
+    ];
+  };
+  const discoverKinds = async () => [Services] as object as ServedKind[];
+  const signal = new AbortController().signal;
+  const copies = new Copies(
+    { id: "check-x", isTemporary: true },
+    { clock, api, discoverKinds, listPods, note() {}, signal },
+  );
+
+  const [{ workloads }] = await Promise.all([
+    copies.deploy([service("shop")], { isExtra: false, timeoutMs: 60_000 }),
+    clock.advanceAsync(60_000),
+  ]);
+  assert.equal(workloads.length, 1);
 });

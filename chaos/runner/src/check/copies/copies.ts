@@ -237,6 +237,7 @@ export class Copies {
   private async waitUntilReady(placement: Placement, timeoutMs: number): Promise<Copy> {
     const { api, clock, signal } = this.deps;
     const startMs = clock.monotonic();
+    let progressedMs = startMs;
 
     for (; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
       signal.throwIfAborted();
@@ -253,7 +254,9 @@ export class Copies {
       if (workloads.length > 0 && missing.length === 0) return { placement, workloads };
 
       const waitedMs = clock.monotonic() - startMs;
-      const isFinal = waitedMs > STUCK_MS && (pods.length === 0 || pods.some(isStuck));
+      // A StatefulSet's next pod has no node for a moment, however long the others have taken.
+      if (pods.length > 0 && !pods.some(isStuck)) progressedMs = clock.monotonic();
+      const isFinal = clock.monotonic() - progressedMs > STUCK_MS;
       if (!isFinal && waitedMs < timeoutMs) continue;
       const problem =
         workloads.length > 0
@@ -309,7 +312,7 @@ const listStatuses = ({ status }: Pod) => [
   ...(status?.containerStatuses ?? []),
 ];
 
-const countRestarts = (pod: Pod): number =>
+export const countRestarts = (pod: Pod): number =>
   Math.max(0, ...listStatuses(pod).map(({ restartCount }) => restartCount));
 
 const isStuck = (pod: Pod): boolean =>

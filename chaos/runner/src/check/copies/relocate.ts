@@ -16,7 +16,7 @@ import { listRules, type Placement, placeHost, placeNamespace } from "../model/a
 
 /** Fields that name something other than a host. */
 const NOT_ADDRESSES = ["name", "key", "path", "subPath", "mountPath", "image", "secretName"];
-const NAMESPACE_FIELDS = ["namespace", "kubernetes.io/metadata.name"];
+const NAMESPACE_FIELDS = ["namespace", "namespaces", "kubernetes.io/metadata.name"];
 const DATA_FIELDS = ["data", "stringData"];
 
 type GatewayRoute = KubeObject & { spec?: { parentRefs?: { namespace?: string }[] } };
