@@ -1,23 +1,15 @@
-import {
-  DaemonSets,
-  Deployments,
-  matchesLabels,
-  type Service,
-  StatefulSets,
-  type Stored,
-} from "@flotilla/api";
+import type { Service, Stored } from "@flotilla/api";
 import { hasLength } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { FaultName } from "@flotilla/faults";
+import { readWorkloads } from "../check/copies/workloads.ts";
+import { requestService } from "../check/plan/entry-points.ts";
+import { writeExperiment } from "../experiment/write.ts";
 import { isOperation, OPERATION_ACTIONS } from "../kinds/operation.ts";
 import { guessProtocol } from "../kinds/protocols.ts";
-import { describeAction, describeSubject, podFault, writeExperiment } from "./compose.ts";
+import type { WorkloadRef } from "../kinds/workload-ref.ts";
+import { describeAction, describeSubject, podFault } from "./compose.ts";
 import { type Inventory, readInventory } from "./inventory.ts";
-
-interface Workload {
-  kind: "Deployment" | "StatefulSet" | "DaemonSet";
-  name: string;
-}
 
 /** A user's application: a Service and the workloads behind it, or a single workload. */
 export interface App {
@@ -27,7 +19,7 @@ export interface App {
   namespace: string;
   /** The labels of the pods to hit. */
   labels: Record<string, string>;
-  workloads: Workload[];
+  workloads: WorkloadRef[];
   /** Where HTTP requests can be sent, or why there is no such port. */
   http: HttpPort | { whyNot: string };
   inventory: Inventory;
@@ -59,12 +51,12 @@ export const APP_ACTIONS: FaultName[] = [
   ...OPERATION_ACTIONS,
 ];
 
-function httpPortOf({ metadata, spec }: Stored<Service>): App["http"] {
-  const service = metadata.name;
-  const { clusterIP = "None", ports = [] } = spec ?? {};
+function httpPortOf(found: Stored<Service>): App["http"] {
+  const service = found.metadata.name;
+  const { clusterIP = "None", ports = [] } = found.spec ?? {};
   if (clusterIP === "None") return { whyNot: `the Service ${service} is headless` };
-  const found = ports.find((port) => guessProtocol(port) === "http");
-  if (found) return { service, port: found.port };
+  const request = requestService(found);
+  if (request) return { service, port: request.backend.port };
   const others = ports.map((port) => `${port.port} is ${guessProtocol(port)}`).join(", ");
   return {
     whyNot: `the Service ${service} has no HTTP port (${others}; if that is wrong, set appProtocol: http on the port)`,
@@ -76,15 +68,7 @@ function httpPortOf({ metadata, spec }: Stored<Service>): App["http"] {
  * the same name, it means the Service.
  */
 export async function findApps(api: ApiClient, namespace: string): Promise<Record<string, App>> {
-  const lists = [Deployments, StatefulSets, DaemonSets].map(async (type) => {
-    const { items } = await api.list(type as typeof Deployments, { namespace });
-    return items.map(({ metadata, spec }) => ({
-      workload: { kind: type.kind as Workload["kind"], name: metadata.name },
-      labels: spec?.template.metadata?.labels ?? {},
-    }));
-  });
-  const workloads = (await Promise.all(lists)).flat();
-
+  const workloads = await readWorkloads(api, { namespaces: new Map([[namespace, namespace]]) });
   const inventory = await readInventory(api, namespace);
   const services = inventory.services.flatMap((service): App[] => {
     const name = service.metadata.name;
@@ -92,9 +76,9 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
     // A Service without a selector has no known pods.
     if (Object.keys(selector).length === 0) return [];
 
-    const behind = workloads
-      .filter(({ labels }) => matchesLabels(selector, labels))
-      .map(({ workload }) => workload);
+    const behind = workloads.filter(({ services }) =>
+      services.some(({ metadata }) => metadata.name === name),
+    );
     return [
       {
         name,
@@ -108,14 +92,14 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
     ];
   });
 
-  const byWorkload = workloads.map(({ workload, labels }): App => {
+  const byWorkload = workloads.map((workload): App => {
     const selectingServices = services.filter(({ workloads }) => workloads.includes(workload));
     const { kind, name } = workload;
     return {
       name,
       text: `${kind} ${name}`,
       namespace,
-      labels,
+      labels: workload.object.spec.template.metadata?.labels ?? {},
       workloads: [workload],
       http: onlyHttpPort(selectingServices),
       inventory,
@@ -159,10 +143,7 @@ export function composeApp({
   const { namespace, labels, workloads, http } = app;
   const isReplaced = action === "pod-kill" && workloads.some(({ kind }) => kind !== "DaemonSet");
 
-  const ready = workloads.map((workload) => ({
-    name: workload.name,
-    ready: { ...workload, namespace },
-  }));
+  const ready = workloads.map(({ kind, name }) => ({ name, ready: { kind, name, namespace } }));
   const pods = {
     name: "pods",
     ready: {

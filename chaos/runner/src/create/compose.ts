@@ -1,9 +1,8 @@
-import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
 import { assert } from "@flotilla/base";
 import { FAULTS, type FaultName } from "@flotilla/faults";
-import { stringify } from "yaml";
+import { workflow, writeExperiment } from "../experiment/write.ts";
 import { isOperation } from "../kinds/operation.ts";
-import { buildTemplate, type FaultTemplate } from "../kinds/templates.ts";
+import { buildTemplate } from "../kinds/templates.ts";
 
 /** The answers to `flotilla chaos new` when the target is a cluster component. */
 export interface Answers {
@@ -107,21 +106,6 @@ export function compose(answers: Answers): string {
     expect: { recovery, ...expect },
   });
 }
-
-export const writeExperiment = (name: string, spec: object): string =>
-  stringify(
-    { apiVersion: "flotilla.dev/v1alpha1", kind: "Experiment", metadata: { name }, spec },
-    { ...KUBERNETES_YAML, aliasDuplicateObjects: false, lineWidth: 0 },
-  );
-
-/**
- * A workflow with a single fault.
- * @param duration "" for an instantaneous fault
- */
-export const workflow = (duration: string, { templateType, ...fields }: FaultTemplate) => ({
-  entry: "break",
-  templates: [{ name: "break", templateType, ...(duration && { deadline: duration }), ...fields }],
-});
 
 /** Injects a fault into one of the selected pods. */
 export const podFault = (action: FaultName, duration: string, selector: object): object =>

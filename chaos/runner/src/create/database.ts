@@ -1,11 +1,12 @@
 // The experiment for an application in which a database or message broker was recognized.
 import { formatLabelSelector } from "@flotilla/api";
 import type { FaultName } from "@flotilla/faults";
+import { workflow, writeExperiment } from "../experiment/write.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import { API_SERVICE } from "../kinds/network/peers.ts";
 import { buildTemplate } from "../kinds/templates.ts";
 import { APP_ACTIONS, type App } from "./app.ts";
-import { describeAction, describeSubject, podFault, workflow, writeExperiment } from "./compose.ts";
+import { describeAction, describeSubject, podFault } from "./compose.ts";
 import type { Recognized } from "./recognize.ts";
 
 export interface DatabaseAnswers {

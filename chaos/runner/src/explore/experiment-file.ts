@@ -1,9 +1,9 @@
 import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
 import { formatDuration } from "@flotilla/base";
 import { parse } from "yaml";
-import { writeExperiment } from "../create/compose.ts";
 import { readExperimentWithoutFaults } from "../experiment/read.ts";
 import type { ExperimentWithoutFaults } from "../experiment/types.ts";
+import { writeExperiment } from "../experiment/write.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import { buildWorkflow, type FaultSchedule, lengthSeconds, scheduleText } from "./schedule.ts";
 

@@ -107,7 +107,7 @@ const listServices = (workloads: readonly Workload[]): Service[] => [
 ];
 
 /** Returns a request for "/", unless the Service has no cluster IP or no such port. */
-function requestService({ metadata, spec }: Service, number?: number): Request | undefined {
+export function requestService({ metadata, spec }: Service, number?: number): Request | undefined {
   const { namespace = "", name = "" } = metadata;
   const { port } =
     spec?.ports?.find((each) => (number ? each.port === number : guessProtocol(each) === "http")) ??

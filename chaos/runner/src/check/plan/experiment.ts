@@ -1,7 +1,7 @@
 // Writes a scenario as an ordinary experiment. Pure.
 import { matchesLabelSelector, type Probe } from "@flotilla/api";
 import { assert, formatDuration } from "@flotilla/base";
-import { workflow, writeExperiment } from "../../create/compose.ts";
+import { workflow, writeExperiment } from "../../experiment/write.ts";
 import { durationToMs } from "../../kinds/duration.ts";
 import type { PodSelector } from "../../kinds/selector.ts";
 import { buildTemplate, type FaultTemplate } from "../../kinds/templates.ts";

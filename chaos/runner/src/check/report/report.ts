@@ -1,8 +1,8 @@
 // What all formats of the report have in common.
 import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
 import { stringify } from "yaml";
-import { formatCount } from "../../explore/search.ts";
 import type { Verdict } from "../../measure/verdict.ts";
+import { formatCount } from "../../report/count.ts";
 import type { Patch } from "../diagnoses/diagnosis.ts";
 import { type Finding, listFlaws, type ScenarioResult } from "../run/result.ts";
 
