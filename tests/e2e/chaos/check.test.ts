@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
+import { parseAllDocuments, stringify } from "yaml";
 import { TestCluster } from "../../support/cluster.ts";
 import { saveNodeImage } from "../../support/images.ts";
 import { ROOT } from "../../support/run.ts";
@@ -33,6 +34,18 @@ const FLAWS: Record<string, [scenario: string, hasPatch: boolean]> = {
   "no-client-timeout": ["dependency-slow", false],
   "no-reconnection": ["dependency-down", false],
 };
+
+const GATEWAY = `
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: shop}
+spec: {gatewayClassName: flotilla, listeners: [{name: http, protocol: HTTP, port: 80}]}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: web}
+spec: {parentRefs: [{name: shop}], rules: [{backendRefs: [{name: web, port: 80}]}]}
+`;
 
 describe("flotilla check", () => {
   const cluster = new TestCluster("check");
@@ -126,6 +139,26 @@ describe("flotilla check", () => {
     await cluster.kubectl("rollout", "status", "deployment/web");
     const { code, stdout } = await runExperiment();
     assert.equal(code, 0, stdout);
+  });
+
+  test("a StatefulSet behind a Gateway and a DaemonSet are checked", async () => {
+    const objects = parseAllDocuments(await cluster.kubectl("kustomize", REPAIRED)).map((each) =>
+      each.toJS(),
+    );
+    for (const object of objects.filter(({ kind }) => kind === "Deployment")) {
+      const { spec } = object;
+      object.kind = object.metadata.name === "web" ? "StatefulSet" : "DaemonSet";
+      delete spec.template.spec.topologySpreadConstraints;
+      if (object.kind === "DaemonSet") delete spec.replicas;
+      else delete spec.template.spec.containers[0].lifecycle;
+    }
+    const file = join(cluster.home, "kinds.yaml");
+    writeFileSync(file, [...objects.map((each) => stringify(each)), GATEWAY].join("\n---\n"));
+
+    const { ids, report, stderr } = await check(file, "--scenario=rollout");
+    assert.match(report.plan.Requests, /through the Gateway/, stderr);
+    assert.deepEqual([ids, report.scenarios.length], [["no-prestop-web"], 2], stderr);
+    assert.equal(report.findings[0].proof.after.verdict, "passed", stderr);
   });
 
   test("an interruption during a drain leaves the cluster as it was", async () => {
