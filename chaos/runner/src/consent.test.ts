@@ -195,6 +195,7 @@ users: [{name: a, user: {}}]`,
     file,
     output: join(dir, "found.yaml"),
     durationMs: 1,
+    maxLanes: 1,
     isVerbose: false,
     command: "",
   };

@@ -172,6 +172,11 @@ await runMain(
       default: "",
       help: "an experiment file for which to search for failing faults, instead of running it",
     },
+    parallel: {
+      type: "int",
+      default: 1,
+      help: "with --explore: how many schedules may run at once",
+    },
     verbose: { type: "bool", default: false, help: "with --explore: print the events of each run" },
     experiment: {
       type: "string",
@@ -323,6 +328,7 @@ await runMain(
       file: flags.explore,
       output: flags.output,
       durationMs: durationToMs(flags.for),
+      maxLanes: flags.parallel,
       isVerbose: flags.verbose,
       command: flags.command,
     };

@@ -5,6 +5,7 @@ import { errorMessage, randomInt, rfc3339 } from "@flotilla/base";
 import type { Component } from "@flotilla/process";
 import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { replaceFile } from "@flotilla/process/replace-file.ts";
+import { VolumeFault } from "@flotilla/rpc/control";
 import {
   type ChaosConfig,
   type ChaosDeps,
@@ -15,18 +16,21 @@ import {
 import { requireConsent } from "../consent.ts";
 import { EXIT_CODES } from "../measure/verdict.ts";
 import { fidelity, findCaveat } from "../report/conditions.ts";
+import { formatCount } from "../report/count.ts";
 import { writeReport } from "../reports/files.ts";
 import { lastLog } from "../run/last-log.ts";
 import { lastView } from "../run/last-view.ts";
+import { LeasedFault } from "../run/leased-fault.ts";
 import { runInProxyMode } from "../run/proxy-mode.ts";
 import type { Outcome } from "../run/run-all.ts";
 import { SEEDS } from "../run/run-all.ts";
 import { UndoSnapshots } from "../run/undo-snapshots.ts";
 import { type FileOutcome, runFile } from "../run-file.ts";
-import { buildCatalog, type CatalogFault } from "./catalog.ts";
+import { buildCatalog, type CatalogFault, touchesNodes } from "./catalog.ts";
 import { readSource, type Source } from "./experiment-file.ts";
-import { formatCount, search } from "./search.ts";
-import { findTargetGroups } from "./targets.ts";
+import { Lanes, type LanesDeps } from "./lanes.ts";
+import { search } from "./search.ts";
+import { findTargetGroups, type TargetGroup } from "./targets.ts";
 
 export interface ExploreConfig extends Omit<ChaosConfig, "files"> {
   file: string;
@@ -36,6 +40,8 @@ export interface ExploreConfig extends Omit<ChaosConfig, "files"> {
    */
   output: string;
   durationMs: number;
+  /** How many schedules may run at once. */
+  maxLanes: number;
   /** Whether to print the events of each run. */
   isVerbose: boolean;
   /** The command that runs an experiment, without the file. */
@@ -125,6 +131,25 @@ async function searchAndReport(
     print: printEvents,
     privilegedRoles,
   };
+
+  // Each experiment follows the logs of its pods, which would use up one client's connections.
+  const runOnCopy: LanesDeps["run"] = async (lane, experiment, text) => {
+    const own = connectCluster(clock, config, {});
+    const print = (line: string) => printEvents(`[${lane}] ${line}`);
+    const showInDashboard = lane === 1 ? runDeps.showInDashboard : () => {};
+    const file = { path: output, text, experiment };
+    const result = await runFile(file, { ...runDeps, ...own, print, showInDashboard }).finally(
+      own.close,
+    );
+    first ??= result.outcome;
+    return result;
+  };
+  const lanes = await openLanes(source, catalog, config, {
+    ...deps,
+    run: runOnCopy,
+    readFile: (path) => readFileSync(resolve(dirname(output), path), "utf8"),
+  });
+
   const unregister = publishProcessRecord(config.running, {
     experiment: metadata.name,
     since: rfc3339(clock.now()),
@@ -140,6 +165,7 @@ async function searchAndReport(
     },
     {
       ...deps,
+      lanes,
       async run(experiment, text) {
         const result = await runFile({ path: output, text, experiment }, runDeps);
         first ??= result.outcome;
@@ -154,7 +180,10 @@ async function searchAndReport(
         failed = result;
       },
     },
-  ).finally(unregister);
+  ).finally(async () => {
+    await lanes?.close();
+    unregister();
+  });
   if (first) printConditions(first, print);
 
   if (failed) {
@@ -172,6 +201,25 @@ async function searchAndReport(
   return EXIT_CODES[verdict];
 }
 
+async function openLanes(
+  { experiment }: Source,
+  catalog: readonly CatalogFault[],
+  { maxLanes }: ExploreConfig,
+  deps: LanesDeps,
+): Promise<Lanes | undefined> {
+  if (maxLanes === 1 || catalog.every(touchesNodes)) return undefined;
+
+  const lanes = await Lanes.open(experiment, maxLanes, deps).catch(errorMessage);
+  if (typeof lanes === "string") {
+    deps.print(`Running one schedule at a time, because ${lanes}\n`);
+    return undefined;
+  }
+  deps.print(
+    `Deploying ${lanes.count} copies of the application with empty volumes, to run schedules in parallel\n`,
+  );
+  return lanes;
+}
+
 /** Prints what holds for all runs, and so leaves out what one of them has measured. */
 function printConditions(outcome: Outcome, print: Deps["print"]): void {
   const caveat = findCaveat(outcome);
@@ -180,15 +228,13 @@ function printConditions(outcome: Outcome, print: Deps["print"]): void {
 }
 
 /** @throws Error if there are none */
-async function findFaults(
-  { experiment: { spec } }: Source,
-  { api, control, print }: Deps,
-): Promise<CatalogFault[]> {
+async function findFaults({ experiment: { spec } }: Source, deps: Deps): Promise<CatalogFault[]> {
+  const { api, control, print } = deps;
   const [pods, { components }] = await Promise.all([api.list(Pods), control.status()]);
   const groups = findTargetGroups(spec, pods.items, components);
   for (const { name, size, nodes } of groups)
     print(`Target ${name}: ${formatCount(size, "pod")} on ${nodes.join(", ")}\n`);
-  const catalog = buildCatalog(groups, spec.explore.actions);
+  const catalog = buildCatalog(await omitUnusableVolumes(groups, deps), spec.explore.actions);
   if (catalog.length === 0)
     throw new Error("none of spec.explore.actions applies to these targets");
   print(
@@ -197,19 +243,38 @@ async function findFaults(
   return catalog;
 }
 
+/** Asks a node whether it can inject disk faults, by preparing the volume of no container. */
+async function omitUnusableVolumes(
+  groups: TargetGroup[],
+  { clock, control, print }: Deps,
+): Promise<TargetGroup[]> {
+  const [node] =
+    groups.find(({ volumes, component }) => volumes.length > 0 && !component)?.nodes ?? [];
+  if (!node) return groups;
+
+  try {
+    const fault = { kind: { $case: "volume", value: VolumeFault.create({ node }) } } as const;
+    await (await LeasedFault.begin(control, clock, fault, "explore")).release();
+    return groups;
+  } catch (error) {
+    print(`Drawing no disk faults, because ${errorMessage(error)}\n`);
+    return groups.map((group) => (group.component ? group : { ...group, volumes: [] }));
+  }
+}
+
 async function saveSnapshot(
   experiment: string,
   { clock, control, print, signal }: Deps,
 ): Promise<string> {
   const name = `explore-${experiment.slice(0, MAX_SNAPSHOT_STEM)}-${rfc3339(clock.now()).replaceAll(/[-:]/g, "")}`;
-  print(`Saving the snapshot ${name}, from which each run starts\n`);
+  print(`Saving the snapshot ${name}\n`);
   await control.saveSnapshot(name, signal);
   return name;
 }
 
 function restore(snapshot: string, { control, print, signal }: Deps): Promise<void> {
   print(`Restoring the snapshot ${snapshot}\n`);
-  return control.restoreSnapshot(snapshot, signal);
+  return control.restoreSnapshot(snapshot, signal, (text) => print(`${text}\n`));
 }
 
 /**

@@ -32,6 +32,10 @@ const DELAY = { latency: "300ms", jitter: "100ms" };
 
 export const isInstant = ({ action }: CatalogFault): boolean => FAULTS[action].isInstant === true;
 
+/** Whether a fault also hits the pods of other namespaces. */
+export const touchesNodes = ({ action }: CatalogFault): boolean =>
+  action === "power-off" || action === "drain";
+
 function createFault(
   action: ExploreAction,
   text: string,
@@ -51,6 +55,7 @@ export function buildCatalog(
     ...podFaults(group),
     ...networkFaults(group),
     ...shapeFaults(group),
+    ...diskFaults(group),
     ...powerFaults(group),
     ...operations(group),
   ]);
@@ -176,6 +181,24 @@ function shapeFaults({ name, selector, size, roles }: TargetGroup): CatalogFault
     );
     return [createFault("partition", `partition ${name} ${text}`, false, fields), ...around];
   });
+}
+
+function diskFaults(group: TargetGroup): CatalogFault[] {
+  return singleAims(group).flatMap(({ text, needsLeader, pods }) =>
+    group.volumes.flatMap((volumePath) => {
+      const fault = (action: ExploreAction, verb: string, fields = {}) =>
+        createFault(action, `${verb} ${volumePath} of ${text}`, needsLeader, {
+          ...pods,
+          volumePath,
+          ...fields,
+        });
+      return [
+        fault("slow-disk", "delay fsync in", { methods: ["fsync"] }),
+        fault("disk-errors", "fail fsync in"),
+        fault("disk-full", "fill"),
+      ];
+    }),
+  );
 }
 
 function powerFaults({ nodes, roles }: TargetGroup): CatalogFault[] {

@@ -13,21 +13,28 @@ const OVERLAP_PROBABILITY = 0.5;
 /** Most faults should outlast a failover, but some should end in the middle of one. */
 const SHORT_PROBABILITY = 0.25;
 
-/** An endless sequence of schedules, which depends only on the arguments. */
+/**
+ * An endless sequence of schedules, which depends only on the arguments.
+ * @param finalFaults if there are any, each schedule ends with one of these
+ */
 export function* drawSchedules(
   catalog: readonly CatalogFault[],
   limits: DrawLimits,
   seed: number,
+  finalFaults: readonly CatalogFault[] = [],
 ): Generator<FaultSchedule, never> {
   assert(catalog.length > 0, "there are faults to draw");
   const random = seededRandom(seed);
   const faults = drawFaults(catalog, random);
+  const finals = finalFaults.length > 0 ? drawFaults(finalFaults, random) : faults;
   for (;;) {
-    // Restoring the snapshot takes longer than a fault, so short schedules would waste time.
+    // Preparing and checking a run takes longer than a fault, so short schedules would waste time.
     const count = upperHalf(random, limits.maxFaults);
     const schedule: ScheduledFault[] = [];
-    while (schedule.length < count)
-      schedule.push(drawTiming(faults.next().value, schedule.at(-1), limits, random));
+    while (schedule.length < count) {
+      const fault = (schedule.length < count - 1 ? faults : finals).next().value;
+      schedule.push(drawTiming(fault, schedule.at(-1), limits, random));
+    }
     yield schedule;
   }
 }

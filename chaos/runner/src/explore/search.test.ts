@@ -2,13 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Pods } from "@flotilla/api";
-import { writeExperiment } from "../create/compose.ts";
+import { sleep } from "@flotilla/base";
 import { readExperiment } from "../experiment/read.ts";
+import { workflow, writeExperiment } from "../experiment/write.ts";
+import { buildTemplate } from "../kinds/templates.ts";
 import { SimulatedCluster } from "../testing/simulated-cluster.ts";
 import type { Behavior } from "../testing/simulated-database.ts";
 import { buildCatalog } from "./catalog.ts";
 import { readSource } from "./experiment-file.ts";
-import { search } from "./search.ts";
+import { type SearchLanes, search } from "./search.ts";
 import { findTargetGroups } from "./targets.ts";
 
 const SPEC = {
@@ -37,7 +39,7 @@ function withBug(behavior: Behavior = "lose"): SimulatedCluster & { runs: number
   return cluster;
 }
 
-async function explore(cluster: SimulatedCluster, onKeep = () => {}) {
+async function explore(cluster: SimulatedCluster, onKeep = () => {}, lanes?: SearchLanes) {
   const source = readSource(writeExperiment("test", SPEC), "test.yaml", (path) => path);
   const { spec } = source.experiment;
   const catalog = buildCatalog(
@@ -51,6 +53,7 @@ async function explore(cluster: SimulatedCluster, onKeep = () => {}) {
     { source, catalog, snapshot: "saved", seed: 1, durationMs: 30_000, repeats: 2 },
     {
       clock: cluster.clock,
+      lanes,
       run: async (experiment) => ({ outcome: await cluster.start(experiment), sources: [] }),
       keep(file) {
         files.push(file);
@@ -149,4 +152,59 @@ test("the search gives up if runs keep ending before their first fault", async (
     output,
     /inconclusive: the disk is full\n\nABORTED: 3 runs in a row ended before their first fault/,
   );
+});
+
+/** Two copies, on which each run takes two seconds and has the outcome of a run on `copy`. */
+async function createLanes(cluster: SimulatedCluster, copy: SimulatedCluster) {
+  const selector = { labelSelectors: { app: "web" } };
+  const faults = workflow("4s", buildTemplate("pause", "pods", { mode: "one", selector }));
+  const text = writeExperiment("test", { ...SPEC, faults, expect: {} });
+  const outcome = await copy.complete(copy.start(readExperiment(text, "test.yaml")));
+
+  const run: SearchLanes["run"] = async (_, { spec }) => {
+    assert.doesNotMatch(JSON.stringify([spec.faults, spec.snapshot]), /power-off|saved/);
+    await sleep(cluster.clock, 2000);
+    return { outcome, sources: [] };
+  };
+  return { count: 2, run, async clear() {} };
+}
+
+test("faults of pods run in parallel, and one of a node is confirmed from the snapshot", async () => {
+  const cluster = withBug();
+  const lanes = await createLanes(cluster, withBug("work"));
+  const { verdict, output } = await explore(cluster, undefined, lanes);
+
+  assert.equal(verdict, "failed");
+  assert.match(output, /^ +2s {2}Schedule 2, on copy 2:/m);
+  assert.match(
+    output,
+    /Schedule 3, on the original:.* failed: .*Confirming schedule 3 alone:.* failed: /s,
+  );
+  assert.match(output, /in schedule 3 of seed 1/);
+});
+
+test("lost writes that only occur on a copy are neither reported as a failure nor as a pass", async () => {
+  const cluster = withBug("work");
+  const copy = new SimulatedCluster();
+  copy.database.behavior = () => (copy.state === "faulty" ? "lose" : "work");
+  const { verdict, files, output } = await explore(
+    cluster,
+    undefined,
+    await createLanes(cluster, copy),
+  );
+
+  assert.deepEqual([verdict, files, cluster.runs], ["inconclusive", [], 6]);
+  assert.match(output, /no failure was confirmed .*Not confirmed alone: in schedule 1, .* lost/s);
+});
+
+test("the search continues alone if a copy doesn't start", async () => {
+  const lanes = {
+    count: 2,
+    run: () => Promise.reject(new Error("it is not ready")),
+    async clear() {},
+  };
+  const { verdict, output } = await explore(withBug(), undefined, lanes);
+
+  assert.equal(verdict, "failed");
+  assert.match(output, /Copy 1 doesn't work: it is not ready.*one schedule at a time/s);
 });

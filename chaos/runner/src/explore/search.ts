@@ -1,10 +1,11 @@
-import { type Clock, formatDuration } from "@flotilla/base";
+import { type Clock, errorMessage, formatDuration } from "@flotilla/base";
 import { readExperiment } from "../experiment/read.ts";
 import type { Experiment } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Verdict } from "../measure/verdict.ts";
+import { formatCount } from "../report/count.ts";
 import type { FileOutcome } from "../run-file.ts";
-import type { CatalogFault } from "./catalog.ts";
+import { type CatalogFault, touchesNodes } from "./catalog.ts";
 import { drawSchedules } from "./draw.ts";
 import { experimentFile, type Source } from "./experiment-file.ts";
 import { type FaultSchedule, scheduleLines } from "./schedule.ts";
@@ -22,8 +23,22 @@ export interface SearchConfig {
   repeats: number;
 }
 
+/** Copies of the application, on which schedules run at the same time. */
+export interface SearchLanes {
+  count: number;
+  /**
+   * @param lane from 1 to `count`
+   * @throws Error if its copy doesn't start
+   */
+  run(lane: number, experiment: Experiment, text: string): Promise<FileOutcome>;
+  /** Deletes the copies. A later run deploys another. */
+  clear(): Promise<void>;
+}
+
 export interface SearchDeps {
   clock: Clock;
+  /** Without any, each schedule runs alone. */
+  lanes?: SearchLanes | undefined;
   /**
    * Performs the experiment's only run.
    * @param text its file
@@ -38,20 +53,33 @@ export interface SearchDeps {
   signal: AbortSignal;
 }
 
-/** A schedule that has failed. */
-interface Found {
+/** A schedule with the seed of its run, and its position among all that were drawn. */
+interface Drawn {
   schedule: FaultSchedule;
   seed: number;
+  number: number;
+}
+
+/** A schedule that has failed. */
+interface Found extends Drawn {
   failure: Failure;
   result: FileOutcome;
 }
 
+interface TrialResult {
+  trial: Trial;
+  result: FileOutcome;
+}
+
+type Schedules = Generator<FaultSchedule, never>;
+
 const MAX_SHRINK_RUNS = 30;
+/** For each schedule with a fault of a node, which keeps all lanes waiting. */
+const SCHEDULES_PER_LANE = 4;
+/** Incorrect data often depends on timing, so it gets more than one chance to reappear. */
+const MAX_CONFIRMATIONS = 3;
 /** If this many runs in a row end before their first fault, the next ones would too. */
 const MAX_FALSE_STARTS = 3;
-
-export const formatCount = (count: number, noun: string): string =>
-  `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 /**
  * Runs schedules until one fails, shrinks that one, and repeats it. Prints its progress and a
@@ -67,7 +95,16 @@ class Search {
   private readonly startMs: number;
   /** Of the schedules that were drawn. */
   private readonly totals = { passed: 0, inconclusive: 0, passedFaults: 0 };
+  /**
+   * The failures that haven't occurred alone. An outage is dismissed if its schedule passes then,
+   * since the other runs may have caused it. They can't cause incorrect data.
+   */
+  private readonly unconfirmed = new Map<Found, "dismissed" | "undecided">();
+  private hasHitNodes = false;
+  private drawnCount = 0;
   private falseStarts = 0;
+  /** Whether the application itself is as in the snapshot, or has passed all runs since. */
+  private isOriginalIntact = true;
 
   constructor(config: SearchConfig, deps: SearchDeps) {
     this.config = config;
@@ -81,12 +118,12 @@ class Search {
     const foundAfter = this.elapsed();
     const { smallest, caveat } = await this.shrinkFailure(first);
     const reproduction = await this.repeat(smallest);
-    const { passed, inconclusive } = this.totals;
     const lines = [
-      `Found after ${foundAfter}, in schedule ${passed + inconclusive + 1} of seed ${this.config.seed}`,
+      `Found after ${foundAfter}, in schedule ${first.number} of seed ${this.config.seed}`,
       `The smallest schedule that failed${caveat ? ` (${caveat})` : ""}:`,
       ...scheduleLines(smallest.schedule).map((line) => `  ${line}`),
       reproduction,
+      ...this.listUnconfirmed(),
     ];
     this.deps.print(
       `\nFAILED: ${smallest.failure.reason}\n${lines.map((line) => `  ${line}\n`).join("")}`,
@@ -96,27 +133,149 @@ class Search {
   }
 
   private async findFailure(): Promise<Found | undefined> {
-    const { catalog, source, durationMs } = this.config;
-    const { maxFaults, maxDuration } = source.experiment.spec.explore;
-    const schedules = drawSchedules(
-      catalog,
-      { maxFaults, maxDurationSeconds: Math.floor(durationToMs(maxDuration) / 1000) },
-      this.config.seed,
-    );
-    for (
-      let i = 0;
-      !this.isStopped() && this.deps.clock.monotonic() - this.startMs < durationMs;
-      i++
-    ) {
-      const schedule = schedules.next().value;
-      const seed = this.config.seed + i;
-      const { trial, result } = await this.run(`Schedule ${i + 1}`, schedule, seed);
-      if (trial.verdict === "failed")
-        return this.keep({ schedule, seed, failure: trial.failures[0], result });
-      this.totals[trial.verdict]++;
-      if (trial.verdict === "passed") this.totals.passedFaults += schedule.length;
+    const { lanes } = this.deps;
+    let found = lanes && (await this.searchInParallel(lanes));
+
+    // Also if the copies have stopped working.
+    const schedules = this.drawFrom(this.config.catalog);
+    while (!found && this.hasTime()) found = await this.runAlone(this.draw(schedules));
+    return found && this.keep(found);
+  }
+
+  /**
+   *   copy 1     | pods | pods | pods | pods |       |
+   *   copy 2     | pods | pods | pods | pods |       | …
+   *   original   |                           | nodes |
+   *
+   * These runs disturb each other, and don't start from the snapshot. So a failure only counts once
+   * it has occurred alone.
+   */
+  private async searchInParallel(lanes: SearchLanes): Promise<Found | undefined> {
+    const { catalog } = this.config;
+    const onPods = catalog.filter((fault) => !touchesNodes(fault));
+    const onNodes = catalog.filter(touchesNodes);
+    const podSchedules = this.drawFrom(onPods);
+    const nodeSchedules = onNodes.length > 0 && this.drawFrom(catalog, onNodes);
+
+    // The first round is short, so that a short search also has a fault of a node.
+    for (let perLane = 1; this.hasTime(); perLane = SCHEDULES_PER_LANE) {
+      const quota = nodeSchedules ? lanes.count * perLane : Infinity;
+      const { suspects, problem } = await this.runOnCopies(lanes, podSchedules, quota);
+      const found = await this.confirmAny(suspects);
+      if (found) return found;
+
+      if (problem && this.hasTime())
+        this.print(`Continuing with one schedule at a time, because ${problem}`);
+      if (problem) break;
+
+      const onNode =
+        nodeSchedules && this.hasTime() && (await this.runOnOriginal(this.draw(nodeSchedules)));
+      if (onNode) return onNode;
     }
     return undefined;
+  }
+
+  /** Runs up to `quota` schedules, and starts no more once one has failed. */
+  private async runOnCopies(lanes: SearchLanes, schedules: Schedules, quota: number) {
+    const suspects: Found[] = [];
+    let problem: string | undefined;
+    let falseStarts = 0;
+    let left = quota;
+
+    const work = async (lane: number) => {
+      while (left-- > 0 && suspects.length === 0 && !problem && this.hasTime()) {
+        const drawn = this.draw(schedules);
+        const { experiment, text } = this.prepare(drawn);
+        experiment.spec.snapshot = undefined;
+        const result = await lanes.run(lane, experiment, text);
+
+        const trial = classifyTrial(result.outcome);
+        this.printSchedule(`Schedule ${drawn.number}, on copy ${lane}`, drawn, trialText(trial));
+        const suspect = this.count(drawn, { trial, result });
+        if (suspect) suspects.push(suspect);
+
+        falseStarts = hasInjected(result) ? 0 : falseStarts + 1;
+        if (falseStarts >= MAX_FALSE_STARTS)
+          problem = "runs on copies end before their first fault";
+      }
+    };
+    const numbers = Array.from({ length: lanes.count }, (_, i) => i + 1);
+    await Promise.all(
+      numbers.map((lane) =>
+        work(lane).catch((error) => {
+          if (this.deps.signal.aborted) return;
+          this.print(`Copy ${lane} doesn't work: ${errorMessage(error)}`);
+          problem = "a copy has failed";
+        }),
+      ),
+    );
+
+    // Incorrect data is worse than an outage.
+    suspects.sort((a, b) => Number(isOutage(a)) - Number(isOutage(b)));
+    return { suspects, problem };
+  }
+
+  private async runAlone(drawn: Drawn): Promise<Found | undefined> {
+    return this.count(drawn, await this.run(`Schedule ${drawn.number}`, drawn));
+  }
+
+  /** Only restores the snapshot if it has to, because that deletes the copies. */
+  private async runOnOriginal(drawn: Drawn): Promise<Found | undefined> {
+    if (!this.isOriginalIntact) return this.runAlone(drawn);
+
+    const title = `Schedule ${drawn.number}, on the original`;
+    const suspect = this.count(drawn, await this.run(title, drawn, { restores: false }));
+    return suspect && this.confirmAny([suspect]);
+  }
+
+  /** Resolves to the first failure that occurs again, or else to any other of these runs. */
+  private async confirmAny(suspects: readonly Found[]): Promise<Found | undefined> {
+    let other: Found | undefined;
+    for (const suspect of suspects) this.unconfirmed.set(suspect, "undecided");
+
+    for (const suspect of suspects) {
+      for (let i = 0; i < MAX_CONFIRMATIONS && !this.isStopped(); i++) {
+        const { trial, result } = await this.run(
+          `Confirming schedule ${suspect.number} alone`,
+          suspect,
+        );
+        if (trial.verdict === "failed") {
+          const found = {
+            ...suspect,
+            failure: sameFailure(trial, suspect) ?? trial.failures[0],
+            result,
+          };
+          if (isOutage(suspect) || found.failure.kind === suspect.failure.kind) {
+            this.unconfirmed.delete(suspect);
+            return found;
+          }
+          other ??= found;
+        } else if (trial.verdict === "passed" && isOutage(suspect)) {
+          this.unconfirmed.set(suspect, "dismissed");
+          break;
+        }
+      }
+    }
+    return other;
+  }
+
+  /** Adds a drawn schedule to the totals, unless it has failed. */
+  private count(drawn: Drawn, { trial, result }: TrialResult): Found | undefined {
+    if (trial.verdict === "failed") return { ...drawn, failure: trial.failures[0], result };
+    this.totals[trial.verdict]++;
+    if (trial.verdict === "passed") this.totals.passedFaults += drawn.schedule.length;
+    return undefined;
+  }
+
+  private drawFrom(faults: readonly CatalogFault[], finalFaults: CatalogFault[] = []): Schedules {
+    const { maxFaults, maxDuration } = this.config.source.experiment.spec.explore;
+    const limits = { maxFaults, maxDurationSeconds: Math.floor(durationToMs(maxDuration) / 1000) };
+    return drawSchedules(faults, limits, this.config.seed, finalFaults);
+  }
+
+  private draw(schedules: Schedules): Drawn {
+    const seed = this.config.seed + this.drawnCount;
+    return { schedule: schedules.next().value, seed, number: ++this.drawnCount };
   }
 
   /** @returns with a caveat if a smaller schedule may fail too */
@@ -131,7 +290,7 @@ class Search {
       if (this.isStopped() || runs === MAX_SHRINK_RUNS)
         return { smallest, caveat: `shrinking stopped after ${formatCount(runs, "run")}` };
       const schedule = next.value;
-      const { trial, result } = await this.run("Shrinking", schedule, first.seed);
+      const { trial, result } = await this.run("Shrinking", { ...first, schedule });
 
       // An inconclusive run doesn't tell whether the schedule fails, so it gets a second one.
       isRetry = trial.verdict === "inconclusive" && !isRetry;
@@ -139,7 +298,7 @@ class Search {
       if (trial.verdict === "inconclusive") undecided++;
 
       const failure = sameFailure(trial, first);
-      if (failure) smallest = this.keep({ schedule, seed: first.seed, failure, result });
+      if (failure) smallest = this.keep({ ...first, schedule, failure, result });
       next = shrinker.next(failure !== undefined);
     }
 
@@ -159,9 +318,8 @@ class Search {
     const { repeats } = this.config;
     const trials: Trial[] = [];
     for (let i = 0; i < repeats && !this.isStopped(); i++) {
-      trials.push(
-        (await this.run(`Repeating, ${i + 1} of ${repeats}`, found.schedule, found.seed + i)).trial,
-      );
+      const title = `Repeating, ${i + 1} of ${repeats}`;
+      trials.push((await this.run(title, { ...found, seed: found.seed + i })).trial);
     }
     const conclusive = trials.filter(({ verdict }) => verdict !== "inconclusive");
     const others =
@@ -174,38 +332,67 @@ class Search {
 
   private reportNoFailure(): Verdict {
     const { passed, inconclusive, passedFaults } = this.totals;
-    const verdict = this.isStopped() ? "aborted" : passed > 0 ? "passed" : "inconclusive";
+    const isClean = passed > 0 && ![...this.unconfirmed.values()].includes("undecided");
+    const verdict = this.isStopped() ? "aborted" : isClean ? "passed" : "inconclusive";
+    const unconfirmed = this.listUnconfirmed();
+    const isPartial = !this.hasHitNodes && this.config.catalog.some(touchesNodes);
+    const remarks = [...unconfirmed, ...(isPartial ? ["No power failure or drain has run"] : [])];
     const why =
       this.falseStarts >= MAX_FALSE_STARTS
         ? `${MAX_FALSE_STARTS} runs in a row ended before their first fault; `
         : "";
     this.deps.print(
-      `\n${verdict.toUpperCase()}: ${why}no failure was found in ${this.elapsed()} with seed ${this.config.seed}\n` +
+      `\n${verdict.toUpperCase()}: ${why}no failure was ${unconfirmed.length > 0 ? "confirmed" : "found"} in ${this.elapsed()} with seed ${this.config.seed}\n` +
         `  Passed: ${formatCount(passed, "schedule")} with ${formatCount(passedFaults, "fault")}\n` +
-        `  Inconclusive: ${formatCount(inconclusive, "schedule")}\n`,
+        `  Inconclusive: ${formatCount(inconclusive, "schedule")}\n` +
+        remarks.map((line) => `  ${line}\n`).join(""),
     );
     return verdict;
   }
 
-  private async run(
-    title: string,
-    schedule: FaultSchedule,
-    seed: number,
-  ): Promise<{ trial: Trial; result: FileOutcome }> {
-    const { source, snapshot } = this.config;
-    const print = (line: string) => this.deps.print(`${this.elapsed().padStart(8)}  ${line}\n`);
-    print([`${title}:`, ...scheduleLines(schedule)].join(`\n${" ".repeat(12)}`));
-    // What runs is read from the text that would be saved, so that the two can't differ.
-    const text = experimentFile(source, schedule, snapshot, seed);
+  private listUnconfirmed(): string[] {
+    return [...this.unconfirmed.keys()].map(
+      ({ number, failure }) => `Not confirmed alone: in schedule ${number}, ${failure.reason}`,
+    );
+  }
+
+  /** Runs a schedule on the application itself. */
+  private async run(title: string, drawn: Drawn, { restores = true } = {}): Promise<TrialResult> {
+    this.printSchedule(title, drawn);
+    const { experiment, text } = this.prepare(drawn);
+    // The snapshot that undoes the restore would have the copies.
+    if (restores) await this.deps.lanes?.clear();
+    else experiment.spec.snapshot = undefined;
+    const result = await this.deps.run(experiment, text);
+
+    const trial = classifyTrial(result.outcome);
+    this.falseStarts = hasInjected(result) ? 0 : this.falseStarts + 1;
+    this.hasHitNodes ||= drawn.schedule.some(({ fault }) => touchesNodes(fault));
+    this.isOriginalIntact = trial.verdict === "passed";
+    this.print(trialText(trial));
+    return { trial, result };
+  }
+
+  /** What runs is read from the text that would be saved, so that the two can't differ. */
+  private prepare({ schedule, seed }: Drawn): { experiment: Experiment; text: string } {
+    const text = experimentFile(this.config.source, schedule, this.config.snapshot, seed);
     const experiment = readExperiment(text, "the schedule");
     experiment.spec.runs = 1;
-    const result = await this.deps.run(experiment, text);
-    this.falseStarts = result.outcome.runs.some(({ proofs }) => proofs.length > 0)
-      ? 0
-      : this.falseStarts + 1;
-    const trial = classifyTrial(result.outcome);
-    print(trialText(trial));
-    return { trial, result };
+    return { experiment, text };
+  }
+
+  /** @param result if it has already run */
+  private printSchedule(title: string, { schedule }: Drawn, result?: string): void {
+    this.print([`${title}:`, ...scheduleLines(schedule)].join(`\n${" ".repeat(12)}`));
+    if (result) this.print(result);
+  }
+
+  private print(line: string): void {
+    this.deps.print(`${this.elapsed().padStart(8)}  ${line}\n`);
+  }
+
+  private hasTime(): boolean {
+    return !this.isStopped() && this.deps.clock.monotonic() - this.startMs < this.config.durationMs;
   }
 
   private keep(found: Found, reproduction?: string): Found {
@@ -230,6 +417,11 @@ class Search {
     return formatDuration(1000 * Math.floor((this.deps.clock.monotonic() - this.startMs) / 1000));
   }
 }
+
+const isOutage = ({ failure }: Found): boolean => failure.kind === "unavailable";
+
+const hasInjected = ({ outcome }: FileOutcome): boolean =>
+  outcome.runs.some(({ proofs }) => proofs.length > 0);
 
 const sameFailure = (trial: Trial, { failure }: Found): Failure | undefined =>
   trial.verdict === "failed" ? trial.failures.find(({ kind }) => kind === failure.kind) : undefined;

@@ -1,5 +1,6 @@
 import { type Pod, parseRequirements, type Requirement, type Stored } from "@flotilla/api";
 import { assert, groupBy } from "@flotilla/base";
+import { NODE_PATHS } from "@flotilla/cluster-spec";
 import type { Component } from "@flotilla/rpc/control";
 import type { Role } from "../experiment/roles.ts";
 import type { ExperimentWithoutFaults } from "../experiment/types.ts";
@@ -22,6 +23,8 @@ export interface TargetGroup {
    * the API, as Patroni does.
    */
   usesApi: boolean;
+  /** The mount paths of the volumes that can have disk faults. */
+  volumes: string[];
   /** The operations that its pods and their workload allow. */
   operations: OperationAction[];
   roles: Pick<Role, "name" | "holders">[];
@@ -67,6 +70,7 @@ export function findTargetGroups(
       nodes: [...new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []))].sort(),
       containers: containers.filter((name) => others.every((names) => names.includes(name))),
       usesApi: pods.some(({ spec }) => (spec?.serviceAccountName ?? "default") !== "default"),
+      volumes: listVolumes(pods),
       operations: listOperations(pods),
       roles: roles.filter((role) => same.includes(role)),
       ...(components.length > 0 && {
@@ -74,6 +78,22 @@ export function findTargetGroups(
       }),
     };
   });
+}
+
+/** Returns where all pods have a claim that they write to. For etcd, it is the data directory. */
+function listVolumes(pods: readonly Pod[]): string[] {
+  const [first = [], ...others] = pods.map(({ spec }) => {
+    const { containers = [], volumes = [], hostUsers } = spec ?? {};
+    if (containers[0]?.image?.startsWith("flotilla/etcd:")) return [NODE_PATHS.etcdData];
+    if (hostUsers === false) return [];
+
+    const claims = volumes.filter(({ persistentVolumeClaim }) => persistentVolumeClaim);
+    return containers
+      .flatMap(({ volumeMounts }) => volumeMounts ?? [])
+      .filter(({ name, readOnly }) => !readOnly && claims.some((claim) => claim.name === name))
+      .map(({ mountPath }) => mountPath);
+  });
+  return [...new Set(first)].filter((path) => others.every((paths) => paths.includes(path)));
 }
 
 function listOperations(pods: readonly Pod[]): OperationAction[] {

@@ -153,7 +153,7 @@ function exploreCommand(chaos: Command, context: Context): void {
   common(chaos.command("explore <file>"))
     .summary("Search for faults that fail an experiment")
     .description(
-      "Draws fault schedules for the roles and targets of an experiment file, and runs each from a snapshot of the cluster. It shrinks the first one that fails, writes it as an experiment file, and reports how often that reproduces. The exit code is 0 if none failed, 1 if one did, 2 if all were inconclusive and 3 for aborted.",
+      "Draws fault schedules for the roles and targets of an experiment file, and runs them in parallel on copies of the application. It shrinks the first one that also fails alone, from a snapshot of the cluster, writes it as an experiment file, and reports how often that reproduces. The exit code is 0 if none failed, 1 if one did, 2 if all were inconclusive and 3 for aborted.",
     )
     .option(
       "--for <duration>",
@@ -167,6 +167,12 @@ function exploreCommand(chaos: Command, context: Context): void {
       "how often to repeat the smallest failing schedule (default: 5)",
       count(1, 100),
     )
+    .option(
+      "--parallel <n>",
+      "number of copies that run schedules at once; 1 makes none",
+      count(1, 8),
+      4,
+    )
     .option("--discard", DISCARD_HELP)
     .option("--save <file>", "the experiment file to write (default: NAME-SEED.yaml)")
     .option(...ALLOW_HOST_COMMANDS)
@@ -178,12 +184,14 @@ function exploreCommand(chaos: Command, context: Context): void {
     .action(
       (
         file: string,
-        options: CommonOptions & RunOptions & { for: string; save?: string; verbose?: boolean },
+        options: CommonOptions &
+          RunOptions & { for: string; parallel: number; save?: string; verbose?: boolean },
       ) =>
         withControl(context, options, async ({ settings }) => {
           const args = [
             `--explore=${file}`,
             `--for=${options.for}`,
+            `--parallel=${options.parallel}`,
             `--command=${runCommand(settings, context)}`,
             ...(options.save ? [`--output=${options.save}`] : []),
             ...(options.verbose ? ["--verbose"] : []),

@@ -1,0 +1,160 @@
+import { type KubeObject, PersistentVolumes, type Pod, Pods } from "@flotilla/api";
+import { errorMessage, randomName, sleep, untilAborted } from "@flotilla/base";
+import type { BaseDeps } from "@flotilla/process";
+import type { ClusterConnection } from "../app.ts";
+import { CHECK_LABEL, Copies, countRestarts, NotReadyError } from "../check/copies/copies.ts";
+import { findCopyProblem, findHazard } from "../check/copies/hazards.ts";
+import { readNamespace } from "../check/input/namespace.ts";
+import type { Placement } from "../check/model/application.ts";
+import type { Experiment, ExperimentWithoutFaults } from "../experiment/types.ts";
+import type { FileOutcome } from "../run-file.ts";
+import { ClusterView } from "../watch/cluster-view.ts";
+import { isReady } from "../watch/unready.ts";
+import {
+  findFixedAddress,
+  findRelocationProblem,
+  listUsedNamespaces,
+  relocateExperiment,
+} from "./copyable.ts";
+import type { SearchLanes } from "./search.ts";
+
+/** Of all copies together. */
+const MAX_PODS = 30;
+const DEPLOY_TIMEOUT_MS = 180_000;
+/** After a fault of a node, the copies recover at about the same time as the original. */
+const RECOVERY_MS = 15_000;
+const INTERRUPTED_REMOVAL_MS = 2000;
+const POLL_INTERVAL_MS = 250;
+/** The kubelet would delay a container's next restart by more than 20 seconds. */
+const MAX_RESTARTS = 2;
+
+export interface LanesDeps extends BaseDeps, ClusterConnection {
+  run: (lane: number, experiment: Experiment, text: string) => Promise<FileOutcome>;
+  /** Reads a file of a workload. */
+  readFile: (path: string) => string;
+  print: (text: string) => void;
+  signal: AbortSignal;
+}
+
+/**
+ * Gives each lane a copy of the application. A copy starts with empty volumes, and is used until a
+ * run doesn't pass on it.
+ */
+export class Lanes implements SearchLanes {
+  readonly count: number;
+  private readonly objects: readonly KubeObject[];
+  private readonly deps: LanesDeps;
+  private readonly id: string;
+  private readonly view: ClusterView;
+  private readonly copies: Copies;
+  private readonly closed = new AbortController();
+  /** By lane. */
+  private readonly current = new Map<number, { placement: Placement; hasPassed: boolean }>();
+
+  /** Resolves to the reason if the application can't be copied. */
+  static async open(
+    { spec }: ExperimentWithoutFaults,
+    maxCount: number,
+    deps: LanesDeps,
+  ): Promise<Lanes | string> {
+    const { api, requests, readFile } = deps;
+    const fixed = findRelocationProblem(spec, readFile);
+    if (fixed) return fixed;
+
+    const kinds = await requests.discoverKinds();
+    const namespaces = listUsedNamespaces(spec);
+    const objects = (
+      await Promise.all(namespaces.map((name) => readNamespace(api, kinds, name)))
+    ).flat();
+    const { items: volumes } = await api.list(PersistentVolumes);
+    const available = volumes.find(({ status }) => status?.phase === "Available");
+    const problem =
+      findHazard(objects, available?.metadata.name) ??
+      findCopyProblem(objects) ??
+      findFixedAddress(spec, objects);
+    if (problem) return problem;
+
+    const lists = await Promise.all(namespaces.map((namespace) => api.list(Pods, { namespace })));
+    const podCount = lists.flatMap(({ items }) => items).length;
+    const count = Math.min(maxCount, Math.floor(MAX_PODS / podCount));
+    if (count < 2) return `the application has ${podCount} pods`;
+
+    const lanes = new Lanes(objects, count, deps);
+    await lanes.view.start(lanes.closed.signal);
+    return lanes;
+  }
+
+  private constructor(objects: readonly KubeObject[], count: number, deps: LanesDeps) {
+    this.objects = objects;
+    this.count = count;
+    this.deps = deps;
+    this.id = `explore-${randomName(deps.random)}`;
+    this.view = new ClusterView(deps);
+    this.copies = new Copies(
+      { id: this.id, isTemporary: false },
+      {
+        ...deps,
+        discoverKinds: deps.requests.discoverKinds,
+        listPods: () => this.view.pods.lister.list(),
+        note() {}, // it only has notes about cluster-scoped objects
+      },
+    );
+  }
+
+  async run(lane: number, experiment: Experiment, text: string): Promise<FileOutcome> {
+    const placement = await this.prepare(lane);
+    const copy = { placement, hasPassed: false };
+    this.current.set(lane, copy);
+
+    const moved = relocateExperiment(experiment, this.objects, placement, `-copy${lane}`);
+    const result = await this.deps.run(lane, moved, text);
+    copy.hasPassed = result.outcome.verdict === "passed";
+    return result;
+  }
+
+  async clear(): Promise<void> {
+    const { clock, signal } = this.deps;
+    this.current.clear();
+    const command = `kubectl delete namespace -l ${CHECK_LABEL}=${this.id}`;
+    const removal = this.copies.removeAll().then((left) => left.join(", "), errorMessage);
+    // After Ctrl-C, the cluster finishes the deletions by itself.
+    const interrupted = untilAborted(signal).then(() => sleep(clock, INTERRUPTED_REMOVAL_MS));
+    const problem = await Promise.race([removal, interrupted]);
+    if (problem) this.deps.print(`Warning: copies are left (${problem}). Run: ${command}\n`);
+  }
+
+  async close(): Promise<void> {
+    await this.clear();
+    this.closed.abort();
+  }
+
+  private async prepare(lane: number): Promise<Placement> {
+    const { copies, objects } = this;
+    const used = this.current.get(lane);
+    if (used?.hasPassed && (await this.isReusable(used.placement))) return used.placement;
+
+    this.current.delete(lane);
+    if (used) await copies.remove(used.placement);
+    try {
+      return (await copies.deploy(objects, { isExtra: true, timeoutMs: DEPLOY_TIMEOUT_MS }))
+        .placement;
+    } catch (error) {
+      if (error instanceof NotReadyError) await copies.remove(error.placement);
+      throw error;
+    }
+  }
+
+  private async isReusable(placement: Placement): Promise<boolean> {
+    const { clock, signal } = this.deps;
+    const isActive = ({ status }: Pod) => !["Succeeded", "Failed"].includes(status?.phase ?? "");
+
+    const deadlineMs = clock.monotonic() + RECOVERY_MS;
+    while (clock.monotonic() < deadlineMs && !signal.aborted) {
+      const pods = this.copies.listPods(placement).filter(isActive);
+      if (pods.length === 0 || pods.some((pod) => countRestarts(pod) > MAX_RESTARTS)) return false;
+      if (pods.every(isReady)) return true;
+      await sleep(clock, POLL_INTERVAL_MS, signal);
+    }
+    return false;
+  }
+}
