@@ -37,7 +37,11 @@ const createPods = (component: string, namespace: string) =>
           },
         ],
       },
-      spec: { nodeName, containers: [{ name: component }] },
+      spec: {
+        nodeName,
+        containers: [{ name: component, volumeMounts: [{ name: "data", mountPath: "/data" }] }],
+        volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }],
+      },
       status: { phase: "Running", podIPs: [{ ip: `10.244.${i}.2` }] },
     }),
   );
@@ -99,7 +103,8 @@ test("the faults of `chaos new` keep their names through Chaos Mesh YAML", async
 });
 
 test("the faults of `chaos explore` keep their names through Chaos Mesh YAML", () => {
-  const spec = readExplore({ targets: [{ labelSelector: "component=db" }] });
+  const etcd = { namespace: "kube-system", labelSelector: "component=etcd" };
+  const spec = readExplore({ targets: [{ labelSelector: "component=db" }, etcd] });
   const groups = findTargetGroups(spec, context.pods, context.components);
   const catalog = buildCatalog(groups, spec.explore.actions);
 

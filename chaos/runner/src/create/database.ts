@@ -71,9 +71,9 @@ export function composeDatabase(answers: DatabaseAnswers): string {
   const pods = { namespace, labelSelector: formatLabelSelector({ matchLabels: labels }) };
 
   // While a pod is being replaced, all that exist may be ready.
-  const workloads = app.workloads.map((each) => ({
-    name: each.name,
-    ready: { ...each, namespace },
+  const workloads = app.workloads.map(({ kind, name }) => ({
+    name,
+    ready: { kind, name, namespace },
   }));
   const explore = {
     ...(!primary && { targets: [pods] }),

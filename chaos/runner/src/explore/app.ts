@@ -248,8 +248,7 @@ async function omitUnusableVolumes(
   groups: TargetGroup[],
   { clock, control, print }: Deps,
 ): Promise<TargetGroup[]> {
-  const [node] =
-    groups.find(({ volumes, component }) => volumes.length > 0 && !component)?.nodes ?? [];
+  const [node] = groups.find(({ volumes }) => volumes.length > 0)?.nodes ?? [];
   if (!node) return groups;
 
   try {
@@ -258,7 +257,7 @@ async function omitUnusableVolumes(
     return groups;
   } catch (error) {
     print(`Drawing no disk faults, because ${errorMessage(error)}\n`);
-    return groups.map((group) => (group.component ? group : { ...group, volumes: [] }));
+    return groups.map((group) => ({ ...group, volumes: [] }));
   }
 }
 

@@ -1,5 +1,6 @@
 // The faults that a search can draw for a group of pods.
 
+import { constants } from "node:os";
 import { FAULTS } from "@flotilla/faults";
 import type { ExploreAction } from "../experiment/explore-schema.ts";
 import { LEADER_LABEL } from "../kinds/components.ts";
@@ -183,22 +184,27 @@ function shapeFaults({ name, selector, size, roles }: TargetGroup): CatalogFault
   });
 }
 
+const DISK_FAULTS = {
+  "delay fsync in": { action: "latency", delay: DELAY.latency, methods: ["fsync"] },
+  "fail fsync in": { action: "fault", errno: constants.errno.EIO, methods: ["fsync"] },
+  fill: { action: "full" },
+};
+
 function diskFaults(group: TargetGroup): CatalogFault[] {
-  return singleAims(group).flatMap(({ text, needsLeader, pods }) =>
-    group.volumes.flatMap((volumePath) => {
-      const fault = (action: ExploreAction, verb: string, fields = {}) =>
-        createFault(action, `${verb} ${volumePath} of ${text}`, needsLeader, {
+  return singleAims(group).flatMap(({ text, needsLeader, pods }) => {
+    if (group.component?.hasDisk)
+      return createFault("slow-disk", `slow down the disk of ${text}`, needsLeader, pods);
+
+    return group.volumes.flatMap((volumePath) =>
+      Object.entries(DISK_FAULTS).map(([verb, fields]) =>
+        createFault("disk-faults", `${verb} ${volumePath} of ${text}`, needsLeader, {
           ...pods,
           volumePath,
           ...fields,
-        });
-      return [
-        fault("slow-disk", "delay fsync in", { methods: ["fsync"] }),
-        fault("disk-errors", "fail fsync in"),
-        fault("disk-full", "fill"),
-      ];
-    }),
-  );
+        }),
+      ),
+    );
+  });
 }
 
 function powerFaults({ nodes, roles }: TargetGroup): CatalogFault[] {

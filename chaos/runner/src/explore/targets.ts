@@ -1,6 +1,5 @@
 import { type Pod, parseRequirements, type Requirement, type Stored } from "@flotilla/api";
 import { assert, groupBy } from "@flotilla/base";
-import { NODE_PATHS } from "@flotilla/cluster-spec";
 import type { Component } from "@flotilla/rpc/control";
 import type { Role } from "../experiment/roles.ts";
 import type { ExperimentWithoutFaults } from "../experiment/types.ts";
@@ -29,7 +28,7 @@ export interface TargetGroup {
   operations: OperationAction[];
   roles: Pick<Role, "name" | "holders">[];
   /** Set for a component of the control plane. Its leader has a label instead of a role. */
-  component?: { hasLeader: boolean };
+  component?: { hasLeader: boolean; hasDisk: boolean };
 }
 
 /**
@@ -74,17 +73,19 @@ export function findTargetGroups(
       operations: listOperations(pods),
       roles: roles.filter((role) => same.includes(role)),
       ...(components.length > 0 && {
-        component: { hasLeader: components.some(({ leader }) => leader) },
+        component: {
+          hasLeader: components.some(({ leader }) => leader),
+          hasDisk: components.every(({ component }) => component === "etcd"),
+        },
       }),
     };
   });
 }
 
-/** Returns where all pods have a claim that they write to. For etcd, it is the data directory. */
+/** Returns where all pods have a claim that they write to. */
 function listVolumes(pods: readonly Pod[]): string[] {
   const [first = [], ...others] = pods.map(({ spec }) => {
     const { containers = [], volumes = [], hostUsers } = spec ?? {};
-    if (containers[0]?.image?.startsWith("flotilla/etcd:")) return [NODE_PATHS.etcdData];
     if (hostUsers === false) return [];
 
     const claims = volumes.filter(({ persistentVolumeClaim }) => persistentVolumeClaim);

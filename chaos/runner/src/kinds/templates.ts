@@ -1,5 +1,4 @@
 // How `chaos new`, `chaos explore` and `check` write the registry's faults in Chaos Mesh's terms.
-import { constants } from "node:os";
 import type { FaultName } from "@flotilla/faults";
 import { faultKind } from "./index.ts";
 import { isOperation, OPERATION } from "./operation.ts";
@@ -17,8 +16,7 @@ const TEMPLATES: Record<"pods" | "nodes", Templates> = {
     isolate: ["NetworkChaos", { action: "partition", direction: "both" }],
     delay: ["NetworkChaos", { action: "delay", delay: { latency: "300ms" } }],
     "slow-disk": ["IOChaos", { action: "latency", delay: "300ms", volumePath: "/var/lib/etcd" }],
-    "disk-full": ["IOChaos", { action: "full" }],
-    "disk-errors": ["IOChaos", { action: "fault", errno: constants.errno.EIO, methods: ["fsync"] }],
+    "disk-faults": ["IOChaos", {}],
   },
   nodes: {
     "power-off": ["PhysicalMachineChaos", { action: "power-off" }],

@@ -14,7 +14,7 @@ test("a restore says how to undo it, and replaces a cluster that can't be saved 
     async function* (_method: unknown, { discard }: RestoreSnapshotRequest) {
       if (discard) return;
       if (!canSave) throw new RpcError(Code.ABORTED, "etcd has no leader");
-      yield { undoSnapshot: "undo-1" };
+      yield { undoSnapshot: "undo-1", message: "" };
     },
   );
   const restore = async (discard: boolean) => {
