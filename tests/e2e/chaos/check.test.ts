@@ -142,22 +142,23 @@ describe("flotilla check", () => {
   });
 
   test("a StatefulSet behind a Gateway and a DaemonSet are checked", async () => {
-    const objects = parseAllDocuments(await cluster.kubectl("kustomize", REPAIRED)).map((each) =>
-      each.toJS(),
+    const manifests = await cluster.kubectl(
+      "kustomize",
+      join(EXAMPLES, "flaws/no-readiness-probe"),
     );
+    const objects = parseAllDocuments(manifests).map((each) => each.toJS());
     for (const object of objects.filter(({ kind }) => kind === "Deployment")) {
       const { spec } = object;
       object.kind = object.metadata.name === "web" ? "StatefulSet" : "DaemonSet";
       delete spec.template.spec.topologySpreadConstraints;
       if (object.kind === "DaemonSet") delete spec.replicas;
-      else delete spec.template.spec.containers[0].lifecycle;
     }
     const file = join(cluster.home, "kinds.yaml");
     writeFileSync(file, [...objects.map((each) => stringify(each)), GATEWAY].join("\n---\n"));
 
     const { ids, report, stderr } = await check(file, "--scenario=rollout");
     assert.match(report.plan.Requests, /through the Gateway/, stderr);
-    assert.deepEqual([ids, report.scenarios.length], [["no-prestop-web"], 2], stderr);
+    assert.deepEqual([ids, report.scenarios.length], [["no-readiness-probe-web"], 2], stderr);
     assert.equal(report.findings[0].proof.after.verdict, "passed", stderr);
   });
 
