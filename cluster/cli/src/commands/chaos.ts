@@ -153,7 +153,7 @@ function exploreCommand(chaos: Command, context: Context): void {
   common(chaos.command("explore <file>"))
     .summary("Search for faults that fail an experiment")
     .description(
-      "Draws fault schedules for the roles and targets of an experiment file, and runs them in parallel on copies of the application. It shrinks the first one that also fails alone, from a snapshot of the cluster, writes it as an experiment file, and reports how often that reproduces. The exit code is 0 if none failed, 1 if one did, 2 if all were inconclusive and 3 for aborted.",
+      "Draws fault schedules for the roles and targets of an experiment file, and runs them in parallel on copies of the application. It shrinks the first one that also fails alone, from a snapshot of the cluster, writes it as an experiment file, and reports how often that reproduces. The exit code is 0 if none failed, 1 if one did, 2 if all were inconclusive or a failure stayed unconfirmed, and 3 for aborted.",
     )
     .option(
       "--for <duration>",

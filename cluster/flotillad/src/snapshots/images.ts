@@ -66,11 +66,14 @@ export async function saveImages(
   return images;
 }
 
-/** Returns the name of a saved image that `restoreImages` would have to restore. */
+/** Returns the name of a saved image that `restoreImages` would have to restore, or warn about. */
 export async function findChangedImage(
-  { clock, layout }: ImageDeps,
-  { registered, pulled }: SnapshotImages,
+  { clock, layout, docker }: ImageDeps,
+  { registered, pulled, docker: dockerIds }: SnapshotImages,
 ): Promise<string | undefined> {
+  for (const [name, id] of Object.entries(dockerIds))
+    if ((await docker?.imageId(name)) !== id) return name;
+
   const current = await listImages(layout.images);
   const store = new ImageStore(layout.imageStore, clock);
 
