@@ -1,3 +1,4 @@
+import { hasErrorCode } from "@flotilla/base";
 import { parse } from "yaml";
 
 /**
@@ -78,7 +79,11 @@ export function loadKubeconfig(
   try {
     text = readFile(path);
   } catch (error) {
-    throw new KubeconfigError(`kubeconfig ${path}: ${(error as Error).message}`, { cause: error });
+    // client-go looks for the file before it opens it.
+    const message = hasErrorCode(error, "ENOENT")
+      ? `stat ${path}: no such file or directory`
+      : `kubeconfig ${path}: ${(error as Error).message}`;
+    throw new KubeconfigError(message, { cause: error });
   }
   const directory = path.includes("/") ? path.slice(0, path.lastIndexOf("/")) : ".";
   try {

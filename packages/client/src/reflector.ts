@@ -114,6 +114,10 @@ export async function reflect<T>(
       const wasOpen = progressed || clock.monotonic() - openedMs >= HOT_LOOP_MS;
       if (wasOpen) backoff.reset("");
 
+      // Unlike an outage, this won't pass by itself, and nothing else may show it.
+      if (isApiError(error) && (error.code === 401 || error.code === 403))
+        log.warn("Failed to watch", { resource: type.resource, error: error.message });
+
       if (recovery) {
         log.debug("watch broke", { resource: type.resource, why: (error as Error).message });
         const resumeMs = version === undefined ? undefined : recovery.planResume(error, wasOpen);

@@ -65,3 +65,17 @@ test("a logged error mentions its cause once", () => {
     .map((line) => JSON.parse(line).error.message);
   assert.deepEqual(messages, ["cannot save: disk full", "cannot save: disk full"]);
 });
+
+test("only a bug is logged with a stack trace, and a system error in Go's words", () => {
+  const { file, write } = disk(100_000);
+  const log = createLogger("test", 0, write);
+  log.error("failed", { error: new Error("ENOENT: no such file or directory, open '/a'") });
+  log.error("failed", { error: new TypeError("x is not a function") });
+
+  const [missing, bug] = file.text.trimEnd().split("\n");
+  assert.deepEqual(JSON.parse(missing ?? "").error, {
+    type: "Error",
+    message: "open /a: no such file or directory",
+  });
+  assert.match(JSON.parse(bug ?? "").error.stack, /logger\.test\.ts/);
+});

@@ -1,5 +1,5 @@
 import { writeSync } from "node:fs";
-import type { Logger } from "@flotilla/base";
+import { InvariantError, isProgrammingError, type Logger, toGoMessage } from "@flotilla/base";
 import pino from "pino";
 
 const STDERR = 2;
@@ -19,7 +19,7 @@ export function createLogger(
       base: { component },
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
-      serializers: { error: serializeError },
+      serializers: { error: serializeError, why: serializeError },
     },
     new LogOutput(STDERR, write),
   );
@@ -27,16 +27,25 @@ export function createLogger(
 }
 
 /**
- * Pino appends the messages of an error's causes. They are omitted if the error's own message
- * already quotes its cause.
+ * Returns an error in Go's words, with a stack trace only if it is a bug. Pino appends the messages
+ * of an error's causes. They are omitted if the error's own message already quotes its cause.
  */
-function serializeError(error: Error): unknown {
-  const serialized = pino.stdSerializers.err(error);
+function serializeError(error: unknown): unknown {
+  if (typeof error === "string") return toGoMessage(error);
+  if (!(error instanceof Error)) return error;
+
+  const { type, message, stack } = pino.stdSerializers.err(error);
+  const own = toGoMessage(error.message);
+  // A quotation may name another system call: "stat FILE" for "open FILE".
   const quotesCause =
-    error instanceof Error &&
     error.cause instanceof Error &&
-    error.message.includes(error.cause.message);
-  return quotesCause ? { ...serialized, message: error.message } : serialized;
+    own.includes(toGoMessage(error.cause.message).replace(/^open /, ""));
+  const isBug = error instanceof InvariantError || isProgrammingError(error);
+  return {
+    type,
+    message: quotesCause ? own : toGoMessage(message),
+    ...(isBug && { stack }),
+  };
 }
 
 type WriteBytes = (fd: number, data: Uint8Array) => number;

@@ -90,7 +90,7 @@ export async function runMain<const S extends FlagSpecs>(
   tuneLargeHeap();
 
   const crash = (error: unknown) => {
-    log.error("crashed", { error });
+    log.error("crashed", { error, stack: error instanceof Error ? error.stack : undefined });
     process.exit(1);
   };
   process.on("uncaughtException", crash);
@@ -107,7 +107,7 @@ export async function runMain<const S extends FlagSpecs>(
     });
     stopOnSignal(component, log);
   } catch (error) {
-    log.error("could not start", { error });
+    log.error("command failed", { error });
     process.exit(1);
   }
 }

@@ -103,11 +103,7 @@ export function serverTls(
   return {
     options: { ...certificates.current, ...auth },
     renewed: () => (certificates.refresh() ? certificates.current : undefined),
-    onRejected: (reason) =>
-      log.warn("rejected connection", {
-        url,
-        error: `failed to verify the client's certificate: ${reason}`,
-      }),
+    onRejected: (reason) => log.warn("rejected connection", { url, error: reason }),
   };
 }
 

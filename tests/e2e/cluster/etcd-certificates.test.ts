@@ -55,10 +55,7 @@ test("members reload rotated server and peer certificates without a restart", as
         .map(({ name }) => readFileSync(join(cluster.dir, `${name}.log`), "utf8"))
         .join("");
     await until(() =>
-      assert.match(
-        logs(),
-        /failed to verify the client's certificate: SELF_SIGNED_CERT_IN_CHAIN.*rejected connection/,
-      ),
+      assert.match(logs(), /x509: certificate signed by unknown authority.*rejected connection/),
     );
 
     // Rotate like an operator: first trust both CAs, then replace the certificates.

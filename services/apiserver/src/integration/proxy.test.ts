@@ -133,7 +133,7 @@ describe("requests that are forwarded to pods", () => {
   test("errors name the missing object", async () => {
     assert.match(
       await run(["get", "--raw", `${POD}/p:1/proxy/`]),
-      /\(ServiceUnavailable\): error trying to reach service: connect ECONNREFUSED 127.0.0.1:1/,
+      /\(ServiceUnavailable\): error trying to reach service: dial tcp 127.0.0.1:1: connect: connection refused/,
     );
     assert.match(await run(["get", "--raw", `${POD}/none/proxy/`]), /NotFound/);
     assert.match(

@@ -1,6 +1,13 @@
 import { Agent, request as httpsRequest } from "node:https";
 import { isIP } from "node:net";
-import { type Clock, formatDuration, joinHostPort, readJson, type Tracer } from "@flotilla/base";
+import {
+  type Clock,
+  formatDuration,
+  joinHostPort,
+  readJson,
+  type Tracer,
+  toGoMessage,
+} from "@flotilla/base";
 import { trustOptions } from "../tls/ca-bundle.ts";
 import type { Address, ServiceResolver } from "./service-resolver.ts";
 
@@ -284,20 +291,9 @@ function explain(error: NodeJS.ErrnoException, { host, port }: Address): string 
       return `dial tcp ${joinHostPort(host, port)}: connect: connection refused`;
     case "EHOSTUNREACH":
       return `dial tcp ${joinHostPort(host, port)}: connect: no route to host`;
-    case "ENOTFOUND":
-    case "EAI_AGAIN":
-      return `dial tcp: lookup ${host}: no such host`;
     case "ECONNRESET":
       return "EOF";
-    case "DEPTH_ZERO_SELF_SIGNED_CERT":
-    case "SELF_SIGNED_CERT_IN_CHAIN":
-    case "UNABLE_TO_VERIFY_LEAF_SIGNATURE":
-    case "UNABLE_TO_GET_ISSUER_CERT_LOCALLY":
-    case "CERT_SIGNATURE_FAILURE":
-      return "tls: failed to verify certificate: x509: certificate signed by unknown authority";
-    case "CERT_HAS_EXPIRED":
-      return "tls: failed to verify certificate: x509: certificate has expired or is not yet valid";
     default:
-      return error.message;
+      return toGoMessage(error.message);
   }
 }

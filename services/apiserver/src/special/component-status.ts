@@ -6,7 +6,7 @@ import {
   parseFieldSelector,
   parseLabelSelector,
 } from "@flotilla/api";
-import type { Clock } from "@flotilla/base";
+import { type Clock, toGoMessage } from "@flotilla/base";
 import { Channel, hotPathDial } from "@flotilla/rpc";
 import { KVService, RangeRequest } from "@flotilla/rpc/etcd";
 import type { Operation } from "../registry/dispatch.ts";
@@ -77,16 +77,10 @@ function httpsHealthz(url: string): Promise<Health> {
 
     request.on("timeout", () => request.destroy(new Error("context deadline exceeded")));
     request.on("error", (error) =>
-      resolve({ error: `Get ${JSON.stringify(url)}: ${reason(error)}` }),
+      resolve({ error: `Get ${JSON.stringify(url)}: ${toGoMessage(error.message)}` }),
     );
     request.end();
   });
-}
-
-function reason(error: NodeJS.ErrnoException & { address?: string; port?: number }): string {
-  return error.code === "ECONNREFUSED"
-    ? `dial tcp ${error.address}:${error.port}: connect: connection refused`
-    : error.message;
 }
 
 /**

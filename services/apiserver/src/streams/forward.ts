@@ -10,7 +10,7 @@ import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
 import { apiError } from "@flotilla/api";
-import { beforeFirst } from "@flotilla/base";
+import { beforeFirst, toGoMessage } from "@flotilla/base";
 import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
 import { HtmlLinks, type RewriteLink } from "./html-links.ts";
 
@@ -132,7 +132,7 @@ function responseOf(outgoing: ClientRequest): Promise<IncomingMessage> {
 }
 
 const unreachable = (error: Error) =>
-  apiError("ServiceUnavailable", `error trying to reach service: ${error.message}`);
+  apiError("ServiceUnavailable", `error trying to reach service: ${toGoMessage(error.message)}`);
 
 /** Returns the client's headers without its credentials and without hop-by-hop headers. */
 export function forwardedHeaders(headers: IncomingHttpHeaders): IncomingHttpHeaders {

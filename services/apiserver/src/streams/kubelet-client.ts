@@ -2,7 +2,7 @@ import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:h
 import { Agent, request as httpsRequest } from "node:https";
 import type { Duplex } from "node:stream";
 import { type ApiError, apiError, type Node } from "@flotilla/api";
-import { joinHostPort } from "@flotilla/base";
+import { toGoMessage } from "@flotilla/base";
 import type { TlsFiles } from "@flotilla/rpc";
 import { passUpgrade } from "@flotilla/streaming";
 import { connectCommand, type RemoteCommand } from "./command.ts";
@@ -195,29 +195,14 @@ export async function readText(backendResponse: IncomingMessage): Promise<string
 const portOf = (node: Node | undefined): number =>
   node?.status?.daemonEndpoints?.kubeletEndpoint?.Port || DEFAULT_PORT;
 
-const DIAL_ERRORS: Record<string, string> = {
-  ECONNREFUSED: "connection refused",
-  EHOSTUNREACH: "no route to host",
-  ETIMEDOUT: "connection timed out",
-};
-
 /**
  * Returns the error for a kubelet that can't be reached. It has upstream's message, so that a web
  * search finds explanations.
  */
 function unreachable(request: ClientRequest, error: Error): ApiError {
-  const { code, address, port } = error as NodeJS.ErrnoException & {
-    address?: string;
-    port?: number;
-  };
-  const failure = DIAL_ERRORS[code ?? ""];
-  const cause =
-    failure && address && port
-      ? `dial tcp ${joinHostPort(address, port)}: connect: ${failure}`
-      : error.message;
   const verb = request.method === "GET" ? "Get" : "Post";
   return apiError(
     "InternalError",
-    `${verb} "https://${request.getHeader("host")}${request.path}": ${cause}`,
+    `${verb} "https://${request.getHeader("host")}${request.path}": ${toGoMessage(error.message)}`,
   );
 }

@@ -89,6 +89,13 @@ export function toKubeletLogOptions({
 async function errorOf(backendResponse: IncomingMessage, pod: string): Promise<Error> {
   const text = await readText(backendResponse);
   if (backendResponse.statusCode === 400) return apiError("BadRequest", text);
+  // It is the API server's own certificate that the kubelet has rejected.
+  if (backendResponse.statusCode === 401)
+    return apiError(
+      "Unauthorized",
+      `the server has asked for the client to provide credentials ( pods/log ${pod})`,
+      { kind: "pods/log", name: pod },
+    );
   if (backendResponse.statusCode === 404)
     return apiError(
       "NotFound",

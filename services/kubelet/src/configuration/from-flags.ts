@@ -155,7 +155,9 @@ async function serverSettings(
     tls: {
       ...(await loadServingPair(flags, deps, nodeName, nodeIPs)),
       policy: readTlsPolicy(flags),
-      clientCA: flags["client-ca-file"] ? readFile(flags["client-ca-file"]) : undefined,
+      clientCA: flags["client-ca-file"]
+        ? readClientCA(flags["client-ca-file"], readFile)
+        : undefined,
     },
   };
 }
@@ -198,4 +200,14 @@ function restartPeriodMs(periodMs: number): number {
   throw new FlagError(
     'invalid argument for "--max-container-restart-period" flag: must be between 1s and 300s',
   );
+}
+
+function readClientCA(path: string, readFile: (path: string) => string): string {
+  try {
+    return readFile(path);
+  } catch (error) {
+    throw new Error(`unable to load client CA file ${path}: ${(error as Error).message}`, {
+      cause: error,
+    });
+  }
 }

@@ -102,11 +102,11 @@ test("an invalid manifest or a second one for the same pod is reported and doesn
   });
   assert.match(
     reported.map((e) => e.message).join("\n"),
-    /needs.yaml cannot be used: static pods may not reference secrets/,
+    /needs.yaml: couldn't parse as pod\(static pods may not reference secrets/,
   );
   assert.match(
     reported.map((e) => e.message).join("\n"),
-    /web.yaml cannot be used: .*its pod keeps running unchanged/s,
+    /web.yaml: couldn't parse as pod.*its pod keeps running unchanged/s,
   );
   assert.match(
     reported.map((e) => e.message).join("\n"),

@@ -115,7 +115,9 @@ export class ManifestDirectory {
       const suffix = before?.pods.length ? "; its pod keeps running unchanged" : "";
       // Only the first line of a YAML error is used. The others are an excerpt of the file.
       const [why] = (error as Error).message.split("\n");
-      problems.push(`manifest ${basename(file)} cannot be used: ${why}${suffix}`);
+      problems.push(
+        `Could not process manifest file ${file}: couldn't parse as pod(${why})${suffix}`,
+      );
       return before ?? { text: undefined, pods: [] };
     }
   }
