@@ -141,14 +141,6 @@ export const ROLES: BootstrapRole[] = [
   { name: "system:kube-aggregator", rules: [rule(READ, CORE, ["services", "endpoints"])] },
   { name: "system:kube-dns", rules: [rule(["list", "watch"], CORE, ["endpoints", "services"])] },
   {
-    name: "system:coredns",
-    rules: [
-      rule(["list", "watch"], CORE, ["endpoints", "services", "pods", "namespaces"]),
-      rule(["list", "watch"], DISCOVERY, ["endpointslices"]),
-      rule(["get"], CORE, ["nodes"]),
-    ],
-  },
-  {
     name: "system:persistent-volume-provisioner",
     rules: [
       rule([...READ, "create", "delete"], CORE, ["persistentvolumes"]),
@@ -304,11 +296,6 @@ export const BINDINGS: BootstrapBinding[] = [
     subjects: user("system:kube-scheduler"),
   },
   { name: "system:kube-dns", role: "system:kube-dns", subjects: account("kube-dns") },
-  {
-    name: "system:coredns",
-    role: "system:coredns",
-    subjects: [...account("coredns"), ...user("system:coredns")],
-  },
   ...CONTROLLER_ROLES.filter(({ name }) => name.startsWith(CONTROLLER)).map(({ name }) => ({
     name,
     role: name,
