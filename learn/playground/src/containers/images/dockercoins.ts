@@ -27,6 +27,8 @@ const rng: ContainerProgram = {
   names: ["rng"],
   run(process, api) {
     const { random, hostname, clock } = process.system;
+    // It works on one request at a time.
+    let busyUntilMs = 0;
     api.listen(process, 80, {
       async http({ method, path }, client) {
         const size = Math.min(MAX_BYTES, Number(/^\/(\d+)$/.exec(path)?.[1] ?? 0));
@@ -34,7 +36,10 @@ const rng: ContainerProgram = {
           `${client} - - [${accessTime(clock.now())}] "${method} ${path} HTTP/1.1" 200 -\n`,
         );
         if (size === 0) return { status: 200, body: `RNG running on ${hostname}\n` };
-        await new Promise<void>((resolve) => void clock.setTimeout(resolve, WORK_MS));
+
+        busyUntilMs = Math.max(busyUntilMs, clock.monotonic()) + WORK_MS;
+        const waitMs = busyUntilMs - clock.monotonic();
+        await new Promise<void>((resolve) => void clock.setTimeout(resolve, waitMs));
         return {
           status: 200,
           body: hex(Uint8Array.from({ length: size }, () => random.next() * 256)),
