@@ -22,6 +22,9 @@ spec:
       solution: |
         answer count="$(kubectl get nodes --no-headers | wc -l)"
         answer leader="$(flotilla status | sed -n 's/^kube-scheduler@\([a-z0-9]*\) .*leader$/\1/p')"
+      claims:
+        - says: begins with `kube-scheduler@` and ends with `leader`
+          run: flotilla status | grep -q '^kube-scheduler@.* leader$'
 
     - name: predict
       predict:
@@ -42,6 +45,10 @@ spec:
       solution: |
         sleep 1
         for server in $(flotilla status | sed -n 's/^\(kube-apiserver@[a-z0-9]*\) .*/\1/p'); do flotilla pause $server; done
+      claims:
+        - says: Without API servers, no client could read or change objects, but the website stayed up
+          run: |
+            [ $apiAnswers = false ] && [ $siteAnswers = true ]
 
     - name: thaw
       done: components.all(c, c.state == 'running')

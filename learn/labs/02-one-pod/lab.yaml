@@ -31,6 +31,9 @@ spec:
             command: [sleep, "100000"]
             volumeMounts: [{name: notes, mountPath: /notes}]
         EOF
+      claims:
+        - says: should say `2/2` and `Running`
+          run: kubectl get pods | grep -q '^pair  *2/2  *Running'
 
     - name: predict
       predict:
@@ -50,6 +53,10 @@ spec:
       solution: |
         kubectl exec pair -c writer -- sh -c "echo $word > /notes/index.html"
         kubectl exec pair -c writer -- touch /tmp/own
+      claims:
+        - says: The containers share the volume and the network namespace
+          run: |
+            [ "$volumeShared $networkShared $filesShared" = "true true false" ]
 
     - name: address
       record:
@@ -57,3 +64,7 @@ spec:
       ask:
         - {name: address, is: recorded.ip}
       solution: answer address="$(kubectl exec pair -c writer -- hostname -i)"
+      claims:
+        - says: Both commands print the same
+          run: |
+            [ "$(kubectl exec pair -c server -- hostname -i)" = $ip ] && kubectl get pod pair -o wide | grep -q " $ip "

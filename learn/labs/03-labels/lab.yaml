@@ -26,6 +26,10 @@ spec:
         - {name: total, value: pods.alive().size(), when: "pods.filter(p, 'app' in p.metadata.labels).ready() == my.replicas"}
         - {name: orphanRuns, value: pods.named(recorded.orphan).is('Ready')}
       solution: kubectl label "$(kubectl get pods -o name | head -1)" app-
+      claims:
+        - says: is still running, but it no longer matches the selector
+          run: |
+            [ $orphanRuns = true ] && [ $total = $((replicas + 1)) ]
 
     - name: owner
       record:
@@ -35,6 +39,10 @@ spec:
       solution: |
         name=$(kubectl get pods -l '!app' -o name)
         answer owners="$(kubectl get $name -o jsonpath='{.metadata.ownerReferences[*].name}' | wc -w)"
+      claims:
+        - says: The ReplicaSet removed its owner reference
+          run: |
+            [ $owners = 0 ]
 
     - name: return
       predict:
@@ -44,3 +52,7 @@ spec:
       solution: |
         answer after=$replicas
         kubectl label $(kubectl get pods -l '!app' -o name) app=$app
+      claims:
+        - says: so it deleted one pod
+          run: |
+            [ $remaining = $replicas ]

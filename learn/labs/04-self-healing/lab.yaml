@@ -60,6 +60,13 @@ spec:
             (timestamp(c.state.running.startedAt) - timestamp(c.lastState.terminated.finishedAt)).getSeconds())[0]
       solution: |
         kubectl exec deployment/$app -- kill 1
+      claims:
+        - says: counts one restart
+          run: |
+            [ "$(kubectl get pod $container -o 'jsonpath={.status.containerStatuses[0].restartCount}')" = 1 ]
+        - says: restarted the container immediately
+          run: |
+            [ $containerGap -lt 10 ]
 
     - name: worker
       record:
@@ -72,6 +79,9 @@ spec:
         - {name: workerGap, value: at.replaced - at.lost}
       solution: |
         flotilla kill "$(kubectl get pods -o jsonpath='{.items[0].spec.nodeName}')"
+      claims:
+        - says: it tainted the node as unreachable
+          run: kubectl get node $lost -o 'jsonpath={.spec.taints[*].key}' | grep -q node.kubernetes.io/unreachable
 
     - name: return
       predict:
@@ -81,3 +91,7 @@ spec:
       solution: |
         answer back=no
         flotilla start "$(kubectl get nodes --no-headers | sed -n 's/ .*NotReady.*//p' | head -1)"
+      claims:
+        - says: A pod never moves
+          run: |
+            [ $movedBack = false ]

@@ -14,6 +14,9 @@ spec:
       done: pods.ready() == 5
       solution: |
         for part in redis rng hasher worker webui; do kubectl create deployment $part --image=dockercoins/$part:v0.1; done
+      claims:
+        - says: the worker can't find `rng`
+          run: kubectl logs deployment/worker | grep -q rng
 
     - name: connect
       probes: [{name: coins, everyMs: 250, http: {service: webui, path: /json}}]
@@ -44,3 +47,10 @@ spec:
       ask:
         - {name: bottleneck, is: "['worker', 'workers']"}
       solution: answer bottleneck=worker
+      claims:
+        - says: Scaling one microservice raised the throughput
+          run: |
+            [ ${after%.*} -gt ${before%.*} ]
+        - says: the speed levels off at about ten hashes per second
+          run: |
+            [ ${after%.*} -le 14 ]

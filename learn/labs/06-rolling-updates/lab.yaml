@@ -46,6 +46,10 @@ spec:
         - {name: served, value: probe.site.ok}
         - {name: lost, value: probe.site.failed}
       solution: kubectl set image deployment/$app web=lab/web:v2
+      claims:
+        - says: each old pod keeps serving for two seconds after SIGTERM
+          run: |
+            [ $lost = 0 ]
 
     - name: break
       probes: [{name: site, everyMs: 25, http: {service: "$app"}}]
@@ -59,7 +63,17 @@ spec:
         - {name: working, value: pods.ready()}
         - {name: outage, value: probe.site.gap > 2.0, when: now > at.reason + 1.0}
       solution: kubectl set image deployment/$app web=lab/web:$bad
+      claims:
+        - says: doesn't terminate any more old pods
+          run: |
+            [ $working = 3 ] && [ $outage = false ]
+        - says: Find the cause
+          run: flotilla why deployment/$app | grep -q lab/web:$bad
 
     - name: undo
       done: "pods.size() == 3 && pods.ready() == 3 && pods.all(p, p.spec.containers[0].image == 'lab/web:v2')"
       solution: kubectl rollout undo deployment/$app
+      claims:
+        - says: keeps the ReplicaSets of its earlier revisions, scaled to 0
+          run: |
+            [ $(kubectl get replicasets -o 'jsonpath={.items[*].spec.replicas}' | tr ' ' '\n' | grep -c '^0$') = 2 ]

@@ -24,6 +24,9 @@ spec:
       solution: |
         kubectl expose deployment $app --port=80 --type=NodePort
         answer address="$(kubectl get service $app -o jsonpath='{.spec.clusterIP}')"
+      claims:
+        - says: It begins with `10.`
+          run: echo $address | grep -q '^10\.'
 
     - name: predict
       predict:
@@ -47,6 +50,9 @@ spec:
       ask:
         - {name: name, is: recorded.fullName}
       solution: answer name="$(kubectl exec deployment/visitor -- nslookup $app.lab-services.svc.cluster.local | sed -n 's/^Name:[[:space:]]*//p' | head -1)"
+      claims:
+        - says: From another namespace you would use
+          run: kubectl exec deployment/visitor -- timeout 2 wget -qO- http://$app.lab-services/
 
     - name: headless
       predict:
@@ -58,3 +64,7 @@ spec:
       solution: |
         answer addresses=$replicas
         kubectl expose deployment $app --name=$app-pods --port=80 --cluster-ip=None
+      claims:
+        - says: one for each ready pod
+          run: |
+            [ $addresses = $replicas ]

@@ -38,6 +38,10 @@ spec:
             spec:
               containers: [{name: main, image: "lab/web:v1"}]
         EOF
+      claims:
+        - says: There is none on the control plane nodes
+          run: |
+            [ $first = $(kubectl get nodes -l '!node-role.kubernetes.io/control-plane' -o name | wc -l) ]
 
     - name: taint
       record:
@@ -46,6 +50,10 @@ spec:
         - {name: taint, is: "[recorded.taint, recorded.taint + ':NoSchedule']"}
       solution: |
         answer taint="$(kubectl get nodes -o jsonpath='{.items[*].spec.taints[0].key}' | cut -d' ' -f1)"
+      claims:
+        - says: Look for the line `Taints:`
+          run: |
+            kubectl describe nodes cp1 | grep -q '^Taints:  *node-role\.'
 
     - name: tolerate
       record:
@@ -73,3 +81,9 @@ spec:
         kubectl cordon worker1
         sleep 1
         kubectl delete "$(kubectl get pods --field-selector spec.nodeName=worker1 -o name | head -1)"
+      claims:
+        - says: The pod was recreated although
+          run: |
+            [ $returned = true ]
+        - says: It refuses to drain such a node unless you pass `--ignore-daemonsets`
+          run: kubectl drain $cordoned --dry-run=client 2>&1 | grep -q -e --ignore-daemonsets

@@ -26,6 +26,11 @@ spec:
         answer pods=$limit
         kubectl create quota small --hard=pods=$limit
         kubectl scale deployment $app --replicas=8
+      claims:
+        - says: The API server rejected the extra pods at admission
+          run: kubectl get events --field-selector reason=FailedCreate | grep -q 'exceeded quota'
+        - says: Find out why there aren't more
+          run: flotilla why deployment/$app | grep -q quota
 
     - name: nobody
       predict:
@@ -37,6 +42,10 @@ spec:
       solution: |
         answer may=no
         kubectl create serviceaccount $who
+      claims:
+        - says: The answer was "no"
+          run: |
+            [ $may = false ]
 
     - name: allow
       predict:
@@ -49,6 +58,12 @@ spec:
       solution: |
         answer secrets=no
         kubectl create rolebinding reader --clusterrole=view --serviceaccount=$namespace:$who
+      claims:
+        - says: can now read pods, but not Secrets
+          run: |
+            [ $secrets = false ]
+        - says: These permissions apply only in this namespace
+          run: kubectl auth can-i list pods -n default --as=system:serviceaccount:$namespace:$who | grep -q ^no
 
     - name: network
       command: |
@@ -63,3 +78,6 @@ spec:
         metadata: {name: closed}
         spec: {podSelector: {}, policyTypes: [Ingress]}
         EOF
+      claims:
+        - says: A pod can always reach itself
+          run: kubectl exec deployment/$app -- sh -c 'timeout 2 wget -qO- http://$(hostname -i)/'

@@ -55,6 +55,10 @@ spec:
       solution: |
         answer name=yes data=yes tmp=no
         kubectl delete pod db-0
+      claims:
+        - says: The new pod has the old name, and got the old volume
+          run: |
+            [ "$sameName $dataStayed $tmpStayed" = "true true false" ]
 
     - name: remove
       predict:
@@ -64,6 +68,10 @@ spec:
       solution: |
         answer claim=yes
         kubectl delete statefulset db
+      claims:
+        - says: The claim stays
+          run: |
+            [ $claimStayed = true ]
 
     - name: again
       command: kubectl exec db-0 -- cat /data/note

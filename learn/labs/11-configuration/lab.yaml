@@ -40,6 +40,10 @@ spec:
         - {name: changed, value: output.endsWith(my.language), when: now > at.written + 1.5}
       solution: |
         kubectl patch configmap settings -p "{\"data\":{\"LANGUAGE\":\"$language\"}}"
+      claims:
+        - says: the container still has the old one
+          run: |
+            [ $changed = false ]
 
     - name: restart
       command: kubectl exec deployment/shop -- sh -c 'echo "$LANGUAGE"'
@@ -51,6 +55,9 @@ spec:
         - {name: password, is: my.password}
       solution: |
         answer password="$(kubectl get secret database -o jsonpath='{.data.password}' | base64 -d)"
+      claims:
+        - says: the role `view` leaves Secrets out
+          run: kubectl get clusterrole view -o yaml | grep -q ' pods$' && ! kubectl get clusterrole view -o yaml | grep -q ' secrets$'
 
     - name: disk
       predict:
@@ -63,3 +70,7 @@ spec:
       solution: |
         answer readable=yes
         answer files="$(flotilla ssh cp1 "grep -rla $(printf %s "$password" | base64) /var/lib/etcd | wc -l")"
+      claims:
+        - says: Anyone with access to the disk or a backup can read it
+          run: |
+            [ $found -gt 0 ]

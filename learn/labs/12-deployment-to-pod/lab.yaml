@@ -26,6 +26,10 @@ spec:
       solution: |
         answer deployments=1 pods=0
         kubectl create deployment $app --image=lab/web:v1 --replicas=$replicas
+      claims:
+        - says: The Deployment exists, and nothing else happens
+          run: |
+            [ $podsAtFirst = 0 ] && [ -z "$(kubectl get replicasets -o name)" ]
 
     - name: controllers
       predict:
@@ -38,6 +42,12 @@ spec:
       solution: |
         answer created=$replicas running=0
         for part in $(flotilla status | sed -n 's/^\(kube-controller-manager@[a-z0-9]*\) .*/\1/p'); do flotilla resume $part; done
+      claims:
+        - says: The pods are `Pending`
+          run: |
+            [ $running = 0 ] && kubectl get pods | grep -q Pending
+        - says: Find out why
+          run: flotilla why $(kubectl get pods -o name | head -1) | grep -q -i schedul
 
     - name: scheduler
       record:

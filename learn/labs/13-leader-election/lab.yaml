@@ -14,6 +14,10 @@ spec:
         - {name: leader, is: recorded.first}
       solution: |
         answer leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
+      claims:
+        - says: Three lines begin with `etcd@`. One of them ends with `leader`
+          run: |
+            [ $(flotilla status | grep -c '^etcd@') = 3 ] && [ $(flotilla status | grep -c '^etcd@.* leader$') = 1 ]
 
     - name: predict
       predict:
@@ -33,6 +37,10 @@ spec:
       solution: |
         kubectl create configmap killed --from-literal=node="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
         flotilla kill etcd-leader
+      claims:
+        - says: Each election begins a new term
+          run: |
+            [ $newTerm -gt $oldTerm ]
 
     - name: return
       record:

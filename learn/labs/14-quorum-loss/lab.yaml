@@ -26,6 +26,10 @@ spec:
         # If the leader was paused, writes only succeed again after an election.
         - {name: oneWrites, value: probe.writes.silence < 1.0, when: now > at.frozen + 2.5 && probe.writes.silence < 1.0 || now > at.frozen + 15.0}
       solution: flotilla pause etcd@cp1
+      claims:
+        - says: so etcd stays available
+          run: |
+            [ $oneWrites = true ]
 
     - name: two
       probes:
@@ -40,6 +44,16 @@ spec:
       solution: |
         sleep 1
         flotilla pause etcd@cp2
+      claims:
+        - says: it can't commit writes without a quorum
+          run: |
+            [ $twoWrites = false ]
+        - says: Consistent reads, such as those of `kubectl get`, fail too
+          run: |
+            ! timeout 3 kubectl get pods
+        - says: The website is unaffected
+          run: |
+            [ $siteAnswers = true ]
 
     - name: back
       probes: [{name: writes, everyMs: 50, write: true}]

@@ -34,6 +34,13 @@ spec:
         leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
         near="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' | grep -v "$leader" | head -1)"
         flotilla chaos inject partition "$leader" "$near" --for 2m
+      claims:
+        - says: "ignored the request: it still receives the leader's heartbeats"
+          run: |
+            [ $elections = 0 ] && [ $writes = true ]
+        - says: "{{near}} tried to start one"
+          # A member forgets its leader when it starts to campaign.
+          run: flotilla logs etcd@$near | grep -E 'leader (lost|elected)' | tail -1 | grep -q lost
 
     - name: both
       probes: [{name: writes, everyMs: 50, write: true}]
@@ -49,6 +56,10 @@ spec:
         for other in $(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*/\1/p' | grep -v "$leader"); do
           flotilla chaos inject partition "$leader" "$other" --for 2m
         done
+      claims:
+        - says: "{{far}} was the only one who could win"
+          run: |
+            [ $next = $far ]
 
     - name: repair
       record:
@@ -60,3 +71,7 @@ spec:
         flotilla chaos stop --all
         sleep 2
         answer last="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
+      claims:
+        - says: Its return caused no new election
+          run: |
+            [ $last = $next ]

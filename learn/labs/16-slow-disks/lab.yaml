@@ -32,6 +32,9 @@ spec:
       solution: |
         leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
         flotilla chaos inject slow-disk "$leader" --latency 500ms --for 3m
+      claims:
+        - says: it can't go on until its own flush has finished
+          run: case $oneTime in 0.[0-3]* | 0) exit 1 ;; esac
 
     - name: two
       probes: [{name: writes, everyMs: 10, write: true}]

@@ -53,6 +53,10 @@ spec:
         - {name: site, value: probe.site.silence < 3.0, when: now > at.writes + 5.0}
       solution: |
         for i in $(seq 60); do kubectl annotate configmap $app try=$i --overwrite || break; done
+      claims:
+        - says: Running pods don't need etcd
+          run: |
+            [ $site = true ]
 
     - name: delete
       probes: [{name: writes, everyMs: 200, write: true}]
@@ -64,6 +68,10 @@ spec:
       solution: |
         answer helps=yes
         kubectl delete configmap $app
+      claims:
+        - says: The deletion only adds a marker
+          run: |
+            [ $helps = false ]
 
     - name: compact
       command: *size
@@ -78,6 +86,9 @@ spec:
         flotilla etcdctl compaction "$revision"
         flotilla etcdctl defrag
         answer alarm="$(flotilla etcdctl alarm list | sed 's/.*alarm:\([A-Z]*\).*/\1/')"
+      claims:
+        - says: still rejects writes because an alarm is active
+          run: kubectl create configmap try 2>&1 | grep -q 'database space exceeded'
 
     - name: disarm
       probes: [{name: writes, everyMs: 200, write: true}]
@@ -85,3 +96,6 @@ spec:
         - {name: works, value: "true", when: probe.writes.ok > 0}
         - {name: outage, value: at.works - at.writes}
       solution: flotilla etcdctl alarm disarm
+      claims:
+        - says: Flotilla's `/health?exclude=NOSPACE`
+          run: kubectl get pods -n kube-system -l component=etcd -o yaml | grep -q '/health?exclude=NOSPACE'

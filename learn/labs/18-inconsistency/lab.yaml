@@ -80,6 +80,10 @@ spec:
         kubectl exec etcd-0 -- etcdctl endpoint health --cluster
         answer healthy=3
         answer answers="$(for i in 0 1 2; do kubectl exec etcd-$i -- etcdctl get stock --print-value-only; done | sort -u | wc -l)"
+      claims:
+        - says: All three are "healthy"
+          run: |
+            [ $(kubectl exec etcd-0 -- etcdctl endpoint health --cluster 2>&1 | grep -c 'is healthy') = 3 ]
 
     - name: hashes
       command: kubectl exec etcd-0 -- etcdctl endpoint hashkv --cluster
@@ -107,6 +111,10 @@ spec:
       solution: |
         answer heals=no
         kubectl exec etcd-0 -- etcdctl put sale today
+      claims:
+        - says: applies each new entry to data that was wrong before
+          run: |
+            [ $heals = false ]
 
     - name: remove
       command: |
@@ -130,3 +138,7 @@ spec:
         for i in 0 1 2; do test etcd-$i = $liar || honest=etcd-$i; done
         kubectl exec $honest -- etcdctl member add $liar --peer-urls=http://$liar.etcd:2380
         kubectl delete pod $liar
+      claims:
+        - says: Flotilla's etcd has neither check
+          run: |
+            ! kubectl exec etcd-0 -- etcd --help 2>&1 | grep -i corrupt

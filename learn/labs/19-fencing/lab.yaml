@@ -84,6 +84,10 @@ spec:
           if kubectl logs $seller | grep -q sold; then answer holder=$seller; fi
         done
         answer node="$(kubectl get pod $first -o jsonpath='{.spec.nodeName}')"
+      claims:
+        - says: The other one waits, and logs nothing
+          run: |
+            [ -z "$(kubectl logs $second)" ]
 
     - name: pause
       predict:
@@ -108,6 +112,10 @@ spec:
       solution: |
         answer both=no
         flotilla resume "$(kubectl get pod $first -o jsonpath='{.spec.nodeName}')"
+      claims:
+        - says: keeps selling, unaware that the lease has expired
+          run: |
+            [ $twice -gt 0 ]
 
     - name: fence
       command: kubectl exec etcd -- etcdctl get refused/ --prefix --keys-only | sed -n 's/^refused.//p' | head -n 1
@@ -119,3 +127,6 @@ spec:
         kubectl exec etcd -- etcdctl put office/fence yes
         until kubectl exec etcd -- etcdctl get refused/ --prefix --keys-only | grep -q refused; do sleep 1; done
         answer refused="$(kubectl exec etcd -- etcdctl get refused/ --prefix --keys-only | sed -n 's/^refused.//p')"
+      claims:
+        - says: the message is in the logs of the previous container
+          run: kubectl logs $first --previous --tail=3 | grep -q refused

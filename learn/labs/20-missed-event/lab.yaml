@@ -44,6 +44,10 @@ spec:
       solution: |
         kubectl exec station -- etcdctl get train/ --prefix
         answer revision="$(kubectl exec station -- etcdctl get none -w json | sed 's/.*"revision":\([0-9]*\).*/\1/')"
+      claims:
+        - says: the first train had 2
+          run: |
+            [ $revision = 8 ]
 
     - name: away
       # The station moves a train, once.
@@ -79,6 +83,10 @@ spec:
         answer told=yes
         sleep 5
         answer reason="$(kubectl exec station -- timeout 5 etcdctl watch train/ --prefix --rev=9 2>&1 | sed -n 's/.*been \(compacted\).*/\1/p')"
+      claims:
+        - says: etcd can't send events that it has compacted
+          run: |
+            [ $told = false ]
 
     - name: ghost
       ask:
@@ -87,6 +95,10 @@ spec:
         for train in alba brisa cometa duero estrella faro gaviota; do
           kubectl exec station -- etcdctl get train/$train | grep -q . || answer ghost=$train
         done
+      claims:
+        - says: the new one has six
+          run: |
+            [ $(kubectl exec station -- etcdctl get train/ --prefix | grep -c ^train) = 6 ]
 
     - name: kubernetes
       ask:

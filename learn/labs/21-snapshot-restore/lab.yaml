@@ -131,6 +131,10 @@ spec:
         kubectl rollout restart deployment etcd
         kubectl rollout status deployment etcd
         kubectl exec deployment/etcd -- etcdctl put address $address
+      claims:
+        - says: There is no error
+          run: |
+            [ $notices = false ] && ! kubectl logs proxy | grep 'past is gone'
 
     - name: bump
       command: *both
@@ -142,3 +146,6 @@ spec:
         kubectl rollout restart deployment etcd
         kubectl rollout status deployment etcd
         kubectl exec deployment/etcd -- etcdctl put address $address
+      claims:
+        - says: got a compaction error, and relisted
+          run: kubectl logs proxy --tail=5 | grep -q 'past is gone'

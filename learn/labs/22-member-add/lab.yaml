@@ -95,6 +95,10 @@ spec:
         - {name: port, value: output, when: output != ''}
         - {name: worked, value: "pods.named('etcd').is('Ready')", when: now > at.port + 8.0}
       solution: kubectl exec etcd -- etcdctl member add $member --peer-urls=http://$member:2830
+      claims:
+        - says: Even reads fail
+          run: |
+            [ $worked = false ] && ! kubectl exec etcd -- etcdctl --command-timeout=2s get stock
 
     - name: undo
       ask:
@@ -108,6 +112,9 @@ spec:
       solution: |
         kubectl set env deployment/$member PORT=2830
         kubectl scale deployment/$member --replicas=1
+      claims:
+        - says: etcd can also be restarted with `--force-new-cluster`
+          run: kubectl exec etcd -- etcd --help 2>&1 | grep -q -e --force-new-cluster
 
     - name: remove
       command: kubectl exec etcd -- etcdctl member list
@@ -126,6 +133,10 @@ spec:
       solution: |
         answer again=yes
         kubectl exec etcd -- etcdctl member add $member --learner --peer-urls=http://$member:2830
+      claims:
+        - says: A learner doesn't count toward quorum
+          run: |
+            [ $workedAgain = true ]
 
     - name: data
       ask:

@@ -125,6 +125,10 @@ spec:
       solution: |
         answer both=no
         flotilla restart "kubelet@$(cat worker)"
+      claims:
+        - says: it shows a single {{shop}}-0
+          run: |
+            [ $twice -gt 0 ] && [ $(kubectl get pods -l app=$shop -o name | wc -l) = 1 ]
 
     - name: fence
       command: |
@@ -137,6 +141,10 @@ spec:
         kubectl exec etcd -- etcdctl put shop/fence yes
         until kubectl exec etcd -- etcdctl get invoice/ --prefix | grep -q refused; do sleep 1; done
         answer refused="$(cat worker)"
+      claims:
+        - says: has been the owner before, and can't become it again
+          run: |
+            [ $refused = $node ]
 
     - name: newest
       command: *writers

@@ -119,6 +119,13 @@ spec:
         - {name: etcdLists, value: "int(output.split(' ')[1])"}
         - {name: megabytes, value: recorded.lists * 3}
       solution: flotilla kill "$(flotilla status | sed -n 's/^\(kube-apiserver@[a-z0-9]*\) .*/\1/p' | head -1)"
+      claims:
+        - says: shepherds listed all sheep again
+          run: |
+            [ $lists -ge $shepherds ]
+        - says: serves lists from its **watch cache**
+          run: |
+            [ $etcdLists -lt $shepherds ]
 
     - name: careful
       command: *count
@@ -142,3 +149,7 @@ spec:
       solution: |
         answer again=$shepherds
         flotilla kill "$(flotilla status | sed -n 's/^\(kube-apiserver@[a-z0-9]*\) .*/\1/p' | head -1)"
+      claims:
+        - says: even a careful client has to relist
+          run: |
+            [ $listsAgain -ge $shepherds ]

@@ -136,12 +136,19 @@ spec:
         - {name: silence, value: probe.site.silence, when: probe.site.silence > 2.0}
         - {name: darkAfter, value: at.silence - recorded.silence - at.agents}
       solution: kubectl --as=ops scale deployment/telemetry --replicas=$agents
+      claims:
+        - says: The shop was only down after
+          run: |
+            [ ${darkAfter%.*} -gt ${lockedAfter%.*} ]
 
     - name: queue
       ask:
         - {name: level, is: "'lab-team'"}
       solution: |
         answer level="$(kubectl get flowschema lab-team -o jsonpath='{.spec.priorityLevelConfiguration.name}')"
+      claims:
+        - says: its user is in the group `system:masters`
+          run: kubectl auth whoami | grep -q system:masters
 
     - name: exempt
       command: *team

@@ -14,6 +14,9 @@ spec:
         - {name: boss, is: recorded.boss}
       solution: |
         answer boss="$(flotilla status | sed -n 's/^kube-controller-manager@\([a-z0-9]*\) .*leader$/\1/p')"
+      claims:
+        - says: The Lease records its holder and the time of the last renewal
+          run: kubectl get lease kube-controller-manager -n kube-system -o 'jsonpath={.spec.holderIdentity} {.spec.renewTime}' | grep -q "^$boss.* 2"
 
     - name: predict
       predict:
@@ -37,3 +40,7 @@ spec:
           when: "components.filter(c, c.component == 'kube-controller-manager' && c.node == recorded.asleep)[0].restarts > recorded.restarts"
         - {name: goesOn, value: controllerManagerLeader == recorded.asleep, when: controllerManagerLeader != ''}
       solution: flotilla resume "$(flotilla status | sed -n 's/^\(kube-controller-manager@[a-z0-9]*\) .* paused .*/\1/p')"
+      claims:
+        - says: it is now on standby
+          run: |
+            [ $goesOn = false ] && [ $ended -ge 1 ]

@@ -53,6 +53,9 @@ spec:
         - {name: replacedAfter, value: at.removed - at.silent, when: pods.ready() == my.replicas}
       solution: |
         flotilla pause kubelet@"$(kubectl get pods -o jsonpath='{.items[0].spec.nodeName}')"
+      claims:
+        - says: Evicted pods become `Terminating`
+          run: kubectl get pods | grep -q Terminating
 
     - name: wake
       record:
@@ -82,6 +85,13 @@ spec:
       solution: |
         answer evicted=$replicas site=yes
         for node in $(flotilla status | sed -n 's/^kubelet@\([a-z0-9]*\) .*/\1/p'); do flotilla pause kubelet@$node; done
+      claims:
+        - says: and stops evictions
+          run: |
+            [ $evicted = 0 ]
+        - says: So the site was down
+          run: |
+            [ $endpoints = 0 ] && [ $siteAnswers = false ]
 
     - name: ask
       ask:
@@ -98,3 +108,7 @@ spec:
         - {name: survived, value: "pods.filter(p, p.is('Ready') && p.status.containerStatuses[0].restartCount == 0).size()", when: pods.ready() == my.replicas}
       solution: |
         for node in $(flotilla status | sed -n 's/^kubelet@\([a-z0-9]*\) .*/\1/p'); do flotilla resume kubelet@$node; done
+      claims:
+        - says: without a single restart
+          run: |
+            [ $survived = $replicas ]

@@ -51,6 +51,10 @@ spec:
         - {name: frozenAfter, value: at.noticed - at.silent}
         - {name: left, value: "endpointslices[0].endpoints.filter(e, e.conditions.ready).size()", when: "endpointslices[0].endpoints.filter(e, e.conditions.ready).all(e, e.nodeName != recorded.silent)"}
       solution: flotilla pause worker1
+      claims:
+        - says: Until then, the pods on {{silent}} remained endpoints of the Service
+          run: |
+            [ $endpoints = 4 ] && [ $left -lt 4 ]
 
     - name: back
       predict:
@@ -63,3 +67,7 @@ spec:
       solution: |
         answer restarts=no
         flotilla resume worker1
+      claims:
+        - says: The pods continued without a restart
+          run: |
+            [ $anyRestart = false ]

@@ -41,11 +41,18 @@ spec:
         - {name: stuckAfter, value: at.stuck - at.lost}
         - {name: replaced, value: "pods.exists(p, p.metadata.uid != recorded.uid)", when: now > at.stuck + 2.0}
       solution: flotilla kill "$(kubectl get pod db-0 -o jsonpath='{.spec.nodeName}')"
+      claims:
+        - says: has been `Terminating` since then. There is no second `db-0`
+          run: |
+            [ $replaced = false ] && kubectl get pods | grep -q '^db-0 .*Terminating'
 
     - name: why
       ask:
         - {name: who, is: "'kubelet'"}
       solution: answer who=kubelet
+      claims:
+        - says: flotilla why pod/db-0
+          run: flotilla why pod/db-0 | grep -q kubelet
 
     - name: decide
       record:

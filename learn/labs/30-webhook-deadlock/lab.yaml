@@ -37,6 +37,11 @@ spec:
         - {name: webhook, is: "my.guard + '.lab.example'"}
       solution: |
         answer webhook="$(kubectl get validatingwebhookconfiguration lab-guard -o jsonpath='{.webhooks[0].name}')"
+      claims:
+        - says: failed calling webhook
+          run: kubectl get events | grep -q "failed calling webhook \"$guard.lab.example\""
+        - says: flotilla why deployment/{{guard}}
+          run: flotilla why deployment/$guard | grep -q $guard.lab.example
 
     - name: restart
       predict:
@@ -47,6 +52,10 @@ spec:
       solution: |
         answer helps=no
         kubectl rollout restart deployment/$guard
+      claims:
+        - says: The deadlock remains
+          run: |
+            [ $helped = false ]
 
     - name: open
       record:

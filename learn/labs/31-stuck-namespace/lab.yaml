@@ -40,12 +40,19 @@ spec:
       solution: |
         answer gone=no
         kubectl delete namespace lab-old-project --wait=false
+      claims:
+        - says: It is still there, and `Terminating`
+          run: |
+            [ $gone = false ]
 
     - name: why
       ask:
         - {name: group, is: "[my.group + '.lab.example', my.group + '.lab.example/v1', 'v1.' + my.group + '.lab.example']"}
       solution: |
         answer group="$(kubectl get apiservices --no-headers | sed -n 's/^v1\.\([a-z.]*\) .*False.*/\1/p' | grep lab)"
+      claims:
+        - says: Which API group is unavailable?
+          run: flotilla why namespace/lab-old-project | grep -q $group.lab.example
 
     - name: repair
       done: "!namespaces.exists(n, n.metadata.name == 'lab-old-project')"

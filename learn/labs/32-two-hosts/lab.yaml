@@ -20,6 +20,9 @@ spec:
       solution: |
         answer nodes=1
         flotilla hosts enter berlin flotilla init
+      claims:
+        - says: Their manifests are in `/etc/kubernetes/manifests` on berlin
+          run: flotilla hosts enter berlin test -f /etc/kubernetes/manifests/kube-apiserver.yaml
 
     - name: join
       predict:
@@ -34,6 +37,12 @@ spec:
       solution: |
         answer pods=3
         flotilla hosts enter $worker $(flotilla hosts enter berlin flotilla token create --print-join-command)
+      claims:
+        - says: "`kube-proxy` for Services, and `pod-network` for routing"
+          run: |
+            [ $pods = 3 ]
+        - says: the controller manager approved that
+          run: flotilla hosts enter berlin kubectl --kubeconfig=/etc/kubernetes/admin.conf get csr | grep -q 'system:bootstrap:.*Approved,Issued'
 
     - name: cut
       predict:
@@ -51,3 +60,7 @@ spec:
         ready() { flotilla hosts enter berlin kubectl --kubeconfig=/etc/kubernetes/admin.conf wait node/$worker --for=condition=Ready=$1 --timeout=5m; }
         ready Unknown
         ready True
+      claims:
+        - says: the grace period is 50 s from the last heartbeat
+          run: |
+            [ $seconds -ge 35 ]

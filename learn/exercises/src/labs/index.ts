@@ -8,6 +8,6 @@ export { fill, formatValue, type Guide, parseChoices, readGuide, type Section } 
 export { type Entry, getMinutes, type Run, replay } from "./journal.ts";
 export type { Lab, LabSpec, Language, Needs, Probe, Question, Step } from "./lab.ts";
 export { readLab } from "./read.ts";
-export { IMAGES } from "./schema.ts";
+export { claim, IMAGES } from "./schema.ts";
 export { hash, valuesFor } from "./values.ts";
 export { buildLabView, formatIntro, type LabView, type StepView } from "./view.ts";

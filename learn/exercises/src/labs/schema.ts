@@ -7,6 +7,12 @@ export const IMAGES = ["web", "shop", "dockercoins", "etcd"] as const;
 
 const name = z.string().regex(/^[a-zA-Z]+$/);
 
+/** A statement in a text, with its test. */
+export const claim = z.strictObject({
+  says: text.describe("The statement, quoted from the English text."),
+  run: text.describe("A script that exits with 0 if it is true. It is retried for a while."),
+});
+
 const question = z.strictObject({
   name: name.describe("The name by which the texts and `answer` refer to the question."),
   is: text.describe(
@@ -64,6 +70,12 @@ const step = z.strictObject({
   solution: text.describe(
     "A shell script that does what the learner should do. In it, `answer NAME=VALUE` answers a question.",
   ),
+  claims: z
+    .array(claim)
+    .default([])
+    .describe(
+      "Tests of what the texts say. `lab test` runs them when the step is done, with the recorded facts as variables.",
+    ),
 });
 
 const needs = z.strictObject({
@@ -77,7 +89,7 @@ const needs = z.strictObject({
     .boolean()
     .default(false)
     .describe(
-      "Whether learners work on hosts that `setUp` creates with `flotilla hosts`. The commands in the texts then don't name the lab's cluster.",
+      "Whether learners work on hosts or a second cluster that `setUp` creates. The commands in the texts then don't name the lab's cluster.",
     ),
 });
 

@@ -29,6 +29,7 @@ export function readLabDir(
   };
   const lab = read("lab.yaml", (text) => readLab(text, "lab.yaml"));
   const guide = read(`${language}.md`, (text) => checked(readGuide(text, language), lab));
+  if (language === "en") read("en.md", (text) => checkClaims(text, lab));
   return { dir, number: /^\d+/.exec(nameOf(dir))?.[0] ?? "", lab, guide };
 }
 
@@ -54,6 +55,12 @@ function checked(guide: Guide, { spec }: Lab): Guide {
       );
   }
   return guide;
+}
+
+/** Validates that each claim quotes the text, so that neither can be changed without the other. */
+function checkClaims(text: string, { spec }: Lab): void {
+  const stale = spec.steps.flatMap(({ claims }) => claims).find(({ says }) => !text.includes(says));
+  if (stale) throw new Error(`it doesn't say "${stale.says}", which a claim in lab.yaml tests`);
 }
 
 export const inOrder = (dirs: readonly string[]): string[] =>

@@ -4,6 +4,7 @@ import {
   isApiError,
   isNotFound,
   Namespaces,
+  PersistentVolumeClaims,
   Pods,
   ServiceAccounts,
 } from "@flotilla/api";
@@ -182,9 +183,13 @@ export async function removeNamespace(
   const namespace = await ifFound(() => api.get(Namespaces, name));
   if (!namespace) return "removed";
   if (namespace.metadata.labels?.[MANAGED_BY.label] !== MANAGED_BY.value) return "foreign";
-  // No grace period, to avoid waiting for processes that ignore SIGTERM.
-  await ifFound(() => api.deleteCollection(Pods, { namespace: name, gracePeriodSeconds: 0 }));
+
+  // From now on, no controller can replace a pod. Without a grace period, and with the claims gone
+  // early, the namespace controller finishes in its first pass.
   await ifFound(() => api.delete(Namespaces, name));
+  await ifFound(() => api.deleteCollection(Pods, { namespace: name, gracePeriodSeconds: 0 }));
+  await ifFound(() => api.deleteCollection(PersistentVolumeClaims, { namespace: name }));
+
   const endMs = deps.clock.monotonic() + TIMEOUT_MS;
   while (wait && (await ifFound(() => api.get(Namespaces, name)))) {
     if (deps.clock.monotonic() > endMs)

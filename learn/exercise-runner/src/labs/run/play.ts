@@ -8,6 +8,7 @@ import {
   parseChoices,
   type Run,
   replay,
+  type Step,
 } from "@flotilla/exercises/labs";
 import type { FoundLab } from "../lab/catalog.ts";
 import type { LabEnvironment } from "../lab/environment.ts";
@@ -20,11 +21,13 @@ import { POLL_INTERVAL_MS, ProgressTracker } from "./progress-tracker.ts";
 const IDLE_MS = 400;
 /** Timeout for the first observation, which can be slow on a loaded host. */
 const FIRST_POLL_TIMEOUT_MS = 15_000;
+const CLAIM_TIMEOUT_MS = 15_000;
+const CLAIM_INTERVAL_MS = 1000;
 
 /**
  * Runs a lab's solution step by step. Resolves to a description of the failure, or undefined. Each
- * step must be incomplete before its solution and complete after it, and the texts must not
- * reference unknown values.
+ * step must be incomplete before its solution and complete after it, its claims must be true, and
+ * the texts must not reference unknown values.
  * @param archive for the journal, which is deleted afterwards
  * @param limitMs how long a step may take after its solution
  */
@@ -55,9 +58,11 @@ async function runSteps(
   const { clock } = labEnv.deps;
   const tracker = new ProgressTracker(labEnv, lab, journal);
   const scripts = labEnv.scripts(getNamespace(lab.name), tracker.run.values);
+  // A false claim doesn't keep the next steps from working, so all of them are reported.
+  const falseClaims: string[] = [];
 
   try {
-    for (const [i, { name, solution, record }] of lab.spec.steps.entries()) {
+    for (const [i, { name, solution, record, claims }] of lab.spec.steps.entries()) {
       const isDone = (run: Run) => run.step > i;
       const stepFinished = new AbortController();
       const watching = tracker.until(isDone, AbortSignal.any([signal, stepFinished.signal]));
@@ -90,11 +95,42 @@ async function runSteps(
           unrecorded.length > 0 ? `. It did not record ${unrecorded.join(", ")}` : "";
         return `step "${name}" was not done after its solution: ${JSON.stringify(tracker.missing())}${recorded}`;
       }
+
+      falseClaims.push(...(await findFalseClaims(labEnv, lab, claims, tracker.run, signal)));
     }
-    return undefined;
+    return falseClaims.length > 0 ? falseClaims.join("\n") : undefined;
   } finally {
     tracker.close();
   }
+}
+
+/** Resolves to a description of each claim that doesn't become true. */
+async function findFalseClaims(
+  labEnv: LabEnvironment,
+  lab: Lab,
+  claims: Step["claims"],
+  { values, recorded }: Run,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const { clock } = labEnv.deps;
+  const scripts = labEnv.scripts(getNamespace(lab.name), { ...values, ...recorded });
+
+  const problems: string[] = [];
+  for (const { says, run } of claims) {
+    const endMs = clock.monotonic() + CLAIM_TIMEOUT_MS;
+    let result = await scripts.run(run, signal);
+    while (result.code !== 0 && clock.monotonic() < endMs) {
+      await sleep(clock, CLAIM_INTERVAL_MS, signal);
+      result = await scripts.run(run, signal);
+    }
+    if (result.code === 0) continue;
+
+    const output = `${result.output}${result.errors}`;
+    problems.push(
+      `the claim "${says}" is false, with ${JSON.stringify(recorded)}\n${output}`.trim(),
+    );
+  }
+  return problems;
 }
 
 /**
