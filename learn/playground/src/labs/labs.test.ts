@@ -22,13 +22,17 @@ for (const lab of FAST_LABS) {
   });
 }
 
-test("each lab has a topic and a summary, and both translations have the same choices and conditions", () => {
+test("each lab has a topic, a summary and claims, and both translations have the same choices and conditions", () => {
   const { env } = cluster;
   const names = SHORTCUTS.map(({ name }) => name);
   for (const dir of env.dirs) {
     const [en, es] = (["en", "es"] as const).map((language) => {
       const { lab, guide } = env.load(dir, language);
       assert.ok(lab.spec.topic !== "other" && guide.summary !== "", dir);
+      assert.ok(
+        lab.spec.steps.some(({ claims }) => claims.length > 0),
+        `${dir} tests none of its claims`,
+      );
       const text = JSON.stringify(guide);
       assert.doesNotMatch(
         fill(text, { values: {}, recorded: {}, failoverShortcuts: [] }, language),

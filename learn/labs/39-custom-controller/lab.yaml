@@ -1,0 +1,150 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: custom-controller}
+spec:
+  topic: api
+  level: advanced
+  minutes: 25
+  needs: {realNodes: true}
+  images: [web]
+  observe: [pods, deployments]
+  values:
+    site: [blog, docs, wiki, forum]
+  setUp: |
+    rm -f crd-is-ours
+    if kubectl get crd websites.lab.example >/dev/null 2>&1; then
+      echo "This lab creates the CustomResourceDefinition websites.lab.example, which already exists." >&2
+      exit 1
+    fi
+    touch crd-is-ours
+    kubectl create serviceaccount controller
+    kubectl apply -f - <<'EOF'
+    apiVersion: v1
+    kind: ConfigMap
+    metadata: {name: controller}
+    data:
+      reconcile: |
+        while sleep 2; do
+          kubectl get websites --no-headers -o custom-columns=:metadata.name,:metadata.uid,:spec.version |
+            while read -r name uid version; do
+              echo "
+                apiVersion: apps/v1
+                kind: Deployment
+                metadata:
+                  name: $name
+                  ownerReferences: [{apiVersion: lab.example/v1, kind: Website, name: $name, uid: $uid, controller: true}]
+                spec:
+                  selector: {matchLabels: {website: $name}}
+                  template: {metadata: {labels: {website: $name}}, spec: {containers: [{name: web, image: lab/web:$version}]}}
+              " | kubectl apply --server-side --force-conflicts --validate=false -f -
+            done
+        done
+    ---
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: controller}
+    spec:
+      replicas: 0
+      selector: {matchLabels: {app: controller}}
+      template:
+        metadata: {labels: {app: controller}}
+        spec:
+          serviceAccountName: controller
+          terminationGracePeriodSeconds: 0
+          containers:
+          - name: controller
+            image: lab/web:v1
+            command: [sh, /scripts/reconcile]
+            volumeMounts: [{name: kubectl, mountPath: /bin/kubectl}, {name: scripts, mountPath: /scripts}]
+          volumes:
+          - {name: kubectl, hostPath: {path: /opt/flotilla/programs/kubectl, type: File}}
+          - {name: scripts, configMap: {name: controller}}
+    EOF
+  cleanUp: |
+    if [ -e crd-is-ours ]; then kubectl delete crd websites.lab.example --ignore-not-found; fi
+    rm -f crd-is-ours
+  steps:
+    - name: define
+      command: kubectl get website $site -o name
+      predict:
+        - {name: created, is: recorded.created}
+      record:
+        - {name: stored, value: "true", when: output != ''}
+        - {name: created, value: "deployments.exists(d, d.metadata.name == my.site)", when: now > at.stored + 2.0}
+      solution: |
+        answer created=no
+        kubectl apply -f - <<EOF
+        apiVersion: apiextensions.k8s.io/v1
+        kind: CustomResourceDefinition
+        metadata: {name: websites.lab.example}
+        spec:
+          group: lab.example
+          scope: Namespaced
+          names: {kind: Website, plural: websites}
+          versions:
+          - name: v1
+            served: true
+            storage: true
+            schema:
+              openAPIV3Schema:
+                type: object
+                properties:
+                  spec:
+                    type: object
+                    required: [version]
+                    properties: {version: {type: string, enum: [v1, v2]}}
+        EOF
+        kubectl wait crd/websites.lab.example --for=condition=Established
+        kubectl apply -f - <<EOF
+        apiVersion: lab.example/v1
+        kind: Website
+        metadata: {name: $site}
+        spec: {version: v1}
+        EOF
+      claims:
+        - says: nothing else was created
+          run: |
+            [ $created = false ]
+        - says: validates them with the schema
+          run: kubectl patch website $site --type=merge -p '{"spec":{"version":"v3"}}' 2>&1 | grep -q 'Unsupported value'
+
+    - name: start
+      done: pods.ready() == 1
+      ask:
+        - {name: error, is: "'Forbidden'"}
+      solution: |
+        answer error=Forbidden
+        kubectl get configmap controller -o jsonpath={.data.reconcile}
+        kubectl scale deployment controller --replicas=1
+      claims:
+        - says: which nobody has given any permissions
+          run: kubectl logs deployment/controller | grep -q '(Forbidden).*serviceaccount:lab-custom-controller:controller'
+
+    - name: allow
+      done: "deployments.named(my.site).spec.template.spec.containers[0].image == 'lab/web:v2'"
+      solution: |
+        kubectl patch website $site --type=merge -p '{"spec":{"version":"v2"}}'
+        kubectl create role read-websites --verb=list --resource=websites
+        kubectl create role write-deployments --verb=create,patch --resource=deployments
+        kubectl create rolebinding read-websites --role=read-websites --serviceaccount=$namespace:controller
+        kubectl create rolebinding write-deployments --role=write-deployments --serviceaccount=$namespace:controller
+
+    - name: drift
+      predict:
+        - {name: returns, is: recorded.returned}
+      record:
+        - {name: uid, value: deployments.named(my.site).metadata.uid}
+        - {name: returned, value: "true", when: deployments.named(my.site).metadata.uid != recorded.uid}
+      solution: |
+        answer returns=yes
+        kubectl delete deployment $site
+
+    - name: collect
+      predict:
+        - {name: stays, is: recorded.stayed}
+      record:
+        - {name: stayed, value: "false", when: deployments.size() == 0}
+      solution: |
+        answer stays=no
+        kubectl delete deployment controller --cascade=foreground
+        kubectl delete website $site

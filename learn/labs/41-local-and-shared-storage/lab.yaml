@@ -1,0 +1,108 @@
+apiVersion: flotilla.dev/v1alpha1
+kind: Lab
+metadata: {name: local-and-shared-storage}
+spec:
+  topic: applications
+  level: intermediate
+  minutes: 20
+  needs: {workers: 2, realNodes: true}
+  images: [web]
+  observe: [pods, persistentvolumeclaims, nodes]
+  values:
+    word: [lima, quito, sevilla, caracas, bogota, oaxaca]
+  setUp: |
+    rm -f home
+    kubectl apply -f - <<EOF
+    apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata: {name: files}
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Mi}}}
+    ---
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: files}
+    spec:
+      selector: {matchLabels: {app: files}}
+      template:
+        metadata: {labels: {app: files}}
+        spec:
+          terminationGracePeriodSeconds: 1
+          containers:
+          - name: files
+            image: lab/web:v1
+            command: [httpd, -f, -p, "80", -h, /data]
+            volumeMounts: [{name: data, mountPath: /data}]
+          volumes: [{name: data, persistentVolumeClaim: {claimName: files}}]
+    EOF
+    kubectl rollout status deployment/files --timeout=120s
+    kubectl exec deployment/files -- sh -c "echo $word > /data/index.html"
+    kubectl get pods -o 'jsonpath={.items[0].spec.nodeName}' > home
+  cleanUp: if [ -s home ]; then kubectl uncordon $(cat home); fi
+  steps:
+    - name: scale
+      predict:
+        - {name: running, is: recorded.running}
+      record:
+        - {name: home, value: "pods[0].spec.nodeName"}
+        - name: away
+          value: "nodes.filter(n, n.metadata.name != recorded.home && !('node-role.kubernetes.io/control-plane' in n.metadata.labels))[0].metadata.name"
+        - {name: running, value: pods.ready(), when: pods.ready() == 3}
+      solution: |
+        answer running=3
+        kubectl scale deployment files --replicas=3
+      claims:
+        - says: all on {{home}}
+          run: |
+            [ $(kubectl get pods --field-selector spec.nodeName=$home -o name | wc -l) = 3 ]
+        - says: "`Node Affinity` in `kubectl describe pv`"
+          run: kubectl describe pv $(kubectl get pvc files -o jsonpath={.spec.volumeName}) | grep -A3 'Node Affinity' | grep -q $home
+
+    - name: cordon
+      predict:
+        - {name: moves, is: recorded.moved}
+      record:
+        - {name: evicted, value: "true", when: "nodes.named(recorded.home).spec.?unschedulable.orValue(false) && pods.size() == 3 && pods.all(p, p.spec.?nodeName.orValue('') != recorded.home)"}
+        - {name: moved, value: pods.ready() > 0, when: now > at.evicted + 3.0}
+      solution: |
+        answer moves=no
+        kubectl cordon $(cat home)
+        kubectl delete pods -l app=files
+      claims:
+        - says: don't match the volume's node affinity
+          run: |
+            [ $moved = false ] && kubectl describe pods | grep -q "didn't match PersistentVolume's node affinity"
+
+    - name: many
+      predict:
+        - {name: bound, is: recorded.bound}
+      record:
+        - {name: requested, value: "true", when: "pods.exists(p, p.metadata.name == 'writer')"}
+        - {name: bound, value: "persistentvolumeclaims.named('shared').status.phase == 'Bound'", when: now > at.requested + 4.0}
+      solution: |
+        answer bound=no
+        kubectl uncordon $(cat home)
+        kubectl apply -f - <<EOF
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: shared}
+        spec: {accessModes: [ReadWriteMany], resources: {requests: {storage: 10Mi}}}
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: writer}
+        spec:
+          containers: [{name: main, image: "lab/web:v1", volumeMounts: [{name: data, mountPath: /data}]}]
+          volumes: [{name: data, persistentVolumeClaim: {claimName: shared}}]
+        EOF
+      claims:
+        - says: with the event `ProvisioningFailed`
+          run: |
+            [ $bound = false ] && kubectl describe pvc shared | grep -q ProvisioningFailed
+
+    - name: serve
+      command: kubectl exec reader -- timeout 2 wget -qO- http://files/
+      done: output == my.word
+      solution: |
+        away=$(kubectl get nodes -l '!node-role.kubernetes.io/control-plane' -o name | sed 's|node/||' | grep -vx $(cat home) | head -n 1)
+        kubectl expose deployment files --port=80
+        kubectl run reader --image=lab/web:v1 --overrides='{"spec": {"nodeName": "'$away'"}}'
