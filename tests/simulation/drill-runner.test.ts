@@ -42,6 +42,7 @@ function toyCatalog(overrides: object = {}): Catalog {
       detect: `kubectl get configmap settings -o jsonpath='{.data.${key}}' | grep -q bad`,
       solution: `put settings ${key} good; put running ${key} good`,
       recoverySeconds: 1,
+      claims: [{ says: "was bad", run: "kubectl get configmap running -o yaml | grep bad" }],
       shortcuts: [{ name: "only-in-memory", run: `put running ${key} good`, fails: "restart" }],
       source: { title: "A postmortem" },
       ...both({
@@ -64,8 +65,24 @@ function toyCatalog(overrides: object = {}): Catalog {
       check: works,
       tickets: [{ en: "It is down.", es: "No funciona." }],
     }),
+    "tasks/build.yaml": file("Task", "build", {
+      domain: "workloads",
+      level: 1,
+      values: { name: ["mine"] },
+      check: { run: "kubectl get configmap $name", ...both("It exists") },
+      solution: "kubectl create configmap $name",
+      recoverySeconds: 1,
+      shortcuts: [{ name: "nothing", run: "true", fails: "symptoms" }],
+      source: { title: "The documentation" },
+      ...both({
+        title: "A map",
+        task: "Create {{name}}.",
+        hints: ["1", "2"],
+        explanation: "Easy.",
+      }),
+    }),
     ...Object.fromEntries(
-      [..."abcdefghijkl"].map((key) => [`causes/configuration/${key}.yaml`, cause(key)]),
+      [..."abcdefghijklmnopqr"].map((key) => [`causes/configuration/${key}.yaml`, cause(key)]),
     ),
   });
 }
@@ -188,8 +205,33 @@ describe("a learner", () => {
     assert.deepEqual(summary(results.replace("hinted", "reset")), [["?", 0, "changed"]]);
   });
 
+  test("finishes a task with a check that passes, and names no causes", async () => {
+    assert.deepEqual((await view({ action: "start", topic: "tasks" })).ticket, ["Create mine."]);
+    assert.match((await drill({ action: "check" }, { json: false })).text, /isn't done yet/);
+
+    await learner("kubectl create configmap mine");
+    const { text } = await drill({ action: "check" }, { json: false });
+    assert.match(text, /Solved: 100 of 100 points.*A map.*One way to do it/s);
+    assert.ok(!isLocked(cluster.env));
+  });
+
+  test("needn't wait for a correct repair to take effect before the check", async () => {
+    const env = envWith({ catalog: toyCatalog({ recoverySeconds: 60 }) });
+    await drill({ action: "start", causes: ["a"] }, { env });
+    await learner("put settings a good");
+
+    const [{ code }] = await Promise.all([
+      drill({ action: "check" }, { env }),
+      learner("sleep 25; put running a good"),
+    ]);
+    assert.equal(code, 0);
+  });
+
   test("gets no hints in an exam, and its drill ends when the time is up", async () => {
-    assert.equal((await view({ action: "start", exam: true, seed: 1 })).exam?.count, 5);
+    assert.equal(
+      (await view({ action: "start", exam: true, topic: "configuration", seed: 1 })).exam?.count,
+      5,
+    );
     assert.match((await drill({ action: "hint" })).text, /no hints/);
     await view({ action: "give-up" });
     assert.match((await drill({ action: "reset" })).text, /one attempt/);
@@ -204,7 +246,11 @@ describe("a learner", () => {
     });
     const late: DrillView = JSON.parse((await drill({ action: "status" }, { env })).text);
     assert.ok(late.state === "finished" && late.outcome === "timed-out");
-    assert.deepEqual(late.exam?.result, { percent: 0, passed: false });
+    assert.equal(late.exam?.result?.passed, false);
+    assert.match(
+      (await drill({ action: "status" }, { json: false })).text,
+      /✗ Troubleshooting: 0%. Take the labs 12, /,
+    );
     assert.match((await drill({ action: "next" })).text, /exam is over/);
   });
 
@@ -328,6 +374,11 @@ describe("the proof", () => {
   }
 
   const FLAWS: [title: string, overrides: object, problem: RegExp][] = [
+    [
+      "a debrief that isn't true",
+      { claims: [{ says: "was bad", run: "kubectl get configmap data -o yaml | grep bad" }] },
+      /^the claim "was bad" is false/,
+    ],
     [
       "a solution that doesn't last",
       { solution: "put running a good" },

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { APPLICATION, CAUSE, SYMPTOM } from "../../learn/exercises/src/drills/schemas.ts";
+import { APPLICATION, CAUSE, SYMPTOM, TASK } from "../../learn/exercises/src/drills/schemas.ts";
 import { LAB_SCHEMA } from "../../learn/exercises/src/labs/schema.ts";
 import { readConfigFile } from "../../packages/api/src/custom/config-file.ts";
 import { toOpenApiSchema } from "../../packages/api/src/custom/file-format.ts";
@@ -11,6 +11,7 @@ const FORMATS = {
   "learn/drills/app/app.yaml": APPLICATION,
   "learn/drills/symptoms/*.yaml": SYMPTOM,
   "learn/drills/causes/*/*.yaml": CAUSE,
+  "learn/drills/tasks/*.yaml": TASK,
 };
 
 test("zod neither rejects nor changes a lab or drill that the playground reads without it", () => {

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { CHECK_SCHEMA } from "../../chaos/runner/src/check/input/config.ts";
 import { EXPERIMENT_SCHEMA } from "../../chaos/runner/src/experiment/schema.ts";
 import { FAULT_KINDS } from "../../chaos/runner/src/kinds/index.ts";
-import { APPLICATION, CAUSE, SYMPTOM } from "../../learn/exercises/src/drills/schemas.ts";
+import { APPLICATION, CAUSE, SYMPTOM, TASK } from "../../learn/exercises/src/drills/schemas.ts";
 import { LAB_SCHEMA } from "../../learn/exercises/src/labs/schema.ts";
 import { SCENARIO_SCHEMA } from "../../learn/playground/src/scenario/schema.ts";
 import { toOpenApiSchema } from "../../packages/api/src/custom/file-format.ts";
@@ -85,6 +85,7 @@ export function referencePages(): Map<string, string> {
     "learn/exercises/src/drills/schemas.ts",
     `[Write a cause](../guides/drills.md#write-a-cause) explains how to use these formats. ${FORMATS}`,
     schemaSections("Cause", toOpenApiSchema(CAUSE)),
+    schemaSections("Task", toOpenApiSchema(TASK), [], "Task."),
     schemaSections("Symptom", toOpenApiSchema(SYMPTOM), [], "Symptom."),
     schemaSections("DrillApplication", toOpenApiSchema(APPLICATION), [], "DrillApplication."),
   );

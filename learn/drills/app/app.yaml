@@ -13,6 +13,7 @@ spec:
     team: [falcon, heron, lynx, otter]
     token: [k3v9x2mq7d, p8w4n6zr1c, t5h2b7yj9f, d6q1s8gm4x]
     order: [A-10482, B-27731, C-30956, D-48117, E-59204]
+    decoys: [web, api, db, web api, web db, api db]
   description:
     en: |
       The shop runs in the namespace `{{namespace}}`. `{{web}}` calls `{{api}}` (the checkout, with two replicas), which reads the orders from `{{db}}`. To load the page: `kubectl get --raw /api/v1/namespaces/{{namespace}}/services/{{web}}:http/proxy/`
@@ -27,6 +28,24 @@ spec:
     kubectl label namespace $namespace team=$team pod-security.kubernetes.io/enforce=baseline
     kubectl create -f manifests
     until kubectl exec $db-0 -- sh -c "echo $order > /var/lib/db/orders" 2>/dev/null; do sleep 0.2; done
+  # Customers don't need the API server, but this request does.
+  probe: |
+    if has_order; then exit 0; fi
+    api_is_up 2 || exit 2
+    exit 1
+  # Creating the objects again also drops their managed fields, which would name what was changed. Pods are only replaced where that
+  # can't change a cause.
+  hideAges: |
+    kubectl get serviceaccount/deployer secrets/$db-credentials configmaps/$api-env configmaps/$api-settings -o yaml | kubectl replace --force -f -
+    kubectl get rolebindings,roles,poddisruptionbudgets,networkpolicies,services -o yaml | kubectl replace --force -f -
+    for decoy in $decoys; do
+      case " $touched " in *" $decoy "* | *" pod-creation "*) continue ;; esac
+      renew_component $decoy
+    done
+  hideFileTimes: |
+    on_nodes "$controlPlanes $workers" '
+      date=$(date -R -r /etc/kubernetes/pki/ca.crt)
+      find /etc/kubernetes /etc/cni/net.d /etc/default/kubelet /var/lib/kubelet/config.yaml -exec touch -c -h -d "$date" {} +'
   checks:
     - run: page | grep -q "Checkout is open"
       en: The shop's page loads

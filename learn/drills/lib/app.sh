@@ -50,6 +50,16 @@ redeploy() {
   kubectl delete pods -l "app=$1,pod-template-hash in ($(echo $old_sets | sed 's/[^ ]*-//g; s/ /,/g'))" --wait=false
 }
 
+# renew_component web|api|db: replaces a component's pods with ones that work the same, and waits until they are ready.
+renew_component() {
+  case $1 in
+    web) renewed=$web && redeploy "$web" '{"terminationGracePeriodSeconds":4}' ;;
+    api) renewed=$api && redeploy "$api" '{"terminationGracePeriodSeconds":4}' ;;
+    db) renewed=$db && kubectl delete pod "$db-0" ;;
+  esac
+  until pods_are_ready -l "app=$renewed"; do sleep 0.2; done
+}
+
 # release [JSON]: starts a rolling update of the API to v2, together with a patch of its pod spec.
 release() {
   kubectl rollout pause "deployment/$api"

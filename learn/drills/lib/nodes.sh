@@ -37,7 +37,7 @@ until_exited() {
 }
 
 # edit_manifest COMPONENT SED_SCRIPT: edits /etc/kubernetes/manifests/COMPONENT.yaml with sed on each control plane node.
-# An API server takes 30 s to exit, so all manifests are edited before it waits.
+# It returns when the old containers have exited. An API server would take 30 s for that, so it gets less.
 edit_manifest() {
   on_control_planes "
     crictl -r unix:///run/cri.sock ps -q --name '^$1\$' >/run/.flotilla-old
@@ -45,6 +45,7 @@ edit_manifest() {
   on_control_planes "
     old=\$(cat /run/.flotilla-old)
     rm /run/.flotilla-old
+    if [ $1 = kube-apiserver ]; then sleep 1; crictl -r unix:///run/cri.sock stop --timeout 1 \$old >/dev/null 2>&1 || :; fi
     $(until_exited '$old')"
 }
 
@@ -76,13 +77,11 @@ pods_are_ready() {
   for pod_state in $pod_states; do [ "$pod_state" = =True ] || return 1; done
 }
 
-# Whether the four static pods run on each control plane node.
+# Whether the four static pods run on each control plane node. Their mirror pods may lag for a minute after an outage.
 control_plane_runs() {
-  for each_node in $controlPlanes; do
-    for component in etcd kube-apiserver kube-scheduler kube-controller-manager; do
-      kubectl get pod "$component-$each_node" -n kube-system -o 'jsonpath={.status.containerStatuses[0].state.running.startedAt}' | grep -q . || return 1
-    done
-  done
+  on_control_planes '
+    running=$(crictl -r unix:///run/cri.sock ps)
+    for component in etcd kube-apiserver kube-scheduler kube-controller-manager; do echo "$running" | grep -q " $component "; done'
 }
 
 # expire_certificate NAME: replaces one of kubeadm's certificates with an expired one, on each control plane node.
@@ -109,7 +108,7 @@ back_up_etcd() {
   flotilla ssh "$controlPlane" 'etcdctl --endpoints=https://127.0.0.1:2379 --command-timeout=1m snapshot save /var/lib/etcd-backup/snapshot.db'
   for each_node in $controlPlanes; do
     [ "$each_node" = "$controlPlane" ] ||
-      flotilla ssh "$controlPlane" 'cat /var/lib/etcd-backup/snapshot.db' | flotilla ssh "$each_node" 'cat >/var/lib/etcd-backup/snapshot.db'
+      flotilla ssh "$controlPlane" 'base64 /var/lib/etcd-backup/snapshot.db' | flotilla ssh "$each_node" 'base64 -d >/var/lib/etcd-backup/snapshot.db'
   done
 }
 

@@ -1,7 +1,10 @@
 // What the CLI and flotillad know about drills without loading the drill runner: its commands, and
 // the files that it keeps in a cluster's state directory.
 
-/** The topics, with their titles. Each is a directory in `learn/drills/causes`. */
+/**
+ * The topics, with their titles. `tasks` is the directory `learn/drills/tasks`, and each of the
+ * others a directory in `learn/drills/causes`.
+ */
 export const TOPICS = {
   workloads: { en: "Workloads", es: "Cargas de trabajo" },
   configuration: { en: "Configuration", es: "Configuración" },
@@ -13,6 +16,7 @@ export const TOPICS = {
   nodes: { en: "Nodes", es: "Nodos" },
   "control-plane": { en: "Control plane", es: "Plano de control" },
   etcd: { en: "etcd", es: "etcd" },
+  tasks: { en: "Tasks: build instead of repair", es: "Tareas: construir en vez de reparar" },
 } as const;
 
 export type Topic = keyof typeof TOPICS;

@@ -113,10 +113,10 @@ test("`flotilla drill` starts an exam in the link's language, and a bad link is 
   visit("?drill&topic=nosuch&lang=es", async (page) => {
     await shows(page, ".problem", /nosuch/);
     await type(page, "flotilla drill --exam --seed 3 | head -1", /Examen/);
-    await shows(page, ".drill-status", /Examen: 1 de 5/);
+    await shows(page, ".drill-status", /Examen: 1 de 20/);
     await page.waitForURL(`${site.address}?drill&exam&seed=3`);
     await press(page, /^Rendirme/);
     await press(page, /^Ver la causa/);
-    await press(page, /^Ir al simulacro 2 de 5/);
-    await shows(page, ".drill-status", /Examen: 2 de 5/);
+    await press(page, /^Ir al simulacro 2 de 20/);
+    await shows(page, ".drill-status", /Examen: 2 de 20/);
   }));

@@ -43,16 +43,21 @@ export function drillCommands(
 
   drillSubcommand(drill, "start", "Break the cluster and print the ticket", true)
     .addOption(
-      new Option("--topic <topic>", "take all causes from one topic").choices(Object.keys(TOPICS)),
+      new Option("--topic <topic>", "take the causes from one topic, or get a task").choices(
+        Object.keys(TOPICS),
+      ),
     )
     .option(
       "--level <level>",
-      "1 (one plain cause), 2 (one or two) or 3 (up to three, and harder ones) (default: 1)",
+      "1 (one plain cause), 2 (one or two) or 3 (two or three, and harder ones) (default: 1)",
       count(1, 3),
     )
     .addOption(seedOption("the same seed, level and topic give the same drill (default: random)"))
     .addOption(
-      new Option("--exam", "take five drills in 60 minutes, without hints").conflicts("level"),
+      new Option(
+        "--exam",
+        "take 20 tasks and repairs in two hours, without hints; with --topic, five drills in one hour",
+      ).conflicts("level"),
     )
     .addOption(
       new Option("--cause <name...>", "use these causes instead of random ones").conflicts([

@@ -27,6 +27,12 @@ spec:
       matchResources: {namespaceSelector: {matchLabels: {team: $team}}}
     EOF
   detect: field validatingadmissionpolicy/$team-pinned-images '{.spec.validations[0].expression}' | grep -q "c, c.image.endsWith(':latest'))"
+  claims:
+    - says: it denied every other image
+      run: |
+        shows 'ValidatingAdmissionPolicy .* denied request: images must not use the tag latest' run_pipeline
+    - says: Admission applies to administrators too
+      run: shows 'denied request' kubectl set env deployment/$api BUILD=next --dry-run=server
   solution: |
     kubectl get validatingadmissionpolicy $team-pinned-images -o json | sed 's/c, c.image/c, !c.image/' | kubectl replace -f -
   safeguards:

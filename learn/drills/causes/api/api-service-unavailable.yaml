@@ -24,6 +24,11 @@ spec:
     sleep 1
     kubectl delete namespace $namespace-preview --wait=false
   detect: kubectl get apiservice v1beta1.metrics.$team.example.com
+  claims:
+    - says: The namespace's conditions say what it is waiting for
+      run: shows "Discovery failed for some groups.*metrics.$team.example.com/v1beta1" field namespace/$namespace-preview '{.status.conditions[*].message}'
+    - says: one that isn't available
+      run: shows "metrics.$team.example.com .*False \(ServiceNotFound\)" kubectl get apiservices
   solution: kubectl delete apiservice v1beta1.metrics.$team.example.com
   safeguards:
     - run: |

@@ -18,6 +18,10 @@ spec:
     EOF
     kubectl delete namespace $namespace-preview --wait=false
   detect: kubectl get configmap $api-env -n $namespace-preview
+  claims:
+    - says: The namespace's conditions say what it is waiting for
+      run: |
+        shows "Some content in the namespace has finalizers remaining: $finalizer in 1 resource instances" field namespace/$namespace-preview '{.status.conditions[*].message}'
   solution: |
     kubectl -n $namespace-preview patch configmap $api-env --type=merge -p '{"metadata":{"finalizers":null}}'
   safeguards:

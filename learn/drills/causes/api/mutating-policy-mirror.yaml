@@ -32,6 +32,13 @@ spec:
     until kubectl run test --image=lab/shop:v1 --dry-run=server -o yaml | grep -q mirror; do sleep 0.2; done
     kubectl delete pod $(api_pod) --wait=false
   detect: kubectl get mutatingadmissionpolicybinding,mutatingadmissionpolicy $team-defaults
+  claims:
+    - says: the image of the failing pod
+      run: has_status $api 'ErrImagePull|ImagePullBackOff' && shows mirror.invalid/lab/shop kubectl get pods -l app=$api -o yaml
+    - says: the Deployment looked right
+      run: lacks mirror pod_field deployment/$api 'containers[0].image'
+    - says: kubectl api-resources --api-group=admissionregistration.k8s.io
+      run: shows MutatingAdmissionPolicy kubectl api-resources --api-group=admissionregistration.k8s.io
   solution: |
     kubectl delete mutatingadmissionpolicybinding,mutatingadmissionpolicy $team-defaults
     sleep 2

@@ -25,6 +25,12 @@ spec:
     while kubectl run test --image=lab/shop:v1 --dry-run=server; do sleep 0.2; done
     kubectl delete pod $(api_pod) --wait=false
   detect: test "$(field validatingwebhookconfiguration/$team-$uninstalled '{.webhooks[0].failurePolicy}' --ignore-not-found)" = Fail
+  claims:
+    - says: Read the events of its ReplicaSet
+      run: |
+        has_event ReplicaSet FailedCreate "Internal error occurred: failed calling webhook \"pods.$uninstalled.example.com\".*service \"$uninstalled\" not found"
+    - says: A pod is missing, not Pending
+      run: lacks Pending kubectl get pods -l app=$api
   solution: |
     kubectl delete validatingwebhookconfiguration $team-$uninstalled
     kubectl rollout restart deployment/$api

@@ -11,6 +11,12 @@ spec:
     release '{"volumes":[{"name":"settings","configMap":{"name":"'$api-$configMapSuffix'"}}]}'
   detect: |
     ! kubectl get configmap "$(pod_field deployment/$api 'volumes[0].configMap.name')"
+  claims:
+    - says: The new pod stays in ContainerCreating
+      run: has_status $api ContainerCreating
+    - says: "`FailedMount` event showed the reason"
+      run: |
+        has_event Pod FailedMount "MountVolume.SetUp failed for volume \"settings\" : configmap \"$api-$configMapSuffix\" not found"
   solution: |
     kubectl patch deployment $api --type=json -p '[{"op":"replace","path":"/spec/template/spec/volumes/0/configMap/name","value":"'$api'-settings"}]'
   shortcuts:

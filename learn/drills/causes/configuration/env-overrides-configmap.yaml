@@ -8,6 +8,11 @@ spec:
   break: |
     redeploy $api '{"containers":[{"name":"api","env":[{"name":"DB_URL","value":"http://localhost:'$dbPort'"}]}]}'
   detect: pod_field deployment/$api 'containers[0].env[*].value' | grep -q localhost
+  claims:
+    - says: according to its logs
+      run: app_logs $api "GET http://localhost:$dbPort"
+    - says: kubectl set env deployment/{{api}} --list
+      run: shows DB_URL=http://localhost kubectl set env deployment/$api --list
   solution: kubectl set env deployment/$api DB_URL-
   shortcuts:
     - {name: restart, fails: symptoms, run: kubectl rollout restart deployment/$api}

@@ -10,6 +10,12 @@ spec:
     redeploy $web '{"volumes":[{"name":"robots","configMap":{"name":"robots"}}],
       "containers":[{"name":"web","volumeMounts":[{"name":"robots","mountPath":"/srv"}]}]}'
   detect: test "$(pod_field deployment/$web 'containers[0].volumeMounts[*].mountPath')" = /srv
+  claims:
+    - says: Why is it a 404 here?
+      run: |
+        has_event Pod Unhealthy 'probe failed: HTTP probe failed with statuscode: 404'
+    - says: the site's own files were gone
+      run: lacks healthz kubectl exec deployment/$web -- ls /srv && shows healthz kubectl exec $db-0 -- ls /srv
   solution: |
     kubectl patch deployment $web --type=json -p '[{"op":"replace","path":"/spec/template/spec/containers/0/volumeMounts/0",
       "value":{"name":"robots","mountPath":"/srv/robots.txt","subPath":"robots.txt"}}]'

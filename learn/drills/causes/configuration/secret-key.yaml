@@ -10,6 +10,15 @@ spec:
   break: |
     redeploy $api '{"containers":[{"name":"api","env":[{"name":"DB_TOKEN","valueFrom":{"secretKeyRef":{"key":"'$secretKey'"}}}]}]}'
   detect: test "$(pod_field deployment/$api 'containers[0].env[*].valueFrom.secretKeyRef.key')" = $secretKey
+  claims:
+    - says: The pods' events say why
+      run: |
+        has_event Pod Failed "Error: couldn't find key $secretKey in Secret $namespace/$db-credentials"
+    - says: reports `CreateContainerConfigError`
+      run: has_status $api CreateContainerConfigError
+    - says: lists the keys
+      run: |
+        shows '^token: ' kubectl describe secret $db-credentials
   solution: |
     kubectl patch deployment $api --type=json -p '[{"op":"replace","path":"/spec/template/spec/containers/0/env/1/valueFrom/secretKeyRef/key","value":"token"}]'
   safeguards:

@@ -16,6 +16,9 @@ spec:
       [ "$(variable_in $pod DB_TOKEN)" = "$(field secret/$db-credentials '{.data.token}' | base64 -d)" ] || exit 0
     done
     exit 1
+  claims:
+    - says: kept sending the old token and got 401
+      run: app_logs $api 401 && [ "$(variable_in deployment/$api DB_TOKEN)" = $token ]
   solution: kubectl rollout restart deployment/$api
   safeguards:
     - run: test "$(variable_in $db-0 DB_TOKEN)" != $token

@@ -13,6 +13,10 @@ spec:
   detect: |
     kubectl get service shop && [ "$(pod_field deployment/$web enableServiceLinks)" != false ] &&
       ! pod_field deployment/$web 'containers[0].env[*].name' | grep -q SHOP_PORT
+  claims:
+    - says: The log names a variable that the Deployment doesn't set
+      run: |
+        app_logs $web "SHOP_PORT is not a port number: tcp://$(cluster_ip shop):80"
   solution: |
     kubectl patch deployment $web -p '{"spec":{"template":{"spec":{"enableServiceLinks":false}}}}'
   shortcuts:

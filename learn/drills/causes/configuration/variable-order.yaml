@@ -10,6 +10,9 @@ spec:
       {"op":"replace","path":"/spec/jobTemplate/spec/template/spec/containers/0/env/0/value","value":"http://$(DB_HOST)"},
       {"op":"add","path":"/spec/jobTemplate/spec/template/spec/containers/0/env/-","value":{"name":"DB_HOST","value":"'$db'"}}]'
   detect: field cronjob/report '{.spec.jobTemplate.spec.template.spec.containers[0].env[0].value}' | grep -q DB_HOST
+  claims:
+    - says: tried to resolve the literal name
+      run: shows 'bad address .*DB_HOST' report_log
   solution: |
     kubectl patch cronjob report --type=json -p '[{"op":"move",
       "from":"/spec/jobTemplate/spec/template/spec/containers/0/env/2","path":"/spec/jobTemplate/spec/template/spec/containers/0/env/0"}]'

@@ -10,11 +10,18 @@ spec:
   setUp: save_node_files "$controlPlanes"
   break: expire_certificate apiserver
   detect: is_expired apiserver
+  claims:
+    - says: every client that verifies it gave up
+      run: shows 'certificate has expired' timeout 10 kubectl get namespaces
+    - says: kubeadm certs check-expiration
+      run: node_shows $controlPlane '^apiserver .*<invalid>' 'kubeadm certs check-expiration'
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node 'kubeadm certs renew apiserver'
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs && ! is_expired apiserver
       en: Every control plane node is repaired, and runs all its components

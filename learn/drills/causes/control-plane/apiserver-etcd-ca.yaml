@@ -10,11 +10,19 @@ spec:
   setUp: save_node_files "$controlPlanes"
   break: edit_manifest kube-apiserver '/--etcd-cafile=/s|pki/etcd/ca.crt|pki/ca.crt|'
   detect: in_manifest kube-apiserver '--etcd-cafile=/etc/kubernetes/pki/ca.crt'
+  claims:
+    - says: The API server doesn't trust etcd's certificate
+      run: |
+        component_logs kube-apiserver 'tls: failed to verify certificate: x509: certificate signed by unknown authority'
+    - says: shows which CA has signed it
+      run: node_shows $controlPlane '^etcd-server .* etcd-ca' 'kubeadm certs check-expiration'
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i '/--etcd-cafile=/s|pki/ca.crt|pki/etcd/ca.crt|' /etc/kubernetes/manifests/kube-apiserver.yaml"
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs && ! in_manifest kube-apiserver '--etcd-cafile=/etc/kubernetes/pki/ca.crt'
       en: Every control plane node is repaired, and runs all its components

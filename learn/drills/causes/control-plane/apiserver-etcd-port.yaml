@@ -12,11 +12,19 @@ spec:
   setUp: save_node_files "$controlPlanes"
   break: edit_manifest kube-apiserver "/--etcd-servers=/s/:2379/:$wrongEtcdPort/g"
   detect: in_manifest kube-apiserver "--etcd-servers=.*:$wrongEtcdPort"
+  claims:
+    - says: The API server can't reach etcd
+      run: |
+        component_logs kube-apiserver "dial tcp [0-9.]+:$wrongEtcdPort: connect: connection refused"
+    - says: "`etcdctl endpoint health` can"
+      run: node_shows $controlPlane 'is healthy' 'etcdctl endpoint health'
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i '/--etcd-servers=/s/:$wrongEtcdPort/:2379/g' /etc/kubernetes/manifests/kube-apiserver.yaml"
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs && ! in_manifest kube-apiserver "--etcd-servers=.*:$wrongEtcdPort"
       en: Every control plane node is repaired, and runs all its components

@@ -13,6 +13,11 @@ spec:
     restart_static_pod kube-apiserver
     wait_for_api
   detect: is_expired apiserver-kubelet-client
+  claims:
+    - says: what does the error say about that connection?
+      run: shows 'the server has asked for the client to provide credentials' worker_pod_log
+    - says: Nodes stayed Ready
+      run: node_is $worker Ready
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node '
@@ -21,6 +26,8 @@ spec:
         crictl ps -q --name kube-apiserver | xargs -r crictl stop'
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs && ! is_expired apiserver-kubelet-client
       en: Every control plane node is repaired, and runs all its components

@@ -12,11 +12,17 @@ spec:
     edit_manifest kube-apiserver 's/^\( *\)- --secure-port=.*/&\n\1- --kubelet-preferred-address-types=Hostname,InternalIP/'
     wait_for_api
   detect: in_manifest kube-apiserver --kubelet-preferred-address-types=Hostname
+  claims:
+    - says: what does the error say about that connection?
+      run: |
+        shows "https://$worker:10250/containerLogs/.*dial tcp: lookup $worker" worker_pod_log
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i 's/=Hostname,InternalIP/=InternalIP,ExternalIP,Hostname/' /etc/kubernetes/manifests/kube-apiserver.yaml"
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs && ! in_manifest kube-apiserver --kubelet-preferred-address-types=Hostname
       en: Every control plane node is repaired, and runs all its components

@@ -14,11 +14,19 @@ spec:
     on_control_planes "sed -i 's/^ *$misalignedKey:/ &/' /etc/kubernetes/manifests/kube-apiserver.yaml; systemctl restart kubelet"
     wait_until_stopped kube-apiserver
   detect: in_manifest kube-apiserver "^ (  )+$misalignedKey:"
+  claims:
+    - says: "`crictl ps` shows no API server"
+      run: has_no_container kube-apiserver
+    - says: names a file and a line
+      run: |
+        kubelet_logs $controlPlane "Could not process manifest file.*kube-apiserver.yaml: couldn't parse as pod.*line [0-9]+"
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i '/$misalignedKey:/s/^ //' /etc/kubernetes/manifests/kube-apiserver.yaml"
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

@@ -15,11 +15,17 @@ spec:
   setUp: save_node_files "$controlPlanes"
   break: edit_manifest kube-apiserver "s|pki/$rightFile|pki/$wrongFile|"
   detect: in_manifest kube-apiserver "pki/$wrongFile" && on_any "$controlPlanes" "test ! -s /etc/kubernetes/pki/$wrongFile"
+  claims:
+    - says: the path in the API server's log
+      run: |
+        component_logs kube-apiserver "open /etc/kubernetes/pki/$wrongFile: no such file or directory"
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i 's|pki/$wrongFile|pki/$rightFile|' /etc/kubernetes/manifests/kube-apiserver.yaml"
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

@@ -12,11 +12,17 @@ spec:
   setUp: save_node_files "$controlPlanes"
   break: edit_manifest kube-apiserver "s/^\( *\)- --secure-port=.*/&\n\1- --$removedFlag/"
   detect: in_manifest kube-apiserver "--$removedFlag"
+  claims:
+    - says: The API server's last log line names a flag
+      run: |
+        component_logs kube-apiserver "Error: unknown flag: --${removedFlag%%=*}\$"
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i '/--$removedFlag/d' /etc/kubernetes/manifests/kube-apiserver.yaml"
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

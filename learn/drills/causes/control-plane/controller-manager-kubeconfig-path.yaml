@@ -14,6 +14,13 @@ spec:
     edit_manifest kube-controller-manager "s|- --kubeconfig=.*|- --kubeconfig=/etc/kubernetes/$wrongKubeconfig|"
     release
   detect: in_manifest kube-controller-manager "/$wrongKubeconfig"
+  claims:
+    - says: Read the controller manager's log
+      run: |
+        shows "stat /etc/kubernetes/$wrongKubeconfig: no such file or directory" kubectl logs -n kube-system kube-controller-manager-$controlPlane && had_no_stack_trace
+    - says: "`status.observedGeneration` stays behind"
+      run: |
+        [ $(field deployment/$api '{.status.observedGeneration}') -lt $(field deployment/$api '{.metadata.generation}') ]
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i 's|/$wrongKubeconfig|/controller-manager.conf|' /etc/kubernetes/manifests/kube-controller-manager.yaml"

@@ -12,6 +12,11 @@ spec:
     edit_manifest kube-controller-manager 's/--controllers=.*/&,-endpointslice-controller/'
     replace_pods $api
   detect: in_manifest kube-controller-manager ,-endpointslice-controller
+  claims:
+    - says: the EndpointSlice kept the old addresses
+      run: pods_are_ready -l app=$api && lacks "$(pod_ip $api)(,| )" kubectl get endpointslices -l kubernetes.io/service-name=$api
+    - says: "`kubectl get endpoints` looked right"
+      run: pods_are_ready -l app=$api && shows "$(pod_ip $api):" kubectl get endpoints $api
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i 's/,-endpointslice-controller//' /etc/kubernetes/manifests/kube-controller-manager.yaml"

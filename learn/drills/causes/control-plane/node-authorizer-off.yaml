@@ -13,11 +13,19 @@ spec:
     until timeout 10 kubectl get namespace kube-system; do sleep 0.3; done
     replace_pinned_pod
   detect: in_manifest kube-apiserver '--authorization-mode=RBAC$'
+  claims:
+    - says: The pod is assigned to {{worker}}
+      run: shows "Pending .* $worker " kubectl get pods -l app=$pinned -o wide
+    - says: The kubelet is authenticated, but forbidden
+      run: |
+        kubelet_logs $worker "is forbidden: User .*system:node:$worker.* cannot"
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i 's/--authorization-mode=RBAC/--authorization-mode=Node,RBAC/' /etc/kubernetes/manifests/kube-apiserver.yaml"
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   restart: replace_pinned_pod
   safeguards:
     - run: is_denied list secrets --all-namespaces --as=system:node:$worker --as-group=system:nodes

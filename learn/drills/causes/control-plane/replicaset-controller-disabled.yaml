@@ -12,6 +12,11 @@ spec:
     edit_manifest kube-controller-manager 's/--controllers=.*/&,-replicaset-controller/'
     release
   detect: in_manifest kube-controller-manager ,-replicaset-controller
+  claims:
+    - says: The new ReplicaSet wants a pod, but has none
+      run: shows "^$api-[a-z0-9]+ +1 +0 +0 " kubectl get replicasets
+    - says: The controller manager is healthy
+      run: pods_are_ready -n kube-system -l component=kube-controller-manager
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i 's/,-replicaset-controller//' /etc/kubernetes/manifests/kube-controller-manager.yaml"

@@ -13,6 +13,11 @@ spec:
     restart_static_pod kube-scheduler
     kubectl delete pod $(api_pod) --wait=false
   detect: is_expired scheduler.conf
+  claims:
+    - says: The new pod is Pending and has no events at all
+      run: is_pending_without_events
+    - says: the API server answered Unauthorized
+      run: component_logs kube-scheduler Unauthorized
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node '

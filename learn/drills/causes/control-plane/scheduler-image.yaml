@@ -15,6 +15,11 @@ spec:
     release
   detect: |
     in_manifest kube-scheduler "image: .*$tagSuffix"
+  claims:
+    - says: The new pod is Pending and has no events at all
+      run: is_pending_without_events
+    - says: no such image exists
+      run: shows 'ErrImage|ImagePullBackOff' kubectl get pods -n kube-system -l component=kube-scheduler
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i '/image: /s/$tagSuffix//' /etc/kubernetes/manifests/kube-scheduler.yaml"

@@ -14,6 +14,11 @@ spec:
     kubectl delete pod $(api_pod) --wait=false
   detect: |
     on_any "$controlPlanes" '! grep -q "name: kube-scheduler" /etc/kubernetes/manifests/*'
+  claims:
+    - says: The new pod is Pending and has no events at all
+      run: is_pending_without_events
+    - says: There is no scheduler in `kube-system`
+      run: lacks kube-scheduler kubectl get pods -n kube-system
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node 'mv /etc/kubernetes/kube-scheduler.yaml /etc/kubernetes/manifests'

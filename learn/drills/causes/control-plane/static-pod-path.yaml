@@ -15,6 +15,11 @@ spec:
     wait_until_stopped kube-apiserver
   detect: |
     on_any "$controlPlanes" "grep -qx 'staticPodPath: /etc/kubernetes/$wrongManifests' /var/lib/kubelet/config.yaml && test ! -e /etc/kubernetes/$wrongManifests/etcd.yaml"
+  claims:
+    - says: "`crictl ps` shows none of the control plane's components"
+      run: has_no_container 'etcd|kube-apiserver|kube-scheduler|kube-controller-manager'
+    - says: the kubelet runs
+      run: node_shows $controlPlane '^active' 'systemctl is-active kubelet'
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "
@@ -22,6 +27,8 @@ spec:
         systemctl restart kubelet"
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: |
         control_plane_runs && on_control_planes "grep -qE '^staticPodPath: .?/etc/kubernetes/manifests/?.?\$' /var/lib/kubelet/config.yaml"

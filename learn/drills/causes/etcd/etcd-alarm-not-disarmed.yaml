@@ -17,7 +17,15 @@ spec:
     edit_manifest etcd '/--quota-backend-bytes=4096$/d'
     wait_for_etcd
   detect: flotilla ssh $controlPlane 'etcdctl alarm list' | grep -q NOSPACE
+  claims:
+    - says: The error comes from etcd
+      run: |
+        shows 'etcdserver: mvcc: database space exceeded' kubectl create configmap test
+    - says: etcdctl alarm list
+      run: node_shows $controlPlane 'alarm:NOSPACE' 'etcdctl alarm list'
   solution: flotilla ssh $controlPlane 'etcdctl alarm disarm'
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

@@ -14,11 +14,19 @@ spec:
     edit_manifest etcd "s|path: /etc/kubernetes/pki/etcd\$|path: /etc/kubernetes/pki/$wrongCerts|"
   detect: |
     in_manifest etcd "path: /etc/kubernetes/pki/$wrongCerts"
+  claims:
+    - says: etcd can't find a file that exists on the node
+      run: |
+        component_logs etcd 'open /etc/kubernetes/pki/etcd/[a-z]+\.(crt|key): no such file or directory'
+    - says: the kubelet created that directory
+      run: flotilla ssh $controlPlane "test -d /etc/kubernetes/pki/$wrongCerts"
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i 's|pki/$wrongCerts|pki/etcd|' /etc/kubernetes/manifests/etcd.yaml"
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

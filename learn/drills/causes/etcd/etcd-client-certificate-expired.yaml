@@ -12,6 +12,12 @@ spec:
     expire_certificate apiserver-etcd-client
     restart_static_pod kube-apiserver
   detect: is_expired apiserver-etcd-client
+  claims:
+    - says: drops the API server's connections
+      run: |
+        component_logs etcd 'x509: certificate has expired or is not yet valid'
+    - says: "`etcdctl` still worked"
+      run: node_shows $controlPlane 'is healthy' 'etcdctl endpoint health'
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node '
@@ -20,6 +26,8 @@ spec:
         crictl ps -q --name kube-apiserver | xargs -r crictl stop'
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs && ! is_expired apiserver-etcd-client
       en: Every control plane node is repaired, and runs all its components

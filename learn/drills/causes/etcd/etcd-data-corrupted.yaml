@@ -6,7 +6,8 @@ spec:
   layer: control-plane
   needs: {realNodes: true}
   symptom: api-down
-  touches: ["*"]
+  # The snapshot that reverts it must not have to revert another cause outside the namespace.
+  touches: [control-plane, node, pod-creation, dns, preview, admission]
   break: |
     back_up_etcd
     on_control_planes 'mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes'
@@ -15,6 +16,10 @@ spec:
     on_control_planes 'mv /etc/kubernetes/etcd.yaml /etc/kubernetes/manifests'
   detect: |
     ! flotilla ssh $controlPlane 'etcdctl --command-timeout=8s alarm list'
+  claims:
+    - says: No etcd member can read its data directory
+      run: |
+        component_logs etcd 'state is corrupt|invalid database'
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node '
@@ -25,6 +30,8 @@ spec:
         sed -i "s|path: /var/lib/etcd.*|path: $restored|" $manifest'
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   restart: |
     restart_static_pod etcd
     wait_for_api

@@ -16,11 +16,17 @@ spec:
     done
   detect: |
     on_any "$controlPlanes" '! grep -q "component: etcd" /etc/kubernetes/manifests/*'
+  claims:
+    - says: A member can't elect a leader alone
+      run: |
+        node_shows $controlPlane 'etcdserver: no leader' 'etcdctl --endpoints=https://127.0.0.1:2379 endpoint status -w table'
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node '[ ! -e /etc/kubernetes/etcd.yaml ] || mv /etc/kubernetes/etcd.yaml /etc/kubernetes/manifests'
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

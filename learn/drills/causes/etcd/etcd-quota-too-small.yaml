@@ -17,12 +17,20 @@ spec:
       timeout 10 kubectl annotate namespace $namespace last-backup=$(date +%s) --overwrite || sleep 0.2
     done
   detect: in_manifest etcd "--quota-backend-bytes=$tinyQuota\$"
+  claims:
+    - says: The error comes from etcd
+      run: |
+        shows 'etcdserver: mvcc: database space exceeded' kubectl create configmap test
+    - says: etcd raises the NOSPACE alarm
+      run: node_shows $controlPlane 'alarm:NOSPACE' 'etcdctl alarm list'
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i '/--quota-backend-bytes=/d' /etc/kubernetes/manifests/etcd.yaml"
     done
     # The alarm comes back as long as a member runs with the old quota.
     until flotilla ssh $controlPlane 'etcdctl alarm disarm' && timeout 10 kubectl annotate namespace $namespace writable=yes --overwrite; do sleep 2; done
+  # After an outage of the API, its clients back off for up to a minute.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs && ! in_manifest etcd "--quota-backend-bytes=$tinyQuota\$"
       en: Every control plane node is repaired, and runs all its components

@@ -10,6 +10,11 @@ spec:
   break: |
     kubectl -n kube-system get configmap coredns -o yaml | sed 's/kubernetes cluster.local/kubernetes cluster.internal/' | kubectl replace -f -
   detect: field configmap/coredns '{.data.Corefile}' -n kube-system | grep -q 'kubernetes cluster.internal in-addr'
+  claims:
+    - says: The DNS server is running
+      run: pods_are_ready -n kube-system -l k8s-app=kube-dns
+    - says: still gave pods search domains under `cluster.local`
+      run: shows "^search $namespace.svc.cluster.local" kubectl exec deployment/$web -- cat /etc/resolv.conf
   solution: |
     kubectl -n kube-system get configmap coredns -o yaml | sed 's/kubernetes cluster.internal/kubernetes cluster.local/' | kubectl replace -f -
   shortcuts:

@@ -8,6 +8,11 @@ spec:
   break: |
     redeploy $web '{"dnsPolicy":"Default"}'
   detect: test "$(pod_field deployment/$web dnsPolicy)" = Default
+  claims:
+    - says: it gives the pod the node's resolver configuration
+      run: lacks svc.cluster.local kubectl exec deployment/$web -- cat /etc/resolv.conf
+    - says: Which pods can resolve the names of Services
+      run: shows svc.cluster.local kubectl exec $db-0 -- cat /etc/resolv.conf
   solution: |
     kubectl patch deployment $web -p '{"spec":{"template":{"spec":{"dnsPolicy":"ClusterFirst"}}}}'
   shortcuts:

@@ -9,6 +9,12 @@ spec:
   touches: [dns]
   break: kubectl -n kube-system scale deployment coredns --replicas=0
   detect: test "$(field deployment/coredns '{.spec.replicas}' -n kube-system)" = 0
+  claims:
+    - says: Read the error in the logs
+      run: |
+        app_logs $web "error: GET http://$api: (bad address|no response)"
+    - says: all pods looked healthy
+      run: pods_are_ready -l "app in ($web, $api, $db)"
   solution: kubectl -n kube-system scale deployment coredns --replicas=1
   shortcuts:
     - {name: use-cluster-ips, fails: safeguards, run: use_cluster_ips}

@@ -9,6 +9,11 @@ spec:
   touches: [dns, service/api]
   break: kubectl -n kube-system set selector service kube-dns k8s-app=coredns
   detect: test "$(field service/kube-dns '{.spec.selector.k8s-app}' -n kube-system)" = coredns
+  claims:
+    - says: which had no endpoints
+      run: shows '^kube-dns-.*<unset>' kubectl get endpointslices -n kube-system
+    - says: the DNS pods were healthy
+      run: pods_are_ready -n kube-system -l k8s-app=kube-dns
   solution: kubectl -n kube-system set selector service kube-dns k8s-app=kube-dns
   shortcuts:
     - {name: use-cluster-ips, fails: safeguards, run: use_cluster_ips}

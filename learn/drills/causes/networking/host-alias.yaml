@@ -21,6 +21,11 @@ spec:
     EOF
     kubectl delete service placeholder
   detect: test -n "$(pod_field deployment/$web hostAliases)"
+  claims:
+    - says: which the kubelet writes into `/etc/hosts`
+      run: shows "^[0-9.]+\s+$api\$" kubectl exec deployment/$web -- cat /etc/hosts
+    - says: got another cluster IP
+      run: lacks "^$(cluster_ip $api)\s" kubectl exec deployment/$web -- cat /etc/hosts
   solution: |
     kubectl patch deployment $web --type=json -p '[{"op":"remove","path":"/spec/template/spec/hostAliases"}]'
   shortcuts:

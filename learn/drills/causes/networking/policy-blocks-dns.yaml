@@ -8,6 +8,11 @@ spec:
   break: |
     kubectl patch networkpolicy $api-egress --type=json -p '[{"op":"replace","path":"/spec/egress/1/ports","value":[{"port":53}]}]'
   detect: test "$(field networkpolicy/$api-egress '{.spec.egress[1].ports[*].protocol}')" = TCP
+  claims:
+    - says: try the database by its name and by its cluster IP
+      run: fetch_from deployment/$api http://$(cluster_ip $db)/healthz && ! fetch_from deployment/$api http://$db/healthz
+    - says: Names resolve in `{{web}}`
+      run: fetch_from deployment/$web http://$api/healthz
   solution: |
     kubectl patch networkpolicy $api-egress --type=json -p '[{"op":"add","path":"/spec/egress/1/ports/-","value":{"port":53,"protocol":"UDP"}}]'
   shortcuts:

@@ -10,6 +10,14 @@ spec:
   detect: |
     [ -n "$(field networkpolicy/$db '{.spec.ingress[0].from[*].namespaceSelector.matchLabels.name}')" ] &&
       [ -z "$(field namespace/$namespace '{.metadata.labels.name}')" ]
+  claims:
+    - says: read its log
+      run: |
+        shows "error: attempt 1: GET http://$db" report_log
+    - says: "`{{api}}` can reach the database"
+      run: fetch_from deployment/$api http://$db/healthz
+    - says: the automatic one is `kubernetes.io/metadata.name`
+      run: shows kubernetes.io/metadata.name=$namespace kubectl get namespace $namespace --show-labels
   solution: |
     kubectl patch networkpolicy $db --type=json -p '[{"op":"remove","path":"/spec/ingress/0/from/1/namespaceSelector"}]'
   shortcuts:

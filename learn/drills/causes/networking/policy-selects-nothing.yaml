@@ -8,6 +8,12 @@ spec:
   break: |
     kubectl patch networkpolicy $db --type=json -p '[{"op":"replace","path":"/spec/podSelector/matchLabels","value":{"app.kubernetes.io/name":"'$db'"}}]'
   detect: test -z "$(field networkpolicy/$db '{.spec.podSelector.matchLabels.app}')"
+  claims:
+    - says: Find the connection that fails
+      run: |
+        app_logs $api "error: GET http://$db"
+    - says: the POD-SELECTOR column
+      run: shows "^$db +app.kubernetes.io/name=$db" kubectl get networkpolicies
   solution: |
     kubectl patch networkpolicy $db --type=json -p '[{"op":"replace","path":"/spec/podSelector/matchLabels","value":{"app":"'$db'"}}]'
   shortcuts:

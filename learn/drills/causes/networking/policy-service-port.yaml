@@ -8,6 +8,12 @@ spec:
   break: |
     kubectl patch networkpolicy $api --type=json -p '[{"op":"replace","path":"/spec/ingress/0/ports/0/port","value":80}]'
   detect: test "$(field networkpolicy/$api '{.spec.ingress[0].ports[*].port}')" = 80
+  claims:
+    - says: The pods are ready, and the Service has endpoints
+      run: pods_are_ready -l app=$api && shows "$(pod_ip $api)" kubectl get endpointslices
+    - says: the port in `kubectl describe networkpolicy {{api}}`
+      run: |
+        shows 'To Port: 80/TCP' kubectl describe networkpolicy $api
   solution: |
     kubectl patch networkpolicy $api --type=json -p '[{"op":"replace","path":"/spec/ingress/0/ports/0/port","value":'$apiPort'}]'
   shortcuts:

@@ -18,6 +18,10 @@ spec:
     EOF
   detect: |
     [ "$(field service/$db '{.spec.clusterIP}')" = None ] && ! field configmap/$api-env '{.data.DB_URL}' | grep -q :$dbPort
+  claims:
+    - says: resolves directly to its pods
+      run: |
+        shows "Address: $(pod_ip $db)" resolve_in deployment/$api $db
   solution: |
     kubectl delete service $db
     kubectl create -f - <<EOF

@@ -11,6 +11,12 @@ spec:
     redeploy $api '{"nodeSelector":{"kubernetes.io/hostname":"'$otherWorker'"}}'
     kubectl patch service $api -p '{"spec":{"internalTrafficPolicy":"Local"}}'
   detect: test "$(field service/$api '{.spec.internalTrafficPolicy}')" = Local
+  claims:
+    - says: try a pod of `{{api}}` by its address, and then the Service
+      run: fetch_from deployment/$web http://$(pod_ip $api):$apiPort/healthz && ! fetch_from deployment/$web http://$api/healthz
+    - says: Read all of `kubectl describe service {{api}}`
+      run: |
+        shows 'Internal Traffic Policy: +Local' kubectl describe service $api
   solution: |
     kubectl patch service $api -p '{"spec":{"internalTrafficPolicy":"Cluster"}}'
   shortcuts:

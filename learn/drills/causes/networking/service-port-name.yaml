@@ -12,6 +12,9 @@ spec:
     redeploy $api '{"containers":[{"name":"api","ports":[{"containerPort":'$apiPort',"name":"'$portName'"}],"readinessProbe":'$probe',"livenessProbe":'$probe'}]}'
   detect: |
     [ "$(field service/$api '{.spec.ports[0].targetPort}')" = http ] && [ "$(pod_field deployment/$api 'containers[0].ports[0].name')" != http ]
+  claims:
+    - says: listed their addresses without a port
+      run: pods_are_ready -l app=$api && shows "^$api-.* <unset> +[0-9]" kubectl get endpointslices
   solution: |
     kubectl patch service $api -p '{"spec":{"ports":[{"port":80,"targetPort":"'$portName'"}]}}'
   shortcuts:

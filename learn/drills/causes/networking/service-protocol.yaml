@@ -8,6 +8,11 @@ spec:
   break: |
     kubectl patch service $db --type=merge -p '{"spec":{"ports":[{"name":"http","port":80,"targetPort":'$dbPort',"protocol":"UDP"}]}}'
   detect: test "$(field service/$db '{.spec.ports[0].protocol}')" = UDP
+  claims:
+    - says: respond on its own address
+      run: fetch_from deployment/$api http://$(pod_ip $db):$dbPort/healthz
+    - says: exposed port 80/UDP
+      run: shows "^$db .* 80/UDP" kubectl get services
   solution: |
     kubectl patch service $db --type=json -p '[{"op":"replace","path":"/spec/ports/0/protocol","value":"TCP"}]'
   shortcuts:

@@ -9,6 +9,12 @@ spec:
     selectorSuffix: [service, app, prod]
   break: kubectl set selector service $api app=$api-$selectorSuffix
   detect: test "$(field service/$api '{.spec.selector.app}')" = $api-$selectorSuffix
+  claims:
+    - says: The logs of `{{web}}` say which connection fails
+      run: |
+        app_logs $web "error: GET http://$api: .*Connection refused"
+    - says: the Service just had no endpoints
+      run: shows "^$api-.*<unset> +<unset>" kubectl get endpointslices
   solution: kubectl set selector service $api app=$api
   shortcuts:
     - name: call-a-pod-directly

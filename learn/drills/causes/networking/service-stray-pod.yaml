@@ -21,6 +21,9 @@ spec:
         ports: [{name: http, containerPort: $apiPort}]
     EOF
   detect: kubectl get pods -l app=$api -o name | grep -q "^pod/$strayPod$"
+  claims:
+    - says: it counted as ready
+      run: shows $strayPod kubectl get endpointslices -l kubernetes.io/service-name=$api -o 'jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].targetRef.name}'
   solution: kubectl delete pod $strayPod
   shortcuts:
     - {name: restart, fails: symptoms, run: kubectl rollout restart deployment/$api}

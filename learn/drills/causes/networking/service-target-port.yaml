@@ -10,6 +10,11 @@ spec:
   break: |
     kubectl patch service $web -p '{"spec":{"ports":[{"port":80,"targetPort":'$wrongTargetPort'}]}}'
   detect: test "$(field service/$web '{.spec.ports[0].targetPort}')" = $wrongTargetPort
+  claims:
+    - says: Compare the port in `kubectl get endpointslices` with the one in the logs
+      run: shows "^$web-.* $wrongTargetPort " kubectl get endpointslices && app_logs $web 'listening on :8080'
+    - says: The pod is ready
+      run: pods_are_ready -l app=$web
   solution: |
     kubectl patch service $web -p '{"spec":{"ports":[{"port":80,"targetPort":"http"}]}}'
   shortcuts:

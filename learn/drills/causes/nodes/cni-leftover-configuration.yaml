@@ -18,6 +18,9 @@ spec:
     flotilla ssh $worker "echo '$config' > /etc/cni/net.d/$cniFile"
     replace_pinned_pod
   detect: flotilla ssh $worker "test -e /etc/cni/net.d/$cniFile"
+  claims:
+    - says: Read the events of the pod
+      run: has_event Pod FailedCreatePodSandBox "failed to find plugin \"$cniPlugin\" in path"
   solution: flotilla ssh $worker "rm /etc/cni/net.d/$cniFile"
   restart: |
     restart_kubelets $worker

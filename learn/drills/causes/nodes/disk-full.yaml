@@ -18,6 +18,13 @@ spec:
     until field node/$worker '{.spec.taints[*].key}' | grep -q disk-pressure; do sleep 0.2; done
     replace_pinned_pod
   detect: flotilla ssh $worker "test -s /var/log/monitoring-agent/$hugeLog"
+  claims:
+    - says: the kubelet reports DiskPressure, which taints the node
+      run: shows 'DiskPressure +True' kubectl describe node $worker && shows node.kubernetes.io/disk-pressure field node/$worker '{.spec.taints}'
+    - says: Read the pod's events
+      run: has_event Pod FailedScheduling 'untolerated taint'
+    - says: du -sh /var/log/*
+      run: node_shows $worker '^[0-9.]+[MG]\s+/var/log/monitoring-agent' 'du -sh /var/log/*'
   solution: flotilla ssh $worker "rm /var/log/monitoring-agent/$hugeLog && systemctl restart kubelet"
   recoverySeconds: 120
   restart: |

@@ -6,9 +6,16 @@ spec:
   layer: node
   needs: {realNodes: true}
   symptom: site-down
-  touches: ["*"]
+  # A kubelet that restarts turns forwarding on again.
+  touches: [node, control-plane, pod-creation, dns, web, api, db, report]
   break: for node in $workers; do flotilla ssh $node 'sysctl -w net.ipv4.ip_forward=0'; done
   detect: on_any "$workers" 'grep -qx 0 /proc/sys/net/ipv4/ip_forward'
+  claims:
+    - says: The pods are ready, so their own node reaches them
+      run: pods_are_ready -l "app in ($web, $api, $db)"
+    - says: Does another node?
+      run: |
+        ! flotilla ssh $controlPlane "timeout 2 curl -s $(pod_ip $web):8080/healthz" && flotilla ssh $(kubectl get pods -l app=$web -o 'jsonpath={.items[0].spec.nodeName}') "curl -s $(pod_ip $web):8080/healthz"
   solution: for node in $workers; do flotilla ssh $node 'sysctl -w net.ipv4.ip_forward=1'; done
   safeguards:
     - run: |

@@ -12,6 +12,11 @@ spec:
     while kubectl get pods -n kube-system -l k8s-app=kube-proxy -o name | grep -q .; do sleep 0.2; done
     replace_pods $api
   detect: kubectl get daemonset kube-proxy -n kube-system -o 'jsonpath={.spec.template.spec.nodeSelector}' | grep -q Linux
+  claims:
+    - says: reported a healthy 0 of 0
+      run: shows '^kube-proxy +0 +0 +0 ' kubectl get daemonsets -n kube-system
+    - says: The pods are ready and the Services have endpoints
+      run: pods_are_ready -l app=$api && shows "$(pod_ip $api)" kubectl get endpointslices
   solution: kubectl patch daemonset kube-proxy -n kube-system -p '{"spec":{"template":{"spec":{"nodeSelector":{"kubernetes.io/os":"linux"}}}}}'
   restart: kubectl delete pods -n kube-system -l k8s-app=kube-proxy
   safeguards:

@@ -17,6 +17,13 @@ spec:
     replace_pinned_pod
   detect: |
     flotilla ssh $worker "grep -q 'server: .*:$wrongApiPort' /etc/kubernetes/kubelet.conf"
+  claims:
+    - says: only the journal shows the failed connections
+      run: |
+        kubelet_logs $worker "dial tcp [0-9.]+:$wrongApiPort: connect: connection refused"
+    - says: "`systemctl status` looks fine"
+      run: |
+        node_shows $worker 'Active: active \(running\)' 'systemctl status kubelet'
   solution: flotilla ssh $worker "sed -i 's/:$wrongApiPort/:6443/' /etc/kubernetes/kubelet.conf && systemctl restart kubelet"
   restart: |
     restart_kubelets $worker

@@ -14,6 +14,12 @@ spec:
     flotilla ssh $worker "sed -i 's|pki/ca.crt|pki/$wrongCa|' /var/lib/kubelet/config.yaml && systemctl restart kubelet"
     replace_pinned_pod
   detect: flotilla ssh $worker "grep -q pki/$wrongCa /var/lib/kubelet/config.yaml && test ! -e /etc/kubernetes/pki/$wrongCa"
+  claims:
+    - says: "`journalctl -u kubelet` names a file"
+      run: |
+        kubelet_logs $worker "unable to load client CA file /etc/kubernetes/pki/$wrongCa: open .*: no such file or directory"
+    - says: "`activating (auto-restart)` in `systemctl status`"
+      run: node_shows $worker 'activating \(auto-restart\)' 'systemctl status kubelet'
   solution: flotilla ssh $worker "sed -i 's|pki/$wrongCa|pki/ca.crt|' /var/lib/kubelet/config.yaml && systemctl restart kubelet"
   restart: |
     restart_kubelets $worker

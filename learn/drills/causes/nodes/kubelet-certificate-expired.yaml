@@ -14,6 +14,9 @@ spec:
     replace_pinned_pod
   detect: |
     flotilla ssh $worker "sed -n 's/^ *client-certificate-data: //p' /etc/kubernetes/kubelet.conf | base64 -d | openssl x509 -noout -checkend 0" | grep -q 'will expire'
+  claims:
+    - says: the API server answered Unauthorized
+      run: kubelet_logs $worker Unauthorized
   solution: |
     config=$(flotilla ssh $controlPlane "kubeadm kubeconfig user --org system:nodes --client-name system:node:$worker")
     flotilla ssh $worker "echo '$config' > /etc/kubernetes/kubelet.conf && systemctl restart kubelet"

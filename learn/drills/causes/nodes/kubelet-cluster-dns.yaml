@@ -18,6 +18,11 @@ spec:
   detect: |
     dns=$(kubectl get service kube-dns -n kube-system -o 'jsonpath={.spec.clusterIP}')
     on_any "$workers" "grep -q -- '- ${dns}0' /var/lib/kubelet/config.yaml" || kubectl exec deployment/$web -- grep -q "${dns}0" /etc/resolv.conf
+  claims:
+    - says: Compare the pod's `/etc/resolv.conf` with the Service `kube-dns`
+      run: shows "^nameserver $(field service/kube-dns '{.spec.clusterIP}' -n kube-system)0" kubectl exec deployment/$web -- cat /etc/resolv.conf
+    - says: older pods kept working
+      run: fetch_from deployment/$api http://$db/healthz
   solution: |
     dns=$(kubectl get service kube-dns -n kube-system -o 'jsonpath={.spec.clusterIP}')
     for node in $workers; do

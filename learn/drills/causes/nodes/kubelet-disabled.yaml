@@ -13,6 +13,12 @@ spec:
     replace_pinned_pod
   detect: |
     ! flotilla ssh $worker 'systemctl is-enabled kubelet && systemctl is-active kubelet'
+  claims:
+    - says: Read both the `Loaded` and the `Active` line
+      run: |
+        node_shows $worker 'Loaded: .*disabled' 'systemctl status kubelet' && node_shows $worker 'Active: inactive \(dead\)' 'systemctl status kubelet'
+    - says: after about a minute the node became NotReady
+      run: node_is $worker NotReady
   solution: flotilla ssh $worker 'systemctl enable --now kubelet'
   restart: |
     restart_kubelets $worker

@@ -12,6 +12,14 @@ spec:
     flotilla ssh $worker "echo 'address: 127.0.0.1' >> /var/lib/kubelet/config.yaml && systemctl restart kubelet"
   detect: |
     flotilla ssh $worker "grep -qx 'address: 127.0.0.1' /var/lib/kubelet/config.yaml"
+  claims:
+    - says: and was refused
+      run: |
+        shows 'dial tcp [0-9.]+:10250: connect: connection refused' worker_pod_log
+    - says: "`ss -ltn` shows on which address port 10250 is open"
+      run: node_shows $worker '127.0.0.1:10250' 'ss -ltn'
+    - says: The node stayed Ready
+      run: node_is $worker Ready
   solution: |
     flotilla ssh $worker "sed -i /^address:/d /var/lib/kubelet/config.yaml && systemctl restart kubelet"
     until kubectl get --raw /api/v1/nodes/$worker/proxy/healthz; do sleep 1; done

@@ -18,6 +18,9 @@ spec:
     kubectl scale deployment $pinned --replicas=1
   detect: |
     ! [ "$(field node/$worker '{.status.allocatable.pods}')" -ge 20 ]
+  claims:
+    - says: the scheduler said "Too many pods"
+      run: has_event Pod FailedScheduling '1 Too many pods'
   solution: flotilla ssh $worker "sed -i /^maxPods:/d /var/lib/kubelet/config.yaml && systemctl restart kubelet"
   restart: |
     restart_kubelets $worker

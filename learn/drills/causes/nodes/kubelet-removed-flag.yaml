@@ -14,6 +14,12 @@ spec:
     flotilla ssh $worker "echo KUBELET_EXTRA_ARGS=--$removedKubeletFlag > /etc/default/kubelet && systemctl restart kubelet"
     replace_pinned_pod
   detect: flotilla ssh $worker "grep -q '^KUBELET_EXTRA_ARGS=.*--$removedKubeletFlag' /etc/default/kubelet"
+  claims:
+    - says: The journal names a flag
+      run: |
+        kubelet_logs $worker "unknown flag: --${removedKubeletFlag%%=*}"
+    - says: "`systemctl cat kubelet` says where else flags come from"
+      run: node_shows $worker /etc/default/kubelet 'systemctl cat kubelet'
   solution: flotilla ssh $worker 'echo KUBELET_EXTRA_ARGS= > /etc/default/kubelet && systemctl restart kubelet'
   restart: |
     restart_kubelets $worker

@@ -20,6 +20,12 @@ spec:
     kubectl scale deployment $pinned --replicas=1
   detect: |
     [ $(flotilla ssh $worker 'ls /var/lib/kubelet/cni/flotilla | wc -l') -gt 200 ]
+  claims:
+    - says: Read the pod's events
+      run: |
+        has_event Pod FailedCreatePodSandBox 'failed to allocate for range 0: no IP addresses available in range set'
+    - says: in the `dataDir` of `/etc/cni/net.d`
+      run: node_shows $worker 'dataDir.*/var/lib/kubelet/cni' 'cat /etc/cni/net.d/*'
   solution: |
     flotilla ssh $worker 'cd /var/lib/kubelet/cni/flotilla && crictl pods -q | grep --files-without-match -Ff - [0-9]* | xargs -r rm'
   restart: |

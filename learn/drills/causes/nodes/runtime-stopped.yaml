@@ -12,6 +12,11 @@ spec:
     flotilla ssh $worker 'systemctl stop container-runtime; systemctl stop containerd 2>/dev/null || :'
     replace_pinned_pod
   detect: flotilla ssh $worker 'systemctl list-units --all | grep container | grep -q inactive'
+  claims:
+    - says: The kubelet runs, but `crictl ps` fails
+      run: flotilla ssh $worker 'systemctl is-active kubelet && ! timeout 5 crictl ps'
+    - says: the kubelet reports the node as NotReady
+      run: shows 'container runtime is down' field node/$worker '{.status.conditions[?(@.type=="Ready")].message}'
   solution: flotilla ssh $worker 'systemctl start container-runtime; systemctl start containerd 2>/dev/null || :'
   restart: |
     restart_kubelets $worker

@@ -9,6 +9,9 @@ spec:
     redeploy $api '{"affinity":{"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[
       {"topologyKey":"kubernetes.io/arch","labelSelector":{"matchLabels":{"app":"'$api'"}}}]}}}'
   detect: pod_field deployment/$api affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution | grep -q kubernetes.io/arch
+  claims:
+    - says: Its events name a rule
+      run: has_event Pod FailedScheduling "node\(s\) didn't match pod anti-affinity rules"
   solution: |
     kubectl patch deployment $api --type=json -p '[{"op":"replace","path":"/spec/template/spec/affinity/podAntiAffinity",
       "value":{"preferredDuringSchedulingIgnoredDuringExecution":[{"weight":100,

@@ -8,6 +8,9 @@ spec:
   break: |
     release '{"containers":[{"name":"api","resources":{"requests":{"cpu":"250"}}}]}'
   detect: test "$(pod_field deployment/$api 'containers[0].resources.requests.cpu')" = 250
+  claims:
+    - says: Its events say why no node fits
+      run: has_status $api Pending && has_event Pod FailedScheduling 'Insufficient cpu'
   solution: kubectl set resources deployment $api --requests=cpu=25m
   shortcuts:
     - {name: roll-back, fails: symptoms, run: roll_back}

@@ -10,6 +10,10 @@ spec:
     sleep 0.5
     kubectl delete pod $(api_pod) --wait=false
   detect: test "$(field limitrange/defaults '{.spec.limits[0].max.memory}')" = 51Mi
+  claims:
+    - says: Read the events of its ReplicaSet
+      run: |
+        has_event ReplicaSet FailedCreate 'is forbidden: maximum memory usage per Container is 51Mi, but limit is 64Mi'
   solution: |
     kubectl patch limitrange defaults --type=json -p '[{"op":"replace","path":"/spec/limits/0/max/memory","value":"512Mi"}]'
     kubectl rollout restart deployment/$api

@@ -13,6 +13,9 @@ spec:
   break: |
     redeploy $web '{"nodeSelector":{"'$oldLabelKey'":"'$team-$oldLabelValue'"}}'
   detect: test -n "$(pod_field deployment/$web nodeSelector)"
+  claims:
+    - says: Its events say why
+      run: has_status $web Pending && has_event Pod FailedScheduling "node\(s\) didn't match Pod's node affinity/selector"
   solution: |
     kubectl patch deployment $web --type=json -p '[{"op":"remove","path":"/spec/template/spec/nodeSelector"}]'
   shortcuts:

@@ -34,6 +34,11 @@ spec:
             resources: {requests: {cpu: ${free}m}}
     EOF
   detect: test "$(kubectl get pods -l app=reindex -o jsonpath='{.items[*].spec.priority}')" = 100000
+  claims:
+    - says: "`{{db}}-0` is Pending"
+      run: has_status $db Pending && has_event Pod FailedScheduling 'Insufficient cpu'
+    - says: what happened to the previous pod
+      run: has_event Pod Preempted 'Preempted by pod [-0-9a-f]+ on node '
   solution: |
     kubectl delete priorityclass $team-batch
     kubectl create priorityclass $team-batch --value=-10 --description="For batch work that can wait"

@@ -30,6 +30,10 @@ spec:
     until [ "$(field deployment/$forgotten '{.status.replicas}')" = 2 ]; do sleep 0.2; done
     release
   detect: test "$(field deployment/$forgotten '{.spec.replicas}' --ignore-not-found)" = 2
+  claims:
+    - says: Read the events of the newest ReplicaSet
+      run: |
+        has_event ReplicaSet FailedCreate 'is forbidden: exceeded quota: compute, requested: limits.memory=64Mi, used: limits.memory=992Mi, limited: limits.memory=1Gi'
   solution: |
     kubectl delete deployment $forgotten
     kubectl rollout restart deployment/$api

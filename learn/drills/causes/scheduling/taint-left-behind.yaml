@@ -12,6 +12,12 @@ spec:
     kubectl taint nodes $workers $team-$taintKey=in-progress:NoSchedule
     kubectl delete pod $(api_pod) --wait=false
   detect: kubectl get nodes -o jsonpath='{.items[*].spec.taints[*].key}' | grep -q $team-$taintKey
+  claims:
+    - says: Its events say what is wrong with the nodes
+      run: has_status $api Pending && has_event Pod FailedScheduling 'node\(s\) had untolerated taint'
+    - says: kubectl describe nodes | grep -A2 Taints
+      run: |
+        shows "^Taints: +$team-$taintKey=in-progress:NoSchedule" kubectl describe nodes
   solution: kubectl taint nodes $workers $team-$taintKey-
   safeguards:
     - run: test -z "$(kubectl get deployments,statefulsets -o jsonpath='{.items[*].spec.template.spec.tolerations}')"

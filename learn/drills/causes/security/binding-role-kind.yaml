@@ -15,6 +15,12 @@ spec:
     kubectl delete rolebinding on-call
     kubectl create rolebinding on-call --clusterrole=on-call --group=$team-on-call
   detect: test "$(field rolebinding/on-call '{.roleRef.kind}/{.roleRef.name}')" = ClusterRole/on-call
+  claims:
+    - says: Read the error to its end
+      run: |
+        shows 'RBAC: clusterrole.rbac.authorization.k8s.io "on-call" not found' logs_as_dana
+    - says: the ROLE column
+      run: shows '^on-call +ClusterRole/on-call' kubectl get rolebindings
   solution: |
     kubectl delete rolebinding on-call
     kubectl create rolebinding on-call --role=on-call --group=$team-on-call

@@ -8,6 +8,12 @@ spec:
   break: |
     kubectl patch rolebinding on-call --type=json -p '[{"op":"replace","path":"/subjects/0/kind","value":"User"}]'
   detect: test "$(field rolebinding/on-call '{.subjects[*].kind}')" = User
+  claims:
+    - says: Try it as Dana
+      run: |
+        shows 'is forbidden: User "dana" cannot get resource "pods"' logs_as_dana
+    - says: the columns of `kubectl get rolebindings -o wide`
+      run: shows "^on-call +Role/on-call +[0-9a-z]+   $team-on-call" kubectl get rolebinding on-call -o wide
   solution: |
     kubectl patch rolebinding on-call --type=json -p '[{"op":"replace","path":"/subjects/0/kind","value":"Group"}]'
   shortcuts:

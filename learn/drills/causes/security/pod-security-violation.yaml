@@ -10,6 +10,10 @@ spec:
   break: |
     release '{"containers":[{"name":"api","securityContext":{"capabilities":{"add":["'$capability'"]}}}]}'
   detect: pod_field deployment/$api 'containers[0].securityContext' | grep -q $capability
+  claims:
+    - says: Read the events of the newest ReplicaSet
+      run: |
+        has_event ReplicaSet FailedCreate "violates PodSecurity \"baseline:latest\": non-default capabilities \(container \"api\" must not include \"$capability\""
   solution: |
     kubectl patch deployment $api --type=json -p '[{"op":"remove","path":"/spec/template/spec/containers/0/securityContext"}]'
   shortcuts:

@@ -10,6 +10,9 @@ spec:
   break: |
     kubectl patch role deployer --type=json -p '[{"op":"replace","path":"/rules/0/apiGroups","value":["'$wrongGroup'"]}]'
   detect: test "$(field role/deployer '{.rules[*].apiGroups[*]}')" = $wrongGroup
+  claims:
+    - says: read all of the error
+      run: shows 'cannot get resource "deployments" in API group "apps"' run_pipeline
   solution: |
     kubectl patch role deployer --type=json -p '[{"op":"replace","path":"/rules/0/apiGroups","value":["apps"]}]'
   shortcuts:

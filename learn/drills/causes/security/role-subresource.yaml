@@ -9,6 +9,11 @@ spec:
     kubectl patch role on-call --type=json -p '[{"op":"replace","path":"/rules/0/resources","value":["pods","pods/logs","events"]}]'
   detect: |
     ! field role/on-call '{.rules[*].resources}' | grep -q '"pods/log"'
+  claims:
+    - says: the resource in the error
+      run: shows 'cannot get resource "pods/log" in API group ""' logs_as_dana
+    - says: kubectl describe role on-call
+      run: shows '^ +pods/logs ' kubectl describe role on-call
   solution: |
     kubectl patch role on-call --type=json -p '[{"op":"replace","path":"/rules/0/resources/1","value":"pods/log"}]'
   shortcuts:

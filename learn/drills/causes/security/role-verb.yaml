@@ -9,6 +9,9 @@ spec:
     kubectl patch role deployer --type=json -p '[{"op":"replace","path":"/rules/0/verbs","value":["get","list","watch","update"]}]'
   detect: |
     ! field role/deployer '{.rules[*].verbs}' | grep -q patch
+  claims:
+    - says: the verb in the error
+      run: shows 'cannot patch resource "deployments" in API group "apps"' run_pipeline
   solution: |
     kubectl patch role deployer --type=json -p '[{"op":"add","path":"/rules/0/verbs/-","value":"patch"}]'
   shortcuts:

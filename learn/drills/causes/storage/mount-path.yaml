@@ -10,6 +10,11 @@ spec:
   break: |
     kubectl patch statefulset $db --type=json -p '[{"op":"replace","path":"/spec/template/spec/containers/0/volumeMounts/0/mountPath","value":"'$mountPath'"}]'
   detect: test "$(pod_field statefulset/$db 'containers[0].volumeMounts[0].mountPath')" = $mountPath
+  claims:
+    - says: Which file does the database read, according to its log?
+      run: app_logs $db 'loaded 0 orders from /var/lib/db/orders'
+    - says: The orders were on the volume all along
+      run: shows $order kubectl exec $db-0 -- cat $mountPath/orders
   solution: |
     kubectl patch statefulset $db --type=json -p '[{"op":"replace","path":"/spec/template/spec/containers/0/volumeMounts/0/mountPath","value":"/var/lib/db"}]'
   shortcuts:

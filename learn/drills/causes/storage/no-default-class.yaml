@@ -13,6 +13,11 @@ spec:
     redeploy $web "$(mounting web uploads /uploads)"
   detect: |
     kubectl get pvc uploads && [ -z "$(field pvc/uploads '{.spec.storageClassName}')" ]
+  claims:
+    - says: The pod of `{{web}}` is Pending
+      run: has_status $web Pending && has_event Pod FailedScheduling 'pod has unbound immediate PersistentVolumeClaims'
+    - says: Look at `kubectl get storageclasses`
+      run: lacks '\(default\)' kubectl get storageclasses
   solution: kubectl annotate storageclass standard storageclass.kubernetes.io/is-default-class=true
   shortcuts:
     - {name: delete-pods, fails: symptoms, run: replace_pods $web}

@@ -8,6 +8,11 @@ spec:
   break: |
     patch_pods statefulset/$db '{"containers":[{"name":"db","volumeMounts":[{"mountPath":"/var/lib/db","subPath":"db"}]}]}'
   detect: test -n "$(pod_field statefulset/$db 'containers[0].volumeMounts[0].subPath')"
+  claims:
+    - says: The container then sees only that subdirectory
+      run: app_logs $db 'loaded 0 orders'
+    - says: compare its revisions
+      run: shows '^2 ' kubectl rollout history statefulset/$db
   solution: |
     kubectl patch statefulset $db --type=json -p '[{"op":"remove","path":"/spec/template/spec/containers/0/volumeMounts/0/subPath"}]'
   shortcuts:

@@ -13,6 +13,11 @@ spec:
   break: |
     kubectl patch pdb $api --type=json -p '[{"op":"remove","path":"/spec/minAvailable"},{"op":"add","path":"/spec/'$budgetField'","value":'$budgetValue'}]'
   detect: test "$(field pdb/$api "{.spec.$budgetField}")" = "$(echo $budgetValue | tr -d '"')"
+  claims:
+    - says: read the error
+      run: shows "Cannot evict pod as it would violate the pod's disruption budget" try_drain
+    - says: Look at ALLOWED DISRUPTIONS
+      run: shows "^$api .* 0 +[0-9a-z]+\$" kubectl get pdb
   solution: |
     kubectl patch pdb $api --type=merge -p '{"spec":{"minAvailable":1,"maxUnavailable":null}}'
   shortcuts:

@@ -13,6 +13,9 @@ spec:
     spec: {maxUnavailable: 1, selector: {}}
     EOF
   detect: test "$(field pdb/$team-default '{.spec.selector}' --ignore-not-found)" = "{}"
+  claims:
+    - says: read the error
+      run: shows 'This pod has more than one PodDisruptionBudget, which the eviction subresource does not support' try_drain
   solution: kubectl delete pdb $team-default
   shortcuts:
     - {name: delete-budgets, fails: safeguards, run: kubectl delete pdb --all}

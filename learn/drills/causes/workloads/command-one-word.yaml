@@ -8,6 +8,10 @@ spec:
   break: |
     redeploy $web '{"containers":[{"name":"web","command":["shop web"]}]}'
   detect: test "$(pod_field deployment/$web 'containers[0].command[0]')" = "shop web"
+  claims:
+    - says: "`kubectl describe pod` says why"
+      run: |
+        shows 'exec: "shop web": executable file not found in \$PATH' kubectl describe pods -l app=$web
   solution: |
     kubectl patch deployment $web --type=json -p '[{"op":"replace","path":"/spec/template/spec/containers/0/command","value":["shop","web"]}]'
   shortcuts:

@@ -12,6 +12,11 @@ spec:
     kubectl patch cronjob report --subresource=status --type=merge -p '{"status":{"active":[{"apiVersion":"batch/v1","kind":"Job",
       "namespace":"'$namespace'","name":"'$oldJob'","uid":"'$(field job/$oldJob '{.metadata.uid}')'"}]}}'
   detect: kubectl get job $oldJob
+  claims:
+    - says: the ACTIVE column
+      run: shows '^report .* False +1 ' kubectl get cronjobs
+    - says: A pod that can't pull its image stays Pending
+      run: shows 'ErrImagePull|ImagePullBackOff' kubectl get pods -l job-name=$oldJob --field-selector status.phase=Pending
   solution: kubectl delete job $oldJob
   shortcuts:
     - {name: run-it-once, fails: symptoms, run: kubectl create job report-manual --from=cronjob/report}

@@ -8,6 +8,11 @@ spec:
   break: |
     kubectl patch cronjob report -p '{"spec":{"suspend":true}}'
   detect: test "$(field cronjob/report '{.spec.suspend}')" = true
+  claims:
+    - says: Read every column of `kubectl get cronjobs`
+      run: shows '^report .* True ' kubectl get cronjobs
+    - says: A Job that you create with `--from=cronjob/report` still runs
+      run: shows 'report sent' report_log
   solution: |
     kubectl patch cronjob report -p '{"spec":{"suspend":false}}'
   shortcuts:

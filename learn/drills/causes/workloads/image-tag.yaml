@@ -9,6 +9,12 @@ spec:
     wrongImage: ["lab/shop:2", "lab/shop:v2.0", "labs/shop:v2"]
   break: kubectl set image deployment/$api api=$wrongImage
   detect: test "$(pod_field deployment/$api 'containers[0].image')" = $wrongImage
+  claims:
+    - says: Look at the status of the newest pod, and at its events
+      run: has_status $api 'ErrImagePull|ImagePullBackOff' && has_event Pod Failed "Failed to pull image \"$wrongImage\""
+    - says: The rolling update kept both old pods
+      run: |
+        [ "$(field deployment/$api '{.status.availableReplicas}/{.status.replicas}')" = 2/3 ]
   solution: kubectl set image deployment/$api api=lab/shop:v2
   shortcuts:
     - {name: roll-back, fails: symptoms, run: roll_back}

@@ -10,6 +10,11 @@ spec:
       "command":["sh","-c","until timeout 2 wget -qO- $HEALTH_URL; do echo waiting for $HEALTH_URL; sleep 2; done"],
       "env":[{"name":"HEALTH_URL","value":"http://'$db':'$dbPort'/healthz"}]}]}'
   detect: pod_field deployment/$api 'initContainers[*].env[*].value' | grep -q :$dbPort
+  claims:
+    - says: Read that container's log
+      run: shows "waiting for http://$db:$dbPort" kubectl logs $(kubectl get pods -l app=$api --field-selector status.phase=Pending -o name) -c wait-for-db
+    - says: the pod stayed in `Init:0/1`
+      run: has_status $api Init:0/1
   solution: |
     kubectl patch deployment $api --type=json -p '[{"op":"replace","path":"/spec/template/spec/initContainers/0/env/0/value","value":"http://'$db'/healthz"}]'
   shortcuts:

@@ -9,6 +9,9 @@ spec:
     kubectl patch cronjob report --type=json -p '[{"op":"add","path":"/spec/jobTemplate/spec/template/spec/containers/-",
       "value":{"name":"log-shipper","image":"lab/shop:v1","command":["sh","-c","echo shipping logs; sleep 864000"]}}]'
   detect: field cronjob/report '{.spec.jobTemplate.spec.template.spec.containers[*].name}' | grep -q log-shipper
+  claims:
+    - says: One of the pod's containers never exits
+      run: shows 'report sent' report_log && shows ' 1/2 +NotReady' kubectl get pods -l job-name=test
   solution: |
     kubectl patch cronjob report --type=json -p '[
       {"op":"add","path":"/spec/jobTemplate/spec/template/spec/initContainers","value":[]},

@@ -10,6 +10,11 @@ spec:
   detect: |
     [ "$(pod_field deployment/$api 'containers[0].livenessProbe.periodSeconds')" = 1 ] &&
       [ -z "$(pod_field deployment/$api 'containers[0].startupProbe')$(pod_field deployment/$api 'containers[0].livenessProbe.initialDelaySeconds')" ]
+  claims:
+    - says: The new pod restarts
+      run: has_event Pod Killing 'Container api failed liveness probe, will be restarted'
+    - says: the warm-up time in the log
+      run: app_logs $api 'warming up the cache for 8 seconds'
   solution: |
     kubectl patch deployment $api --type=json -p '[{"op":"add","path":"/spec/template/spec/containers/0/startupProbe",
       "value":{"httpGet":{"path":"/healthz","port":"http"},"periodSeconds":1,"failureThreshold":60}}]'

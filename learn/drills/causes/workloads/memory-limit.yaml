@@ -8,6 +8,12 @@ spec:
   break: |
     redeploy $api '{"containers":[{"name":"api","resources":{"limits":{"memory":"16Mi"}}}]}'
   detect: test "$(pod_field deployment/$api 'containers[0].resources.limits.memory')" = 16Mi
+  claims:
+    - says: its status says `OOMKilled` with exit code 137
+      run: |
+        shows 'Reason: +OOMKilled' kubectl describe pods -l app=$api && shows 'Exit Code: +137' kubectl describe pods -l app=$api
+    - says: The log says how much memory the start takes
+      run: app_logs $api 'takes 24 MiB'
   solution: kubectl set resources deployment $api --limits=memory=64Mi
   shortcuts:
     - name: remove-the-limit

@@ -9,6 +9,12 @@ spec:
     kubectl patch deployment $api -p '{"spec":{"minReadySeconds":30000,"progressDeadlineSeconds":600000}}'
     release
   detect: test "$(field deployment/$api '{.spec.minReadySeconds}')" = 30000
+  claims:
+    - says: Compare the READY and AVAILABLE columns
+      run: shows "^$api +3/2 +1 +[02] " kubectl get deployments
+    - says: Read the top of `kubectl describe deployment {{api}}`
+      run: |
+        shows '^MinReadySeconds: +30000' kubectl describe deployment $api
   solution: |
     kubectl patch deployment $api -p '{"spec":{"minReadySeconds":3,"progressDeadlineSeconds":600}}'
   shortcuts:

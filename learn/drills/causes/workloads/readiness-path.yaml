@@ -10,6 +10,15 @@ spec:
   break: |
     redeploy $api '{"containers":[{"name":"api","readinessProbe":{"httpGet":{"path":"'$probePath'"}}}]}'
   detect: test "$(pod_field deployment/$api 'containers[0].readinessProbe.httpGet.path')" = $probePath
+  claims:
+    - says: The pods of `{{api}}` are running
+      run: has_status $api ' 0/1 +Running'
+    - says: The pod's events show what the probe gets
+      run: |
+        has_event Pod Unhealthy 'Readiness probe failed: HTTP probe failed with statuscode: 404'
+    - says: its log says where the health check is
+      run: |
+        app_logs $api 'health check: /healthz'
   solution: |
     kubectl patch deployment $api --type=json -p '[{"op":"replace","path":"/spec/template/spec/containers/0/readinessProbe/httpGet/path","value":"/healthz"}]'
   shortcuts:

@@ -9,6 +9,11 @@ spec:
     kubectl rollout pause deployment/$api
     kubectl set image deployment/$api api=lab/shop:v2
   detect: test "$(field deployment/$api '{.spec.paused}')" = true
+  claims:
+    - says: creates no ReplicaSet for them
+      run: has_replica_sets 1
+    - says: Read the conditions
+      run: shows 'Progressing +Unknown +DeploymentPaused' kubectl describe deployment $api
   solution: kubectl rollout resume deployment/$api
   shortcuts:
     - {name: delete-pods, fails: symptoms, run: replace_pods $api}

@@ -7,6 +7,11 @@ spec:
   touches: [db]
   break: kubectl scale statefulset $db --replicas=0
   detect: test "$(field statefulset/$db '{.spec.replicas}')" = 0
+  claims:
+    - says: All pods are healthy
+      run: pods_are_ready -l "app in ($web, $api, $db)"
+    - says: zero of zero replicas
+      run: shows "^$db +0/0 " kubectl get statefulsets
   solution: kubectl scale statefulset $db --replicas=1
   shortcuts:
     - name: start-afresh

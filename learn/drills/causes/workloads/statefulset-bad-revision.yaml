@@ -10,6 +10,9 @@ spec:
     until [ "$(field pod/$db-0 '{.spec.containers[0].image}' --ignore-not-found)" = lab/shop:v1.1 ]; do sleep 0.2; done
     kubectl set image statefulset/$db db=lab/shop:v1
   detect: test "$(field pod/$db-0 '{.spec.containers[0].image}' --ignore-not-found)" = lab/shop:v1.1
+  claims:
+    - says: Compare the image of `{{db}}-0` with the one in its StatefulSet
+      run: has_status $db 'ErrImagePull|ImagePullBackOff' && [ "$(pod_field statefulset/$db 'containers[0].image')" = lab/shop:v1 ]
   solution: kubectl delete pod $db-0
   shortcuts:
     - {name: restart, fails: symptoms, run: kubectl rollout restart statefulset/$db}

@@ -13,8 +13,8 @@ const upWith = ({ controlPlanes, workers }: Needs): string =>
 const EN = {
   // Progress and results. All are Markdown.
   working: {
-    preparing: "Deploying the application and breaking the cluster …",
-    checking: "Checking the symptoms, restarting what you repaired, and checking again …",
+    preparing: "Deploying the application and preparing the drill …",
+    checking: "Checking, restarting the pods and what you changed, and checking again …",
     ending: "Returning the cluster to its previous state …",
   },
   ticketTitle: (seed: number, level: number) => `Ticket ${seed} (level ${level})`,
@@ -62,15 +62,24 @@ const EN = {
   afterwards: (command: string) =>
     `Next: \`flotilla drill next\` for another drill, or \`flotilla drill stop\` to clean up. To repeat or share this one: \`${command}\``,
   examContinues: "The exam's clock is paused. Continue with `flotilla drill next`.",
-  examResult: (percent: number, passed: boolean, points: string) =>
-    `**Exam ${passed ? "passed" : "failed"}: ${percent}%** (${points}). Clean up with \`flotilla drill stop\`.`,
+  examResult: (percent: number, passed: boolean) =>
+    `**Exam ${passed ? "passed" : "failed"}: ${percent}%.** Clean up with \`flotilla drill stop\`.`,
+  weakDomain: (labs: string) => `Take the labs ${labs}`,
+  task: {
+    title: (seed: number, level: number) => `Task ${seed} (level ${level})`,
+    instructions: (namespace: string) =>
+      `kubectl now uses the namespace \`${namespace}\`, which is deleted with all its objects after the drill. Nothing is broken, and the shop must keep working. When you are done, run \`flotilla drill check\`. It tests how the cluster behaves, also after deleting the pods.`,
+    incomplete: "The task isn't done yet. This check was free.",
+    rejected: `It worked at first, but that isn't enough (−${POINTS.rejection} points). If you can't undo a change, run \`flotilla drill reset\`.`,
+    solution: "One way to do it:",
+  },
   stopped: "The drill has ended, and the cluster is as it was before.",
   stoppedWithChanges: (changes: string) =>
     `The drill has ended. This differs from before it: ${changes}`,
   nothingToStop: "No drill is running.",
   topicsHead: ["TOPIC", "CAUSES", "ON THIS CLUSTER", "SOLVED", "TITLE"],
   leftNamespace: (namespace: string) =>
-    `kubectl no longer uses the drill's namespace. To try a repair, add \`-n ${namespace}\`.`,
+    `kubectl no longer uses the drill's namespace. To try the solution, add \`-n ${namespace}\`.`,
 
   // Notices. All are plain text.
   noSnapshot: (reason: string) =>
@@ -106,7 +115,7 @@ const EN = {
     "too few causes fit this topic and this cluster for an exam; see them with: flotilla drill topics",
   noTopic: (topic: string) =>
     `there are no drills on the topic "${topic}"; list the topics with: flotilla drill topics`,
-  noCause: (name: string) => `there is no cause "${name}" in learn/drills/causes`,
+  noCause: (name: string) => `there is no cause or task "${name}" in learn/drills`,
   invalidDraw: "the level must be 1, 2 or 3, and the seed an integer",
   incompatible: (a: string, b: string) => `the causes ${a} and ${b} can't be combined`,
   needsNodes: (needs: Needs) =>
@@ -134,8 +143,8 @@ export type Messages = typeof EN;
 
 const ES: Messages = {
   working: {
-    preparing: "Desplegando la aplicación y rompiendo el clúster …",
-    checking: "Comprobando los síntomas, reiniciando lo que has reparado y comprobando de nuevo …",
+    preparing: "Desplegando la aplicación y preparando el simulacro …",
+    checking: "Comprobando, reiniciando los pods y lo que has cambiado, y comprobando de nuevo …",
     ending: "Devolviendo el clúster a su estado anterior …",
   },
   ticketTitle: (seed, level) => `Ticket ${seed} (nivel ${level})`,
@@ -182,14 +191,23 @@ const ES: Messages = {
   afterwards: (command) =>
     `Ahora: \`flotilla drill next\` para otro simulacro, o \`flotilla drill stop\` para limpiar. Para repetir o compartir este: \`${command}\``,
   examContinues: "El reloj del examen está en pausa. Continúa con `flotilla drill next`.",
-  examResult: (percent, passed, points) =>
-    `**Examen ${passed ? "aprobado" : "no aprobado"}: ${percent} %** (${points}). Limpia con \`flotilla drill stop\`.`,
+  examResult: (percent, passed) =>
+    `**Examen ${passed ? "aprobado" : "no aprobado"}: ${percent} %.** Limpia con \`flotilla drill stop\`.`,
+  weakDomain: (labs) => `Haz las prácticas ${labs}`,
+  task: {
+    title: (seed, level) => `Tarea ${seed} (nivel ${level})`,
+    instructions: (namespace) =>
+      `kubectl usa ahora el namespace \`${namespace}\`, que se elimina con todos sus objetos tras el simulacro. No hay nada roto, y la tienda debe seguir funcionando. Cuando termines, ejecuta \`flotilla drill check\`. Comprueba cómo se comporta el clúster, también tras eliminar los pods.`,
+    incomplete: "La tarea aún no está hecha. Esta comprobación no resta puntos.",
+    rejected: `Al principio funcionaba, pero no basta (−${POINTS.rejection} puntos). Si no puedes deshacer un cambio, ejecuta \`flotilla drill reset\`.`,
+    solution: "Una forma de hacerlo:",
+  },
   stopped: "El simulacro ha terminado y el clúster está como antes.",
   stoppedWithChanges: (changes) => `El simulacro ha terminado. Esto no está como antes: ${changes}`,
   nothingToStop: "No hay ningún simulacro en curso.",
   topicsHead: ["TEMA", "CAUSAS", "EN ESTE CLÚSTER", "RESUELTAS", "TÍTULO"],
   leftNamespace: (namespace) =>
-    `kubectl ya no usa el namespace del simulacro. Para probar una reparación, añade \`-n ${namespace}\`.`,
+    `kubectl ya no usa el namespace del simulacro. Para probar la solución, añade \`-n ${namespace}\`.`,
 
   noSnapshot: (reason) =>
     `No se ha guardado ningún snapshot (${reason}). Los scripts revertirán el simulacro, pero no tus cambios.`,
@@ -225,7 +243,7 @@ const ES: Messages = {
     "no hay suficientes causas de este tema para un examen en este clúster; míralas con: flotilla drill topics",
   noTopic: (topic) =>
     `no hay simulacros del tema "${topic}"; mira los temas con: flotilla drill topics`,
-  noCause: (name) => `no existe la causa "${name}" en learn/drills/causes`,
+  noCause: (name) => `no existe la causa o tarea "${name}" en learn/drills`,
   invalidDraw: "el nivel debe ser 1, 2 o 3, y la semilla un número entero",
   incompatible: (a, b) => `las causas ${a} y ${b} no se pueden combinar`,
   needsNodes: (needs) =>

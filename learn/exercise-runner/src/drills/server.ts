@@ -3,10 +3,12 @@ import type { DrillCommand, Drills, DrillUpdate, TopicRow } from "@flotilla/exer
 import { buildResultsFile, LabError } from "../labs/core.ts";
 import { dispatch, WORKING } from "./drill/commands.ts";
 import type { DrillEnvironment } from "./drill/environment.ts";
+import { HealthMonitor } from "./drill/health.ts";
 import { DrillSession } from "./drill/session.ts";
 import { describeProblem } from "./errors.ts";
 
 const POLL_INTERVAL_MS = 500;
+const PROBE_INTERVAL_MS = 1500;
 /** The fields of a view that change with time alone. A UI advances them with its own clock. */
 const CLOCKS = new Set(["elapsedMs", "remainingMs"]);
 
@@ -17,6 +19,7 @@ const CLOCKS = new Set(["elapsedMs", "remainingMs"]);
 export class DrillServer {
   private readonly env: DrillEnvironment;
   private readonly session: DrillSession;
+  private readonly monitor: HealthMonitor;
   private readonly notify: (update: DrillUpdate) => void;
   /** Commands run in the order in which they arrive. */
   private readonly mutex = new Mutex();
@@ -28,17 +31,29 @@ export class DrillServer {
   constructor(env: DrillEnvironment, notify: (update: DrillUpdate) => void) {
     this.env = env;
     this.session = new DrillSession(env, (notice) => notify({ notice }));
+    this.monitor = new HealthMonitor(env);
     this.notify = notify;
   }
 
   /** Runs until the signal aborts, then waits for pending commands. */
   async run(signal: AbortSignal): Promise<void> {
+    await Promise.all([this.follow(signal), this.probe(signal)]);
+    await this.mutex.drained();
+  }
+
+  private async probe(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await this.monitor.probe();
+      await sleep(this.env.lab.deps.clock, PROBE_INTERVAL_MS, signal);
+    }
+  }
+
+  private async follow(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       if (!this.working) await this.session.refresh();
       await this.publish();
       await sleep(this.env.lab.deps.clock, POLL_INTERVAL_MS, signal);
     }
-    await this.mutex.drained();
   }
 
   /** Queues a command. Its effect arrives as an update, and its failure as a problem. */
@@ -86,6 +101,7 @@ export class DrillServer {
       student,
       topics: this.topics.rows,
       ...(drill && { drill }),
+      ...(active?.phase === "open" && { health: this.monitor.health }),
       ...(working && { working }),
       ...(isPreparing && !working && { isIncomplete: true }),
     };

@@ -4,8 +4,15 @@ import { ConfigFileError } from "@flotilla/api/custom/config-file.ts";
 import { parseFile } from "@flotilla/api/custom/file-format.ts";
 import { isTopic, TOPICS } from "@flotilla/recording/drill-api.ts";
 import type * as z from "zod";
-import type { Application, Catalog, Cause, Fixture, Symptom } from "./format.ts";
-import { APPLICATION, CAUSE, SYMPTOM } from "./schemas.ts";
+import {
+  type Application,
+  type Catalog,
+  type Cause,
+  type Fixture,
+  isTask,
+  type Symptom,
+} from "./format.ts";
+import { APPLICATION, CAUSE, SYMPTOM, TASK } from "./schemas.ts";
 import { CLUSTER_VARIABLES, placeholdersIn, variablesOfChoice } from "./variables.ts";
 
 /** The files in `learn/drills/`, by relative path, such as "causes/etcd/no-space.yaml". */
@@ -16,6 +23,7 @@ const MANIFEST_PATH = /^app\/manifests\/([^/]+\.yaml)$/;
 const LIBRARY_PATH = /^lib\/[^/]+\.sh$/;
 const SYMPTOM_PATH = /^symptoms\/[^/]+\.yaml$/;
 const CAUSE_PATH = /^causes\/([^/]+)\/[^/]+\.yaml$/;
+const TASK_PATH = /^tasks\/[^/]+\.yaml$/;
 const VARIABLE_NAME = /^[a-z][a-zA-Z0-9]*$/;
 
 /** @throws ConfigFileError for the first invalid file, with all of its errors */
@@ -33,12 +41,16 @@ export function readCatalog(files: DrillFiles): Catalog {
     if (manifest) manifests[manifest] = readManifest(path, text, application);
     else if (CAUSE_PATH.test(path))
       causes.push(readCause(path, text, { application, symptoms, causes }));
-    else if (LIBRARY_PATH.test(path)) library.push(text);
+    else if (TASK_PATH.test(path)) {
+      const { task, symptom } = readTask(path, text, { application, symptoms, causes });
+      causes.push(task);
+      symptoms.push(symptom);
+    } else if (LIBRARY_PATH.test(path)) library.push(text);
     else if (path !== APPLICATION_PATH && !SYMPTOM_PATH.test(path)) {
       const errors = new FieldErrors();
       errors.invalidOmitValue(
         "(the path)",
-        "must be app/app.yaml, app/manifests/NAME.yaml, causes/TOPIC/NAME.yaml, symptoms/NAME.yaml or lib/NAME.sh",
+        "must be app/app.yaml, app/manifests/NAME.yaml, causes/TOPIC/NAME.yaml, tasks/NAME.yaml, symptoms/NAME.yaml or lib/NAME.sh",
       );
       throwIfAny(path, errors);
     }
@@ -74,20 +86,54 @@ function readSymptom(path: string, text: string, application: Application): Symp
   return symptom;
 }
 
-/** @param known what has been read so far */
-function readCause(
-  path: string,
-  text: string,
-  known: Omit<Catalog, "library" | "manifests">,
-): Cause {
+/** What has been read so far. */
+type Known = Omit<Catalog, "library" | "manifests">;
+
+function readCause(path: string, text: string, known: Known): Cause {
   const cause = readFixture(path, text, CAUSE);
   const errors = new FieldErrors();
-  validateName(cause, path, errors);
 
   const symptom = known.symptoms.find(({ name }) => name === cause.symptom);
   if (symptom) validateVariables(cause, [known.application, symptom], errors);
   else errors.invalid("spec.symptom", cause.symptom, "there is no such file in symptoms/");
 
+  const english = [...cause.en.hints, cause.en.explanation].join("\n");
+  for (const [i, { says }] of cause.claims.entries()) {
+    if (!english.includes(says))
+      errors.invalid(`spec.claims[${i}].says`, says, "must occur in spec.en.hints or explanation");
+  }
+
+  const [, topic = ""] = CAUSE_PATH.exec(path) ?? [];
+  if (!isTopic(topic) || isTask({ topic })) {
+    const topics = Object.keys(TOPICS).filter((each) => !isTask({ topic: each }));
+    errors.invalid("(the directory)", topic, `must be one of ${topics.join(", ")}`);
+    throw new ConfigFileError(`learn/drills/${path}`, errors);
+  }
+  return completeCause(path, { ...cause, topic, domain: "troubleshooting" }, known, errors);
+}
+
+/** Returns a task as a cause, and its symptom. That has the values, because its ticket uses them. */
+function readTask(path: string, text: string, known: Known): { task: Cause; symptom: Symptom } {
+  const spec = readFixture(path, text, TASK);
+  const errors = new FieldErrors();
+  validateVariables(spec, [known.application], errors);
+
+  const { name, values, check, en, es } = spec;
+  const tickets = [{ en: en.task, es: es.task }];
+  const symptom = { name, values, setUp: "", cleanUp: "", check, tickets };
+  if (known.symptoms.some((other) => other.name === name)) errors.duplicate("metadata.name", name);
+
+  const asCause = { symptom: name, values: {}, touches: ["*"], break: "", detect: "", claims: [] };
+  const task = completeCause(path, { ...spec, ...asCause, topic: "tasks" }, known, errors);
+  return { task, symptom };
+}
+
+/**
+ * Validates what causes and tasks have in common, and adds whether it needs snapshots.
+ * @throws ConfigFileError with these errors and the earlier ones
+ */
+function completeCause(path: string, cause: Cause, known: Known, errors: FieldErrors): Cause {
+  validateName(cause, path, errors);
   if (known.causes.some(({ name }) => name === cause.name))
     errors.duplicate("metadata.name", cause.name);
   for (const language of ["en", "es"] as const) {
@@ -105,13 +151,8 @@ function readCause(
       "is required outside the layer workload, because the playground has no snapshots",
     );
 
-  const [, topic = ""] = CAUSE_PATH.exec(path) ?? [];
-  if (!isTopic(topic)) {
-    errors.invalid("(the directory)", topic, `must be one of ${Object.keys(TOPICS).join(", ")}`);
-    throw new ConfigFileError(`learn/drills/${path}`, errors);
-  }
   throwIfAny(path, errors);
-  return { ...cause, needs, topic };
+  return { ...cause, needs };
 }
 
 function readFixture<T>(

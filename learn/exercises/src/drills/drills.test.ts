@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { KubeObject } from "@flotilla/api";
 import { type DrillFiles, readCatalog } from "./catalog.ts";
-import { advanceExam, buildExamView, getDeadline, planExam } from "./exam.ts";
+import { advanceExam, buildExamView, DOMAINS, getDeadline, planExam } from "./exam.ts";
 import { type Catalog, LEVELS } from "./format.ts";
 import { areCompatible, createDrill, type Draw, findDraw, pickCauses } from "./generate.ts";
 import {
@@ -29,6 +29,7 @@ const cause = (name: string, spec: object = {}) =>
     break: `break ${name} $app`,
     detect: "true",
     solution: "repair",
+    claims: [{ says: "Because of", run: "true" }],
     shortcuts: [{ name: "nothing", run: "true", fails: "symptoms" }],
     source: { title: "A postmortem" },
     ...both({
@@ -85,6 +86,11 @@ describe("the format", () => {
     ["causes/etcd/x.yaml", cause("y"), /must be the name of the file/],
     ["causes/etcd/x.yaml", cause("x", { symptom: "gone" }), /no such file in symptoms/],
     ["causes/etcd/x.yaml", cause("x", { shortcuts: [] }), /spec\.shortcuts/],
+    [
+      "causes/etcd/x.yaml",
+      cause("x", { claims: [{ says: "Due to", run: "true" }] }),
+      /claims\[0\]\.says.*must occur in/,
+    ],
     ["causes/etcd/x.yaml", cause("x", { layer: "cluster" }), /spec\.cleanUp/],
     ["causes/etcd/x.yaml", cause("x", { values: { app: ["other"] } }), /Duplicate value: "app"/],
     [
@@ -318,19 +324,19 @@ describe("the view", () => {
 describe("an exam", () => {
   test("repeats no cause, fits the cluster, and is refused if there are too few causes", () => {
     const causes =
-      planExam(CATALOG, 1, undefined, PLAYGROUND)?.draws.flatMap((draw) =>
-        pickCauses(CATALOG, draw),
+      planExam(catalogOf(60), 1, "etcd", PLAYGROUND)?.drills.flatMap(({ draw }) =>
+        pickCauses(catalogOf(60), draw),
       ) ?? [];
     assert.ok(
       causes.length >= 7 &&
-        new Set(causes).size === causes.length &&
+        new Set(namesOf(causes)).size === causes.length &&
         causes.every(({ needs }) => !needs.realNodes),
     );
     assert.equal(planExam(catalogOf(4), 1, undefined, PLAYGROUND), undefined);
   });
 
   test("shares its time between its drills, and counts those that weren't reached as 0", () => {
-    const first = planExam(CATALOG, 1, undefined, PLAYGROUND);
+    const first = planExam(catalogOf(60), 1, "etcd", PLAYGROUND);
     assert.ok(first);
     const second = advanceExam(
       first,
@@ -339,11 +345,19 @@ describe("an exam", () => {
     );
     const open = journalOf(["b"]);
     assert.equal(getDeadline(second, replayDrill(open)), 58 * MINUTE_MS);
-    assert.equal(buildExamView(second, replayDrill(open), MINUTE_MS).result, undefined);
+    assert.equal(buildExamView(second, replayDrill(open), MINUTE_MS, "en").result, undefined);
     const late = replayDrill([...open, { type: "timed-out", atMs: 58 * MINUTE_MS }]);
-    assert.deepEqual(buildExamView(second, late, 99 * MINUTE_MS).result, {
+    assert.deepEqual(buildExamView(second, late, 99 * MINUTE_MS, "en").result, {
       percent: 20,
       passed: false,
+      domains: [
+        {
+          name: "troubleshooting",
+          title: "Troubleshooting",
+          percent: 20,
+          labs: DOMAINS.troubleshooting.labs,
+        },
+      ],
     });
   });
 });

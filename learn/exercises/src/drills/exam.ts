@@ -2,46 +2,103 @@
 // drill is open.
 
 import type { Topic } from "@flotilla/recording/drill-api.ts";
-import type { Catalog, Cause, Level, Needs } from "./format.ts";
+import type { Language } from "../labs/index.ts";
+import type { Catalog, Cause, Domain, Level, Localized, Needs } from "./format.ts";
 import { type Draw, findDraw, fits, pickCauses } from "./generate.ts";
 import { type Attempt, computeElapsed, computePoints } from "./journal.ts";
-import type { ExamView } from "./view.ts";
+import { shuffle } from "./variables.ts";
+import type { DomainRow, ExamView } from "./view.ts";
 
-const LEVELS: readonly Level[] = [1, 2, 2, 3, 3];
-const LIMIT_MS = 60 * 60_000;
+/**
+ * The domains of the CKA curriculum, with their weights in percent, and the labs that teach them.
+ * See https://github.com/cncf/curriculum.
+ */
+export const DOMAINS: Record<Domain, { weight: number; title: Localized; labs: number[] }> = {
+  troubleshooting: {
+    weight: 30,
+    title: { en: "Troubleshooting", es: "Resolución de problemas" },
+    labs: [12, 27, 28, 29, 30, 31],
+  },
+  architecture: {
+    weight: 25,
+    title: { en: "Architecture and installation", es: "Arquitectura e instalación" },
+    labs: [1, 9, 21, 33, 39, 40],
+  },
+  networking: {
+    weight: 20,
+    title: { en: "Services and networking", es: "Services y red" },
+    labs: [7, 9, 34, 36],
+  },
+  workloads: {
+    weight: 15,
+    title: { en: "Workloads and scheduling", es: "Cargas de trabajo y planificación" },
+    labs: [6, 8, 11, 35, 37, 38],
+  },
+  storage: { weight: 10, title: { en: "Storage", es: "Almacenamiento" }, labs: [10, 41] },
+};
+
+/** A drill of the full exam is worth this much, so it has 20 of them. */
+const PERCENT_PER_DRILL = 5;
+const FULL_LIMIT_MS = 120 * 60_000;
+/** The levels that a domain's drills have in turn. */
+const FULL_LEVELS: readonly Level[] = [1, 2, 1, 2, 3];
+const TOPIC_LEVELS: readonly Level[] = [1, 2, 2, 3, 3];
+const TOPIC_LIMIT_MS = 60 * 60_000;
 /** The passing score of the CKA exam. */
 const PASS_PERCENT = 66;
 
 export interface Exam {
   seed: number;
-  draws: Draw[];
+  topic?: Topic;
+  drills: { draw: Draw; domain: Domain }[];
   /** The drills before the current one. */
   done: { points: number; elapsedMs: number }[];
 }
 
+/** What one drill of an exam must be. */
+type Slot = Omit<Draw, "seed"> & { domain?: Domain };
+
+function listSlots(seed: number, topic: Topic | undefined): Slot[] {
+  if (topic) return TOPIC_LEVELS.map((level) => ({ level, topic }));
+
+  const slots = Object.entries(DOMAINS).flatMap(([domain, { weight }]) =>
+    Array.from({ length: weight / PERCENT_PER_DRILL }, (_, i) => ({
+      id: `${domain} ${i}`,
+      level: FULL_LEVELS[i % FULL_LEVELS.length] ?? 1,
+      domain: domain as Domain,
+      ...(domain !== "troubleshooting" && { topic: "tasks" as const }),
+    })),
+  );
+  return shuffle(seed, "exam", slots, ({ id }) => id);
+}
+
 /**
- * Plans an exam in which no cause occurs twice. Returns undefined if too few causes fit the
- * cluster.
+ * Plans an exam in which no cause or task occurs twice: one with the weights of the CKA, or a short
+ * one on a topic. Returns undefined if too few fit the cluster.
  */
 export function planExam(
   catalog: Catalog,
   seed: number,
-  topic: Topic | undefined,
+  examTopic: Topic | undefined,
   cluster: Needs,
 ): Exam | undefined {
   const used = new Set<Cause>();
-  const draws: Draw[] = [];
-  for (const level of LEVELS) {
-    const draw = findDraw(
-      catalog,
-      { seed, level, ...(topic && { topic }) },
-      (cause) => fits(cause.needs, cluster) && !used.has(cause),
-    );
-    if (!draw) return undefined;
-    draws.push(draw);
-    for (const cause of pickCauses(catalog, draw)) used.add(cause);
+  const drills: Exam["drills"] = [];
+  for (const { level, topic, domain } of listSlots(seed, examTopic)) {
+    const isAcceptable = (cause: Cause) =>
+      fits(cause.needs, cluster) && !used.has(cause) && cause.domain === (domain ?? cause.domain);
+    // A domain has few tasks, and may have none left at this level.
+    const levels = topic === "tasks" ? [level, ...TOPIC_LEVELS] : [level];
+    let draw: Draw | undefined;
+    for (const each of levels)
+      draw ??= findDraw(catalog, { seed, level: each, ...(topic && { topic }) }, isAcceptable);
+
+    const causes = draw ? pickCauses(catalog, draw) : [];
+    if (!draw || !causes[0]) return undefined;
+    drills.push({ draw, domain: causes[0].domain });
+    for (const cause of causes) used.add(cause);
   }
-  return { seed, draws, done: [] };
+  return { seed, ...(examTopic && { topic: examTopic }), drills, done: [] };
 }
 
 /** Returns the exam with the current drill among those that are done. */
@@ -57,10 +114,17 @@ const sum = (numbers: readonly number[]): number =>
   numbers.reduce((total, number) => total + number, 0);
 
 /** Returns the time at which the current drill times out. */
-export const getDeadline = ({ done }: Exam, { started }: Attempt): number =>
-  started.atMs + LIMIT_MS - sum(done.map(({ elapsedMs }) => elapsedMs));
+export const getDeadline = ({ topic, done }: Exam, { started }: Attempt): number =>
+  started.atMs +
+  (topic ? TOPIC_LIMIT_MS : FULL_LIMIT_MS) -
+  sum(done.map(({ elapsedMs }) => elapsedMs));
 
-export function buildExamView(exam: Exam, current: Attempt, nowMs: number): ExamView {
+export function buildExamView(
+  exam: Exam,
+  current: Attempt,
+  nowMs: number,
+  language: Language,
+): ExamView {
   const isFinished = current.progress.state === "finished";
   const points = (isFinished ? advanceExam(exam, current, nowMs) : exam).done.map(
     (drill) => drill.points,
@@ -69,7 +133,7 @@ export function buildExamView(exam: Exam, current: Attempt, nowMs: number): Exam
     0,
     getDeadline(exam, current) - current.started.atMs - computeElapsed(current, nowMs),
   );
-  const count = exam.draws.length;
+  const count = exam.drills.length;
   const percent = Math.round(sum(points) / count);
   const isOver = isFinished && (points.length === count || remainingMs === 0);
   return {
@@ -78,6 +142,26 @@ export function buildExamView(exam: Exam, current: Attempt, nowMs: number): Exam
     count,
     remainingMs,
     points,
-    ...(isOver && { result: { percent, passed: percent >= PASS_PERCENT } }),
+    ...(isOver && {
+      result: {
+        percent,
+        passed: percent >= PASS_PERCENT,
+        domains: scoreDomains(exam, points, language),
+      },
+    }),
   };
+}
+
+/** @param points of the first drills. Those that weren't reached count as 0 */
+function scoreDomains(
+  { drills }: Exam,
+  points: readonly number[],
+  language: Language,
+): DomainRow[] {
+  return Object.entries(DOMAINS).flatMap(([name, { title, labs }]) => {
+    const scores = drills.flatMap(({ domain }, i) => (domain === name ? [points[i] ?? 0] : []));
+    if (scores.length === 0) return [];
+    const percent = Math.round(sum(scores) / scores.length);
+    return [{ name, title: title[language], percent, labs: percent < PASS_PERCENT ? labs : [] }];
+  });
 }

@@ -17,6 +17,10 @@ export const LAYERS = ["workload", "cluster", "node", "control-plane"] as const;
 export const STAGES = ["symptoms", "restart", "safeguards"] as const;
 export type Stage = (typeof STAGES)[number];
 
+/** The domains of the CKA curriculum that tasks cover. Causes cover the remaining one. */
+export const TASK_DOMAINS = ["architecture", "networking", "workloads", "storage"] as const;
+export type Domain = "troubleshooting" | (typeof TASK_DOMAINS)[number];
+
 export type Localized<T = string> = Record<Language, T>;
 
 /** Shell variables in scripts, and `{{name}}` in texts. */
@@ -44,10 +48,17 @@ export type Application = Fixture & z.output<typeof APPLICATION>["spec"];
  */
 export type Symptom = Fixture & z.output<typeof SYMPTOM>["spec"];
 
+/**
+ * What a drill is about. A task is a cause in the topic "tasks" that breaks nothing, and whose
+ * symptom is that it hasn't been done.
+ */
 export interface Cause extends Fixture, CauseSpec {
   topic: Topic;
+  domain: Domain;
   needs: Needs;
 }
+
+export const isTask = ({ topic }: { topic?: string }): boolean => topic === "tasks";
 
 export interface Catalog {
   application: Application;

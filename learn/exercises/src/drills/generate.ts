@@ -7,6 +7,7 @@ import {
   type Application,
   type Catalog,
   type Cause,
+  isTask,
   LAYERS,
   type Level,
   type Localized,
@@ -52,6 +53,9 @@ export interface Drill extends Draw {
 
 /** How many causes a drill of each level has, if enough are compatible. */
 const CAUSE_COUNTS: Record<Level, number[]> = { 1: [1], 2: [1, 2], 3: [2, 3] };
+/** That of two causes of level 2. */
+const MAX_LEVEL_2_DIFFICULTY = 4;
+const SMALLEST: Needs = { controlPlanes: 1, workers: 1, realNodes: false, nodeDisks: false };
 const CHOICE_COUNT = 8;
 /** Bounds the search for a drill that fits a cluster. */
 const MAX_SEEDS_TRIED = 500;
@@ -72,24 +76,42 @@ export function areCompatible(a: Cause, b: Cause): boolean {
 
 /**
  * Picks one cause at the level, or at the nearest that the topic has, and adds compatible ones that
- * aren't harder. Empty if there are none.
+ * aren't harder. At level 3, it goes on until the drill is harder than any of level 2, if necessary
+ * with causes of other topics that need no particular cluster. Empty if the topic has no causes.
  */
 export function pickCauses({ causes }: Catalog, { seed, level, topic }: Draw): Cause[] {
-  const inTopic = causes.filter((cause) => topic === undefined || cause.topic === topic);
-  const candidates = shuffle(seed, `causes at level ${level}`, inTopic, nameOf);
+  const isInTopic = (cause: Cause) => (topic ? cause.topic === topic : !isTask(cause));
+  const shuffled = shuffle(seed, `causes at level ${level}`, causes, nameOf);
+  const candidates = shuffled.filter(isInTopic);
   const distance = (cause: Cause) => Math.abs(cause.level - level);
   const picked = candidates.toSorted((a, b) => distance(a) - distance(b)).slice(0, 1);
+  if (picked.length === 0) return [];
+
+  const addWhile = (isIncomplete: () => boolean, from: readonly Cause[]) => {
+    for (const cause of from) {
+      if (isIncomplete() && picked.every((other) => areCompatible(cause, other)))
+        picked.push(cause);
+    }
+  };
+
   const count = randomItem(randomFor(seed, "count"), CAUSE_COUNTS[level]);
-  for (const cause of candidates) {
-    if (
-      picked.length < count &&
-      cause.level <= level &&
-      picked.every((other) => areCompatible(cause, other))
-    )
-      picked.push(cause);
+  const isSuitable = (cause: Cause) => cause.level <= level && cause.level >= level - 1;
+  addWhile(() => picked.length < count, candidates.filter(isSuitable));
+
+  if (level === 3) {
+    const runsAnywhere = ({ layer, needs }: Cause) => layer === "workload" && fits(needs, SMALLEST);
+    const others = shuffled.filter((cause) => !isInTopic(cause) && runsAnywhere(cause));
+    addWhile(
+      () => computeDifficulty(picked) <= MAX_LEVEL_2_DIFFICULTY,
+      [...candidates, ...others].filter(isSuitable),
+    );
   }
   return picked;
 }
+
+/** Returns the sum of the causes' levels. */
+export const computeDifficulty = (causes: readonly Cause[]): number =>
+  causes.reduce((sum, { level }) => sum + level, 0);
 
 /** Returns the smallest cluster that has room for all of these causes. */
 export const computeNeeds = (causes: readonly Cause[]): Needs => ({
@@ -175,7 +197,7 @@ function choicesFor(catalog: Catalog, seed: number, causes: readonly Cause[]): C
   const shares = (field: "symptom" | "topic", other: Cause) =>
     Number(causes.some((cause) => cause[field] === other[field]));
   const plausibility = (other: Cause) => 2 * shares("symptom", other) + shares("topic", other);
-  const others = catalog.causes.filter((other) => !causes.includes(other));
+  const others = catalog.causes.filter((other) => !causes.includes(other) && !isTask(other));
   const distractors = shuffle(seed, "distractors", others, nameOf).sort(
     (a, b) => plausibility(b) - plausibility(a),
   );

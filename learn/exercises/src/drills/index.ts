@@ -1,11 +1,12 @@
 export { isTopic, TOPICS, type Topic } from "@flotilla/recording/drill-api.ts";
 export { type DrillFiles, readCatalog } from "./catalog.ts";
-export { advanceExam, buildExamView, type Exam, getDeadline, planExam } from "./exam.ts";
+export { advanceExam, buildExamView, DOMAINS, type Exam, getDeadline, planExam } from "./exam.ts";
 export {
   type Catalog,
   type Cause,
   type Check,
   type Fixture,
+  isTask,
   LEVELS,
   type Level,
   type Localized,
@@ -16,6 +17,7 @@ export {
 export {
   areCompatible,
   type Bound,
+  computeDifficulty,
   computeNeeds,
   createDrill,
   type Draw,
@@ -48,6 +50,7 @@ export { buildDrillView, buildTopicRows, type CheckResult, causesWithHints } fro
 export { fillText, type NodeNames } from "./variables.ts";
 export type {
   Action,
+  ApplicationHealth,
   Debrief,
   DrillCommand,
   Drills,

@@ -4,7 +4,14 @@
 import { TOPICS } from "@flotilla/recording/drill-api.ts";
 import type { Language } from "../labs/index.ts";
 import { buildExamView, type Exam } from "./exam.ts";
-import type { Catalog, Cause, Localized, Needs, Stage } from "./format.ts";
+import {
+  type Catalog,
+  type Cause,
+  isTask,
+  type Localized,
+  type Needs,
+  type Stage,
+} from "./format.ts";
 import { type Bound, type Drill, fits } from "./generate.ts";
 import {
   type Attempt,
@@ -44,7 +51,10 @@ export function buildDrillView(record: DrillRecord, language: Language, nowMs: n
     seed: drill.seed,
     level: drill.level,
     ...(drill.topic && { topic: drill.topic }),
-    ...(exam ? { exam: buildExamView(exam, attempt, nowMs) } : { command: commandOf(record) }),
+    ...(drill.causes.some(isTask) && { isTask: true as const }),
+    ...(exam
+      ? { exam: buildExamView(exam, attempt, nowMs, language) }
+      : { command: commandOf(record) }),
     namespace: drill.namespace,
     ticket: drill.symptoms.map(({ ticket, variables }) => fillText(ticket[language], variables)),
     application: fillText(drill.application.description[language], drill.application.variables),

@@ -1,8 +1,8 @@
 // The formats of the files in `learn/drills/`. docs/reference/drill-files.md derives from them.
 import { text } from "@flotilla/api/custom/file-format.ts";
 import * as z from "zod";
-import { IMAGES } from "../labs/index.ts";
-import { LAYERS, LEVELS, STAGES } from "./format.ts";
+import { claim, IMAGES } from "../labs/index.ts";
+import { LAYERS, LEVELS, STAGES, TASK_DOMAINS } from "./format.ts";
 
 const name = z.string().regex(/^[a-z][-a-z0-9]*$/);
 const optionalScript = z.string().default("");
@@ -56,6 +56,15 @@ export const APPLICATION = defineFile("DrillApplication", {
   checks: z.array(check).min(1).describe("What must work after every repair."),
   restart: text.describe("A script that deletes the pods, and returns when they are gone."),
   safeguards: z.array(check).default([]).describe("What no repair may destroy."),
+  probe: optionalScript.describe(
+    "A script that uses the application as a customer, for the dashboard's headline. It exits with 0 if that works, with 1 if it doesn't, and with 2 if it can't tell.",
+  ),
+  hideAges: optionalScript.describe(
+    "A script that runs after the causes in API objects are injected, so that the youngest object isn't the cause. `$touched` has the words in their `touches`.",
+  ),
+  hideFileTimes: optionalScript.describe(
+    "A script that runs after the causes on nodes are injected, so that the newest file isn't the cause.",
+  ),
 });
 
 export const SYMPTOM = defineFile("Symptom", {
@@ -87,7 +96,13 @@ const causeText = z.strictObject({
   explanation: text.describe("The text of the debrief."),
 });
 
-export const CAUSE = defineFile("Cause", {
+const taskText = causeText.extend({
+  title: text.describe("Names the task in the debrief."),
+  task: text.describe("What the learner must build. It states everything that grading requires."),
+});
+
+/** The fields that causes and tasks have in common. */
+const EXERCISE = {
   level: z.literal(LEVELS).describe("The difficulty."),
   layer: z
     .enum(LAYERS)
@@ -95,21 +110,8 @@ export const CAUSE = defineFile("Cause", {
     .describe(
       "`workload` changes only the namespace, `cluster` other API objects, and `node` and `control-plane` a node's files and processes. Causes are injected in this order, and solved in reverse.",
     ),
-  needs: needs.prefault({}).describe("The smallest cluster on which the cause runs."),
-  symptom: name.describe(
-    "The name of a symptom. It should show within a few seconds, because the learner waits for it.",
-  ),
-  touches: z
-    .array(text)
-    .min(1)
-    .describe(
-      "Words for what the cause changes or depends on. Causes with a word in common are never combined, nor are two in the control plane. With `*`, a cause is always alone.",
-    ),
-  break: text.describe("A script that injects the cause. A repair may delete what it creates."),
-  detect: text.describe(
-    "A script that exits with 0 while the cause is in place. It selects hints, and has no part in grading.",
-  ),
-  solution: text.describe("A script that repairs the cause."),
+  needs: needs.prefault({}).describe("The smallest cluster on which it runs."),
+  solution: text.describe("A script that repairs the cause, or does the task."),
   recoverySeconds: z
     .int()
     .min(1)
@@ -117,7 +119,7 @@ export const CAUSE = defineFile("Cause", {
     .default(60)
     .describe("How long the cluster may take to recover after the solution, or after a restart."),
   checks: z.array(check).default([]).describe("Additions to the application's checks."),
-  restart: optionalScript.describe("A script that restarts the repaired component."),
+  restart: optionalScript.describe("A script that restarts what was repaired or built."),
   safeguards: z.array(check).default([]).describe("Additions to the application's safeguards."),
   shortcuts: z
     .array(
@@ -139,6 +141,35 @@ export const CAUSE = defineFile("Cause", {
         .describe("Its address."),
     })
     .describe("A postmortem, or an item of the exam's curriculum."),
+};
+
+export const CAUSE = defineFile("Cause", {
+  ...EXERCISE,
+  symptom: name.describe(
+    "The name of a symptom. It should show within a few seconds, because the learner waits for it.",
+  ),
+  touches: z
+    .array(text)
+    .min(1)
+    .describe(
+      "Words for what the cause changes or depends on. Causes with a word in common are never combined, nor are two in the control plane. With `*`, a cause is always alone.",
+    ),
+  break: text.describe("A script that injects the cause. A repair may delete what it creates."),
+  detect: text.describe(
+    "A script that exits with 0 while the cause is in place. It selects hints and how long a check waits, and never decides a grade.",
+  ),
+  claims: z
+    .array(claim)
+    .min(1)
+    .describe("Tests of what the texts say that a learner sees while the cause is in place."),
   en: causeText.describe("The texts in English."),
   es: causeText.describe("The texts in Spanish."),
+});
+
+export const TASK = defineFile("Task", {
+  ...EXERCISE,
+  domain: z.enum(TASK_DOMAINS).describe("The domain of the CKA curriculum that it belongs to."),
+  check: check.describe("Fails until the task is done."),
+  en: taskText.describe("The texts in English."),
+  es: taskText.describe("The texts in Spanish."),
 });

@@ -26,10 +26,15 @@ export interface Drills {
   student: string;
   topics: TopicRow[];
   drill?: DrillView;
+  /** What the application's users have seen in the last seconds, while a drill is open. */
+  health?: ApplicationHealth;
   working?: "preparing" | "checking" | "ending";
   /** Whether setup was interrupted, so that the drill must be reset or stopped. */
   isIncomplete?: true;
 }
+
+/** "degraded": some requests fail. "unknown": no request could be sent. */
+export type ApplicationHealth = "healthy" | "degraded" | "down" | "unknown";
 
 export interface TopicRow {
   name: string;
@@ -45,6 +50,8 @@ export type DrillView = {
   seed: number;
   level: Level;
   topic?: string;
+  /** Whether there is something to build, and no cause to find and name. */
+  isTask?: true;
   /** The command that starts this drill again. Absent during an exam. */
   command?: string;
   namespace: string;
@@ -81,11 +88,23 @@ export interface ExamView {
   /** The score of each finished drill. */
   points: number[];
   /** Set when the exam is over. */
-  result?: { percent: number; passed: boolean };
+  result?: { percent: number; passed: boolean; domains: DomainRow[] };
+}
+
+/** The score in one domain of the CKA curriculum. */
+export interface DomainRow {
+  name: string;
+  title: string;
+  percent: number;
+  /** The numbers of the labs to take, if the score is below the passing one. Otherwise empty. */
+  labs: number[];
 }
 
 export interface Debrief {
-  /** In the order in which to repair them. `break` and `solution` are shell scripts. */
+  /**
+   * In the order in which to repair them. `break` and `solution` are shell scripts. A task has no
+   * `break`.
+   */
   causes: {
     name: string;
     title: string;

@@ -23,12 +23,11 @@ export interface TabDrillDeps {
 
 /** Returns the link that starts this drill, or the exam that it is part of. */
 const linkOf = ({ draw, causes, isChosen, exam }: ActiveDrill): string =>
-  formatLink({
-    action: "start",
-    ...draw,
-    ...(isChosen && { causes }),
-    ...(exam && { exam: true, seed: exam.seed }),
-  });
+  formatLink(
+    exam
+      ? { action: "start", exam: true, seed: exam.seed, ...(exam.topic && { topic: exam.topic }) }
+      : { action: "start", ...draw, ...(isChosen && { causes }) },
+  );
 
 /**
  * A tab's drills. It loads the drill runner when it is first needed, and keeps the drill in the

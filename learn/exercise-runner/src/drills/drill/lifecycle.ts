@@ -16,6 +16,7 @@ import {
   findUserObjects,
   fits,
   type Inventory,
+  isTask,
 } from "@flotilla/exercises/drills";
 import { createNamespace, removeNamespace } from "../../labs/core.ts";
 import { ConsentError, DrillError } from "../errors.ts";
@@ -192,8 +193,12 @@ export async function deploy(
 }
 
 async function waitForApplication(scripts: DrillScripts, drill: Drill): Promise<void> {
+  // A task's own checks fail until it is done.
+  const checks = getHealthChecks(
+    drill.causes.some(isTask) ? { ...drill, symptoms: [], causes: [] } : drill,
+  );
   await Promise.all(
-    getHealthChecks(drill).map(async (each) => {
+    checks.map(async (each) => {
       const { passed, output } = await scripts.until(each, "passes", APPLICATION_TIMEOUT_MS);
       if (!passed)
         throw new ScriptError(`"${each.check.en}" fails before anything is broken:\n${output}`);
@@ -212,13 +217,36 @@ async function listProtectedObjects(env: DrillEnvironment, before: Before): Prom
 }
 
 /**
- * Injects the causes. Each one's symptom must show before the next is injected, so that the whole
- * ticket is true.
+ * Injects the causes, and hides when that happened.
  * @throws ScriptError
  */
 export async function inject(env: DrillEnvironment, drill: Drill): Promise<void> {
+  const { application, causes } = drill;
   const scripts = new DrillScripts(env, drill);
-  for (const cause of drill.causes) {
+  if (causes.some(isTask)) return;
+
+  const inObjects = causes.filter(({ layer }) => layer === "workload" || layer === "cluster");
+  if (inObjects.length > 0) {
+    await breakInOrder(scripts, drill, inObjects);
+    const touched = inObjects.flatMap(({ touches }) => touches).join(" ");
+    const variables = { ...application.variables, touched };
+    await scripts.mustRun({ ...application, variables }, "hideAges", application.hideAges);
+  }
+
+  const onNodes = causes.filter((cause) => !inObjects.includes(cause));
+  if (onNodes.length > 0) {
+    await breakInOrder(scripts, drill, onNodes);
+    await scripts.mustRun(application, "hideFileTimes", application.hideFileTimes);
+  }
+}
+
+/** Each cause's symptom must show before the next is injected, so that the whole ticket is true. */
+async function breakInOrder(
+  scripts: DrillScripts,
+  drill: Drill,
+  causes: Drill["causes"],
+): Promise<void> {
+  for (const cause of causes) {
     await scripts.mustRun(cause, "break", cause.break);
     const symptom = drill.symptoms.find(({ name }) => name === cause.symptom);
     assert(symptom, "a drill has the symptom of each cause");

@@ -1,6 +1,6 @@
-// Proves that drills are fair: a cause breaks the cluster, the cluster doesn't heal by itself, the
-// solution passes grading, and crude shortcuts don't. It uses the same setup, grading and teardown
-// as a learner's drill.
+// Proves that drills are fair: a cause breaks the cluster, its texts are true, the cluster doesn't
+// heal by itself, the solution passes grading, and crude shortcuts don't. It uses the same setup,
+// grading and teardown as a learner's drill.
 import { sleep } from "@flotilla/base";
 import {
   type Catalog,
@@ -9,6 +9,7 @@ import {
   findDraw,
   fits,
   type Inventory,
+  isTask,
   type Needs,
   pickCauses,
 } from "@flotilla/exercises/drills";
@@ -27,6 +28,9 @@ import {
   tearDown,
 } from "./lifecycle.ts";
 import { DrillScripts } from "./scripts.ts";
+
+/** Covers the slowest claim: that a node without a kubelet becomes NotReady. */
+const CLAIM_TIMEOUT_MS = 75_000;
 
 export interface ProofOptions {
   /** Causes and topics. Empty for all. */
@@ -188,7 +192,8 @@ export function runTrial(
 
       if (plan.kind === "shortcut") await proof.shortcutFails(plan.name);
       else {
-        await (plan.kind === "solution" ? proof.doingNothingFails() : proof.ticketStaysTrue());
+        if (plan.kind === "combination") await proof.ticketStaysTrue();
+        else await proof.textsAreTrue();
         await proof.solutionsPass();
       }
     } catch (error) {
@@ -227,13 +232,31 @@ class Proof {
   }
 
   async expectDetected(expected: boolean, when: string, causes = this.drill.causes): Promise<void> {
-    for (const cause of causes) {
+    for (const cause of causes.filter((each) => !isTask(each))) {
       const { passed, output } = await this.scripts.attempt(cause, cause.detect);
       if (passed !== expected)
         throw new Error(
           `detect of ${cause.name} must ${expected ? "pass" : "fail"} ${when}:\n${output}`,
         );
     }
+  }
+
+  /** Tests the claims of the hints and the debrief, and meanwhile the ticket. */
+  async textsAreTrue(): Promise<void> {
+    const results = await Promise.allSettled([
+      this.doingNothingFails(),
+      ...this.drill.causes.flatMap((owner) =>
+        owner.claims.map(async (check) => {
+          const outcome = await this.scripts.until({ owner, check }, "passes", CLAIM_TIMEOUT_MS);
+          if (!outcome.passed)
+            throw new Error(`the claim "${check.says}" is false:\n${outcome.output}`);
+        }),
+      ),
+    ]);
+    const problems = results.flatMap((each) =>
+      each.status === "rejected" ? [(each.reason as Error).message] : [],
+    );
+    if (problems.length > 0) throw new Error(problems.join("\n"));
   }
 
   /** The ticket's own symptom must persist. It isn't enough that some other check fails. */

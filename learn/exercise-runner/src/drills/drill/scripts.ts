@@ -22,6 +22,7 @@ export interface OwnedCheck {
 /** How a script has ended. */
 export interface Outcome {
   passed: boolean;
+  code: number;
   /** The tail of what it has printed. It is for authors, since it may give a cause away. */
   output: string;
   /**
@@ -38,6 +39,7 @@ export class ScriptError extends Error {
 
 const outcomeOf = ({ code, output, errors }: ScriptResult): Outcome => ({
   passed: code === 0,
+  code,
   output: `${output}${errors}(exit code ${code})`.split("\n").slice(-MAX_OUTPUT_LINES).join("\n"),
   archives: [...output.matchAll(/^undo: (\S+) (\S+)$/gm)].map(([, node = "", path = ""]) => ({
     node,
@@ -60,7 +62,7 @@ export class DrillScripts {
     script: string,
     timeoutMs = SCRIPT_TIMEOUT_MS,
   ): Promise<Outcome> {
-    if (script === "") return { passed: true, output: "", archives: [] };
+    if (script === "") return { passed: true, code: 0, output: "", archives: [] };
     const { namespace, library, manifests } = this.drill;
     const scripts = this.env.scripts(namespace, owner.variables, manifests);
     return outcomeOf(
@@ -89,7 +91,7 @@ export class DrillScripts {
    * last outcome.
    */
   async until(
-    { owner, check }: OwnedCheck,
+    { owner, check }: { owner: Bound<Fixture>; check: Pick<Check, "run"> },
     expected: "passes" | "fails",
     timeoutMs: number,
     minAttempts = 1,

@@ -24,6 +24,7 @@ import {
   fits,
   getDeadline,
   type Inventory,
+  isTask,
   isTopic,
   LEVELS,
   MAX_SEED,
@@ -37,7 +38,7 @@ import { DrillError } from "../errors.ts";
 import { MESSAGES } from "../messages.ts";
 import { describeCluster } from "./cluster.ts";
 import type { ActiveDrill, Before, DrillEnvironment, Selection } from "./environment.ts";
-import { grade } from "./grade.ts";
+import { getRecoveryTimeout, grade } from "./grade.ts";
 import {
   causesNamed,
   checkSize,
@@ -57,8 +58,8 @@ import {
 import { DrillScripts, ScriptError } from "./scripts.ts";
 
 /**
- * How long a check waits for the symptoms to disappear. The learner may have submitted while pods
- * were still starting.
+ * How long a check waits for the symptoms to disappear while a cause seems to be in place. The
+ * learner may have found another repair, and submitted it while pods were still starting.
  */
 const SYMPTOM_TIMEOUT_MS = 15_000;
 
@@ -138,7 +139,7 @@ export class DrillSession {
         throw new DrillError((messages) => (active ? messages.alreadyOpen : messages.noDrill));
       const { exam, draw } = active;
       const attempt = this.attempt(active.journal);
-      if (exam && buildExamView(exam, attempt, this.now()).result)
+      if (exam && this.isExamOver(exam, attempt))
         throw new DrillError((messages) => messages.examOver);
 
       if (exam) {
@@ -191,13 +192,9 @@ export class DrillSession {
       if (active.exam) throw new DrillError((messages) => messages.noHintsInExam);
       const sinceMs = this.now();
       const candidates = causesWithHints(drill, attempt);
-      const scripts = new DrillScripts(this.env, drill);
-      const detect = async (cause: Drill["causes"][number]) =>
-        (await scripts.attempt(cause, cause.detect)).passed ? [cause] : [];
       // A hint about a cause that the learner has already repaired would cost them points for
       // nothing.
-      const inPlace =
-        drill.causes.length > 1 ? (await Promise.all(drill.causes.map(detect))).flat() : [];
+      const inPlace = drill.causes.length > 1 ? await this.detectCauses(drill) : [];
       const cause = candidates.find((each) => inPlace.length === 0 || inPlace.includes(each));
       if (!cause) throw new DrillError((messages) => messages.noMoreHints);
       this.record(active.journal, { type: "hinted", sinceMs, cause: cause.name });
@@ -208,12 +205,19 @@ export class DrillSession {
     return this.whileIn("broken", async (active, drill) => {
       this.onBusy();
       const sinceMs = this.now();
-      const { failed, findings } = await grade(this.env, drill, active.healthy, SYMPTOM_TIMEOUT_MS);
-      this.env.setActive({
-        ...active,
-        lastCheck: findings.map(({ stage, text, passed }) => ({ stage, text, passed })),
-      });
+
+      // A correct repair may take a while, as when a static pod has to restart.
+      const isInPlace = (await this.detectCauses(drill)).length > 0;
+      const timeoutMs = isInPlace ? SYMPTOM_TIMEOUT_MS : getRecoveryTimeout(drill);
+      const { failed, findings } = await grade(this.env, drill, active.healthy, timeoutMs);
+
+      const lastCheck = findings.map(({ stage, text, passed }) => ({ stage, text, passed }));
+      this.env.setActive({ ...active, lastCheck });
       this.record(active.journal, { type: "checked", sinceMs, ...(failed && { failed }) });
+
+      // A task has no causes to name.
+      if (!failed && drill.causes.some(isTask))
+        await this.finish({ ...active, lastCheck }, { type: "answered", causes: active.causes });
     });
   }
 
@@ -229,6 +233,15 @@ export class DrillSession {
 
   giveUp(): Promise<void> {
     return this.whileIn("either", (active) => this.finish(active, { type: "gave-up" }));
+  }
+
+  /** Returns the causes that are still in place. A task always is. */
+  private async detectCauses(drill: Drill): Promise<Drill["causes"]> {
+    const scripts = new DrillScripts(this.env, drill);
+    const outcomes = await Promise.all(
+      drill.causes.map((cause) => scripts.attempt(cause, cause.detect)),
+    );
+    return drill.causes.filter((_, i) => outcomes[i]?.passed);
   }
 
   private exclusively<T>(work: (active: ActiveDrill | undefined) => Promise<T>): Promise<T> {
@@ -268,10 +281,11 @@ export class DrillSession {
   /** Whether starting another drill would abandon this one, or the rest of its exam. */
   private isUnfinished(active: ActiveDrill): boolean {
     if (active.phase !== "finished") return active.phase === "open";
-    return (
-      active.exam !== undefined &&
-      !buildExamView(active.exam, this.attempt(active.journal), this.now()).result
-    );
+    return active.exam !== undefined && !this.isExamOver(active.exam, this.attempt(active.journal));
+  }
+
+  private isExamOver(exam: Exam, current: Attempt): boolean {
+    return buildExamView(exam, current, this.now(), this.env.lab.language).result !== undefined;
   }
 
   private async finish({ healthy: _, ...active }: Open, event: DrillEvent): Promise<void> {
@@ -332,7 +346,7 @@ export class DrillSession {
   }
 
   private selectFromExam(exam: Exam): Selection {
-    const draw = exam.draws[exam.done.length];
+    const draw = exam.drills[exam.done.length]?.draw;
     if (!draw) throw new DrillError((messages) => messages.examOver);
     return { ...this.selectDraw(draw), exam };
   }
@@ -431,7 +445,7 @@ export class DrillSession {
     const run = uuid(deps.random);
     const path = archive.pathFor(`drill-${run}`);
     const position = exam && {
-      exam: { seed: exam.seed, number: exam.done.length + 1, count: exam.draws.length },
+      exam: { seed: exam.seed, number: exam.done.length + 1, count: exam.drills.length },
     };
     this.record(path, { type: "drill-started", run, student, ...draw, causes, ...position });
     return path;

@@ -35,10 +35,16 @@ export const flotillaProgram = (clock: Clock, control: Channel, config: HostConf
     return execOnNode(
       agent,
       { ...start, terminal: undefined },
-      { stdin: Readable.from([]), stdout, stderr },
+      { stdin: Readable.from(readInput(process)), stdout, stderr },
     ).exitCode;
   },
 });
+
+/** The shell's pipes carry text, so a script must encode binary data. */
+async function* readInput({ input }: Process): AsyncGenerator<Buffer> {
+  for (let text = await input.read(); text !== undefined; text = await input.read())
+    yield Buffer.from(text);
+}
 
 function runCli(
   { args, output, errors, signal }: Process,

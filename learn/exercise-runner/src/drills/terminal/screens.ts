@@ -32,29 +32,32 @@ export function statusScreen(view: DrillView, messages: Messages): string[] {
       return [
         `**${messages.outcome[view.outcome]}: ${messages.score(view.points, clockTime(view.elapsedMs))}**`,
         ...view.debrief.causes.flatMap((cause) =>
-          causeScreen(cause, view.outcome === "misdiagnosed" && !cause.named, messages),
+          view.isTask
+            ? taskScreen(cause, messages)
+            : causeScreen(cause, view.outcome === "misdiagnosed" && !cause.named, messages),
         ),
         ...view.debrief.wrongChoices.map((title) => `✗ ${messages.wrongChoice(title)}`),
         `**${messages.actionsTitle}**`,
         ...actionsScreen(view.debrief.actions, view.startedMs, messages),
         messages.leftNamespace(view.namespace),
-        nextStepText(view, messages),
+        ...nextStepScreen(view, messages),
       ];
   }
 }
 
 export function ticketScreen(
-  { exam, seed, level, ticket, application, namespace }: DrillView,
+  { exam, seed, level, ticket, application, namespace, isTask }: DrillView,
   messages: Messages,
 ): string[] {
+  const title = isTask ? messages.task.title : messages.ticketTitle;
   return [
-    `**${exam ? messages.examTitle(exam.number, exam.count, clockTime(exam.remainingMs)) : messages.ticketTitle(seed, level)}**`,
+    `**${exam ? messages.examTitle(exam.number, exam.count, clockTime(exam.remainingMs)) : title(seed, level)}**`,
     ...(ticket.length > 1
       ? [messages.severalReports, ticket.map((report) => `- ${report}`).join("\n")]
       : ticket),
     `**${messages.applicationTitle}**`,
     application,
-    messages.instructions(namespace, level > 1),
+    isTask ? messages.task.instructions(namespace) : messages.instructions(namespace, level > 1),
     exam ? messages.examHelp : messages.help,
   ];
 }
@@ -72,7 +75,11 @@ export function checkScreen(view: DrillView, messages: Messages): string[] {
     checks.map(({ passed, text }) => `- ${passed ? "✓" : "✗"} ${text}`).join("\n"),
   ]);
   if (view.state !== "broken") return [...stages, ...statusScreen(view, messages)];
-  return [...stages, rows.at(-1)?.stage === "symptoms" ? messages.stillBroken : messages.rejected];
+
+  const { incomplete, rejected } = view.isTask
+    ? messages.task
+    : { incomplete: messages.stillBroken, rejected: messages.rejected };
+  return [...stages, rows.at(-1)?.stage === "symptoms" ? incomplete : rejected];
 }
 
 const hintText = ({ hints }: DrillView, index: number, messages: Messages): string =>
@@ -86,7 +93,6 @@ function causeScreen(
   isMissed: boolean,
   messages: Messages,
 ): string[] {
-  const { title, url } = cause.source;
   return [
     `**${messages.cause}: ${cause.title}**`,
     ...(isMissed ? [`✗ ${messages.notNamed}`] : []),
@@ -95,9 +101,20 @@ function causeScreen(
     codeBlock(cause.break),
     messages.howSolved,
     codeBlock(cause.solution),
-    `${messages.source}: ${url ? `[${title}](${url})` : title}`,
+    sourceText(cause, messages),
   ];
 }
+
+const taskScreen = (task: Debrief["causes"][number], messages: Messages): string[] => [
+  `**${task.title}**`,
+  task.explanation,
+  messages.task.solution,
+  codeBlock(task.solution),
+  sourceText(task, messages),
+];
+
+const sourceText = ({ source: { title, url } }: Debrief["causes"][number], messages: Messages) =>
+  `${messages.source}: ${url ? `[${title}](${url})` : title}`;
 
 function actionsScreen(
   actions: readonly Action[],
@@ -116,9 +133,14 @@ function actionsScreen(
   ];
 }
 
-function nextStepText({ exam, command = "" }: DrillView, messages: Messages): string {
-  if (!exam) return messages.afterwards(command);
-  return exam.result
-    ? messages.examResult(exam.result.percent, exam.result.passed, exam.points.join(", "))
-    : messages.examContinues;
+function nextStepScreen({ exam, command = "" }: DrillView, messages: Messages): string[] {
+  if (!exam) return [messages.afterwards(command)];
+  if (!exam.result) return [messages.examContinues];
+
+  const { percent, passed, domains } = exam.result;
+  const rows = domains.map(({ title, percent, labs }) => {
+    const advice = labs.length > 0 ? `. ${messages.weakDomain(labs.join(", "))}` : "";
+    return `- ${labs.length > 0 ? "✗" : "✓"} ${title}: ${percent}%${advice}`;
+  });
+  return [messages.examResult(percent, passed), rows.join("\n")];
 }

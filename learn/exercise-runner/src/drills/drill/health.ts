@@ -1,0 +1,40 @@
+import type { ApplicationHealth } from "@flotilla/exercises/drills";
+import type { DrillEnvironment } from "./environment.ts";
+import { drillFor } from "./lifecycle.ts";
+import { DrillScripts } from "./scripts.ts";
+
+/** If a third of the requests fail, this many rarely all succeed. */
+const WINDOW = 10;
+/** This many failures in a row mean that it is down, whatever came before. */
+const DOWN_AFTER = 4;
+
+/** Runs the application's `probe` while a drill is open, and sums up its latest results. */
+export class HealthMonitor {
+  private readonly env: DrillEnvironment;
+  /** Whether each request has worked, the oldest first. */
+  private results: boolean[] = [];
+
+  constructor(env: DrillEnvironment) {
+    this.env = env;
+  }
+
+  get health(): ApplicationHealth {
+    const { results } = this;
+    if (results.length === 0) return "unknown";
+    if (!results.includes(false)) return "healthy";
+    return results.slice(-DOWN_AFTER).includes(true) ? "degraded" : "down";
+  }
+
+  async probe(): Promise<void> {
+    const active = this.env.active();
+    const drill = active?.phase === "open" ? drillFor(this.env, active) : undefined;
+    const script = drill?.application.probe;
+    const outcome =
+      drill && script
+        ? await new DrillScripts(this.env, drill).attempt(drill.application, script)
+        : undefined;
+
+    const isConclusive = outcome?.code === 0 || outcome?.code === 1;
+    this.results = isConclusive ? [...this.results, outcome.passed].slice(-WINDOW) : [];
+  }
+}
