@@ -2,6 +2,7 @@
  * The collectors and routes that need no files, sockets or processes, so that the playground can
  * run them in a browser.
  */
+export { type Attempt, CallGraph } from "./calls.ts";
 export {
   type AnyCluster,
   type Collector,

@@ -46,7 +46,7 @@ function App() {
       data-panel={dashboard.panel.value}
       style={{
         "--side-width": `${dashboard.layout.sizeOf(side)}vw`,
-        "--terminal-height": `${dashboard.layout.sizeOf("terminal")}dvh`,
+        "--terminal-height": `${dashboard.layout.sizeOf(dashboard.terminalPane.value)}dvh`,
       }}
     >
       {dashboard.deps.hasNavigation && <PlaygroundLinks />}

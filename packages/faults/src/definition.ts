@@ -26,6 +26,8 @@ export interface FaultDefinition {
   formerNames?: readonly string[];
   /** Whether it happens once, and so has neither a duration nor a `Fault` message. */
   isInstant?: boolean;
+  /** Whether it harms nothing itself. Experiments hold it to prepare for other faults. */
+  isPreparation?: boolean;
   /** Returns a truthy value if a message has this fault. One message can have several. */
   matches?(wire: WireFields): unknown;
   /** Describes the size of a matching fault: "100ms". */

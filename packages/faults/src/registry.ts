@@ -268,14 +268,19 @@ const DEFINITIONS = {
   drain: { summary: "evict all pods from a node", predicate: "was drained", isInstant: true },
   maintenance: { summary: "drain all workers in turn", predicate: "was drained", isInstant: true },
 
-  // Experiments hold these to prepare for other faults.
-  cordon: { summary: "keep new pods off a node", matches: ({ cordon }) => cordon },
+  cordon: {
+    summary: "keep new pods off a node",
+    isPreparation: true,
+    matches: ({ cordon }) => cordon,
+  },
   "no-backoff": {
     summary: "restart containers without the kubelet's backoff",
+    isPreparation: true,
     matches: ({ restart }) => restart,
   },
   "prepared-volume": {
     summary: "mount a volume so that it can have disk faults",
+    isPreparation: true,
     matches: ({ volume }) => volume && !volume.kind,
   },
 } satisfies Record<string, FaultDefinition>;

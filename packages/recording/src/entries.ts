@@ -43,6 +43,8 @@ export interface EntryTypes {
   service: ServiceEntry;
   /** "connections/<namespace>/<name>": the traffic of a Service, while it has any. */
   connections: ConnectionsEntry;
+  /** "calls/<namespace>/<name>": where a pod has connected to while the dashboard was open. */
+  calls: CallsEntry;
   /** "ingress/<namespace>/<name>" */
   ingress: IngressEntry;
 }
@@ -196,6 +198,13 @@ export interface ConnectionsEntry {
    * endpoint's IP address.
    */
   perSecond: Record<string, number>;
+}
+export interface CallsEntry {
+  /**
+   * By the IP address of a Service or pod. "failing": the last TCP connection wasn't accepted, or
+   * one within the last seconds.
+   */
+  destinations: Record<string, "working" | "failing">;
 }
 export interface ServiceEntry {
   type: string;

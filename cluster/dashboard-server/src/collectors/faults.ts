@@ -1,6 +1,6 @@
 import type { FaultLeases } from "@flotilla/control";
 import { type Component, resolveTarget } from "@flotilla/control";
-import { decodeFault, findFaultNode, identifyFault, labelFault } from "@flotilla/faults";
+import { decodeFault, FAULTS, findFaultNode, identifyFault, labelFault } from "@flotilla/faults";
 import { type FaultEntry, type Key, type LiveTable, listEntries } from "@flotilla/recording";
 import type { ActiveFault, Fault, NetworkFault } from "@flotilla/rpc/control";
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
@@ -18,7 +18,7 @@ export function faultList({
     watchedMs: 250,
     idleMs: 2000,
     async poll() {
-      const found = await faults.leases.list();
+      const found = (await faults.leases.list()).filter((each) => !isPreparation(each));
       const existing = new Set(found.map(({ id }): Key => `fault/${id}`));
 
       for (const fault of found) {
@@ -45,6 +45,11 @@ export function faultList({
       }
     },
   };
+}
+
+function isPreparation({ fault }: ActiveFault): boolean {
+  const name = fault && identifyFault(fault);
+  return name !== undefined && FAULTS[name].isPreparation === true;
 }
 
 function entryOf(active: ActiveFault, live: LiveTable): FaultEntry {

@@ -10,7 +10,7 @@ export interface Difference {
 }
 
 /** Entry types that change constantly, so that their differences are noise. */
-const VOLATILE_TYPES: string[] = ["traffic", "connections", "cluster"];
+const VOLATILE_TYPES: string[] = ["traffic", "connections", "calls", "cluster"];
 /** Fields that change constantly. */
 const VOLATILE_FACTS: (keyof Texts["facts"])[] = [
   "last",

@@ -3,6 +3,7 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import type { Selected } from "../state/dashboard.ts";
 import { clockTime } from "../text/clock-time.ts";
 import { eventSentence } from "../text/event-sentence.ts";
+import { groupRepeats } from "./group-repeats.ts";
 import { isAbout } from "./is-about.ts";
 
 const LIMIT = 40;
@@ -30,13 +31,16 @@ export function EventList({ events }: { events: readonly ClusterEvent[] }) {
   const texts = useTexts();
   return (
     <ol class="event-list">
-      {events.map((event, at) => (
-        <li key={`${event.at} ${event.type} ${at}`}>
-          <button type="button" onClick={() => (dashboard.event.value = event)}>
-            <time>{clockTime(event.at, texts.locale)}</time> {eventSentence(event, texts)}
-          </button>
-        </li>
-      ))}
+      {groupRepeats(events, (each) => eventSentence(each, texts)).map(
+        ({ item: event, sentence, count }, at) => (
+          <li key={`${event.at} ${event.type} ${at}`}>
+            <button type="button" onClick={() => (dashboard.event.value = event)}>
+              <time>{clockTime(event.at, texts.locale)}</time> {sentence}
+              {count > 1 && <small> ×{count}</small>}
+            </button>
+          </li>
+        ),
+      )}
     </ol>
   );
 }

@@ -107,6 +107,7 @@ const FACTS: { [T in keyof EntryTypes]: FactsOf<EntryTypes[T]> } = {
   ],
   unlisted: () => [],
   connections: () => [],
+  calls: () => [],
   service: (e) => [
     ["type", e.type],
     ["address", e.address],

@@ -6,6 +6,7 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { hasRaftTraces } from "../state/fleet.ts";
 import { clockTime } from "../text/clock-time.ts";
 import { getInnerName } from "../text/names.ts";
+import { groupRepeats } from "./group-repeats.ts";
 
 const LIMIT = 30;
 /** A process exit may be noticed this long after the election that it caused has begun. */
@@ -40,7 +41,9 @@ export function Overview() {
         (state === "dead" || state === "stopped") && !(pool && targets.has(key)),
     )
     .slice(0, LIMIT);
-  const incidents = dashboard.incidents.value.slice(-LIMIT).reverse();
+  const incidents = groupRepeats(dashboard.incidents.value.slice(-LIMIT).reverse(), (incident) =>
+    incidentSentences(incident, texts).join(" "),
+  );
   const live = dashboard.selectedTime.value === undefined;
   const now = dashboard.selectedTime.value ?? dashboard.deps.now();
 
@@ -109,15 +112,15 @@ export function Overview() {
           <p class="note">{dashboard.isLocked.value ? texts.page.locked : details.nothing}</p>
         )}
         <ol class="event-list">
-          {incidents.map((incident) => (
+          {incidents.map(({ item: incident, sentence, count }) => (
             <li key={incident.at}>
               <button
                 type="button"
                 title={details.goThere}
                 onClick={() => (dashboard.selectedTime.value = incident.at)}
               >
-                <time>{clockTime(incident.at, texts.locale)}</time>{" "}
-                {nonBreaking(incidentSentences(incident, texts).join(" "))}
+                <time>{clockTime(incident.at, texts.locale)}</time> {nonBreaking(sentence)}
+                {count > 1 && <small> ×{count}</small>}
               </button>
               {incident.election && hasRaftTraces(dashboard.fleet.value) && (
                 <ReplayButton since={incident.at} />

@@ -19,7 +19,11 @@ export function Debrief({ drill }: { drill: Finished }) {
       {exam?.result && (
         <section class="outcome" data-good={exam.result.passed}>
           <h4>{strings.examResult(exam.result.passed, exam.result.percent)}</h4>
-          <p>{strings.examPoints(exam.points.join(", "))}</p>
+          {exam.result.domains.map(({ name, title, percent, labs: weak }) => (
+            <p key={name}>
+              {title}: <b>{percent}%</b> {weak.length > 0 && strings.weakDomain(weak.join(", "))}
+            </p>
+          ))}
         </section>
       )}
       <section class="outcome" data-good={outcome === "solved"}>
@@ -86,10 +90,12 @@ function Cause({
         <Sentence of={title} />
       </h4>
       <Text of={explanation} />
-      <details>
-        <summary>{strings.howItBroke}</summary>
-        <pre>{cause.break.trim()}</pre>
-      </details>
+      {cause.break !== "" && (
+        <details>
+          <summary>{strings.howItBroke}</summary>
+          <pre>{cause.break.trim()}</pre>
+        </details>
+      )}
       <details>
         <summary>{strings.solution}</summary>
         <Commands text={solution.trim()} />

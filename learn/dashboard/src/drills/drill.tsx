@@ -47,7 +47,7 @@ export function Drill({
         </p>
       </div>
       <ol class="stages" aria-label={strings.stagesLabel}>
-        {STAGES.map((stage) => (
+        {STAGES.filter((stage) => stage !== "repaired" || !drill.isTask).map((stage) => (
           <li key={stage} aria-current={stage === drill.state ? "step" : undefined}>
             {strings.stages[stage]}
           </li>

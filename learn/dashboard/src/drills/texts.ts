@@ -1,5 +1,5 @@
 // The texts of the drills panel. They are loaded with it, unlike those in ../text.
-import { useSettings } from "../state/context.ts";
+import { useDashboard, useSettings } from "../state/context.ts";
 
 const en = {
   about:
@@ -21,14 +21,14 @@ const en = {
   startLinked: "Start the drill",
   nameIsOptional: "You only need it to give your results to a teacher.",
   exam: "Exam",
-  examAbout: "Five drills in 60 minutes, without hints.",
+  examAbout: "20 tasks and repairs in two hours, weighted like the CKA. No hints.",
   startExam: "Start an exam",
   needsLocalCluster:
     "Causes on nodes and in the control plane need real nodes. To start such a cluster, run this command in a checkout of Flotilla:",
   studentHint: "Identifies your results for your teacher.",
   resultsHint: "A file for your teacher, with your labs and drills.",
   working: {
-    preparing: "Deploying an application, and breaking something …",
+    preparing: "Deploying an application, and preparing the drill …",
     checking: "Checking your repair …",
     ending: "Ending the drill and restoring the cluster …",
   },
@@ -94,7 +94,7 @@ const en = {
   },
   examResult: (isPassed: boolean, percent: number) =>
     `Exam ${isPassed ? "passed" : "failed"} with ${percent}%`,
-  examPoints: (points: string) => `Points per drill: ${points}`,
+  weakDomain: (labs: string) => `Take the labs ${labs}.`,
   wrongChoice: "Not a cause:",
   cause: "Cause",
   missedCause: "Cause that you missed",
@@ -131,14 +131,14 @@ const es: typeof en = {
   startLinked: "Empezar el simulacro",
   nameIsOptional: "Solo lo necesitas si vas a entregar tus resultados.",
   exam: "Examen",
-  examAbout: "Cinco simulacros en 60 minutos, sin pistas.",
+  examAbout: "20 tareas y reparaciones en dos horas, con los pesos del CKA. Sin pistas.",
   startExam: "Empezar un examen",
   needsLocalCluster:
     "Las causas en los nodos y en el plano de control necesitan nodos reales. Para iniciar un clúster así, ejecuta este comando en una copia local de Flotilla:",
   studentHint: "Aparece en los resultados que entregas.",
   resultsHint: "Un archivo para tu profesor o profesora, con tus prácticas y simulacros.",
   working: {
-    preparing: "Desplegando una aplicación y rompiendo algo …",
+    preparing: "Desplegando una aplicación y preparando el simulacro …",
     checking: "Comprobando tu reparación …",
     ending: "Terminando el simulacro y restaurando el clúster …",
   },
@@ -204,7 +204,7 @@ const es: typeof en = {
   },
   examResult: (isPassed, percent) =>
     `Examen ${isPassed ? "aprobado" : "no aprobado"} con un ${percent} %`,
-  examPoints: (points) => `Puntos por simulacro: ${points}`,
+  weakDomain: (labs) => `Haz las prácticas ${labs}.`,
   wrongChoice: "No era una causa:",
   cause: "Causa",
   missedCause: "Causa que no marcaste",
@@ -221,7 +221,75 @@ const es: typeof en = {
   stopHint: "Elimina la aplicación y restaura el clúster",
 };
 
-export const useDrillTexts = (): typeof en => ({ en, es })[useSettings().language.value];
+/** What reads differently if there is something to build instead of a cause to find. */
+const TASK_TEXTS: Record<"en" | "es", Partial<typeof en>> = {
+  en: {
+    stages: { ...en.stages, broken: "Build" },
+    ticket: "Task",
+    application: "The application, which must keep working",
+    check: "Check my work",
+    checkCost: (points) => `a bad solution costs ${points} points`,
+    checking: "Checking that it works, also after a restart, and that nothing else was damaged …",
+    failedAt: {
+      symptoms: "Not done yet",
+      restart: "It didn't survive a restart",
+      safeguards: "It works, but that isn't enough",
+    },
+    ask: {
+      ...en.ask,
+      "give-up": {
+        button: "Give up",
+        question: "You get 0 points, and see a solution.",
+        confirm: "Show a solution",
+      },
+    },
+    outcomes: {
+      ...en.outcomes,
+      solved: "Done",
+      "gave-up": "You gave up",
+      "timed-out": "Time is up",
+    },
+    cause: "Task",
+    solution: "One way to do it",
+    ticketArrived: "The task arrived",
+  },
+  es: {
+    stages: { ...es.stages, broken: "Construir" },
+    ticket: "Tarea",
+    application: "La aplicación, que debe seguir funcionando",
+    checkCost: (points) => `una mala solución cuesta ${points} puntos`,
+    checking:
+      "Comprobando que funciona, también tras un reinicio, y que no se ha dañado nada más …",
+    failedAt: {
+      symptoms: "Aún no está hecha",
+      restart: "No sobrevivió a un reinicio",
+      safeguards: "Funciona, pero no basta",
+    },
+    ask: {
+      ...es.ask,
+      "give-up": {
+        button: "Rendirme",
+        question: "Obtienes 0 puntos y ves una solución.",
+        confirm: "Ver una solución",
+      },
+    },
+    outcomes: {
+      ...es.outcomes,
+      solved: "Hecha",
+      "gave-up": "Te has rendido",
+      "timed-out": "Se acabó el tiempo",
+    },
+    cause: "Tarea",
+    solution: "Una forma de hacerlo",
+    ticketArrived: "Llegó la tarea",
+  },
+};
+
+export function useDrillTexts(): typeof en {
+  const language = useSettings().language.value;
+  const isTask = useDashboard().drills.state.value?.drill?.isTask;
+  return { ...{ en, es }[language], ...(isTask && TASK_TEXTS[language]) };
+}
 
 /** "4:05" */
 export function minutesAndSeconds(ms: number): string {

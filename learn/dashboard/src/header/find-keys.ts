@@ -12,7 +12,7 @@ export function findKeys(keys: Iterable<Key>, query: string): Key[] {
   return [...keys]
     .filter(
       (key) =>
-        !/^(traffic|connections|unlisted)\//.test(key) &&
+        !/^(traffic|connections|calls|unlisted)\//.test(key) &&
         words.every((word) => key.toLowerCase().includes(word)),
     )
     .sort(

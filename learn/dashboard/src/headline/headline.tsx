@@ -1,4 +1,5 @@
 import { findElections, listEntries } from "@flotilla/recording";
+import { useMemo } from "preact/hooks";
 import { latestIncidents } from "../incidents/incidents.ts";
 import { nonBreaking } from "../incidents/non-breaking.tsx";
 import { incidentSentences } from "../incidents/sentences.ts";
@@ -6,6 +7,7 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { countActiveMembers, type Fleet, hasRaftTraces } from "../state/fleet.ts";
 import { clockTime } from "../text/clock-time.ts";
 import type { Texts } from "../text/en.ts";
+import { judgeApplication } from "./application-health.ts";
 import { Startup } from "./startup.tsx";
 
 /** How long the headline shows the last incident. */
@@ -15,7 +17,10 @@ const FRESH_MS = 5 * 60_000;
  */
 const CLOCK_ERROR_MS = 60_000;
 
-/** The cluster's state in one sentence, and the last incident. */
+/**
+ * The state of what the user is working on in one sentence, and the last incident. That is the
+ * application of a drill, lab or check, and otherwise etcd.
+ */
 export function Headline() {
   const dashboard = useDashboard();
   const texts = useTexts();
@@ -34,19 +39,33 @@ export function Headline() {
     recentIncidents.flatMap((incident) => incidentSentences(incident, texts)),
   );
 
+  const table = dashboard.table.value;
+  const inExercise = useMemo(() => judgeApplication(table), [table]);
+  const isDrill = dashboard.isLocked.value;
+  const application = isDrill ? (dashboard.drills.state.value?.health ?? "unknown") : inExercise;
+  const isAboutEtcd = application === undefined || (isStarting && !isDrill);
+  const etcd = sentence(fleet, cluster?.state, texts);
+  const quorum = fleet.leader
+    ? texts.now.quorum(countActiveMembers(fleet), members.length)
+    : texts.now.noWrites;
+
   return (
-    <section class="headline" data-health={healthOf(fleet, members.length, isStarting)}>
+    <section
+      class="headline"
+      data-health={isAboutEtcd ? healthOf(fleet, members.length, isStarting) : application}
+    >
       <div>
-        <h1>
-          {sentence(fleet, cluster?.state, texts)}{" "}
-          {members.length > 0 && !isStarting && (
-            <small>
-              {fleet.leader
-                ? texts.now.quorum(countActiveMembers(fleet), members.length)
-                : texts.now.noWrites}
-            </small>
-          )}
-        </h1>
+        {isAboutEtcd ? (
+          <h1>
+            {etcd} {members.length > 0 && !isStarting && <small>{quorum}</small>}
+          </h1>
+        ) : (
+          // In a drill, etcd's state could give the cause away.
+          <h1>
+            {isDrill ? texts.now.drill[application] : texts.now.services[application]}{" "}
+            {!isDrill && <small>{etcd}</small>}
+          </h1>
+        )}
         {fleet.isStarting && <Startup />}
         <p class="summary" aria-live="polite">
           {nonBreaking([...sentences].join(" "))}
@@ -56,13 +75,14 @@ export function Headline() {
         )}
         {selectedTime === undefined &&
           !isStarting &&
+          !isDrill &&
           cluster?.unknown.map((what) => (
             <p key={what} class="unknown" role="status">
               {texts.unknown[what]}
             </p>
           ))}
       </div>
-      {dashboard.isLocked.value ? (
+      {isDrill ? (
         <DrillButton />
       ) : (
         selectedTime === undefined && <MainButton leader={isStarting ? undefined : fleet.leader} />

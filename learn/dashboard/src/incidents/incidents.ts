@@ -88,7 +88,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         if (event.action !== "resume") begin(event.at, event.action, event.targets);
         break;
       case "fault-started":
-        if (!mergePartition(last, event)) {
+        if (!mergePartition(last, event) && !mergeSameFault(last, event)) {
           const { action, label, fault } = event;
           begin(event.at, "fault", event.targets, { action, label, faults: [fault] });
         }
@@ -174,6 +174,19 @@ function mergePartition(
   last.isolated = shared[0];
   last.targets = [...new Set([...last.targets, ...targets])];
   last.faults?.push(fault);
+  return true;
+}
+
+/** Merges a fault that is injected into several targets at once into one incident. */
+function mergeSameFault(
+  last: Incident | undefined,
+  { at, action, label, targets, fault }: FaultStarted,
+): boolean {
+  const isSame = last?.cause === "fault" && last.action === action && last.label === label;
+  if (!isSame || cutsLinks(action) || !last.faults?.length || at - last.at > SAME_CAUSE_MS)
+    return false;
+  last.targets = [...new Set([...last.targets, ...targets])];
+  last.faults.push(fault);
   return true;
 }
 

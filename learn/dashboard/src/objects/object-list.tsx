@@ -134,6 +134,9 @@ function ChooseNamespace({ namespaces }: Pick<Loaded, "namespaces">) {
   );
 }
 
+/** A longer cell may wrap anywhere, so that the table fits into its panel. */
+const MAX_UNBROKEN = 16;
+
 interface RowsProps extends Pick<Listed, "columns" | "rows"> {
   type: string;
   /** Whether there is a column for the namespace, because the objects are in several. */
@@ -172,7 +175,9 @@ function Rows({ type, columns, rows, withNamespace }: RowsProps) {
           {rows.map((row) => (
             <tr key={`${row.namespace}/${row.name}`}>
               {row.cells.map((cell, at) => (
-                <td key={columns[at]}>{at > 0 ? cell : name(row)}</td>
+                <td key={columns[at]} data-long={String(cell).length > MAX_UNBROKEN}>
+                  {at > 0 ? cell : name(row)}
+                </td>
               ))}
               {withNamespace && <td>{row.namespace}</td>}
             </tr>

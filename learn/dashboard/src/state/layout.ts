@@ -3,15 +3,17 @@ import { type ReadonlySignal, signal } from "@preact/signals";
 import type { DashboardDeps } from "./deps.ts";
 
 /**
- * Sizes in percent: of the window's height for the terminal, and of its width for the side panels,
+ * Sizes in percent: of the window's height for the terminals, and of its width for the side panels,
  * each of which has its own.
  */
 export const PANES = {
   terminal: { initial: 32, min: 15, max: 70 },
+  /** In a lab or drill, where it has 24 rows in a window of 900 pixels. */
+  exerciseTerminal: { initial: 47, min: 15, max: 70 },
   details: { initial: 25, min: 18, max: 70 },
   labs: { initial: 36, min: 24, max: 70 },
   drills: { initial: 34, min: 24, max: 70 },
-  objects: { initial: 40, min: 24, max: 70 },
+  objects: { initial: 50, min: 24, max: 70 },
   experiments: { initial: 40, min: 24, max: 70 },
   logs: { initial: 62, min: 24, max: 70 },
   link: { initial: 32, min: 24, max: 70 },

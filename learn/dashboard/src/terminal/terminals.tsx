@@ -44,7 +44,7 @@ export function Terminals() {
 
   return (
     <section class="terminals" aria-label={texts.terminal.hint}>
-      <Splitter pane="terminal" label={texts.terminal.resize} />
+      <Splitter pane={dashboard.terminalPane.value} label={texts.terminal.resize} />
       <div class="tabs">
         {terminals.map((target) => (
           <span key={target.id}>

@@ -61,7 +61,11 @@ export class FakeDrills {
     const send = (update: DrillUpdate) => socket.send(JSON.stringify(update));
     const show = () =>
       send({
-        drills: { student: "ana", topics: TOPICS, ...(this.drill && { drill: this.drill }) },
+        drills: {
+          student: "ana",
+          topics: TOPICS,
+          ...(this.drill && { drill: this.drill, health: "down" }),
+        },
       });
     socket.on("message", (text) => {
       const { action } = JSON.parse(String(text)) as DrillCommand;

@@ -49,6 +49,11 @@ export class FakePods {
       hasSelector: true,
       hosts: app === "web" ? ["web.default.svc.localhost"] : [],
     });
+    for (const [key] of app === "worker" ? ready.slice(0, 1) : []) {
+      world.set(`calls/${key.slice("pod/".length)}`, {
+        destinations: { "10.96.7.4": "working", "10.96.7.5": "working", "10.96.7.7": "failing" },
+      });
+    }
     if (app !== "hasher") return;
     world.set(`connections/default/${app}`, {
       perSecond: Object.fromEntries(ready.map(([, { addresses }]) => [addresses?.[0], 4.5])),

@@ -74,6 +74,18 @@ export const en = {
     electing: "etcd has no leader. Election in progress.",
     noWrites: "Writes are unavailable until a leader is elected.",
     quorum: (alive: number, all: number) => `${alive}/${all} members healthy`,
+    drill: {
+      healthy: "The shop works for its customers.",
+      degraded: "The shop fails for some of its customers.",
+      down: "The shop is down for its customers.",
+      unknown: "The shop's state is unknown.",
+    },
+    services: {
+      healthy: "The application is up.",
+      degraded: "The application is partly down.",
+      down: "The application is down.",
+      unknown: "The application's state is unknown.",
+    },
     starting: "The cluster is starting …",
     startup: {
       etcd: "etcd elects a leader",

@@ -69,6 +69,18 @@ export const es: Texts = {
     electing: "etcd no tiene líder. Elección en curso.",
     noWrites: "No se admiten escrituras hasta que se elija un líder.",
     quorum: (alive, all) => `${alive}/${all} miembros sanos`,
+    drill: {
+      healthy: "La tienda funciona para sus clientes.",
+      degraded: "La tienda falla para algunos clientes.",
+      down: "La tienda está caída para sus clientes.",
+      unknown: "Se desconoce el estado de la tienda.",
+    },
+    services: {
+      healthy: "La aplicación funciona.",
+      degraded: "La aplicación está caída en parte.",
+      down: "La aplicación está caída.",
+      unknown: "Se desconoce el estado de la aplicación.",
+    },
     starting: "El clúster está arrancando …",
     startup: {
       etcd: "etcd elige un líder",

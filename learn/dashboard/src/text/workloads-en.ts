@@ -31,7 +31,8 @@ const steps: Record<TraceStep["what"], Explain> = {
 /** The strings of the workloads view. workloads-es.ts has the Spanish ones. */
 export const workloadsEn = {
   title: "Workloads and Services",
-  about: "Owners are on the left, then their pods, then the Services that select them.",
+  about:
+    "Each workload with its pods, its Services, and → what it calls. Click one for its objects.",
   userNamespaces: "All namespaces but kube-*",
   none: "There are no workloads here. Create one, and watch its pods start.",
   ready: (ready: number, desired: number) => `${ready}/${desired} ready`,
@@ -40,6 +41,7 @@ export const workloadsEn = {
   restarts: (count: number) => (count === 1 ? "1 restart" : `${count} restarts`),
   noWorkload: (namespace: string) => `No workload · ${namespace}`,
   noPods: (namespace: string) => `No pod in ${namespace} is an endpoint of this Service.`,
+  failing: "(failing)",
   headless: "headless",
   morePods: (count: number) => `and ${count.toLocaleString("en")} more`,
   notReady: "not ready",

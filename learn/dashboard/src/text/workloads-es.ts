@@ -2,7 +2,7 @@ import type { workloadsEn } from "./workloads-en.ts";
 
 export const workloadsEs: typeof workloadsEn = {
   title: "Cargas de trabajo y Services",
-  about: "A la izquierda, los propietarios; después, sus pods y los Services que los seleccionan.",
+  about: "Cada carga con sus pods, sus Services y → a quién llama. Haz clic para ver sus objetos.",
   userNamespaces: "Todos salvo kube-*",
   none: "Aquí no hay cargas de trabajo. Crea una y observa cómo arrancan sus pods.",
   ready: (ready, desired) => `${ready}/${desired} listos`,
@@ -11,6 +11,7 @@ export const workloadsEs: typeof workloadsEn = {
   restarts: (count) => (count === 1 ? "1 reinicio" : `${count} reinicios`),
   noWorkload: (namespace) => `Sin carga de trabajo · ${namespace}`,
   noPods: (namespace) => `Ningún pod de ${namespace} es un endpoint de este Service.`,
+  failing: "(falla)",
   headless: "headless",
   morePods: (count) => `y ${count.toLocaleString("es")} más`,
   notReady: "no está listo",

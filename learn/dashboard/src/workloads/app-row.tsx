@@ -3,7 +3,14 @@ import type { ComponentChildren } from "preact";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { podState } from "../state/fleet.ts";
 import { getDisplayName, podStatus, splitKey } from "../text/names.ts";
-import type { App, AppPod, AppService, PodGroup } from "./apps.ts";
+import {
+  type App,
+  type AppPod,
+  type AppService,
+  countEndpoints,
+  getAppName,
+  type PodGroup,
+} from "./apps.ts";
 
 const MAX_PODS = 12;
 
@@ -18,18 +25,75 @@ function healthOf(
   return ready >= desired ? "ready" : "waiting";
 }
 
-/**
- * One app, from left to right: the workload, its ReplicaSets, their pods, and the Services.
- * @param follow shows its last write's path
- */
-export function AppRow({ app, follow }: { app: App; follow: (() => void) | undefined }) {
+function serviceHealthOf(service: AppService): Health {
+  if (countEndpoints(service) > 0) return "ready";
+  return service.entry.hasSelector ? "broken" : "idle";
+}
+
+interface AppProps {
+  app: App;
+  /** Shows its last write's path. */
+  follow: (() => void) | undefined;
+}
+
+/** One line about an app, which expands to its objects. */
+export function AppRow({ app, follow, isOpen }: AppProps & { isOpen: boolean }) {
+  const texts = useTexts();
+  const { workloads: strings } = texts;
+  const { workload, namespace, groups, services, calls } = app;
+  const pods = groups.flatMap((group) => group.pods);
+  const kind = workload && splitKey(workload.key)[1];
+  const counts = workload?.entry ?? {
+    desired: pods.length,
+    ready: pods.filter(({ entry }) => entry.ready).length,
+  };
+
+  return (
+    <li>
+      <details open={isOpen}>
+        <summary data-health={healthOf(counts, pods)}>
+          <span>
+            <strong>{getAppName(app)}</strong> <small>{namespace}</small>
+          </span>
+          <span class="state">
+            {(workload || pods.length > 0) &&
+              (kind === "Job" ? strings.completed : strings.ready)(counts.ready, counts.desired)}
+          </span>
+          <span class="marks">
+            {pods.slice(0, MAX_PODS).map((pod) => (
+              <i key={pod.key} data-state={podState(pod)} title={podStatus(pod.entry, texts)} />
+            ))}
+          </span>
+          <span>
+            {services.map((service) => (
+              <span key={service.key} data-failing={serviceHealthOf(service) === "broken"}>
+                {splitKey(service.key)[1]}: {strings.endpoints(countEndpoints(service))}{" "}
+              </span>
+            ))}
+          </span>
+          <span class="calls">
+            {calls.map(({ name, isFailing }) => (
+              <span key={name} data-failing={isFailing}>
+                → {name} {isFailing && strings.failing}{" "}
+              </span>
+            ))}
+          </span>
+        </summary>
+        <AppTree app={app} follow={follow} />
+      </details>
+    </li>
+  );
+}
+
+/** From left to right: the workload, its ReplicaSets, their pods, and the Services. */
+function AppTree({ app, follow }: AppProps) {
   const { workloads: strings } = useTexts();
   const { workload, namespace, groups, services } = app;
   const kind = workload && splitKey(workload.key)[1];
   const pods = groups.flatMap((group) => group.pods);
 
   return (
-    <li class="app">
+    <div class="app">
       {workload && (
         <div class="owner">
           <ObjectBox
@@ -69,7 +133,7 @@ export function AppRow({ app, follow }: { app: App; follow: (() => void) | undef
           <Service key={service.key} service={service} />
         ))}
       </div>
-    </li>
+    </div>
   );
 }
 
@@ -142,13 +206,13 @@ function PodRow({ pod }: { pod: AppPod }) {
   );
 }
 
-function Service({ service: { key, entry, rate } }: { service: AppService }) {
+function Service({ service }: { service: AppService }) {
   const { workloads: strings } = useTexts();
+  const { key, entry, rate } = service;
   const { type, address, hasSelector } = entry;
-  const endpoints = entry.endpoints.length + (entry.unlistedEndpoints ?? 0);
-  const health = endpoints > 0 ? "ready" : hasSelector ? "broken" : "idle";
+  const endpoints = countEndpoints(service);
   return (
-    <ObjectBox of={key} kind={`Service · ${type}`} health={health}>
+    <ObjectBox of={key} kind={`Service · ${type}`} health={serviceHealthOf(service)}>
       <span>{address === "None" ? strings.headless : address}</span>{" "}
       {(hasSelector || endpoints > 0) && <span>{strings.endpoints(endpoints)}</span>}{" "}
       {rate > 0 && <em>{strings.rate(rate)}</em>}

@@ -1,4 +1,5 @@
 // Groups the flat table of entries by workload, for rendering.
+import { getOrInsert } from "@flotilla/base";
 import {
   type Key,
   listEntries,
@@ -41,6 +42,8 @@ export interface App {
   /** Newest revision first. */
   groups: PodGroup[];
   services: AppService[];
+  /** The other apps that its pods connect to. */
+  calls: { name: string; isFailing: boolean }[];
 }
 
 /** Its endpoints are the API servers, which are not shown as pods. */
@@ -49,7 +52,13 @@ const API_SERVICE = "service/default/kubernetes";
 export function buildApps(table: Table): App[] {
   const apps = new Map<string, App>();
   const appFor = (id: string): App => {
-    const app = apps.get(id) ?? { id, namespace: splitKey(id)[0] ?? "", groups: [], services: [] };
+    const app = apps.get(id) ?? {
+      id,
+      namespace: splitKey(id)[0] ?? "",
+      groups: [],
+      services: [],
+      calls: [],
+    };
     apps.set(id, app);
     return app;
   };
@@ -100,6 +109,8 @@ export function buildApps(table: Table): App[] {
     for (const app of selected.size > 0 ? selected : [appFor(key)]) app.services.push(service);
   }
 
+  addCalls(table, [...apps.values()]);
+
   for (const app of apps.values()) {
     app.groups.sort(
       (a, b) => (b.replicaSet?.entry.revision ?? 0) - (a.replicaSet?.entry.revision ?? 0),
@@ -111,4 +122,41 @@ export function buildApps(table: Table): App[] {
   }
   const order = ({ id, namespace }: App) => `${namespace} ${splitKey(id).at(-1)} ${id}`;
   return [...apps.values()].sort((a, b) => (order(a) < order(b) ? -1 : 1));
+}
+
+export const countEndpoints = ({ entry }: AppService): number =>
+  entry.endpoints.length + (entry.unlistedEndpoints ?? 0);
+
+export const getAppName = ({ id }: App): string => splitKey(id).at(-1) ?? "";
+
+/** A connection to a Service counts as one to each app that the Service selects. */
+function addCalls(table: Table, apps: readonly App[]): void {
+  const listPods = ({ groups }: App) => groups.flatMap(({ pods }) => pods);
+  const owners = new Map<string, App[]>();
+  for (const app of apps) {
+    const addresses = [
+      ...app.services.map(({ entry }) => entry.address),
+      ...listPods(app).flatMap(({ entry }) => entry.addresses ?? []),
+    ];
+    for (const address of addresses) getOrInsert(owners, address, () => []).push(app);
+  }
+
+  const calls = new Map(listEntries(table, "calls"));
+  for (const app of apps) {
+    const called = new Map<App, boolean>();
+    for (const { key } of listPods(app)) {
+      const { destinations = {} } = calls.get(`calls/${splitKey(key).join("/")}`) ?? {};
+      for (const [address, state] of Object.entries(destinations)) {
+        for (const other of owners.get(address) ?? [])
+          if (other !== app) called.set(other, called.get(other) || state === "failing");
+      }
+    }
+
+    app.calls = [...called]
+      .map(([other, isFailing]) => {
+        const suffix = other.namespace === app.namespace ? "" : `.${other.namespace}`;
+        return { name: getAppName(other) + suffix, isFailing };
+      })
+      .sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
 }

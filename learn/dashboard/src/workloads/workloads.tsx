@@ -7,10 +7,12 @@ import { buildApps } from "./apps.ts";
 import { RequestPath } from "./request-path.tsx";
 
 const MAX_APPS = 50;
+/** If there are more apps, each begins as one line. */
+const MAX_OPEN = 2;
 const EXAMPLE =
   "kubectl create deployment hello --image=nginx --replicas=3\nkubectl expose deployment hello --port=80";
 
-/** Each workload with its ReplicaSets, its pods, and the Services that send them traffic. */
+/** Each workload with its pods, the Services that send them traffic, and what they call. */
 export function Workloads() {
   const dashboard = useDashboard();
   const { workloads: strings, editor } = useTexts();
@@ -56,7 +58,14 @@ export function Workloads() {
       <ul>
         {apps.slice(0, MAX_APPS).map((app) => {
           const request = app.workload && lastWrites.get(app.workload.key);
-          return <AppRow key={app.id} app={app} follow={request && (() => setFollowed(request))} />;
+          return (
+            <AppRow
+              key={app.id}
+              app={app}
+              isOpen={apps.length <= MAX_OPEN}
+              follow={request && (() => setFollowed(request))}
+            />
+          );
         })}
       </ul>
       {apps.length > MAX_APPS && <p class="note">{editor.more(MAX_APPS)}</p>}

@@ -1,7 +1,8 @@
-import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
 import {
   apiProbe,
+  CallGraph,
   COUNTED,
+  type Collector,
   type Counter,
   clusterState,
   faultList,
@@ -10,6 +11,7 @@ import {
   RaftTraces,
   ratesBetween,
   requestCounts,
+  type Sources,
   setConnectionRates,
   writeProbe,
 } from "@flotilla/dashboard-server/core.ts";
@@ -33,6 +35,7 @@ export const collectors = (sources: Sources, playground: Playground): Collector<
   objects(sources),
   traffic(sources),
   connections(sources),
+  calls(sources),
   usage(sources),
   writeProbe(sources),
 ];
@@ -137,6 +140,20 @@ function connections({ clock, live }: Sources): Collector<Playground> {
         live,
         ratesBetween([], cluster.serviceNetwork.takeConnections(), intervalMs),
       );
+    },
+  };
+}
+
+/** Collects who connects to whom. */
+function calls({ clock, live }: Sources): Collector<Playground> {
+  const graph = new CallGraph();
+  return {
+    name: "calls",
+    watchedMs: 1000,
+    idleMs: 3000,
+    poll({ cluster }) {
+      cluster.pods.onAttempt = (attempt) => graph.record(attempt, clock.monotonic());
+      graph.publish(live, clock.monotonic());
     },
   };
 }

@@ -1,4 +1,5 @@
 import { beforeFirst } from "@flotilla/base";
+import type { Attempt } from "@flotilla/dashboard-server/core.ts";
 import { type Enter, runInline, type SimNetwork } from "@flotilla/etcd/virtual";
 import type { Connection, ConnectionEvents } from "@flotilla/rpc/transport";
 
@@ -69,6 +70,8 @@ const INTERNET = { node: "internet", enter: runInline };
 export class PodNetwork {
   /** The underlying network of the cluster's components. */
   readonly components: SimNetwork;
+  /** Called when a connection is accepted or fails. */
+  onAttempt: (attempt: Attempt) => void = () => {};
   private readonly services: ServiceRoutes;
   private readonly endpoints = new Map<string, PodEndpoint>();
   private readonly servers = new Map<
@@ -123,12 +126,20 @@ export class PodNetwork {
     const found = this.servers.get(endpoint);
     const pod = found?.pod ?? this.endpoints.get(beforeFirst(endpoint, ":"));
 
-    if (endpoint !== "none" && !pod) return this.failLater("No route to host");
-    if (endpoint !== "none" && !this.services.allows(client, endpoint))
-      return this.failLater("Connection timed out");
+    const report = (isAccepted: boolean) =>
+      this.onAttempt({ client: client.address, destination, isAccepted });
+
+    if (endpoint !== "none" && !(pod && this.services.allows(client, endpoint))) {
+      report(false);
+      return this.failLater(pod ? "Connection timed out" : "No route to host");
+    }
 
     return new Promise<T>((resolve, reject) => {
-      const lost = () => reject(new NetworkError("Connection timed out"));
+      const fail = (message: string) => {
+        report(false);
+        reject(new NetworkError(message));
+      };
+      const lost = () => fail("Connection timed out");
       const to = podsUrl(pod?.node ?? client.node);
       const wire = this.components.wire(
         podsUrl(client.node),
@@ -137,10 +148,11 @@ export class PodNetwork {
         client.enter,
         pod?.enter ?? runInline,
       );
-      const refuse = () => reject(new NetworkError("Connection refused"));
+      const refuse = () => fail("Connection refused");
 
       wire.toServer(async () => {
         if (!found || this.servers.get(endpoint) !== found) return wire.toClient(refuse);
+        report(true);
         try {
           const result = await use(found.server, client.address);
           wire.toClient(() => resolve(result));

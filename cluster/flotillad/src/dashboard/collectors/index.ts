@@ -10,6 +10,7 @@ import {
 } from "@flotilla/dashboard-server/core.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import type { ClusterFaults } from "../../faults/index.ts";
+import { calls } from "./calls.ts";
 import { connections } from "./connections.ts";
 import { processes } from "./processes.ts";
 import { requests } from "./requests.ts";
@@ -20,7 +21,7 @@ type MakeCollector = (sources: Sources & { faults: ClusterFaults }) => Collector
 /**
  * The dashboard's collectors. Most also poll while no browser is connected, at a lower rate, so
  * that the recording covers the time before the dashboard was opened. Those that put load on the
- * cluster pause instead: traffic, connections, usage and the write probe.
+ * cluster pause instead: traffic, connections, calls, usage and the write probe.
  */
 export const COLLECTORS: readonly MakeCollector[] = [
   clusterState,
@@ -33,6 +34,7 @@ export const COLLECTORS: readonly MakeCollector[] = [
   requests,
   traffic,
   connections,
+  calls,
   usage,
   writeProbe,
 ];

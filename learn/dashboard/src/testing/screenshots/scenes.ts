@@ -58,12 +58,16 @@ export const SCENES: Scene[] = [
     name: "workloads",
     isMain: true,
     prepare: (server) => server.pass(3700), // a new pod is starting
-    show: (page) => press(page, "Workloads"),
+    async show(page) {
+      await press(page, "Workloads");
+      await page.locator(".workloads summary", { hasText: /^hasher/ }).click();
+    },
   },
   {
     name: "request-path",
     async show(page) {
       await press(page, "Workloads");
+      await page.locator(".workloads summary", { hasText: /^hasher/ }).click();
       await press(page, "Follow the last change: hasher");
       await press(page, "scheduled");
       await page.getByText(/^Step 5 of 8/).waitFor();

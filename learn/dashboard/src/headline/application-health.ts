@@ -1,0 +1,32 @@
+// How the application of a lab or a check is doing, judged by the cluster's state.
+import type { ApplicationHealth } from "@flotilla/exercises/drills/view.ts";
+import { listEntries, type Table } from "@flotilla/recording";
+import { type App, buildApps, countEndpoints } from "../workloads/apps.ts";
+
+/** Labs and `flotilla check` name their namespaces like this. */
+const EXERCISE_NAMESPACE = /^(lab|check)-/;
+
+/** Returns undefined if no lab or check has a Service that selects pods. */
+export function judgeApplication(table: Table): ApplicationHealth | undefined {
+  const isRunning = listEntries(table, "service").some(([key]) =>
+    EXERCISE_NAMESPACE.test(key.slice("service/".length)),
+  );
+  if (!isRunning) return undefined;
+
+  const apps = buildApps(table).filter(({ namespace }) => EXERCISE_NAMESPACE.test(namespace));
+  const services = apps.flatMap((app) => app.services).filter(({ entry }) => entry.hasSelector);
+  if (services.length === 0) return undefined;
+
+  // A pod stays an endpoint until the control plane notices that its node is gone.
+  const nodes = new Map(listEntries(table, "node"));
+  const isLost = (node: string) => (nodes.get(`node/${node}`)?.state ?? "running") !== "running";
+  const hasLostEndpoint = ({ groups }: App) =>
+    groups.some(({ pods }) =>
+      pods.some((pod) => pod.endpoint === "ready" && isLost(pod.entry.node)),
+    );
+
+  const unserved = services.filter((service) => countEndpoints(service) === 0);
+  if (unserved.length === services.length) return "down";
+  const isFailing = (app: App) => hasLostEndpoint(app) || app.calls.some((call) => call.isFailing);
+  return unserved.length > 0 || apps.some(isFailing) ? "degraded" : "healthy";
+}
