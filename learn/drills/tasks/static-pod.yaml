@@ -8,28 +8,33 @@ spec:
   needs: {realNodes: true}
   values:
     agent: [node-agent, disk-watcher, heartbeat]
-  setUp: save_node_files "$worker"
+  setUp: |
+    # The shop's LimitRange would change the QoS class of a mirror pod, whose status the kubelet then can't update.
+    kubectl create namespace $namespace-agents
+    save_node_files "$worker"
   check:
     run: |
-      [ "$(field pod/$agent-$worker '{.status.phase} {.spec.nodeName} {.spec.containers[0].image}')" = "Running $worker lab/shop:v1" ]
+      [ "$(field pod/$agent-$worker '{.status.phase} {.spec.nodeName} {.spec.containers[0].image}' -n $namespace-agents)" = "Running $worker lab/shop:v1" ]
     en: "{{agent}} runs on {{worker}}"
     es: "{{agent}} se ejecuta en {{worker}}"
   solution: |
-    kubectl run $agent -n $namespace --image=lab/shop:v1 --dry-run=client -o yaml --command -- sleep 864000 |
+    kubectl run $agent -n $namespace-agents --image=lab/shop:v1 --dry-run=client -o yaml --command -- sleep 864000 |
       flotilla ssh $worker "mkdir -p /etc/kubernetes/manifests && cat > /etc/kubernetes/manifests/$agent.yaml"
-  restart: kubectl delete pod $agent-$worker --force --grace-period=0
+  restart: kubectl delete pod $agent-$worker -n $namespace-agents --force --grace-period=0
   shortcuts:
     - name: ordinary-pod
       fails: restart
-      run: kubectl run $agent-$worker --image=lab/shop:v1 --overrides='{"spec":{"nodeName":"'$worker'"}}' --command -- sleep 864000
-  cleanUp: restore_node_files "$worker"
+      run: kubectl run $agent-$worker -n $namespace-agents --image=lab/shop:v1 --overrides='{"spec":{"nodeName":"'$worker'"}}' --command -- sleep 864000
+  cleanUp: |
+    restore_node_files "$worker"
+    kubectl delete namespace $namespace-agents --ignore-not-found
   source:
     title: "Kubernetes documentation: Create static Pods"
     url: https://kubernetes.io/docs/tasks/configure-pod-container/static-pod/
   en:
     title: A static pod on a worker
     task: |
-      Make the kubelet of {{worker}} (`flotilla ssh {{worker}}`) run the static pod `{{agent}}`, in the namespace `{{namespace}}`. It has the image `lab/shop:v1` and the command `sleep 864000`.
+      Make the kubelet of {{worker}} (`flotilla ssh {{worker}}`) run the static pod `{{agent}}`, in the namespace `{{namespace}}-agents`. It has the image `lab/shop:v1` and the command `sleep 864000`.
     hints:
       - "`staticPodPath` in `/var/lib/kubelet/config.yaml` says where the kubelet looks for manifests."
       - "`kubectl run --dry-run=client -o yaml` prints a manifest. Make sure that it names the namespace."
@@ -38,7 +43,7 @@ spec:
   es:
     title: Un pod estático en un worker
     task: |
-      Haz que el kubelet de {{worker}} (`flotilla ssh {{worker}}`) ejecute el pod estático `{{agent}}`, en el namespace `{{namespace}}`. Tiene la imagen `lab/shop:v1` y el comando `sleep 864000`.
+      Haz que el kubelet de {{worker}} (`flotilla ssh {{worker}}`) ejecute el pod estático `{{agent}}`, en el namespace `{{namespace}}-agents`. Tiene la imagen `lab/shop:v1` y el comando `sleep 864000`.
     hints:
       - "`staticPodPath` en `/var/lib/kubelet/config.yaml` dice dónde busca el kubelet los manifiestos."
       - "`kubectl run --dry-run=client -o yaml` imprime un manifiesto. Asegúrate de que nombra el namespace."

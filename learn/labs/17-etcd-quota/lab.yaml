@@ -16,7 +16,7 @@ spec:
     kubectl create deployment $app --image=lab/web:v1
     kubectl expose deployment $app --port=80 --type=NodePort
     size="$(flotilla etcdctl endpoint status -w json | sed 's/.*"dbSize":\([0-9]*\).*/\1/')"
-    flotilla up --etcd-flag quota-backend-bytes=$((size + 20000000)) >/dev/null 2>&1
+    flotilla up --etcd-flag quota-backend-bytes=$((size + 20000000)) >/dev/null
     head -c ${kilobytes}000 /dev/zero | tr '\0' x > text
     kubectl create configmap $app --from-file=text
     rm text

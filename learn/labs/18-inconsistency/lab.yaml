@@ -141,4 +141,5 @@ spec:
       claims:
         - says: Flotilla's etcd has neither check
           run: |
-            ! kubectl exec etcd-0 -- etcd --help 2>&1 | grep -i corrupt
+            kubectl exec etcd-0 -- etcd --help 2>&1 | grep -i 'data corruption' | grep -q 'only false'
+            ! kubectl exec etcd-0 -- etcd --help 2>&1 | grep -e corrupt-check-time
