@@ -8,7 +8,7 @@ const EXERCISE_NAMESPACE = /^(lab|check)-/;
 
 /** Returns undefined if no lab or check has a Service that selects pods. */
 export function judgeApplication(table: Table): ApplicationHealth | undefined {
-  const isRunning = listEntries(table, "service").some(([key]) =>
+  const isRunning = [...listEntries(table, "service")].some(([key]) =>
     EXERCISE_NAMESPACE.test(key.slice("service/".length)),
   );
   if (!isRunning) return undefined;
