@@ -12,6 +12,7 @@ import { DashboardContext, useDashboard, useSettings, useTexts } from "./state/c
 import { createDashboard } from "./state/dashboard.ts";
 import type { DashboardDeps } from "./state/deps.ts";
 import { Terminals } from "./terminal/terminals.tsx";
+import { useTerminalPane } from "./terminal/use-terminal-pane.ts";
 import { createSettings } from "./text/settings.ts";
 import { Axis, LockedAxis } from "./time/axis.tsx";
 import { Views } from "./views.tsx";
@@ -32,6 +33,7 @@ function App() {
   const texts = useTexts();
   const connection = dashboard.connection.value;
   const side = dashboard.panel.value ?? "details";
+  const terminalPane = useTerminalPane();
 
   useEffect(() => {
     document.documentElement.lang = language.value;
@@ -46,7 +48,7 @@ function App() {
       data-panel={dashboard.panel.value}
       style={{
         "--side-width": `${dashboard.layout.sizeOf(side)}vw`,
-        "--terminal-height": `${dashboard.layout.sizeOf(dashboard.terminalPane.value)}dvh`,
+        "--terminal-height": `${dashboard.layout.sizeOf(terminalPane)}dvh`,
       }}
     >
       {dashboard.deps.hasNavigation && <PlaygroundLinks />}

@@ -35,7 +35,7 @@ import { buildFleet, type Fleet } from "./fleet.ts";
 import { createGuide, type Guide } from "./guide.ts";
 import { createHistory } from "./history-view.ts";
 import { createLabs, type Labs } from "./labs.ts";
-import { createLayout, type Layout, type Pane } from "./layout.ts";
+import { createLayout, type Layout } from "./layout.ts";
 import { recordedRequests } from "./recorded.ts";
 import { createRequests, type Requests } from "./requests.ts";
 import { createTerminals, type Terminals } from "./terminals.ts";
@@ -82,8 +82,6 @@ export interface Dashboard extends Guide, Terminals, Actions {
   /** The open side panel, which replaces the selection's details. */
   panel: Signal<Panel | undefined>;
   layout: Layout;
-  /** The pane whose size the terminal has. */
-  terminalPane: ReadonlySignal<Pane>;
   editor: Editor;
   /** The sources of the side-by-side logs. Undefined: the etcd members. */
   logs: Signal<readonly Key[] | undefined>;
@@ -189,9 +187,6 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
     electionSince: signal<number | undefined>(undefined),
     panel,
     layout: createLayout(deps),
-    terminalPane: computed(() =>
-      isLocked.value || panel.value === "labs" ? "exerciseTerminal" : "terminal",
-    ),
     editor: createEditor(requests, (reply) => notify(reply && { ok: true, reply })),
     logs: signal<readonly Key[] | undefined>(undefined),
     labs: createLabs(deps, notify),

@@ -4,6 +4,7 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import type { TerminalTarget } from "../state/terminals.ts";
 import type { Texts } from "../text/en.ts";
 import { Shell } from "./shell.tsx";
+import { useTerminalPane } from "./use-terminal-pane.ts";
 
 /** Keys that phones and tablets don't have, and what they send. */
 const KEYS = [
@@ -27,6 +28,7 @@ function titleOf(terminal: TerminalTarget, all: readonly TerminalTarget[], texts
 export function Terminals() {
   const dashboard = useDashboard();
   const texts = useTexts();
+  const pane = useTerminalPane();
   const terminals = dashboard.terminals.value;
   const newest = terminals.at(-1)?.id;
   const [chosen, choose] = useState(newest);
@@ -44,7 +46,7 @@ export function Terminals() {
 
   return (
     <section class="terminals" aria-label={texts.terminal.hint}>
-      <Splitter pane={dashboard.terminalPane.value} label={texts.terminal.resize} />
+      <Splitter pane={pane} label={texts.terminal.resize} />
       <div class="tabs">
         {terminals.map((target) => (
           <span key={target.id}>
