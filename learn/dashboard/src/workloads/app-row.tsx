@@ -1,5 +1,6 @@
 import type { Key } from "@flotilla/recording";
 import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { podState } from "../state/fleet.ts";
 import { getDisplayName, podStatus, splitKey } from "../text/names.ts";
@@ -37,7 +38,9 @@ interface AppProps {
 }
 
 /** One line about an app, which expands to its objects. */
-export function AppRow({ app, follow, isOpen }: AppProps & { isOpen: boolean }) {
+export function AppRow({ app, follow, startsOpen }: AppProps & { startsOpen: boolean }) {
+  // A row must not close while it is being read, just because another app has appeared.
+  const [isOpen] = useState(startsOpen);
   const texts = useTexts();
   const { workloads: strings } = texts;
   const { workload, namespace, groups, services, calls } = app;

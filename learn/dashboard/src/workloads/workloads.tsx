@@ -62,7 +62,7 @@ export function Workloads() {
             <AppRow
               key={app.id}
               app={app}
-              isOpen={apps.length <= MAX_OPEN}
+              startsOpen={apps.length <= MAX_OPEN}
               follow={request && (() => setFollowed(request))}
             />
           );
