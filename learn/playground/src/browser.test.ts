@@ -198,6 +198,9 @@ test("a cluster starts in the tab, gets a new leader after a click, and runs pod
     "kubectl run client --image=busybox -- sh -c 'while true; do wget -qO- hello; sleep 1; done'\n",
   );
   await shows(page, ".endpoint[data-traffic=true]", /conn\/s/);
+  // Whether a row begins open depends on how many there are when it appears.
+  const closed = page.locator(".workloads details:not([open]) > summary", { hasText: /^hello/ });
+  if (await closed.isVisible()) await closed.click();
   await page.getByRole("button", { name: "Follow the last change: hello" }).click();
   await shows(
     page,
