@@ -86,8 +86,10 @@ export function dockercoinsSuite(cluster: TestCluster): void {
     const before = await hashRate(url, 4);
     await cluster.kubectl("scale", "deploy/worker", "--replicas=10");
     await cluster.kubectl("rollout", "status", "deploy/worker", "--timeout=5m");
+    // One worker can't exceed five hashes per second, and rng limits any number of them to ten.
+    const wanted = Math.min(before * 2, 8);
     // Ten workers get less done while other tests compete for CPU.
-    await eventually("the rate rises", async () => (await hashRate(url, 4)) > before * 2, 300_000);
+    await eventually("the rate rises", async () => (await hashRate(url, 4)) > wanted, 300_000);
   });
 
   test("a deleted worker is replaced", async () => {
