@@ -288,7 +288,9 @@ const TASK_TEXTS: Record<"en" | "es", Partial<typeof en>> = {
 export function useDrillTexts(): typeof en {
   const language = useSettings().language.value;
   const isTask = useDashboard().drills.state.value?.drill?.isTask;
-  return { ...{ en, es }[language], ...(isTask && TASK_TEXTS[language]) };
+
+  const texts = language === "es" ? es : en;
+  return isTask ? { ...texts, ...TASK_TEXTS[language] } : texts;
 }
 
 /** "4:05" */
