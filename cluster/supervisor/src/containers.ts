@@ -127,6 +127,7 @@ function isComponent({ image, labels }: ContainerStatus): boolean {
   if (CORE_COMPONENT.test(name) && labels["io.kubernetes.pod.name"]?.startsWith(`${name}-`))
     return true;
 
-  // The clients of a chaos experiment have one of our images, but are no components.
-  return /^flotilla\/(?!workload:)/.test(image?.image ?? "");
+  // The pod that deletes a volume and the clients of a chaos experiment have one of our images, but
+  // are no components.
+  return name !== "helper-pod" && /^flotilla\/(?!workload:)/.test(image?.image ?? "");
 }
