@@ -8,6 +8,7 @@ export interface JournalEntry {
 }
 
 const TIMESTAMP = /\btime"?[:=]"(\d{4}-[^"]+)"/;
+const KLOG_HEADER = /^[IWEF](\d\d)(\d\d) (\d\d:\d\d:\d\d\.\d{3})/;
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 const twoDigits = (value: number): string => String(value).padStart(2, "0");
@@ -46,6 +47,16 @@ function klogText(line: string, timeMs: number): string {
 const isLoggedError = (value: unknown): value is { message: unknown } =>
   typeof value === "object" && value !== null && "message" in value && "stack" in value;
 
+/** Returns when a line was logged, or NaN. klog's header has the local time, without a year. */
+function parseTime(line: string, modifiedMs: number): number {
+  const [, month, day, time] = KLOG_HEADER.exec(line) ?? [];
+  if (!time) return Date.parse(TIMESTAMP.exec(line)?.[1] ?? "");
+
+  const modified = new Date(modifiedMs);
+  const year = modified.getFullYear() - (Number(month) > modified.getMonth() + 1 ? 1 : 0);
+  return Date.parse(`${year}-${month}-${day}T${time}`);
+}
+
 /**
  * Parses complete log lines. A line without a timestamp, such as an error about a flag, gets that
  * of the next line that has one, or else the time of the file's last write. So `--since` never
@@ -56,7 +67,7 @@ export function parseLog(unit: string, text: string, modifiedMs: number): Journa
   let timeMs = modifiedMs;
   for (const line of text.split("\n").reverse()) {
     if (line === "") continue;
-    timeMs = Date.parse(TIMESTAMP.exec(line)?.[1] ?? "") || timeMs;
+    timeMs = parseTime(line, modifiedMs) || timeMs;
     entries.push({ timeMs, unit, message: klogText(line, timeMs) });
   }
   return entries.reverse();
