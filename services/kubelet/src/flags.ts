@@ -25,7 +25,7 @@ export const KUBELET_FLAGS = {
   "bootstrap-kubeconfig": {
     type: "string",
     default: "",
-    help: "kubeconfig used to request a client certificate while --kubeconfig does not exist",
+    help: "kubeconfig used to request a client certificate if --kubeconfig has no valid one",
   },
   "cert-dir": {
     type: "string",

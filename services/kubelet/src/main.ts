@@ -14,7 +14,8 @@ import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
 import { startTraced } from "@flotilla/tracing";
 import { settingsOfPairs } from "@flotilla/tracing/settings.ts";
 import { createKubelet } from "./app.ts";
-import { bootstrap } from "./bootstrap/bootstrap.ts";
+import { type BootstrapDeps, bootstrap } from "./bootstrap/bootstrap.ts";
+import { loadBootstrapConfig, withRotatedCertificate } from "./bootstrap/credentials.ts";
 import { getExpiry, renewCertificate } from "./bootstrap/renew.ts";
 import { readNodeLimits } from "./cgroups/node-cgroup.ts";
 import type { KubeletConfig } from "./config.ts";
@@ -52,6 +53,29 @@ async function requirePodCgroups(runtime: Runtime): Promise<void> {
     throw new Error(`podPidsLimit is not supported with the container runtime ${runtimeName}`);
 }
 
+async function obtainCredentials(
+  deps: BootstrapDeps,
+  flags: KubeletFlags,
+  nodeName: string,
+): Promise<ClientConfig> {
+  const paths = {
+    kubeconfig: flags.kubeconfig,
+    bootstrapKubeconfig: flags["bootstrap-kubeconfig"],
+    certDirectory: flags["cert-dir"],
+  };
+
+  const access = paths.bootstrapKubeconfig && loadBootstrapConfig({ ...deps, readFile }, paths);
+  if (access) {
+    process.once("SIGTERM", () => process.exit(0));
+    await bootstrap(deps, access, paths, nodeName, new AbortController().signal);
+  }
+
+  const kubeconfig = loadKubeconfig(paths.kubeconfig, readFile);
+  return flags["rotate-certificates"]
+    ? withRotatedCertificate({ ...deps, readFile }, kubeconfig, paths.certDirectory)
+    : kubeconfig;
+}
+
 async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   const config = await buildKubeletConfig(flags, deps);
 
@@ -87,16 +111,10 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
         userAgent: "kubelet",
       },
     );
-  const wantsApi = flags.kubeconfig !== "";
-  if (wantsApi && !existsSync(flags.kubeconfig) && flags["bootstrap-kubeconfig"]) {
-    const shutdown = new AbortController();
-    process.once("SIGTERM", () => process.exit(0));
-    const paths = { kubeconfig: flags.kubeconfig, certDirectory: flags["cert-dir"] };
-    const access = loadKubeconfig(flags["bootstrap-kubeconfig"], readFile);
-    await bootstrap({ ...deps, connect }, access, paths, config.nodeName, shutdown.signal);
-  }
 
-  const kubeconfig = wantsApi ? loadKubeconfig(flags.kubeconfig, readFile) : undefined;
+  const kubeconfig = flags.kubeconfig
+    ? await obtainCredentials({ ...deps, connect }, flags, config.nodeName)
+    : undefined;
   const client = kubeconfig && connect(kubeconfig);
   const api = client && {
     client: withRateLimit(client, deps.clock, readRateLimit(flags)),

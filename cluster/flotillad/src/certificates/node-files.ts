@@ -1,4 +1,4 @@
-import { existsSync, lstatSync } from "node:fs";
+import { existsSync, lstatSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
 import type { NodeLayout } from "@flotilla/cluster-spec";
@@ -31,7 +31,9 @@ import { makeNodeDirectory } from "@flotilla/supervisor";
 
 const PUBLIC_MODE = 0o644;
 const SECRET_MODE = 0o600;
+/** Upstream's kubelet can only rotate its certificate if this is a symlink. */
 const CURRENT = "pki/kubelet-client-current.pem";
+const INITIAL = "kubelet-client-initial.pem";
 const CLOUD_MANAGER = "system:cloud-controller-manager";
 const SUPER_ADMIN = "kubernetes-super-admin";
 const FEDERATION = "system:federation";
@@ -81,12 +83,12 @@ export function writeNodeCredentials(input: NodeCredentialsInput, restore: boole
   const kubelet = lazily(() => issueKubelet(cas, { name: node.name, addresses }, env));
   ensureFile(input, join(layout.pki, "ca.crt"), () => cas.ca.cert, PUBLIC_MODE);
   ensureKeyPair(input, join(layout.kubelet, "pki/kubelet"), () => kubelet().serving);
-  // The kubelet rotates the certificate in this file.
-  ensureFile(
-    input,
-    join(layout.kubelet, CURRENT),
-    () => kubelet().client.cert + kubelet().client.key,
-  );
+  if (isMissing(input, join(layout.kubelet, CURRENT))) {
+    const { cert, key } = kubelet().client;
+    replaceFile(join(layout.kubelet, "pki", INITIAL), cert + key, SECRET_MODE);
+    symlinkSync(INITIAL, join(layout.kubelet, CURRENT));
+  }
+
   ensureConf(input, "kube-proxy.conf", "system:kube-proxy");
   ensureConf(input, "dns.conf", "system:kube-dns");
   if (node.role === "control-plane") writeControlPlane(input);

@@ -86,15 +86,12 @@ export function formatKubeletDropIn(context: NodeContext): string {
     : "";
   if (getDistribution(spec).capabilities.ownKubelet) return condition;
 
-  // Upstream's kubeadm leaves the first to the unit, and doesn't know the node's disk.
-  const forKubeadm = [
-    `--bootstrap-kubeconfig=${NODE_PATHS.kubernetes}/bootstrap-kubelet.conf`,
-    evictionFlag(context),
-  ];
+  // Upstream's kubeadm doesn't know the node's disk.
+  const flags = [...(spec.blank ? [evictionFlag(context)] : []), ...SHARED_KERNEL_FLAGS];
   return `${condition}
 # This node shares its kernel and its images, and its container runtime creates the pods' cgroups.
 [Service]
-Environment="KUBELET_NODE_ARGS=${[...(spec.blank ? forKubeadm : []), ...SHARED_KERNEL_FLAGS].join(" ")}"
+Environment="KUBELET_NODE_ARGS=${flags.join(" ")}"
 ExecStart=
 ExecStart=${KUBELET_WRAPPER} /usr/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS $KUBELET_NODE_ARGS $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
 `;

@@ -72,7 +72,7 @@ ExecStart=/usr/bin/kubelet
 Restart=always
 `,
   "/etc/systemd/system/kubelet.service.d/10-kubeadm.conf": `[Service]
-Environment="KUBELET_KUBECONFIG_ARGS=--kubeconfig=${NODE_PATHS.kubernetes}/kubelet.conf"
+Environment="KUBELET_KUBECONFIG_ARGS=--bootstrap-kubeconfig=${NODE_PATHS.kubernetes}/bootstrap-kubelet.conf --kubeconfig=${NODE_PATHS.kubernetes}/kubelet.conf"
 Environment="KUBELET_CONFIG_ARGS=--config=${kubeletConfigFile(NODE_PATHS)}"
 EnvironmentFile=-${NODE_PATHS.kubelet}/${KUBEADM_FLAGS}
 EnvironmentFile=-/etc/default/kubelet

@@ -10,13 +10,20 @@ spec:
   setUp: save_node_files "$worker"
   break: |
     config=$(flotilla ssh $controlPlane "kubeadm kubeconfig user --org system:nodes --client-name system:node:$worker --validity-period 1ms && sleep 1")
-    flotilla ssh $worker "echo '$config' > /etc/kubernetes/kubelet.conf && systemctl restart kubelet"
+    flotilla ssh $worker "
+      current=/var/lib/kubelet/pki/kubelet-client-current.pem
+      echo '$config' | sed -n 's/^ *client-.*-data: //p' | base64 -d > \$current
+      sed -i -E \"s,(client-certificate|client-key)-data: .*,\\1: \$current,\" /etc/kubernetes/kubelet.conf
+      systemctl restart kubelet"
     replace_pinned_pod
   detect: |
-    flotilla ssh $worker "sed -n 's/^ *client-certificate-data: //p' /etc/kubernetes/kubelet.conf | base64 -d | openssl x509 -noout -checkend 0" | grep -q 'will expire'
+    flotilla ssh $worker "sed -n 's/^ *client-certificate: //p' /etc/kubernetes/kubelet.conf | xargs -r openssl x509 -noout -checkend 0 -in" | grep -q 'will expire'
   claims:
-    - says: the API server answered Unauthorized
-      run: kubelet_logs $worker Unauthorized
+    - says: The line before that says why
+      run: kubelet_logs $worker 'part of the existing bootstrap client certificate in /etc/kubernetes/kubelet.conf is expired'
+    - says: The kubelet exits because `bootstrap-kubelet.conf` is missing
+      run: |
+        kubelet_logs $worker 'failed to run Kubelet: unable to load bootstrap kubeconfig: stat /etc/kubernetes/bootstrap-kubelet.conf: no such file or directory'
   solution: |
     config=$(flotilla ssh $controlPlane "kubeadm kubeconfig user --org system:nodes --client-name system:node:$worker")
     flotilla ssh $worker "echo '$config' > /etc/kubernetes/kubelet.conf && systemctl restart kubelet"
@@ -41,15 +48,15 @@ spec:
     title: The kubelet's client certificate has expired
     hints:
       - No new pod starts on {{worker}}. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
-      - The API server doesn't accept the kubelet's credentials. Decode `client-certificate-data` in `/etc/kubernetes/kubelet.conf`, and pipe it into `openssl x509 -noout -subject -dates`.
+      - The kubelet exits because `bootstrap-kubelet.conf` is missing, but a healthy node doesn't need that file. The line before that says why this one does.
       - On a control plane node, `kubeadm kubeconfig user --org system:nodes --client-name system:node:{{worker}}` prints a new kubeconfig.
     explanation: |
-      The client certificate in `kubelet.conf` had expired, so the API server answered Unauthorized. With kubeadm, kubelets rotate it in time, unless the node is off or rotation fails. `kubeadm certs renew` doesn't cover it. The new one must be for the user `system:node:{{worker}}` in the group `system:nodes`: with `admin.conf` instead, whoever takes over the node owns the cluster.
+      The client certificate that `kubelet.conf` names, `/var/lib/kubelet/pki/kubelet-client-current.pem`, had expired. So the kubelet looked for a bootstrap token to request a new one, but a node only has that while it joins. With kubeadm, kubelets rotate their certificate in time, unless the node is off or rotation fails. `kubeadm certs renew` doesn't cover it. The new one must be for the user `system:node:{{worker}}` in the group `system:nodes`: with `admin.conf` instead, whoever takes over the node owns the cluster.
   es:
     title: El certificado de cliente del kubelet ha caducado
     hints:
       - En {{worker}} no arranca ningún pod nuevo. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
-      - El servidor de la API no acepta las credenciales del kubelet. Decodifica `client-certificate-data` de `/etc/kubernetes/kubelet.conf` y pásalo a `openssl x509 -noout -subject -dates`.
+      - El kubelet termina porque falta `bootstrap-kubelet.conf`, pero un nodo sano no necesita ese archivo. La línea anterior dice por qué este sí.
       - En un nodo del plano de control, `kubeadm kubeconfig user --org system:nodes --client-name system:node:{{worker}}` imprime un kubeconfig nuevo.
     explanation: |
-      El certificado de cliente de `kubelet.conf` había caducado, así que el servidor de la API respondía Unauthorized. Con kubeadm, los kubelets lo rotan a tiempo, salvo que el nodo esté apagado o la rotación falle. `kubeadm certs renew` no lo incluye. El nuevo debe ser para el usuario `system:node:{{worker}}` del grupo `system:nodes`: con `admin.conf` en su lugar, quien se apodere del nodo controla el clúster.
+      El certificado de cliente que nombra `kubelet.conf`, `/var/lib/kubelet/pki/kubelet-client-current.pem`, había caducado. Por eso el kubelet buscó un token de arranque para pedir uno nuevo, pero un nodo solo lo tiene mientras se une. Con kubeadm, los kubelets rotan su certificado a tiempo, salvo que el nodo esté apagado o la rotación falle. `kubeadm certs renew` no lo incluye. El nuevo debe ser para el usuario `system:node:{{worker}}` del grupo `system:nodes`: con `admin.conf` en su lugar, quien se apodere del nodo controla el clúster.

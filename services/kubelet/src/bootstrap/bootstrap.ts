@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type CertificateSigningRequest, CertificateSigningRequests } from "@flotilla/api";
@@ -32,8 +31,8 @@ export interface BootstrapDeps {
 
 /**
  * Obtains the kubelet's client certificate (TLS bootstrapping). Creates a CSR using the bootstrap
- * token, waits until it is signed, and writes a kubeconfig that uses the certificate. Does nothing
- * if the kubeconfig exists, and retries until the API server responds.
+ * token, waits until it is signed, and writes a kubeconfig that uses the certificate. Retries
+ * until the API server responds.
  */
 export async function bootstrap(
   deps: BootstrapDeps,
@@ -42,7 +41,6 @@ export async function bootstrap(
   nodeName: string,
   signal: AbortSignal,
 ): Promise<void> {
-  if (existsSync(paths.kubeconfig)) return;
   const client = deps.connect(config);
   try {
     const key = await ensureKey(paths.certDirectory, nodeName);
@@ -141,7 +139,7 @@ async function writeKubeconfig(
   key: string,
 ): Promise<void> {
   const pem = certificateFile(paths.certDirectory);
-  await writeFile(pem, `${cert}${key}`, { mode: 0o600 });
+  replaceFile(pem, `${cert}${key}`, 0o600);
   const text = kubeconfigYaml({
     clusterName: "default-cluster",
     server: config.server,

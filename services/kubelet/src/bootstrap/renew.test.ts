@@ -32,7 +32,6 @@ test("the certificate is rotated in the last third of its lifetime, with retries
   const deps = { clock, random, log: silentLogger };
   const own = { directory, nodeName: "w1" };
   const { signal } = new AbortController();
-  assert.equal(await renewCertificate(deps, api, own, signal), false, "there is nothing to renew");
 
   const first = createCsr({ commonName: "system:node:w1", organizations: ["system:nodes"] });
   writeFileSync(certificateFile(directory), `${sign(first.csr)}${first.key}`);
@@ -69,6 +68,13 @@ test("the certificate is rotated in the last third of its lifetime, with retries
   });
   assert.equal(await done, true);
   assert.ok(readFileSync(certificateFile(directory), "utf8").startsWith(cert));
+
+  rmSync(certificateFile(directory));
+  const replaced = renewCertificate(deps, api, own, signal);
+  await clock.advanceAsync(0);
+  assert.equal(api.all(CertificateSigningRequests).length, 3, "a missing one is requested at once");
+  await respond(3, (csr) => ({ certificate: Buffer.from(sign(csr)).toString("base64") }));
+  assert.equal(await replaced, true);
 });
 
 test("a renewal that became due while the host slept begins within a minute", async (t) => {

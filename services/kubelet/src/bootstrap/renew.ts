@@ -24,8 +24,7 @@ interface RenewalConfig {
 /**
  * Rotates one of the kubelet's certificates after 70 to 90% of its lifetime, as upstream does. The
  * jitter spreads the CSRs of nodes that joined together. Resolves to true once the new certificate
- * is written; the kubelet must restart to use it. Resolves to false immediately if there is no
- * client certificate to rotate. A missing serving certificate is requested at once.
+ * is written; the kubelet must restart to use it. A missing certificate is requested at once.
  */
 export async function renewCertificate(
   deps: { clock: Clock; random: Random; log: Logger; onFailure?: () => void },
@@ -37,7 +36,6 @@ export async function renewCertificate(
   const use = servingHosts ? "server" : "client";
   const file = certificateFile(directory, use);
   const current = existsSync(file) ? new X509Certificate(readFileSync(file)) : undefined;
-  if (!current && use === "client") return false;
 
   const [fromMs, toMs] = current
     ? [Date.parse(current.validFrom), Date.parse(current.validTo)]
