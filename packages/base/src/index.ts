@@ -11,6 +11,7 @@ export * from "./dns-failure.ts";
 export * from "./duration.ts";
 export { editDistance } from "./edit-distance.ts";
 export * from "./error-codes.ts";
+export { FatalError } from "./fatal-error.ts";
 export * from "./go-errors.ts";
 export { groupBy } from "./group-by.ts";
 export * from "./ip.ts";

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, type Random, untilAborted } from "@flotilla/base";
+import { type Clock, FatalError, type Logger, type Random, untilAborted } from "@flotilla/base";
 import {
   type ApiClient,
   createEventRecorder,
@@ -127,7 +127,7 @@ export class Manager {
     const stopping = new AbortController();
     const running = this.run(stopping.signal, election);
     void running.then((result) => {
-      if (result === "lost") throw new Error("leaderelection lost");
+      if (result === "lost") throw new FatalError("leaderelection lost");
     });
     return {
       stop: async () => {

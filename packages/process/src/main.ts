@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import {
   CLUSTER_STARTING_ENV,
   type Clock,
+  FatalError,
   GIT_VERSION,
   type Logger,
   type Random,
@@ -90,7 +91,8 @@ export async function runMain<const S extends FlagSpecs>(
   tuneLargeHeap();
 
   const crash = (error: unknown) => {
-    log.error("crashed", { error, stack: error instanceof Error ? error.stack : undefined });
+    if (error instanceof FatalError) log.error(error.message);
+    else log.error("crashed", { error, stack: error instanceof Error ? error.stack : undefined });
     process.exit(1);
   };
   process.on("uncaughtException", crash);

@@ -1,7 +1,10 @@
 import { readFileSync } from "node:fs";
 import os from "node:os";
-import { uuid } from "@flotilla/base";
+import { isApiError, ServiceAccounts } from "@flotilla/api";
+import { FatalError, uuid } from "@flotilla/base";
 import {
+  type AccountClients,
+  type ApiClient,
   configureComponent,
   connectDelegatedAuth,
   createAccountClients,
@@ -55,8 +58,9 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
     ? createAccountClients(clientDeps, access, "kube-system", client)
     : undefined;
 
+  const accessOf = accounts && exitIfForbidden(accounts, client);
   const { manager, registry } = createControllerManager(
-    { ...deps, client, readPath: reader.read, accessOf: accounts?.of },
+    { ...deps, client, readPath: reader.read, accessOf },
     buildManagerConfig(flags, readFile),
   );
   clientMetrics.register(registry);
@@ -96,6 +100,25 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
       client.close();
       reader.close();
     },
+  };
+}
+
+/**
+ * As upstream, a new leader exits if it may not read its first controller's account, so that another
+ * can take over. Other errors don't matter, because tokens are requested when they are needed.
+ */
+function exitIfForbidden(accounts: AccountClients, client: ApiClient): AccountClients["of"] {
+  const check = (name: string) =>
+    client.get(ServiceAccounts, name, { namespace: "kube-system" }).catch((error) => {
+      if (isApiError(error) && error.code === 403)
+        throw new FatalError(error.message, { cause: error });
+    });
+
+  let isFirst = true;
+  return (name) => {
+    if (isFirst) void check(name);
+    isFirst = false;
+    return accounts.of(name);
   };
 }
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import os from "node:os";
-import { uuid } from "@flotilla/base";
+import { FatalError, uuid } from "@flotilla/base";
 import {
   API_FAILOVER_FLAG,
   configureComponent,
@@ -202,7 +202,7 @@ async function campaign(
   signal: AbortSignal,
   lead: (term: AbortSignal) => void,
 ): Promise<void> {
-  if ((await elector.run(signal, lead)) === "lost") throw new Error("leaderelection lost");
+  if ((await elector.run(signal, lead)) === "lost") throw new FatalError("leaderelection lost");
 }
 
 function servingPair(certFile: string, keyFile: string, { clock, random }: BaseDeps): KeyPair {

@@ -21,9 +21,10 @@ spec:
       run: component_logs kube-controller-manager '[Ss]uccessfully acquired lease'
     - says: Which user does its log name
       run: |
-        component_logs kube-controller-manager 'is forbidden: User .*system:kube-scheduler.* cannot'
-    - says: such as listing Deployments
-      run: is_denied list deployments --all-namespaces --as=system:kube-scheduler
+        component_logs kube-controller-manager 'serviceaccounts .* is forbidden: User .*system:kube-scheduler.* cannot get'
+    - says: and exited
+      run: |
+        shows 'Exit Code: +(1|255)$' kubectl describe pods -n kube-system -l component=kube-controller-manager
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node '
@@ -31,6 +32,8 @@ spec:
         export CONTAINER_RUNTIME_ENDPOINT=unix:///run/cri.sock
         crictl ps -q --name kube-controller-manager | xargs -r crictl stop'
     done
+  # The kubelet's backoff, and then the old Lease, have to expire.
+  recoverySeconds: 150
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components
@@ -55,7 +58,7 @@ spec:
       - The controller manager's requests are forbidden. Which user does its log name, and which one does the ClusterRoleBinding `system:kube-controller-manager` expect?
       - "`kubeadm kubeconfig user --client-name NAME` prints a new kubeconfig."
     explanation: |
-      `controller-manager.conf` had been overwritten with a copy of `scheduler.conf`. The common name of a client certificate is the user's name, so the controller manager acted as `system:kube-scheduler`, which may take Leases in `kube-system`. So it became the leader, but RBAC denied it most of what its controllers need, such as listing Deployments. Renewing keeps the name, so it needs a new certificate for `system:kube-controller-manager`.
+      `controller-manager.conf` had been overwritten with a copy of `scheduler.conf`. The common name of a client certificate is the user's name, so the controller manager acted as `system:kube-scheduler`, which may take Leases in `kube-system`. So it became the leader, and exited when RBAC denied it the ServiceAccounts of its controllers. Renewing keeps the name, so it needs a new certificate for `system:kube-controller-manager`.
   es:
     title: El kubeconfig del controller manager tiene las credenciales del planificador
     hints:
@@ -63,4 +66,4 @@ spec:
       - Las peticiones del controller manager están prohibidas. ¿Qué usuario nombra su log, y cuál espera el ClusterRoleBinding `system:kube-controller-manager`?
       - "`kubeadm kubeconfig user --client-name NOMBRE` imprime un kubeconfig nuevo."
     explanation: |
-      `controller-manager.conf` se había sobrescrito con una copia de `scheduler.conf`. El nombre común de un certificado de cliente es el nombre del usuario, así que el controller manager actuaba como `system:kube-scheduler`, que puede tomar Leases en `kube-system`. Así que llegó a ser el líder, pero RBAC le negaba casi todo lo que necesitan sus controladores, como listar los Deployments. Renovar conserva el nombre, por lo que necesita un certificado nuevo para `system:kube-controller-manager`.
+      `controller-manager.conf` se había sobrescrito con una copia de `scheduler.conf`. El nombre común de un certificado de cliente es el nombre del usuario, así que el controller manager actuaba como `system:kube-scheduler`, que puede tomar Leases en `kube-system`. Así que llegó a ser el líder, y terminó cuando RBAC le negó las ServiceAccounts de sus controladores. Renovar conserva el nombre, por lo que necesita un certificado nuevo para `system:kube-controller-manager`.
