@@ -8,6 +8,7 @@ import {
   type SecureContext,
   type TLSSocket,
 } from "node:tls";
+import { toGoMessage } from "@flotilla/base";
 import type { Dial } from "./dial.ts";
 import { ImageError, TransientError } from "./errors.ts";
 import type { TlsOptions } from "./registries.ts";
@@ -46,7 +47,7 @@ export async function send(
 
   const failed = (error: Error) =>
     new TransientError(
-      `failed to do request: ${method === "GET" ? "Get" : "Post"} "${url.origin}${url.pathname}": ${error.message || (error as NodeJS.ErrnoException).code}`,
+      `failed to do request: ${method === "GET" ? "Get" : "Post"} "${url.origin}${url.pathname}": ${toGoMessage(error.message) || (error as NodeJS.ErrnoException).code}`,
     );
 
   let socket: Duplex;

@@ -12,14 +12,14 @@ spec:
     back_up_etcd
     on_control_planes 'mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes'
     wait_until_stopped etcd
-    on_etcd_data 'for file in $data/member/*/*; do dd if=/dev/zero of=$file bs=64 count=1 conv=notrunc; done'
+    on_etcd_data 'for file in $data/member/*/*; do dd if=/dev/zero of=$file bs=8k count=1 conv=notrunc; done'
     on_control_planes 'mv /etc/kubernetes/etcd.yaml /etc/kubernetes/manifests'
   detect: |
     ! flotilla ssh $controlPlane 'etcdctl --command-timeout=8s alarm list'
   claims:
     - says: No etcd member can read its data directory
       run: |
-        component_logs etcd 'state is corrupt|invalid database'
+        component_logs etcd 'failed to open database.*invalid database'
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node '

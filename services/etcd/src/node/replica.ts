@@ -420,7 +420,9 @@ export class Replica {
   private detectLeaderChange(): void {
     const { node, deps } = this;
     this.trace.observe();
-    this.roles.record(node.role, node.term, deps.clock);
+    // People search for this line of etcd's when a member has no leader.
+    if (this.roles.record(node.role, node.term, deps.clock))
+      deps.log.info(`${this.self.toString(16)} became ${node.role} at term ${node.term}`);
 
     const leads = node.role === "leader";
     if (leads !== this.leads) {

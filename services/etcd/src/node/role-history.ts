@@ -15,9 +15,12 @@ const MAX_CHANGES = 32;
 export class RoleHistory {
   readonly changes: RoleChange[] = [];
 
-  record(role: string, term: number, clock: Clock): void {
-    if (this.changes.at(-1)?.role === role) return;
+  /** Returns whether the role has changed. */
+  record(role: string, term: number, clock: Clock): boolean {
+    if (this.changes.at(-1)?.role === role) return false;
+
     this.changes.push({ role, term, atMs: clock.now() });
     if (this.changes.length > MAX_CHANGES) this.changes.shift();
+    return true;
   }
 }

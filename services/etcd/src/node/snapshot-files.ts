@@ -21,7 +21,8 @@ export class CorruptSnapshotError extends Error {
 
   constructor(file: string, what: string) {
     super(
-      `${file}: ${what}. This member's state is corrupt; remove the member from the cluster, wipe its data directory and add it again.`,
+      `failed to open database: invalid database: ${file}: ${what}. If the cluster has a quorum, remove the member, ` +
+        "wipe its data directory and add it again. Otherwise, restore a backup.",
     );
   }
 }

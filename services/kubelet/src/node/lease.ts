@@ -33,7 +33,9 @@ export async function runLease(
       lease = undefined;
       if (!isConflict(error) && deps.clock.monotonic() - loggedMs >= LOG_INTERVAL_MS) {
         loggedMs = deps.clock.monotonic();
-        deps.log.warn("could not renew the node lease", { error: (error as Error).message });
+        deps.log.warn("Failed to ensure lease exists, will retry", {
+          error: (error as Error).message,
+        });
       }
       await sleep(deps.clock, backoffMs ?? RETRY_MS, signal);
       backoffMs &&= Math.min(2 * backoffMs, MAX_BACKOFF_MS);
