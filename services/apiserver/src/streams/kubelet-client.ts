@@ -1,7 +1,7 @@
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { Agent, request as httpsRequest } from "node:https";
 import type { Duplex } from "node:stream";
-import { type ApiError, apiError, type Node } from "@flotilla/api";
+import { type ApiError, apiError, errorWithoutReason, type Node } from "@flotilla/api";
 import { toGoMessage } from "@flotilla/base";
 import type { TlsFiles } from "@flotilla/rpc";
 import { passUpgrade } from "@flotilla/streaming";
@@ -201,8 +201,7 @@ const portOf = (node: Node | undefined): number =>
  */
 function unreachable(request: ClientRequest, error: Error): ApiError {
   const verb = request.method === "GET" ? "Get" : "Post";
-  return apiError(
-    "InternalError",
+  return errorWithoutReason(
     `${verb} "https://${request.getHeader("host")}${request.path}": ${toGoMessage(error.message)}`,
   );
 }
