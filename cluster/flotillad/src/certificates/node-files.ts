@@ -83,12 +83,7 @@ export function writeNodeCredentials(input: NodeCredentialsInput, restore: boole
   const kubelet = lazily(() => issueKubelet(cas, { name: node.name, addresses }, env));
   ensureFile(input, join(layout.pki, "ca.crt"), () => cas.ca.cert, PUBLIC_MODE);
   ensureKeyPair(input, join(layout.kubelet, "pki/kubelet"), () => kubelet().serving);
-  if (isMissing(input, join(layout.kubelet, CURRENT))) {
-    const { cert, key } = kubelet().client;
-    replaceFile(join(layout.kubelet, "pki", INITIAL), cert + key, SECRET_MODE);
-    symlinkSync(INITIAL, join(layout.kubelet, CURRENT));
-  }
-
+  ensureKubeletClient(input, () => kubelet().client);
   ensureConf(input, "kube-proxy.conf", "system:kube-proxy");
   ensureConf(input, "dns.conf", "system:kube-dns");
   if (node.role === "control-plane") writeControlPlane(input);
@@ -149,6 +144,17 @@ function ensureFile(
   mode = SECRET_MODE,
 ): void {
   if (isMissing(input, file)) replaceFile(file, getText(), mode);
+}
+
+function ensureKubeletClient(input: NodeCredentialsInput, getPair: () => KeyPair): void {
+  const link = join(input.layout.kubelet, CURRENT);
+  const file = join(dirname(link), INITIAL);
+  if (isMissing(input, link)) symlinkSync(INITIAL, link);
+  else if (!isMissing(input, file)) return;
+
+  // This also syncs the link's directory.
+  const { cert, key } = getPair();
+  replaceFile(file, cert + key, SECRET_MODE);
 }
 
 function ensureKeyPair(input: NodeCredentialsInput, base: string, getPair: () => KeyPair): void {

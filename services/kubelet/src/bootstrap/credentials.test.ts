@@ -66,4 +66,7 @@ test("the rotated certificate takes precedence over the kubeconfig's until it ex
 
   deps.clock.advance(2 * DAY_MS);
   assert.equal(withRotatedCertificate(deps, config, "/pki"), config);
+
+  files.set(certificateFile("/pki"), "");
+  assert.throws(() => withRotatedCertificate(deps, config, "/pki"), /kubelet-client-current.pem/);
 });

@@ -54,14 +54,20 @@ function isKubeconfigValid({ clock, log, readFile }: CredentialDeps, path: strin
 /**
  * A kubelet that rotates its certificate uses the one in `directory`, whatever its kubeconfig says.
  * The kubeconfig's only serves to replace one that is missing or has expired.
+ * @throws Error if it is corrupt
  */
 export function withRotatedCertificate(
   { clock, readFile }: CredentialDeps,
   config: ClientConfig,
   directory: string,
 ): ClientConfig {
-  const pem = unlessErrorCode(["ENOENT"], () => readFile(certificateFile(directory)));
-  if (pem === undefined || readExpiry(pem).getTime() < clock.now()) return config;
+  const file = certificateFile(directory);
+  const pem = unlessErrorCode(["ENOENT"], () => readFile(file));
+  try {
+    if (pem === undefined || readExpiry(pem).getTime() < clock.now()) return config;
+  } catch (error) {
+    throw new Error(`could not convert data from "${file}" into cert/key pair`, { cause: error });
+  }
 
   return { ...config, tls: { ...config.tls, cert: pem, key: pem } };
 }
