@@ -115,14 +115,15 @@ test("renew all only changes the credentials in a kubeconfig, and reports what i
 
 test("a configuration file sets the validity, and a bad one changes nothing", async () => {
   const { kubeadm, files } = controlPlane(1);
-  const renewFor = async (period: string) => {
+  const renewFor = async (period: string, head = "apiVersion: kubeadm.k8s.io/v1beta4\n") => {
     files.set(
       "config.yaml",
-      `kind: InitConfiguration\n---\nkind: ClusterConfiguration\ncertificateValidityPeriod: ${period}\n`,
+      `${head}kind: InitConfiguration\n---\n${head}kind: ClusterConfiguration\ncertificateValidityPeriod: ${period}\n`,
     );
     return (await kubeadm("certs renew apiserver --config config.yaml")).code;
   };
   assert.deepEqual([await renewFor("48h"), await renewFor("soon")], [0, 1]);
+  assert.equal(await renewFor("96h", ""), 1);
   assert.match((await kubeadm("certs check-expiration")).text, /^apiserver .* 2d /m);
 });
 

@@ -82,6 +82,12 @@ function configuredValidityMs(deps: CredentialDeps, path: string): number | unde
   );
   if (!config || config.errors.length > 0)
     throw new Error(`"${path}" has no valid ClusterConfiguration`);
+  if (!config.get("apiVersion")) {
+    throw new Error(
+      "invalid configuration for GroupVersionKind /, Kind=ClusterConfiguration: kind and apiVersion is mandatory information that must be specified",
+    );
+  }
+
   const period = config.get("certificateValidityPeriod");
   return period === undefined ? undefined : parsePeriodMs(String(period));
 }

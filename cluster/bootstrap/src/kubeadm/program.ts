@@ -42,6 +42,12 @@ export function createKubeadm(deps: CommandDeps, node: KubeadmNode): Command {
 
   return program.hook("preAction", (_, command) => {
     if (spec.blank || !FOR_BLANK_NODES.includes(command.name())) return;
+
+    if (/^phase (certs|kubeconfig)\b/.test(command.args.join(" "))) {
+      throw new Error(
+        "this phase is not supported here. To repair credentials, use 'kubeadm certs renew NAME', or 'kubeadm kubeconfig user --client-name USER > FILE'",
+      );
+    }
     throw new Error(
       `Flotilla has set up this node, and would undo 'kubeadm ${command.name()}'. To build a cluster with kubeadm, create nodes with: flotilla up --blank`,
     );
