@@ -85,7 +85,7 @@ const EN = {
   noSnapshot: (reason: string) =>
     `No snapshot was saved (${reason}). Scripts will revert the drill, but not your own changes.`,
   filesReverted: (node: string, command: string) =>
-    `Reverted the configuration files of ${node}. Bring them back, with any cause that is still in them, with: ${command}`,
+    `Reverted the configuration files of ${node}. If you need them as the drill left them, run: ${command}`,
   restoring: (why: string) =>
     `The scripts could not repair the cluster (${why}), so it needs the snapshot from before the drill.`,
   undoSaved: (command: string) => `Saved what the restore replaces. Bring it back with: ${command}`,
@@ -212,7 +212,7 @@ const ES: Messages = {
   noSnapshot: (reason) =>
     `No se ha guardado ningún snapshot (${reason}). Los scripts revertirán el simulacro, pero no tus cambios.`,
   filesReverted: (node, command) =>
-    `Se han revertido los archivos de configuración de ${node}. Recupéralos, con las causas que aún contengan, con: ${command}`,
+    `Se han revertido los archivos de configuración de ${node}. Si los necesitas como los dejó el simulacro, ejecuta: ${command}`,
   restoring: (why) =>
     `Los scripts no han podido reparar el clúster (${why}), así que hace falta el snapshot anterior al simulacro.`,
   undoSaved: (command) =>

@@ -384,6 +384,12 @@ describe("inventories", () => {
     );
   });
 
+  test("what is left in a terminating namespace needn't be kept", () => {
+    const namespaces = [{ metadata: { name: "lab", deletionTimestamp: "2026-01-01T00:00:00Z" } }];
+    const before = of({ namespaces, secrets: [object("a", "lab"), object("a", "shop")] });
+    assert.deepEqual(deletedSince(before, of({})), ["secrets/a -n shop"]);
+  });
+
   test("binding a sweeping role, and widening a bound one, both promote its subjects", () => {
     const before = of({ roles: [role(["get"])], rolebindings: [binding("Role", "reader")] });
     assert.deepEqual(

@@ -104,6 +104,11 @@ const namespaceIn = (key: string): string | undefined => / -n (\S+)$/.exec(key)?
 
 /** @param lists the objects of each resource in INVENTORIED, by its plural name */
 export function buildInventory(lists: ReadonlyMap<string, readonly KubeObject[]>): Inventory {
+  // Such as that of a lab which has just ended. Its objects disappear whatever a learner does.
+  const terminating = (lists.get(Namespaces.resource) ?? [])
+    .filter(({ metadata }) => metadata.deletionTimestamp)
+    .map(({ metadata }) => metadata.name);
+
   const objects = new Map<string, KubeObject>();
   for (const [resource, items] of lists) {
     for (const object of items) {
@@ -111,9 +116,11 @@ export function buildInventory(lists: ReadonlyMap<string, readonly KubeObject[]>
       const key = keyOf(resource, name, namespace);
       const isManagedPod =
         resource === Pods.resource && (ownerReferences.length > 0 || HELPER_POD.test(key));
-      if (!isManagedPod && !deletionTimestamp) objects.set(key, object);
+      if (!isManagedPod && !deletionTimestamp && !terminating.includes(namespace))
+        objects.set(key, object);
     }
   }
+
   const bindings = [RoleBindings, ClusterRoleBindings].flatMap(
     ({ resource }) => lists.get(resource) ?? [],
   ) as ClusterRoleBinding[];

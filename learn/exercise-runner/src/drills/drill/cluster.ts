@@ -58,20 +58,19 @@ async function list(
 }
 
 /**
- * Retries briefly, because an API server may just be restarting.
+ * Retries, because an API server may just be restarting.
  * @throws DrillError if the API is unavailable
  */
-export function takeInventory(lab: LabEnvironment): Promise<Inventory> {
-  return retry(
-    lab.deps.clock,
-    { timeoutMs: RETRY_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS },
-    async () => {
-      const lists = await Promise.all(
-        INVENTORIED.map(async (type) => [type.resource, await list(lab, type)] as const),
-      );
-      return buildInventory(new Map(lists));
-    },
-  ).catch((error: Error) => {
+export function takeInventory(
+  lab: LabEnvironment,
+  timeoutMs = RETRY_TIMEOUT_MS,
+): Promise<Inventory> {
+  return retry(lab.deps.clock, { timeoutMs, intervalMs: POLL_INTERVAL_MS }, async () => {
+    const lists = await Promise.all(
+      INVENTORIED.map(async (type) => [type.resource, await list(lab, type)] as const),
+    );
+    return buildInventory(new Map(lists));
+  }).catch((error: Error) => {
     throw new DrillError((messages) => messages.apiUnavailable(error.message), { cause: error });
   });
 }

@@ -8,6 +8,7 @@ import {
   type Fixture,
   fillText,
   type Inventory,
+  isTask,
   type Localized,
   promotedSince,
   type Stage,
@@ -96,12 +97,22 @@ export async function grade(
     return runChecks("restart", getHealthChecks(drill), getRecoveryTimeout(drill));
   };
 
+  // A repaired control plane serves again while some of its components are still in their backoff.
+  const isRecovering = async (owner: Bound<Fixture>): Promise<boolean> => {
+    const cause = drill.causes.find((each) => each === owner);
+    if (cause?.layer !== "control-plane" || isTask(cause)) return false;
+    return !(await scripts.attempt(cause, cause.detect)).passed;
+  };
+
   const safeguards = async (): Promise<Finding[]> => {
-    const checks = fixtures.toReversed().flatMap((owner) => owned(owner, owner.safeguards));
-    return [
-      ...(await runChecks("safeguards", checks, SAFEGUARD_TIMEOUT_MS)),
-      ...compare(healthy, await takeInventory(env.lab)),
-    ];
+    const recoveryMs = getRecoveryTimeout(drill);
+    const findings = await Promise.all(
+      fixtures.toReversed().map(async (owner) => {
+        const timeoutMs = (await isRecovering(owner)) ? recoveryMs : SAFEGUARD_TIMEOUT_MS;
+        return runChecks("safeguards", owned(owner, owner.safeguards), timeoutMs);
+      }),
+    );
+    return [...findings.flat(), ...compare(healthy, await takeInventory(env.lab, recoveryMs))];
   };
 
   const findings: Finding[] = [];
