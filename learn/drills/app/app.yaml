@@ -18,11 +18,15 @@ spec:
     en: |
       The shop runs in the namespace `{{namespace}}`. `{{web}}` calls `{{api}}` (the checkout, with two replicas), which reads the orders from `{{db}}`. To load the page: `kubectl get --raw /api/v1/namespaces/{{namespace}}/services/{{web}}:http/proxy/`
 
-      Keep the orders. You may correct probes, limits, quotas, policies and permissions, but don't remove them or open them wider than the shop needs. Components must find each other by Service name, and the scheduler must place them on workers.
+      To test a connection from a pod, use `timeout 3 wget -qO- URL`: the image's wget may crash with `-T`.
+
+      Keep the orders. You may correct probes, limits, quotas, policies and permissions, but don't remove them or open them wider than the shop needs. Its components must find each other by Service name, and the scheduler must place them on workers.
     es: |
       La tienda se ejecuta en el namespace `{{namespace}}`. `{{web}}` llama a `{{api}}` (el proceso de compra, con dos réplicas), que lee los pedidos de `{{db}}`. Para cargar la página: `kubectl get --raw /api/v1/namespaces/{{namespace}}/services/{{web}}:http/proxy/`
 
-      Conserva los pedidos. Puedes corregir sondas, límites, cuotas, políticas y permisos, pero no los elimines ni los abras más de lo que la tienda necesita. Los componentes deben encontrarse por el nombre de su Service, y el planificador debe colocarlos en workers.
+      Para probar una conexión desde un pod, usa `timeout 3 wget -qO- URL`: el wget de la imagen puede fallar con `-T`.
+
+      Conserva los pedidos. Puedes corregir sondas, límites, cuotas, políticas y permisos, pero no los elimines ni los abras más de lo que la tienda necesita. Sus componentes deben encontrarse por el nombre de su Service, y el planificador debe colocarlos en workers.
   # `kubectl apply` would record the healthy state in annotations, from which every drill could be undone blindly.
   setUp: |
     kubectl label namespace $namespace team=$team pod-security.kubernetes.io/enforce=baseline
@@ -37,7 +41,9 @@ spec:
   # can't change a cause.
   hideAges: |
     kubectl get serviceaccount/deployer secrets/$db-credentials configmaps/$api-env configmaps/$api-settings -o yaml | kubectl replace --force -f -
-    kubectl get rolebindings,roles,poddisruptionbudgets,networkpolicies,services -o yaml | kubectl replace --force -f -
+    kubectl get rolebindings,roles,poddisruptionbudgets,networkpolicies -o yaml | kubectl replace --force -f -
+    # A Service that a cause has added must stay: a container that restarts without it would recover.
+    kubectl get services $web $api $db -o yaml | kubectl replace --force -f -
     for decoy in $decoys; do
       case " $touched " in *" $decoy "* | *" pod-creation "*) continue ;; esac
       renew_component $decoy
@@ -45,7 +51,7 @@ spec:
   hideFileTimes: |
     on_nodes "$controlPlanes $workers" '
       date=$(date -R -r /etc/kubernetes/pki/ca.crt)
-      find /etc/kubernetes /etc/cni/net.d /etc/default/kubelet /var/lib/kubelet/config.yaml -exec touch -c -h -d "$date" {} +'
+      find /etc/kubernetes /etc/cni/net.d /etc/default/kubelet /var/lib/kubelet/config.yaml /var/lib/kubelet/pki -exec touch -c -h -d "$date" {} +'
   checks:
     - run: page | grep -q "Checkout is open"
       en: The shop's page loads

@@ -94,7 +94,8 @@ report_runs() {
   # If the CronJob owned this Job, it would report it in an event and in its status, which would mislead the learner.
   kubectl create job report-check --from=cronjob/report --dry-run=client -o yaml | sed '/^  ownerReferences:/,/^    uid:/d' | kubectl create -f -
   job_status=0
-  kubectl wait job/report-check --for=condition=Complete --timeout=7s || job_status=1
+  # With upstream's kubelet and controllers, a Job with a sidecar takes more than 7 s.
+  kubectl wait job/report-check --for=condition=Complete --timeout=12s || job_status=1
   kubectl delete job report-check
   return $job_status
 }

@@ -86,7 +86,7 @@ control_plane_runs() {
 
 # expire_certificate NAME: replaces one of kubeadm's certificates with an expired one, on each control plane node.
 expire_certificate() {
-  on_control_planes "printf 'kind: ClusterConfiguration\ncertificateValidityPeriod: 1ms\n' > /run/kubeadm.yaml
+  on_control_planes "printf 'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\ncertificateValidityPeriod: 1ms\n' > /run/kubeadm.yaml
     kubeadm certs renew $1 --config /run/kubeadm.yaml
     rm /run/kubeadm.yaml"
   sleep 1
@@ -121,6 +121,15 @@ replace_pinned_pod() { kubectl delete pods -l "app=$pinned" --force --grace-peri
 # Lets the scheduler choose any node for the pinned pod.
 unpin_pod() { kubectl patch deployment "$pinned" --type=json -p '[{"op":"remove","path":"/spec/template/spec/nodeSelector"}]'; }
 
+# in_ipam_directory SCRIPT: runs a script on the worker, where the IPAM plugin keeps its files: below the `dataDir` of the
+# CNI configuration, or else below /var/lib/cni/networks.
+in_ipam_directory() {
+  on_nodes "$worker" '
+    directory=$(sed -n "s/.*\"dataDir\": *\"\([^\"]*\)\".*/\1/p" /etc/cni/net.d/*flotilla*)
+    cd "${directory:-/var/lib/cni/networks}/flotilla"
+    '"$1"
+}
+
 # restart_kubelets NODES: runs `systemctl restart kubelet` on each node, and waits until the API server reaches it again.
 restart_kubelets() {
   on_nodes "$1" 'systemctl restart kubelet'
@@ -139,7 +148,7 @@ wait_for_kubelets() {
 save_node_files() {
   on_nodes "$1" '
     umask 077
-    tar -czf /run/.flotilla-state -C / etc/kubernetes etc/cni/net.d etc/default/kubelet var/lib/kubelet/config.yaml'
+    tar -czf /run/.flotilla-state -C / etc/kubernetes etc/cni/net.d etc/default/kubelet var/lib/kubelet/config.yaml var/lib/kubelet/pki'
 }
 
 # restore_node_files NODES: reverts what a cause and the learner have changed in those files, and restarts the components that read them.
@@ -153,7 +162,7 @@ restore_node_files() {
     tar -xzpf /run/.flotilla-state -C $saved
     cd /
     changed=
-    for path in etc/kubernetes etc/cni/net.d etc/default/kubelet var/lib/kubelet/config.yaml; do
+    for path in etc/kubernetes etc/cni/net.d etc/default/kubelet var/lib/kubelet/config.yaml var/lib/kubelet/pki; do
       if [ -e $path ] && ! diff -rq $saved/$path $path >/dev/null 2>&1; then changed="$changed $path"; fi
     done
     if [ -n "$changed" ]; then
@@ -164,10 +173,10 @@ restore_node_files() {
     find etc/kubernetes etc/cni/net.d -depth | while read -r file; do [ -e "$saved/$file" ] || rm -rf "$file"; done
     # The controller manager exits at each outage of the API. Restarting the kubelet keeps its backoff from growing from drill to drill.
     if [ -e $saved/etc/kubernetes/manifests/kube-controller-manager.yaml ]; then stale="|kubelet"; else stale=; fi
-    for file in $(cd $saved && find * -type f); do
+    for file in $(cd $saved && find * -type f && find * -type l); do
       if cmp -s $saved/$file $file; then continue; fi
       mkdir -p ${file%/*}
-      cp -p $saved/$file .restored
+      cp -Pp $saved/$file .restored
       mv .restored $file
       case $file in
         */manifests/* | */pki/apiserver.*) ;;

@@ -40,8 +40,10 @@ END
 recreate_pods() { kubectl delete pods -l "app=$1" --grace-period=1; }
 
 # pods_of WORKLOAD: prints the names of its running pods, whichever labels the learner has given them.
+# Terminating ones don't count: they outlast a rollout by their grace period.
 pods_of() {
-  kubectl get pods -l "$(field "$1" '{.spec.selector.matchLabels}' | tr -d '{}"' | tr : =)" --field-selector status.phase=Running -o name
+  kubectl get pods -l "$(field "$1" '{.spec.selector.matchLabels}' | tr -d '{}"' | tr : =)" --field-selector status.phase=Running \
+    -o 'jsonpath={range .items[*]}{.metadata.deletionTimestamp}pod/{.metadata.name}{"\n"}{end}' | grep ^pod/
 }
 
 # recreate_pods_of WORKLOAD: deletes those pods, and returns when they are gone.

@@ -40,7 +40,7 @@ spec:
   en:
     title: A NetworkPolicy that admits one client
     task: |
-      The new Service `{{backend}}` is unreachable, because this namespace denies all connections by default. Allow the pods of `{{web}}` to call it, and no others.
+      The new Service `{{backend}}` is unreachable, because this namespace denies all incoming connections by default. Allow the pods of `{{web}}` to call it, and no others.
     hints:
       - Policies add up. Write one that selects the pods of `{{backend}}`.
       - If you name a port, it is the pod's and not the Service's.
@@ -49,7 +49,7 @@ spec:
   es:
     title: Una NetworkPolicy que admite a un cliente
     task: |
-      No se puede llegar al nuevo Service `{{backend}}`, porque este namespace deniega todas las conexiones por defecto. Permite que lo llamen los pods de `{{web}}`, y ningún otro.
+      No se puede llegar al nuevo Service `{{backend}}`, porque este namespace deniega todas las conexiones entrantes por defecto. Permite que lo llamen los pods de `{{web}}`, y ningún otro.
     hints:
       - Las políticas se suman. Escribe una que seleccione los pods de `{{backend}}`.
       - Si indicas un puerto, es el del pod y no el del Service.

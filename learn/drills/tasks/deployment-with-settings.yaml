@@ -11,7 +11,8 @@ spec:
   check:
     run: |
       rolled_out deployment/$name $replicas
-      [ "$(field deployment/$name '{.spec.replicas}') $(variable_in deployment/$name REGION)" = "$replicas $region" ]
+      pod=$(pods_of deployment/$name | head -n 1)
+      [ "$(field deployment/$name '{.spec.replicas}') $(variable_in $pod REGION)" = "$replicas $region" ]
     en: "{{name}} has {{replicas}} pods with the right REGION"
     es: "{{name}} tiene {{replicas}} pods con el REGION correcto"
   solution: |

@@ -33,7 +33,7 @@ spec:
     - run: rolled_out deployment/$tenant 1
       en: "{{tenant}} runs"
       es: "{{tenant}} se ejecuta"
-  solution: kubectl drain $(node_in_maintenance) --ignore-daemonsets --delete-emptydir-data
+  solution: kubectl drain $(kubectl get nodes -l $team.example.com/maintenance -o name) --ignore-daemonsets --delete-emptydir-data
   shortcuts:
     - name: only-cordon
       fails: symptoms

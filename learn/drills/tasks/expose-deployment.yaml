@@ -30,7 +30,7 @@ spec:
   en:
     title: A Service for a Deployment
     task: |
-      The pods of the Deployment `{{backend}}` serve HTTP. Make them reachable for the other pods in this namespace as `http://{{backend}}`, on port 80. Don't change the Deployment.
+      The pods of the Deployment `{{backend}}` serve HTTP. Make them reachable for `{{web}}` as `http://{{backend}}`, on port 80. Don't change the Deployment.
     hints:
       - The container's command says on which port it listens.
       - See `--target-port` in `kubectl expose --help`.
@@ -39,7 +39,7 @@ spec:
   es:
     title: Un Service para un Deployment
     task: |
-      Los pods del Deployment `{{backend}}` sirven HTTP. Haz que los demás pods de este namespace lleguen a ellos como `http://{{backend}}`, en el puerto 80. No cambies el Deployment.
+      Los pods del Deployment `{{backend}}` sirven HTTP. Haz que `{{web}}` llegue a ellos como `http://{{backend}}`, en el puerto 80. No cambies el Deployment.
     hints:
       - El comando del contenedor dice en qué puerto escucha.
       - Mira `--target-port` en `kubectl expose --help`.

@@ -31,7 +31,7 @@ spec:
   en:
     title: A Secret as a file
     task: |
-      The Deployment `{{name}}` reads the key `{{apiKey}}` from the file `/etc/{{name}}/api-key`. Provide that file from a Secret called `{{name}}`.
+      The Deployment `{{name}}` needs the file `/etc/{{name}}/api-key`, which must contain `{{apiKey}}`. Provide that file from a Secret called `{{name}}`.
     hints:
       - In a volume, each key of a Secret is a file.
       - You need an entry in the pod's `volumes`, and one in the container's `volumeMounts`.
@@ -40,7 +40,7 @@ spec:
   es:
     title: Un Secret como archivo
     task: |
-      El Deployment `{{name}}` lee la clave `{{apiKey}}` del archivo `/etc/{{name}}/api-key`. Proporciona ese archivo desde un Secret llamado `{{name}}`.
+      El Deployment `{{name}}` necesita el archivo `/etc/{{name}}/api-key`, que debe contener `{{apiKey}}`. Proporciona ese archivo desde un Secret llamado `{{name}}`.
     hints:
       - En un volumen, cada clave de un Secret es un archivo.
       - Necesitas una entrada en los `volumes` del pod, y otra en los `volumeMounts` del contenedor.
