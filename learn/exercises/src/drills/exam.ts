@@ -22,7 +22,7 @@ export const DOMAINS: Record<Domain, { weight: number; title: Localized; labs: n
   architecture: {
     weight: 25,
     title: { en: "Architecture and installation", es: "Arquitectura e instalación" },
-    labs: [1, 9, 21, 33, 39, 40],
+    labs: [1, 9, 21, 33, 39, 40, 42],
   },
   networking: {
     weight: 20,
