@@ -1,7 +1,7 @@
 import { EventEmitter } from "node:events";
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { apiError } from "@flotilla/api";
+import { apiError, errorWithoutReason } from "@flotilla/api";
 import {
   type FindNode,
   KubeletClient,
@@ -110,8 +110,7 @@ export class SimulatedKubeletClient extends KubeletClient {
     const found = this.findKubelet(host);
     if (found && found.process.kind !== "ended") return found;
     const url = `https://${host}:${port}${path}`;
-    throw apiError(
-      "InternalError",
+    throw errorWithoutReason(
       `${verb} "${url}": dial tcp ${host}:${port}: connect: connection refused`,
     );
   }
