@@ -16,8 +16,11 @@ spec:
       sed -i -E \"s,(client-certificate|client-key)-data: .*,\\1: \$current,\" /etc/kubernetes/kubelet.conf
       systemctl restart kubelet"
     replace_pinned_pod
+  # Not every node has openssl. A certificate's second time, YYMMDDHHMMSSZ, is the end of its validity.
   detect: |
-    flotilla ssh $worker "sed -n 's/^ *client-certificate: //p' /etc/kubernetes/kubelet.conf | xargs -r openssl x509 -noout -checkend 0 -in" | grep -q 'will expire'
+    flotilla ssh $worker '
+      end=$(sed -n "s/^ *client-certificate: //p" /etc/kubernetes/kubelet.conf | xargs -r grep -v -- ----- | base64 -d | grep -aoE "[0-9]{12}Z" | sed -n 2s/Z//p)
+      [ -n "$end" ] && [ $end -le $(date -u +%y%m%d%H%M%S) ]'
   claims:
     - says: The line before that says why
       run: kubelet_logs $worker 'part of the existing bootstrap client certificate in /etc/kubernetes/kubelet.conf is expired'
