@@ -164,7 +164,9 @@ spec:
         - {name: empty, value: "!output.contains('kube-system')", when: "output.contains('SchedulingDisabled') && !output.contains('web-')"}
       solution: |
         answer empty=no
-        flotilla ssh --name upgrade-lab cp1 'kubectl drain worker1 --ignore-daemonsets --timeout=3m && kubectl rollout status deployment/web --timeout=3m'
+        flotilla ssh --name upgrade-lab cp1 kubectl drain worker1 --ignore-daemonsets --timeout=3m
+        # The restarted controller manager may not lead yet, so the Deployment's status can be stale.
+        flotilla ssh --name upgrade-lab cp1 timeout 180 sh -c 'until [ $(kubectl get pods | grep -c " 1/1 ") = 2 ]; do sleep 1; done'
       claims:
         - says: The pods of DaemonSets stay
           run: |
