@@ -8,7 +8,7 @@ import { imports, type Source, sources, WORKSPACES } from "./sources.ts";
  * docs/design/api-server.md follows a request through them. New directories must be added here.
  */
 const API_SERVER: readonly string[][] = [
-  ["main.ts", "index.ts", "embedded.ts"],
+  ["main.ts", "index.ts", "embedded.ts", "validation-worker.ts"],
   ["app.ts"],
   ["core.ts"],
   ["controllers.ts", "definitions.ts"],

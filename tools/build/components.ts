@@ -6,7 +6,7 @@ import { isBuiltin } from "node:module";
 import { join } from "node:path";
 import type { BuildOptions, OnResolveArgs, Plugin } from "esbuild";
 import { installedNode } from "../../cluster/cli/bin/pinned-node.mjs";
-import { git, ROOT } from "../lib/repository.ts";
+import { ROOT, readCommit } from "../lib/repository.ts";
 import { addonNotice, copyHostAddon } from "./addon.ts";
 import { buildDashboard } from "./dashboard.ts";
 import { writeIfChanged } from "./files.ts";
@@ -21,6 +21,7 @@ const PROGRAMS = {
   "bcrypt-worker": "services/etcd/src/auth/bcrypt-worker.ts", // a worker thread of etcd
   etcdutl: "services/etcd/src/restore/main.ts",
   apiserver: "services/apiserver/src/main.ts",
+  "validation-worker": "services/apiserver/src/validation-worker.ts",
   scheduler: "services/scheduler/src/main.ts",
   "controller-manager": "services/controller-manager/src/main.ts",
   kubelet: "services/kubelet/src/main.ts",
@@ -189,26 +190,6 @@ const sharedBundles: Plugin = {
   },
 };
 
-/**
- * Returns the commit and its date. The date is not the time of the build, so that builds are
- * reproducible.
- */
-function builtFrom(): { commit: string; clean: boolean; date: string } | undefined {
-  try {
-    // The sources are in a subdirectory of another repository.
-    if (git("rev-parse", "--show-prefix") !== "") return undefined;
-    const [commit = "", date = ""] = git("log", "-1", "--format=%H %cI").split(" ");
-    return {
-      commit,
-      clean: git("status", "--porcelain", "--untracked-files=no") === "",
-      date: `${new Date(date).toISOString().slice(0, 19)}Z`,
-    };
-  } catch {
-    // The sources are not in a repository but, for example, in an image or an archive.
-    return undefined;
-  }
-}
-
 /** Escapes the non-ASCII characters that esbuild leaves in regular expressions and comments. */
 const toAscii = (text: string) =>
   text.replace(/[^\0-\x7f]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
@@ -217,7 +198,8 @@ const toAscii = (text: string) =>
 const PARAMETERS = "(require, __filename, __dirname, __url)";
 
 async function buildPrograms(bundler: Bundler, entryPoints: Record<string, string>): Promise<void> {
-  const built = builtFrom();
+  // The date is not the time of the build, so that builds are reproducible.
+  const built = readCommit();
   const common: BuildOptions = {
     define: { "import.meta.url": "__url", ...(built && { BUILT_FROM: JSON.stringify(built) }) },
     outdir: DIST,
@@ -289,7 +271,8 @@ export async function buildDist(names: string[]): Promise<void> {
   const isSelected = (name: string) =>
     names.length === 0 ||
     names.includes(name) ||
-    (name === "bcrypt-worker" && names.includes("etcd"));
+    (name === "bcrypt-worker" && names.includes("etcd")) ||
+    (name === "validation-worker" && names.includes("apiserver"));
   const bundler = new Bundler();
   await buildPrograms(
     bundler,

@@ -24,6 +24,7 @@ const BUNDLES = [
   "flotillad",
   "bootstrap",
   "cli",
+  "validation-worker",
 ];
 
 for (const name of BUNDLES) compileBundle(join(import.meta.dirname, `${name}.js`));

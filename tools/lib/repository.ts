@@ -65,3 +65,20 @@ export const git = (...args: string[]): string =>
     encoding: "utf8",
     stdio: ["ignore", "pipe", "pipe"],
   }).trim();
+
+/** Returns the commit of the working tree, or undefined if the sources aren't a clone. */
+export function readCommit(): { commit: string; clean: boolean; date: string } | undefined {
+  try {
+    // The sources are in a subdirectory of another repository.
+    if (git("rev-parse", "--show-prefix") !== "") return undefined;
+    const [commit = "", date = ""] = git("log", "-1", "--format=%H %cI").split(" ");
+    return {
+      commit,
+      clean: git("status", "--porcelain", "--untracked-files=no") === "",
+      date: `${new Date(date).toISOString().slice(0, 19)}Z`,
+    };
+  } catch {
+    // The sources are not in a repository but, for example, in an image or an archive.
+    return undefined;
+  }
+}

@@ -56,6 +56,8 @@ export interface WriteContext {
   readonly verb?: string;
 }
 
+export type ValidationContext = Omit<WriteContext, "newUid" | "randomSuffix">;
+
 /**
  * What a kind does to objects before they are stored (upstream: rest.RESTCreateStrategy and similar
  * interfaces). The functions prepare* change `obj`, and the functions validate* only add to
@@ -70,7 +72,7 @@ export interface UpdateStrategy<T = any> {
    */
   finish?(obj: T, old: T | undefined): void;
   prepareForUpdate?(obj: T, old: T, ctx: WriteContext): void;
-  validateUpdate?(obj: T, old: T, errors: FieldErrors, ctx: WriteContext): void;
+  validateUpdate?(obj: T, old: T, errors: FieldErrors, ctx: ValidationContext): void;
   /** Returns messages for Warning headers. */
   warnings?(obj: T, old?: T): string[];
 }
@@ -259,6 +261,8 @@ export interface KindVersions {
 
 /** A CustomResourceDefinition's schema, prepared for the parts of this library that need it. */
 export interface CustomSchema {
+  /** The CustomResourceDefinition of this kind. */
+  readonly crd: KubeObject;
   /**
    * Turns a parsed tree into an object of this kind in place. It removes unknown fields and returns
    * their names.

@@ -196,6 +196,15 @@ export class FieldErrors {
     for (const error of errors) this.list.push(error);
   }
 
+  /** Like `append`, but one placeholder stands for all errors beyond the response limit. */
+  appendUntilFull(errors: readonly FieldError[]): void {
+    for (const { type, field, message } of errors) {
+      const isLast = this.isFull;
+      this.add(type, field, () => message.slice(TYPES[type].length));
+      if (isLast) return;
+    }
+  }
+
   /**
    * The message lists the supported values in the given order, which is upstream's and not always
    * alphabetical.

@@ -4,9 +4,10 @@ export {
   trackAcrossVersions,
 } from "./apply/across-versions.ts";
 export { mergeConfiguration } from "./apply/configuration.ts";
-export { applyInSteps, applyServerSide, trackManagedFields } from "./apply/index.ts";
+export { applyInSteps, applyServerSide, trackInSteps, trackManagedFields } from "./apply/index.ts";
 export { managersProblem } from "./apply/managers.ts";
 export { scaleWithManagers, writeScale } from "./apply/scaled.ts";
+export { runWithPauses } from "./apply/steps.ts";
 export * from "./builtin-proxy.ts";
 export * from "./custom/index.ts";
 export { goKind, parseJson } from "./decode/json.ts";
@@ -76,7 +77,12 @@ export * from "./protobuf/envelope.ts";
 export * from "./quantity.ts";
 export * from "./quota/index.ts";
 export * from "./resource-type.ts";
-export { isSent } from "./schema/as-sent.ts";
+export {
+  collectSentEmpties,
+  isSent,
+  restoreSentEmpties,
+  type SentEmpties,
+} from "./schema/as-sent.ts";
 export { isObject } from "./schema/conform.ts";
 export { semanticEqual } from "./schema/semantic-equal.ts";
 export * from "./selectors.ts";

@@ -8,6 +8,7 @@ import type {
   ResourceDefinition,
   Strategy,
   UpdateStrategy,
+  ValidationContext,
   WritableMetadata,
   WriteContext,
 } from "./definition.ts";
@@ -111,6 +112,14 @@ export function requireNoVersion({ resourceVersion = "" }: ObjectMeta): void {
     throw errorWithoutReason("resourceVersion should not be set on objects to be created");
 }
 
+/** An object that is about to be stored. */
+export interface Write {
+  object: KubeObject;
+  /** The stored object, on update. */
+  old?: KubeObject | undefined;
+  subresource?: string | undefined;
+}
+
 /**
  * Prepares a new object for storage: sets the system metadata, runs the kind's strategy, and
  * validates the object.
@@ -122,6 +131,73 @@ export function beforeCreate(
   obj: KubeObject,
   ctx: WriteContext,
 ): string[] {
+  return beforeWrite(def, { object: obj }, ctx);
+}
+
+/**
+ * Prepares an updated object for storage, also after a subresource update. The caller has already
+ * compared the resourceVersions, so metadata.resourceVersion stays as the client sent it.
+ * @param old the stored object
+ * @returns messages for Warning headers
+ * @throws ApiError Invalid, with a cause for each field
+ */
+export function beforeUpdate(
+  def: ResourceDefinition,
+  subresource: string | undefined,
+  obj: KubeObject,
+  old: KubeObject,
+  ctx: WriteContext,
+): string[] {
+  return beforeWrite(def, { object: obj, old, subresource }, ctx);
+}
+
+function beforeWrite(def: ResourceDefinition, write: Write, ctx: WriteContext): string[] {
+  const warnings = prepareWrite(def, write, ctx);
+  validateWrite(def, write, ctx);
+  return firstMessages([...warnings, ...finishWrite(def, write)]);
+}
+
+/**
+ * The first step of `beforeCreate` and `beforeUpdate`, which changes the object.
+ * @returns its warnings, unless `ctx.warn` takes them
+ */
+export function prepareWrite(
+  def: ResourceDefinition,
+  { object, old, subresource }: Write,
+  ctx: WriteContext,
+): string[] {
+  if (!old) return prepareCreate(def, object, ctx);
+  prepareUpdate(def, subresource, object, old, ctx);
+  return [];
+}
+
+/**
+ * The second step, which changes nothing. So it can be interrupted, and repeated on a copy.
+ * @throws ApiError Invalid, with a cause for each field
+ */
+export function validateWrite(
+  def: ResourceDefinition,
+  { object, old, subresource }: Write,
+  ctx: ValidationContext,
+): void {
+  if (old) validateUpdate(def, subresource, object, old, ctx);
+  else validateCreate(def, object);
+}
+
+/**
+ * The last step, which completes a valid object.
+ * @returns messages for Warning headers
+ */
+export function finishWrite(
+  def: ResourceDefinition,
+  { object, old, subresource }: Write,
+): string[] {
+  const { strategy } = strategyOf(def, subresource);
+  strategy.finish?.(object, old);
+  return firstMessages(strategy.warnings?.(object, old) ?? []);
+}
+
+function prepareCreate(def: ResourceDefinition, obj: KubeObject, ctx: WriteContext): string[] {
   const { strategy } = def;
 
   const meta = (obj.metadata ??= {});
@@ -139,7 +215,12 @@ export function beforeCreate(
     ctx.warn ? ctx.warn(text) : warnings.push(text),
   );
   if (strategy.tracksGeneration === true) meta.generation = 1;
+  return warnings;
+}
 
+function validateCreate(def: ResourceDefinition, obj: KubeObject): void {
+  const { strategy } = def;
+  const meta = obj.metadata;
   const errors: FieldErrors = new FieldErrors(() => invalidObject(def, obj, errors));
   const { checksMetadata = "first" } = strategy;
   const checkMetadata = () => {
@@ -153,25 +234,15 @@ export function beforeCreate(
   strategy.validateCreate?.(obj, errors);
   if (checksMetadata === "last" && errors.empty) checkMetadata();
   if (!errors.empty) throw invalidObject(def, obj, errors);
-
-  strategy.finish?.(obj, undefined);
-  return firstMessages([...warnings, ...(strategy.warnings?.(obj) ?? [])]);
 }
 
-/**
- * Prepares an updated object for storage, also after a subresource update. The caller has already
- * compared the resourceVersions, so metadata.resourceVersion stays as the client sent it.
- * @param old the stored object
- * @returns messages for Warning headers
- * @throws ApiError Invalid, with a cause for each field
- */
-export function beforeUpdate(
+function prepareUpdate(
   def: ResourceDefinition,
   subresource: string | undefined,
   obj: KubeObject,
   old: KubeObject,
   ctx: WriteContext,
-): string[] {
+): void {
   copySystemMeta(obj, old);
   const { strategy, style, fixedMetadata = [] } = strategyOf(def, subresource);
   if (style === "status") keepAllButStatus(obj, old, fixedMetadata);
@@ -179,18 +250,28 @@ export function beforeUpdate(
   else if (style === "main" && hasStatus(def)) resetStatus(def, obj, old);
   strategy.prepareForUpdate?.(obj, old, ctx);
   if (style !== "status") bumpGeneration(def, obj, old);
+}
+
+function validateUpdate(
+  def: ResourceDefinition,
+  subresource: string | undefined,
+  obj: KubeObject,
+  old: KubeObject,
+  ctx: ValidationContext,
+): void {
+  const { strategy, style } = strategyOf(def, subresource);
   const errors: FieldErrors = new FieldErrors(() => invalidObject(def, obj, errors));
   validateMeta(def, obj.metadata, errors);
   validateMetaUpdate(obj, old, errors);
   validateFinalizerDomains(def, obj.metadata, errors);
+
   const updateFirst = def.strategy.checksUpdateFirst ?? false;
   if (updateFirst) strategy.validateUpdate?.(obj, old, errors, ctx);
   if (style === "main") (strategy as Strategy).validate?.(obj, errors);
   if (!updateFirst) strategy.validateUpdate?.(obj, old, errors, ctx);
+
   const remaining = errors.withoutStored(old);
   if (!remaining.empty) throw invalidObject(def, obj, remaining);
-  strategy.finish?.(obj, old);
-  return firstMessages(strategy.warnings?.(obj, old) ?? []);
 }
 
 const invalidObject = (def: ResourceDefinition, obj: KubeObject, errors: FieldErrors): ApiError =>

@@ -2,6 +2,8 @@
  * Compiles expressions into programs: `compile("self.replicas <= 5", { variables: { self: DYN }
  * }).evaluate({ self })`.
  */
+
+import { spendTime } from "@flotilla/api/custom/time-slice.ts";
 import type { Node } from "./ast.ts";
 import { Compiler, type MessageTypes, type Run, type Variable } from "./compiler.ts";
 import { estimateCost } from "./cost/estimate.ts";
@@ -81,10 +83,13 @@ export function compileWithCost(
   };
 }
 
+const CHAR_MICROSECONDS = 2;
+
 function check(
   expression: string,
   options: CompileOptions,
 ): { program: Program; node: Node; compiler: Compiler } {
+  spendTime(expression.length * CHAR_MICROSECONDS);
   const node = parse(expression, options.binds);
 
   const variables = new Map<string, Variable>(

@@ -1,5 +1,6 @@
 /** The state of one evaluation: its variables and its budget. */
 import { RegexBudget } from "@flotilla/api/custom/regex.ts";
+import { spendTime } from "@flotilla/api/custom/time-slice.ts";
 import { CostError } from "./errors.ts";
 import type { Value } from "./values.ts";
 
@@ -28,6 +29,9 @@ export interface Budget {
 const MAX_WORK_CHARS = 20_000_000;
 /** The same for all evaluations that share a budget. */
 const MAX_SHARED_WORK_CHARS = 50_000_000;
+
+const COST_MICROSECONDS = 0.5;
+const CHAR_MICROSECONDS = 0.01;
 
 export class Evaluation {
   /**
@@ -60,6 +64,7 @@ export class Evaluation {
    * @throws CostError if the limit is exceeded
    */
   charge(cost: number): void {
+    spendTime(cost * COST_MICROSECONDS);
     this.cost += cost;
     if (this.cost > this.max) throw new CostError();
   }
@@ -70,6 +75,7 @@ export class Evaluation {
    * @throws CostError if there was too much
    */
   work(chars: number): void {
+    spendTime(chars * CHAR_MICROSECONDS);
     this.workChars += chars;
     this.shared.workChars = (this.shared.workChars ?? 0) + chars;
     if (this.workChars > MAX_WORK_CHARS || this.shared.workChars > MAX_SHARED_WORK_CHARS)

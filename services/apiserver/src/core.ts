@@ -53,6 +53,7 @@ export interface CoreDeps extends MainDeps {
   onEtcdRestored?: (reason: string) => void;
   /** Called if etcd doesn't respond soon after the start. Without it, the server keeps waiting. */
   onEtcdUnavailable?: () => void;
+  validationThread?: ServerContext["validationThread"];
   /** Creates the kubelet client. By default it uses real sockets. */
   kubelets?: (findNode: FindNode, config: KubeletConfig) => KubeletClient;
   /** Forwards requests for the subresource `proxy`. By default it uses real sockets. */
@@ -143,6 +144,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     authorizer,
     admission,
     hooks,
+    validationThread: deps.validationThread,
     resolveService,
     minRequestTimeoutSeconds,
     metrics: { queue: registerWorkQueueMetrics(metrics) },

@@ -5,6 +5,7 @@ import { createApiServer } from "./app.ts";
 import { readConfig } from "./config.ts";
 import { withDefaultAudit } from "./flags/audit.ts";
 import { FLAGS } from "./flags.ts";
+import { ValidationThread } from "./registry/validation/thread.ts";
 
 /** Time to flush the final watch events, which make clients relist. */
 const EXIT_DELAY_MS = 250;
@@ -31,8 +32,9 @@ await runMain(
     };
 
     const config = await readConfig(flags, deps);
+    const validationThread = new ValidationThread(deps.clock);
     return startTraced(deps, { name: "apiserver" }, readTracingFile(flags), (deps) =>
-      createApiServer({ ...deps, onEtcdRestored, onEtcdUnavailable }, config),
+      createApiServer({ ...deps, onEtcdRestored, onEtcdUnavailable, validationThread }, config),
     );
   },
   withDefaultAudit,

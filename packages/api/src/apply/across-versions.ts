@@ -26,12 +26,13 @@ import {
   finishApply,
   managersGiven,
   startApply,
-  trackManagedFields,
+  trackInSteps,
   withoutManagers,
 } from "./index.ts";
 import { fieldsOfAll, type ManagerEntry, writeManagers } from "./managers.ts";
 import { withOwned, withoutAbandoned, withoutApplied } from "./prune.ts";
 import { hasOwnersInsideAtomic, withAtomicOwners } from "./reconcile-schema.ts";
+import { type Pause, runWithPauses } from "./steps.ts";
 
 type VersionedDefinition = ResourceDefinition & { readonly versions: KindVersions };
 
@@ -68,6 +69,7 @@ export async function trackAcrossVersions(
   obj: KubeObject,
   stored: KubeObject | undefined,
   write: ManagedWrite,
+  pause: Pause,
 ): Promise<void> {
   const old = stored && withAtomicOwners(def.versions, stored);
   Object.assign(obj.metadata, withAtomicOwners(def.versions, obj).metadata);
@@ -77,13 +79,8 @@ export async function trackAcrossVersions(
       managersGiven(obj, old, write.subresource),
       old && withoutManagers(old),
     );
-    trackManagedFields(
-      def,
-      obj,
-      old,
-      write,
-      await changesSince(def, before, withoutManagers(obj), write.subresource),
-    );
+    const changes = await changesSince(def, before, withoutManagers(obj), write.subresource, pause);
+    await runWithPauses(trackInSteps(def, obj, old, write, changes), pause);
   } catch (error) {
     if (!isApiError(error)) throw error;
     writeManagers(obj, []);
@@ -98,11 +95,14 @@ export async function applyAcrossVersions(
   def: VersionedDefinition,
   live: KubeObject,
   request: ApplyRequest,
+  pause: Pause,
 ): Promise<Decoded> {
-  const draft = startApply(def, withAtomicOwners(def.versions, live), request);
+  const reconciled = withAtomicOwners(def.versions, live);
+  const draft = await runWithPauses(startApply(def, reconciled, request), pause);
   const before = await inVersionsOf(def, draft.others, draft.stored);
-  const merged = await wrapError("failed to prune fields", pruned(def.versions, draft));
-  return finishApply(draft, merged, await changesSince(def, before, merged, request.subresource));
+  const merged = await wrapError("failed to prune fields", pruned(def.versions, draft, pause));
+  const changes = await changesSince(def, before, merged, request.subresource, pause);
+  return runWithPauses(finishApply(draft, merged, changes), pause);
 }
 
 /**
@@ -128,6 +128,7 @@ async function changesSince(
   before: ReadonlyMap<string, KubeObject>,
   obj: KubeObject,
   subresource: string | undefined,
+  pause: Pause,
 ): Promise<Map<string, Comparison>> {
   const changes = new Map<string, Comparison>();
   for (const [apiVersion, old] of before) {
@@ -138,6 +139,7 @@ async function changesSince(
       convert(def.versions, obj, apiVersion),
     );
     changes.set(apiVersion, changesWithin(def, subresource, compare(version.shape, old, now)));
+    await pause();
   }
   return changes;
 }
@@ -146,7 +148,7 @@ async function changesSince(
  * Runs the three steps of prune.ts. The first and last run in the version of the manager's previous
  * apply.
  */
-async function pruned(versions: KindVersions, draft: Draft): Promise<KubeObject> {
+async function pruned(versions: KindVersions, draft: Draft, pause: Pause): Promise<KubeObject> {
   const { id, last, given, merged } = draft;
   const shape = last && versions.find(last.apiVersion)?.shape;
   if (!last || !shape) return merged;
@@ -157,19 +159,16 @@ async function pruned(versions: KindVersions, draft: Draft): Promise<KubeObject>
     "failed to convert merged object to last applied version",
     convert(versions, merged, last.apiVersion),
   );
-  const stripped = withIdentity(withoutApplied(shape, full, last.fieldsV1), full);
+  const stripped = await runWithPauses(withoutApplied(shape, full, last.fieldsV1), pause);
   const owned = await wrapError(
     "failed add back owned items",
-    withAllOwned(versions, full, stripped, ownedByVersion(draft)),
+    withAllOwned(versions, full, withIdentity(stripped, full), ownedByVersion(draft), pause),
   );
   const failure =
     "failed add back dangling items: failed to convert pruned object to last applied version";
   const left = await wrapError(failure, convert(versions, owned, last.apiVersion));
-  return convert(
-    versions,
-    withIdentity(withoutAbandoned(shape, full, left, last.fieldsV1), full),
-    id.apiVersion,
-  );
+  const kept = await runWithPauses(withoutAbandoned(shape, full, left, last.fieldsV1), pause);
+  return convert(versions, withIdentity(kept, full), id.apiVersion);
 }
 
 /** Returns the fields that have an owner after the apply. */
@@ -190,6 +189,7 @@ async function withAllOwned(
   full: KubeObject,
   stripped: KubeObject,
   owned: ReadonlyMap<string, FieldSet>,
+  pause: Pause,
 ): Promise<KubeObject> {
   let left = stripped;
   for (const apiVersion of new Set([full.apiVersion, ...owned.keys()])) {
@@ -205,7 +205,8 @@ async function withAllOwned(
       `failed to convert pruned object at version ${apiVersion}`,
       convert(versions, left, apiVersion),
     );
-    left = withIdentity(withOwned(version.shape, all, part, fields), all);
+    const restored = await runWithPauses(withOwned(version.shape, all, part, fields), pause);
+    left = withIdentity(restored, all);
   }
   return left;
 }

@@ -8,7 +8,7 @@ import {
 } from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
-import { type FieldSet, memberWith } from "./field-set.ts";
+import { type FieldSet, memberWith, SELF } from "./field-set.ts";
 import {
   getMember,
   isAtomic,
@@ -78,9 +78,8 @@ function differ(shape: Shape, before: unknown, after: unknown): Difference {
   }
 
   const lists = Array.isArray(before) || Array.isArray(after);
-  const children = lists
-    ? differInItems(shape, before, after)
-    : differInMembers(shape, before, after);
+  const differences = new ChildDifferences(before === undefined);
+  const children = (lists ? differInItems : differInMembers)(shape, before, after, differences);
   if (before === undefined) return { ...children, added: memberWith(children?.added) };
   if (after === undefined) return { ...children, removed: memberWith(children?.removed) };
   return children;
@@ -102,6 +101,7 @@ function differInKind(shape: Shape, before: unknown, after: unknown): Difference
     shape,
     isObject(before) ? before : undefined,
     isObject(after) ? after : undefined,
+    new ChildDifferences(false),
   );
   return before === null || after === null
     ? children
@@ -111,20 +111,29 @@ function differInKind(shape: Shape, before: unknown, after: unknown): Difference
 /** Accumulates the differences of a value's children. Allocates nothing for equal children. */
 class ChildDifferences {
   found: Partial<Comparison> | undefined;
+  private readonly isAdded: boolean;
+
+  /** @param isAdded whether the value itself is new. Marking that later would copy all children */
+  constructor(isAdded: boolean) {
+    this.isAdded = isAdded;
+  }
 
   add(element: string, difference: Difference): void {
     if (difference === undefined) return;
     const { added, modified, removed } = difference;
     const found = (this.found ??= {});
-    if (added) (found.added ??= {})[element] = added;
+    if (added) (found.added ??= this.isAdded ? { [SELF]: {} } : {})[element] = added;
     if (modified) (found.modified ??= {})[element] = modified;
     if (removed) (found.removed ??= {})[element] = removed;
   }
 }
 
-function differInMembers(shape: Shape, before: unknown, after: unknown): Difference {
-  const children = new ChildDifferences();
-
+function differInMembers(
+  shape: Shape,
+  before: unknown,
+  after: unknown,
+  children: ChildDifferences,
+): Difference {
   const visit = (name: string) => {
     const member = memberShape(shape, name);
     const difference =
@@ -158,8 +167,12 @@ function differInMembers(shape: Shape, before: unknown, after: unknown): Differe
   return children.found;
 }
 
-function differInItems(shape: Shape, before: unknown, after: unknown): Difference {
-  const children = new ChildDifferences();
+function differInItems(
+  shape: Shape,
+  before: unknown,
+  after: unknown,
+  children: ChildDifferences,
+): Difference {
   const old = byElement(shape, before);
   const now = byElement(shape, after);
   for (const element of new Set([...old.keys(), ...now.keys()])) {

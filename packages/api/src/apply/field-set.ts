@@ -79,11 +79,13 @@ export const intersection = (a: FieldSet, b: FieldSet): FieldSet =>
  * as raw JSON, so order affects equality.
  */
 export function inOrder(set: FieldSet): FieldSet {
-  if (isEmptySet(set)) return set;
-  const below = Object.entries(set).map(([element, child]) => ({
+  const elements = Object.keys(set);
+  if (elements.length === 0) return set;
+
+  const below = elements.map((element) => ({
     element,
     key: sortKey(element),
-    set: inOrder(child),
+    set: inOrder(set[element] ?? {}),
   }));
   const isUnchanged = below.every(
     (one, index) =>

@@ -1,33 +1,39 @@
 /** Computes the field set of a configuration: the fields that its applier will own. */
 import { isObject } from "../schema/conform.ts";
 import type { Shape } from "../schema/shape.ts";
-import { type FieldSet, isEmptySet, memberWith } from "./field-set.ts";
+import { type FieldSet, SELF } from "./field-set.ts";
 import { isAtomic, isEmpty, isNamed, itemElement, itemShape, memberShape } from "./typed.ts";
 
 /** Returns the paths of all fields in the value, which is an object of this shape. */
 export const collectFieldPaths = (shape: Shape, value: unknown): FieldSet =>
-  childFields(shape, value) ?? {};
+  childFields(shape, value, false) ?? {};
 
-/** Returns the subtree for a value: {} if it is atomic, undefined if it has no children. */
-function childFields(shape: Shape, value: unknown): FieldSet | undefined {
+/**
+ * Returns the subtree for a value: {} if it is atomic, undefined if it has no children.
+ * @param isMember whether the value is in the set itself, besides its children
+ */
+function childFields(shape: Shape, value: unknown, isMember: boolean): FieldSet | undefined {
   if (isAtomic(shape, value)) return {};
-  const parts: FieldSet = {};
+
+  let parts: FieldSet | undefined;
+  const add = (element: string, below: FieldSet = {}) => {
+    parts ??= isMember ? { [SELF]: {} } : {};
+    // Items with the same key count as a single value.
+    parts[element] = parts[element] === undefined ? below : {};
+  };
+
   if (Array.isArray(value)) {
-    for (const item of value) {
-      const element = itemElement(shape, item);
-      // Items with the same key count as a single value.
-      parts[element] =
-        parts[element] === undefined ? memberWith(childFields(itemShape(shape), item)) : {};
-    }
+    for (const item of value)
+      add(itemElement(shape, item), childFields(itemShape(shape), item, true));
   } else if (isObject(value)) {
-    for (const [name, inner] of Object.entries(value)) {
+    for (const name of Object.keys(value)) {
       const member = memberShape(shape, name);
       if (!member) continue;
-      const below = childFields(member, inner);
-      const itself = inner === null || (isObject(inner) && isEmpty(inner)) || !isNamed(shape, name);
-      if (itself) parts[`f:${name}`] = memberWith(below);
-      else if (below !== undefined) parts[`f:${name}`] = below;
+      const inner = value[name];
+      const itself = !isNamed(shape, name) || inner === null || (isObject(inner) && isEmpty(inner));
+      const below = childFields(member, inner, itself);
+      if (itself || below !== undefined) add(`f:${name}`, below);
     }
   }
-  return isEmptySet(parts) ? undefined : parts;
+  return parts;
 }

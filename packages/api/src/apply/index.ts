@@ -6,7 +6,7 @@
 
 import { hasLength, rfc3339 } from "@flotilla/base";
 import { bodyText } from "../decode/json.ts";
-import { duplicateKeysError, readYaml, type YamlText } from "../decode/yaml-text.ts";
+import { duplicateKeysError, readYaml } from "../decode/yaml-text.ts";
 import { decodeTree, groupVersion } from "../decode.ts";
 import type { ApplyRequest, Decoded, ManagedWrite, ResourceDefinition } from "../definition.ts";
 import { cloneJson, jsonEqual } from "../json-equal.ts";
@@ -14,6 +14,7 @@ import { deeplySorted } from "../patch/go-order.ts";
 import { orderRaw } from "../patch/raw-order.ts";
 import { emptyStruct } from "../schema/conform.ts";
 import { getStruct } from "../schema/schema.ts";
+import type { Shape } from "../schema/shape.ts";
 import { apiError } from "../status.ts";
 import { withoutUnset } from "../stored-form.ts";
 import type { KubeObject } from "../types.ts";
@@ -37,6 +38,7 @@ import {
 import { mergeApplied } from "./merge.ts";
 import { prune } from "./prune.ts";
 import { checkOwnable, notConvertible, readConfiguration } from "./read-configuration.ts";
+import { runAtOnce, type Steps } from "./steps.ts";
 import { kindShape } from "./typed.ts";
 
 /** Fields without an owner: only the server writes them, or they identify the object. */
@@ -71,46 +73,48 @@ export function applyServerSide(
   live: KubeObject | undefined,
   request: ApplyRequest,
 ): Decoded {
-  const draft = startApply(def, live, request);
-  return finishApply(draft, pruned(draft));
+  return runAtOnce(applyInSteps(def, live, request));
 }
 
-/**
- * Like `applyServerSide`, but awaits `pause` between steps so that the server can yield to other
- * requests.
- */
-export async function applyInSteps(
+/** The steps of `applyServerSide`. */
+export function* applyInSteps(
   def: ResourceDefinition,
   live: KubeObject | undefined,
   request: ApplyRequest,
-  pause: () => Promise<void> | undefined,
-): Promise<Decoded> {
-  const parsed = readApplied(request);
-  await pause();
-  const draft = startApply(def, live, request, parsed);
-  await pause();
-  const merged = pruned(draft);
-  await pause();
-  const decoded = finishApply(draft, merged);
-  await pause();
-  return decoded;
+): Steps<Decoded> {
+  const draft = yield* startApply(def, live, request);
+  yield;
+  const merged = yield* pruned(draft);
+  yield;
+  return yield* finishApply(draft, merged);
 }
 
-const readApplied = ({ body, fieldValidation = "Ignore" }: ApplyRequest): YamlText =>
-  readYaml(bodyText(body), fieldValidation !== "Ignore");
-
-function pruned({ shape, merged, last, others, given }: Draft): unknown {
+function* pruned({ shape, merged, last, others, given }: Draft): Steps<unknown> {
   if (last === undefined || isEmptySet(last.fieldsV1)) return merged;
-  return prune(
-    shape,
-    merged,
-    last.fieldsV1,
-    others.length === 0 ? given : union(given, fieldsOfAll(others)),
-  );
+  const owned = others.length === 0 ? given : union(given, fieldsOfAll(others));
+  yield;
+  return yield* prune(shape, merged, last.fieldsV1, owned);
 }
 
 /** An apply whose configuration is merged into the live object. Nothing is pruned yet. */
-export type Draft = ReturnType<typeof startApply>;
+export interface Draft {
+  def: ResourceDefinition;
+  live: KubeObject | undefined;
+  request: ApplyRequest;
+  /** Messages about duplicate keys in the request. */
+  duplicates: string[];
+  configuration: ReturnType<typeof readConfiguration>;
+  shape: Shape;
+  id: ManagerId;
+  /** The live object without its managers, or an empty one. */
+  stored: KubeObject;
+  others: ManagerEntry[];
+  /** The entry of this manager's previous apply. */
+  last: ManagerEntry | undefined;
+  /** The fields of the configuration. */
+  given: FieldSet;
+  merged: KubeObject;
+}
 
 /**
  * What a write changes in each other API version, by apiVersion. Entries of versions missing from
@@ -118,24 +122,30 @@ export type Draft = ReturnType<typeof startApply>;
  */
 export type ChangesByVersion = ReadonlyMap<string, Comparison>;
 
-export function startApply(
+export function* startApply(
   def: ResourceDefinition,
   live: KubeObject | undefined,
   request: ApplyRequest,
-  parsed = readApplied(request),
-) {
-  const { tree, duplicates } = parsed;
+): Steps<Draft> {
+  const { body, fieldValidation = "Ignore" } = request;
+  const { tree, duplicates } = readYaml(bodyText(body), fieldValidation !== "Ignore");
+  yield;
+
   if (live !== undefined && listManagers(live).length === 0) checkOwnable(def, live, true);
   const configuration = readConfiguration(def, live, tree);
   if (live !== undefined) checkOwnable(def, live);
+  yield;
 
   const shape = kindShape(def);
   const id = managerId(def, "Apply", request.manager, request.subresource);
   const stored = withAtomicNulls(shape, withoutManagers(live ?? emptyObject(def))) as KubeObject;
-  const before = live === undefined ? [] : managersBefore(def, live, request);
+  const before = live === undefined ? [] : yield* managersBefore(def, live, request);
   const others = before.filter((entry) => !isSame(entry, id));
   const last = before.find((entry) => isSame(entry, id));
+  yield;
+
   const given = within(def, request.subresource, collectFieldPaths(shape, configuration));
+  yield;
   const merged = mergeApplied(shape, stored, configuration) as KubeObject;
 
   return {
@@ -155,19 +165,22 @@ export function startApply(
 }
 
 /** @param merged the merged object after pruning */
-export function finishApply(
+export function* finishApply(
   draft: Draft,
   merged: unknown,
   otherVersions?: ChangesByVersion,
-): Decoded {
+): Steps<Decoded> {
   const { def, live, request, duplicates, configuration, shape, id, stored, others, last, given } =
     draft;
   const fields = difference(given, UNOWNED);
   const compared = compare(shape, stored, merged);
+  yield;
   const added = withoutUnsetNulls(shape, compared.added, merged);
   const changes = changesWithin(def, request.subresource, { ...compared, added });
+  yield;
 
   const conflicts = inEachVersion(def, conflictsOf, others, changes, otherVersions);
+  yield;
   if (conflicts.length > 0 && !request.force) {
     const allowed =
       request.manager === "kubectl" && live !== undefined ? lastAppliedFields(def, live) : {};
@@ -184,19 +197,21 @@ export function finishApply(
     jsonEqual(stored, merged) ||
     (sameFields &&
       jsonEqual(withoutUnset(def, stored as KubeObject), withoutUnset(def, merged as KubeObject)));
+  yield;
 
   const reject = (problem: string) => notConvertible(def, configuration, problem);
   const result = cloneJson(merged);
+  yield;
   orderRaw(def, result, deeplySorted);
   const { object } = decodeTree(def, result, undefined, { converted: true, reject });
   object.metadata ??= {};
+  yield;
 
-  const entries = withManager(
-    inEachVersion(def, disown, others, changes, otherVersions),
-    id,
-    fields,
-    request.nowMs,
-  );
+  const remaining = inEachVersion(def, disown, others, changes, otherVersions);
+  yield;
+  const entries = withManager(remaining, id, fields, request.nowMs);
+  yield;
+
   // The time is that of the last change. An apply that never changed anything has none.
   const time = unchanged ? last?.time : rfc3339(request.nowMs);
   writeManagers(
@@ -223,25 +238,45 @@ export function trackManagedFields(
   obj: KubeObject,
   old: KubeObject | undefined,
   write: ManagedWrite,
-  otherVersions?: ChangesByVersion,
 ): void {
+  runAtOnce(trackInSteps(def, obj, old, write));
+}
+
+/** The steps of `trackManagedFields`. */
+export function* trackInSteps(
+  def: ResourceDefinition,
+  obj: KubeObject,
+  old: KubeObject | undefined,
+  write: ManagedWrite,
+  otherVersions?: ChangesByVersion,
+): Steps<void> {
   const before = managersGiven(obj, old, write.subresource);
   // An old object without managed fields gets none before the first apply.
   if (before.length === 0 && old !== undefined) return writeManagers(obj, []);
+  yield;
+
   const all = compare(
     kindShape(def),
     withoutManagers(old ?? emptyObject(def)),
     withoutManagers(obj),
   );
+  yield;
+
   const changes = changesWithin(def, write.subresource, all);
   const entries = inEachVersion(def, disown, before, changes, otherVersions);
+  yield;
+
   const fields = difference(union(changes.added, changes.modified), UNOWNED);
   if (hasItemWithoutKey(all.added) || hasItemWithoutKey(all.modified))
     return writeManagers(obj, []);
   if (isEmptySet(fields)) return writeManagers(obj, entries);
+  yield;
+
   const id = managerId(def, "Update", write.manager, write.subresource);
   const previous = entries.find((entry) => isSame(entry, id))?.fieldsV1 ?? {};
-  writeManagers(obj, capUpdaters(withManager(entries, id, union(fields, previous), write.nowMs)));
+  const owned = union(fields, previous);
+  yield;
+  writeManagers(obj, capUpdaters(withManager(entries, id, owned, write.nowMs)));
 }
 
 /**
@@ -332,14 +367,15 @@ function disown(
  * Gives an object without managed fields one manager, "before-first-apply", which owns all of its
  * fields.
  */
-function managersBefore(
+function* managersBefore(
   def: ResourceDefinition,
   live: KubeObject,
   { subresource, nowMs }: ApplyRequest,
-): ManagerEntry[] {
+): Steps<ManagerEntry[]> {
   const known = listManagers(live);
   if (known.length > 0) return known;
   const { added, modified } = compare(kindShape(def), emptyObject(def), withoutManagers(live));
+  yield;
   const fields = within(def, subresource, difference(union(added, modified), UNOWNED));
   return withManager(
     [],

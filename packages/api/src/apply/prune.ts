@@ -13,6 +13,7 @@ import {
   union,
 } from "./field-set.ts";
 import { collectFieldPaths } from "./fields-of.ts";
+import type { Steps } from "./steps.ts";
 import { isAtomic, isNamed, itemElement, itemShape, memberShape } from "./typed.ts";
 
 /**
@@ -20,57 +21,84 @@ import { isAtomic, isNamed, itemElement, itemShape, memberShape } from "./typed.
  * @param last the fields that the manager owned before
  * @param owned the fields that all managers own now, including this one
  */
-export function prune(shape: Shape, merged: unknown, last: FieldSet, owned: FieldSet): unknown {
-  const all = namedFields(shape, merged);
-  const left = withOwned(shape, merged, withoutApplied(shape, merged, last), owned, all);
-  return withoutAbandoned(shape, merged, left, last, all);
+export function* prune(
+  shape: Shape,
+  merged: unknown,
+  last: FieldSet,
+  owned: FieldSet,
+): Steps<unknown> {
+  const all = yield* namedFields(shape, merged);
+  const stripped = yield* withoutApplied(shape, merged, last);
+  yield;
+  const left = yield* withOwned(shape, merged, stripped, owned, all);
+  yield;
+  return yield* withoutAbandoned(shape, merged, left, last, all);
 }
 
 /** Step 1: removes everything the manager applied last time, including the enclosing objects. */
-export const withoutApplied = (shape: Shape, merged: unknown, last: FieldSet): unknown =>
-  without(shape, merged, withNamedParents(shape, last));
+export function* withoutApplied(shape: Shape, merged: unknown, last: FieldSet): Steps<unknown> {
+  const applied = withNamedParents(shape, last);
+  yield;
+  return without(shape, merged, applied);
+}
 
-/** Step 2: adds back to `left` the fields of `merged` that any manager owns. */
-export function withOwned(
+/**
+ * Step 2: adds back to `left` the fields of `merged` that any manager owns.
+ * @param all the fields of `merged`, if the caller has them already
+ */
+export function* withOwned(
   shape: Shape,
   merged: unknown,
   left: unknown,
   owned: FieldSet,
-  all = namedFields(shape, merged),
-): unknown {
-  return without(
-    shape,
-    merged,
-    difference(all, union(namedFields(shape, left), withNamedParents(shape, owned))),
-  );
+  all?: FieldSet,
+): Steps<unknown> {
+  const mergedFields = all ?? (yield* namedFields(shape, merged));
+  const leftFields = yield* namedFields(shape, left);
+  const ownedFields = withNamedParents(shape, owned);
+  yield;
+  const kept = union(leftFields, ownedFields);
+  yield;
+  const dropped = difference(mergedFields, kept);
+  yield;
+  return without(shape, merged, dropped);
 }
 
 /**
  * Step 3: removes from `merged` what is missing in `left` and belonged to the manager. Previously
  * unowned fields stay, even if the enclosing object lost its last owner.
  */
-export function withoutAbandoned(
+export function* withoutAbandoned(
   shape: Shape,
   merged: unknown,
   left: unknown,
   last: FieldSet,
-  all = namedFields(shape, merged),
-): unknown {
-  return without(
-    shape,
-    merged,
-    intersection(difference(all, namedFields(shape, left)), withNamedParents(shape, last)),
-  );
+  all?: FieldSet,
+): Steps<unknown> {
+  const mergedFields = all ?? (yield* namedFields(shape, merged));
+  const missing = difference(mergedFields, yield* namedFields(shape, left));
+  yield;
+  const abandoned = intersection(missing, withNamedParents(shape, last));
+  yield;
+  return without(shape, merged, abandoned);
 }
 
-const namedFields = (shape: Shape, value: unknown): FieldSet =>
-  withNamedParents(shape, collectFieldPaths(shape, value));
+function* namedFields(shape: Shape, value: unknown): Steps<FieldSet> {
+  const fields = collectFieldPaths(shape, value);
+  yield;
+  const named = withNamedParents(shape, fields);
+  yield;
+  return named;
+}
 
 /**
  * Adds each declared field that has something below it. So an object can be removed together with
  * its last field.
  */
 function withNamedParents(shape: Shape, set: FieldSet): FieldSet {
+  // Values without a schema have no declared fields.
+  if (shape.kind === "any") return set;
+
   const result: FieldSet = {};
   for (const [element, node] of Object.entries(set)) {
     if (element === SELF) {

@@ -8,7 +8,7 @@ import type {
   KindVersions,
   ResourceDefinition,
   Strategy,
-  WriteContext,
+  ValidationContext,
 } from "../definition.ts";
 import { type FieldError, FieldErrors, type FieldErrorType } from "../field-error.ts";
 import { jsonEqual } from "../json-equal.ts";
@@ -24,6 +24,7 @@ import { simplePath } from "./jsonpath.ts";
 import { validateLists } from "./lists.ts";
 import { publishedSchema } from "./openapi.ts";
 import { defaultObject, pruneObject } from "./prune.ts";
+import { withoutRegexBudget } from "./regex.ts";
 import { type ScalePaths, scaleView, validateScale, validateScaleStatus } from "./scale.ts";
 import { selectableFields } from "./selectable-fields.ts";
 import { customShape } from "./shape.ts";
@@ -40,7 +41,7 @@ export type RuleCheck = (
   obj: KubeObject,
   old: KubeObject | undefined,
   errors: FieldErrors,
-  warn?: WriteContext["warn"],
+  warn?: ValidationContext["warn"],
 ) => void;
 
 export interface CustomDeps {
@@ -61,7 +62,8 @@ class LazySchema implements KindVersion {
   readonly source: JsonSchema;
   readonly scale: ScalePaths | undefined;
   private readonly deps: CustomDeps;
-  private built: { schema: Structural; rules: RuleCheck | undefined } | undefined;
+  private builtSchema: Structural | undefined;
+  private compiled: { rules: RuleCheck | undefined } | undefined;
   private builtShape: Shape | undefined;
 
   constructor(source: JsonSchema, deps: CustomDeps, scale: ScalePaths | undefined) {
@@ -71,11 +73,13 @@ class LazySchema implements KindVersion {
   }
 
   get schema(): Structural {
-    return this.build().schema;
+    return (this.builtSchema ??= buildStructural(this.source));
   }
 
   get rules(): RuleCheck | undefined {
-    return this.build().rules;
+    // The first object doesn't pay for the rules' patterns, which the definition has paid for.
+    this.compiled ??= { rules: withoutRegexBudget(() => this.deps.rules(this.schema)) };
+    return this.compiled.rules;
   }
 
   get shape(): Shape {
@@ -84,14 +88,6 @@ class LazySchema implements KindVersion {
 
   get scalePath(): readonly string[] | undefined {
     return this.scale && simplePath(this.scale.specReplicasPath);
-  }
-
-  private build() {
-    if (!this.built) {
-      const schema = buildStructural(this.source);
-      this.built = { schema, rules: this.deps.rules(schema) };
-    }
-    return this.built;
   }
 }
 
@@ -164,6 +160,7 @@ function customDefinition(
     listKind: names.listKind ?? `${names.kind}List`,
     versions: versionsOf(crd, schemas, webhook),
     custom: {
+      crd,
       conform: (tree, applied) => pruneObject(lazy.schema, tree, applied),
       get shape() {
         return lazy.shape;
@@ -223,7 +220,7 @@ function validateObject(
   obj: KubeObject,
   old: KubeObject | undefined,
   errors: FieldErrors,
-  ctx?: WriteContext,
+  ctx?: ValidationContext,
 ): void {
   const { schema, scale } = lazy;
   // Errors for unchanged values are ratcheted, except for apiVersion and kind (KEP-4008).
@@ -244,7 +241,7 @@ function validateStatus(
   obj: KubeObject,
   old: KubeObject,
   errors: FieldErrors,
-  ctx: WriteContext,
+  ctx: ValidationContext,
 ): void {
   const status = lazy.schema.properties.get("status");
   if (status && obj["status"] !== undefined)
@@ -258,7 +255,7 @@ function validateListsAndRules(
   obj: KubeObject,
   old: KubeObject | undefined,
   errors: FieldErrors,
-  ctx?: WriteContext,
+  ctx?: ValidationContext,
 ): void {
   errors.append(duplicateItems(schema, obj, old));
   if (!rules) return;
@@ -327,7 +324,11 @@ function differs(obj: KubeObject, old: KubeObject, hasStatus: boolean): boolean 
 
 function statusStrategy(lazy: LazySchema) {
   return {
-    validateUpdate: (obj: KubeObject, old: KubeObject, errors: FieldErrors, ctx: WriteContext) =>
-      validateStatus(lazy, obj, old, errors, ctx),
+    validateUpdate: (
+      obj: KubeObject,
+      old: KubeObject,
+      errors: FieldErrors,
+      ctx: ValidationContext,
+    ) => validateStatus(lazy, obj, old, errors, ctx),
   };
 }

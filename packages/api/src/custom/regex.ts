@@ -4,9 +4,13 @@
  * counted against a `RegexBudget`.
  */
 import { RE2JS } from "@bufbuild/re2";
+import { spendTime } from "./time-slice.ts";
 
-/** A step is the visit of one instruction while matching, and takes about 50 ns. */
+/** A step is the visit of one instruction while matching. */
 const MAX_STEPS = 10_000_000;
+const STEP_MICROSECONDS = 0.1;
+/** A DFA whose states are known reads a text without visiting instructions. */
+const CHARACTERS_PER_STEP = 16;
 const STEPS_PER_COMPILED_INSTRUCTION = 50;
 const STEPS_PER_DFA_STATE = 50;
 
@@ -48,13 +52,25 @@ let activeBudget: RegexBudget | undefined;
  * the outer budget counts.
  */
 export function withRegexBudget<T>(budget: RegexBudget, run: () => T): T {
-  if (activeBudget) return run();
+  return runWith(activeBudget ?? budget, run);
+}
+
+/** Runs a synchronous function whose regular expressions don't count against its caller's budget. */
+export const withoutRegexBudget = <T>(run: () => T): T => runWith(undefined, run);
+
+function runWith<T>(budget: RegexBudget | undefined, run: () => T): T {
+  const outer = activeBudget;
   activeBudget = budget;
   try {
     return run();
   } finally {
-    activeBudget = undefined;
+    activeBudget = outer;
   }
+}
+
+function chargeMatch(steps: number): void {
+  spendTime(steps * STEP_MICROSECONDS);
+  activeBudget?.charge(steps);
 }
 
 const MAX_CACHE = 1_000;
@@ -84,13 +100,15 @@ export function compilePattern(pattern: string): RE2JS {
   activeBudget?.charge(size * STEPS_PER_COMPILED_INSTRUCTION);
   activeBudget?.patterns.add(pattern);
   if (cached) return cached;
+
+  spendTime(size * STEPS_PER_COMPILED_INSTRUCTION * STEP_MICROSECONDS);
   const compiled = RE2JS.compile(pattern);
   // RE2JS has no limit for matching, but all its engines fetch each instruction through this
   // method.
   const { prog } = compiled.re2();
   const getInst = prog.getInst.bind(prog);
   prog.getInst = (pc) => {
-    activeBudget?.charge(1);
+    chargeMatch(1);
     return getInst(pc);
   };
   reserveCache(size);
@@ -103,6 +121,7 @@ export function compilePattern(pattern: string): RE2JS {
  * @throws RegexBudgetError
  */
 export function testPattern(compiled: RE2JS, text: string): boolean {
+  chargeMatch(text.length / CHARACTERS_PER_STEP);
   const { dfa, prog } = compiled.re2();
   const before = dfa.stateCount;
   try {
@@ -112,7 +131,7 @@ export function testPattern(compiled: RE2JS, text: string): boolean {
     // instruction.
     const added = Math.max(0, dfa.stateCount - before);
     if (added > 0) reserveCache(added * (2 + prog.numInst() / 150));
-    activeBudget?.charge(added * STEPS_PER_DFA_STATE);
+    chargeMatch(added * STEPS_PER_DFA_STATE);
   }
 }
 
@@ -162,13 +181,16 @@ export function checkProgramSize(pattern: string): number {
   return size;
 }
 
-/** Returns whether the pattern matches anywhere in the text, as JSON Schema defines it. */
+/**
+ * Returns whether the pattern matches anywhere in the text, as JSON Schema defines it.
+ * @throws RegexBudgetError
+ */
 export function matchesPattern(pattern: string, text: string): boolean {
   try {
     return testPattern(compilePattern(pattern), text);
-  } catch {
-    // Validation of the schema reports patterns that don't compile. Here they match nothing. The
-    // owner of a budget checks it.
+  } catch (error) {
+    if (error instanceof RegexBudgetError) throw error;
+    // Validation of the schema reports patterns that don't compile. Here they match nothing.
     return false;
   }
 }

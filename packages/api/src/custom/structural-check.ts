@@ -10,6 +10,10 @@ import { isObject } from "../schema/conform.ts";
 import { getOwn } from "./ratchet.ts";
 import { compilePattern } from "./regex.ts";
 import { innerSchemas, type JsonSchema } from "./structural.ts";
+import { spendTime } from "./time-slice.ts";
+
+/** The time that all checks together need for one node of a schema. */
+const SCHEMA_MICROSECONDS = 20;
 
 type Level = "root" | "item" | "field";
 const WITHOUT_TYPE: Record<Level, string> = {
@@ -79,6 +83,7 @@ export function validateStructural(schema: JsonSchema, path: string, errors: Fie
 
 /** Checks a schema that defines fields, and those of its fields and items. */
 function definitions(schema: JsonSchema, level: Level, path: string, errors: FieldErrors): void {
+  spendTime(SCHEMA_MICROSECONDS);
   const { type = "", items, additionalProperties } = schema;
   const properties: Record<string, JsonSchema> = schema["properties"] ?? {};
 

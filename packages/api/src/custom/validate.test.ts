@@ -217,3 +217,12 @@ test("hostile patterns and deeply nested objects are checked quickly", () => {
   const schema = buildStructural({ type: "object", "x-kubernetes-preserve-unknown-fields": true });
   assert.throws(() => pruneObject(schema, { spec: deep }), /exceeded max depth/);
 });
+
+test("subschemas that each quote a long value don't multiply its size", () => {
+  const errors = new FieldErrors();
+  const allOf = Array.from({ length: 200 }, () => ({ pattern: "^y" }));
+  validateValue({ type: "string", allOf }, "x".repeat(100_000), "a", errors);
+
+  assert.match(errors.list[0]?.message ?? "", /should match '\^y'$/);
+  assert.ok(errors.list.reduce((sum, { message }) => sum + message.length, 0) < 2_000_000);
+});

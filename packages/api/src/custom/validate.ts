@@ -11,6 +11,7 @@ import { hasFormat, isInRange, isKnownFormat, numberFormat } from "./formats.ts"
 import { getOwn, isUnchanged, memberSchema, oldItems } from "./ratchet.ts";
 import { matchesPattern } from "./regex.ts";
 import type { JsonSchema } from "./structural.ts";
+import { spendTime } from "./time-slice.ts";
 
 interface Options {
   /** The value before an update. Unchanged values may stay invalid (ratcheting, KEP-4008). */
@@ -37,7 +38,7 @@ class ValidationResult {
   }
 
   take({ errors, score }: ValidationResult): void {
-    for (const error of errors.list) this.errors.list.push(error);
+    this.errors.appendUntilFull(errors.list);
     this.score += score;
   }
 }
@@ -105,6 +106,15 @@ function attempt(
   return run;
 }
 
+/** Estimates the time for the keywords of one schema, without its patterns and subschemas. */
+function estimateMicroseconds(schema: JsonSchema, value: unknown): number {
+  const allowed = schema["enum"] ?? [];
+  const required = schema["required"] ?? [];
+  const characters = typeof value === "string" ? value.length : 0;
+  const members = typeof value === "object" && value !== null ? Object.keys(value).length : 0;
+  return 1 + characters / 50 + (required.length + (1 + allowed.length) * (1 + members)) / 5;
+}
+
 function validateNode(
   schema: JsonSchema,
   value: unknown,
@@ -112,6 +122,7 @@ function validateNode(
   path: string,
   run: ValidationResult,
 ): void {
+  spendTime(estimateMicroseconds(schema, value));
   const { errors } = run;
   const errorsBefore = errors.list.length;
   const type = schema["x-kubernetes-int-or-string"] ? "" : (schema["type"] ?? "");
@@ -203,7 +214,7 @@ function validateString(
   errors: FieldErrors,
 ): void {
   const { maxLength, minLength, pattern } = schema;
-  const length = [...value].length;
+  const length = maxLength === undefined && minLength === undefined ? 0 : [...value].length;
   if (maxLength !== undefined && length > maxLength) errors.tooLong(path, maxLength);
   else if (minLength !== undefined && length < minLength)
     errors.invalid(path, value, `${path} in body should be at least ${minLength} chars long`);
@@ -359,26 +370,29 @@ function validateLogic(
     run.errors.invalid("<nil>", "", `${JSON.stringify(path)} must ${problem}`);
 
   if (anyOf?.length) {
-    const attempts = (anyOf as JsonSchema[]).map(tryPart);
-    const valid = attempts.find(isValid);
-    if (!valid) reject("validate at least one schema (anyOf)");
-    run.take(valid ?? closest(attempts));
+    const { best, validCount } = tryAlternatives(anyOf, tryPart);
+    if (validCount === 0) reject("validate at least one schema (anyOf)");
+    run.take(best);
   }
 
   if (oneOf?.length) {
-    const attempts = (oneOf as JsonSchema[]).map(tryPart);
-    const valid = attempts.filter(isValid);
-    const found =
-      valid.length === 0 ? "Found none valid" : `Found ${valid.length} valid alternatives`;
-    if (valid.length !== 1) reject(`validate one and only one schema (oneOf). ${found}`);
-    if (valid.length <= 1) run.take(valid[0] ?? closest(attempts));
+    const { best, validCount } = tryAlternatives(oneOf, tryPart);
+    const found = validCount === 0 ? "Found none valid" : `Found ${validCount} valid alternatives`;
+    if (validCount !== 1) reject(`validate one and only one schema (oneOf). ${found}`);
+    if (validCount <= 1) run.take(best);
   }
 
   if (allOf?.length) {
-    const attempts = (allOf as JsonSchema[]).map(tryPart);
-    for (const one of attempts) run.take(one);
-    if (!attempts.every(isValid))
-      reject(`validate all the schemas (allOf)${attempts.some(isValid) ? "" : ". None validated"}`);
+    const all = new ValidationResult(false);
+    let isAnyValid = false;
+    for (const part of allOf) {
+      const result = tryPart(part);
+      isAnyValid ||= isValid(result);
+      all.take(result);
+    }
+    run.take(all);
+    if (!isValid(all))
+      reject(`validate all the schemas (allOf)${isAnyValid ? "" : ". None validated"}`);
   }
 
   if (not && isValid(tryPart(not))) reject("not validate the schema (not)");
@@ -386,5 +400,20 @@ function validateLogic(
 
 const isValid = ({ errors }: ValidationResult): boolean => errors.empty;
 
-const closest = (attempts: ValidationResult[]): ValidationResult =>
-  attempts.reduce((best, next) => (next.score > best.score ? next : best));
+/**
+ * Returns the first valid result, or else the one with the highest score. It keeps no others,
+ * because each may quote the whole value.
+ */
+function tryAlternatives(
+  [first, ...others]: [JsonSchema, ...JsonSchema[]],
+  tryPart: (part: JsonSchema) => ValidationResult,
+): { best: ValidationResult; validCount: number } {
+  let best = tryPart(first);
+  let validCount = isValid(best) ? 1 : 0;
+  for (const part of others) {
+    const next = tryPart(part);
+    if (validCount === 0 && (isValid(next) || next.score > best.score)) best = next;
+    if (isValid(next)) validCount++;
+  }
+  return { best, validCount };
+}

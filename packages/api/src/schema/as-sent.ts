@@ -29,6 +29,25 @@ export function copyAsSent<T extends object>(owner: T): T {
   return copy;
 }
 
+/** The empty members that the client sent, by the object that had them. */
+export type SentEmpties = Map<object, Record<string, unknown>>;
+
+/**
+ * Returns the records for a value. If both are cloned together, as in a message to another thread,
+ * `restoreSentEmpties` makes the clone equivalent.
+ */
+export function collectSentEmpties(value: unknown, found: SentEmpties = new Map()): SentEmpties {
+  if (typeof value !== "object" || value === null) return found;
+  const known = empty.get(value);
+  if (known) found.set(value, known);
+  for (const inner of Object.values(value)) collectSentEmpties(inner, found);
+  return found;
+}
+
+export function restoreSentEmpties(records: SentEmpties): void {
+  for (const [owner, known] of records) empty.set(owner, known);
+}
+
 /**
  * Returns whether the client sent an empty list or map anywhere in the value, which was removed.
  */

@@ -10,6 +10,7 @@ import {
   ruleFieldPath,
   type Structural,
 } from "@flotilla/api";
+import { spendTime } from "@flotilla/api/custom/time-slice.ts";
 import {
   type Budget,
   type CelType,
@@ -26,6 +27,8 @@ import { toCelType } from "@flotilla/kube-cel";
 
 /** Limit on the cost of all rules that run for one object. */
 const MAX_OBJECT_COST = 10_000_000;
+/** The overhead of a rule, apart from its expression. */
+const RULE_MICROSECONDS = 1;
 
 export const newBudget = (): Budget => ({ left: MAX_OBJECT_COST });
 
@@ -94,14 +97,33 @@ export function checkDefault(
     new Run(errors, "default", budget).visitNode(node, defaultValue, undefined, path);
 }
 
-function ruleNodeOf(schema: Structural, resource: boolean): RuleNode | undefined {
-  const rules = schema.rules.flatMap((rule): RuleNode["rules"] => {
+/**
+ * Compiling all rules of a schema may take several time slices. With this, each write continues
+ * where the previous one was interrupted.
+ */
+const compiledRules = new WeakMap<Structural, RuleNode["rules"]>();
+
+function compileOwnRules(schema: Structural, resource: boolean): RuleNode["rules"] {
+  const sources = schema.rules.filter(({ rule }) => rule?.trim());
+  const rules = compiledRules.get(schema) ?? [];
+  if (sources.length > 0) compiledRules.set(schema, rules);
+
+  for (const source of sources.slice(rules.length)) {
+    let rule: CompiledRule | BrokenRule;
     try {
-      return rule.rule?.trim() ? [compileRule(schema, rule, resource)] : [];
+      rule = compileRule(schema, source, resource);
     } catch (error) {
-      return [{ error }];
+      rule = { error };
     }
-  });
+    // This throws if the compilation was interrupted, whose result must not be kept.
+    spendTime(RULE_MICROSECONDS);
+    rules.push(rule);
+  }
+  return rules;
+}
+
+function ruleNodeOf(schema: Structural, resource: boolean): RuleNode | undefined {
+  const rules = compileOwnRules(schema, resource);
   const members = new Map(
     [...schema.properties].flatMap(([name, property]) => {
       const node = ruleNodeOf(property, false);
@@ -299,6 +321,7 @@ class Run {
   }
 
   private rule(schema: Structural, compiled: CompiledRule | BrokenRule, visit: Visit): void {
+    spendTime(RULE_MICROSECONDS);
     const { self, old, path } = visit;
     const fail = (detail: string) => this.errors.invalid(fieldAt(path), schema.type, detail);
     if ("error" in compiled) return fail(`rule compile error: ${compileProblem(compiled.error)}`);

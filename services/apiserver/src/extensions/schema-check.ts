@@ -15,7 +15,7 @@ import {
   type Rule,
   type Structural,
   schemaPaths,
-  type WriteContext,
+  type ValidationContext,
 } from "@flotilla/api";
 import type { Budget } from "@flotilla/cel";
 import { occurrencesMax, toCelType } from "@flotilla/kube-cel";
@@ -54,7 +54,7 @@ export function withRuleChecks(definition: ResourceDefinition): ResourceDefiniti
         crd: CustomResourceDefinition,
         old: CustomResourceDefinition,
         errors: FieldErrors,
-        context: WriteContext,
+        context: ValidationContext,
       ) {
         strategy.validateUpdate?.(crd, old, errors, context);
         checkCrd(crd, old, errors);

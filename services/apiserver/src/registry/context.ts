@@ -14,6 +14,7 @@ import type { ServiceResolver } from "../network/service-resolver.ts";
 import type { Call } from "../request/call.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
 import type { StoreHooks } from "../storage/hooks.ts";
+import type { ValidationThread } from "./validation/thread.ts";
 
 /** The dependencies that every registry operation needs. */
 export interface ServerContext {
@@ -31,6 +32,8 @@ export interface ServerContext {
    */
   readonly authorizer: Pick<Authorizer, "authorize">;
   readonly hooks: StoreHooks;
+  /** Without it, as in a simulation, expensive validations block other requests. */
+  readonly validationThread?: Pick<ValidationThread, "validate"> | undefined;
   /** Finds webhooks and extension API servers. */
   readonly resolveService: ServiceResolver;
   /** In the context of a client's write, this aborts when the client disconnects. */

@@ -1,4 +1,9 @@
-import { type FieldErrors, jsonEqual, type ResourceClaim, type WriteContext } from "@flotilla/api";
+import {
+  type FieldErrors,
+  jsonEqual,
+  type ResourceClaim,
+  type ValidationContext,
+} from "@flotilla/api";
 import { buildCheckAttributes } from "../authz/attributes.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import type { User } from "../request/call.ts";
@@ -20,7 +25,7 @@ export function checkStatusAccess(
   { status = {} }: ResourceClaim,
   { status: old = {} }: ResourceClaim,
   errors: FieldErrors,
-  { user: writer, verb, namespace }: WriteContext,
+  { user: writer, verb, namespace }: ValidationContext,
 ): void {
   if (!writer || !verb) return; // the API server's own write
   const user: User = { groups: [], ...writer, name: writer.username };

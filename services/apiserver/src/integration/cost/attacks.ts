@@ -281,6 +281,10 @@ const ATTACKS: Record<string, Build> = {
       properties: { a: { type: "string", pattern: "1[01]{1000}[xy]", default: text } },
     });
   },
+  "CRD: many patterns that read one long text": (size) => {
+    const allOf = times(size / 40, () => ({ pattern: "^x*$" }));
+    return crd({ properties: { a: { type: "string", allOf, default: pump("x", size / 2) } } });
+  },
   "CRD: large pattern": (size) =>
     crd({ properties: { a: { type: "string", pattern: pump("a{1000}", size) } } }),
   "CRD: many patterns": (size) =>

@@ -20,6 +20,7 @@ import { toStatus, warningHeaders } from "../../http/respond.ts";
 import type { ServerContext } from "../../registry/context.ts";
 import { dispatch } from "../../registry/dispatch.ts";
 import { serverFixture } from "../../registry/testing/fixture.ts";
+import type { ValidationThread } from "../../registry/validation/thread.ts";
 import type { Call } from "../../request/call.ts";
 import { negotiate } from "../../request/negotiate.ts";
 import { parseRequestInfo } from "../../request/request-info.ts";
@@ -70,7 +71,7 @@ function cpuTimeMs(): number {
   return (user + system) / 1000;
 }
 
-function createServerContext(): ServerContext {
+function createServerContext(validationThread: ValidationThread | undefined): ServerContext {
   const { ctx, store, clock } = serverFixture();
   store.seed("namespaces", { metadata: { name: "ns" }, status: { phase: "Active" } });
   store.seed("serviceaccounts", { metadata: { namespace: "ns", name: "default" } });
@@ -107,7 +108,7 @@ function createServerContext(): ServerContext {
   const admission = createAdmission(
     enabledPlugins(admissionDeps, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]),
   );
-  return { ...ctx, definitions, admission };
+  return { ...ctx, definitions, admission, validationThread };
 }
 
 async function serve(
@@ -147,13 +148,19 @@ async function serve(
 const bytesOf = ({ body = "" }: Request): Uint8Array =>
   typeof body === "string" ? Buffer.from(body) : body;
 
-/** @param onReady is called when only the measured request is left */
+interface MeasureOptions {
+  /** Called when only the measured request is left. */
+  onReady?(): void;
+  /** With it, `blockMs` is that of a real server, but `cpuMs` is meaningless. */
+  validationThread?: ValidationThread;
+}
+
 export async function measure(
   { build }: Input,
   sizeBytes: number,
-  onReady?: () => void,
+  { onReady, validationThread }: MeasureOptions = {},
 ): Promise<Cost> {
-  const ctx = createServerContext();
+  const ctx = createServerContext(validationThread);
   const requests = build(sizeBytes);
   const request = requests.pop()!;
   for (const earlier of requests.splice(0)) await serve(ctx, earlier, bytesOf(earlier));

@@ -1,7 +1,6 @@
 import {
   type ApiError,
   applyDefaults,
-  beforeCreate,
   checkIdentity,
   cloneJson,
   type Decoded,
@@ -13,9 +12,10 @@ import {
   type ResourceDefinition,
   removeSystemFields,
   requireNoVersion,
+  runWithPauses,
   spansVersions,
   trackAcrossVersions,
-  trackManagedFields,
+  trackInSteps,
   withNulls,
 } from "@flotilla/api";
 import { admissionAttributes } from "../../admission/attributes.ts";
@@ -33,7 +33,7 @@ import { pacer } from "../pacer.ts";
 import { dedupOwners } from "./owners.ts";
 import { recordTrace } from "./trace-context.ts";
 import { writeObject } from "./transaction.ts";
-import { runValidation, withLimitedRegexes } from "./validated.ts";
+import { prepareAndValidate, runValidation } from "./validated.ts";
 
 /** How many generated names are tried when others already have them (upstream since 1.30). */
 const MAX_GENERATED_NAMES = 8;
@@ -139,15 +139,14 @@ async function createOnce(
   // manager.
   const write = { manager: options.manager, nowMs: context.nowMs };
   if (!options.applied && spansVersions(def, object))
-    await trackAcrossVersions(def, object, undefined, write);
-  else if (!options.applied) trackManagedFields(def, object, undefined, write);
-  await pace();
+    await trackAcrossVersions(def, object, undefined, write, pace);
+  else if (!options.applied) await runWithPauses(trackInSteps(def, object, undefined, write), pace);
 
   await ctx.admission.mutate(attributes, object, undefined);
   await pace();
 
   dedupOwners(object, call.warnings, true);
-  const validate = () => withLimitedRegexes(() => beforeCreate(def, object, context));
+  const validate = () => prepareAndValidate(ctx, def, { object }, context);
   const draft = await runValidation(ctx, def, object, undefined, attributes, validate);
   await pace();
 

@@ -8,6 +8,7 @@ import {
   isAlreadyExists,
   type PatchType,
   type ResourceDefinition,
+  runWithPauses,
   spansVersions,
 } from "@flotilla/api";
 import { beforeFirst } from "@flotilla/base";
@@ -100,17 +101,16 @@ async function apply(
   const update = () =>
     modify(ctx, call, def, options, (current) => {
       const timed = { ...request, nowMs: ctx.clock.now() };
+      const pace = pacer(ctx.clock);
       if (spansVersions(def, current))
-        return applyAcrossVersions(def, current, timed).then(accepted);
-      return applyInSteps(def, current, timed, pacer(ctx.clock)).then(accepted);
+        return applyAcrossVersions(def, current, timed, pace).then(accepted);
+      return runWithPauses(applyInSteps(def, current, timed), pace).then(accepted);
     });
   if (subresource !== "") return update();
 
   const create = async () => {
-    const { object, warnings } = await applyInSteps(
-      def,
-      undefined,
-      { ...request, nowMs: ctx.clock.now() },
+    const { object, warnings } = await runWithPauses(
+      applyInSteps(def, undefined, { ...request, nowMs: ctx.clock.now() }),
       pacer(ctx.clock),
     );
     call.warnings.push(...warnings);

@@ -2,7 +2,6 @@ import {
   type ApiError,
   apiError,
   applyDefaults,
-  beforeUpdate,
   checkIdentity,
   cloneJson,
   decodeBody,
@@ -10,9 +9,10 @@ import {
   jsonEqual,
   type KubeObject,
   type ResourceDefinition,
+  runWithPauses,
   spansVersions,
   trackAcrossVersions,
-  trackManagedFields,
+  trackInSteps,
   withNulls,
   withoutUnset,
 } from "@flotilla/api";
@@ -42,7 +42,7 @@ import { dedupOwners } from "./owners.ts";
 import { recordTrace } from "./trace-context.ts";
 import { removeObject, writeObject } from "./transaction.ts";
 import { upsert } from "./upsert.ts";
-import { runValidation, withLimitedRegexes } from "./validated.ts";
+import { prepareAndValidate, runValidation } from "./validated.ts";
 
 /** What the JSON of an object contains if one of its fields has no value. */
 const UNSET = [Buffer.from(":null"), Buffer.from(":[]")];
@@ -169,9 +169,8 @@ async function attemptUpdate(
   };
   // As in create, fields that admission and the strategy add belong to no field manager.
   if (!applied && spansVersions(def, object, old))
-    await trackAcrossVersions(def, object, old, write);
-  else if (!applied) trackManagedFields(def, object, old, write);
-  await pace();
+    await trackAcrossVersions(def, object, old, write, pace);
+  else if (!applied) await runWithPauses(trackInSteps(def, object, old, write), pace);
 
   await ctx.admission.mutate(attributes, object, old);
   await pace();
@@ -186,11 +185,8 @@ async function attemptUpdate(
     object.metadata.managedFields = old.metadata.managedFields;
 
   dedupOwners(object, call.warnings, true);
-  const validate = () =>
-    withLimitedRegexes(() =>
-      beforeUpdate(def, subresource === "" ? undefined : subresource, object, old, context),
-    );
-  if (subresource !== "") call.warnings.push(...validate());
+  const validate = () => prepareAndValidate(ctx, def, { object, old, subresource }, context);
+  if (subresource !== "") call.warnings.push(...(await validate()));
   const draft =
     subresource === ""
       ? await runValidation(ctx, def, object, old, attributes, validate)

@@ -1,8 +1,22 @@
-import { isApiError, type KubeObject, type ResourceDefinition, tooLarge } from "@flotilla/api";
-import { RegexBudget, RegexBudgetError, withRegexBudget } from "@flotilla/api/custom/regex.ts";
+import {
+  ApiError,
+  finishWrite,
+  isApiError,
+  type KubeObject,
+  prepareWrite,
+  type ResourceDefinition,
+  type Write,
+  type WriteContext,
+} from "@flotilla/api";
+import { runInTimeSlice } from "@flotilla/api/custom/time-slice.ts";
 import { createDraft, type Draft, findHook } from "../../storage/hooks.ts";
 import { getCache, getStorageKey } from "../../storage/keys.ts";
 import type { ServerContext } from "../context.ts";
+import { canValidateInThread, computeVerdict, createJob } from "../validation/job.ts";
+import { validateWithinLimits } from "../validation/limits.ts";
+
+/** A validation that takes longer moves to the validation thread. */
+const SLICE_MS = 100;
 
 /**
  * Runs `validate`, and appends its warnings to `warnings`. Upstream allocates a Service's addresses
@@ -16,19 +30,19 @@ export async function runValidation(
   object: KubeObject,
   old: KubeObject | undefined,
   { dryRun, warnings }: { dryRun: boolean; warnings: string[] },
-  validate: () => string[],
+  validate: () => Promise<string[]>,
 ): Promise<Draft | undefined> {
   const hook = findHook(ctx.hooks, def);
   const reserve = dryRun ? hook?.beforeDryRun : hook?.checkWrite;
 
   let found: string[];
   try {
-    found = validate();
+    found = await validate();
   } catch (error) {
     if (!reserve || !isApiError(error, "Invalid")) throw error;
     await reserve(object, old);
     // Some errors name what was chosen, such as a node port that two ports would share.
-    validate();
+    await validate();
     throw error;
   }
 
@@ -50,18 +64,26 @@ export async function runValidation(
 }
 
 /**
- * Runs a validation with a limit on its regular expressions: schema patterns and those of CEL,
- * compiled and matched.
- * @throws ApiError RequestEntityTooLarge if the limit is exceeded, regardless of the validation's
- *   result
+ * Does what `beforeCreate` and `beforeUpdate` do, with limits, and without blocking other requests.
+ * @returns messages for Warning headers
+ * @throws ApiError Invalid, RequestEntityTooLarge or Timeout
  */
-export function withLimitedRegexes<T>(validate: () => T): T {
-  const budget = new RegexBudget();
-  try {
-    const result = withRegexBudget(budget, validate);
-    if (!budget.isExceeded) return result;
-  } catch (error) {
-    if (!budget.isExceeded) throw error;
-  }
-  throw tooLarge(new RegexBudgetError().message);
+export async function prepareAndValidate(
+  ctx: ServerContext,
+  def: ResourceDefinition,
+  write: Write,
+  context: WriteContext,
+): Promise<string[]> {
+  const warnings = prepareWrite(def, write, context);
+
+  const { validationThread, signal } = ctx;
+  if (validationThread && canValidateInThread(def)) {
+    const verdict =
+      runInTimeSlice(SLICE_MS, () => computeVerdict(def, write, context)) ??
+      (await validationThread.validate(createJob(def, write, context), signal));
+    for (const text of verdict.warnings) context.warn?.(text);
+    if (verdict.rejection) throw new ApiError(verdict.rejection);
+  } else validateWithinLimits(def, write, context);
+
+  return [...warnings, ...finishWrite(def, write)];
 }
