@@ -107,10 +107,13 @@ const TIMEOUTS_SECONDS = {
   e2e: 1800,
   simulation: 3600,
   vm: 10_800,
+  drills: 7200,
   repeated: 3600,
 };
 /** FLOTILLA_TEST_RUNS repeats their tests. */
 const REPEATED = /^tests\/e2e\/(databases\/|chaos\/check\.)/;
+/** These run dozens of drills each. */
+const MANY_DRILLS = /^tests\/e2e\/drills\/(real|simulated)/;
 /** These have the largest clusters. They take longest, so they start first. */
 const LARGE = [
   "tests/e2e/cluster/docker-cluster.test.ts",
@@ -123,6 +126,7 @@ const NO_CLUSTER =
 
 function timeoutOf(file: string): number {
   if (file.startsWith(`${getSuiteDirectory("vm")}/`)) return TIMEOUTS_SECONDS.vm;
+  if (MANY_DRILLS.test(file)) return TIMEOUTS_SECONDS.drills;
   if (REPEATED.test(file))
     return TIMEOUTS_SECONDS.repeated * (Number(process.env["FLOTILLA_TEST_RUNS"]) || 1);
   return TIMEOUTS_SECONDS.e2e;

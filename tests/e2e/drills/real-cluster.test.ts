@@ -1,0 +1,4 @@
+// Requires: root
+import { proveLayer } from "./fixture.ts";
+
+proveLayer("cluster");

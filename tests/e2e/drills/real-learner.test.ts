@@ -1,0 +1,64 @@
+// A learner's session in a real cluster.
+// Requires: root
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { test } from "node:test";
+import type { DrillView } from "@flotilla/exercises/drills";
+import { useDrillCluster } from "./fixture.ts";
+
+const { cluster, drill, succeeds } = useDrillCluster();
+const view = async (...args: string[]): Promise<DrillView> =>
+  JSON.parse((await drill(...args, "-o", "json")).stdout);
+
+test("why and the timeline are locked until the learner gives up, and the debrief has what they did", async () => {
+  const { namespace } = await view("--cause", "service-selector");
+  for (const command of ["why", "timeline"])
+    assert.match((await cluster.tryFlotilla([command])).stderr, /locked until the drill is over/);
+  assert.match(
+    (await cluster.tryFlotilla(["lab", "start", "1", "--language", "en"])).stderr,
+    /a drill is running/,
+  );
+  await cluster.kubectl("label", "serviceaccount", "default", "seen=yes");
+  await cluster.flotilla(["ssh", "worker1", "true"]);
+  assert.equal((await drill("check")).code, 1);
+  await cluster.kubectl("label", "node", "worker1", "left=behind");
+  await succeeds("reset");
+  assert.equal(await cluster.kubectl("get", "nodes", "-l", "left", "-o", "name"), "node/worker1\n");
+
+  const finished = await view("give-up");
+  assert.ok(finished.state === "finished");
+  const actions = finished.debrief.actions.map(({ text }) => text);
+  const patches = [`patch serviceaccounts/default -n ${namespace}`, "patch nodes/worker1"];
+  assert.deepEqual(actions, [
+    patches[0],
+    "ssh worker1 true",
+    "drill check",
+    patches[1],
+    "drill reset",
+  ]);
+  await cluster.flotilla(["why"]);
+
+  const file = join(cluster.home, "results.json");
+  await cluster.flotilla(["lab", "results", "--file", file]);
+  assert.match(
+    await cluster.flotilla(["lab", "verify", file, "--language", "en"]),
+    /service-selector .* gave up +0 /,
+  );
+});
+
+test("stop leaves a healthy cluster alone, and keeps the snapshot that reverts the learner's changes", async () => {
+  const { stdout, stderr } = await drill("stop", "-o", "json");
+  assert.deepEqual(JSON.parse(stdout), {
+    stopped: true,
+    restored: false,
+    changes: ["nodes/worker1"],
+  });
+  await cluster.flotilla([
+    "snapshot",
+    "restore",
+    /snapshot restore (\S+)/.exec(stderr)?.[1] ?? "",
+    "--timeout",
+    "600",
+  ]);
+  assert.equal(await cluster.kubectl("get", "nodes", "-l", "left", "-o", "name"), "");
+});
