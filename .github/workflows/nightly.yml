@@ -6,10 +6,27 @@ on:
 permissions:
   contents: read
 jobs:
-  suites:
+  list:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 5
+    outputs:
+      suites: ${{ steps.list.outputs.suites }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - id: list
+        run: node -p '"suites=" + JSON.stringify(Object.keys(require("./tools/test/suites.ts").SUITES))' >> "$GITHUB_OUTPUT"
+  suite:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(needs.list.outputs.suites) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/prepare
-      - run: sudo env "PATH=$PATH" CI=true npm test -- --strict --suite all
+      - run: sudo env "PATH=$PATH" CI=true npm test -- --strict --suite ${{ matrix.suite }}

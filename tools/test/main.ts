@@ -6,11 +6,12 @@ import { availableParallelism, cpus } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { exitWithUsage, flushAndExit, formatError, type Log } from "../lib/command.ts";
-import { ROOT } from "../lib/repository.ts";
+import { ROOT, readCommit } from "../lib/repository.ts";
 import { findAffectedTests, listChangedFiles } from "./changed.ts";
 import { findUnrunnable, listRequirements } from "./declarations.ts";
 import { planJobs, withoutSlowTests } from "./jobs.ts";
 import { testDrills, testLabs } from "./labs.ts";
+import { PassedFiles } from "./passed-files.ts";
 import { addRemedy, prepareHost } from "./requirements.ts";
 import { cpuBreakdown, type Result, summary } from "./results.ts";
 import { runJobs } from "./scheduler.ts";
@@ -39,6 +40,7 @@ const USAGE = `Usage:
 Options:
   --no-install    install nothing on this host
   --strict        for CI: don't skip tests for lack of something installable, and never fail fast
+  --resume        with --suite: skip the files whose last run has passed, at whatever commit
   --list          print the selected test files instead of running them
 
 Suites:
@@ -48,6 +50,8 @@ ${Object.entries(SUITES)
 
 const log: Log = (line) => console.log(`\n=== ${line}`);
 
+const passedFiles = new PassedFiles(join(ROOT, "node_modules", ".cache", "suites.log"));
+
 /** What one invocation runs. */
 interface Plan {
   checks: string[];
@@ -56,6 +60,8 @@ interface Plan {
    * suite is a stage.
    */
   tests: Map<string, string[]>;
+  /** The files that --resume skips, each with the commit at which it has passed. */
+  passedBefore?: Map<string, string>;
 }
 
 function parseCommandLine(args: string[]) {
@@ -65,6 +71,7 @@ function parseCommandLine(args: string[]) {
       options: {
         only: { type: "string" },
         suite: { type: "string" },
+        resume: { type: "boolean" },
         changed: { type: "boolean" },
         tier: { type: "string" },
         strict: { type: "boolean", default: false },
@@ -93,6 +100,7 @@ function planRun({ values, positionals }: ReturnType<typeof parseCommandLine>): 
   if (![undefined, "1", "2"].includes(values.tier)) exitWithUsage("--tier must be 1 or 2");
   if (values.tier !== undefined && (isPartial || values.suite !== undefined))
     exitWithUsage("--tier can't be combined with --suite, --changed or paths");
+  if (values.resume && values.suite === undefined) exitWithUsage("--resume needs --suite");
 
   if (values.suite !== undefined) {
     const suites =
@@ -101,10 +109,7 @@ function planRun({ values, positionals }: ReturnType<typeof parseCommandLine>): 
         : parseList("suite", values.suite, Object.keys(SUITES));
     if (values.only !== undefined || isPartial)
       exitWithUsage("--suite can't be combined with --only, --changed or paths");
-    return {
-      checks: ["build"],
-      tests: new Map(suites.map((suite) => [suite, listSuite(suite)])),
-    };
+    return planSuites(suites, values.resume === true);
   }
 
   const only = values.only === undefined ? undefined : parseList("stage", values.only, STAGES);
@@ -121,6 +126,20 @@ function planRun({ values, positionals }: ReturnType<typeof parseCommandLine>): 
         ([stage, files]) => only?.includes(stage) ?? files.length > 0,
       ),
     ),
+  };
+}
+
+function planSuites(suites: string[], resume: boolean): Plan {
+  const files = suites.flatMap(listSuite);
+  const passedBefore = new Map(
+    [...passedFiles.read()].filter(([file]) => resume && files.includes(file)),
+  );
+  const listRemaining = (suite: string) =>
+    listSuite(suite).filter((file) => !passedBefore.has(file));
+  return {
+    checks: ["build"],
+    tests: new Map(suites.map((suite) => [suite, listRemaining(suite)])),
+    passedBefore,
   };
 }
 
@@ -181,6 +200,12 @@ function startCheck(stage: string): () => Promise<void> {
   };
 }
 
+function describeCommit(): string {
+  const head = readCommit();
+  if (!head) return "an unknown commit";
+  return `${head.commit.slice(0, 9)}${head.clean ? "" : " with uncommitted changes"}`;
+}
+
 /** Returns the CPU time that the whole host has used since it booted. */
 const hostCpuTimeSeconds = () =>
   cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) /
@@ -208,9 +233,11 @@ async function runTests(
 
   const jobs = [...tests].flatMap(([stage, files]) => planJobs(stage, files, !isStrict));
   const finished: { stage: string; results: Result[]; elapsedMs: number }[] = [];
-  await runJobs(jobs, env, ({ stage }, results) =>
-    finished.push({ stage, results, elapsedMs: Date.now() - startMs }),
-  );
+  const commit = describeCommit();
+  await runJobs(jobs, env, ({ stage, files }, results) => {
+    finished.push({ stage, results, elapsedMs: Date.now() - startMs });
+    if (stage in SUITES) passedFiles.record(files, results, commit);
+  });
 
   for (const stage of tests.keys()) {
     const ofStage = finished.filter((job) => job.stage === stage);
@@ -243,12 +270,14 @@ async function main(args: string[]): Promise<number> {
   const commandLine = parseCommandLine(args);
   const { list, strict: isStrict, "no-install": noInstall } = commandLine.values;
   if (noInstall) process.env["FLOTILLA_NO_INSTALL"] = "1"; // also for the clusters that tests start
-  const { checks, tests } = planRun(commandLine);
+  const { checks, tests, passedBefore = [] } = planRun(commandLine);
   const files = [...tests.values()].flat();
   if (list) {
     console.log(files.join("\n"));
     return 0;
   }
+
+  if (commandLine.values.suite !== undefined) passedFiles.forget(files);
 
   const pendingChecks = checks.map(startCheck);
   const host = await prepareHost(listRequirements(files), log);
@@ -262,6 +291,8 @@ async function main(args: string[]): Promise<number> {
   const isBuilt = checks.includes("build") && !failedStages.includes("build");
   if (tests.size > 0) results.push(...(await runTests(tests, { isBuilt, isStrict })));
   await host.stop();
+
+  for (const [file, commit] of passedBefore) console.log(`not rerun: ${file} passed at ${commit}`);
 
   const verdict =
     failedStages.length > 0 ? `failed: ${failedStages.join(", ")}` : "all stages passed";
