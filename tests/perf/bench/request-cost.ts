@@ -5,7 +5,8 @@ import { runOne, runSearch } from "../../../services/apiserver/src/integration/c
 const KB = 1024;
 /** The largest body is often rejected immediately, so smaller ones are measured too. */
 const FINAL_SIZES_BYTES = [480 * KB, 1_200 * KB, 2_900 * KB];
-const FINALISTS = 10;
+/** The search runs without the validation thread, so half of these turn out not to block. */
+const FINALISTS = 20;
 
 /** @param args the number of random inputs, and the first seed */
 export default async function bench([count = "2000", firstSeed = "1"]: string[] = []): Promise<
