@@ -2,7 +2,7 @@
 // Requires: root, docker, registry
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { chmodSync, existsSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { freePort } from "@flotilla/testing";
@@ -92,6 +92,10 @@ function suite(uid: number | undefined): void {
     if (uid !== undefined) group("registry", registrySuite);
     group("faults", faultsSuite);
     group("storage", storageSuite, ...(uid === undefined ? [dualStackSuite, ingressSuite] : []));
+  });
+
+  test("other users can't enter the directory with the cluster's keys, data and sockets", () => {
+    assert.equal(statSync(join(cluster.stateDir, cluster.name)).mode & 0o077, 0);
   });
 
   if (uid === undefined) listeningPortsSuite(cluster);

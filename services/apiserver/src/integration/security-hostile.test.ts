@@ -145,6 +145,16 @@ describe("hostile requests", () => {
     assert.equal(statusOf(await raw(smuggled)), 400);
   });
 
+  test("bodies: a caller is rejected without waiting for its body", async () => {
+    const post = (headers: string) =>
+      raw(
+        "POST /api/v1/namespaces/a/configmaps HTTP/1.1\r\nHost: x\r\nConnection: close\r\n" +
+          `Content-Type: application/json\r\nContent-Length: 100\r\n${headers}\r\n`,
+      );
+    assert.equal(statusOf(await post("Authorization: Bearer wrong\r\n")), 401);
+    assert.equal(statusOf(await post("")), 403);
+  });
+
   test("bodies: too large with or without Content-Length, endless, and compressed", async () => {
     const path = "/api/v1/namespaces/a/configmaps";
     const big = JSON.stringify({
