@@ -118,9 +118,10 @@ describe("upstream's kubeadm on blank nodes", { concurrency: 1 }, () => {
   });
 
   test("with Flotilla's pod network, a pod reaches a Service by its name", async () => {
-    // conda-forge's CoreDNS is too old for these two options.
+    // conda-forge's CoreDNS is too old for these two options. With `log`, the Corefile counts as
+    // customized, so that the upgrade doesn't add them again.
     await kubectl(
-      "-n kube-system get cm coredns -o yaml | sed '/disable \\(success\\|denial\\)/d' | kubectl replace -f -",
+      "-n kube-system get cm coredns -o yaml | sed -E '/disable (success|denial)/d; s/^( *)errors$/&\\n\\1log/' | kubectl replace -f -",
     );
     await kubectl(`apply -f ${POD_NETWORK_MANIFEST}`);
     await expectService(runOn(cluster));
@@ -157,6 +158,7 @@ describe("upstream's kubeadm on blank nodes", { concurrency: 1 }, () => {
     await eventually("all kubelets are new", async () => (await kubectl(versions)) === expected);
     assert.equal(JSON.parse(await kubectl("get --raw /version")).gitVersion, `v${CURRENT_RELEASE}`);
     await kubectl("-n kube-system rollout status daemonset/kube-proxy --timeout=2m");
+    await kubectl("-n kube-system rollout status deployment/coredns --timeout=2m");
     await expectService(runOn(cluster));
   });
 
