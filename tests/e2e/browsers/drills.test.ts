@@ -116,7 +116,7 @@ test("`flotilla drill` starts an exam in the link's language, and a bad link is 
     await shows(page, ".drill-status", /Examen: 1 de 20/);
     await page.waitForURL(`${site.address}?drill&exam&seed=3`);
     await press(page, /^Rendirme/);
-    await press(page, /^Ver la causa/);
+    await press(page, /^Ver una solución/);
     await press(page, /^Ir al simulacro 2 de 20/);
     await shows(page, ".drill-status", /Examen: 2 de 20/);
   }));
