@@ -1,5 +1,5 @@
 /**
- * Field tracking makes some thirty passes over an object. A large object would block the API server
+ * Field tracking makes many passes over an object. A large object would block the API server
  * for seconds, so the functions that combine these passes are generators that yield between them.
  */
 

@@ -111,7 +111,8 @@ function estimateMicroseconds(schema: JsonSchema, value: unknown): number {
   const allowed = schema["enum"] ?? [];
   const required = schema["required"] ?? [];
   const characters = typeof value === "string" ? value.length : 0;
-  const members = typeof value === "object" && value !== null ? Object.keys(value).length : 0;
+  const items = Array.isArray(value) ? value.length : 0;
+  const members = isObject(value) ? Object.keys(value).length : items;
   return 1 + characters / 50 + (required.length + (1 + allowed.length) * (1 + members)) / 5;
 }
 
