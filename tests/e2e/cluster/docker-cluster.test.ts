@@ -40,7 +40,8 @@ const LEASES = "{leader-elect-lease-duration: 15s, leader-elect-renew-deadline: 
 /**
  * Killed control plane components restart after a second, instead of backing off for up to five
  * minutes. Pods tolerate a NotReady node for upstream's five minutes, because on an overloaded host
- * a kubelet misses the short deadline of `failover: fast`.
+ * a kubelet misses the short deadline of `failover: fast`. An API server can miss a health check
+ * there as well, so the load balancer keeps its connections, as it does by default.
  */
 const CONFIG = `
 kind: Cluster
@@ -51,6 +52,7 @@ flags:
   apiServer: {default-not-ready-toleration-seconds: 300, default-unreachable-toleration-seconds: 300}
   controllerManager: ${LEASES}
   scheduler: ${LEASES}
+  loadBalancer: {shutdown-sessions: false}
 nodes:
 ${"- {role: control-plane, kubeletFlags: {max-container-restart-period: 1s}}\n".repeat(3)}${"- {role: worker}\n".repeat(3)}`;
 

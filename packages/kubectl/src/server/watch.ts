@@ -1,5 +1,5 @@
 import { ApiError, type Status } from "@flotilla/api";
-import { afterLast, readJson } from "@flotilla/base";
+import { afterLast, hasErrorCode, readJson } from "@flotilla/base";
 import { resourcePath } from "@flotilla/client/rest/paths.ts";
 import type { Kind } from "./kinds.ts";
 import type { Query, RequestOptions, Server } from "./server.ts";
@@ -26,7 +26,8 @@ export type Watched =
     };
 
 /**
- * Yields events until the server closes the watch or it is aborted.
+ * Yields events until the server closes the watch or it is aborted. As in client-go, a connection
+ * that is reset also just ends it.
  * @throws ApiError
  */
 // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
@@ -42,10 +43,15 @@ export async function* watch<T = any>(
     query: { ...selection, ...query, watch: true },
     ...options,
   });
-  for await (const line of splitLines(body)) {
-    const event = readJson<WatchEvent<T>>(line);
-    if (event.type === "ERROR") throw new ApiError(event.object as Status);
-    yield event;
+
+  try {
+    for await (const line of splitLines(body)) {
+      const event = readJson<WatchEvent<T>>(line);
+      if (event.type === "ERROR") throw new ApiError(event.object as Status);
+      yield event;
+    }
+  } catch (error) {
+    if (!hasErrorCode(error, "ECONNRESET")) throw error;
   }
 }
 
