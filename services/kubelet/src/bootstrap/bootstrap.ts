@@ -1,6 +1,10 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type CertificateSigningRequest, CertificateSigningRequests } from "@flotilla/api";
+import {
+  type CertificateSigningRequest,
+  CertificateSigningRequests,
+  isApiError,
+} from "@flotilla/api";
 import {
   type Clock,
   type Logger,
@@ -86,7 +90,7 @@ async function ensureKey(directory: string, nodeName: string): Promise<Pending> 
 
 /**
  * Submits a CSR and waits until it is signed. Resolves to undefined if the signal aborts.
- * @throws Error if it is denied or fails
+ * @throws Error if it is denied, fails, or is deleted
  */
 export async function requestCertificate(
   deps: Omit<BootstrapDeps, "connect">,
@@ -126,7 +130,12 @@ export async function requestCertificate(
       );
 
     await sleep(deps.clock, POLL_MS, signal);
-    current = await client.get(CertificateSigningRequests, current.metadata.name);
+    try {
+      current = await client.get(CertificateSigningRequests, current.metadata.name);
+    } catch (error) {
+      // Somebody may be about to approve this request, so it outlasts an outage of the API.
+      if (isApiError(error, "NotFound", "Unauthorized", "Forbidden")) throw error;
+    }
   }
   return undefined;
 }

@@ -73,6 +73,11 @@ test("the certificate is rotated in the last third of its lifetime, with retries
   const replaced = renewCertificate(deps, api, own, signal);
   await clock.advanceAsync(0);
   assert.equal(api.all(CertificateSigningRequests).length, 3, "a missing one is requested at once");
+
+  const outage = t.mock.method(api, "get", () => Promise.reject(new Error("connection refused")));
+  await clock.advanceAsync(60_000);
+  outage.mock.restore();
+  assert.equal(api.all(CertificateSigningRequests).length, 3, "the request outlasts an outage");
   await respond(3, (csr) => ({ certificate: Buffer.from(sign(csr)).toString("base64") }));
   assert.equal(await replaced, true);
 });

@@ -65,13 +65,13 @@ export function nodeShellSuite(cluster: TestCluster): void {
 
   test("with serverTLSBootstrap, a kubelet only serves once its CSR is approved", async () => {
     const config = "/var/lib/kubelet/config.yaml";
-    const isServing = async () =>
-      (await cluster.tryKubectl(["get", "--raw", "/api/v1/nodes/worker1/proxy/healthz"])).code ===
-      0;
+    const getHealth = ["get", "--raw", "/api/v1/nodes/worker1/proxy/healthz"];
+    // A kubelet that is still starting would read the edited file, and leave a CSR of its own.
     await on(
       "worker1",
-      `printf 'serverTLSBootstrap: true\\ntlsMinVersion: VersionTLS13\\n' >>${config}
-      systemctl restart kubelet`,
+      `systemctl stop kubelet
+      printf 'serverTLSBootstrap: true\\ntlsMinVersion: VersionTLS13\\n' >>${config}
+      systemctl start kubelet`,
     );
 
     const selector = "--field-selector=spec.signerName=kubernetes.io/kubelet-serving";
@@ -79,9 +79,9 @@ export function nodeShellSuite(cluster: TestCluster): void {
       "a CSR",
       async () => (await cluster.json("get", "csr", selector)).items[0],
     );
-    assert.equal(await isServing(), false);
+    assert.equal((await cluster.tryKubectl(getHealth)).code, 1);
     await cluster.kubectl("certificate", "approve", csr.metadata.name);
-    await eventually("the kubelet serves", isServing);
+    await eventually("the kubelet serves", () => cluster.kubectl(...getHealth));
 
     const connect = `require("tls").connect({ port: 10250, maxVersion: "TLSv1.2" }).on("error", (e) => console.log(e.code))`;
     assert.match(await on("worker1", `${NODE_INSTALL.node} -e '${connect}'`), /PROTOCOL_VERSION/);
