@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { DrillView } from "@flotilla/exercises/drills";
+import { ok } from "../../support/run.ts";
 import { useDrillCluster } from "./fixture.ts";
 
 const { cluster, drill, succeeds } = useDrillCluster();
@@ -19,7 +20,7 @@ test("why and the timeline are locked until the learner gives up, and the debrie
     /a drill is running/,
   );
   await cluster.kubectl("label", "serviceaccount", "default", "seen=yes");
-  await cluster.flotilla(["ssh", "worker1", "true"]);
+  await ok(...cluster.command(["ssh", "worker1", "true"]), { env: cluster.environment });
   assert.equal((await drill("check")).code, 1);
   await cluster.kubectl("label", "node", "worker1", "left=behind");
   await succeeds("reset");

@@ -8,6 +8,7 @@ import { Screen } from "./screen/screen.ts";
 
 export interface LabRunnerDeps extends BaseDeps {
   print: (text: string) => void;
+  printErr: (text: string) => void;
   input: Readable;
   exit: (code: number) => void;
 }
@@ -17,7 +18,7 @@ export async function createLabRunner(
   deps: LabRunnerDeps,
   config: LabRunnerConfig,
 ): Promise<Component> {
-  const { print, input, exit } = deps;
+  const { print, printErr, input, exit } = deps;
   const stopped = new AbortController();
   const screen = new Screen(config, print);
   const labEnv = new HostLabEnvironment(deps, config);
@@ -27,7 +28,9 @@ export async function createLabRunner(
     labEnv.close(),
   );
   running.then(exit, (error) => {
-    screen.printMarkdown(`flotilla: ${LabError.messageOf(error, config.language)}`);
+    new Screen(config, printErr).printMarkdown(
+      `flotilla: ${LabError.messageOf(error, config.language)}`,
+    );
     exit(1);
   });
   return {

@@ -34,6 +34,7 @@ await runMain(
       {
         ...deps,
         print: (text) => void process.stdout.write(text),
+        printErr: (text) => void process.stderr.write(text),
         input: process.stdin,
         exit: (code) => process.exit(code),
       },
