@@ -61,6 +61,8 @@ const normalize = (path: string): string => posix.resolve("/", path.trim());
 export class FaultFs {
   private readonly root: string;
   private readonly deps: FaultFsDeps;
+  /** The mount points whose processes are starting. Pods start concurrently, so these count too. */
+  private readonly starting = new Set<string>();
 
   /** @param root the kubelet's root directory */
   constructor(root: string, deps: FaultFsDeps) {
@@ -101,8 +103,10 @@ export class FaultFs {
     if (!isWanted) return undefined;
 
     try {
-      requireFewer(MAX_MOUNTS.pod, "a pod", podDirectory(this.root, pod.metadata.uid));
-      requireFewer(MAX_MOUNTS.node, "a node", join(this.root, "pods"));
+      this.requireFewer(MAX_MOUNTS.pod, "a pod", podDirectory(this.root, pod.metadata.uid));
+      this.requireFewer(MAX_MOUNTS.node, "a node", join(this.root, "pods"));
+
+      this.starting.add(target);
       await this.start(
         directory,
         mustCheck ? source : await realpath(source),
@@ -112,7 +116,18 @@ export class FaultFs {
     } catch (error) {
       const message = `failed to prepare volume "${mount.name}" for disk faults: ${formatError(error)}`;
       throw new StartError("CreateContainerConfigError", message, { cause: error });
+    } finally {
+      this.starting.delete(target);
     }
+  }
+
+  /** @throws Error if there are this many faultfs mounts below the directory already */
+  private requireFewer(limit: number, owner: string, directory: string): void {
+    const { size } = new Set([
+      ...mountsIn(directory).filter((path) => MOUNT_POINT.test(path)),
+      ...this.starting.values().filter((path) => path.startsWith(`${directory}/`)),
+    ]);
+    if (size >= limit) throw new Error(`${owner} may have at most ${limit} prepared volumes`);
   }
 
   private async isWanted(
@@ -186,10 +201,4 @@ async function isServing(target: string, source: string): Promise<boolean> {
     stat(source, { bigint: true }),
   ]);
   return served.ino === wanted.ino;
-}
-
-/** @throws Error if there are this many faultfs mounts below the directory already */
-function requireFewer(limit: number, owner: string, directory: string): void {
-  const count = mountsIn(directory).filter((path) => MOUNT_POINT.test(path)).length;
-  if (count >= limit) throw new Error(`${owner} may have at most ${limit} prepared volumes`);
 }
