@@ -1,5 +1,14 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
@@ -35,4 +44,25 @@ test("Git ignores the credentials and settings of a Compose project", async () =
   const paths = [".env", "kubeconfig.yaml", "workspace/kubeconfig-compose-b.yaml"];
 
   assert.deepEqual((await ok("git", ["check-ignore", ...paths])).trim().split("\n"), paths);
+});
+
+test("the workspace's kubeconfig never replaces a symbolic link", {
+  skip: process.platform !== "linux" && "needs linux",
+}, async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-workspace-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+  mkdirSync(join(dir, "c"));
+  writeFileSync(join(dir, "c/admin.conf"), "name: flotilla-c\n");
+  symlinkSync("elsewhere", join(dir, "kubeconfig.yaml"));
+
+  const env = {
+    WORKSPACE: dir,
+    FLOTILLA_HOME: dir,
+    FLOTILLAD_COMPOSE_CLUSTER: "c",
+    FLOTILLA_PROJECT: "p",
+  };
+  await ok("sh", ["-c", ". deploy/compose.sh; share_kubeconfig"], { env });
+
+  assert.equal(readlinkSync(join(dir, "kubeconfig.yaml")), "elsewhere");
+  assert.equal(readFileSync(join(dir, "kubeconfig-compose-p.yaml"), "utf8"), "name: compose-p\n");
 });

@@ -41,11 +41,16 @@ export function connectivitySuite(cluster: TestCluster, image: string): () => Pr
   const skip = !isRoot && !has("slirp4netns") && !has("pasta") && "needs slirp4netns or pasta";
   let link = "";
 
-  test("pods reach the host by its name", { skip }, async () => {
+  test("pods reach the host by its name, and its loopback address only without root", {
+    skip,
+  }, async () => {
     await cluster.apply(POD(image));
     await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/reach", "--timeout=5m");
     const server = createServer((_request, response) => response.end("from the host"));
     await new Promise<void>((resolve) => server.listen(0, resolve));
+    const local = createServer((_request, response) => response.end("from its loopback"));
+    await once(local.listen(0, "127.0.0.1"), "listening");
+
     try {
       const address = await eventually("the name resolves", async () => {
         const { stdout } = await cluster.exec("reach", "nslookup", "host.flotilla.internal");
@@ -56,8 +61,18 @@ export function connectivitySuite(cluster: TestCluster, image: string): () => Pr
         cluster.fastKubectl("exec", "reach", "--", "wget", "-qO-", url),
       );
       assert.equal(reply, "from the host");
+
+      const localAddress = joinHostPort(address, (local.address() as AddressInfo).port);
+      const { stdout, stderr } = await cluster.exec(
+        "reach",
+        "wget",
+        "-qO-",
+        `http://${localAddress}/`,
+      );
+      assert.match(stdout + stderr, isRoot ? /Connection refused/ : /^from its loopback$/);
     } finally {
       server.close();
+      local.close();
     }
   });
 
