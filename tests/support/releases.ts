@@ -35,7 +35,8 @@ export const fetchNodeRelease = (version: string): Promise<string> =>
     [...DISTRIBUTED_COMPONENTS, ...NODE_PROGRAMS, "coredns"],
   );
 
-async function fetchPrograms(
+/** Resolves to a cached directory with these programs, which must need no other files. */
+export async function fetchPrograms(
   cacheKey: string,
   packages: readonly string[],
   programs: readonly string[],

@@ -118,6 +118,13 @@ const REQUIREMENTS = {
     isMet: has("micromamba"),
     remedy: "install micromamba, which fetches upstream's binaries from conda-forge",
   },
+  github: {
+    isMet: () =>
+      spawnSync("git", ["ls-remote", "https://github.com/coredns/helm", "HEAD"], {
+        timeout: 30_000,
+      }).status === 0,
+    remedy: "install git, and allow connections to github.com",
+  },
   curl: { packages: { curl: has("curl") } },
   openssl: { packages: { openssl: has("openssl") } },
   mmdebstrap: { packages: { mmdebstrap: has("mmdebstrap") } },

@@ -3,6 +3,7 @@
 
 /** Each suite is a directory in tests/e2e or tests/packaging. */
 export const SUITES = {
+  addons: "the real Argo CD, Traefik, CoreDNS and node-exporter in one cluster, through failures",
   browsers:
     "the playground with all of its labs and with drills, and the documentation site, in Chromium and Firefox",
   chaos: "the effects of faults and the verdicts of experiments, in a real cluster",

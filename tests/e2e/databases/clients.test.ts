@@ -17,8 +17,8 @@ import {
 } from "@flotilla/checkers";
 import { systemClock } from "@flotilla/process";
 import { CLIENTS } from "@flotilla/workload-clients";
+import { debianRootfs, PATH } from "../../support/debian.ts";
 import { ok } from "../../support/run.ts";
-import { debianRootfs, PATH } from "./debian.ts";
 
 const ALL_MODELS: ModelName[] = ["set", "register", "counter", "queue"];
 const USER = 999;

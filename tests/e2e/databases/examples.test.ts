@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { kubectl } from "@flotilla/testing/clients.ts";
 import { TestCluster } from "../../support/cluster.ts";
+import { debianRootfs, PATH } from "../../support/debian.ts";
 import { ROOT } from "../../support/run.ts";
-import { debianRootfs, PATH } from "./debian.ts";
 
 const EXAMPLES = join(ROOT, "examples/databases");
 const TIMEOUT_MS = 900_000;

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { TestCluster } from "../../support/cluster.ts";
+import { debianRootfs, PATH } from "../../support/debian.ts";
 import { ROOT } from "../../support/run.ts";
-import { debianRootfs, PATH } from "./debian.ts";
 
 const EXAMPLES = join(ROOT, "examples/databases");
 const TIMEOUT_MS = 1_800_000;

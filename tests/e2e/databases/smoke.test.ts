@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { TestCluster } from "../../support/cluster.ts";
+import { debianRootfs, PATH } from "../../support/debian.ts";
 import { ROOT } from "../../support/run.ts";
 import { upSingleNode } from "../../support/single-node.ts";
-import { debianRootfs, PATH } from "./debian.ts";
 
 const EXAMPLE = join(ROOT, "examples/databases/redis");
 

@@ -1,5 +1,5 @@
-// A root file system with Debian's builds of the databases. It stands in for their public images,
-// so that no registry is needed.
+// A root file system with Debian's builds of some servers, by default the databases. It stands in
+// for their public images, so that no registry is needed.
 import { createHash } from "node:crypto";
 import {
   existsSync,
@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { ok } from "../../support/run.ts";
+import { ok } from "./run.ts";
 
 const SERVERS = [
   "redis-server",
