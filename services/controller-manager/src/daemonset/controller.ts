@@ -58,13 +58,14 @@ export function startDaemonSetController(
       );
 
       const { hash, alike } = await history.sync(set, owned);
+      const nowMs = clock.now();
       const plan = planDaemonSet({
         set,
         hash,
         alike,
         nodes: nodes.lister.list(),
         pods: owned,
-        nowMs: clock.now(),
+        nowMs,
       });
 
       const { error, waitMs } = isCurrent ? await syncNodes(key, set, hash, plan) : {};
@@ -72,7 +73,7 @@ export function startDaemonSetController(
         await client.updateStatus(DaemonSets, { ...set, status: plan.status });
       if (error) throw error;
 
-      const availableMs = nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now());
+      const availableMs = nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, nowMs);
       const next = Math.min(
         waitMs ?? Number.POSITIVE_INFINITY,
         availableMs ?? Number.POSITIVE_INFINITY,

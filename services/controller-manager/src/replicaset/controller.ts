@@ -90,19 +90,15 @@ export function startReplicaController<
         : { kind: "none" };
       const error = await manageReplicas(podControl, key, set, controllerRef(type, set), action);
 
+      const nowMs = clock.now();
       const status = kind.status(
-        planStatus(
-          set,
-          owned,
-          clock.now(),
-          error && { action: action.kind, message: error.message },
-        ),
+        planStatus(set, owned, nowMs, error && { action: action.kind, message: error.message }),
       );
       if (!semanticEqual(status, set.status))
         await client.updateStatus(type, { ...object, status });
       if (error) throw error;
 
-      const requeueAfterMs = nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now());
+      const requeueAfterMs = nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, nowMs);
       // More pods may have to be created or deleted than one reconciliation does.
       return {
         requeueAfterMs,

@@ -3,6 +3,8 @@ import { findCondition, isPodActive, isPodAvailable, isPodReady, type Pod } from
 /**
  * Returns the milliseconds until the next ready pod has been ready for `minReadySeconds`, or
  * undefined if no pod is waiting for that.
+ * @param nowMs the time for which the status was computed. With a later one, a pod that has become
+ *   available in between would neither be counted nor waited for
  */
 export function nextAvailableMs(
   pods: Pod[],

@@ -67,13 +67,14 @@ export function startStatefulSetController(
 
       const { current, update, collisionCount } = await findRevisions(client, set, setRevisions);
       const claimOf = (claimName: string) => claims.lister.get(claimName, namespace);
+      const nowMs = clock.now();
       const plan = planStatefulSet({
         set,
         pods: owned,
         claim: claimOf,
         current,
         update,
-        nowMs: clock.now(),
+        nowMs,
       });
 
       // If the cache does not show our last step yet, we must not repeat it.
@@ -91,7 +92,7 @@ export function startStatefulSetController(
       );
 
       const waits = [
-        nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, clock.now()),
+        nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, nowMs),
         plan.waitsForClaim ? CLAIM_POLL_INTERVAL_MS : undefined,
       ];
       const next = waits.filter((wait) => wait !== undefined);
