@@ -60,7 +60,7 @@ export class Aggregator {
 
   constructor(ctx: ServerContext, client: ProxyClient) {
     this.ctx = ctx;
-    this.client = new RemoteClient(ctx.resolveService, client);
+    this.client = new RemoteClient(ctx.resolveService, client, ctx.clock);
   }
 
   get remotes(): readonly RemoteVersion[] {

@@ -1,10 +1,11 @@
 import { request } from "node:https";
 import { gunzipSync } from "node:zlib";
 import { type APIService, apiError, isObject } from "@flotilla/api";
-import { readJson } from "@flotilla/base";
+import { type Clock, readJson } from "@flotilla/base";
 import type { Address, ServiceResolver } from "../network/service-resolver.ts";
 import type { Destination } from "../streams/forward.ts";
 import { trustOptions } from "../tls/ca-bundle.ts";
+import { ExtensionAgent } from "../tls/extension-agent.ts";
 import { getService } from "./availability.ts";
 
 /** The client certificate by which extension servers recognize this server as their front proxy. */
@@ -15,6 +16,7 @@ export interface ProxyClient {
 
 const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
 const TIMEOUT_MS = 5_000;
+const IDLE_TIMEOUT_MS = 5_000;
 
 /**
  * Finds the addresses and TLS settings of extension servers, and fetches JSON documents from them.
@@ -22,10 +24,12 @@ const TIMEOUT_MS = 5_000;
 export class RemoteClient {
   private readonly resolveService: ServiceResolver;
   private readonly client: ProxyClient;
+  private readonly agent: ExtensionAgent;
 
-  constructor(resolveService: ServiceResolver, client: ProxyClient) {
+  constructor(resolveService: ServiceResolver, client: ProxyClient, clock: Clock) {
     this.resolveService = resolveService;
     this.client = client;
+    this.agent = new ExtensionAgent(clock, { timeout: IDLE_TIMEOUT_MS });
   }
 
   /**
@@ -62,6 +66,7 @@ export class RemoteClient {
     const { caBundle, insecureSkipTLSVerify } = spec ?? {};
     return {
       ...this.client,
+      agent: this.agent,
       servername,
       ...(insecureSkipTLSVerify ? { rejectUnauthorized: false } : {}),
       ...trustOptions(caBundle),

@@ -1,4 +1,4 @@
-import { Agent, request as httpsRequest } from "node:https";
+import { type Agent, request as httpsRequest } from "node:https";
 import { isIP } from "node:net";
 import {
   type Clock,
@@ -9,6 +9,7 @@ import {
   toGoMessage,
 } from "@flotilla/base";
 import { trustOptions } from "../tls/ca-bundle.ts";
+import { ExtensionAgent } from "../tls/extension-agent.ts";
 import type { Address, ServiceResolver } from "./service-resolver.ts";
 
 /** The address of a webhook, as in the clientConfig of admission and conversion configurations. */
@@ -203,8 +204,7 @@ export class WebhookClient {
     const key = `${host}\n${caBundle ?? ""}`;
     const agent =
       this.agents.get(key) ??
-      new Agent({
-        keepAlive: true,
+      new ExtensionAgent(this.clock, {
         maxFreeSockets: MAX_IDLE_CONNECTIONS,
         ...trustOptions(caBundle),
       });

@@ -24,7 +24,7 @@ export interface Destination {
   /** Client certificate, and how to verify the server's certificate. Only for https. */
   tls?: Pick<
     RequestOptions,
-    "ca" | "allowPartialTrustChain" | "cert" | "key" | "rejectUnauthorized" | "servername"
+    "agent" | "ca" | "allowPartialTrustChain" | "cert" | "key" | "rejectUnauthorized" | "servername"
   >;
   /** Headers that replace those of the client. */
   headers?: Record<string, string | string[]>;
