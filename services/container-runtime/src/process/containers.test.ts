@@ -73,6 +73,7 @@ test("a missing executable is rejected before anything runs, with the usual mess
   assert.equal(status.state, ContainerState.CONTAINER_EXITED);
   assert.equal(status.exitCode, 128);
   assert.equal(status.reason, "StartError");
+  assert.equal(readFileSync(status.logPath, "utf8"), "");
 });
 
 test("a container that can't start doesn't leak its stdin", { skip }, async () => {

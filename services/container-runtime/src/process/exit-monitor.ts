@@ -114,7 +114,8 @@ export class ExitMonitor {
     this.killLeftovers(record);
     this.liftCpuLimit(record);
     closeStdin(record.id);
-    this.logs.close(record.id);
+    // As with containerd, it has an empty log.
+    this.logs.follow(record, true);
     const finishedMs = this.context.clock.now();
     record.phase = {
       kind: "exited",
