@@ -12,6 +12,6 @@ test("npx starts each component that the page names", async () => {
 
   for (const name of names) {
     const output = await ok("npx", ["--offline", "--no", "--", `flotilla-${name}`, "--version"]);
-    assert.match(output, new RegExp(`${name} v?\\d`));
+    assert.match(output, new RegExp(`${name} (v|Version: )\\d`));
   }
 });
