@@ -25,6 +25,12 @@ const TLS_ERRORS = [
   ],
   ["CERT_SIGNATURE_FAILURE", "certificate signature failure", UNKNOWN_AUTHORITY],
   ["CERT_HAS_EXPIRED", "certificate has expired", EXPIRED],
+  ["CERT_NOT_YET_VALID", "certificate is not yet valid", EXPIRED],
+  [
+    "INVALID_PURPOSE",
+    "unsuitable certificate purpose",
+    `${UNVERIFIED} certificate specifies an incompatible key usage`,
+  ],
 ] as const;
 
 /**

@@ -79,7 +79,13 @@ test("a server that only claims the CA's subject gets no request, unless verific
 
 test("its name, usage and dates must still be right", async (t) => {
   assert.match(await call("server", { servername: "other" }), /does not match/);
-  assert.notEqual(await call(create("client", "ca", NAMED, "extendedKeyUsage=clientAuth")), "ok");
+  assert.match(
+    await call(create("client", "ca", NAMED, "extendedKeyUsage=clientAuth")),
+    /incompatible key usage/,
+  );
+
+  const limited = create("limited", undefined, CA, "nameConstraints=permitted;DNS:example.com");
+  assert.match(await call(create("outside", limited, NAMED), { ca: read(limited) }), UNKNOWN);
 
   t.mock.method(systemClock, "now", () => Date.now() + 2 * 86_400_000);
   assert.notEqual(await call("server"), "ok");

@@ -5,12 +5,15 @@ import { type Clock, toGoMessage } from "@flotilla/base";
 import { isIssuedBy, parseCertificates } from "./ca-bundle.ts";
 
 const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
-const LEGACY_NAME =
-  "tls: failed to verify certificate: x509: certificate relies on legacy Common Name field, use SANs instead";
+/** The extension's OID, 2.5.29.30, in DER. */
+const NAME_CONSTRAINTS = Buffer.from("0603551d1e", "hex");
+
+const unverified = (reason: string) =>
+  new Error(`tls: failed to verify certificate: x509: ${reason}`);
 
 /**
- * Connects to webhooks and extension servers. OpenSSL verifies their certificates, and this corrects
- * the two cases in which Go's crypto/x509 decides otherwise:
+ * Connects to webhooks and extension servers. OpenSSL verifies their certificates, and this
+ * corrects two cases in which Go's crypto/x509 decides otherwise:
  * - A certificate may have the same subject as its CA, as Knative's and Tekton's do. OpenSSL takes
  *   it for self-signed.
  * - A Common Name doesn't replace a Subject Alternative Name.
@@ -48,10 +51,14 @@ export class ExtensionAgent extends Agent {
 
     const mismatch = checkServerIdentity(servername || (host ?? ""), peer);
     if (mismatch) throw mismatch;
-    if (!isTrusted) throw Object.assign(new Error(toGoMessage(code)), { code });
-    if (servername && !peer.subjectaltname?.includes("DNS:")) throw new Error(LEGACY_NAME);
+
+    const message = toGoMessage(code);
+    if (!isTrusted) throw message === code ? unverified(code) : new Error(message);
+    if (servername && !/(^|, )DNS:/.test(peer.subjectaltname ?? ""))
+      throw unverified("certificate relies on legacy Common Name field, use SANs instead");
   }
 
+  /** A CA with name constraints doesn't count, because only OpenSSL could check them. */
   private isSignedBy(certificate: X509Certificate, bundle: string): boolean {
     const nowMs = this.clock.now();
     const isUsable = ({ validFrom, validTo, keyUsage = [SERVER_AUTH] }: X509Certificate) =>
@@ -59,7 +66,9 @@ export class ExtensionAgent extends Agent {
       nowMs <= Date.parse(validTo) &&
       keyUsage.includes(SERVER_AUTH);
 
-    const cas = parseCertificates(bundle).filter((each) => each.ca && isUsable(each));
+    const cas = parseCertificates(bundle).filter(
+      (each) => each.ca && isUsable(each) && !each.raw.includes(NAME_CONSTRAINTS),
+    );
     return isUsable(certificate) && isIssuedBy([certificate], cas);
   }
 }

@@ -118,6 +118,7 @@ export async function requestCertificate(
   let current = await client.create(CertificateSigningRequests, request);
   deps.log.info("waiting for our certificate to be signed", { csr: current.metadata.name });
 
+  let lastError = "";
   while (!signal.aborted) {
     if (current.status?.certificate)
       return Buffer.from(current.status.certificate, "base64").toString("utf8");
@@ -135,6 +136,10 @@ export async function requestCertificate(
     } catch (error) {
       // Somebody may be about to approve this request, so it outlasts an outage of the API.
       if (isApiError(error, "NotFound", "Unauthorized", "Forbidden")) throw error;
+
+      const { message } = error as Error;
+      if (message !== lastError) deps.log.warn("could not read our CSR", { error: message });
+      lastError = message;
     }
   }
   return undefined;
