@@ -46,6 +46,20 @@ test("Gateway API CRDs that users installed earlier are left unchanged", async (
   assert.deepEqual([groups.length, groups.filter((group) => group === "theirs").length], [5, 1]);
 });
 
+test("a restart writes nothing, so that it needs no admission webhook", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  await apply(api, clock, 5001);
+  const before = api.actions.length;
+
+  await apply(api, clock, 5001);
+
+  assert.deepEqual(
+    api.actions.slice(before).filter(({ verb }) => verb !== "get"),
+    [],
+  );
+});
+
 test("a new cluster has a default StorageClass, which isn't recreated once deleted", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);

@@ -55,7 +55,7 @@ import {
   kubeProxyConfig,
   runtimeClass,
 } from "./objects.ts";
-import { planAddon } from "./plan.ts";
+import { isApplied, planAddon } from "./plan.ts";
 import {
   createLeasePermissions,
   federationPermissions,
@@ -291,7 +291,10 @@ const applyForKubectl = (client: ApiClient, type: ResourceType<KubeObject>, obje
     { fieldManager: "kubectl" },
   );
 
-/** Creates an object, or merge-patches it if it exists. */
+/**
+ * Creates an object, or merge-patches it if it differs. Even a write without effect would need the
+ * user's admission webhooks, whose pods don't run yet when a cluster restarts.
+ */
 export async function putObject(
   client: ApiClient,
   clock: Clock,
@@ -299,7 +302,9 @@ export async function putObject(
   object: KubeObject,
 ): Promise<void> {
   const { name, namespace } = object.metadata;
-  if (await create(client, clock, type, object)) return;
+  const live = await client.get(type, name!, { namespace }).catch(undefinedIfNotFound);
+  if (live ? isApplied(live, object) : await create(client, clock, type, object)) return;
+
   await client.patch(
     type,
     name!,

@@ -38,6 +38,10 @@ export function planAddon(
   return { kind: "patch", body };
 }
 
+/** Whether the live object already has all fields of the desired one. */
+export const isApplied = (live: KubeObject, desired: KubeObject): boolean =>
+  matchesApplied(live, plain(desired));
+
 /** The object without undefined fields, as it is after being stored. */
 const plain = (object: KubeObject): JsonObject => readJson(JSON.stringify(object));
 

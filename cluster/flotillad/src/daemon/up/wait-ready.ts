@@ -169,13 +169,12 @@ async function addRoleLabels(
     const labels = splitLabels(cluster.spec, node).added;
     if (Object.keys(labels).length === 0 || cluster.state.down.includes(node.name)) continue;
 
-    const patch = { type: "merge", body: { metadata: { labels } } } as const;
-    await retryUnavailable(
-      clock,
-      deadlineMs,
-      () => client.patch(Nodes, node.name, patch),
-      checkAbort,
-    );
+    const addMissing = async () => {
+      const { metadata } = await client.get(Nodes, node.name);
+      if (Object.entries(labels).some(([key, value]) => metadata.labels?.[key] !== value))
+        await client.patch(Nodes, node.name, { type: "merge", body: { metadata: { labels } } });
+    };
+    await retryUnavailable(clock, deadlineMs, addMissing, checkAbort);
   }
 }
 

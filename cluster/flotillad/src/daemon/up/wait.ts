@@ -55,8 +55,8 @@ export async function pollUntil<T>(
 }
 
 /**
- * Retries API requests while the servers are overloaded or unavailable. Other errors are thrown
- * immediately.
+ * Retries API requests while the servers or the user's webhooks are overloaded or unavailable.
+ * Other errors are thrown immediately.
  * @param send must be idempotent: it may be retried even if an earlier call took effect
  */
 export async function retryUnavailable<T>(
@@ -71,7 +71,11 @@ export async function retryUnavailable<T>(
     } catch (error) {
       if (isApiError(error, "ServiceUnavailable", "Timeout", "ServerTimeout", "TooManyRequests"))
         throw error;
-      if (isApiError(error) && /^(etcdserver|rpc error): /.test(error.message)) throw error;
+      if (
+        isApiError(error) &&
+        /^(etcdserver|rpc error): |failed calling webhook/.test(error.message)
+      )
+        throw error;
       return { error };
     }
   };
