@@ -125,7 +125,7 @@ export class FaultFs {
   private requireFewer(limit: number, owner: string, directory: string): void {
     const { size } = new Set([
       ...mountsIn(directory).filter((path) => MOUNT_POINT.test(path)),
-      ...this.starting.values().filter((path) => path.startsWith(`${directory}/`)),
+      ...[...this.starting].filter((path) => path.startsWith(`${directory}/`)),
     ]);
     if (size >= limit) throw new Error(`${owner} may have at most ${limit} prepared volumes`);
   }
