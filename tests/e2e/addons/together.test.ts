@@ -61,6 +61,10 @@ test("they work after a power failure of the node of Argo CD's controller", asyn
     "--timeout=5m",
   );
   await cluster.flotilla(["start", nodeName]);
+
+  // Git doesn't fsync its objects, so the clone in this pod's emptyDir may be corrupt now. Argo CD
+  // doesn't repair that.
+  await within(argoCd).kubectl("delete", "pod", "-l", "app.kubernetes.io/name=argocd-repo-server");
   await useAll("power-failed");
 });
 
