@@ -141,7 +141,15 @@ function cloneBase(trees: Trees, root: string, { path, layers }: BaseDirectory, 
     for (const directory of Object.values(writable)) makeNodeDirectory(root, directory);
     // Without an index, the layer isn't tied to the inodes of the base, and can be restored.
     const options = ["index=off", ...(inUserNamespace() ? ["userxattr"] : [])];
-    mountOverlay(writable.upper, layers, writable, options);
+    try {
+      mountOverlay(writable.upper, layers, writable, options);
+    } catch (error) {
+      // Some file systems, such as a container's own overlay, can't hold a writable layer. The node
+      // still needs the layer with its tools.
+      if (!hasErrorCode(error, "EINVAL") || layers.length < 2) throw error;
+      mountOverlay(writable.upper, layers, undefined, options);
+      log.warn("a directory is read-only, because it can't have a writable layer", { path });
+    }
     return trees.clone(writable.upper, path);
   } catch (error) {
     log.warn("a directory is read-only, because it can't be an overlay", {
