@@ -112,13 +112,15 @@ export function saveImages(name: string, architectures: string[], directory: str
       run("sh", ["deploy/build-image.sh", image]);
     }
 
-    run("sh", [
-      "-c",
-      'docker save "$1" | gzip >"$2"',
-      "save",
-      image,
-      join(directory, `${image.replace(/[/:]/g, "-")}.tar.gz`),
-    ]);
+    // The release's Compose file and chart name the image without its architecture.
+    const archive = join(directory, `${image.replace(/[/:]/g, "-")}.tar`);
+    run("docker", ["tag", image, name]);
+    try {
+      run("docker", ["save", "--output", archive, name]);
+    } finally {
+      run("docker", ["image", "rm", name]);
+    }
+    run("gzip", [archive]);
   }
 
   return publishable;
