@@ -88,8 +88,12 @@ export const publishCommands = (name: string, images: string[]): string[][] => [
 /**
  * Builds a release's image for each architecture, and saves it as a file for `docker load`.
  * @returns the tags of the images that can be published
+ * @throws Error if Docker already has an image of this name, whose tag would be lost
  */
 export function saveImages(name: string, architectures: string[], directory: string): string[] {
+  if (spawnSync("docker", ["image", "inspect", name]).status === 0)
+    throw new Error(`the image ${name} already exists; remove it with: docker image rm ${name}`);
+
   const publishable: string[] = [];
 
   for (const architecture of architectures) {

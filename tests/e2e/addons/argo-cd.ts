@@ -76,7 +76,7 @@ export const argoCd: Addon = {
   async install(cluster) {
     const file = join(await checkOut(cluster, MANIFESTS), "install.yaml");
     await cluster.kubectl("apply", "--server-side", "-f", file);
-    // Only single sign-on needs Dex, which neither conda-forge nor Debian has.
+    // Only single sign-on needs Dex.
     await cluster.kubectl("scale", "deploy/argocd-dex-server", "--replicas=0");
     await cluster.kubectl("rollout", "status", "deploy,statefulset", "--timeout=5m");
     await cluster.apply(APPLICATION);

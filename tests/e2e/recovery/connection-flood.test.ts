@@ -34,11 +34,12 @@ async function flood(host: string, port: number): Promise<void> {
 
     const countOpen = () => sockets.filter(({ closed }) => !closed).length;
     await until(() => countOpen() <= MAX_UNAUTHENTICATED);
-    // An idle timeout would have closed the others too.
-    assert.ok(countOpen() > MAX_UNAUTHENTICATED - 20, `${countOpen()} are open on port ${port}`);
 
     await cluster.kubectl("create", "configmap", `during-${port}`);
     await cluster.kubectl("get", "--raw", "/api/v1/nodes/cp1/proxy/healthz");
+
+    // An idle timeout would have closed the others by now.
+    assert.ok(countOpen() > MAX_UNAUTHENTICATED - 20, `${countOpen()} are open on port ${port}`);
   } finally {
     for (const socket of sockets) socket.destroy();
   }

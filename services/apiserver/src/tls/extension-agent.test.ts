@@ -24,7 +24,8 @@ const read = (file: string) => readFileSync(join(cwd, file), "utf8");
 /** Creates a certificate as Knative does: all have the same subject, and none names its CA's key. */
 function create(name: string, issuer: string | undefined, ...extensions: string[]): string {
   const args = [
-    "req -x509 -config /dev/null -newkey ed25519 -nodes -days 1",
+    "req -x509 -config /dev/null -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1",
+    name === "sha1" ? "-sha1" : "-sha256",
     `-subj /CN=${HOST} -keyout ${name}.key -out ${name}`,
     ...(issuer ? [`-CA ${issuer} -CAkey ${issuer}.key`] : []),
     ...["authorityKeyIdentifier=none", ...extensions].map((each) => `-addext ${each}`),
@@ -77,7 +78,8 @@ test("a server that only claims the CA's subject gets no request, unless verific
   assert.equal(await call(forged, { rejectUnauthorized: false }), "ok");
 });
 
-test("its name, usage and dates must still be right", async (t) => {
+test("its name, usage, dates and digest must still be right", async (t) => {
+  assert.match(await call(create("sha1", "ca", NAMED)), UNKNOWN);
   assert.match(await call("server", { servername: "other" }), /does not match/);
   assert.match(
     await call(create("client", "ca", NAMED, "extendedKeyUsage=clientAuth")),

@@ -60,6 +60,8 @@ export class ExtensionAgent extends Agent {
 
   /** A CA with name constraints doesn't count, because only OpenSSL could check them. */
   private isSignedBy(certificate: X509Certificate, bundle: string): boolean {
+    if (/sha1|md5/i.test(certificate.signatureAlgorithm ?? "")) return false;
+
     const nowMs = this.clock.now();
     const isUsable = ({ validFrom, validTo, keyUsage = [SERVER_AUTH] }: X509Certificate) =>
       Date.parse(validFrom) <= nowMs &&
