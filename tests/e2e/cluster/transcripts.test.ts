@@ -109,6 +109,8 @@ async function replaySession(
     ...FAST_STARTUP_ENV,
     PATH: `${binDir}:${process.env["PATH"]}`,
     TMPDIR: dir,
+    // Some errors depend on the discovery cache, which a concurrent session may refresh at any time.
+    KUBECACHEDIR: join(cluster.home, `cache-${cluster.namespace}-${version}`),
   };
 
   try {
