@@ -13,6 +13,8 @@ const CLUSTER = `
 kind: Cluster
 apiVersion: flotilla.dev/v1alpha1
 runtime: process
+# Otherwise its watches delay the API server's restart by 30 s.
+flags: {apiServer: {shutdown-watch-termination-grace-period: 1s}}
 nodes: [{role: control-plane, taints: []}]
 `;
 
