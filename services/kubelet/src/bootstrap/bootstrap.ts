@@ -25,6 +25,8 @@ const SIGNERS = {
   server: "kubernetes.io/kubelet-serving",
 };
 const POLL_MS = 500;
+/** `certificateWaitTimeout` of client-go's certificate manager. */
+const SIGNING_TIMEOUT_MS = 15 * 60_000;
 
 export interface BootstrapDeps {
   clock: Clock;
@@ -90,7 +92,7 @@ async function ensureKey(directory: string, nodeName: string): Promise<Pending> 
 
 /**
  * Submits a CSR and waits until it is signed. Resolves to undefined if the signal aborts.
- * @throws Error if it is denied, fails, or is deleted
+ * @throws Error if it is denied, fails, is deleted, or isn't signed within 15 minutes
  */
 export async function requestCertificate(
   deps: Omit<BootstrapDeps, "connect">,
@@ -118,6 +120,7 @@ export async function requestCertificate(
   let current = await client.create(CertificateSigningRequests, request);
   deps.log.info("waiting for our certificate to be signed", { csr: current.metadata.name });
 
+  const deadlineMs = deps.clock.monotonic() + SIGNING_TIMEOUT_MS;
   let lastError = "";
   while (!signal.aborted) {
     if (current.status?.certificate)
@@ -129,6 +132,8 @@ export async function requestCertificate(
       throw new Error(
         `certificate signing request ${current.metadata.name} was denied or failed: ${denied.message ?? denied.reason}`,
       );
+    if (deps.clock.monotonic() >= deadlineMs)
+      throw new Error("certificate request was not signed: timed out waiting for the condition");
 
     await sleep(deps.clock, POLL_MS, signal);
     try {

@@ -61,6 +61,9 @@ test("the certificate is rotated in the last third of its lifetime, with retries
   await respond(1, () => ({
     conditions: [{ type: "Failed", status: "True", message: "not now" }],
   }));
+  await clock.advanceAsync(32_000);
+  assert.equal(api.all(CertificateSigningRequests).length, 2, "the retry follows within 32 s");
+
   let cert = "";
   await respond(2, (csr) => {
     cert = sign(csr);
@@ -80,6 +83,16 @@ test("the certificate is rotated in the last third of its lifetime, with retries
   assert.equal(api.all(CertificateSigningRequests).length, 3, "the request outlasts an outage");
   await respond(3, (csr) => ({ certificate: Buffer.from(sign(csr)).toString("base64") }));
   assert.equal(await replaced, true);
+
+  rmSync(certificateFile(directory));
+  const stop = new AbortController();
+  const ignored = renewCertificate(deps, api, own, stop.signal);
+  await clock.advanceAsync(14 * 60_000);
+  assert.equal(api.all(CertificateSigningRequests).length, 4);
+  await clock.advanceAsync(2 * 60_000);
+  assert.equal(api.all(CertificateSigningRequests).length, 5, "it waits 15 minutes for approval");
+  stop.abort();
+  await ignored;
 });
 
 test("a renewal that became due while the host slept begins within a minute", async (t) => {

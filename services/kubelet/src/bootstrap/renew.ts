@@ -5,9 +5,8 @@ import type { ApiClient } from "@flotilla/client";
 import { replaceFile } from "@flotilla/process";
 import { certificateFile, createNodeCsr, requestCertificate } from "./bootstrap.ts";
 
-const RETRY_INTERVAL_MS = 60 * 60_000;
-/** While there is no certificate at all. It is the longest backoff of upstream's first attempts. */
-const FIRST_RETRY_INTERVAL_MS = 32_000;
+/** Upstream's interval, after five quicker attempts. */
+const RETRY_INTERVAL_MS = 32_000;
 /**
  * How often the wall clock is read. One long timer would be late, because timers stop while the
  * host sleeps.
@@ -41,7 +40,6 @@ export async function renewCertificate(
     ? [Date.parse(current.validFrom), Date.parse(current.validTo)]
     : [0, 0];
   const dueMs = fromMs + (toMs - fromMs) * (0.7 + 0.2 * random.next());
-  const retryMs = current ? RETRY_INTERVAL_MS : FIRST_RETRY_INTERVAL_MS;
 
   while (!signal.aborted) {
     const leftMs = dueMs - clock.now();
@@ -64,7 +62,7 @@ export async function renewCertificate(
         });
       }
     }
-    await sleep(clock, leftMs > 0 ? Math.min(leftMs, POLL_INTERVAL_MS) : retryMs, signal);
+    await sleep(clock, leftMs > 0 ? Math.min(leftMs, POLL_INTERVAL_MS) : RETRY_INTERVAL_MS, signal);
   }
 
   return false;
