@@ -21,8 +21,11 @@ const skipRootless =
     ? false
     : "another user cannot read this checkout, or may not make a user namespace";
 
+export const ROOTLESS_USER = {
+  who: "somebody without root",
+  uid: NOBODY,
+  skip: skipRoot || skipRootless,
+};
+
 /** The users as whom tests create clusters. */
-export const USERS = [
-  { who: "root", uid: undefined, skip: skipRoot },
-  { who: "somebody without root", uid: NOBODY, skip: skipRoot || skipRootless },
-];
+export const USERS = [{ who: "root", uid: undefined, skip: skipRoot }, ROOTLESS_USER];

@@ -125,6 +125,7 @@ const REQUIREMENTS = {
       }).status === 0,
     remedy: "install git, and allow connections to github.com",
   },
+  pasta: { packages: { passt: has("pasta") } },
   curl: { packages: { curl: has("curl") } },
   openssl: { packages: { openssl: has("openssl") } },
   mmdebstrap: { packages: { mmdebstrap: has("mmdebstrap") } },

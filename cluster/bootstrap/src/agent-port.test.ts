@@ -9,6 +9,7 @@ import { test } from "node:test";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
+import { eventually } from "@flotilla/testing";
 import { agentPortServer, agentTunnel } from "./agent-port.ts";
 
 const deps = { clock: systemClock, random: systemRandom };
@@ -43,11 +44,14 @@ test("an agent's port only admits the API server's client certificate of its own
   assert.equal(await receive(ca, "system:node:madrid"), "");
   assert.equal(await receive(createCa("kubernetes", env), "kube-apiserver-kubelet-client"), "");
 
+  let evicted = 0;
   for (let i = 0; i < 300; i++) {
     const idle = connect((port.address() as AddressInfo).port, "127.0.0.1").on("error", () => {});
     t.after(() => idle.destroy());
+    idle.on("close", () => evicted++);
     await once(idle, "connect");
   }
+  await eventually("256 idle connections are left", () => evicted === 300 - 256);
   assert.equal(
     await receive(ca, "kube-apiserver-kubelet-client"),
     "hello",
