@@ -1,7 +1,8 @@
-import { isApiError, type KubeObject } from "@flotilla/api";
+import { ApiError, isApiError, type KubeObject } from "@flotilla/api";
 import { raceTimeout, sleep } from "@flotilla/base";
 import { resourcePath } from "@flotilla/client/rest/paths.ts";
 import type { Call } from "../command.ts";
+import { ConnectionError } from "../errors.ts";
 import { ofList, type ResourceInfo } from "../objects/found.ts";
 import { watch } from "../server/watch.ts";
 import { deadline } from "./deadline.ts";
@@ -10,9 +11,15 @@ export type ResourceQuery = Omit<ResourceInfo, "object">;
 
 /** The delay before a closed watch is reopened. */
 const REWATCH_DELAY_MS = 100;
+const RETRY_DELAY_MS = 1_000;
+
+const isOutage = (error: unknown): boolean =>
+  error instanceof ConnectionError ||
+  (error instanceof ApiError && (error.code >= 500 || error.code === 429));
 
 /**
  * Watches an object until `test` returns a value. The object is undefined while it doesn't exist.
+ * Once the object has been read, it outlasts outages of the API, as client-go's `UntilWithSync` does.
  * @returns undefined on timeout
  */
 export async function until<T>(
@@ -24,26 +31,31 @@ export async function until<T>(
   const leftMs = deadline(env, timeoutMs);
   const selection = { fieldSelector: `metadata.name=${name}` };
 
+  let hasListed = false;
   while (leftMs() > 0) {
-    const list = await server.request<{
-      metadata: { resourceVersion: string };
-      items?: KubeObject[];
-    }>(resourcePath(kind, namespace), {
-      query: selection,
-    });
-    const [existing] = list.items ?? [];
-    const first = test(existing && ofList(kind, existing).object);
-    if (first !== undefined) return first;
-
     const stop = new AbortController();
-    const { resourceVersion } = list.metadata;
-    const events = watch<KubeObject>(
-      server,
-      { type: "many", kind, namespace, selection },
-      { resourceVersion },
-      { signal: stop.signal },
-    );
+    let delayMs = REWATCH_DELAY_MS;
+
     try {
+      const list = await server.request<{
+        metadata: { resourceVersion: string };
+        items?: KubeObject[];
+      }>(resourcePath(kind, namespace), {
+        query: selection,
+      });
+      hasListed = true;
+
+      const [existing] = list.items ?? [];
+      const first = test(existing && ofList(kind, existing).object);
+      if (first !== undefined) return first;
+
+      const { resourceVersion } = list.metadata;
+      const events = watch<KubeObject>(
+        server,
+        { type: "many", kind, namespace, selection },
+        { resourceVersion },
+        { signal: stop.signal },
+      );
       for (;;) {
         const next = events.next();
         next.catch(() => {}); // the watch is aborted below while this is pending
@@ -55,12 +67,13 @@ export async function until<T>(
         if (found !== undefined) return found;
       }
     } catch (error) {
-      if (!isApiError(error, "Expired", "Gone")) throw error;
+      if (hasListed && isOutage(error) && !env.signal.aborted) delayMs = RETRY_DELAY_MS;
+      else if (!isApiError(error, "Expired", "Gone")) throw error;
     } finally {
       stop.abort();
     }
 
-    await sleep(env.clock, REWATCH_DELAY_MS, env.signal);
+    await sleep(env.clock, delayMs, env.signal);
   }
   return undefined;
 }
