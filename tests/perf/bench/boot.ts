@@ -1,17 +1,15 @@
 // Measures the time from `flotilla up` until six nodes are Ready and cluster DNS responds, and the
-// CPU time and memory of all processes. Single-node upstream Kubernetes is measured in the same run
-// if its binaries exist: `boot 3 upstream` builds them.
-import { homedir } from "node:os";
-import { join } from "node:path";
+// CPU time and memory of all processes.
+//   npm run bench -- boot [RUNS [upstream]]
+// With "upstream", each run is followed by one with upstream's components. That needs micromamba.
+import { setTimeout as sleep } from "node:timers/promises";
 import { TestCluster } from "../../support/cluster.ts";
-import { median, round, timedSeconds } from "./measure.ts";
-import { bootUpstream, missingForNode } from "./upstream-cluster.ts";
-import { buildClusterBinaries, hasClusterBinaries } from "./upstream-programs.ts";
+import { CURRENT_RELEASE, fetchRelease } from "../../support/releases.ts";
+import { medians, round, timedSeconds } from "./measure.ts";
 import { clusterUsage, total } from "./usage.ts";
 
 /** The time after the start at which the memory is measured. */
 const SETTLE_MS = 5_000;
-const BINARIES_DIR = join(homedir(), ".cache/flotilla-conformance");
 
 interface Start {
   bootSeconds: number;
@@ -20,55 +18,46 @@ interface Start {
   processes: number;
 }
 
-export default async function boot([runs = "3", upstream]: string[]): Promise<
-  Record<string, unknown>
-> {
-  const first = await start("bench-boot-first");
-  const starts: Start[] = [];
-  for (let i = 0; i < Number(runs); i++) starts.push(await start(`bench-boot${i}`));
-  const bootSeconds = median(starts.map((one) => one.bootSeconds));
-  const realSeconds = await realNode(upstream === "upstream");
-  return {
-    runs: starts.length,
-    bootSeconds: round(bootSeconds),
-    bootSecondsAll: starts.map((one) => round(one.bootSeconds)),
-    firstBootSeconds: round(first.bootSeconds),
-    ...(typeof realSeconds === "number"
-      ? {
-          upstreamNodeSeconds: round(realSeconds),
-          ratio: round(bootSeconds / realSeconds),
-        }
-      : { upstreamNode: realSeconds }),
-    cpuSeconds: round(median(starts.map((one) => one.cpuSeconds)), 1),
-    processes: first.processes,
-    memoryMb: round(median(starts.map((one) => one.memoryMb)), 0),
+export default async function boot([runs = "3", reference]: string[]) {
+  if (!/^[1-9]\d*$/.test(runs) || ![undefined, "upstream"].includes(reference))
+    throw new Error("usage: npm run bench -- boot [RUNS [upstream]]");
+  const release = reference && (await fetchRelease(CURRENT_RELEASE));
+
+  const first = await start([]);
+  const starts: Record<"ours" | "upstream", Start[]> = { ours: [], upstream: [] };
+  for (let i = 0; i < Number(runs); i++) {
+    starts.ours.push(await start([]));
+    if (release) starts.upstream.push(await start(["--upstream", release]));
+  }
+
+  const ours = medians(starts.ours);
+  const result = { runs: Number(runs), firstBootSeconds: first.bootSeconds, ours };
+  if (!release) return result;
+
+  const upstream = { version: CURRENT_RELEASE, ...medians(starts.upstream) };
+  const ratios = {
+    time: round(ours.bootSeconds / upstream.bootSeconds),
+    memory: round(ours.memoryMb / upstream.memoryMb),
   };
+  return { ...result, upstream, ratios };
 }
 
-async function start(name: string): Promise<Start> {
-  const cluster = new TestCluster(name);
+async function start(flags: string[]): Promise<Start> {
+  const cluster = new TestCluster("bench-boot");
+
   try {
-    const bootSeconds = await timedSeconds(() => cluster.flotilla(["up"]));
+    const bootSeconds = await timedSeconds(() => cluster.flotilla(["up", ...flags]));
     const cpuSeconds = total(clusterUsage(cluster), "cpuSeconds");
-    await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
+
+    await sleep(SETTLE_MS);
     const usages = clusterUsage(cluster);
     return {
-      bootSeconds,
-      cpuSeconds,
-      memoryMb: total(usages, "memoryMb"),
+      bootSeconds: round(bootSeconds),
+      cpuSeconds: round(cpuSeconds, 1),
+      memoryMb: round(total(usages, "memoryMb"), 0),
       processes: usages.length,
     };
   } finally {
     await cluster.destroy();
   }
-}
-
-/** Returns the seconds that a real node takes to start, or why it can't be measured here. */
-async function realNode(build: boolean): Promise<number | string> {
-  const missing = await missingForNode();
-  if (missing.length > 0) return `not measured, because there is no ${missing.join(", ")}`;
-  if (build) await buildClusterBinaries(BINARIES_DIR, console.error);
-  if (!hasClusterBinaries(BINARIES_DIR))
-    return "not measured, because its programs are not built: npm run bench -- boot 3 upstream";
-  return bootUpstream(BINARIES_DIR);
 }

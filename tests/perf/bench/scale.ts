@@ -1,7 +1,8 @@
 // Compares Flotilla's control plane with upstream's in large clusters. Upstream's binaries and etcd
 // must be on the PATH.
 //   npm run bench -- scale [--runs 3] [--only ours|upstream] [SCENARIO...]
-// The scenario "hollow" runs once, and only on Flotilla. --nodes and --control-planes set its size.
+// The scenarios "plain" and "hollow" run a whole cluster, once and only on Flotilla. --nodes and
+// --control-planes set the size of "hollow".
 import { parseArgs } from "node:util";
 import { realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
 import { type Implementation, NO_UPSTREAM, UPSTREAM } from "../../support/controllers.ts";
@@ -9,7 +10,7 @@ import { upstreamVersion } from "./api-server.ts";
 import { medians, round } from "./measure.ts";
 import { ControlPlane, type PerComponent } from "./scale/control-plane.ts";
 import { DEPLOYMENT_NODES, runDeployments } from "./scale/deployments.ts";
-import { runHollow } from "./scale/hollow.ts";
+import { runHollow, runPlain } from "./scale/hollow.ts";
 import { runScheduling, SCHEDULING_NODES, SCHEDULING_SERVER_FLAGS } from "./scale/scheduling.ts";
 
 /** A run that takes longer has lost a component. */
@@ -32,8 +33,7 @@ const SCENARIOS: Record<string, Scenario> = {
   scheduler: { nodes: SCHEDULING_NODES, serverFlags: SCHEDULING_SERVER_FLAGS, run: runScheduling },
 };
 
-const HOLLOW = "hollow";
-const NAMES = [...Object.keys(SCENARIOS), HOLLOW];
+const NAMES = [...Object.keys(SCENARIOS), "plain", "hollow"];
 
 const OPTIONS = {
   runs: { type: "string", default: "3" },
@@ -53,7 +53,7 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   const hasUpstream = Boolean(
     versions.kubernetes && versions.etcd && UPSTREAM.manager && UPSTREAM.scheduler,
   );
-  if (!hasUpstream && names.some((name) => name !== HOLLOW)) console.error(NO_UPSTREAM);
+  if (!hasUpstream && names.some((name) => name in SCENARIOS)) console.error(NO_UPSTREAM);
   const available: Implementation[] = hasUpstream ? ["ours", "upstream"] : ["ours"];
   const sides = available.filter((side) => side === (values.only ?? side));
   if (sides.length === 0)
@@ -65,9 +65,10 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
 
   const results: Record<string, unknown> = { runs, upstream: versions };
   for (const name of names) {
-    results[name] = await (name === HOLLOW
-      ? runHollow(Number(values.nodes), Number(values["control-planes"]))
-      : compare(name, sides, runs));
+    if (name === "plain") results[name] = await runPlain();
+    else if (name === "hollow")
+      results[name] = await runHollow(Number(values.nodes), Number(values["control-planes"]));
+    else results[name] = await compare(name, sides, runs);
   }
   return results;
 }

@@ -1,5 +1,5 @@
 // Measures a whole cluster with thousands of hollow nodes: its start, its idle cost, and the start
-// of ten pods on each node. Upstream's kubemark needs a process for each node, so there is nothing
+// of pods on each node. Upstream's kubemark needs a process for each node, so there is nothing
 // to compare with on one host.
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -14,7 +14,6 @@ import { percentile, round, timedSeconds } from "../measure.ts";
 import { clusterUsage, total, type Usage } from "../usage.ts";
 import { HIGH_QPS_FLAGS } from "./control-plane.ts";
 
-const PODS_PER_NODE = 10;
 const REPLICAS = 500;
 const SETTLE_POLL_MS = 10_000;
 const IDLE_MS = 30_000;
@@ -22,23 +21,27 @@ const PODS_TIMEOUT_MS = 30 * 60_000;
 const PROBE_INTERVAL_MS = 100;
 const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
 
-export async function runHollow(nodes: number, controlPlanes: number) {
+/** Runs a cluster without real workers and with raised rate limits, with ten pods on each node. */
+export function runHollow(nodes: number, controlPlanes: number) {
+  const limits = ["--controller-manager-flag", "--scheduler-flag"].flatMap((option) =>
+    HIGH_QPS_FLAGS.flatMap((flag) => [option, flag.slice(2)]),
+  );
+  return measure(nodes, 10 * nodes, [
+    `--control-planes=${controlPlanes}`,
+    "--workers=0",
+    ...limits,
+  ]);
+}
+
+/** Runs what a user gets from `flotilla up --hollow-nodes 1000`. */
+export const runPlain = () => measure(1000, 2000, []);
+
+async function measure(nodes: number, pods: number, flags: string[]) {
   const cluster = new TestCluster("bench-scale");
 
   try {
-    const size = [
-      "--control-planes",
-      String(controlPlanes),
-      "--workers",
-      "0",
-      "--hollow-nodes",
-      String(nodes),
-    ];
-    const limits = ["--controller-manager-flag", "--scheduler-flag"].flatMap((option) =>
-      HIGH_QPS_FLAGS.flatMap((flag) => [option, flag.slice(2)]),
-    );
     const readySeconds = await timedSeconds(() =>
-      cluster.flotilla(["up", ...size, ...limits], { timeoutMs: PODS_TIMEOUT_MS }),
+      cluster.flotilla(["up", `--hollow-nodes=${nodes}`, ...flags], { timeoutMs: PODS_TIMEOUT_MS }),
     );
     const usage = used([], clusterUsage(cluster));
     const start = {
@@ -51,13 +54,7 @@ export async function runHollow(nodes: number, controlPlanes: number) {
     const idle = { cores: round((cpuSeconds["total"]! * 1000) / IDLE_MS), cpuSeconds, memoryMb };
     console.error(`hollow: ${JSON.stringify({ start, idle })}`);
 
-    return {
-      nodes,
-      controlPlanes,
-      start,
-      idle,
-      pods: await startPods(cluster, nodes * PODS_PER_NODE),
-    };
+    return { nodes, flags, start, idle, pods: await startPods(cluster, pods) };
   } finally {
     await cluster.destroy();
   }
