@@ -5,7 +5,15 @@
 //    Deleting the node's directory on the host therefore reaches no other mount of the node.
 // 3. Mount points are looked up inside the new root, so a symlink of the node can't lead out of it.
 
-import { fstatSync, lstatSync, mkdirSync, statSync, symlinkSync } from "node:fs";
+import {
+  existsSync,
+  fstatSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  statSync,
+  symlinkSync,
+} from "node:fs";
 import { join, relative } from "node:path";
 import { errorMessage, hasErrorCode, type Logger } from "@flotilla/base";
 import {
@@ -72,7 +80,7 @@ export function mountRoot(node: NodeRoot, log: Logger): void {
       proc: trees.clone("/proc", "/proc"),
       mounts: {
         system: [
-          ...config.base.map((base) => cloneBase(trees, paths.root, base, log)),
+          ...config.base.flatMap((base) => cloneBase(trees, paths.root, base, log)),
           ...cloneSys(trees, paths.root, config.writableCgroup),
           kubelet,
         ],
@@ -129,35 +137,66 @@ export function unmountVolumes({ paths, initPid }: NodeRoot): void {
 const getNamespaceFile = (pid: number): string => `/proc/${pid}/ns/mnt`;
 
 /**
- * The overlay hides its own writable layer, so on the host, the node's directory has the files that
- * the node has changed at their usual paths.
+ * Returns the trees of a base directory, outer ones first. In a user namespace, a directory can't be
+ * an overlay's layer if the host has a mount below it, as WSL 2 has in /usr/lib. It is then
+ * read-only, and if the node's tools belong below it, its subdirectories become the overlays.
+ * @throws Error if the node would lack its tools
  */
-function cloneBase(trees: Trees, root: string, { path, layers }: BaseDirectory, log: Logger): Tree {
+function cloneBase(trees: Trees, root: string, base: BaseDirectory, log: Logger): Tree[] {
+  const { path, layers } = base;
+  try {
+    return [trees.clone(mountBase(root, base, log), path)];
+  } catch (error) {
+    const reason = errorMessage(error);
+    const tools = layers.filter((layer) => layer !== path).flatMap(listEntries);
+    if (tools.some((entry) => !entry.isDirectory()))
+      throw new Error(
+        `could not mount an overlay with the node's tools at ${path} (${reason}). Without root, that needs Linux 5.11, and nothing may be mounted below ${path}`,
+        { cause: error },
+      );
+    log.warn("a directory is read-only, because it can't be an overlay", { path, reason });
+
+    const parts = tools.length > 0 ? listSubdirectories(base) : [];
+    return [
+      trees.clone(path, path, { readOnly: true }),
+      ...parts.flatMap((part) => cloneBase(trees, root, part, log)),
+    ];
+  }
+}
+
+const listEntries = (directory: string) => readdirSync(directory, { withFileTypes: true });
+
+const listSubdirectories = ({ path, layers }: BaseDirectory): BaseDirectory[] =>
+  listEntries(path)
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => ({
+      path: join(path, name),
+      layers: layers.map((layer) => join(layer, name)).filter(existsSync),
+    }));
+
+/**
+ * Mounts a base directory's overlay, and returns its mount point. It hides its own writable layer,
+ * so on the host, the node's directory has the files that the node has changed at their usual paths.
+ */
+function mountBase(root: string, { path, layers }: BaseDirectory, log: Logger): string {
   const writable = {
     upper: root + path,
     work: join(root, OVERLAY_WORK, path.slice(1).replaceAll("/", "-")),
   };
+  for (const directory of Object.values(writable)) makeNodeDirectory(root, directory);
+
+  // Without an index, the layer isn't tied to the inodes of the base, and can be restored.
+  const options = ["index=off", ...(inUserNamespace() ? ["userxattr"] : [])];
   try {
-    for (const directory of Object.values(writable)) makeNodeDirectory(root, directory);
-    // Without an index, the layer isn't tied to the inodes of the base, and can be restored.
-    const options = ["index=off", ...(inUserNamespace() ? ["userxattr"] : [])];
-    try {
-      mountOverlay(writable.upper, layers, writable, options);
-    } catch (error) {
-      // Some file systems, such as a container's own overlay, can't hold a writable layer. The node
-      // still needs the layer with its tools.
-      if (!hasErrorCode(error, "EINVAL") || layers.length < 2) throw error;
-      mountOverlay(writable.upper, layers, undefined, options);
-      log.warn("a directory is read-only, because it can't have a writable layer", { path });
-    }
-    return trees.clone(writable.upper, path);
+    mountOverlay(writable.upper, layers, writable, options);
   } catch (error) {
-    log.warn("a directory is read-only, because it can't be an overlay", {
-      path,
-      reason: errorMessage(error),
-    });
-    return trees.clone(path, path, { readOnly: true });
+    // Some file systems, such as a container's own overlay, can't hold a writable layer. The node
+    // still needs the layer with its tools.
+    if (!hasErrorCode(error, "EINVAL") || layers.length < 2) throw error;
+    mountOverlay(writable.upper, layers, undefined, options);
+    log.warn("a directory is read-only, because it can't have a writable layer", { path });
   }
+  return writable.upper;
 }
 
 function createSkeleton({ links }: RootFileSystem): void {
