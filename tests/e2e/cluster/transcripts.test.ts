@@ -26,9 +26,9 @@ const CONCURRENCY = 4;
 
 /**
  * These sessions read or change cluster-scoped state (API discovery and nodes), so they run after
- * the others.
+ * the others. kubectl's errors depend on its discovery cache, which any session may refresh.
  */
-const SERIAL_SESSIONS = ["6-explain", "7-nodes"];
+const SERIAL_SESSIONS = ["8-edit", "6-explain", "7-nodes"];
 
 /** Sorts by the number at the beginning, so that "2-apply.txt" comes before "10-access.txt". */
 const byNumber = (a: string, b: string) => Number.parseInt(a, 10) - Number.parseInt(b, 10);
@@ -109,8 +109,6 @@ async function replaySession(
     ...FAST_STARTUP_ENV,
     PATH: `${binDir}:${process.env["PATH"]}`,
     TMPDIR: dir,
-    // Some errors depend on the discovery cache, which a concurrent session may refresh at any time.
-    KUBECACHEDIR: join(cluster.home, `cache-${cluster.namespace}-${version}`),
   };
 
   try {
