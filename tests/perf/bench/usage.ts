@@ -40,8 +40,8 @@ export function processUsage(path: string, cgroup?: string): Usage[] {
         cgroup !== undefined && readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(`/${cgroup}/`);
       if (!isInCgroup && !argv.some((arg) => arg.includes(path))) return [];
 
-      const bundle =
-        basename(argv[0]!) === "node" ? argv.find((arg) => arg.endsWith(".mjs")) : undefined;
+      // Static pods run Node.js under their component's name.
+      const script = argv.slice(1).find((arg) => !arg.startsWith("-"));
       const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
       // The fields utime, stime, cutime and cstime are the 14th to 17th in proc(5). The second
       // field, in brackets, may contain spaces.
@@ -57,7 +57,7 @@ export function processUsage(path: string, cgroup?: string): Usage[] {
       return [
         {
           pid,
-          component: bundle ? basename(bundle, ".mjs") : "other",
+          component: script?.endsWith(".mjs") ? basename(script, ".mjs") : "other",
           cpuSeconds: ticks.reduce((sum, n) => sum + n, 0) / TICKS_PER_SECOND,
           memoryMb: pssKb / 1024,
         },
