@@ -40,8 +40,6 @@ export function processUsage(path: string, cgroup?: string): Usage[] {
         cgroup !== undefined && readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(`/${cgroup}/`);
       if (!isInCgroup && !argv.some((arg) => arg.includes(path))) return [];
 
-      // Static pods run Node.js under their component's name.
-      const script = argv.slice(1).find((arg) => !arg.startsWith("-"));
       const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
       // The fields utime, stime, cutime and cstime are the 14th to 17th in proc(5). The second
       // field, in brackets, may contain spaces.
@@ -57,7 +55,7 @@ export function processUsage(path: string, cgroup?: string): Usage[] {
       return [
         {
           pid,
-          component: script?.endsWith(".mjs") ? basename(script, ".mjs") : "other",
+          component: findBundle(argv) ?? "other",
           cpuSeconds: ticks.reduce((sum, n) => sum + n, 0) / TICKS_PER_SECOND,
           memoryMb: pssKb / 1024,
         },
@@ -66,6 +64,12 @@ export function processUsage(path: string, cgroup?: string): Usage[] {
       return []; // the process has exited
     }
   });
+}
+
+/** Returns the bundle that a command line runs. Static pods call Node.js by their own name. */
+export function findBundle(argv: readonly string[]): string | undefined {
+  const script = argv.slice(1).find((arg) => !arg.startsWith("-"));
+  return script?.endsWith(".mjs") ? basename(script, ".mjs") : undefined;
 }
 
 export const total = (usages: readonly Usage[], of: "cpuSeconds" | "memoryMb"): number =>

@@ -13,6 +13,17 @@ const HEAP_CHILD = fileURLToPath(new URL("heap-child.ts", import.meta.url));
  */
 const MAX_DEPTH = 6;
 const BLOCK_BYTES = 512;
+/** Without these, a run that finds no leak would prove nothing. */
+const COMPONENTS = [
+  "etcd",
+  "apiserver",
+  "scheduler",
+  "controller-manager",
+  "kubelet",
+  "container-runtime",
+  "kube-proxy",
+  "dns",
+];
 
 export interface Census {
   readings: Reading[];
@@ -25,6 +36,7 @@ export interface Census {
  * @param dirs the directories whose files are counted, filled by the first call. Directories
  *   created later count toward their parent.
  * @param withCollections whether to also list the large in-memory collections of each process
+ * @throws Error if no process of a component could be measured
  */
 export async function sampleResources(
   home: string,
@@ -39,6 +51,11 @@ export async function sampleResources(
   const all = findProcesses(home).map((one) =>
     heaps.has(one.pid) ? one : { ...one, name: undefined },
   );
+  const missing = COMPONENTS.filter(
+    (each) => !all.some(({ name }) => name?.startsWith(`${each}@`)),
+  );
+  if (missing.length > 0) throw new Error(`could not measure ${missing.join(", ")}`);
+
   // A restarted component is a new process and starts a new series.
   const nameOf = ({ name, pid }: ClusterProcess) => `${name} (${pid})`;
   for (const one of all) {

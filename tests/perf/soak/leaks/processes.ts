@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
-import { basename } from "node:path";
+import { clusterLayout } from "@flotilla/cluster-spec";
+import { findBundle } from "../../bench/usage.ts";
 
 export interface ClusterProcess {
   pid: number;
@@ -22,7 +23,8 @@ interface Found extends ClusterProcess {
 }
 
 /**
- * Returns the processes whose command line contains the cluster's directory, and their descendants.
+ * Returns the processes that are in the cgroup of a node, or whose command line contains the
+ * cluster's directory, and their descendants.
  */
 export function findProcesses(home: string): ClusterProcess[] {
   const all = new Map(
@@ -46,16 +48,18 @@ function readProcess(pid: number, home: string): Found | undefined {
     const field = (name: string) =>
       Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1] ?? 0);
 
-    const bundle =
-      basename(argv[0]!) === "node" ? argv.find((arg) => arg.endsWith(".mjs")) : undefined;
-    const isOurs = argv.some((arg) => arg.includes(home));
-    const node = /\/nodes\/([^/]+)\//.exec(argv.join(" "))?.[1];
+    const bundle = findBundle(argv);
+    const [, below] = readFileSync(`${dir}/cgroup`, "utf8").split(
+      `/${clusterLayout(home).cgroup}/`,
+    );
+    const node = below?.split(/[/\n]/)[0];
+    const isOurs = node !== undefined || argv.some((arg) => arg.includes(home));
 
     return {
       pid,
       parent: field("PPid"),
       isOurs,
-      name: bundle && isOurs ? `${basename(bundle, ".mjs")}${node ? `@${node}` : ""}` : undefined,
+      name: bundle && isOurs ? `${bundle}${node ? `@${node}` : ""}` : undefined,
       threads: field("Threads"),
       descriptors: readdirSync(`${dir}/fd`).length,
       residentBytes: field("VmRSS") * 1024,
