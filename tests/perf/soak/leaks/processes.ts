@@ -50,7 +50,7 @@ function readProcess(pid: number, home: string): Found | undefined {
 
     const bundle = findBundle(argv);
     const [, below] = readFileSync(`${dir}/cgroup`, "utf8").split(
-      `/${clusterLayout(home).cgroup}/`,
+      `/${clusterLayout(home).cgroup}/node-`,
     );
     const node = below?.split(/[/\n]/)[0];
     const isOurs = node !== undefined || argv.some((arg) => arg.includes(home));
