@@ -12,7 +12,7 @@ export const getNodeName = ({ object }: Entry): string =>
 const BY_NODE = " node";
 /** Maximum number of indexes per resource. The least recently used one is evicted. */
 const MAX_INDEXES = 8;
-/** An index that is unused for this many changes is dropped. */
+/** An index that is unused while this many objects change is dropped. */
 const MAX_CHANGES = 10_000;
 
 interface Index {
@@ -39,9 +39,14 @@ export class ValueIndexes {
 
   /** Must be called after each change of an entry. */
   changed(key: string): void {
-    for (const [name, { changed }] of this.indexes) {
-      changed.add(key);
-      if (changed.size > MAX_CHANGES) this.indexes.delete(name);
+    for (const [name, index] of this.indexes) {
+      if (this.entries.has(key)) {
+        index.changed.add(key);
+        if (index.changed.size > MAX_CHANGES) this.indexes.delete(name);
+      } else {
+        index.changed.delete(key);
+        move(index, key, undefined);
+      }
     }
   }
 

@@ -41,6 +41,10 @@ export function withOomKillDetection(runtime: Runtime, clock: Clock): Runtime {
       stopped.add(id);
       return runtime.stopContainer(id, timeoutSeconds);
     },
+    removeContainer(id) {
+      stopped.delete(id);
+      return runtime.removeContainer(id);
+    },
     async containerStatus(id) {
       const status = await runtime.containerStatus(id);
       if (!mayBeOomKilled(status)) return status;
