@@ -87,7 +87,8 @@ export async function sampleResources(
   record("cluster", "cgroups", countDirs("/sys/fs/cgroup", `flotilla-${basename(home)}-`));
   for (const [dir, { files, bytes }] of filesOf(home, dirs)) {
     record(dir, "files", files);
-    record(dir, "disk space", bytes);
+    // The images of the nodes' disks hold the files that are counted below nodes/.
+    if (dir !== "disks") record(dir, "disk space", bytes);
   }
 
   const named = all

@@ -49,10 +49,9 @@ function readProcess(pid: number, home: string): Found | undefined {
       Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1] ?? 0);
 
     const bundle = findBundle(argv);
-    const [, below] = readFileSync(`${dir}/cgroup`, "utf8").split(
-      `/${clusterLayout(home).cgroup}/node-`,
-    );
-    const node = below?.split(/[/\n]/)[0];
+    const node = readFileSync(`${dir}/cgroup`, "utf8")
+      .split(`/${clusterLayout(home).cgroup}/`)[1]
+      ?.match(/^(?:workers\/)?node-([^/\n]+)/)?.[1];
     const isOurs = node !== undefined || argv.some((arg) => arg.includes(home));
 
     return {
