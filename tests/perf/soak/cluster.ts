@@ -16,6 +16,11 @@ const EXPERIMENT_TIMEOUT_MS = 15 * 60_000;
 /** The kubelet's restart backoff is up to five minutes. */
 const HEALTHY_TIMEOUT_MS = 6 * 60_000;
 const SEEDS = 1_000_000;
+/**
+ * The exit codes of an experiment whose fault had no target or no effect, for example because another
+ * fault had powered off its node.
+ */
+const NO_VERDICT = [2, 3];
 
 export default async function soak(argv: string[]): Promise<number> {
   const { values } = parseArgs({
@@ -41,14 +46,19 @@ export default async function soak(argv: string[]): Promise<number> {
     ledger.start();
     const until = performance.now() + Number(values.minutes) * 60_000;
     problems = [];
-    for (
-      let seed = Number(values.seed), first = true;
-      first || performance.now() < until;
-      seed++, first = false
-    ) {
-      problems.push(...(await runExperiment(cluster, seed, dir)));
+    let [runs, verdicts] = [0, 0];
+    do {
+      const seed = Number(values.seed) + runs++;
+      const code = await runExperiment(cluster, seed, dir);
+      if (!NO_VERDICT.includes(code)) {
+        verdicts++;
+        if (code !== 0) problems.push(`seed ${seed}: the experiment has failed with ${code}`);
+      }
       await healthy(cluster);
-    }
+    } while (performance.now() < until);
+
+    console.log(`${verdicts} of ${runs} experiments had a verdict`);
+    if (verdicts === 0) problems.push("no experiment had a verdict, so nothing is proved");
 
     await ledger.stop();
     const lost = await eventually("Redis responds", async () => ({ numbers: await ledger.lost() }));
@@ -106,8 +116,8 @@ async function prepare(cluster: TestCluster): Promise<LedgerClient> {
   return new LedgerClient(hostname, Number(port));
 }
 
-/** Runs the experiment of a seed. Resolves to what went wrong. */
-async function runExperiment(cluster: TestCluster, seed: number, dir: string): Promise<string[]> {
+/** Runs the experiment of a seed. Resolves to its exit code. */
+async function runExperiment(cluster: TestCluster, seed: number, dir: string): Promise<number> {
   const file = join(dir, `soak-${seed}.yaml`);
   writeFileSync(file, JSON.stringify(randomExperiment(seed, NODES), null, 2));
   console.log(`seed ${seed}`);
@@ -118,11 +128,7 @@ async function runExperiment(cluster: TestCluster, seed: number, dir: string): P
     },
   );
   console.log(stdout + stderr);
-  // Exit codes 2 and 3 mean that a fault had no target or no effect, for example because another
-  // fault had powered off its node.
-  return code === 0 || code === 2 || code === 3
-    ? []
-    : [`seed ${seed}: the experiment has failed with ${code}; see ${file}`];
+  return code;
 }
 
 /**
