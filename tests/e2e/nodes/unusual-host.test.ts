@@ -14,9 +14,11 @@ import { ROOTLESS_USER } from "../../support/users.ts";
 import { connectivitySuite } from "../cluster/suites/connectivity.ts";
 import { adaptTestCluster, filesContract } from "./contract.ts";
 
-/** A file that isn't executable covers it. Like WSL 2, the host then has a mount below /usr. */
+/** A file that isn't executable covers it. */
 const HIDE_SLIRP4NETNS = `mkdir "$HOME/layer"; touch "$HOME/layer/slirp4netns"
 mount -t overlay -o "lowerdir=$HOME/layer:/usr/bin" overlay /usr/bin`;
+/** Everybody may write to it. WSL 2 has mounts at this depth. */
+const ADD_MOUNT = "mount -t tmpfs tmpfs /usr/share/doc";
 
 const { uid, skip } = ROOTLESS_USER;
 
@@ -44,7 +46,7 @@ describe("with a mount below /usr, and pasta instead of slirp4netns", {
   const cluster = new TestCluster("pasta", uid);
 
   before(async () => {
-    const { code, stderr } = await upAfter(HIDE_SLIRP4NETNS, cluster);
+    const { code, stderr } = await upAfter(`${HIDE_SLIRP4NETNS}; ${ADD_MOUNT}`, cluster);
     assert.equal(code, 0, stderr);
 
     const rootfs = busyboxRootfs(cluster.home);
@@ -55,6 +57,13 @@ describe("with a mount below /usr, and pasta instead of slirp4netns", {
 
   connectivitySuite(cluster, BUSYBOX);
   filesContract(adaptTestCluster(cluster));
+
+  test("a node can't write to the host's mount", async () => {
+    const { stderr } = await cluster.tryFlotilla(["ssh", "cp1"], {
+      stdin: "touch /usr/share/doc/canary",
+    });
+    assert.match(stderr, /Read-only file system/);
+  });
 
   test("the uplink is pasta, and down ends it", async () => {
     const uplink = readRecord(join(cluster.stateDir, cluster.name, "run/uplink.json"));
