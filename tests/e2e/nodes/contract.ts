@@ -231,7 +231,9 @@ export function filesContract(cluster: ContractCluster): void {
   });
 
   test("a worker has neither the CA's key nor the files of another node", async () => {
-    const search = "find / /opt/flotilla /run/flotilla/* -xdev -name ca.key -o -name cas.json";
+    // -xdev only leaves the host's /usr out while that is an overlay.
+    const search =
+      "find / /opt/flotilla /run/flotilla/* -xdev -path /usr -prune -o -name ca.key -print -o -name cas.json -print";
     assert.equal(await on(worker, search), "");
     assert.match(await on(controlPlane, search), /^.etc.kubernetes.pki.ca.key$/m);
   });
