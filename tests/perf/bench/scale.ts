@@ -38,8 +38,8 @@ const NAMES = [...Object.keys(SCENARIOS), "plain", "hollow"];
 const OPTIONS = {
   runs: { type: "string", default: "3" },
   only: { type: "string" },
-  nodes: { type: "string", default: "5000" },
-  "control-planes": { type: "string", default: "1" },
+  nodes: { type: "string" },
+  "control-planes": { type: "string" },
 } as const;
 
 export default async function bench(args: string[]): Promise<Record<string, unknown>> {
@@ -48,6 +48,8 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   const unknown = names.find((name) => !NAMES.includes(name));
   if (unknown)
     throw new Error(`unknown scenario "${unknown}"; the scenarios are ${NAMES.join(", ")}`);
+  if ((values.nodes ?? values["control-planes"]) !== undefined && !names.includes("hollow"))
+    throw new Error('--nodes and --control-planes only apply to the scenario "hollow"');
 
   const versions = { kubernetes: upstreamVersion(), etcd: realEtcdVersion() };
   const hasUpstream = Boolean(
@@ -67,7 +69,10 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   for (const name of names) {
     if (name === "plain") results[name] = await runPlain();
     else if (name === "hollow")
-      results[name] = await runHollow(Number(values.nodes), Number(values["control-planes"]));
+      results[name] = await runHollow(
+        Number(values.nodes ?? 5000),
+        Number(values["control-planes"] ?? 1),
+      );
     else results[name] = await compare(name, sides, runs);
   }
   return results;

@@ -31,7 +31,7 @@ import { inUserNamespace } from "@flotilla/process/proc.ts";
 import type { BaseDirectory, NodePaths, RootFileSystem } from "@flotilla/rpc/node";
 import { makeNodeDirectory } from "@flotilla/supervisor";
 import { cloneDevices, cloneSys, mountDev, mountIdentity, protectProc } from "./kernel-files.ts";
-import { attach, type Tree, Trees } from "./trees.ts";
+import { attach, CLONES_READ_ONLY, type Tree, Trees } from "./trees.ts";
 
 /** The top-level directories of the Filesystem Hierarchy Standard that no base directory provides. */
 const DIRECTORIES = {
@@ -149,7 +149,9 @@ function cloneBase(trees: Trees, root: string, base: BaseDirectory, log: Logger)
   } catch (error) {
     const reason = errorMessage(error);
     const tools = layers.filter((layer) => layer !== path).flatMap(listEntries);
-    if (tools.some((entry) => !entry.isDirectory()))
+    // On an older kernel, the node could write to the host's mounts below the directory.
+    const canSplit = CLONES_READ_ONLY && tools.every((entry) => entry.isDirectory());
+    if (tools.length > 0 && !canSplit)
       throw new Error(
         `could not mount an overlay with the node's tools at ${path} (${reason}). Without root, that needs Linux 5.11, and nothing may be mounted below ${path}`,
         { cause: error },

@@ -11,7 +11,7 @@ export interface Tree {
 }
 
 /** Older kernels can only make a mount read-only once it is attached, and not those below it. */
-const CLONES_READ_ONLY = kernelAtLeast(5, 12);
+export const CLONES_READ_ONLY = kernelAtLeast(5, 12);
 
 /** Owns the descriptors of trees. */
 export class Trees implements Disposable {

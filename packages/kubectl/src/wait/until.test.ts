@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Pods } from "@flotilla/api";
+import { seededRandom } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import type { Connection, Environment } from "../environment.ts";
 import type { Kind } from "../server/kinds.ts";
@@ -38,7 +39,7 @@ async function waitForPod(...replies: Reply[]): Promise<string | undefined> {
     signal,
     warn() {},
   });
-  const env: Partial<Environment> = { clock, signal };
+  const env: Partial<Environment> = { clock, signal, random: seededRandom(1) };
 
   const pod = { kind: Pods as Kind, namespace: "default", name: "web" };
   const found = until(
@@ -55,6 +56,11 @@ test("a wait outlasts an outage of the API, until its timeout", async () => {
   const outage = [REFUSED, REFUSED, { status: 503 }, { status: 429 }];
   assert.equal(await waitForPod(list(), ...outage, list({ metadata: { name: "web" } })), "web");
   assert.equal(await waitForPod(list(), ...outage), undefined);
+});
+
+test("it backs off, so ten failures take longer than its timeout", async () => {
+  const outage = Array.from({ length: 10 }, () => REFUSED);
+  assert.equal(await waitForPod(list(), ...outage, list({ metadata: { name: "web" } })), undefined);
 });
 
 test("it fails if the API is down from the start, or forbids the watch", async () => {

@@ -1,5 +1,5 @@
 import { ApiError, isApiError, type KubeObject } from "@flotilla/api";
-import { raceTimeout, sleep } from "@flotilla/base";
+import { Backoff, raceTimeout, sleep } from "@flotilla/base";
 import { resourcePath } from "@flotilla/client/rest/paths.ts";
 import type { Call } from "../command.ts";
 import { ConnectionError } from "../errors.ts";
@@ -11,7 +11,8 @@ export type ResourceQuery = Omit<ResourceInfo, "object">;
 
 /** The delay before a closed watch is reopened. */
 const REWATCH_DELAY_MS = 100;
-const RETRY_DELAY_MS = 1_000;
+/** As in client-go's reflector. */
+const OUTAGE_BACKOFF = { initialMs: 800, maxMs: 30_000, jitter: 1 };
 
 const isOutage = (error: unknown): boolean =>
   error instanceof ConnectionError ||
@@ -31,6 +32,7 @@ export async function until<T>(
   const leftMs = deadline(env, timeoutMs);
   const selection = { fieldSelector: `metadata.name=${name}` };
 
+  const backoff = new Backoff(OUTAGE_BACKOFF, env.random);
   let hasListed = false;
   while (leftMs() > 0) {
     const stop = new AbortController();
@@ -67,7 +69,8 @@ export async function until<T>(
         if (found !== undefined) return found;
       }
     } catch (error) {
-      if (hasListed && isOutage(error) && !env.signal.aborted) delayMs = RETRY_DELAY_MS;
+      if (hasListed && isOutage(error) && !env.signal.aborted)
+        delayMs = Math.min(backoff.next(name), Math.max(0, leftMs()));
       else if (!isApiError(error, "Expired", "Gone")) throw error;
     } finally {
       stop.abort();
