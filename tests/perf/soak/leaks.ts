@@ -13,7 +13,7 @@ import { growingCollections, type Snapshot } from "./leaks/collection-growth.ts"
 import { makeConnections } from "./leaks/connections.ts";
 import { runContainers } from "./leaks/containers.ts";
 import { EtcdLeaders } from "./leaks/etcd-leaders.ts";
-import { computeGrowth, type Point } from "./leaks/growth.ts";
+import { computeGrowth, findInterrupted, MIN_POINTS, type Point } from "./leaks/growth.ts";
 import { formatReport } from "./leaks/report.ts";
 import { SimulatedNodes, send } from "./leaks/simulated-nodes.ts";
 
@@ -51,6 +51,9 @@ export default async function soak(argv: string[]): Promise<number> {
   });
 
   const rounds = Number(values.rounds);
+  if (!Number.isInteger(rounds) || rounds < MIN_POINTS)
+    throw new Error(`--rounds must be at least ${MIN_POINTS}, to tell a leak from a warm-up`);
+
   const perRound = (total: string) => Math.ceil(Number(total) / rounds);
   const containers = perRound(values.containers);
   const simulated = Math.max(0, perRound(values.pods) - containers);
@@ -65,7 +68,7 @@ export default async function soak(argv: string[]): Promise<number> {
   for (const signal of ["SIGINT", "SIGTERM"] as const)
     process.once(signal, () => void cleanUp().finally(() => process.exit(1)));
 
-  let leaks = true;
+  let failed = true;
   try {
     const testbed = await Testbed.start(cluster, rootfs);
     const points: Point[] = [];
@@ -105,20 +108,22 @@ export default async function soak(argv: string[]): Promise<number> {
 
       const growths = computeGrowth(points);
       const collections = growingCollections(snapshots);
-      leaks = collections.length > 0 || growths.some((growth) => growth.leaks);
-      writeFileSync(values.report, formatReport(growths, collections));
+      const interrupted = findInterrupted(points);
+      failed =
+        interrupted.length > 0 || collections.length > 0 || growths.some((growth) => growth.leaks);
+      writeFileSync(values.report, formatReport(growths, collections, interrupted));
     }
 
     testbed.close();
     console.log(readFileSync(values.report, "utf8"));
   } finally {
-    if (values.keep && leaks)
+    if (values.keep && failed)
       console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateDir} --name leaks`);
     else await cleanUp();
   }
 
   console.log(`report: ${resolve(values.report)}`);
-  return leaks ? 1 : 0;
+  return failed ? 1 : 0;
 }
 
 interface Work {

@@ -100,8 +100,8 @@ export async function sampleResources(
 const isApiServer = ({ name }: ClusterProcess): boolean => name?.startsWith("apiserver@") ?? false;
 
 /**
- * Queries all Node.js processes of the cluster. One helper per network namespace queries them
- * sequentially.
+ * Queries all Node.js processes of the cluster, one at a time: a process is blocked meanwhile, and
+ * if several compete for the CPUs, that lasts long enough to cost leaders their Leases.
  */
 async function heapsOf(
   all: readonly ClusterProcess[],
@@ -110,13 +110,14 @@ async function heapsOf(
   const components = all.filter(({ name }) => name);
   const groups = [...Map.groupBy(components, ({ network }) => network).values()];
   const options = withCollections ? ["--collections"] : [];
-  const responses = await Promise.all(
-    groups.map(async (group) => {
-      const pids = group.map(({ pid }) => String(pid));
-      const child = ["-t", pids[0]!, "-n", process.execPath, HEAP_CHILD, ...options, ...pids];
-      return (await run("nsenter", child, { timeoutMs: 300_000 })).stdout;
-    }),
-  );
+
+  const responses: string[] = [];
+  for (const group of groups) {
+    const pids = group.map(({ pid }) => String(pid));
+    const child = ["-t", pids[0]!, "-n", process.execPath, HEAP_CHILD, ...options, ...pids];
+    responses.push((await run("nsenter", child, { timeoutMs: 300_000 })).stdout);
+  }
+
   const lines = responses.join("").split("\n").filter(Boolean);
   return new Map(
     lines.map((line) => JSON.parse(line) as HeapStats).map((stats) => [stats.pid, stats]),

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { growingCollections, type Snapshot } from "./collection-growth.ts";
 import { listCollections } from "./collections.ts";
-import { computeGrowth, type Point, type Unit } from "./growth.ts";
+import { computeGrowth, findInterrupted, type Point, type Unit } from "./growth.ts";
 
 /** Points after each thousand pods. */
 const points = (unit: Unit, values: readonly number[], what = "kubelet@worker1"): Point[] =>
@@ -50,10 +50,12 @@ test("what grows with every thousand pods is a leak, and noise or a cache that f
   );
 });
 
-test("a restarted component is excluded, since it starts a new series", () => {
+test("a restarted component is reported as interrupted, since its growth is unknown", () => {
   const before = points("heap", [1e6, 9e6], "kubelet (1)");
   const after = points("heap", [1e6, 2e6, 9e6, 20e6], "kubelet (2)").slice(2);
   assert.deepEqual(computeGrowth([...before, ...after]), []);
+  assert.deepEqual(findInterrupted([...before, ...after]), ["kubelet (1)"]);
+  assert.deepEqual(findInterrupted(before), []);
 });
 
 test("a collection that grows between snapshots is reported with its newest entry", () => {

@@ -68,6 +68,9 @@ const CACHES: readonly { component: RegExp; unit: string; bytes: number; what: s
   { component: /^recording/, unit: "files", bytes: 1000, what: "its files" },
 ];
 
+/** With fewer points, the second half of a run has no slope of its own. */
+export const MIN_POINTS = 5;
+
 export type Unit = keyof typeof LIMITS;
 
 export interface Reading {
@@ -119,7 +122,7 @@ export function computeGrowth(points: readonly Point[]): Growth[] {
 
       // What fills a cache of limited size grows at first, but not any more in the second half.
       const half = Math.floor(xs.length / 2);
-      const late = xs.length >= 5 ? slope(xs.slice(half), ys.slice(half)) : perThousand;
+      const late = xs.length >= MIN_POINTS ? slope(xs.slice(half), ys.slice(half)) : perThousand;
 
       const limit = LIMITS[unit];
       const total = perThousand * (xs.at(-1)! - xs[0]!);
@@ -133,6 +136,18 @@ export function computeGrowth(points: readonly Point[]): Growth[] {
       (a, b) =>
         b.perThousand / LIMITS[b.unit].perThousand - a.perThousand / LIMITS[a.unit].perThousand,
     );
+}
+
+/**
+ * Returns the processes that were measured at the first point, but not at the last. A restart frees
+ * what has leaked, and a leak may be its cause.
+ */
+export function findInterrupted(points: readonly Point[]): string[] {
+  const listProcesses = ({ readings }: Point) =>
+    readings.filter(({ unit }) => unit === "heap").map(({ what }) => what);
+
+  const remaining = listProcesses(points.at(-1)!);
+  return listProcesses(points[0]!).filter((name) => !remaining.includes(name));
 }
 
 /**
