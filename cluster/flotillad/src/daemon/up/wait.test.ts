@@ -5,11 +5,12 @@ import type { ApiClient } from "@flotilla/client";
 import { FakeClock } from "@flotilla/testing";
 import { nodesReady, retryUnavailable, StartupAbortedError } from "./wait.ts";
 
-test("a request that times out on overloaded API servers is retried", async () => {
+test("a request is retried while the API servers or a user's webhook don't respond", async () => {
   const clock = new FakeClock();
   const responses = [
     apiError("ServiceUnavailable", "no response within 10000 ms"),
     apiError("Timeout", "no response"),
+    apiError("InternalError", 'Internal error occurred: failed calling webhook "a.example": EOF'),
     "a response",
   ];
   const result = retryUnavailable(clock, 60_000, async () => {
