@@ -61,8 +61,8 @@ test("the certificate is rotated in the last third of its lifetime, with retries
   await respond(1, () => ({
     conditions: [{ type: "Failed", status: "True", message: "not now" }],
   }));
-  await clock.advanceAsync(32_000);
-  assert.equal(api.all(CertificateSigningRequests).length, 2, "the retry follows within 32 s");
+  await clock.advanceAsync(2_200);
+  assert.equal(api.all(CertificateSigningRequests).length, 2, "the first retry takes 2 s");
 
   let cert = "";
   await respond(2, (csr) => {

@@ -1,12 +1,12 @@
 import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
-import { type Clock, type Logger, type Random, sleep } from "@flotilla/base";
+import { Backoff, type Clock, type Logger, type Random, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { replaceFile } from "@flotilla/process";
 import { certificateFile, createNodeCsr, requestCertificate } from "./bootstrap.ts";
 
-/** Upstream's interval, after five quicker attempts. */
-const RETRY_INTERVAL_MS = 32_000;
+/** As in client-go's certificate manager. */
+const RETRY_BACKOFF = { initialMs: 2_000, maxMs: 32_000, jitter: 0.1 };
 /**
  * How often the wall clock is read. One long timer would be late, because timers stop while the
  * host sleeps.
@@ -41,6 +41,7 @@ export async function renewCertificate(
     : [0, 0];
   const dueMs = fromMs + (toMs - fromMs) * (0.7 + 0.2 * random.next());
 
+  const backoff = new Backoff(RETRY_BACKOFF, random);
   while (!signal.aborted) {
     const leftMs = dueMs - clock.now();
     if (leftMs <= 0) {
@@ -62,7 +63,7 @@ export async function renewCertificate(
         });
       }
     }
-    await sleep(clock, leftMs > 0 ? Math.min(leftMs, POLL_INTERVAL_MS) : RETRY_INTERVAL_MS, signal);
+    await sleep(clock, leftMs > 0 ? Math.min(leftMs, POLL_INTERVAL_MS) : backoff.next(use), signal);
   }
 
   return false;
