@@ -51,7 +51,8 @@ const WATCH_TIMEOUT_SECONDS = 300;
 const HOT_LOOP_MS = 1_000;
 /** For tools, and for the components of a starting cluster until their first list. */
 const BACKOFF = { initialMs: 50, maxMs: 1_500, jitter: 0.5 };
-const CLIENT_GO_BACKOFF = { initialMs: 800, maxMs: 30_000, jitter: 1 };
+/** The delays of client-go's reflector. */
+export const CLIENT_GO_BACKOFF = { initialMs: 800, maxMs: 30_000, jitter: 1 };
 const CLIENT_GO_RESET_MS = 120_000;
 
 /**

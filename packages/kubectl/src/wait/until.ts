@@ -1,5 +1,6 @@
 import { ApiError, isApiError, type KubeObject } from "@flotilla/api";
 import { Backoff, raceTimeout, sleep } from "@flotilla/base";
+import { CLIENT_GO_BACKOFF } from "@flotilla/client/reflector.ts";
 import { resourcePath } from "@flotilla/client/rest/paths.ts";
 import type { Call } from "../command.ts";
 import { ConnectionError } from "../errors.ts";
@@ -11,8 +12,6 @@ export type ResourceQuery = Omit<ResourceInfo, "object">;
 
 /** The delay before a closed watch is reopened. */
 const REWATCH_DELAY_MS = 100;
-/** As in client-go's reflector. */
-const OUTAGE_BACKOFF = { initialMs: 800, maxMs: 30_000, jitter: 1 };
 
 const isOutage = (error: unknown): boolean =>
   error instanceof ConnectionError ||
@@ -32,7 +31,7 @@ export async function until<T>(
   const leftMs = deadline(env, timeoutMs);
   const selection = { fieldSelector: `metadata.name=${name}` };
 
-  const backoff = new Backoff(OUTAGE_BACKOFF, env.random);
+  const backoff = new Backoff(CLIENT_GO_BACKOFF, env.random);
   let hasListed = false;
   while (leftMs() > 0) {
     const stop = new AbortController();
