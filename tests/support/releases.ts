@@ -1,21 +1,12 @@
 // Upstream's binaries for tests, from conda-forge.
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { copyFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
 import { DISTRIBUTED_COMPONENTS, getOfficialImage, NODE_PROGRAMS } from "@flotilla/cluster-spec";
-import { createLayer, createTestImage } from "@flotilla/oci/testing/images.ts";
-import { startRegistry, type TestRegistry } from "@flotilla/oci/testing/registry.ts";
+import type { TestRegistry } from "@flotilla/oci/testing/registry.ts";
 import type { TestCluster } from "./cluster.ts";
+import { mirrorImages, readProgram } from "./mirror.ts";
 import { ok } from "./run.ts";
 
 export const CURRENT_RELEASE = "1.34.3";
@@ -71,19 +62,9 @@ export async function fetchPrograms(
 /** Serves a release under the names of its official images, as a mirror for this cluster. */
 export async function mirrorRelease(cluster: TestCluster, version: string): Promise<TestRegistry> {
   const directory = await fetchRelease(version);
-  const registry = await startRegistry();
-  const compress = (layer: Buffer) => gzipSync(layer, { level: 0 });
-
-  const mirrors: Record<string, object> = {};
-  for (const name of DISTRIBUTED_COMPONENTS) {
-    const [host = "", path = ""] = getOfficialImage(name, version).split("/");
-    const header = { name: `usr/local/bin/${name}`, mode: 0o755 };
-    const layer = await createLayer([header, readFileSync(join(directory, name))]);
-    registry.push(path, createTestImage([layer], {}, { compress }));
-    mirrors[host] = { endpoint: [`http://${registry.host}`] };
-  }
-
-  mkdirSync(cluster.stateDir, { recursive: true });
-  writeFileSync(join(cluster.stateDir, "registries.yaml"), JSON.stringify({ mirrors }));
-  return registry;
+  const images = DISTRIBUTED_COMPONENTS.map((name) => [
+    getOfficialImage(name, version),
+    { files: [readProgram(directory, name)] },
+  ]);
+  return mirrorImages(cluster, Object.fromEntries(images));
 }

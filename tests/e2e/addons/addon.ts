@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { until } from "@flotilla/testing";
 import { helm } from "@flotilla/testing/clients.ts";
 import type { TestCluster } from "../../support/cluster.ts";
+import type { Image } from "../../support/mirror.ts";
 import { ok } from "../../support/run.ts";
-import type { Image } from "./images.ts";
 
 /** An addon with its real programs. Its methods get the cluster in the addon's namespace. */
 export interface Addon {

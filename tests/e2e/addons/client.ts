@@ -1,6 +1,6 @@
 import type { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";
-import type { Image } from "./images.ts";
+import type { Image } from "../../support/mirror.ts";
 
 const IMAGE = "docker.io/library/busybox:latest";
 

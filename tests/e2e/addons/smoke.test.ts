@@ -1,10 +1,10 @@
 // Requires: micromamba
 import { after, test } from "node:test";
 import { TestCluster } from "../../support/cluster.ts";
+import { mirrorImages } from "../../support/mirror.ts";
 import { upSingleNode } from "../../support/single-node.ts";
 import { deployClient, getClientImages } from "./client.ts";
 import { COREDNS_IMAGE, coredns } from "./coredns.ts";
-import { mirrorImages } from "./images.ts";
 
 /** Its chart would need a connection to GitHub. */
 const MANIFEST = `

@@ -5,11 +5,11 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { TestRegistry } from "@flotilla/oci/testing/registry.ts";
 import { TestCluster } from "../../support/cluster.ts";
+import { mirrorImages } from "../../support/mirror.ts";
 import type { Addon } from "./addon.ts";
 import { argoCd } from "./argo-cd.ts";
 import { deployClient, getClientImages } from "./client.ts";
 import { coredns } from "./coredns.ts";
-import { mirrorImages } from "./images.ts";
 import { nodeExporter } from "./node-exporter.ts";
 import { traefik } from "./traefik.ts";
 
