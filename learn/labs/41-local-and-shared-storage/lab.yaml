@@ -70,7 +70,7 @@ spec:
       claims:
         - says: don't match the volume's node affinity
           run: |
-            [ $moved = false ] && kubectl describe pods | grep -q "didn't match PersistentVolume's node affinity"
+            [ $moved = false ] && kubectl describe pods --show-events | grep -q "didn't match PersistentVolume's node affinity"
 
     - name: many
       predict:
