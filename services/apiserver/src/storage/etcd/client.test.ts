@@ -139,6 +139,33 @@ test("with the shortcut, a write is repeated too", async (t) => {
   assert.ok((await client.txn(TxnRequest.create())).attempts > 1);
 });
 
+test("with the shortcut, it waits longer than a second only while etcd is slow", async (t) => {
+  const clock = new FakeClock();
+  const latenciesMs: number[] = [];
+  const txn = () => {
+    clock.advance(latenciesMs.shift() ?? 0);
+    return TxnResponse.create();
+  };
+  const server = await startServer({
+    address: "127.0.0.1:0",
+    services: [bind(KVService, { txn })],
+  });
+  const address = `http://127.0.0.1:${server.port}`;
+  const config = { servers: [address, address], tls: {}, failover: true };
+  const client = new EtcdClient(clock, silentLogger, config);
+  t.after(async () => {
+    client.close();
+    await server.stop();
+  });
+
+  const attempts: number[] = [];
+  for (const latencyMs of [300, 1200, 10, 1200]) {
+    latenciesMs.push(latencyMs);
+    attempts.push((await client.txn(TxnRequest.create())).attempts);
+  }
+  assert.deepEqual(attempts, [1, 1, 1, 2]);
+});
+
 test("a write is repeated if etcd had no leader to propose it to", async (t) => {
   const error = new RpcError(Code.DEADLINE_EXCEEDED, "context deadline exceeded");
   const client = await connectToFailing(t, false, error);

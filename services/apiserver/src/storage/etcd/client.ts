@@ -24,9 +24,11 @@ export interface EtcdConfig extends EndpointConfig {
   maxHistory?: number;
 }
 
-/** With `failover`, the timeout of the first attempts. It doubles after each round of all members. */
+/** With `failover`, the shortest and the longest timeout of an attempt. */
 const ATTEMPT_MS = 1_000;
 const MAX_ATTEMPT_MS = 5_000;
+/** A write can succeed after one of the leader's syncs, while a read waits for up to four. */
+const LATENCY_FACTOR = 4;
 /** Upstream's default --request-timeout, and the limit that its handlers set for writes. */
 const READ_TIMEOUT_MS = 60_000;
 const WRITE_TIMEOUT_MS = 34_000;
@@ -63,6 +65,9 @@ export function isTooLarge(error: unknown): boolean {
   return code === Code.RESOURCE_EXHAUSTED && message.includes("message larger than max");
 }
 
+/** Timeouts are whole seconds, because the channel caches its headers by timeout. */
+const roundUpToSeconds = (durationMs: number): number => Math.ceil(durationMs / 1000) * 1000;
+
 /** As the end of a range, this means that the range has no upper limit. */
 export const EVERYTHING = Buffer.from([0]);
 
@@ -84,6 +89,8 @@ export class EtcdClient {
   private readonly endpoints: Endpoint[];
   private readonly failover: boolean;
   private current = 0;
+  /** How long the latest successful attempt took. */
+  private latencyMs = 0;
   private isClosed = false;
   private warnedMs = Number.NEGATIVE_INFINITY;
 
@@ -218,6 +225,16 @@ export class EtcdClient {
     }
   }
 
+  /**
+   * With `failover`, returns how long to wait for one member. A slow leader slows down all members,
+   * and leaving each just before it responds would turn that into an outage. So the timeout follows
+   * the latency, as TCP's does (RFC 6298), and doubles after each round of all members.
+   */
+  private getAttemptTimeoutMs(round: number): number {
+    const firstMs = Math.max(ATTEMPT_MS, roundUpToSeconds(this.latencyMs * LATENCY_FACTOR));
+    return Math.min(firstMs * 2 ** round, MAX_ATTEMPT_MS);
+  }
+
   private async call<Q, R>(
     method: UnaryMethod<Q, R>,
     request: Q,
@@ -232,14 +249,16 @@ export class EtcdClient {
 
       const { channel, address, backoffError } = this.endpoint;
       const round = Math.floor(failures / endpoints.length);
-      // In whole seconds, because the channel caches its headers by timeout.
-      const remainingMs = Math.ceil((deadlineMs - clock.monotonic()) / 1000) * 1000;
+      const startMs = clock.monotonic();
+      const remainingMs = roundUpToSeconds(deadlineMs - startMs);
       if (remainingMs <= 0) throw new RpcError(Code.DEADLINE_EXCEEDED, "context deadline exceeded");
-      const timeoutMs = failover ? Math.min(ATTEMPT_MS * 2 ** round, MAX_ATTEMPT_MS) : remainingMs;
+      const timeoutMs = failover ? this.getAttemptTimeoutMs(round) : remainingMs;
 
       try {
         if (backoffError) throw backoffError;
-        return { response: await channel.call(method, request, { timeoutMs, signal }), attempts };
+        const response = await channel.call(method, request, { timeoutMs, signal });
+        this.latencyMs = clock.monotonic() - startMs;
+        return { response, attempts };
       } catch (error) {
         if (!isOutcomeUnknown(error) || this.isClosed || signal?.aborted) throw error;
         this.failOver(address);
