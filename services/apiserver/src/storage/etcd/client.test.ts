@@ -159,11 +159,11 @@ test("with the shortcut, it waits longer than a second only while etcd is slow",
   });
 
   const attempts: number[] = [];
-  for (const latencyMs of [300, 1200, 10, 1200]) {
+  for (const latencyMs of [300, 1200, 10, 1200, 10, 10, 10, 1200]) {
     latenciesMs.push(latencyMs);
     attempts.push((await client.txn(TxnRequest.create())).attempts);
   }
-  assert.deepEqual(attempts, [1, 1, 1, 2]);
+  assert.deepEqual(attempts, [1, 1, 1, 1, 1, 1, 1, 2]);
 });
 
 test("a write is repeated if etcd had no leader to propose it to", async (t) => {

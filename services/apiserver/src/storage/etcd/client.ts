@@ -89,7 +89,7 @@ export class EtcdClient {
   private readonly endpoints: Endpoint[];
   private readonly failover: boolean;
   private current = 0;
-  /** How long the latest successful attempt took. */
+  /** The latency of successful attempts. It falls gradually, since one may be quick by chance. */
   private latencyMs = 0;
   private isClosed = false;
   private warnedMs = Number.NEGATIVE_INFINITY;
@@ -257,7 +257,7 @@ export class EtcdClient {
       try {
         if (backoffError) throw backoffError;
         const response = await channel.call(method, request, { timeoutMs, signal });
-        this.latencyMs = clock.monotonic() - startMs;
+        this.latencyMs = Math.max(clock.monotonic() - startMs, this.latencyMs / 2);
         return { response, attempts };
       } catch (error) {
         if (!isOutcomeUnknown(error) || this.isClosed || signal?.aborted) throw error;
