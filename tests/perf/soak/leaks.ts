@@ -30,6 +30,9 @@ const FLAGS = [
   "event-ttl=10s",
   "--apiserver-flag",
   "etcd-compaction-interval=10s",
+  // At the default of 20 requests a second, creating and deleting the pods takes half an hour.
+  "--controller-manager-flag",
+  "kube-api-qps=200",
 ];
 
 export default async function soak(argv: string[]): Promise<number> {
