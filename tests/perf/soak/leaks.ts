@@ -33,6 +33,11 @@ const FLAGS = [
   // At the default of 20 requests a second, creating and deleting the pods takes half an hour.
   "--controller-manager-flag",
   "kube-api-qps=200",
+  // Listing an API server's collections blocks it for longer than the default renew deadline.
+  ...["--controller-manager-flag", "--scheduler-flag"].flatMap((flag) => [
+    `${flag}=leader-elect-lease-duration=120s`,
+    `${flag}=leader-elect-renew-deadline=90s`,
+  ]),
 ];
 
 export default async function soak(argv: string[]): Promise<number> {

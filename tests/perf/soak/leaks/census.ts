@@ -101,7 +101,7 @@ const isApiServer = ({ name }: ClusterProcess): boolean => name?.startsWith("api
 
 /**
  * Queries all Node.js processes of the cluster, one at a time: a process is blocked meanwhile, and
- * if several compete for the CPUs, that lasts long enough to cost leaders their Leases.
+ * for longer if several compete for the CPUs.
  */
 async function heapsOf(
   all: readonly ClusterProcess[],

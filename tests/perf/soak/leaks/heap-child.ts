@@ -2,8 +2,8 @@
 // processes must be in the same network namespace as this one, since it talks to their inspectors,
 // which listen on 127.0.0.1.
 //   node heap-child.ts [--collections] PID…
-// With --collections it also lists their large Maps, Sets and arrays, which takes a second for each
-// process.
+// With --collections it also lists their large Maps, Sets and arrays, which can block a process for
+// over ten seconds.
 import { type Collection, type HeapStats, listCollections } from "./collections.ts";
 
 const INSPECTOR = "http://127.0.0.1:9229";
