@@ -30,7 +30,7 @@ const FLAGS = [
   "event-ttl=10s",
   "--apiserver-flag",
   "etcd-compaction-interval=10s",
-  // At the default of 20 requests a second, creating and deleting the pods takes half an hour.
+  // The default of 20 requests a second would limit how fast pods are created and deleted.
   "--controller-manager-flag",
   "kube-api-qps=200",
   // Listing an API server's collections blocks it for longer than the default renew deadline.

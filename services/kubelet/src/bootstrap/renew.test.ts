@@ -62,7 +62,7 @@ test("the certificate is rotated in the last third of its lifetime, with retries
     conditions: [{ type: "Failed", status: "True", message: "not now" }],
   }));
   await clock.advanceAsync(2_200);
-  assert.equal(api.all(CertificateSigningRequests).length, 2, "the first retry takes 2 s");
+  assert.equal(api.all(CertificateSigningRequests).length, 2, "the first retry is quick");
 
   let cert = "";
   await respond(2, (csr) => {

@@ -228,7 +228,7 @@ export class EtcdClient {
   /**
    * With `failover`, returns how long to wait for one member. A slow leader slows down all members,
    * and leaving each just before it responds would turn that into an outage. So the timeout follows
-   * the latency, as TCP's does (RFC 6298), and doubles after each round of all members.
+   * the latency, and doubles after each round of all members.
    */
   private getAttemptTimeoutMs(round: number): number {
     const firstMs = Math.max(ATTEMPT_MS, roundUpToSeconds(this.latencyMs * LATENCY_FACTOR));
