@@ -108,7 +108,6 @@ describe("all features of a cluster in Docker", { concurrency: 1 }, () => {
   )) {
     const name = file.replace(".yaml", "");
     test(`the experiment ${name} passes`, async () => {
-      if (name === "worker-off") await deployOnWorker1();
       const printed = await cluster.flotilla(
         "chaos",
         "run",
@@ -125,12 +124,3 @@ describe("all features of a cluster in Docker", { concurrency: 1 }, () => {
     });
   }
 });
-
-/** Without a pod of a Deployment there, worker-off has no rescheduling to measure. */
-async function deployOnWorker1(): Promise<void> {
-  const others = "--selector=kubernetes.io/hostname!=worker1";
-  await kubectl("cordon", others);
-  await kubectl("create", "deployment", "evicted", `--image=${IMAGE}`, "--", "sleep", "8888");
-  await kubectl("rollout", "status", "deployment/evicted", "--request-timeout=0", "--timeout=5m");
-  await kubectl("uncordon", others);
-}
