@@ -19,7 +19,7 @@ export const FLAGS = {
     "etcd-failover": {
       type: "bool",
       default: false,
-      help: "Use the next etcd server after a second of silence, and repeat writes whose outcome is unknown. Upstream does neither.",
+      help: "Use the next etcd server after 1 to 5 seconds of silence, depending on recent latency, and repeat writes whose outcome is unknown. Upstream does neither.",
     },
     "etcd-cafile": {
       type: "string",

@@ -74,6 +74,29 @@ test("keeps a lease alive over a stream, and then closes the stream", async () =
   await assert.rejects(client.keepAlive("7"));
 });
 
+test("only with the shortcut does renewing a lease give up on a slow member", async (t) => {
+  const clock = new FakeClock();
+  const leaseKeepAlive = (stream: BidiStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>) => {
+    stream.onRequest = ({ ID }) => {
+      clock.advance(2_000);
+      stream.send(LeaseKeepAliveResponse.create({ ID, TTL: 42 }));
+    };
+  };
+  const server = await startServer({
+    address: "127.0.0.1:0",
+    services: [bind(LeaseService, { leaseKeepAlive })],
+  });
+  t.after(() => server.stop());
+
+  const renew = (failover: boolean) => {
+    const servers = [`http://127.0.0.1:${server.port}`];
+    const client = new EtcdClient(clock, silentLogger, { servers, tls: {}, failover });
+    return client.keepAlive("7").finally(() => client.close());
+  };
+  assert.equal(await renew(false), 42);
+  await assert.rejects(renew(true), /no response within 1000 ms/);
+});
+
 test("uses the next member if one doesn't respond", async () => {
   const server = await startServer({
     address: "127.0.0.1:0",

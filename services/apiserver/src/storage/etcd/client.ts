@@ -147,6 +147,7 @@ export class EtcdClient {
   keepAlive(id: string): Promise<number> {
     const { channel, address, backoffError } = this.endpoint;
     if (backoffError) return Promise.reject(backoffError);
+    const timeoutMs = this.failover ? this.getAttemptTimeoutMs(0) : WRITE_TIMEOUT_MS;
 
     return new Promise((resolve, reject) => {
       const done = (result: number | Error) => {
@@ -157,8 +158,8 @@ export class EtcdClient {
         reject(result);
       };
       const limit = this.clock.setTimeout(
-        () => done(new Error(`no response within ${ATTEMPT_MS} ms`)),
-        ATTEMPT_MS,
+        () => done(new Error(`no response within ${timeoutMs} ms`)),
+        timeoutMs,
       );
       const stream = channel.stream(LeaseService.leaseKeepAlive, ({ TTL }) => done(TTL), done);
       stream.write({ ID: id });

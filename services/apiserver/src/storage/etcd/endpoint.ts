@@ -10,7 +10,7 @@ const CONNECT_TIMEOUT_MS = 20_000;
 export interface EndpointConfig {
   tls: TlsFiles;
   /**
-   * The shortcut `etcd-failover`: leave a member after a second of silence, reconnect without
+   * The shortcut `etcd-failover`: leave a member after 1 to 5 s of silence, reconnect without
    * backoff, and repeat writes whose outcome is unknown. Upstream's client does none of this.
    */
   failover?: boolean;
