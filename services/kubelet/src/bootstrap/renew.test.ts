@@ -61,8 +61,11 @@ test("the certificate is rotated in the last third of its lifetime, with retries
   await respond(1, () => ({
     conditions: [{ type: "Failed", status: "True", message: "not now" }],
   }));
-  await clock.advanceAsync(2_200);
-  assert.equal(api.all(CertificateSigningRequests).length, 2, "the first retry is quick");
+  // The kubelet saw the failure between 0.5 and 1 s ago.
+  await clock.advanceAsync(900);
+  assert.equal(api.all(CertificateSigningRequests).length, 1);
+  await clock.advanceAsync(1_300);
+  assert.equal(api.all(CertificateSigningRequests).length, 2, "the first retry takes about 2 s");
 
   let cert = "";
   await respond(2, (csr) => {
