@@ -82,6 +82,8 @@ export default async function soak(argv: string[]): Promise<number> {
     const points: Point[] = [];
     const snapshots: Snapshot[] = [];
     const dirs = new Set<string>();
+    const home = join(cluster.stateDir, "leaks");
+    const initial = await sampleResources(home, new Set(), false);
 
     for (let round = 0; round <= rounds; round++) {
       const beganMs = performance.now();
@@ -99,7 +101,7 @@ export default async function soak(argv: string[]): Promise<number> {
 
       await new Promise((done) => setTimeout(done, CLEANUP_WAIT_MS));
       const takesSnapshot = [1, Math.ceil((rounds + 1) / 2), rounds].includes(round);
-      const census = await sampleResources(join(cluster.stateDir, "leaks"), dirs, takesSnapshot);
+      const census = await sampleResources(home, dirs, takesSnapshot);
       const etcd = {
         what: "etcd",
         unit: "disk space",
@@ -116,7 +118,7 @@ export default async function soak(argv: string[]): Promise<number> {
 
       const growths = computeGrowth(points);
       const collections = growingCollections(snapshots);
-      const interrupted = findInterrupted(points);
+      const interrupted = findInterrupted(initial.readings, census.readings);
       failed =
         interrupted.length > 0 || collections.length > 0 || growths.some((growth) => growth.leaks);
       writeFileSync(values.report, formatReport(growths, collections, interrupted));

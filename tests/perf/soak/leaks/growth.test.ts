@@ -54,8 +54,8 @@ test("a restarted component is reported as interrupted, since its growth is unkn
   const before = points("heap", [1e6, 9e6], "kubelet (1)");
   const after = points("heap", [1e6, 2e6, 9e6, 20e6], "kubelet (2)").slice(2);
   assert.deepEqual(computeGrowth([...before, ...after]), []);
-  assert.deepEqual(findInterrupted([...before, ...after]), ["kubelet (1)"]);
-  assert.deepEqual(findInterrupted(before), []);
+  assert.deepEqual(findInterrupted(before[0]!.readings, after[1]!.readings), ["kubelet (1)"]);
+  assert.deepEqual(findInterrupted(before[0]!.readings, before[1]!.readings), []);
 });
 
 test("a collection that grows between snapshots is reported with its newest entry", () => {

@@ -139,15 +139,15 @@ export function computeGrowth(points: readonly Point[]): Growth[] {
 }
 
 /**
- * Returns the processes that were measured at the first point, but not at the last. A restart frees
- * what has leaked, and a leak may be its cause.
+ * Returns the processes that were measured at first, but not at last. A restart frees what has
+ * leaked, and a leak may be its cause.
  */
-export function findInterrupted(points: readonly Point[]): string[] {
-  const listProcesses = ({ readings }: Point) =>
+export function findInterrupted(first: readonly Reading[], last: readonly Reading[]): string[] {
+  const listProcesses = (readings: readonly Reading[]) =>
     readings.filter(({ unit }) => unit === "heap").map(({ what }) => what);
 
-  const remaining = listProcesses(points.at(-1)!);
-  return listProcesses(points[0]!).filter((name) => !remaining.includes(name));
+  const remaining = listProcesses(last);
+  return listProcesses(first).filter((name) => !remaining.includes(name));
 }
 
 /**
