@@ -94,7 +94,7 @@ describe("faults in a multi-host cluster", {
     );
     await assert.rejects(fetch(), "nothing gets there");
     await eventually("the fault has dropped packets", async () =>
-      /packets lost/.test(await flotilla("chaos", "ls")),
+      /packets? lost/.test(await flotilla("chaos", "ls")),
     );
     await eventually("the pod responds again", fetch);
     assert.equal(await berlin.sh("nft list tables | grep fault || true"), "");

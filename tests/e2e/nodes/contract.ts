@@ -185,7 +185,7 @@ function networkContract(cluster: ContractCluster): void {
     await flotilla("chaos", "inject", "partition", worker, controlPlane, "--for", "30m");
     assert.equal(await connect(cluster, controlPlane, worker, 2), 28);
     assert.equal(await connect(cluster, worker, controlPlane, 2), 28);
-    await reports(/\d+ packets lost/);
+    await reports(/\d+ packets? lost/);
     await flotilla("chaos", "stop", "--all");
     assert.ok(await isConnected());
   });

@@ -111,7 +111,7 @@ export function faultTests(started: () => VmCluster, { hasDisks }: { hasDisks: b
     };
     await cluster.flotilla(["chaos", "inject", "partition", "worker1", "cp1", "--for", "30m"]);
     assert.equal(await reach(2), 28);
-    assert.match(await cluster.flotilla(["chaos", "ls"]), /[1-9]\d* packets lost/);
+    assert.match(await cluster.flotilla(["chaos", "ls"]), /[1-9]\d* packets? lost/);
     await cluster.flotilla(["chaos", "stop", "--all"]);
     assert.equal(await reach(60), 0);
   });

@@ -55,5 +55,5 @@ export function isIpOrCidr(text: string): boolean {
 /** An idle link drops nothing, even though it is partitioned. */
 export const lossEffect = (hits: number): Effect => ({
   hits,
-  text: hits > 0 ? `${hits} packets lost` : "no packet yet",
+  text: hits > 0 ? `${hits} ${hits === 1 ? "packet" : "packets"} lost` : "no packet yet",
 });
