@@ -33,7 +33,7 @@ test("a node daemon joins the cluster's cgroup, with a weight similar to an API 
       [read("cpu/ours/daemons/cgroup.procs"), read("memory/ours/daemons/cgroup.procs")],
       ["999999999", "999999999"],
     );
-    assert.equal(read("cpu/ours/daemons/cpu.shares"), "256");
+    assert.equal(read("cpu/ours/daemons/cpu.shares"), "512");
   } finally {
     rmSync(root, { recursive: true });
   }

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, hasErrorCode, undefinedIfMissing } from "@flotilla/base";
-import { NO_LIMITS, openCgroups } from "@flotilla/linux/cgroups.ts";
+import { openCgroups } from "@flotilla/linux/cgroups.ts";
 import { getSliceName } from "@flotilla/linux/systemd-slice.ts";
 import { capture } from "@flotilla/process/command.ts";
 import { listChildren, type ProcessId, readStat } from "@flotilla/process/proc.ts";
@@ -19,10 +19,10 @@ const WEIGHT = 100;
  */
 export const CLUSTER_WEIGHT = 1;
 /**
- * The CPU shares of a node's kubelet and container runtime together, relative to its pods. An API
- * server has about as many.
+ * The CPU weight of a node's kubelet and container runtime together, relative to all its pods. An
+ * upstream node with two CPUs and cgroup v1 has this ratio between system.slice and kubepods.
  */
-const DAEMONS_SHARES = 256;
+const DAEMONS_WEIGHT = 0.5;
 
 /** Gives a cgroup the CPU weight of `processes` regular processes, if it exists. */
 export function setCgroupWeight(parent: string, processes: number, root = ROOT): void {
@@ -36,13 +36,12 @@ export function setCgroupWeight(parent: string, processes: number, root = ROOT):
   }
 }
 
-/** Moves a kubelet or a container runtime into its node's cgroup, next to the containers. */
+/** Moves a kubelet or a container runtime into its node's cgroup, next to that of the pods. */
 export function joinDaemons(parent: string, pid: number, root?: string): void {
   try {
-    const dirs = openCgroups(parent, root).create("daemons", {
-      ...NO_LIMITS,
-      cpuShares: DAEMONS_SHARES,
-    });
+    const dirs = openCgroups(parent, root).create("daemons", undefined);
+    setCgroupWeight(join(parent, "daemons"), DAEMONS_WEIGHT, root);
+
     const move = (member: number) => {
       for (const dir of dirs) writeFileSync(join(dir, "cgroup.procs"), String(member));
       // A wrapper may have forked before it was moved.

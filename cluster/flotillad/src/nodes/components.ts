@@ -33,7 +33,7 @@ import {
   splitKubeletSettings,
 } from "./kubelet-config.ts";
 import { splitLabels } from "./labels.ts";
-import { nodeCgroup } from "./resources.ts";
+import { nodeCgroup, podsCgroup } from "./resources.ts";
 import { describeRoot, locateCniPlugins } from "./root-file-system.ts";
 
 /**
@@ -140,7 +140,7 @@ function runtimeArgs(context: NodeContext): string[] {
     `--listen=unix://${NODE_PATHS.criSocket}`,
     `--root-dir=${NODE_PATHS.cri}`,
     `--cni-bin-dir=${listCniBinDirs(context).join(":")}`,
-    `--cgroup-parent=${nodeCgroup(layout, node)}`,
+    `--cgroup-parent=${podsCgroup(layout, node)}`,
     `--image-dir=${FLOTILLA_PATHS.images}`,
     `--image-store=${FLOTILLA_PATHS.imageStore}`,
     `--image-writer-socket=${join(FLOTILLA_PATHS.shared, basename(layout.imagesSocket))}`,
@@ -206,7 +206,7 @@ function runtimeEndpoints({ spec, node, layout }: NodeContext): string[] {
     ...(spec.runtime === "process"
       ? []
       : [`--runtime-handler-endpoints=process=unix://${NODE_PATHS.criSocket}`]),
-    ...(spec.runtime === "containerd" ? [`--cgroup-root=/${nodeCgroup(layout, node)}`] : []),
+    ...(spec.runtime === "containerd" ? [`--cgroup-root=/${podsCgroup(layout, node)}`] : []),
   ];
 }
 

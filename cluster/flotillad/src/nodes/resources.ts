@@ -37,6 +37,13 @@ const workersCgroup = (layout: Layout): string => `${layout.cgroup}/workers`;
 export const nodeCgroup = (layout: Layout, { name, role }: NodeSpec): string =>
   `${role === "worker" ? workersCgroup(layout) : layout.cgroup}/node-${name}`;
 
+/**
+ * The cgroup of a node's pods. As upstream, they compete with its daemons as one group. A pod
+ * without a CPU request has the lowest weight, so alone it would stall whenever the kubelet is busy.
+ */
+export const podsCgroup = (layout: Layout, node: NodeSpec): string =>
+  `${nodeCgroup(layout, node)}/kubepods`;
+
 /** Returns a node's cgroup with its limits according to the spec. */
 export function cgroupConfig(layout: Layout, spec: ClusterSpec, node: NodeSpec): CgroupConfig {
   const { cpu, memory } = getResources(spec, node);
