@@ -21,7 +21,7 @@ test("a cgroup's processes are found in all hierarchies and descendants, omittin
   assert.deepEqual(found, [process.pid]);
 });
 
-test("a node daemon joins the cluster's cgroup, with a weight similar to an API server's", () => {
+test("a node daemon joins its node's cgroup, with half the weight of the pods", () => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-cgroups-"));
   for (const controller of ["cpu", "memory"]) mkdirSync(join(root, controller));
   mkdirSync(join(root, "cpu/ours/daemons"), { recursive: true });

@@ -11,7 +11,7 @@ import { busyboxRootfs } from "../../support/images.ts";
 import { failure, type Result } from "../../support/run.ts";
 import type { Host } from "./lan.ts";
 
-/** The directory with upstream's kubeadm, kubelet and other Kubernetes 1.36 binaries. */
+/** The directory with upstream's binaries. From 1.34 on, kubeadm's flags need etcd 3.6. */
 export const UPSTREAM = process.env["KUBERNETES_BIN"] ?? "";
 /** The directory with the CNI plugins bridge, host-local, loopback and portmap. */
 const CNI_BIN = process.env["CNI_BIN"] ?? "/opt/cni/bin";

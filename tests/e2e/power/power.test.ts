@@ -2,12 +2,15 @@
 // devices and cgroups.
 
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
 import { chmodSync, readdirSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
+import { clusterLayout } from "@flotilla/cluster-spec";
+import { readUsage } from "@flotilla/linux/cgroups.ts";
 import { ownMountPoints } from "@flotilla/process/mount-table.ts";
-import { NodeDisk, unmountAll } from "@flotilla/supervisor";
+import { joinDaemons, NodeDisk, unmountAll } from "@flotilla/supervisor";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";
@@ -135,6 +138,32 @@ describe("nodes with their own resources", {
       JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name: "generous" }, spec }),
     );
     await cluster.becomes("pod/generous", ".status.phase", "Succeeded");
+  });
+
+  test("a node's busy daemons don't starve a pod without a CPU request", async (t) => {
+    const cgroup = `${clusterLayout(state).cgroup}/workers/node-worker2`;
+    const readCpuTime = () => {
+      const daemonsNs = readUsage(`${cgroup}/daemons`)!.cpuNs;
+      return { daemonsNs, podsNs: readUsage(cgroup)!.cpuNs - daemonsNs };
+    };
+
+    // Both compete for the first CPU.
+    const spin = "exec busybox taskset 1 sh -c 'while :; do :; done'";
+    await run("best-effort", "worker2", spin);
+    t.after(() => cluster.fastKubectl("delete", "pod", "best-effort"));
+    const daemon = spawn("sh", ["-c", spin]);
+    t.after(() => daemon.kill());
+    joinDaemons(cgroup, daemon.pid!);
+
+    const start = readCpuTime();
+    await eventually(
+      "the daemons have used two seconds",
+      () => readCpuTime().daemonsNs - start.daemonsNs > 2e9,
+    );
+    const end = readCpuTime();
+
+    const ratio = (end.podsNs - start.podsNs) / (end.daemonsNs - start.daemonsNs);
+    assert.ok(ratio > 0.5, `the pods got ${ratio} times the daemons' CPU time`);
   });
 
   test("memory that is used on another node doesn't count", async () => {
