@@ -103,10 +103,11 @@ export class TestCluster {
       KUBECONFIG: this.kubeconfig,
       HOME: this.home,
     };
-    // Mimics `su`, which keeps root's PATH, with directories that the new user can't read.
-    return this.uid === undefined
-      ? clusterEnv
-      : { ...clusterEnv, PATH: `/root/bin:${process.env["PATH"]}` };
+    if (this.uid === undefined) return clusterEnv;
+
+    // After `su`, PATH has directories that the user can't read. After a login, it lacks sbin.
+    const path = (process.env["PATH"] ?? "").split(":").filter((dir) => !dir.endsWith("/sbin"));
+    return { ...clusterEnv, PATH: ["/root/bin", ...path].join(":") };
   }
 
   /** The environment of a kubectl that a test starts. */

@@ -86,7 +86,7 @@ const FLAGS = {
   },
 } as const satisfies FlagSpecs;
 
-/** Appends the system directories to PATH, since ip and nsenter are often in /usr/sbin. */
+/** Appends the system directories to PATH, since Debian's users lack /usr/sbin, where nft is. */
 const searchPath = (path: string): string =>
   [...new Set([...path.split(":"), ...SYSTEM_PATH.split(":")])].filter(Boolean).join(":");
 
@@ -112,9 +112,9 @@ await runMain(
       dist: flags["dist-dir"],
       path: searchPath(process.env.PATH ?? ""),
     };
+    process.env.PATH = install.path;
 
     if (flags.doctor) {
-      process.env.PATH = install.path;
       const config = {
         stateDir: flags["state-dir"],
         install,
@@ -135,7 +135,6 @@ await runMain(
 
     const stateDir = realpathSync(flags["state-dir"]);
     if (flags.remove) {
-      process.env.PATH = install.path;
       await deleteCluster(deps, { stateDir, dockerEndpoint: flags["docker-endpoint"], isRoot });
       process.exit(0);
     }
