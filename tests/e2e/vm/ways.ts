@@ -53,12 +53,7 @@ export function rootWithProcesses(vm: () => Vm): void {
     let cluster: VmCluster;
     before(async () => {
       cluster = new VmCluster(vm(), { user: "root", ...IN_VM });
-      await cluster.flotilla([
-        "up",
-        ...SMALLEST,
-        "--runtime=process",
-        `--api-port=${vm().apiPort}`,
-      ]);
+      await up(cluster, "--runtime=process");
       await cluster.connect();
       await cluster.inVm(`${BUSYBOX_TAR} > busybox.tar`);
       await cluster.flotilla(["image", "add", IMAGE, "--path=busybox.tar", "--env=PATH=/bin"]);
@@ -75,13 +70,7 @@ export function rootless(vm: () => Vm): void {
     const scopes = () => cluster.inVm("systemctl --user list-units --all --no-legend 'flotilla-*'");
     before(async () => {
       cluster = new VmCluster(vm(), { user: USER, ...IN_VM });
-      const printed = await cluster.flotilla([
-        "up",
-        ...SMALLEST,
-        "--memory=1Gi",
-        `--api-port=${vm().apiPort}`,
-      ]);
-      assert.doesNotMatch(printed, /not enforced/);
+      assert.doesNotMatch(await up(cluster, "--memory=1Gi"), /not enforced/);
       await cluster.connect();
       await cluster.inVm(`${BUSYBOX_TAR} > busybox.tar`);
       await cluster.flotilla(["image", "add", IMAGE, "--path=busybox.tar", "--env=PATH=/bin"]);
@@ -127,10 +116,7 @@ export function rootWithDocker(vm: () => Vm): void {
     before(async () => {
       cluster = new VmCluster(vm(), { user: "root", ...IN_VM });
       await cluster.inVm(`${BUSYBOX_TAR} | docker import --change='ENV PATH=/bin' - ${IMAGE}`);
-      assert.match(
-        await cluster.flotilla(["up", ...SMALLEST, `--api-port=${vm().apiPort}`]),
-        /Runtime: docker/,
-      );
+      assert.match(await up(cluster), /Runtime: docker/);
       await cluster.connect();
     });
     after(() => remove(cluster));
@@ -186,6 +172,14 @@ export function compose(vm: () => Vm): void {
       assert.equal(await dockerCompose("exec -T worker cat /proc/self/cgroup"), "0::/init");
     });
   });
+}
+
+/** Starts the smallest cluster, and returns the progress and warnings that `up` has printed. */
+async function up(cluster: VmCluster, ...flags: string[]): Promise<string> {
+  const args = ["up", ...SMALLEST, `--api-port=${cluster.vm.apiPort}`, ...flags];
+  const { code, stderr } = await cluster.tryFlotilla(args);
+  assert.equal(code, 0, stderr);
+  return stderr;
 }
 
 /**
