@@ -1,5 +1,6 @@
 # Powers off a node for 90 seconds. The pods of Deployments that run there must be replaced before it comes back.
 # It is the node of a cluster DNS pod, so there is always one to replace. To name a node, replace `nodeOf` with `address: [worker1]`.
+# That may be a control plane node, so the cluster needs three of them.
 # Start the cluster with `--failover fast`, unless you want to see Kubernetes' default timeouts of five minutes.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment

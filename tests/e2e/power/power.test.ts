@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { chmodSync, readdirSync, rmSync, statfsSync } from "node:fs";
+import { chmodSync, readdirSync, readFileSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
@@ -154,6 +154,7 @@ describe("nodes with their own resources", {
     const daemon = spawn("sh", ["-c", spin]);
     t.after(() => daemon.kill());
     joinDaemons(cgroup, daemon.pid!);
+    assert.match(readFileSync(`/proc/${daemon.pid}/cgroup`, "utf8"), /node-worker2\/daemons$/m);
 
     const start = readCpuTime();
     await eventually(
