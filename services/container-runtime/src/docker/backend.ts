@@ -8,6 +8,7 @@ import { Containers } from "./containers.ts";
 import type { DockerConfig, DockerContext, DockerDeps } from "./context.ts";
 import { podsCgroup } from "./host-config.ts";
 import { createImages, type Images } from "./images.ts";
+import { readKernelLog } from "./kernel-log.ts";
 import { type ContainerData, getCriData } from "./labels.ts";
 import { ensurePauseImage } from "./pause-image.ts";
 import { createPodCgroups, type PodCgroups } from "./pod-cgroups.ts";
@@ -87,6 +88,7 @@ async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerCo
     privileges: readPrivileges(),
     pauseImageId,
     lists: new ContainerLists(docker, deps.clock, labels),
+    readKernelLog,
   };
 }
 

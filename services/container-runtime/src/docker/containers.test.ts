@@ -23,7 +23,7 @@ const settled = () => new Promise(setImmediate);
  * A fake daemon whose containers have all exited with code 137. It records the calls that would
  * change them.
  */
-function setUp(t: TestContext) {
+function setUp(t: TestContext, kernelLog: string[] = []) {
   const root = mkdtempSync(join(tmpdir(), "docker-containers-"));
   t.after(() => rmSync(root, { recursive: true }));
   const clock = new FakeClock();
@@ -67,6 +67,7 @@ function setUp(t: TestContext) {
       labels: NODE,
       rootDir: root,
       log: silentLogger,
+      readKernelLog: () => kernelLog,
     } as unknown as DockerContext;
     const files = createSandboxFiles(root);
     return {
@@ -104,8 +105,24 @@ test("an OOM event that Docker handles after the exit still gives OOMKilled, eve
   assert.equal(await reason(start().containers), "OOMKilled");
 });
 
-test("exit code 137 without an OOM event is an Error", async (t) => {
-  const { start, reason } = setUp(t);
+const oomRecords = (id: string) => [
+  `6,701,91,-;oom-kill:constraint=CONSTRAINT_MEMCG,nodemask=(null),cpuset=/,mems_allowed=0,oom_memcg=/a,task_memcg=/a/${id},task=own,pid=7,uid=0\n`,
+  `6,703,92,-;Tasks in /a.slice/docker-${id}.scope are going to be killed due to memory.oom.group set\n`,
+];
+
+test("an OOM kill that only the kernel has logged gives OOMKilled, even after the record is overwritten", async (t) => {
+  for (const record of oomRecords("own")) {
+    const kernelLog = [record];
+    const { start, reason } = setUp(t, kernelLog);
+    assert.equal(await reason(start().containers), "OOMKilled");
+
+    kernelLog.pop();
+    assert.equal(await reason(start().containers), "OOMKilled");
+  }
+});
+
+test("exit code 137 without an OOM kill in that container is an Error", async (t) => {
+  const { start, reason } = setUp(t, oomRecords("another"));
   assert.equal(await reason(start().containers), "Error");
 });
 

@@ -20,6 +20,7 @@ import type { DockerContext } from "./context.ts";
 import { containerRequest, toDockerResources } from "./host-config.ts";
 import { createImageVolumes, type ImageVolumes } from "./image-volumes.ts";
 import type { Images } from "./images.ts";
+import { reportsOomKill } from "./kernel-log.ts";
 import {
   type ContainerData,
   containerLabels,
@@ -242,30 +243,38 @@ export class Containers {
       await sleep(this.context.clock, OOM_EVENT_WAIT_MS);
       found = await this.inspect(id);
       this.markKilled(id);
+
+      // The event may never come: systemd can remove the empty cgroup before containerd reads it.
+      if (!this.wasOomKilled(found) && reportsOomKill(this.context.readKernelLog(), found.Id))
+        this.saveOomKill(found);
     }
+
     const info = verboseInfo(verbose, {
       pid: found.State.Pid,
       sandboxID: getSandboxId(found.Config.Labels),
+      procFiles: verbose ? readProcFiles(found.State.Pid) : undefined,
     });
     return { status: toStatus(found, this.wasOomKilled(found), this.context.node), info };
   }
 
-  /**
-   * An OOM kill known only from an event is persisted, so that the reason survives a runtime
-   * restart.
-   */
-  private wasOomKilled({ Id, State, Config }: ContainerInspectInfo): boolean {
+  private wasOomKilled(container: ContainerInspectInfo): boolean {
+    const { Id, State, Config } = container;
     if (State.OOMKilled) return true;
     if (criState(State.Status) !== ContainerState.CONTAINER_EXITED) return false;
-    const sandboxId = getSandboxId(Config.Labels);
-    if (this.files.hasOomKill(sandboxId, Id)) return true;
+    if (this.files.hasOomKill(getSandboxId(Config.Labels), Id)) return true;
     if (!this.context.lists.hasOomEvent(Id)) return false;
+
+    this.saveOomKill(container);
+    return true;
+  }
+
+  /** Persists an OOM kill that Docker's state lacks, so that it survives a runtime restart. */
+  private saveOomKill({ Id, Config }: ContainerInspectInfo): void {
     try {
-      this.files.saveOomKill(sandboxId, Id);
+      this.files.saveOomKill(getSandboxId(Config.Labels), Id);
     } catch (error) {
       this.context.log.warn("could not record an OOM kill", { container: Id, error });
     }
-    return true;
   }
 
   async update(id: string, resources: LinuxContainerResources): Promise<void> {
@@ -277,6 +286,19 @@ export class Containers {
   private inDocker(id: string): Docker.Container {
     return this.context.docker.getContainer(id);
   }
+}
+
+/**
+ * Reads the files of a process that the kubelet needs for its statistics. It can't read them itself,
+ * because Docker's containers are outside of the node's PID namespace. Returns undefined if the
+ * process has exited.
+ */
+function readProcFiles(pid: number): Record<string, string> | undefined {
+  const read = (file: string) => readFileSync(`/proc/${pid}/${file}`, "utf8");
+  return unlessErrorCode(["ENOENT", "ESRCH"], () => ({
+    cgroup: read("cgroup"),
+    "net/dev": read("net/dev"),
+  }));
 }
 
 /** Returns the CRI data to store in the container's labels, because Docker has no fields for it. */

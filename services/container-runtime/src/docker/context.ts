@@ -40,4 +40,5 @@ export interface DockerContext extends DockerDeps, DockerConfig {
   privileges: HostConfig | undefined;
   pauseImageId: Promise<string>;
   lists: ContainerLists;
+  readKernelLog(): string[];
 }

@@ -15,7 +15,7 @@ async function read(files: Record<string, string>, id = ID): Promise<CgroupUsage
     writeFileSync(join(root, path), text);
   }
   try {
-    return await readCgroup(7, id, join(root, "proc"), [join(root, "cgroup")]);
+    return await readCgroup({ pid: 7 }, id, join(root, "proc"), [join(root, "cgroup")]);
   } finally {
     rmSync(root, { recursive: true });
   }

@@ -1,7 +1,9 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { MainProcess } from "../cri/runtime.ts";
 import { type PressureStalls, readPressures } from "./pressure.ts";
+import { readProcFile } from "./proc-files.ts";
 
 /**
  * cgroup statistics for a container, beyond those from CRI. A value is undefined if the kernel
@@ -55,19 +57,19 @@ const MAX_LIMIT = 2 ** 60;
 type Files = (controller: string, file: string) => Promise<string>;
 
 /**
- * Reads the cgroup of a process. The runtime may use another pid namespace, where `pid` is a
+ * Reads the cgroup of a process. The runtime may use another pid namespace, where its PID is a
  * different process. Therefore the cgroup only counts if its path contains the container's ID.
  * Returns undefined if no cgroup can be read.
  */
 export async function readCgroup(
-  pid: number,
+  main: MainProcess,
   containerId: string,
   proc = "/proc",
   roots = ROOTS,
 ): Promise<CgroupUsage | undefined> {
   // Statistics are best effort: the process may exit at any moment, and which files exist depends
   // on the kernel.
-  const membership = await readFile(join(proc, String(pid), "cgroup"), "utf8").catch(() => "");
+  const membership = await readProcFile(main, "cgroup", proc);
   const paths = new Map(membership.split("\n").flatMap((line) => membershipOf(line)));
   const path = [...paths.values()].find((each) => each.includes(containerId));
   const root = cgroupRoot(roots);

@@ -3,6 +3,16 @@ import type { ProcessId } from "@flotilla/process/proc.ts";
 import { Channel, Code, RpcError, type UnaryMethod } from "@flotilla/rpc";
 import * as cri from "@flotilla/rpc/cri";
 
+export type ProcFile = "cgroup" | "net/dev";
+
+/** The init process of a container. */
+export interface MainProcess {
+  /** In the runtime's PID namespace. */
+  pid: number;
+  /** The current contents of files below /proc/PID, if the kubelet can't see the process. */
+  procFiles?: Record<ProcFile, string>;
+}
+
 /**
  * The calls of a CRI runtime (runtime.v1) that the kubelet uses. All promises reject with RpcError.
  */
@@ -44,11 +54,8 @@ export interface Runtime {
   reopenContainerLog(id: string): Promise<void>;
   listContainers(labels?: Record<string, string>): Promise<cri.Container[]>;
   containerStatus(id: string): Promise<cri.ContainerStatus>;
-  /**
-   * Returns the PID of the container's init process in the runtime's PID namespace, or undefined if
-   * the runtime doesn't report it.
-   */
-  mainProcess(id: string): Promise<number | undefined>;
+  /** Returns undefined if the runtime doesn't report the process. */
+  mainProcess(id: string): Promise<MainProcess | undefined>;
   /**
    * Reports everything that happens to containers and sandboxes. Rejects as soon as events may be
    * missed, and immediately with UNIMPLEMENTED if the runtime has no events.
@@ -154,7 +161,8 @@ export function connectRuntime(
       (await call(runtime.containerStatus, { containerId, verbose: false })).status!,
     mainProcess: async (containerId) => {
       const { info } = await call(runtime.containerStatus, { containerId, verbose: true }, 10_000);
-      return (JSON.parse(info.info ?? "{}") as { pid?: number }).pid || undefined;
+      const { pid, procFiles } = JSON.parse(info.info ?? "{}") as Partial<MainProcess>;
+      return pid ? { pid, procFiles } : undefined;
     },
     watchContainers: async (onEvent, signal) => {
       for await (const event of channel.replies(runtime.getContainerEvents, {}, { signal }))

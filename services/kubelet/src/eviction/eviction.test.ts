@@ -111,9 +111,9 @@ test("under PID pressure, pods are evicted by priority, and then by their proces
         containers: processes[uid]!.map((count) => ({ id: String(count), state: "running" })),
       }),
     },
-    runtime: { listContainerStats: async () => [], mainProcess: async () => 1 },
+    runtime: { listContainerStats: async () => [], mainProcess: async () => ({ pid: 1 }) },
   };
-  const usages = await processUsage(deps as never, pods, async (_pid, id) => ({
+  const usages = await processUsage(deps as never, pods, async (_main, id) => ({
     processes: Number(id),
   }));
   assert.deepEqual(

@@ -1,3 +1,4 @@
+import type { MainProcess } from "../cri/runtime.ts";
 import type { Disk } from "../images/image-gc-manager.ts";
 import type { Observations } from "./observe.ts";
 
@@ -16,5 +17,5 @@ export interface HostStats {
     unit: DiskUnit,
   ): Promise<Map<string, number>>;
   /** Reads the cgroup of a container's main process. */
-  cgroup(pid: number, containerId: string): Promise<{ processes?: number } | undefined>;
+  cgroup(main: MainProcess, containerId: string): Promise<{ processes?: number } | undefined>;
 }

@@ -65,10 +65,10 @@ export async function processUsage(
   for (const usage of usages) {
     for (const { id, state } of deps.podCache.peek(usage.pod.metadata.uid)?.containers ?? []) {
       // A container that can't be measured counts as empty, so that an eviction never waits for it.
-      const pid =
+      const main =
         state === "running" ? await deps.runtime.mainProcess(id).catch(() => undefined) : undefined;
-      if (pid !== undefined)
-        usage.processes = (usage.processes ?? 0) + ((await cgroupOf(pid, id))?.processes ?? 0);
+      if (main)
+        usage.processes = (usage.processes ?? 0) + ((await cgroupOf(main, id))?.processes ?? 0);
     }
   }
   return usages;

@@ -80,6 +80,35 @@ spec:
     assert.equal(echoed.stdout, "through stdin\n");
   });
 
+  test("the kubelet reports a container's cgroup, and the current counters of its pod's network", async () => {
+    const { spec } = await cluster.json("get", "pod", "multi");
+    const scrape = async (name: string, label: string) => {
+      const path = `/api/v1/nodes/${spec.nodeName}/proxy/metrics/cadvisor`;
+      const parts = [`${name}{`, label, `namespace="${cluster.namespace}"`, 'pod="multi"'];
+      const lines = (await cluster.fastKubectl("get", "--raw", path)).split("\n");
+      return Number(
+        lines.find((line) => parts.every((part) => line.includes(part)))?.split(" ")[1],
+      );
+    };
+    const countInPod = async () => {
+      const file = "/sys/class/net/eth0/statistics/rx_bytes";
+      return Number(await cluster.fastKubectl("exec", "multi", "-c", "peer", "--", "cat", file));
+    };
+
+    assert.equal(
+      await scrape("container_spec_memory_limit_bytes", 'container="web"'),
+      64 * 2 ** 20,
+    );
+
+    // The readiness probe causes traffic.
+    const before = await countInPod();
+    const reported = await eventually("the counter has advanced", async () => {
+      const bytes = await scrape("container_network_receive_bytes_total", 'interface="eth0"');
+      return bytes > before && bytes;
+    });
+    assert.ok(reported <= (await countInPod()));
+  });
+
   test("a Service's name resolves, and its cluster IP is reachable from another pod", async () => {
     await cluster.kubectl(
       "expose",

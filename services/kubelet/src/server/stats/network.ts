@@ -1,4 +1,5 @@
-import { readFile } from "node:fs/promises";
+import { readProcFile } from "../../cgroups/proc-files.ts";
+import type { MainProcess } from "../../cri/runtime.ts";
 
 export interface InterfaceCounters {
   name: string;
@@ -17,9 +18,8 @@ interface Counters {
  * Returns the counters of the network interfaces in a process's network namespace, except for
  * loopback.
  */
-export async function readNetwork(pid: number, proc = "/proc"): Promise<InterfaceCounters[]> {
-  // The process may have exited.
-  const text = await readFile(`${proc}/${pid}/net/dev`, "utf8").catch(() => "");
+export async function readNetwork(main: MainProcess): Promise<InterfaceCounters[]> {
+  const text = await readProcFile(main, "net/dev");
   return text.split("\n").flatMap((line) => {
     const [, name, rest] = /^\s*([^:\s]+):\s*(.*)$/.exec(line) ?? [];
     if (!name || rest === undefined || name === "lo") return [];

@@ -5,6 +5,7 @@ import { type CgroupUsage, readCgroup, readCgroupAt } from "../../cgroups/cgroup
 import { nodePressures, type PressureStalls } from "../../cgroups/pressure.ts";
 import { LABEL } from "../../cri/labels.ts";
 import { emptyObservation, latest } from "../../cri/observed.ts";
+import type { MainProcess } from "../../cri/runtime.ts";
 import type { WorkerDeps } from "../../worker/deps.ts";
 import { type InterfaceCounters, readNetwork } from "./network.ts";
 
@@ -73,7 +74,7 @@ export class UsageSource {
   private readonly nodeCgroup: string | undefined;
   private last: Sample | undefined;
   private totalNs = 0;
-  private readonly processes = new Map<string, number | undefined>();
+  private readonly processes = new Map<string, MainProcess | undefined>();
   private reading: Promise<NodeUsage> | undefined;
 
   constructor(deps: UsageDeps, nodeCgroup: string | undefined) {
@@ -186,8 +187,8 @@ export class UsageSource {
       const id = idOf(each);
       const name = labels[LABEL.containerName] ?? each.attributes?.metadata?.name ?? "";
       const observed = latest(seen, name);
-      const pid = await this.processOf(id);
-      const cgroup = pid === undefined ? undefined : await readCgroup(pid, id);
+      const main = await this.processOf(id);
+      const cgroup = main && (await readCgroup(main, id));
 
       pod.containers.push({
         name,
@@ -205,23 +206,27 @@ export class UsageSource {
       });
 
       // All containers of a pod share its network namespace. A hostNetwork pod has no pod IP.
-      if (pid !== undefined && cgroup && sandbox && sandbox.ips.length > 0)
-        pod.interfaces = await readNetwork(pid);
+      if (main && cgroup && sandbox && sandbox.ips.length > 0)
+        pod.interfaces = await readNetwork(main);
     };
 
     await Promise.all(stats.map(add));
     return [...pods.values()];
   }
 
-  /** Returns the PID of the container's init process. It never changes, so it is cached. */
-  private async processOf(id: string): Promise<number | undefined> {
+  /** Returns the container's init process. A PID never changes, so it is cached, but counters do. */
+  private async processOf(id: string): Promise<MainProcess | undefined> {
+    if (this.processes.has(id)) return this.processes.get(id);
+
     try {
-      if (!this.processes.has(id)) this.processes.set(id, await this.deps.runtime.mainProcess(id));
+      const main = await this.deps.runtime.mainProcess(id);
+      if (!main?.procFiles) this.processes.set(id, main);
+      return main;
     } catch {
       // Nothing is cached, so the container only lacks these statistics until the runtime responds
       // again.
+      return undefined;
     }
-    return this.processes.get(id);
   }
 }
 
