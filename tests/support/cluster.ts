@@ -1,10 +1,11 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import {
   chownSync,
   copyFileSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
@@ -18,11 +19,13 @@ import { ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { NodeDisk } from "@flotilla/supervisor";
 import { eventually } from "@flotilla/testing";
 import { FAST_STARTUP_ENV, kubectl } from "@flotilla/testing/clients.ts";
+import { cleanUpAtExit } from "./exit.ts";
 import { fastKubectl } from "./fast-kubectl.ts";
 import { keepLogs } from "./logs.ts";
 import { FLOTILLA, failure, ok, type Result, type RunOptions, run } from "./run.ts";
 
 const MAX_FOLLOW_MS = 300_000;
+const DOWN_TIMEOUT_MS = 120_000;
 
 /** These commands wait for the cluster, by default for two minutes. A busy host may need longer. */
 const WAITING = ["up", "start"];
@@ -48,6 +51,7 @@ export class TestCluster {
     this.name = name;
     this.uid = uid;
     if (uid !== undefined) chownSync(this.home, uid, uid);
+    cleanUpAtExit(() => this.destroyAbandoned());
   }
 
   /**
@@ -314,5 +318,23 @@ export class TestCluster {
     await this.tryFlotilla(["down"]);
     if (this.hasOwnDisk) await ok("umount", ["--lazy", this.stateDir]);
     rmSync(this.home, { recursive: true, force: true });
+  }
+
+  /**
+   * Deletes this cluster and its siblings, unless `destroy` has run. `home` stays, because an
+   * interrupted test may have mounted something there.
+   */
+  private destroyAbandoned(): void {
+    if (!existsSync(this.stateDir)) return;
+
+    for (const name of readdirSync(this.stateDir)) {
+      if (!existsSync(join(this.stateDir, name, "run"))) continue;
+      spawnSync(...this.command(["down", "--name", name]), {
+        env: { ...process.env, ...this.environment },
+        stdio: ["ignore", "inherit", "inherit"],
+        timeout: DOWN_TIMEOUT_MS,
+      });
+    }
+    if (this.hasOwnDisk) spawnSync("umount", ["--lazy", this.stateDir]);
   }
 }

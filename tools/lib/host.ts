@@ -44,6 +44,7 @@ export async function ensureDocker(log: Log): Promise<Stop | undefined> {
   const output = openSync(DOCKERD_LOG, "a");
   const child = spawn("dockerd", [], { detached: true, stdio: ["ignore", output, output] });
   child.unref();
+  process.once("exit", () => child.kill("SIGTERM"));
   const isRunning = () => child.exitCode === null && child.signalCode === null;
   // Waits for the exit. Otherwise the next run could find the engine still shutting down, and fail
   // to start its own.

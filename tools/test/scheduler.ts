@@ -163,9 +163,12 @@ export async function runJobs(
       kind === "simulation" ? (child.pid ?? []) : [],
     ),
   );
+  let interruption: NodeJS.Signals | undefined;
   const forwardSignal = (signal: NodeJS.Signals) => {
+    console.log("\nInterrupted. Waiting for the tests to clean up.");
+    interruption = signal;
+    pending.length = 0;
     for (const { child } of running.values()) child.kill(signal);
-    process.exit(128 + constants.signals[signal]);
   };
   const signals = ["SIGINT", "SIGTERM"] as const;
   for (const signal of signals) process.once(signal, forwardSignal);
@@ -199,4 +202,5 @@ export async function runJobs(
     }
   }
   for (const signal of signals) process.off(signal, forwardSignal);
+  if (interruption) process.exit(128 + constants.signals[interruption]);
 }
