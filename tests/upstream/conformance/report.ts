@@ -48,7 +48,7 @@ const EXPLAINED: readonly [pattern: RegExp, reason: string][] = [
   // What is different in Flotilla.
   [
     /^\[sig-node\] Mount propagation /,
-    "It looks into /var/lib/kubelet on the host. Here, all nodes share one host and have their own directories.",
+    "Mounts propagate between its pods, but it then runs `pidof kubelet` on the node, which doesn't find Flotilla's kubelet.",
   ],
   [
     / pull from private registry with secret /,

@@ -244,7 +244,7 @@ export class Containers {
       found = await this.inspect(id);
       this.markKilled(id);
 
-      // The event may never come: systemd can remove the empty cgroup before containerd reads it.
+      // With the systemd cgroup driver, the event sometimes never comes.
       if (!this.wasOomKilled(found) && reportsOomKill(this.context.readKernelLog(), found.Id))
         this.saveOomKill(found);
     }
