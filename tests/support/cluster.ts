@@ -335,6 +335,6 @@ export class TestCluster {
         timeout: DOWN_TIMEOUT_MS,
       });
     }
-    if (this.hasOwnDisk) spawnSync("umount", ["--lazy", this.stateDir]);
+    if (this.hasOwnDisk) spawnSync("umount", ["--lazy", this.stateDir], { stdio: "inherit" });
   }
 }

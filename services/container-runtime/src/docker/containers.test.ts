@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
@@ -119,6 +119,13 @@ test("an OOM kill that only the kernel has logged gives OOMKilled, even after th
     kernelLog.pop();
     assert.equal(await reason(start().containers), "OOMKilled");
   }
+});
+
+test("an OOM kill in the kernel's log is reported even if it can't be saved", async (t) => {
+  const { root, start, reason } = setUp(t, oomRecords("own"));
+  writeFileSync(join(root, "docker"), "not a directory");
+
+  assert.equal(await reason(start().containers), "OOMKilled");
 });
 
 test("exit code 137 without an OOM kill in that container is an Error", async (t) => {

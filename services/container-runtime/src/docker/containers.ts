@@ -239,14 +239,16 @@ export class Containers {
 
   async status(id: string, verbose: boolean): Promise<ContainerStatusResponse> {
     let found = await this.inspect(id);
-    if (!this.killed.has(id) && mayHaveRunOutOfMemory(found) && !this.wasOomKilled(found)) {
+    let isOomKilled = this.wasOomKilled(found);
+    if (!isOomKilled && !this.killed.has(id) && mayHaveRunOutOfMemory(found)) {
       await sleep(this.context.clock, OOM_EVENT_WAIT_MS);
       found = await this.inspect(id);
       this.markKilled(id);
 
       // With the systemd cgroup driver, the event sometimes never comes.
-      if (!this.wasOomKilled(found) && reportsOomKill(this.context.readKernelLog(), found.Id))
-        this.saveOomKill(found);
+      isOomKilled =
+        this.wasOomKilled(found) || reportsOomKill(this.context.readKernelLog(), found.Id);
+      if (isOomKilled) this.saveOomKill(found);
     }
 
     const info = verboseInfo(verbose, {
@@ -254,7 +256,7 @@ export class Containers {
       sandboxID: getSandboxId(found.Config.Labels),
       procFiles: verbose ? readProcFiles(found.State.Pid) : undefined,
     });
-    return { status: toStatus(found, this.wasOomKilled(found), this.context.node), info };
+    return { status: toStatus(found, isOomKilled, this.context.node), info };
   }
 
   private wasOomKilled(container: ContainerInspectInfo): boolean {

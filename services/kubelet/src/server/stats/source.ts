@@ -214,7 +214,7 @@ export class UsageSource {
     return [...pods.values()];
   }
 
-  /** Returns the container's init process. A PID never changes, so it is cached, but counters do. */
+  /** Returns the container's init process. It is cached, unless it has counters, which change. */
   private async processOf(id: string): Promise<MainProcess | undefined> {
     if (this.processes.has(id)) return this.processes.get(id);
 
