@@ -270,14 +270,20 @@ export class ProbeRunner {
     const { name } = description;
     const samples: Sample[] = [];
     this.series.push({ ...description, samples });
+    let isAnnounced = false;
     return (sample) => {
       const before = samples.findLast(({ startMs }) => startMs <= sample.startMs) ?? samples.at(-1);
       if (sample.error && samples.at(-2)?.error) delete samples.at(-1)?.output;
       samples.push(sample);
       if (!reportsChanges) return;
-      if (sample.error && !before?.error)
+
+      if (sample.error && !before?.error) {
+        isAnnounced = true;
         this.deps.onChange(`${name}: ${sample.error}`, sample.endMs);
-      if (!sample.error && before?.error) this.deps.onChange(`${name}: works again`, sample.endMs);
+      } else if (isAnnounced && !sample.error && before?.error) {
+        isAnnounced = false;
+        this.deps.onChange(`${name}: works again`, sample.endMs);
+      }
     };
   }
 
