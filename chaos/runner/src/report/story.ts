@@ -1,6 +1,6 @@
 // What every format of the report says first.
 import { groupBy } from "@flotilla/base";
-import { countedSamples, describeRequests, isFailure } from "../measure/samples.ts";
+import { countedSamples, describeRequests, isFailure, type Series } from "../measure/samples.ts";
 import {
   correctnessFailures,
   type Evaluation,
@@ -42,6 +42,8 @@ const RECOVERY_METRICS = [
   "rescheduling",
   "recovery",
 ] as const;
+/** A successful request that took longer is mentioned in the headline. */
+const SLOW_REQUEST_MS = 1000;
 const TALLIES = {
   passed: "passed",
   failed: "failed",
@@ -93,7 +95,7 @@ function whatHeld(runs: readonly Run[]): string {
   const failing = loads.filter(({ failed }) => failed > 0);
   const hadElection = runs.some(({ metrics }) => metrics.election !== undefined);
   if (loads.length > 0 && failing.length === 0 && !hadElection) {
-    return `none of ${loads.map(({ text }) => text).join(" and ")} failed${faults()}`;
+    return `none of ${loads.map(({ text }) => text).join(" and ")} failed${faults()}${describeDisruptions(runs)}`;
   }
 
   const failures =
@@ -110,15 +112,39 @@ function whatHeld(runs: readonly Run[]): string {
 }
 
 /**
+ * An outage needn't fail a request: a load balancer or TCP may hold it until the server is back.
+ * Returns a clause such as ", but the slowest took 4.9 s", or "".
+ */
+function describeDisruptions(runs: readonly Run[]): string {
+  const slowestMs = countedSeries(runs)
+    .filter(({ kind }) => kind !== "probe")
+    .flatMap(({ samples }) => samples)
+    .reduce((max, { startMs, endMs }) => Math.max(max, endMs - startMs), 0);
+  const recoveryMs = Math.max(...runs.map(({ metrics }) => metrics.recovery ?? 0));
+
+  const clauses = [
+    ...(slowestMs > SLOW_REQUEST_MS ? [`the slowest took ${format("recovery", slowestMs)}`] : []),
+    ...(recoveryMs > 0
+      ? [`the steady state was only restored after ${format("recovery", recoveryMs)}`]
+      : []),
+  ];
+  return clauses.length > 0 ? `, but ${clauses.join(" and ")}` : "";
+}
+
+const countedSeries = (runs: readonly Run[]): Series[] =>
+  runs.flatMap(({ observations }) =>
+    observations.series.map((series) => ({
+      ...series,
+      samples: countedSamples(series, observations),
+    })),
+  );
+
+/**
  * Counts the requests of all runs by whose they are. A text is, for example, "120 writes to the
  * Kubernetes API".
  */
 function countRequests(runs: readonly Run[]): { failed: number; text: string }[] {
-  const loads = runs.flatMap(({ observations }) =>
-    observations.series
-      .filter(({ kind }) => kind !== "probe")
-      .map((series) => ({ ...series, samples: countedSamples(series, observations) })),
-  );
+  const loads = countedSeries(runs).filter(({ kind }) => kind !== "probe");
 
   return [...groupBy(loads, ({ kind, name }) => describeRequests({ kind, name }))].flatMap(
     ([requests, members]) => {

@@ -537,6 +537,27 @@ test("a headline says whose requests it counts, and doesn't hide those that fail
   );
 });
 
+test("a headline doesn't hide an outage in which no request failed", async () => {
+  const headline = async (cluster: SimulatedCluster, spec: object) =>
+    summary(await run(cluster, spec)).split("\n")[0]!;
+  assert.doesNotMatch(await headline(new SimulatedCluster(), { load: [customers] }), /, but /);
+
+  const stalled = new SimulatedCluster();
+  const isStalled = outage(stalled, 1000);
+  stalled.serve = () => ({ status: 200, delayMs: isStalled() ? 4000 : 1 });
+  assert.match(
+    await headline(stalled, { load: [{ ...customers, timeout: "5s" }] }),
+    /^PASSED: none of .*, but the slowest took 4\.0 s$/,
+  );
+
+  const down = new SimulatedCluster();
+  httpOutage(down, 7000);
+  assert.match(
+    await headline(down, { load: [writes], steadyState: [probe()] }),
+    /^PASSED: none of .*, but the steady state was only restored after 7\.\d s$/,
+  );
+});
+
 const schedule = {
   name: "yearly",
   templateType: "Schedule",
