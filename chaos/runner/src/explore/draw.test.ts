@@ -25,7 +25,7 @@ function setUp(spec: object, size = 3, namespace = "db") {
     },
   }));
   const components = pods.map(({ metadata }, i) =>
-    Component.create({ name: metadata.name, leader: i === 0 }),
+    Component.create({ name: metadata.name, component: "etcd", leader: i === 0 }),
   );
   const groups = findTargetGroups(
     source.experiment.spec,
@@ -85,6 +85,23 @@ test("schedules keep their limits, and a fault only overlaps a network fault tha
         );
     }
   }
+});
+
+test("the disk of an etcd member isn't slowed down while one is isolated", () => {
+  const overlaps = (action: string) => {
+    const targets = [{ namespace: "kube-system", labelSelector: "app=db" }];
+    const { catalog } = setUp(
+      { explore: { targets, actions: [action, "slow-disk"] } },
+      3,
+      "kube-system",
+    );
+    return draw(1, 100, catalog)
+      .flat()
+      .some((fault) => fault.overlaps);
+  };
+
+  assert.equal(overlaps("partition"), true);
+  assert.equal(overlaps("isolate"), false);
 });
 
 test("every fault makes a valid experiment", () => {

@@ -81,12 +81,13 @@ const isOnNetwork = ({ template }: CatalogFault): boolean =>
 
 /**
  * Only a network fault leaves all pods running for another fault to hit. There may be no leader
- * meanwhile, or two.
+ * meanwhile, or two. An etcd member slows down its own disk, so it must be reachable for that.
  */
 const canOverlap = (previous: ScheduledFault, next: CatalogFault): boolean =>
   isOnNetwork(previous.fault) &&
   previous.durationSeconds > 1 &&
   !isOnNetwork(next) &&
+  !(previous.fault.action === "isolate" && next.action === "slow-disk") &&
   !next.needsLeader;
 
 /** An integer from 1 to `max`. */

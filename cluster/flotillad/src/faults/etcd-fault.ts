@@ -1,6 +1,6 @@
 import { type Clock, sleep } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
-import type { Channel } from "@flotilla/rpc";
+import { type Channel, Code, RpcError } from "@flotilla/rpc";
 import { type FaultSet, FaultsService } from "@flotilla/rpc/control/faults";
 
 const TIMEOUT_MS = 2000;
@@ -21,6 +21,18 @@ const HEALTHY: FaultSet = {
   network: { links: [] },
   clock: { offsetMs: 0, driftPpm: 0 },
 };
+
+function explainUnreachable(error: unknown): never {
+  const isUnreachable =
+    error instanceof RpcError &&
+    (error.code === Code.UNAVAILABLE || error.code === Code.DEADLINE_EXCEEDED);
+  if (!isUnreachable) throw error;
+
+  throw new Error(
+    `the etcd member injects this fault itself, but doesn't respond; it may be down, paused or isolated (${error.message})`,
+    { cause: error },
+  );
+}
 
 /** Faults that an etcd member injects into its own disk, network and clock. */
 export class EtcdMemberFault implements InjectedFault {
@@ -55,11 +67,9 @@ export class EtcdMemberFault implements InjectedFault {
     if (!hasExited && (first || !(await this.isApplied()))) {
       if (!first) this.countExit();
       this.isDown = false;
-      const { hits } = await this.channel.call(
-        FaultsService.setFaults,
-        { faults: this.faults },
-        { timeoutMs: TIMEOUT_MS },
-      );
+      const { hits } = await this.channel
+        .call(FaultsService.setFaults, { faults: this.faults }, { timeoutMs: TIMEOUT_MS })
+        .catch(explainUnreachable);
       if (first) this.lastHits = new Map(Object.entries(hits));
     }
     this.polledMs = this.clock.monotonic();
