@@ -91,11 +91,12 @@ function whatHeld(runs: readonly Run[]): string {
   if (tolerated) return `${tolerated}, which is within the limit`;
   if (workloads.length > 0) return `${whatWorkloadsShow(workloads)}${faults()}`;
 
-  const loads = countRequests(runs);
+  const series = countedLoads(runs);
+  const loads = countRequests(series);
   const failing = loads.filter(({ failed }) => failed > 0);
   const hadElection = runs.some(({ metrics }) => metrics.election !== undefined);
   if (loads.length > 0 && failing.length === 0 && !hadElection) {
-    return `none of ${loads.map(({ text }) => text).join(" and ")} failed${faults()}${describeDisruptions(runs)}`;
+    return `none of ${loads.map(({ text }) => text).join(" and ")} failed${faults()}${describeDisruptions(runs, series)}`;
   }
 
   const failures =
@@ -115,9 +116,8 @@ function whatHeld(runs: readonly Run[]): string {
  * An outage needn't fail a request: a load balancer or TCP may hold it until the server is back.
  * Returns a clause such as ", but the slowest took 4.9 s", or "".
  */
-function describeDisruptions(runs: readonly Run[]): string {
-  const slowestMs = countedSeries(runs)
-    .filter(({ kind }) => kind !== "probe")
+function describeDisruptions(runs: readonly Run[], loads: readonly Series[]): string {
+  const slowestMs = loads
     .flatMap(({ samples }) => samples)
     .reduce((max, { startMs, endMs }) => Math.max(max, endMs - startMs), 0);
   const recoveryMs = Math.max(...runs.map(({ metrics }) => metrics.recovery ?? 0));
@@ -131,21 +131,18 @@ function describeDisruptions(runs: readonly Run[]): string {
   return clauses.length > 0 ? `, but ${clauses.join(" and ")}` : "";
 }
 
-const countedSeries = (runs: readonly Run[]): Series[] =>
+const countedLoads = (runs: readonly Run[]): Series[] =>
   runs.flatMap(({ observations }) =>
-    observations.series.map((series) => ({
-      ...series,
-      samples: countedSamples(series, observations),
-    })),
+    observations.series
+      .filter(({ kind }) => kind !== "probe")
+      .map((series) => ({ ...series, samples: countedSamples(series, observations) })),
   );
 
 /**
  * Counts the requests of all runs by whose they are. A text is, for example, "120 writes to the
  * Kubernetes API".
  */
-function countRequests(runs: readonly Run[]): { failed: number; text: string }[] {
-  const loads = countedSeries(runs).filter(({ kind }) => kind !== "probe");
-
+function countRequests(loads: readonly Series[]): { failed: number; text: string }[] {
   return [...groupBy(loads, ({ kind, name }) => describeRequests({ kind, name }))].flatMap(
     ([requests, members]) => {
       const samples = members.flatMap((series) => series.samples);

@@ -1,6 +1,7 @@
 import { type Clock, sleep } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
-import { type Channel, Code, RpcError } from "@flotilla/rpc";
+import { callAgent } from "@flotilla/control/nodes.ts";
+import type { Channel } from "@flotilla/rpc";
 import { type FaultSet, FaultsService } from "@flotilla/rpc/control/faults";
 
 const TIMEOUT_MS = 2000;
@@ -10,6 +11,9 @@ const POLL_INTERVAL_MS = 1000;
 /** A member with a failing disk may exit and restart, which takes a while on a loaded host. */
 const RESTART_MS = 60_000;
 const RETRY_MS = 200;
+
+const UNREACHABLE =
+  "the etcd member injects this fault itself, but doesn't respond; it may be down, paused or isolated";
 
 const SUBSYSTEMS = ["disk", "network", "clock"] as const;
 /** The member's counters for disk faults. All other counters are for network faults. */
@@ -21,18 +25,6 @@ const HEALTHY: FaultSet = {
   network: { links: [] },
   clock: { offsetMs: 0, driftPpm: 0 },
 };
-
-function explainUnreachable(error: unknown): never {
-  const isUnreachable =
-    error instanceof RpcError &&
-    (error.code === Code.UNAVAILABLE || error.code === Code.DEADLINE_EXCEEDED);
-  if (!isUnreachable) throw error;
-
-  throw new Error(
-    `the etcd member injects this fault itself, but doesn't respond; it may be down, paused or isolated (${error.message})`,
-    { cause: error },
-  );
-}
 
 /** Faults that an etcd member injects into its own disk, network and clock. */
 export class EtcdMemberFault implements InjectedFault {
@@ -67,9 +59,12 @@ export class EtcdMemberFault implements InjectedFault {
     if (!hasExited && (first || !(await this.isApplied()))) {
       if (!first) this.countExit();
       this.isDown = false;
-      const { hits } = await this.channel
-        .call(FaultsService.setFaults, { faults: this.faults }, { timeoutMs: TIMEOUT_MS })
-        .catch(explainUnreachable);
+      const { hits } = await callAgent(
+        this.channel,
+        FaultsService.setFaults,
+        { faults: this.faults },
+        { timeoutMs: TIMEOUT_MS, unreachable: UNREACHABLE },
+      );
       if (first) this.lastHits = new Map(Object.entries(hits));
     }
     this.polledMs = this.clock.monotonic();
