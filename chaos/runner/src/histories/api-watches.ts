@@ -12,7 +12,7 @@ import {
 import type { ApiClient } from "@flotilla/client";
 import type { HistoryResult } from "../measure/verdict.ts";
 import { EXPERIMENT_LABEL, NAMESPACE } from "../watch/loads.ts";
-import type { EtcdMembers } from "./etcd-members.ts";
+import { callAnyMember, type EtcdMembers } from "./etcd-members.ts";
 
 const WATCHERS = 2;
 const RETRY_MS = 50;
@@ -52,9 +52,8 @@ export class ApiWatches {
 
   /** Call before the first ConfigMap is created. */
   async start(): Promise<void> {
-    const client = this.members.connect(0);
-    const { revision } = await execute(client, { kind: "get", key: this.prefix }).finally(() =>
-      client.close(),
+    const { revision } = await callAnyMember(this.clock, this.members, (client) =>
+      execute(client, { kind: "get", key: this.prefix }),
     );
     const range = { key: this.prefix, end: `${this.prefix}\xff`, start: revision! + 1 };
     this.etcd = new EtcdWatcher(this.clock, this.reference, {

@@ -1,4 +1,4 @@
-import { type Clock, errorMessage, type Logger, type Random, retry } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, type Random } from "@flotilla/base";
 import {
   EtcdWatcher,
   execute,
@@ -13,13 +13,10 @@ import { DeleteRangeRequest } from "@flotilla/rpc/etcd";
 import type { Load } from "../experiment/types.ts";
 import type { HistoryResult } from "../measure/verdict.ts";
 import type { LoadClient } from "../watch/loads.ts";
-import type { EtcdMembers } from "./etcd-members.ts";
+import { callAnyMember, type EtcdMembers } from "./etcd-members.ts";
 
 const MAX_WATCHERS = 3;
-const RESPONSE_TIMEOUT_MS = 30_000;
 const WATCH_TIMEOUT_MS = 20_000;
-const CALL_TIMEOUT_MS = 2000;
-const RETRY_MS = 100;
 
 /**
  * etcd clients that record their operations and watch events, to be checked for linearizability and
@@ -52,8 +49,8 @@ export class EtcdHistory {
 
   /** Starts watching the keys on different members. */
   async start(): Promise<void> {
-    const first = await this.withRetries((member) =>
-      this.once({ kind: "get", key: this.prefix }, member),
+    const first = await callAnyMember(this.clock, this.members, (client) =>
+      execute(client, { kind: "get", key: this.prefix }),
     );
     const range = {
       key: this.prefix,
@@ -153,31 +150,11 @@ export class EtcdHistory {
 
   /** Its revision marks the end of the history. */
   private async lastWrite(): Promise<number> {
-    const last = await this.withRetries((n) => {
+    const last = await callAnyMember(this.clock, this.members, (client, n) => {
       const input = { kind: "put", key: `${this.prefix}end`, value: `end.${n}` } as const;
-      return this.recording.operate("final read", input, () => this.once(input, n));
+      return this.recording.operate("final read", input, () => execute(client, input));
     });
     return last.revision!;
-  }
-
-  /**
-   * Retries on the members in round-robin order.
-   * @throws the last error on timeout
-   */
-  private withRetries(request: (attempt: number) => Promise<KvOutput>): Promise<KvOutput> {
-    return retry(this.clock, { timeoutMs: RESPONSE_TIMEOUT_MS, intervalMs: RETRY_MS }, request);
-  }
-
-  private async once(input: KvInput, member: number): Promise<KvOutput> {
-    const client = this.members.connect(member);
-    const limit = new AbortController();
-    const timer = this.clock.setTimeout(() => limit.abort(), CALL_TIMEOUT_MS);
-    try {
-      return await this.call(client, input, limit.signal);
-    } finally {
-      timer.cancel();
-      client.close();
-    }
   }
 
   /** If it rejects, the operation may still take effect. */
@@ -190,13 +167,12 @@ export class EtcdHistory {
   }
 
   private async removeKeys(): Promise<void> {
-    const client = this.members.connect(0);
     const request = DeleteRangeRequest.create({
       key: Buffer.from(this.prefix),
       rangeEnd: Buffer.from(`${this.prefix}\xff`, "latin1"),
     });
-    await client
-      .call("/etcdserverpb.KV/DeleteRange", DeleteRangeRequest.encode(request).finish())
-      .finally(() => client.close());
+    await callAnyMember(this.clock, this.members, (client) =>
+      client.call("/etcdserverpb.KV/DeleteRange", DeleteRangeRequest.encode(request).finish()),
+    );
   }
 }

@@ -1,5 +1,10 @@
+import { type Clock, raceTimeout, retry } from "@flotilla/base";
 import { MemberClient } from "@flotilla/checkers";
 import type { EtcdAccessReply } from "@flotilla/rpc/control";
+
+const RESPONSE_TIMEOUT_MS = 30_000;
+const CALL_TIMEOUT_MS = 2000;
+const RETRY_MS = 100;
 
 /** Opens client connections to etcd members. */
 export interface EtcdMembers {
@@ -27,4 +32,25 @@ export async function etcdMembers(
       });
     },
   };
+}
+
+/**
+ * Tries a request on the members in turn, since any of them may be down or hang. An attempt that
+ * has failed may still take effect.
+ * @throws the last error, if no member has responded in 30 seconds
+ */
+export function callAnyMember<T>(
+  clock: Clock,
+  members: { connect(member: number): Pick<MemberClient, "call" | "close"> },
+  request: (client: Pick<MemberClient, "call">, attempt: number) => Promise<T>,
+): Promise<T> {
+  return retry(clock, { timeoutMs: RESPONSE_TIMEOUT_MS, intervalMs: RETRY_MS }, (attempt) => {
+    const client = members.connect(attempt);
+    const call = (path: string, message: Uint8Array) =>
+      raceTimeout(clock, CALL_TIMEOUT_MS, client.call(path, message), () => {
+        throw new Error("no response from etcd");
+      });
+
+    return request({ call }, attempt).finally(() => client.close());
+  });
 }
