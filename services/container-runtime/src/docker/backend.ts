@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { type Backend, criErrors } from "@flotilla/cri";
-import { type Container, ContainerState, type RuntimeCondition } from "@flotilla/cri/messages.ts";
+import { ContainerState, type RuntimeCondition } from "@flotilla/cri/messages.ts";
 import { dialPod } from "../dial.ts";
 import { connectDocker, getHttpStatus, negotiate, undefinedIfNotFound } from "./api.ts";
 import { ContainerLists } from "./container-lists.ts";
@@ -15,7 +15,7 @@ import { createPodCgroups, type PodCgroups } from "./pod-cgroups.ts";
 import { readPrivileges } from "./privileged.ts";
 import { createSandboxFiles } from "./sandbox-files.ts";
 import { Sandboxes } from "./sandboxes.ts";
-import { layerSize, readStats } from "./stats.ts";
+import { layerSize, listStats, readStats } from "./stats.ts";
 import { attachSession, execSession, execSync } from "./streams.ts";
 
 /** The components that implement the backend's calls. */
@@ -207,8 +207,7 @@ function containerCalls({ context, containers }: BackendDeps) {
         ...filter,
         state: { state: ContainerState.CONTAINER_RUNNING },
       };
-      const running: Container[] = await containers.list(requested);
-      return Promise.all(running.map((c) => readStats(context, c)));
+      return listStats(context, await containers.list(requested));
     },
   } satisfies Partial<Backend>;
 }

@@ -12,13 +12,39 @@ interface DockerStats {
   };
 }
 
+type Measured = Pick<Container, "id" | "metadata" | "labels" | "annotations">;
+
 /**
- * Reads a container's CPU time and memory from its cgroup if possible, since this is faster than
- * querying the daemon.
+ * Omits containers whose usage is unknown. If they were listed with zeros, their next sample would
+ * look like a burst of CPU usage.
+ */
+export async function listStats(
+  context: DockerContext,
+  containers: readonly Measured[],
+): Promise<ContainerStats[]> {
+  const results = await Promise.all(
+    containers.map((container) =>
+      readStats(context, container).catch((error) => {
+        if (getHttpStatus(error) !== 404)
+          context.log.warn("could not read the statistics of a container", {
+            container: container.id,
+            error,
+          });
+        return [];
+      }),
+    ),
+  );
+  return results.flat();
+}
+
+/**
+ * Returns a container's CPU time and memory. In Docker's default cgroup they are read directly,
+ * which is faster than querying the daemon.
+ * @throws the daemon's error
  */
 export async function readStats(
   context: DockerContext,
-  container: Pick<Container, "id" | "metadata" | "labels" | "annotations">,
+  container: Measured,
 ): Promise<ContainerStats> {
   const usage =
     readUsage(`docker/${container.id}`) ?? (await usageFromDaemon(context, container.id));
@@ -57,15 +83,7 @@ async function usageFromDaemon(
 ): Promise<{ cpuNs: number; memoryBytes: number }> {
   // The types don't have the option one-shot of API 1.41.
   const query = { stream: false, "one-shot": true } as { stream: false };
-  const stats: DockerStats = await context.docker
-    .getContainer(id)
-    .stats(query)
-    .catch((error) => {
-      // One container without statistics must not fail the list of all.
-      if (getHttpStatus(error) !== 404)
-        context.log.warn("could not read the statistics of a container", { container: id, error });
-      return {};
-    });
+  const stats: DockerStats = await context.docker.getContainer(id).stats(query);
   const memory = stats.memory_stats;
   const inactive = memory?.stats?.total_inactive_file ?? memory?.stats?.inactive_file ?? 0;
   return {
