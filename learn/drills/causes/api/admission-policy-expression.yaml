@@ -5,7 +5,8 @@ spec:
   level: 3
   layer: cluster
   symptom: pipeline-fails
-  touches: [admission, api]
+  # The policy denies changes to both Deployments.
+  touches: [admission, web, api]
   break: |
     kubectl create -f - <<EOF
     apiVersion: admissionregistration.k8s.io/v1
