@@ -26,6 +26,12 @@ describe("each cause", () => {
   for (const trial of planTrials(catalog, PLAYGROUND, OPTIONS).trials) prove(trial);
 });
 
+// The setup also renews healthy components, as decoys. The first seed never picks the web server.
+describe("each solution with other decoys", () => {
+  const { trials } = planTrials(catalog, PLAYGROUND, { ...OPTIONS, seed: 7, only: "solution" });
+  for (const trial of trials) prove(trial);
+});
+
 describe("random combinations", () => {
   const { trials } = planTrials(catalog, PLAYGROUND, { ...OPTIONS, combinations: COMBINATIONS });
   test(`there are ${COMBINATIONS} different ones`, () => assert.equal(trials.length, COMBINATIONS));
