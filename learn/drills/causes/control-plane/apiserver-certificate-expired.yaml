@@ -18,6 +18,8 @@ spec:
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node 'kubeadm certs renew apiserver'
+      # The scheduler's kubeconfig points at this node's API server, which takes a moment to reload the certificate.
+      until flotilla ssh $node 'kubectl --kubeconfig /etc/kubernetes/scheduler.conf --request-timeout=5s get --raw /readyz'; do sleep 1; done
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   # After an outage of the API, its clients back off for up to a minute.
