@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { planTrials, runTrial, type Trial, trialText } from "@flotilla/exercise-runner/drills/core";
+import { createDrill } from "@flotilla/exercises/drills";
 import { DrillCluster, drillCatalog } from "../../../learn/playground/src/testing/drill-cluster.ts";
 
 const PLAYGROUND = { controlPlanes: 1, workers: 2, realNodes: false, nodeDisks: false };
@@ -29,6 +30,16 @@ describe("each cause", () => {
 // The setup also renews healthy components, as decoys. The first seed never picks the web server.
 describe("each solution with other decoys", () => {
   const { trials } = planTrials(catalog, PLAYGROUND, { ...OPTIONS, seed: 7, only: "solution" });
+
+  test("the web server is a decoy", () => {
+    const nodes = { controlPlanes: ["cp1"], workers: ["worker1", "worker2"] };
+    for (const { selection } of trials) {
+      const causes = catalog.causes.filter(({ name }) => selection.causes.includes(name));
+      const { application } = createDrill(catalog, selection.draw, causes, nodes);
+      assert.match(String(application.variables["decoys"]), /\bweb\b/);
+    }
+  });
+
   for (const trial of trials) prove(trial);
 });
 

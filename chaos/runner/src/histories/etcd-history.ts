@@ -1,10 +1,7 @@
-import { type Clock, errorMessage, type Logger, type Random } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, type Random, raceAbort } from "@flotilla/base";
 import {
   EtcdWatcher,
   execute,
-  type KvInput,
-  type KvOutput,
-  type MemberClient,
   OperationChooser,
   Recording,
   validateHistory,
@@ -76,12 +73,14 @@ export class EtcdHistory {
    * after an error.
    */
   clients(): LoadClient[] {
+    const isSerializable = this.load.etcd?.reads === "serializable";
+
     return Array.from({ length: this.load.clients }, (_, i) => {
       const name = `c${i + 1}`;
       const chooser = new OperationChooser(name, this.prefix, this.random);
       // With serializable reads, every other client is read-only, like a client that reads from its
       // nearest member.
-      const onlyReads = this.load.etcd?.reads === "serializable" && i % 2 === 1;
+      const onlyReads = isSerializable && i % 2 === 1;
       let member = i;
       let client = this.members.connect(member);
 
@@ -91,7 +90,7 @@ export class EtcdHistory {
           while (onlyReads && input.kind !== "get") input = chooser.choose(this.recording.nowMs());
           try {
             const output = await this.recording.operate(name, input, () =>
-              this.call(client, input, signal),
+              raceAbort(signal, execute(client, input, isSerializable)),
             );
             chooser.remember(input, output);
           } catch (error) {
@@ -155,15 +154,6 @@ export class EtcdHistory {
       return this.recording.operate("final read", input, () => execute(client, input));
     });
     return last.revision!;
-  }
-
-  /** If it rejects, the operation may still take effect. */
-  private call(client: MemberClient, input: KvInput, signal: AbortSignal): Promise<KvOutput> {
-    const stale = this.load.etcd?.reads === "serializable";
-    return new Promise((resolve, reject) => {
-      signal.addEventListener("abort", () => reject(new Error("no response")), { once: true });
-      execute(client, input, stale).then(resolve, reject);
-    });
   }
 
   private async removeKeys(): Promise<void> {
