@@ -7,7 +7,7 @@ import type { ContainerRecord } from "./state.ts";
 
 /**
  * Returns the CPU time and memory of a container's cgroup. Without a cgroup, only its main process
- * is counted.
+ * is counted. Both are left out if they can't be read, for example after the container has exited.
  */
 export function containerStats(
   context: ProcessContext,
@@ -26,8 +26,8 @@ export function containerStats(
       labels: record.config.labels,
       annotations: record.config.annotations,
     },
-    cpu: { timestamp, usageCoreNanoSeconds: { value: usage?.cpuNs ?? 0 } },
-    memory: { timestamp, workingSetBytes: { value: usage?.memoryBytes ?? 0 } },
+    cpu: usage && { timestamp, usageCoreNanoSeconds: { value: usage.cpuNs } },
+    memory: usage && { timestamp, workingSetBytes: { value: usage.memoryBytes } },
     writableLayer: {
       timestamp,
       fsId: { mountpoint: context.rootDir },

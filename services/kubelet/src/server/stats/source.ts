@@ -74,6 +74,8 @@ export class UsageSource {
   private readonly nodeCgroup: string | undefined;
   private last: Sample | undefined;
   private totalNs = 0;
+  /** The latest statistics of each container, whose CPU time is part of `totalNs`. */
+  private readonly counted = new Map<string, cri.ContainerStats>();
   private readonly processes = new Map<string, MainProcess | undefined>();
   private reading: Promise<NodeUsage> | undefined;
 
@@ -90,14 +92,14 @@ export class UsageSource {
   }
 
   private async measure(): Promise<NodeUsage> {
-    const { clock, runtime } = this.deps;
+    const { clock } = this.deps;
     const ageMs = this.last ? clock.monotonic() - this.last.atMs : Number.POSITIVE_INFINITY;
     if (ageMs > MAX_SAMPLE_MS) {
-      this.advance(await runtime.listContainerStats());
+      this.advance(await this.listStats());
       await sleep(clock, SAMPLE_MS);
     } else if (ageMs < SAMPLE_MS) await sleep(clock, SAMPLE_MS - ageMs);
 
-    const stats = await runtime.listContainerStats();
+    const stats = await this.listStats();
     const rates = this.advance(stats);
     const pods = await this.pods(stats, rates);
 
@@ -120,6 +122,12 @@ export class UsageSource {
       pressures: cgroup?.pressures ?? (await nodePressures()),
       pods,
     };
+  }
+
+  /** Omits containers that the runtime couldn't measure. A zero would be followed by a false burst. */
+  private async listStats(): Promise<cri.ContainerStats[]> {
+    const stats = await this.deps.runtime.listContainerStats();
+    return stats.filter(({ cpu, memory }) => cpu ?? memory);
   }
 
   /**
@@ -150,13 +158,28 @@ export class UsageSource {
       node: this.nodeTotals(seconds),
     };
     this.last = now;
+    this.addToTotal(stats);
+
     const rates = new Map<string, number>();
     for (const [id, cpuNs] of now.cpuNs) {
       const usedNs = Math.max(0, cpuNs - (before?.cpuNs.get(id) ?? 0));
-      this.totalNs += usedNs;
       rates.set(id, before?.cpuNs.has(id) ? Math.round(usedNs / seconds) : 0);
     }
     return rates;
+  }
+
+  /** A container can be missing from a sample, so it is remembered until it has been removed. */
+  private addToTotal(stats: readonly cri.ContainerStats[]): void {
+    for (const each of stats) {
+      const before = this.counted.get(idOf(each));
+      this.totalNs += Math.max(0, cpuOf(each) - (before ? cpuOf(before) : 0));
+    }
+
+    for (const [id, { attributes }] of this.counted) {
+      const pod = this.deps.podCache.peek(attributes?.labels[LABEL.podUid] ?? "");
+      if (!pod?.containers.some((container) => container.id === id)) this.counted.delete(id);
+    }
+    for (const each of stats) this.counted.set(idOf(each), each);
   }
 
   private async pods(

@@ -274,3 +274,19 @@ test("a first memory limit isn't set while more than that is in use", async () =
   );
   assert.match(refused, /memory limit \(1024\) below current usage/);
 });
+
+test("a memory limit isn't lowered while the usage is unknown", async (t) => {
+  const requests = { memory: "1Ki" };
+  await run("unmeasured", { requests });
+  h.runtime.stats = [];
+  t.after(() => {
+    h.runtime.stats = undefined;
+  });
+
+  await resize("unmeasured", { requests, limits: requests });
+
+  assert.equal(
+    await eventually("the error", () => condition("unmeasured", "PodResizeInProgress")?.message),
+    'cannot decrease memory limits: missing container "unmeasured" memory usage',
+  );
+});

@@ -115,8 +115,8 @@ export class PodResources {
     try {
       const sandboxId = observed.sandboxes.find((s) => s.ready)?.id;
       const podLevel = this.unappliedPodLevelResources(sandboxId);
-      const ids = running.map((c) => c.id);
-      if (podLevel) await validateMemoryResize(deps, ids, this.applied.get(POD_LEVEL), podLevel);
+      if (podLevel)
+        await validateMemoryResize(deps, running, this.applied.get(POD_LEVEL), podLevel);
 
       const target = { runtime: deps.runtime, sandboxId, isNeeded: podLevel !== undefined };
       await this.cgroup.widen(target, pod);
@@ -195,7 +195,7 @@ export class PodResources {
         message,
       );
     } else {
-      await validateMemoryResize(deps, [current.id], before, requested);
+      await validateMemoryResize(deps, [current], before, requested);
       await deps.runtime.updateContainerResources(
         current.id,
         linuxResources(pod, container, deps.node),
@@ -232,12 +232,13 @@ function needsRestart(
 }
 
 /**
- * Rejects a memory limit below the current usage, since the kernel would kill a process.
+ * Rejects a lower memory limit unless the current usage is known to be below it, since the kernel
+ * would kill a process.
  * @throws Error
  */
 async function validateMemoryResize(
   deps: Pick<WorkerDeps, "runtime">,
-  ids: readonly string[],
+  containers: readonly ObservedContainer[],
   before: Requirements | undefined,
   requested: Requirements,
 ): Promise<void> {
@@ -246,16 +247,19 @@ async function validateMemoryResize(
     quantityValue((before?.limits as ResourceList | undefined)?.["memory"]) ||
     Number.POSITIVE_INFINITY;
   if (limit === 0 || limit >= limitBefore) return;
-  const stats = (await deps.runtime.listContainerStats()).filter((s) =>
-    ids.includes(s.attributes?.id ?? ""),
-  );
-  const used = stats.reduce(
-    (sum, { memory }) => sum + Number(memory?.workingSetBytes?.value ?? 0),
-    0,
-  );
-  if (used > limit)
+
+  const stats = await deps.runtime.listContainerStats();
+  let used = 0;
+  for (const { id, name } of containers) {
+    const usage = stats.find(({ attributes }) => attributes?.id === id)?.memory?.workingSetBytes;
+    if (!usage)
+      throw new Error(`cannot decrease memory limits: missing container "${name}" memory usage`);
+    used += Number(usage.value);
+  }
+
+  if (used >= limit)
     throw new Error(
-      `attempting to set container memory limit (${limit}) below current usage (${used})`,
+      `cannot decrease memory limits: attempting to set container memory limit (${limit}) below current usage (${used})`,
     );
 }
 
