@@ -15,6 +15,7 @@ import { type LoadClient, loadClients } from "../watch/loads.ts";
 import { runOpenLoop } from "../watch/open-loop.ts";
 import { type ProbeCaches, probeAttempt } from "../watch/probes.ts";
 import { type RepeatOptions, repeat } from "../watch/repeat.ts";
+import { trackChanges } from "./changes.ts";
 import type { Control } from "./control.ts";
 
 export interface ProbeRunnerDeps extends ProbeCaches {
@@ -270,20 +271,13 @@ export class ProbeRunner {
     const { name } = description;
     const samples: Sample[] = [];
     this.series.push({ ...description, samples });
-    let isAnnounced = false;
+    const describeChange = trackChanges();
     return (sample) => {
-      const before = samples.findLast(({ startMs }) => startMs <= sample.startMs) ?? samples.at(-1);
       if (sample.error && samples.at(-2)?.error) delete samples.at(-1)?.output;
       samples.push(sample);
-      if (!reportsChanges) return;
 
-      if (sample.error && !before?.error) {
-        isAnnounced = true;
-        this.deps.onChange(`${name}: ${sample.error}`, sample.endMs);
-      } else if (isAnnounced && !sample.error && before?.error) {
-        isAnnounced = false;
-        this.deps.onChange(`${name}: works again`, sample.endMs);
-      }
+      const change = reportsChanges && describeChange(sample);
+      if (change) this.deps.onChange(`${name}: ${change}`, sample.endMs);
     };
   }
 
