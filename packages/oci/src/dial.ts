@@ -5,19 +5,28 @@ import { connect as connectTls } from "node:tls";
 import { ImageError } from "./errors.ts";
 import { type Proxies, proxyFor } from "./proxy.ts";
 
+interface Connection extends Duplex {
+  /** The IP address that the host's name resolved to. It is unknown behind a proxy. */
+  peerAddress?: string | undefined;
+}
+
 /**
  * Connects to a port of a host.
  * @param secure whether the caller will use TLS on the connection, which selects the proxy
  */
-export type Dial = (host: string, port: number, secure: boolean) => Promise<Duplex>;
+export type Dial = (host: string, port: number, secure: boolean) => Promise<Connection>;
 
 const CONNECT_TIMEOUT_MS = 15_000;
 
 /** Connects directly, or through the proxies that the environment names. */
 export function dialDirectly(proxies: Proxies): Dial {
-  return (host, port, secure) => {
+  return async (host, port, secure) => {
     const proxy = proxyFor(host, port, secure, proxies);
-    if (!proxy) return opened(connect({ host, port }), "connect");
+    if (!proxy) {
+      const socket = await opened(connect({ host, port }), "connect");
+      return Object.assign(socket, { peerAddress: socket.remoteAddress });
+    }
+
     const at = {
       host: proxy.hostname,
       port: Number(proxy.port) || (proxy.protocol === "https:" ? 443 : 80),

@@ -23,7 +23,7 @@ import { readProxies } from "./proxy.ts";
 import { pullImage } from "./pull.ts";
 import { ImageStore } from "./store.ts";
 import { HOSTILE_LAYERS } from "./testing/hostile-layers.ts";
-import { HOSTILE_REGISTRIES, OTHER, REGISTRY } from "./testing/hostile-registries.ts";
+import { HOSTILE_REGISTRIES, LOOPBACK, OTHER, REGISTRY } from "./testing/hostile-registries.ts";
 import { createLayer, createTestImage } from "./testing/images.ts";
 import { startRegistry } from "./testing/registry.ts";
 
@@ -94,17 +94,19 @@ for (const { name, entries, refused, shows } of HOSTILE_LAYERS) {
 }
 
 for (const { name, misbehave, refused } of HOSTILE_REGISTRIES) {
-  test(`a registry gets neither passwords nor connections: ${name}`, { skip }, async () => {
+  test(`a registry gets neither passwords nor local requests: ${name}`, { skip }, async () => {
     const registry = await startRegistry();
     const image = createTestImage([await createLayer(["app", "text"])]);
     registry.push("app:1", image);
     registry.misbehave = (request, response) => misbehave(request, response, image);
 
     const hosts = new Set<string>();
-    const dial: Dial = (host, _port, secure) => {
+    const dial: Dial = async (host, _port, secure) => {
       hosts.add(host);
       const [address, port] = registry.host.split(":");
-      return dialDirectly(readProxies({}))(address!, Number(port), secure);
+      const connection = await dialDirectly(readProxies({}))(address!, Number(port), secure);
+      if (host !== LOOPBACK) connection.peerAddress = "192.0.2.1";
+      return connection;
     };
 
     const registriesFile = join(dir, "registries.yaml");
@@ -124,7 +126,7 @@ for (const { name, misbehave, refused } of HOSTILE_REGISTRIES) {
     registry.close();
 
     assert.deepEqual(
-      [...hosts].filter((host) => host !== REGISTRY && host !== OTHER),
+      [...hosts].filter((host) => ![REGISTRY, OTHER, LOOPBACK].includes(host)),
       [],
     );
     assert.doesNotMatch(registry.requests.join("\n"), /Basic/);

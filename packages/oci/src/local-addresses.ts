@@ -1,4 +1,6 @@
 import { BlockList, isIP } from "node:net";
+import type { Dial } from "./dial.ts";
+import { ImageError } from "./errors.ts";
 
 const LOCAL = new BlockList();
 for (const [network, bits] of [["0.0.0.0", 8], ["127.0.0.0", 8], ["169.254.0.0", 16]] as const) LOCAL.addSubnet(network, bits, "ipv4"); // biome-ignore format: a table
@@ -11,8 +13,36 @@ LOCAL.addSubnet("fe80::", 10, "ipv6");
  * Such services trust any client, so a registry must not redirect there (SSRF) unless it has such
  * an address itself.
  */
-export function isLocal({ hostname }: URL): boolean {
-  const host = hostname.replace(/^\[|\]$/g, "");
+export const isLocal = (url: URL): boolean => isLocalHost(hostOf(url));
+
+/**
+ * Returns a Dial for one registry that checks where names really lead, before anything is sent. An
+ * attacker's name can resolve to a local address, and so can the registry's own (DNS rebinding).
+ * It rejects with an ImageError.
+ */
+export function guardLocalAddresses(dial: Dial, registry: URL): Dial {
+  let isRegistryRemote = false;
+
+  return async (host, port, secure) => {
+    const connection = await dial(host, port, secure);
+    const { peerAddress = host } = connection;
+
+    if (!isLocalHost(peerAddress)) {
+      isRegistryRemote ||= host === hostOf(registry);
+    } else if (isRegistryRemote) {
+      connection.destroy();
+      throw new ImageError(
+        "invalid",
+        `the registry ${registry.origin} leads to ${host} (${peerAddress}), which is a local address`,
+      );
+    }
+    return connection;
+  };
+}
+
+const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, "");
+
+function isLocalHost(host: string): boolean {
   const version = isIP(host);
   return version === 0
     ? /(^|\.)localhost\.?$/.test(host)

@@ -3,7 +3,7 @@ import { parseChallenges } from "./challenge.ts";
 import type { Dial } from "./dial.ts";
 import { ImageError, TransientError } from "./errors.ts";
 import { type HttpResponse, readText, send } from "./http.ts";
-import { isLocal } from "./local-addresses.ts";
+import { guardLocalAddresses, isLocal } from "./local-addresses.ts";
 import { ACCEPTED } from "./manifest.ts";
 import { fullName, type ImageReference } from "./reference.ts";
 import { type Endpoint, repositoryAt } from "./registries.ts";
@@ -23,7 +23,7 @@ export class Repository {
   private authorization: string | undefined;
 
   constructor(dial: Dial, endpoint: Endpoint, reference: ImageReference) {
-    this.dial = dial;
+    this.dial = guardLocalAddresses(dial, new URL(endpoint.url));
     this.endpoint = endpoint;
     this.reference = reference;
     this.name = repositoryAt(endpoint, reference.repository);

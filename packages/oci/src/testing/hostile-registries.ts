@@ -4,6 +4,8 @@ import { computeDigest, type TestImage } from "./images.ts";
 /** The name of the hostile registry, and of another host that belongs to the attacker. */
 export const REGISTRY = "registry.example";
 export const OTHER = "other.example";
+/** A name of the attacker that resolves to 127.0.0.1. */
+export const LOOPBACK = "loopback.example";
 
 /** A registry that attacks its clients. Every hostname except localhost resolves to it. */
 export interface HostileRegistry {
@@ -64,6 +66,16 @@ export const HOSTILE_REGISTRIES: readonly HostileRegistry[] = [
   {
     name: "the same, by name",
     misbehave: redirected("http://localhost:7070/"),
+    refused: /a local address/,
+  },
+  {
+    name: "the same, by a name of the attacker",
+    misbehave: redirected(`http://${LOOPBACK}:7070/`),
+    refused: /leads to loopback\.example \(127\.0\.0\.1\), which is a local address/,
+  },
+  {
+    name: "the token server's name resolves to localhost",
+    misbehave: (_, response) => unauthorized(response, `Bearer realm="http://${LOOPBACK}/act"`),
     refused: /a local address/,
   },
   {
