@@ -75,14 +75,18 @@ export class Router {
   }
 
   /**
-   * Whether a site belongs to this host or the cluster. IP addresses aren't trusted, except for
-   * loopback.
+   * Whether a site's pages may use a host. Those of this host and the cluster may use any. The host
+   * of an Ingress may also be a real website, so it only gets other such hosts, which lead here
+   * only if their DNS records or the user's settings say so.
    */
-  async isTrustedSite(site: string): Promise<boolean> {
+  async isTrustedSite(site: string, host: string): Promise<boolean> {
     if (isIP(site))
       return site === "::1" || (getIpFamily(site) === "IPv4" && site.startsWith("127."));
     if (isLocal(site) || clusterService(site)) return true;
-    return site !== "" && Boolean((await this.resolver.route(site))?.host);
+
+    const hasRoute = async (name: string) =>
+      name !== "" && Boolean((await this.resolver.route(name))?.host);
+    return !isLocal(host) && (await hasRoute(site)) && (await hasRoute(host));
   }
 
   /**

@@ -126,7 +126,9 @@ api.seed(EndpointSlices, {
 });
 api.seed(Ingresses, {
   metadata: { namespace: "default", name: "web" },
-  spec: { rules: [{ host: "web.localhost" }, { host: "web.example.com" }] },
+  spec: {
+    rules: [{ host: "web.localhost" }, { host: "web.example.com" }, { host: "api.example.com" }],
+  },
   status: { loadBalancer: { ingress: [{ ip: "172.30.0.200" }] } },
 } as never);
 
@@ -313,6 +315,19 @@ test("other hosts are rejected, whatever they resolve to", async () => {
       origin,
     );
   }
+});
+
+test("a website doesn't get every Service because an Ingress has its name", async () => {
+  const script = { headers: { origin: "https://web.example.com" } };
+
+  assert.equal((await send("web.example.com", "/", script)).code, 200);
+  assert.equal((await send("api.example.com", "/", script)).code, 200);
+  for (const host of [
+    "web.default.svc.localhost",
+    "api.example.com.ingress.localhost",
+    "127.0.0.1",
+  ])
+    assert.equal((await send(host, "/", script)).code, 403, host);
 });
 
 test("error pages give the reason and suggested commands", async () => {

@@ -231,7 +231,7 @@ export class ServiceProxy {
     if (
       site !== undefined &&
       site !== normalizeHost(headers.host) &&
-      !(await this.router.isTrustedSite(site))
+      !(await this.router.isTrustedSite(site, normalizeHost(headers.host)))
     ) {
       throw new ProxyError(
         403,
