@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { FORWARDING } from "@flotilla/forwarding/ip-forwarding.ts";
 import { FIND_GUARD, INSTALL_GUARD, REMOVE_GUARD } from "./forward-guard.ts";
 
@@ -36,16 +36,23 @@ probe() { # INTERFACE
   if counted out; then echo "$1 is routed"; else echo "$1 is dropped"; fi
 }`;
 
+function runOnHost(t: TestContext, commands: string[]) {
+  const cwd = mkdtempSync(join(tmpdir(), "flotilla-guard-"));
+  t.after(() => rmSync(cwd, { recursive: true }));
+  const script = [HOST, ...commands].join("\n");
+  return spawnSync("unshare", ["--net", "--mount", "sh", "-euc", script], {
+    cwd,
+    encoding: "utf8",
+  });
+}
+
 for (const tool of ["nft", "iptables"]) {
   test(`with ${tool}, the host routes for clusters but not between its other networks`, {
     skip,
   }, (t) => {
-    const cwd = mkdtempSync(join(tmpdir(), "flotilla-guard-"));
-    t.after(() => rmSync(cwd, { recursive: true }));
     const install =
       tool === "nft" ? INSTALL_GUARD : INSTALL_GUARD.replace("command -v nft", "false");
     const input = [
-      HOST,
       install,
       install,
       FIND_GUARD,
@@ -55,11 +62,23 @@ for (const tool of ["nft", "iptables"]) {
       FIND_GUARD,
       "probe wifi",
     ];
-    const { stdout, stderr } = spawnSync(
-      "unshare",
-      ["--net", "--mount", "sh", "-euc", input.join("\n")],
-      { cwd, encoding: "utf8" },
-    );
+    const { stdout, stderr } = runOnHost(t, input);
     assert.equal(stdout, "yes\nwifi is dropped\nflt-0a1b2c3d is routed\nwifi is routed\n", stderr);
   });
 }
+
+test("packets pass within a bridge, but not from one bridge to another", { skip }, (t) => {
+  const { stdout, stderr } = runOnHost(t, [
+    `attach() { # INTERFACE NUMBER BRIDGE
+      ip address flush $1; ip link set $1 master $3; ip address add 10.0.$2.1/24 dev $3
+      until bridge link show dev $1 | grep -q forwarding; do sleep 0.01; done
+    }`,
+    "ip link add br0 up type bridge; ip link add br1 up type bridge",
+    "network lan 4; attach vpn 1 br0; attach lan 4 br0; attach wifi 2 br1",
+    "probe wifi",
+    INSTALL_GUARD,
+    "probe wifi; probe lan",
+  ]);
+
+  assert.equal(stdout, "wifi is routed\nwifi is dropped\nlan is routed\n", stderr);
+});

@@ -13,7 +13,8 @@ const HAS_CHAIN = `iptables-save 2>/dev/null | grep -q '^:${CHAIN} '`;
 /**
  * An idempotent shell script that drops all forwarded packets except those from `ROUTED_PREFIXES`
  * interfaces, replies, DNATed connections (published ports), and bridged frames (which br_netfilter
- * passes to this hook).
+ * passes to this hook). Those leave by the bridge on which they arrived. nftables can't compare two
+ * interfaces, so a set pairs each bridge with itself.
  */
 export const INSTALL_GUARD = `
 if ${HAS_NFT}; then
@@ -21,12 +22,14 @@ if ${HAS_NFT}; then
 table ${TABLE}
 delete table ${TABLE}
 table ${TABLE} {
+  set same_bridge { type iface_index . iface_index; flags dynamic; size 65535; }
   chain forward {
     type filter hook forward priority -150; policy drop;
 ${ROUTED_PREFIXES.map((prefix) => `    iifname "${prefix}*" accept`).join("\n")}
     ct state established,related accept
     ct status dnat accept
-    meta iifkind "bridge" meta oifkind "bridge" accept
+    meta iifkind "bridge" add @same_bridge { iif . iif }
+    iif . oif @same_bridge accept
   }
 }
 END
