@@ -94,6 +94,15 @@ export function listenOn(
   port: number,
 ): Promise<Listening> {
   new ConnectionLimiter(server);
+  return listen(server, address, port);
+}
+
+/** Like `listenOn`, for a server that has its own `ConnectionLimiter`. */
+export function listen(
+  server: Server,
+  address: string | undefined,
+  port: number,
+): Promise<Listening> {
   return new Promise((resolve, reject) => {
     server.once("error", reject);
     server.listen(port, address, () => {

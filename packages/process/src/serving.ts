@@ -1,8 +1,9 @@
 import type { IncomingMessage } from "node:http";
 import https from "node:https";
+import { ConnectionLimiter } from "@flotilla/base";
 import { type HealthCheck, healthPage } from "./health.ts";
 import { HealthMetrics } from "./health-metrics.ts";
-import { failingWith500, type Listening, listenOn } from "./pages.ts";
+import { failingWith500, type Listening, listen } from "./pages.ts";
 import type { TlsPolicy } from "./tls-policy.ts";
 import type { ZPages } from "./z-pages.ts";
 
@@ -71,6 +72,7 @@ export function serveSecure(options: ServingOptions): Promise<Listening> {
         return reply(denied.code, `${JSON.stringify(denied.body)}\n`, {
           "content-type": "application/json",
         });
+      connections.markAuthenticated(request.socket);
 
       if (pathname === "/metrics") return reply(200, await options.metrics());
       if (pathname === "/metrics/slis") return reply(200, await health.text());
@@ -80,5 +82,6 @@ export function serveSecure(options: ServingOptions): Promise<Listening> {
     }),
   );
 
-  return listenOn(server, options.address, options.port);
+  const connections = new ConnectionLimiter(server);
+  return listen(server, options.address, options.port);
 }
