@@ -4,7 +4,7 @@
 // Requires: root, docker, registry
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { eventually, freePort } from "@flotilla/testing";
@@ -85,6 +85,19 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
       [before.podIP, before.containerStatuses[0].containerID, 0],
     );
     assert.equal(await cluster.kubectl("logs", "web"), "up\n");
+  });
+
+  test("the mirror requires a token that only root can read", async () => {
+    const file = join(
+      cluster.stateDir,
+      cluster.name,
+      "nodes/cp1/etc/containerd/certs.d/_default/hosts.toml",
+    );
+    assert.equal(statSync(file).mode & 0o777, 0o600);
+
+    const [, mirror] = /server = "(.+)"/.exec(readFileSync(file, "utf8")) ?? [];
+    const { statusText } = await fetch(`${mirror}/v2/library/busybox/manifests/1?ns=docker.io`);
+    assert.match(statusText, /token is missing/);
   });
 
   registrySuite(cluster);

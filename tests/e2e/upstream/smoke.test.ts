@@ -1,5 +1,7 @@
 // Requires: root, micromamba
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { get } from "node:https";
 import { after, before, test } from "node:test";
 import { TestCluster } from "../../support/cluster.ts";
 import { CURRENT_RELEASE, mirrorRelease } from "../../support/releases.ts";
@@ -21,3 +23,10 @@ test("the cluster runs the binaries of the images, and says so", async () => {
 });
 
 testAddons(cluster);
+
+test("resource-metrics requires a client certificate", async () => {
+  const [{ address: host }] = (await cluster.json("get", "node/cp1")).status.addresses;
+  const request = get({ host, port: 10251, rejectUnauthorized: false });
+
+  await assert.rejects(once(request, "response"), /certificate required/);
+});

@@ -26,7 +26,7 @@ const identity = (commonName: string) => {
   };
 };
 
-test("watch responses are dropped, and everything else passes through, including errors", async (t) => {
+test("watch responses are dropped, and all else passes through for clients with a certificate", async (t) => {
   const kv = bind(KVService, {
     range: ({ key }) => RangeResponse.create({ count: key.length }),
     compact: () => Promise.reject(new RpcError(Code.OUT_OF_RANGE, "compacted")),
@@ -68,4 +68,14 @@ test("watch responses are dropped, and everything else passes through, including
   const refused = client.call(KVService.compact, { revision: 1, physical: false });
   await assert.rejects(refused, (error: RpcError) => error.code === Code.OUT_OF_RANGE);
   assert.equal(responses, 0);
+
+  const anonymous = new Channel(`https://127.0.0.1:${port}`, {
+    clock: systemClock,
+    dial: hotPathDial,
+    tls: { ca: ca.cert },
+  });
+  t.after(() => anonymous.close());
+  await assert.rejects(anonymous.call(KVService.range, RangeRequest.create({})), {
+    code: Code.UNAVAILABLE,
+  });
 });

@@ -11,7 +11,7 @@ const TOOLS = ["sh", "grep", "sed", "cat", "iptables", "iptables-save"];
 
 /** Runs a script in a new network namespace, whose firewall is empty. */
 function inNamespace(script: string): string {
-  const { stdout, stderr, status } = spawnSync("unshare", ["--net", "sh", "-eu"], {
+  const { stdout, stderr, status } = spawnSync("unshare", ["--net", "--mount", "sh", "-eu"], {
     input: script,
     encoding: "utf8",
   });
@@ -76,6 +76,41 @@ describe("the host's firewall", { skip }, () => {
     assert.match(open!, /-A FORWARD -i flt-0a1b2c3d -j ACCEPT/);
     assert.equal(after, was);
   });
+
+  for (const { family, inside, outside, bits, sysctl } of [
+    {
+      family: "IPv4",
+      inside: "172.30.7.",
+      outside: "192.0.2.",
+      bits: 24,
+      sysctl: "ipv4/ip_forward",
+    },
+    {
+      family: "IPv6",
+      inside: "fd00:7::",
+      outside: "2001:db8::",
+      bits: 64,
+      sysctl: "ipv6/conf/all/forwarding",
+    },
+  ]) {
+    test(`${family}: a node reaches a network that has no route back to it`, () => {
+      // Nothing listens there, so a refusal is the other host's reply.
+      const reply = inNamespace(`
+mount -t tmpfs none /run
+network() { # INTERFACE PREFIX
+  ip netns add $1; ip link add $1 up type veth peer name eth0 netns $1; ip -n $1 link set eth0 up
+  ip address add "$2"1/${bits} dev $1 nodad; ip -n $1 address add "$2"2/${bits} dev eth0 nodad
+}
+network ${LINK.name} ${inside}; network vpn ${outside}
+ip -n ${LINK.name} route add default via ${inside}1
+echo 1 >/proc/sys/net/${sysctl}
+${DOCKER}
+${openFirewall({ ...LINK, nodeSubnet: `${inside}0/${bits}` })}
+LC_ALL=C nsenter --net=/run/netns/${LINK.name} timeout 30 bash -c ': >/dev/tcp/${outside}2/80' 2>&1 || true`);
+
+      assert.match(reply, /Connection refused/);
+    });
+  }
 
   test("iptables alone is enough", () => {
     const dir = mkdtempSync(join(tmpdir(), "flotilla-tools-"));

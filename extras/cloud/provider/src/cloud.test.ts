@@ -71,10 +71,8 @@ async function startCloud(t: TestContext) {
   const client = new CloudClient({ url, token: TOKEN });
   const read = (name: string) => readFileSync(`${dir}/${name}`, "utf8");
   const credentials = { ca: read("ca.crt"), cert: read("client.crt"), key: read("client.key") };
-  const autoscaler = new Channel(`https://127.0.0.1:${cloud.autoscalerPort}`, {
-    clock: systemClock,
-    tls: credentials,
-  });
+  const grpcUrl = `https://127.0.0.1:${cloud.autoscalerPort}`;
+  const autoscaler = new Channel(grpcUrl, { clock: systemClock, tls: credentials });
 
   t.after(async () => {
     client.close();
@@ -82,7 +80,7 @@ async function startCloud(t: TestContext) {
     await cloud.stop();
     rmSync(dir, { recursive: true });
   });
-  return { hypervisor, plugged, seen, url, client, autoscaler };
+  return { hypervisor, plugged, seen, url, client, autoscaler, grpcUrl, ca: credentials.ca };
 }
 
 const isError = (code: string, message: RegExp) => (error: unknown) =>
@@ -126,6 +124,16 @@ test("an instance can be created with a name, a zone and a type", async (t) => {
     client.create("instances", { type: "huge" }),
     isError("BadRequest", /no type "huge"/),
   );
+});
+
+test("the autoscaler's API requires a client certificate", async (t) => {
+  const { grpcUrl, ca } = await startCloud(t);
+  const anonymous = new Channel(grpcUrl, { clock: systemClock, tls: { ca } });
+  t.after(() => anonymous.close());
+
+  await assert.rejects(anonymous.call(CloudProviderService.nodeGroups, {}), {
+    code: Code.UNAVAILABLE,
+  });
 });
 
 test("the API requires its token, and rejects unknown paths", async (t) => {
