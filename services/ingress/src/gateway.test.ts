@@ -10,7 +10,7 @@ import {
 import { seededRandom } from "@flotilla/base";
 import { createCa, issue } from "@flotilla/pki";
 import { eventually, freePort } from "@flotilla/testing";
-import { GATEWAY_ANNOTATION } from "./gateway/service.ts";
+import { GATEWAY_ANNOTATION, getPodPort } from "./gateway/service.ts";
 import {
   type Gateway,
   GatewayClasses,
@@ -187,4 +187,28 @@ test("HTTPRouteHTTPSListenerDetectMisdirectedRequests: each host has its own TLS
     (await fixture.request({ host: "a.test", tls: true, port, headers: { host: "b.test" } })).code,
     421,
   );
+});
+
+test("Gateways with similar names that are created together share no Service and no port", async () => {
+  for (const [namespace, name] of [
+    ["team-a", "web"],
+    ["team", "a-web"],
+    ["team", "shop"],
+  ] as const)
+    fixture.api.seed(Gateways, {
+      metadata: { namespace, name },
+      spec: {
+        gatewayClassName: "flotilla",
+        // The proxy doesn't listen for this protocol, so it takes no port from other tests.
+        listeners: [{ name: "udp", port: 80, protocol: "UDP" }],
+      },
+    });
+
+  await eventually("each has its own port", () => {
+    const ports = fixture.api
+      .all(Services)
+      .filter(({ metadata }) => metadata.name.startsWith("gateway-team-"))
+      .map((service) => getPodPort(service, 80));
+    return ports.length === 3 && new Set(ports).size === 3;
+  });
 });

@@ -17,7 +17,7 @@ import { publishedAddresses } from "../published.ts";
 import type { Certificate, Entry } from "../routing/table.ts";
 import type { Sources } from "../sources.ts";
 import { type CompiledGateways, compileGateways } from "./compile.ts";
-import { GATEWAY_ANNOTATION, getPodPort, planService, serviceName } from "./service.ts";
+import { GATEWAY_ANNOTATION, getPodPort, planService } from "./service.ts";
 import { gatewayStatus, mergeConditions, routeStatus } from "./status.ts";
 import {
   type AnyRoute,
@@ -134,7 +134,9 @@ export class GatewayController {
   }
 
   private serviceOf(gateway: Gateway): Service | undefined {
-    return this.services.lister.get(serviceName(gateway), this.proxy.split("/")[0]);
+    return this.gatewayServices().find(
+      ({ metadata }) => metadata.annotations?.[GATEWAY_ANNOTATION] === keyOf(gateway),
+    );
   }
 
   private gatewayServices(): Stored<Service>[] {

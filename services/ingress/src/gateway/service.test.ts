@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Service, Stored } from "@flotilla/api";
 import { asStored } from "@flotilla/client/fake/index.ts";
-import { planService } from "./service.ts";
+import { getPodPort, planService } from "./service.ts";
 import type { Gateway } from "./types.ts";
 
 test("GatewayInfrastructure: the service gets the Gateway's labels and annotations, also those that are added later", () => {
@@ -32,4 +32,25 @@ test("GatewayInfrastructure: the service gets the Gateway's labels and annotatio
     [{ team: "b" }, "x"],
   );
   assert.deepEqual(second.spec!.ports, first.spec!.ports);
+});
+
+test("of two Services with the same target port, one gets another", () => {
+  const proxy: Service = { metadata: { namespace: "kube-system" }, spec: {} };
+  const gateways = ["a", "b"].map(
+    (name): Gateway => ({
+      metadata: { name, namespace: "shop" },
+      spec: {
+        gatewayClassName: "flotilla",
+        listeners: [{ name: "http", port: 80, protocol: "HTTP" }],
+      },
+    }),
+  );
+  const services = gateways.map((gateway) => planService(gateway, proxy, undefined, [])!);
+
+  const [first, second] = gateways.map((gateway, i) =>
+    planService(gateway, proxy, services[i], services),
+  );
+
+  assert.equal(first, undefined);
+  assert.equal(getPodPort(second, 80), 20_001);
 });

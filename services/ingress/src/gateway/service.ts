@@ -13,10 +13,12 @@ const MAX_NAME = 63;
 
 /**
  * The name of the service through which clients reach a Gateway. It is in the proxy's namespace.
+ * It ends with a hash if another Gateway has it: "a-b/c" and "a/b-c" would have the same.
  */
-export function serviceName({ metadata }: Gateway): string {
+function chooseName({ metadata }: Gateway, others: readonly Service[]): string {
   const name = `gateway-${metadata.namespace}-${metadata.name}`.replaceAll(".", "-");
-  if (name.length <= MAX_NAME && !metadata.name?.includes(".")) return name;
+  const isFree = others.every((other) => other.metadata.name !== name);
+  if (isFree && name.length <= MAX_NAME && !metadata.name?.includes(".")) return name;
   const hash = createHash("sha256")
     .update(`${metadata.namespace}/${metadata.name}`)
     .digest("hex")
@@ -30,9 +32,22 @@ export function getPodPort(service: Service | undefined, port: number): number |
   return typeof found === "number" ? found : undefined;
 }
 
+const listPodPorts = (services: readonly Service[]) =>
+  new Set(services.flatMap(({ spec }) => spec?.ports?.map(({ targetPort }) => targetPort) ?? []));
+
+/**
+ * Ports are allocated from a cache, so Gateways that are created together can get the same one. The
+ * older Service keeps it.
+ */
+function listOwnPorts(service: Service, others: readonly Service[]) {
+  const order = ({ metadata }: Service) => `${metadata.creationTimestamp} ${metadata.name}`;
+  const lost = listPodPorts(others.filter((other) => order(other) < order(service)));
+  return service.spec?.ports?.filter(({ targetPort }) => !lost.has(targetPort)) ?? [];
+}
+
 /**
  * Returns the desired Service of a Gateway, or undefined if the existing one is up to date.
- * Existing ports keep their numbers.
+ * Existing ports keep their numbers, unless they collide.
  * @param proxy the Service for Ingresses, which selects the same pods
  * @param others the Services of all Gateways, whose target ports are in use
  */
@@ -42,9 +57,7 @@ export function planService(
   existing: Service | undefined,
   others: readonly Service[],
 ): Service | undefined {
-  const taken = new Set(
-    others.flatMap(({ spec }) => spec?.ports?.map(({ targetPort }) => targetPort) ?? []),
-  );
+  const taken = listPodPorts(others);
 
   let next = FIRST_POD_PORT;
   const allocatePort = () => {
@@ -55,6 +68,7 @@ export function planService(
 
   const expected = [...new Set(gateway.spec.listeners.map(({ port }) => port))];
   const before = existing?.spec?.ports ?? [];
+  const own = existing ? listOwnPorts(existing, others) : [];
   const { labels, annotations } = gateway.spec.infrastructure ?? {};
 
   const has = (current: object | undefined, desired: object = {}) =>
@@ -65,13 +79,13 @@ export function planService(
     existing &&
     hasMetadata &&
     before.length === expected.length &&
-    before.every(({ port }) => expected.includes(port))
+    expected.every((port) => own.some((one) => one.port === port))
   )
     return undefined;
 
   const ports = expected.map(
     (port) =>
-      before.find((one) => one.port === port) ?? {
+      own.find((one) => one.port === port) ?? {
         name: `port-${port}`,
         port,
         targetPort: allocatePort(),
@@ -83,7 +97,7 @@ export function planService(
     ...existing,
     metadata: {
       ...(existing?.metadata ?? {
-        name: serviceName(gateway),
+        name: chooseName(gateway, others),
         namespace: proxy.metadata.namespace,
       }),
       labels: { ...existing?.metadata.labels, ...labels },
