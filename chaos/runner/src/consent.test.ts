@@ -42,6 +42,14 @@ const workload = (fields: object) => ({
 const role = (fields: object) => ({
   roles: [{ name: "r", labelSelector: "app=web", command, ...fields }],
 });
+const httpChaos = {
+  mode: "all",
+  selector: { namespaces: ["default"] },
+  target: "Request",
+  port: 443,
+  abort: true,
+  tls: { secretNamespace: "kube-system", secretName: "canary", certName: "c", keyName: "k" },
+};
 
 const toFile = (spec: object) =>
   JSON.stringify({
@@ -80,6 +88,10 @@ async function check(
   cluster.seed(Pods, {
     metadata: { name: "agent", namespace: "default", labels: { app: "agent" } },
     spec: { hostPID: true },
+  });
+  cluster.seed(Pods, {
+    metadata: { name: "debugged", namespace: "default", labels: { app: "debugged" } },
+    spec: { ephemeralContainers: [{ ...container, securityContext: { privileged: true } }] },
   });
 
   let shown = "";
@@ -126,6 +138,17 @@ test("every way to the host is shown and needs consent", async () => {
     ),
     role({ namespace: "kube-system" }),
     role({ labelSelector: "app=agent" }),
+    role({ labelSelector: "app=debugged" }),
+    step({ templateType: "HTTPChaos", deadline: "1s", httpChaos }),
+    step({
+      templateType: "Schedule",
+      deadline: "9s",
+      schedule: {
+        schedule: "@every 2s",
+        type: "HTTPChaos",
+        httpChaos: { ...httpChaos, duration: "1s" },
+      },
+    }),
   ];
 
   for (const spec of specs) {

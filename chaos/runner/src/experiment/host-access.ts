@@ -3,6 +3,7 @@
 import { realpathSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, resolve } from "node:path";
 import type { Pod, PodSpec } from "@flotilla/api";
+import type { HttpChaos } from "../kinds/http-chaos.ts";
 import type { Role } from "./roles.ts";
 import type { ExperimentWithoutFaults, HttpTarget } from "./types.ts";
 
@@ -109,6 +110,10 @@ export async function findHostAccess(
       add(`faults.templates[${i}]`, "runs the programs in a directory of the host", upgrade.to);
     if (operation?.images || operation?.manifests)
       add(`faults.templates[${i}]`, "changes pods, which may have access to the host", operation);
+
+    const { tls } = ((template.schedule ?? template)["httpChaos"] ?? {}) as Partial<HttpChaos>;
+    if (tls?.secretNamespace === SYSTEM_NAMESPACE)
+      add(`faults.templates[${i}]`, `uses a Secret of ${SYSTEM_NAMESPACE}`, tls);
   }
   return found;
 }
@@ -129,9 +134,11 @@ function isCompanion(file: string, experiment: string): boolean {
 
 /** Describes each way in which a pod can reach the host. */
 export function listPrivileges(spec: PodSpec): string[] {
-  const contexts = [...(spec.containers ?? []), ...(spec.initContainers ?? [])].map(
-    ({ securityContext }) => securityContext ?? {},
-  );
+  const contexts = [
+    ...(spec.containers ?? []),
+    ...(spec.initContainers ?? []),
+    ...(spec.ephemeralContainers ?? []),
+  ].map(({ securityContext }) => securityContext ?? {});
   const volumeFields = (spec.volumes ?? []).flatMap((volume) => Object.keys(volume));
 
   return [

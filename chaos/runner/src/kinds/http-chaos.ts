@@ -8,7 +8,7 @@ import { forbids } from "./rules.ts";
 import { choice, duration, list, object, text, textMap, withDescription } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
-interface HttpChaos extends PodTargets {
+export interface HttpChaos extends PodTargets {
   target: "Request" | "Response";
   port: number;
   path?: string;
