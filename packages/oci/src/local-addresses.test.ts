@@ -12,8 +12,14 @@ async function connect(...hops: [host: string, peerAddress: string | undefined][
   for (const [host] of hops) await dial(host, 443, true);
 }
 
-test("a registry can't rebind its own name to a local address", async () => {
-  for (const address of ["127.0.0.1", "169.254.169.254", "::ffff:127.0.0.1", "fe80::1%lo"])
+test("a registry can't rebind its name to a local address between two requests", async () => {
+  for (const address of [
+    "127.0.0.1",
+    "169.254.169.254",
+    "::ffff:127.0.0.1",
+    "fe80::1%lo",
+    "fd00:ec2::254",
+  ])
     await assert.rejects(
       connect(["registry", "192.0.2.1"], ["registry", address]),
       /a local address/,

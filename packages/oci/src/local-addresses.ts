@@ -7,6 +7,10 @@ for (const [network, bits] of [["0.0.0.0", 8], ["127.0.0.0", 8], ["169.254.0.0",
 LOCAL.addAddress("::", "ipv6");
 LOCAL.addAddress("::1", "ipv6");
 LOCAL.addSubnet("fe80::", 10, "ipv6");
+// The metadata services of AWS, Google Cloud and Alibaba Cloud that aren't link-local.
+LOCAL.addAddress("fd00:ec2::254", "ipv6");
+LOCAL.addAddress("fd20:ce::254", "ipv6");
+LOCAL.addAddress("100.100.100.200", "ipv4");
 
 /**
  * Whether a URL points to a loopback or link-local address, where cloud metadata services live.
