@@ -60,7 +60,7 @@ test("the scheduler requires a token, and keeps its client's connection in a flo
     "create",
     "clusterrolebinding",
     "scraper",
-    "--clusterrole=system:monitoring",
+    "--clusterrole=cluster-admin",
     "--serviceaccount=default:default",
   );
   const token = (await cluster.kubectl("create", "token", "default")).trim();

@@ -75,10 +75,14 @@ test("packets pass within a bridge, but not from one bridge to another", { skip 
     }`,
     "ip link add br0 up type bridge; ip link add br1 up type bridge",
     "network lan 4; attach vpn 1 br0; attach lan 4 br0; attach wifi 2 br1",
+    "nsenter --net=lan ip address add 10.0.1.3/24 dev eth0",
     "probe wifi",
     INSTALL_GUARD,
-    "probe wifi; probe lan",
+    "probe wifi",
+    // With br_netfilter, these frames pass the guard. The refusal is the other host's reply.
+    "LC_ALL=C nsenter --net=lan timeout 30 bash -c ': >/dev/tcp/10.0.1.2/80'",
   ]);
 
-  assert.equal(stdout, "wifi is routed\nwifi is dropped\nlan is routed\n", stderr);
+  assert.equal(stdout, "wifi is routed\nwifi is dropped\n", stderr);
+  assert.match(stderr, /Connection refused/);
 });
