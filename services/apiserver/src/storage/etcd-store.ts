@@ -34,6 +34,8 @@ const MAX_SILENCE_MS = 15_000;
 const MIN_WATCH_TERMINATION_RATE = 200;
 /** Under load, events are sent at most this often. So several changes share one write per watch. */
 const FLUSH_PERIOD_MS = 10;
+/** A change ages out of the caches after one to two periods. Upstream: DefaultEventFreshDuration. */
+const HISTORY_PERIOD_MS = 75_000;
 const MAX_WRITTEN = 1_000;
 const NO_LEASE = "0";
 
@@ -58,6 +60,7 @@ export class EtcdStore {
   private readonly readIndex: ReadIndex;
   private readonly caches = new Map<string, WatchCache>();
   private readonly maxHistory: number | undefined;
+  private agedAtMs = 0;
   /** Each of these sends the events that a watch has collected. */
   private readonly pendingFlushes = new Set<() => void>();
   readonly revokeLease = (lease: string): Promise<void> => this.client.revokeLease(lease);
@@ -125,6 +128,7 @@ export class EtcdStore {
         // are removed here.
         if (this.written.size > MAX_WRITTEN)
           for (const at of this.written.keys()) if (at <= revision) this.written.delete(at);
+        this.ageHistories();
         this.pacer.changed();
       },
       lostLeader: () => {
@@ -447,6 +451,14 @@ export class EtcdStore {
       () => report(true),
     );
     return request;
+  }
+
+  private ageHistories(): void {
+    const nowMs = this.clock.monotonic();
+    if (nowMs < this.agedAtMs + HISTORY_PERIOD_MS) return;
+
+    this.agedAtMs = nowMs;
+    for (const cache of this.caches.values()) cache.ageHistory();
   }
 
   private countList(resource: string): void {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { entryOfStored } from "./entry.ts";
 import { resourcePrefix } from "./keys.ts";
-import { WatchCache } from "./watch-cache.ts";
+import { type Change, WatchCache } from "./watch-cache.ts";
 
 const PODS = resourcePrefix("pods", "d");
 
@@ -130,4 +130,29 @@ test("the objects after a key are counted without those that were deleted, and w
     (after) => cache.count(PODS, after),
   );
   assert.deepEqual(counts, [3, 2, 1, 0, 0]);
+});
+
+test("changes age out after a whole period, except the latest hundred", () => {
+  const cache = cacheWith();
+  const updateAndAge = (lastRevision: number) => {
+    while (cache.lastRevision < lastRevision) cache.put(entry("a", cache.lastRevision + 1));
+    cache.ageHistory();
+    return cache.forgottenRevision;
+  };
+
+  assert.deepEqual([300, 600, 600, 600].map(updateAndAge), [10, 300, 500, 500]);
+  assert.throws(() => cache.subscribe(499, () => {}), /too old resource version/);
+});
+
+test("a backfill doesn't repeat the changes of a revision that was partly trimmed", () => {
+  const cache = new WatchCache(10, 1);
+  const changes: Change[] = [];
+  cache.subscribe(10, (change) => changes.push(change));
+  for (const name of ["a", "b"]) cache.put(entry(name, 11));
+
+  cache.backfillHistory(10, changes);
+
+  const seen: string[] = [];
+  cache.subscribe(10, (change) => seen.push(change.entry.name));
+  assert.deepEqual(seen, ["a", "b"]);
 });

@@ -26,6 +26,8 @@ export type Listener = (change: Change) => void;
  * etcd.
  */
 const MAX_HISTORY = 2_000;
+/** This many changes are kept however old they are. Upstream: defaultLowerBoundCapacity. */
+const MIN_HISTORY = 100;
 /** The history may exceed its limit by a tenth before it is trimmed, since trimming copies it. */
 const SLACK = 1.1;
 
@@ -52,6 +54,8 @@ export class WatchCache {
   /** Keys whose stored values can't be read. `entries` may still have an older version of them. */
   private readonly unreadable = new Map<string, Unreadable>();
   private forgotten: number;
+  /** Changes up to this revision were known at the last call of `ageHistory`. */
+  private agedRevision = 0;
   /** The revision of the last change. A list at any later revision is equal to the cache. */
   lastRevision: number;
   private readonly maxHistory: number;
@@ -197,7 +201,11 @@ export class WatchCache {
       (changes.at(-1)?.revision ?? 0) <= this.forgotten,
       "backfilled changes end where the history begins",
     );
-    this.history = [...changes, ...this.history];
+    // A trim may have left some changes of the forgotten revision, which etcd has sent again.
+    this.history = [
+      ...changes,
+      ...this.history.filter((change) => change.revision > this.forgotten),
+    ];
     this.forgotten = revision;
   }
 
@@ -264,15 +272,28 @@ export class WatchCache {
     this.forgotten = this.lastRevision;
   }
 
+  /**
+   * Drops the changes that were already known at the previous call, except the latest ones.
+   * Otherwise, a large object that changes once a minute would be held in thousands of versions.
+   */
+  ageHistory(): void {
+    const old = lowerBound(this.history, (change) => change.revision <= this.agedRevision);
+    this.dropOldest(Math.min(old, this.history.length - MIN_HISTORY));
+    this.agedRevision = this.lastRevision;
+  }
+
+  private dropOldest(count: number): void {
+    if (count <= 0) return;
+    this.forgotten = this.history[count - 1]!.revision;
+    this.history = this.history.slice(count);
+  }
+
   private emit(change: Change): void {
     assert(change.revision >= this.lastRevision, "changes arrive in order");
     this.lastRevision = change.revision;
     this.history.push(change);
-    if (this.history.length >= this.maxHistory * SLACK) {
-      const dropped = this.history.length - this.maxHistory;
-      this.forgotten = this.history[dropped - 1]!.revision;
-      this.history = this.history.slice(dropped);
-    }
+    if (this.history.length >= this.maxHistory * SLACK)
+      this.dropOldest(this.history.length - this.maxHistory);
     let failure: unknown;
     this.listeners.forEach(change.entry, change.previous, (listener) => {
       try {

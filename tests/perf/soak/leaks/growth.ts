@@ -29,16 +29,11 @@ const CACHES: readonly { component: RegExp; unit: string; bytes: number; what: s
   {
     component: /^apiserver@/,
     unit: "heap",
-    bytes: 150e6,
-    what: "2,200 changes of each busy resource, for watches that reconnect",
+    bytes: 70e6,
+    what: "the recent changes of each resource, for watches that reconnect",
   },
-  {
-    component: /^apiserver@/,
-    unit: "buffers",
-    bytes: 130e6,
-    what: "the same changes as bytes, about 6 KB each",
-  },
-  { component: /^apiserver@/, unit: "resident memory", bytes: 500e6, what: "both" },
+  { component: /^apiserver@/, unit: "buffers", bytes: 50e6, what: "the same changes as bytes" },
+  { component: /^apiserver@/, unit: "resident memory", bytes: 350e6, what: "both" },
   { component: /^etcd@/, unit: "heap", bytes: 25e6, what: "20,000 entries of the log" },
   {
     component: /^etcd@/,
