@@ -39,6 +39,8 @@ export default async function soak(argv: string[]): Promise<number> {
   const cluster = new TestCluster("soak");
   const dir = resolve(values.report);
   mkdirSync(dir, { recursive: true });
+  for (const signal of ["SIGINT", "SIGTERM"] as const)
+    process.once(signal, () => void cluster.destroy().finally(() => process.exit(1)));
 
   let problems = ["the test itself has failed"];
   try {
