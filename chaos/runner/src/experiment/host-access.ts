@@ -111,9 +111,11 @@ export async function findHostAccess(
     if (operation?.images || operation?.manifests)
       add(`faults.templates[${i}]`, "changes pods, which may have access to the host", operation);
 
-    const { tls } = ((template.schedule ?? template)["httpChaos"] ?? {}) as Partial<HttpChaos>;
-    if (tls?.secretNamespace === SYSTEM_NAMESPACE)
-      add(`faults.templates[${i}]`, `uses a Secret of ${SYSTEM_NAMESPACE}`, tls);
+    for (const step of [template, template.schedule]) {
+      const { tls } = (step?.["httpChaos"] ?? {}) as Partial<HttpChaos>;
+      if (tls?.secretNamespace === SYSTEM_NAMESPACE)
+        add(`faults.templates[${i}]`, `uses a Secret of ${SYSTEM_NAMESPACE}`, tls);
+    }
   }
   return found;
 }
