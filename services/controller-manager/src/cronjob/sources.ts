@@ -2,7 +2,7 @@ import { type CronJob, CronJobs, ignoreNotFound, type Job, Jobs, type Stored } f
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
-import { controllerIndex } from "../shared/indexes.ts";
+import { controllerIndex, listOwned } from "../shared/indexes.ts";
 
 /** What the CronJob controller reads: CronJobs, their Jobs, and when a schedule was changed. */
 export class CronJobSources {
@@ -23,7 +23,7 @@ export class CronJobSources {
   }
 
   jobsOf({ metadata }: Stored<CronJob>): Stored<Job>[] {
-    return this.jobs.lister.byIndex("controller", metadata.uid);
+    return listOwned(this.jobs.lister, metadata);
   }
 
   /**

@@ -14,7 +14,7 @@ import { splitKey } from "@flotilla/client";
 import { claimantKeys, selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { claim } from "../shared/claim.ts";
-import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
+import { controllerIndex, listOwned, ownedOrOrphaned } from "../shared/indexes.ts";
 import { executePlan } from "./actions.ts";
 import { planDeployment } from "./plan.ts";
 
@@ -74,7 +74,7 @@ export function startDeploymentController(
   function oldPodsRunning(owned: ReplicaSet[], newSet: ReplicaSet | undefined): boolean {
     const old = owned.filter((set) => set.metadata.uid !== newSet?.metadata.uid);
     return old.some((set) =>
-      pods.lister.byIndex("controller", set.metadata.uid ?? "").some((pod) => !isPodTerminal(pod)),
+      listOwned(pods.lister, set.metadata).some((pod) => !isPodTerminal(pod)),
     );
   }
 

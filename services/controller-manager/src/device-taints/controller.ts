@@ -34,7 +34,9 @@ export function startDeviceTaintEviction(
     plan: (pod) =>
       planDeviceEviction(
         pod,
-        claims.lister.byIndex("user", pod.metadata.uid),
+        claims.lister
+          .byIndex("user", pod.metadata.uid)
+          .filter(({ metadata }) => metadata.namespace === pod.metadata.namespace),
         slicesOf,
         clock.now(),
       ),

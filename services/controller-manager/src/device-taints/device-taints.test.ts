@@ -102,6 +102,17 @@ test("a pod is evicted when its device has a NoExecute taint that its claim does
   c.stop.abort();
 });
 
+test("another namespace's claim can't get a pod evicted", async () => {
+  const c = cluster({ a: tolerate() });
+  c.api.seed(ResourceClaims, { ...claim("a"), metadata: { name: "a", namespace: "attacker" } });
+
+  await c.publish(slice(() => [broken(c.clock.now())]));
+  await c.run();
+
+  assert.equal(c.remaining(), "a");
+  c.stop.abort();
+});
+
 test("a pod stays if the taint is removed before the toleration expires, and a new generation of the pool replaces the old one", async () => {
   const c = cluster({ a: tolerate({ tolerationSeconds: 60 }) });
   await c.publish(slice(() => [broken(c.clock.now())]));

@@ -9,6 +9,7 @@ import {
 } from "@flotilla/api";
 import { type Informer, objectKey, splitKey } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
+import { listOwned } from "../shared/indexes.ts";
 import { isFinished, isManagedElsewhere } from "./conditions.ts";
 import type { JobPodControl } from "./pod-work.ts";
 import { isTracked } from "./pods.ts";
@@ -63,6 +64,6 @@ export function startOrphanRelease(
   };
   controller.watch(pods, orphan);
   const orphansOf = (job: Stored<Job>) =>
-    pods.lister.byIndex("controller", job.metadata.uid).flatMap((pod) => orphan(pod) ?? []);
+    listOwned(pods.lister, job.metadata).flatMap((pod) => orphan(pod) ?? []);
   controller.watch(jobs, orphansOf, { on: ["update", "delete"], changed: isFinished });
 }

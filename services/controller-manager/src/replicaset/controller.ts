@@ -16,7 +16,7 @@ import { type Needs, startReconciler } from "../context.ts";
 import { nextAvailableMs } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
 import { cooldownForMs } from "../shared/cooldown.ts";
-import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
+import { controllerIndex, listOwned, ownedOrOrphaned } from "../shared/indexes.ts";
 import { PodControl, podFromTemplate } from "../shared/pod-control.ts";
 import { type PodAction, planPods, planStatus, type ReplicaSetStatus } from "./plan.ts";
 
@@ -120,9 +120,8 @@ export function startReplicaController<
  * youngest pods even if older ones share a node.
  */
 function relatedPods<T>(set: ReplicaSet, sets: Lister<T>, pods: Lister<Pod>): Pod[] {
-  const owner = getControllerRef(set)?.uid;
-  const siblings = owner ? sets.byIndex("controller", owner) : [];
-  return siblings.flatMap(({ metadata }) => pods.byIndex("controller", metadata.uid));
+  const owner = { namespace: set.metadata.namespace, uid: getControllerRef(set)?.uid };
+  return listOwned(sets, owner).flatMap(({ metadata }) => listOwned(pods, metadata));
 }
 
 async function manageReplicas(

@@ -2,6 +2,7 @@ import { type Pod, Pods, ResourceClaims } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
 import { ControllerExpectations, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
+import { listOwned } from "../shared/indexes.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { claimFrom, type GeneratedClaim, generatedClaims } from "./plan.ts";
 import { type ClaimSources, getOwners, usesClaims } from "./sources.ts";
@@ -25,7 +26,7 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
       if (!pod) return expectations.forget(key);
       // A claim that was just created may be missing in the cache. Its add event requeues the pod.
       if (!expectations.satisfied(key)) return;
-      const generated = generatedClaims(pod, claims.lister.byIndex("controller", pod.metadata.uid));
+      const generated = generatedClaims(pod, listOwned(claims.lister, pod.metadata));
       if (generated.length === 0) return;
       const resourceClaimStatuses = [];
       for (const { entry, claim } of generated) {

@@ -1,25 +1,31 @@
 import { getControllerRef, type KubeObject, type Stored } from "@flotilla/api";
 import type { Lister } from "@flotilla/client";
 
-/** Indexes objects by the uid of their controller, which is "" for those without one. */
+interface Owner {
+  namespace?: string;
+  uid?: string;
+}
+
+const toKey = ({ namespace = "", uid = "" }: Owner) => `${namespace}/${uid}`;
+
+/**
+ * Indexes objects by their namespace and the uid of their controller, if any. Anybody can put any
+ * uid in an owner reference, so it only counts within the namespace.
+ */
 export const controllerIndex = {
   controller: (object: Pick<KubeObject, "metadata">): string[] => [
-    getControllerRef(object)?.uid ?? "",
+    toKey({ namespace: object.metadata.namespace, uid: getControllerRef(object)?.uid }),
   ],
 };
 
-/**
- * Returns the objects that this owner controls, and those that it could adopt. The lister must have
- * the `controllerIndex`.
- */
-export function ownedOrOrphaned<T extends Pick<KubeObject, "metadata">>(
-  lister: Lister<T>,
-  owner: { namespace?: string; uid: string },
-): Stored<T>[] {
-  const orphans = lister
-    .byIndex("controller", "")
-    .filter(({ metadata }) => metadata.namespace === owner.namespace);
-  return [...lister.byIndex("controller", owner.uid), ...orphans];
+/** Returns the objects that this owner controls. The lister must have the `controllerIndex`. */
+export const listOwned = <T>(lister: Lister<T>, owner: Owner): Stored<T>[] =>
+  owner.uid ? lister.byIndex("controller", toKey(owner)) : [];
+
+/** Like `listOwned`, and also returns the objects that the owner could adopt. */
+export function ownedOrOrphaned<T>(lister: Lister<T>, owner: Owner): Stored<T>[] {
+  const orphans = lister.byIndex("controller", toKey({ namespace: owner.namespace }));
+  return [...listOwned(lister, owner), ...orphans];
 }
 
 /** Indexes pods by the name of their node, which is "" for unscheduled ones. */

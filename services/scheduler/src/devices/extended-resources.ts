@@ -92,6 +92,7 @@ export function extendedClaim({ metadata }: Pod, requests: Request[]): ResourceC
 
 /** Whether a claim was created for the extended resources of this pod. */
 export const isExtendedClaimOf = ({ metadata }: ResourceClaim, pod: Pod): boolean =>
+  metadata.namespace === pod.metadata.namespace &&
   metadata.annotations?.[EXTENDED_RESOURCE_CLAIM] === "true" &&
   metadata.ownerReferences?.some(({ uid }) => uid === pod.metadata.uid) === true;
 
