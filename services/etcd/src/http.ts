@@ -5,13 +5,6 @@ import { ALARM_NAMES, CORRUPT } from "./node/state-machine.ts";
 import { CLUSTER_VERSION, SERVER_VERSION } from "./version.ts";
 
 const HEALTH_TIMEOUT_MS = 1000;
-/** The headers that etcd sends for browsers with its default of `--cors '*'`. */
-export const CORS = {
-  "access-control-allow-headers": "accept, content-type, authorization",
-  "access-control-allow-methods": "POST, GET, OPTIONS, PUT, DELETE",
-  "access-control-allow-origin": "*",
-};
-
 export interface HttpDeps {
   readonly replica: Replica;
   readonly metrics: () => string;
@@ -156,7 +149,6 @@ function json(response: ServerResponse, code: number, body: object): void {
 
 export function send(response: ServerResponse, code: number, type: string, body: string): void {
   response.writeHead(code, {
-    ...CORS,
     "content-type": type,
     "content-length": Buffer.byteLength(body),
   });

@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import { beforeFirst, replyToPings } from "@flotilla/base";
 import type { Headers, HttpHandlers, Router, Session } from "@flotilla/rpc/transport";
 import { type WebSocket, WebSocketServer } from "ws";
-import { CORS, send } from "../http.ts";
+import { send } from "../http.ts";
 import { GatewayCall, type ResponseSink } from "./call.ts";
 import { isGatewayPath, methodAt } from "./routes.ts";
 
@@ -20,6 +20,13 @@ export interface GatewayOptions {
 
 const JSON_GROWTH = 2;
 
+/** What etcd's client port sends with the default of `--cors '*'`. The metrics port doesn't. */
+const CORS = new Map([
+  ["access-control-allow-headers", "accept, content-type, authorization"],
+  ["access-control-allow-methods", "POST, GET, OPTIONS, PUT, DELETE"],
+  ["access-control-allow-origin", "*"],
+]);
+
 /**
  * Serves etcd's v3 API as JSON over HTTP (`POST /v3/kv/range`), which Patroni, APISIX and shell
  * scripts use. A stream such as `/v3/watch` sends one line, or one WebSocket message, per response.
@@ -29,9 +36,11 @@ export function gateway({ router, maxRequestBytes, fallback }: GatewayOptions): 
   const webSockets = new WebSocketServer({ noServer: true, autoPong: false, maxPayload: maxChars });
 
   const request = async (request: IncomingMessage, response: ServerResponse) => {
+    for (const [name, value] of CORS) response.setHeader(name, value);
+
     const path = pathOf(request);
     if (!isGatewayPath(path)) return fallback(request, response);
-    if (request.method === "OPTIONS") return void response.writeHead(200, CORS).end();
+    if (request.method === "OPTIONS") return void response.writeHead(200).end();
     const method = await methodAt(path);
     if (response.destroyed) return;
     if (!method) return send(response, 404, "text/plain; charset=utf-8", "Not Found\n");
@@ -86,7 +95,6 @@ function httpSink(response: ServerResponse): ResponseSink {
     send(text, httpCode) {
       if (!response.headersSent) {
         response.writeHead(httpCode, {
-          ...CORS,
           "content-type": "application/json",
           "grpc-metadata-content-type": "application/grpc",
         });
