@@ -1,5 +1,6 @@
 import { BUILTIN_GATEWAY_CONTROLLER, type Condition, type Stored } from "@flotilla/api";
 import { isNonEmpty } from "@flotilla/base";
+import { comparePrecedence } from "../precedence.ts";
 import { HostTable } from "../routing/hosts.ts";
 import type { Route } from "../routing/route.ts";
 import { sortRoutes } from "../routing/routes.ts";
@@ -80,12 +81,10 @@ export function compileGateways(input: GatewayInput): CompiledGateways {
     ]),
   );
   const routes: CompiledGateways["routes"] = new Map();
-  const age = ({ metadata }: AnyRoute) =>
-    `${metadata.creationTimestamp ?? ""} ${metadata.namespace}/${metadata.name}`;
   const all = [
     ...input.httpRoutes.map((route) => ({ route: route as AnyRoute, kind: "HTTPRoute" as const })),
     ...input.grpcRoutes.map((route) => ({ route: route as AnyRoute, kind: "GRPCRoute" as const })),
-  ].sort((a, b) => (age(a.route) < age(b.route) ? -1 : 1));
+  ].sort((a, b) => comparePrecedence(a.route, b.route));
   for (const { route, kind } of all)
     routes.set(route, { kind, parents: attachRoute(route, kind, states, input) });
 

@@ -42,6 +42,8 @@ export interface GatewayDeps {
   changed(): void;
 }
 
+const BY_GATEWAY = "gateway";
+
 const keyOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
 
 /** Watches Gateway API objects once their CRDs are installed, and updates their statuses. */
@@ -57,7 +59,9 @@ export class GatewayController {
   constructor(deps: GatewayDeps, proxy: string) {
     this.deps = deps;
     this.proxy = proxy;
-    this.services = deps.informers.informer(Services);
+    this.services = deps.informers.informer(Services, {
+      indexers: { [BY_GATEWAY]: (service) => this.listOwners(service) },
+    });
     const { clock, random, log } = deps;
     this.statuses = new Reconciler(
       { clock, random, log },
@@ -134,9 +138,13 @@ export class GatewayController {
   }
 
   private serviceOf(gateway: Gateway): Service | undefined {
-    return this.gatewayServices().find(
-      ({ metadata }) => metadata.annotations?.[GATEWAY_ANNOTATION] === keyOf(gateway),
-    );
+    return this.services.lister.byIndex(BY_GATEWAY, keyOf(gateway))[0];
+  }
+
+  /** Returns the key of a Service's Gateway, if any. Only the proxy's namespace is trusted. */
+  private listOwners({ metadata }: Service): string[] {
+    const gateway = metadata.annotations?.[GATEWAY_ANNOTATION];
+    return gateway && metadata.namespace === this.proxy.split("/")[0] ? [gateway] : [];
   }
 
   private gatewayServices(): Stored<Service>[] {
@@ -188,9 +196,7 @@ export class GatewayController {
     const { client, clock, sources } = this.deps;
     const [gateway, desired] = [...this.compiled.gateways].find(([one]) => keyOf(one) === id) ?? [];
     if (!gateway || !desired) {
-      for (const { metadata } of this.gatewayServices().filter(
-        (one) => one.metadata.annotations?.[GATEWAY_ANNOTATION] === id,
-      )) {
+      for (const { metadata } of this.services.lister.byIndex(BY_GATEWAY, id)) {
         await client
           .delete(Services, metadata.name, { namespace: metadata.namespace })
           .catch((error) => {

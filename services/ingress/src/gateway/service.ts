@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { jsonEqual, type Service } from "@flotilla/api";
+import { comparePrecedence } from "../precedence.ts";
 import type { Gateway } from "./types.ts";
 
 /** Annotation of a Gateway's service: "namespace/name" of the Gateway. */
@@ -40,8 +41,7 @@ const listPodPorts = (services: readonly Service[]) =>
  * older Service keeps it.
  */
 function listOwnPorts(service: Service, others: readonly Service[]) {
-  const order = ({ metadata }: Service) => `${metadata.creationTimestamp} ${metadata.name}`;
-  const lost = listPodPorts(others.filter((other) => order(other) < order(service)));
+  const lost = listPodPorts(others.filter((other) => comparePrecedence(other, service) < 0));
   return service.spec?.ports?.filter(({ targetPort }) => !lost.has(targetPort)) ?? [];
 }
 

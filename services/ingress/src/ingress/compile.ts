@@ -1,4 +1,5 @@
 import type { Ingress } from "@flotilla/api";
+import { comparePrecedence } from "../precedence.ts";
 import { isSupportedHash } from "../proxy/passwords.ts";
 import { HostTable } from "../routing/hosts.ts";
 import { Pattern } from "../routing/pattern.ts";
@@ -40,9 +41,7 @@ export function compileIngresses(input: CompileInput): Compiled {
   const problems = new Map<Ingress, string[]>();
   const routes = new HostTable<Route[]>("one");
   const last = new HostTable<Route[]>("one");
-  const age = ({ metadata }: Ingress) =>
-    `${metadata.creationTimestamp ?? ""} ${metadata.namespace}/${metadata.name}`;
-  const sorted = [...input.ingresses].sort((a, b) => (age(a) < age(b) ? -1 : 1));
+  const sorted = [...input.ingresses].sort(comparePrecedence);
   const warn = (ingress: Ingress) => (problem: string) => {
     const known = problems.get(ingress);
     if (known) known.push(problem);
