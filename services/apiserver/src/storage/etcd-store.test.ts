@@ -42,3 +42,20 @@ test("a retried create recognizes its own object, even if a controller has chang
   assert.equal(await create(2, pod("other")), "exists at 9");
   assert.equal(await create(1, bound), "exists at 9");
 });
+
+test("a change stays in the watch cache for 75 to 150 seconds", async () => {
+  const clock = new FakeClock();
+  const store = new EtcdStore(clock, silentLogger, { servers: ["http://unused:1"], tls: {} });
+  const sink = store["feed"]["sink"];
+  for (let modRevision = 1; modRevision <= 300; modRevision++)
+    sink.put(KeyValue.create({ key: Buffer.from(KEY), value: pod("mine"), modRevision }));
+
+  const forgotten: number[] = [];
+  for (const waitMs of [75_000, 74_000, 1_000]) {
+    await clock.advance(waitMs);
+    sink.reached(300);
+    forgotten.push(store.cache("pods").forgottenRevision);
+  }
+
+  assert.deepEqual(forgotten, [0, 0, 200]);
+});
