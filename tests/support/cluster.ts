@@ -44,6 +44,7 @@ export class TestCluster {
   /** The command line with which the cluster is controlled. */
   program = FLOTILLA;
   private hasOwnDisk = false;
+  private isKept = false;
   private readonly discoveryCache = new Map<string, unknown>();
 
   /** @param uid the user as which everything runs; by default that is the current one */
@@ -320,12 +321,18 @@ export class TestCluster {
     rmSync(this.home, { recursive: true, force: true });
   }
 
+  /** Lets the cluster outlive this process, and prints how to reach it. */
+  keep(): void {
+    this.isKept = true;
+    console.log(`The cluster is still there: FLOTILLA_HOME=${this.stateDir} --name ${this.name}`);
+  }
+
   /**
    * Deletes this cluster and its siblings, unless `destroy` has run. `home` stays, because an
    * interrupted test may have mounted something there.
    */
   private destroyAbandoned(): void {
-    if (!existsSync(this.stateDir)) return;
+    if (this.isKept || !existsSync(this.stateDir)) return;
 
     for (const name of readdirSync(this.stateDir)) {
       if (!existsSync(join(this.stateDir, name, "run"))) continue;

@@ -39,8 +39,6 @@ export default async function soak(argv: string[]): Promise<number> {
   const cluster = new TestCluster("soak");
   const dir = resolve(values.report);
   mkdirSync(dir, { recursive: true });
-  for (const signal of ["SIGINT", "SIGTERM"] as const)
-    process.once(signal, () => void cluster.destroy().finally(() => process.exit(1)));
 
   let problems = ["the test itself has failed"];
   try {
@@ -74,8 +72,7 @@ export default async function soak(argv: string[]): Promise<number> {
   } catch (error) {
     problems.push((error as Error).message);
   } finally {
-    if (values.keep && problems.length > 0)
-      console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateDir} --name soak`);
+    if (values.keep && problems.length > 0) cluster.keep();
     else await cluster.destroy();
   }
 

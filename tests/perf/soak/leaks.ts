@@ -1,7 +1,7 @@
 // Runs thousands of pods, events, connections and etcd leader changes through a cluster, and
 // periodically samples the resource usage of its processes and nodes. Anything that grows with the
 // cluster's history is a leak.
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { eventually } from "@flotilla/testing";
@@ -68,13 +68,7 @@ export default async function soak(argv: string[]): Promise<number> {
   const eventsPerPod = simulated === 0 ? 0 : Math.round(perRound(values.events) / simulated);
 
   const cluster = new TestCluster("leaks");
-  const rootfs = busyboxRootfs();
-  const cleanUp = async () => {
-    await cluster.destroy();
-    rmSync(rootfs, { recursive: true, force: true });
-  };
-  for (const signal of ["SIGINT", "SIGTERM"] as const)
-    process.once(signal, () => void cleanUp().finally(() => process.exit(1)));
+  const rootfs = busyboxRootfs(cluster.home);
 
   let failed = true;
   try {
@@ -127,9 +121,8 @@ export default async function soak(argv: string[]): Promise<number> {
     testbed.close();
     console.log(readFileSync(values.report, "utf8"));
   } finally {
-    if (values.keep && failed)
-      console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateDir} --name leaks`);
-    else await cleanUp();
+    if (values.keep && failed) cluster.keep();
+    else await cluster.destroy();
   }
 
   console.log(`report: ${resolve(values.report)}`);
