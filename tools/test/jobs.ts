@@ -29,6 +29,8 @@ export const isSlow = (file: string) => SLOW_DIRECTORY.test(file) || SLOW_FILES.
 const INTEGRATION = /\/integration\//;
 /** These tests run in virtual time, so they can wait for a CPU as long as necessary. */
 const SIMULATION = /\/simulation\//;
+/** These take longest among their kind. If they started last, they would end up running alone. */
+const LONGEST = /^(learn\/playground\/src\/browser\.test|services\/kubelet\/)/;
 /** With more quick files per process, the last process would run alone for a long time. */
 const MAX_QUICK_FILES_PER_PROCESS = 60;
 /** Integration tests mostly wait, so a few can share a process. */
@@ -80,11 +82,13 @@ function groupFiles(files: string[]): string[][] {
     quick.length > MAX_FILES_PER_WORKSPACE
       ? chunks(quick, chunkSize)
       : roundRobin(quick, parallelism);
+
+  const rank = (group: string[]) => (group.some((file) => LONGEST.test(file)) ? 0 : 1);
   return [
     ...isolated,
     ...chunks(files.filter(isIntegration).sort(), INTEGRATION_FILES_PER_PROCESS),
     ...groups,
-  ];
+  ].sort((a, b) => rank(a) - rank(b));
 }
 
 /**
