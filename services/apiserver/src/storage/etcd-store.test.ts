@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { RangeResponse, TxnResponse } from "@flotilla/rpc/etcd";
 import { KeyValue } from "@flotilla/rpc/etcd/kv";
@@ -58,4 +58,29 @@ test("a change stays in the watch cache for 75 to 150 seconds", async () => {
   }
 
   assert.deepEqual(forgotten, [0, 0, 200]);
+});
+
+test("etcd's history stands in for recent changes and for Events, but not for what has aged out", async () => {
+  const store = new EtcdStore(new FakeClock(), silentLogger, {
+    servers: ["http://unused:1"],
+    tls: {},
+    maxHistory: 100,
+  });
+  const reads = mock.method(store["historyReads"], "runExclusive", async () => {});
+  const asksEtcd = async (resource: string) => {
+    reads.mock.resetCalls();
+    await store.backfillHistory(resource, 5);
+    return reads.mock.callCount() > 0;
+  };
+
+  for (const resource of ["pods", "events"]) {
+    const key = Buffer.from(`${resourcePrefix(resource, "ns")}a`);
+    for (let modRevision = 1; modRevision <= 300; modRevision++)
+      store["feed"]["sink"].put(KeyValue.create({ key, value: pod("mine"), modRevision }));
+
+    store.cache(resource).ageHistory();
+    assert.ok(await asksEtcd(resource));
+    store.cache(resource).ageHistory();
+    assert.equal(await asksEtcd(resource), resource === "events");
+  }
 });

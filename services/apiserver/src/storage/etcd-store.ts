@@ -281,11 +281,11 @@ export class EtcdStore {
   /**
    * Lets watches of `resource` begin after `revision`, although the cache doesn't go back that far,
    * by reading etcd's history. This fills all caches at once, since clients tend to reconnect
-   * together. As upstream, no watch can resume from before this server's start.
+   * together. It does nothing where upstream's watch would fail.
    * @throws ApiError Expired if etcd has compacted these changes, or if there are too many
    */
   async backfillHistory(resource: string, revision: number): Promise<void> {
-    if (revision < this.loadRevision) return;
+    if (!this.canResume(resource, revision)) return;
 
     const run = async () => {
       const to = this.cache(resource).forgottenRevision;
@@ -294,6 +294,8 @@ export class EtcdStore {
       const byResource = Map.groupBy(changes, ({ key }) => resourceOfKey(key.toString()));
       for (const [storageResource, cache] of this.caches) {
         if (cache.forgottenRevision > to || cache.forgottenRevision < revision) continue;
+        if (!this.canResume(storageResource, revision)) continue;
+
         const known = cache.forgottenRevision;
         const past = (byResource.get(storageResource) ?? []).filter(
           (change) => change.revision <= known,
@@ -451,6 +453,15 @@ export class EtcdStore {
       () => report(true),
     );
     return request;
+  }
+
+  /**
+   * Upstream's cache begins at the server's start, and is only sure to have recent changes. Events
+   * have no cache there, so theirs don't age out.
+   */
+  private canResume(resource: string, revision: number): boolean {
+    if (revision < this.loadRevision) return false;
+    return resource === "events" || revision >= this.cache(resource).expiredRevision;
   }
 
   private ageHistories(): void {

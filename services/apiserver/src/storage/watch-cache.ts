@@ -56,6 +56,8 @@ export class WatchCache {
   private forgotten: number;
   /** Changes up to this revision were known at the last call of `ageHistory`. */
   private agedRevision = 0;
+  /** Changes up to this revision have aged out, unlike those that were dropped for lack of room. */
+  expiredRevision = 0;
   /** The revision of the last change. A list at any later revision is equal to the cache. */
   lastRevision: number;
   private readonly maxHistory: number;
@@ -279,6 +281,7 @@ export class WatchCache {
   ageHistory(): void {
     const old = lowerBound(this.history, (change) => change.revision <= this.agedRevision);
     this.dropOldest(Math.min(old, this.history.length - MIN_HISTORY));
+    this.expiredRevision = Math.min(this.agedRevision, this.forgotten);
     this.agedRevision = this.lastRevision;
   }
 
