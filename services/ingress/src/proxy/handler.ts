@@ -84,7 +84,8 @@ export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler
     const abortController = new AbortController();
     const call = createCall(entry, request, abortController.signal, random, config);
 
-    response.on("close", () => abortController.abort());
+    // Without a reason, every request would pay for the stack trace of a DOMException.
+    response.on("close", () => abortController.abort("closed"));
     response.on("error", () => abortController.abort());
 
     const result = await dispatch(call, upgrade, abortController)

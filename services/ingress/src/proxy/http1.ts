@@ -63,7 +63,10 @@ function start(
   });
   let connected = false;
   let received: http.IncomingMessage | undefined;
-  const abort = () => request.destroy(new AttemptError("aborted", { timedOut: true }));
+  const abort = () => {
+    // The signal also aborts after a success, and creating an error is expensive.
+    if (!request.destroyed) request.destroy(new AttemptError("aborted", { timedOut: true }));
+  };
   signal.addEventListener("abort", abort, { once: true });
 
   const connect = (socket: Socket) => {
