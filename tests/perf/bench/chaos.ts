@@ -83,6 +83,8 @@ const FAULTS: Record<string, { templateType: string; [field: string]: unknown }>
 const DURATION_SECONDS = 2;
 /** After this time an experiment only observes the cluster, even on a busy host. */
 const START_SECONDS = 20;
+/** A new cluster uses more CPU than an idle one, which would hide what an experiment adds. */
+const WARM_UP_SECONDS = 90;
 
 export default async function chaos(args: string[]): Promise<Record<string, unknown>> {
   const rounds = Number(args[0] ?? 3);
@@ -188,6 +190,7 @@ async function delaysOf(cluster: TestCluster): Promise<Record<string, Delay>> {
 
 /** The CPU time of an idle experiment, and the load it adds to the cluster. */
 async function watching(cluster: TestCluster, seconds: number): Promise<Record<string, unknown>> {
+  await pause(WARM_UP_SECONDS);
   const idle = await usageFor(cluster, seconds);
   const running = run(cluster, "watching", [
     { templateType: "Suspend", deadline: `${seconds + START_SECONDS}s` },
