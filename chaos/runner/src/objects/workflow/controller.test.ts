@@ -215,3 +215,34 @@ test("a task whose pod fails before its container runs has failed", async () => 
   assert.deepEqual(faults(), ["b"]);
   end();
 });
+
+test("a pod of another namespace can't supply a task's result", async () => {
+  const templates: Template[] = [
+    {
+      name: "ask",
+      templateType: "Task",
+      task: { container: { name: "c", image: "i" } },
+      conditionalBranches: [{ target: "harm", expression: "exitCode != 0" }],
+    },
+    fault("harm", "1m"),
+  ];
+  const { api, advance, faults, end } = await setUp(templates);
+  const { metadata, spec } = api.all(Pods)[0]!;
+
+  const namespace = "attacker";
+  api.seed(Pods, {
+    metadata: { name: "forged", namespace, labels: metadata.labels },
+    spec,
+    status: { phase: "Failed" },
+  });
+  await api.create(Workflows, {
+    metadata: { name: "w", namespace },
+    spec: { entry: "ask", templates },
+  });
+  await advance(2);
+  await api.updateStatus(Pods, { metadata, spec, status: { phase: "Running" } });
+  await advance(2);
+
+  assert.deepEqual(faults(), []);
+  end();
+});

@@ -61,7 +61,7 @@ const KINDS: readonly ResourceType[] = [
 export class WorkflowController {
   private readonly deps: ControllerDeps;
   private readonly ownNodes: MutationCache<WorkflowNodeObject>;
-  /** The exit code and output of each task, by node name. */
+  /** The exit code and output of each task, by the namespace and name of its node. */
   private readonly results = new Map<string, TaskResult>();
 
   constructor(deps: ControllerDeps) {
@@ -95,7 +95,7 @@ export class WorkflowController {
     reconciler.watch(workflows, selfKey);
     informers
       .informer(WorkflowNodes)
-      .subscribe({ delete: ({ metadata }) => this.results.delete(metadata.name) });
+      .subscribe({ delete: ({ metadata }) => this.results.delete(objectKey(metadata)) });
     for (const state of states) reconciler.watch(state, byLabel);
     reconciler.watch(pods, byLabel);
 
@@ -143,7 +143,7 @@ export class WorkflowController {
           {
             node,
             created: created.get(nodeName),
-            branches: getBranches(node, this.results.get(nodeName)),
+            branches: getBranches(node, this.results.get(objectKey(node.metadata))),
           },
         ];
       }),
@@ -306,9 +306,10 @@ export class WorkflowController {
   private async readResults(pods: readonly Stored<Pod>[]): Promise<boolean> {
     let isComplete = true;
     for (const { metadata, status, spec } of pods) {
-      const node = metadata.labels?.[CONTROLLED_BY];
+      const name = metadata.labels?.[CONTROLLED_BY];
+      const node = name && objectKey({ name, namespace: metadata.namespace });
       const [container] = spec.containers;
-      if (node === undefined || !container || this.results.has(node)) continue;
+      if (!node || !container || this.results.has(node)) continue;
 
       const exitCode = status?.containerStatuses?.[0]?.state?.terminated?.exitCode;
       if (exitCode === undefined) {
