@@ -6,11 +6,12 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { silentLogger } from "@flotilla/base";
 import { clusterLayout } from "@flotilla/cluster-spec";
 import { systemClock } from "@flotilla/process";
@@ -328,20 +329,25 @@ export class TestCluster {
   }
 
   /**
-   * Deletes this cluster and its siblings, unless `destroy` has run. `home` stays, because an
-   * interrupted test may have mounted something there.
+   * Deletes this cluster and its siblings, unless `destroy` has run. `home` stays if that
+   * fails, or if an interrupted test has mounted something there.
    */
   private destroyAbandoned(): void {
     if (this.isKept || !existsSync(this.stateDir)) return;
 
+    let isDown = true;
     for (const name of readdirSync(this.stateDir)) {
       if (!existsSync(join(this.stateDir, name, "run"))) continue;
-      spawnSync(...this.command(["down", "--name", name]), {
+      const { status } = spawnSync(...this.command(["down", "--name", name]), {
         env: { ...process.env, ...this.environment },
         stdio: ["ignore", "inherit", "inherit"],
         timeout: DOWN_TIMEOUT_MS,
       });
+      isDown &&= status === 0;
     }
     if (this.hasOwnDisk) spawnSync("umount", ["--lazy", this.stateDir], { stdio: "inherit" });
+
+    const hasMounts = readFileSync("/proc/mounts", "utf8").includes(basename(this.home));
+    if (isDown && !hasMounts) rmSync(this.home, { recursive: true, force: true });
   }
 }
