@@ -15,7 +15,7 @@ const RETRY_MS = 200;
 const UNREACHABLE =
   "the etcd member injects this fault itself, but doesn't respond; it may be down, paused or isolated";
 
-const SUBSYSTEMS = ["disk", "network", "clock"] as const;
+export const SUBSYSTEMS = ["disk", "network", "clock"] as const;
 /** The member's counters for disk faults. All other counters are for network faults. */
 const DISK_COUNTERS = new Set(["sync-delayed", "sync-failed", "disk-full"]);
 

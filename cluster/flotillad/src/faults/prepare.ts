@@ -16,7 +16,7 @@ import { powerFailureLimit } from "../nodes/index.ts";
 import { cloudFault } from "./cloud-fault.ts";
 import { cordonFault } from "./cordon.ts";
 import type { FaultDeps } from "./dependencies.ts";
-import { EtcdMemberFault } from "./etcd-fault.ts";
+import { EtcdMemberFault, SUBSYSTEMS } from "./etcd-fault.ts";
 import { ExpiredCertificate } from "./expired-certificate.ts";
 import { bothParts, splitFault } from "./hollow-faults.ts";
 import { NodePowerFault } from "./power-fault.ts";
@@ -91,9 +91,12 @@ async function prepareRealFault(
     case "etcd":
       return etcdFault(cluster, deps, id, kind.value);
     case "certificate": {
-      const certificate = `the certificate of ${kind.value.component}@${kind.value.node}`;
+      const { component, node } = kind.value;
       return exclusively(new ExpiredCertificate(deps.layout, cluster.spec, kind.value, deps), [
-        certificate,
+        `the certificate of ${component}@${node}`,
+        ...(component === "etcd"
+          ? SUBSYSTEMS.map((subsystem) => describeFaultApi(node, subsystem))
+          : []),
       ]);
     }
     case "cloud":
@@ -126,6 +129,13 @@ const agentsOf = (cluster: Cluster, { clock, gateway }: FaultDeps): AgentCluster
 
 const exclusively = (injected: InjectedFault, exclusive: readonly string[]): InjectedFault =>
   Object.assign(injected, { exclusive });
+
+/**
+ * Names an exclusive resource. A member gets its faults over TLS, so they could be neither reapplied
+ * nor healed while its certificate is expired.
+ */
+const describeFaultApi = (node: string, subsystem: string) =>
+  `etcd@${node}, whose ${subsystem} faults need a valid certificate,`;
 
 async function etcdFault(
   cluster: Cluster,
@@ -166,7 +176,7 @@ async function etcdFault(
       ({ component, pid }) => component === "etcd" && pid > 0,
     );
   const resources = Object.entries({ disk, network, clock: skew }).flatMap(([subsystem, set]) =>
-    set ? [`the ${subsystem} of etcd@${node}`] : [],
+    set ? [`the ${subsystem} of etcd@${node}`, describeFaultApi(node, subsystem)] : [],
   );
   return exclusively(new EtcdMemberFault(faults, await etcdPeer(node), clock, runs), resources);
 }
