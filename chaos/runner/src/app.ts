@@ -2,7 +2,6 @@ import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type Clock, rfc3339, sleep } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
-import { ConnectionError } from "@flotilla/client/client-go.ts";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
 import { restDeps } from "@flotilla/client/rest/call.ts";
 import { discoverKinds } from "@flotilla/client/rest/discovery.ts";
@@ -250,8 +249,7 @@ export function untilInterrupted(
   const stopped = new AbortController();
   const running = run(stopped.signal);
   running.then(deps.exit, (error) => {
-    const context = error instanceof ConnectionError ? "A request to the API server failed: " : "";
-    print(`${context}${(error as Error).message}\n`);
+    print(`${(error as Error).message}\n`);
     deps.exit(EXIT_CODES.aborted);
   });
   return {

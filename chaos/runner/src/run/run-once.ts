@@ -7,6 +7,7 @@ import {
   sleep,
 } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
+import { ConnectionError } from "@flotilla/client/client-go.ts";
 import { type CpuStats, HostLoad } from "@flotilla/process";
 import { type Evidence, EvidenceCollector } from "../evidence/collector.ts";
 import type { Expectations, Experiment } from "../experiment/types.ts";
@@ -333,7 +334,8 @@ class ExperimentRun {
   }
 
   abort(error: unknown): void {
-    this.aborted = this.deps.signal.aborted ? INTERRUPTED : errorMessage(error);
+    const context = error instanceof ConnectionError ? "a request to the API server failed: " : "";
+    this.aborted = this.deps.signal.aborted ? INTERRUPTED : context + errorMessage(error);
   }
 
   async stopObserving(): Promise<Observations> {
