@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Pods } from "@flotilla/api";
+import { type Pod, Pods } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { createEventRecorder, createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
@@ -181,6 +181,8 @@ const task: Template = {
   conditionalBranches: [{ target: "b", expression: "exitCode != 0" }],
 };
 
+const EXITED = { containerStatuses: [{ name: "check", state: { terminated: { exitCode: 1 } } }] };
+
 const endTask = (api: FakeApiClient, status: object) =>
   api.patch(
     Pods,
@@ -197,14 +199,44 @@ test("a fault ends at its deadline although it keeps the log of a task from bein
     [all, fault("a", "5s"), task, fault("b", "1h")],
     { readLog },
   );
-  await endTask(api, {
-    containerStatuses: [{ name: "check", state: { terminated: { exitCode: 1 } } }],
-  });
+  await endTask(api, EXITED);
   await advance(8);
   assert.deepEqual(faults(), []);
   isReachable = true;
   await advance(4);
   assert.deepEqual(faults(), ["b"]);
+  end();
+});
+
+test("a long log is read once, and only its end is stored", async (t) => {
+  const readLog = t.mock.fn(async () => `${"x".repeat(4_000_000)} done`);
+  const { api, faults, advance, end } = await setUp([task, fault("b", "1h")], { readLog });
+
+  await endTask(api, EXITED);
+  await advance(10);
+
+  assert.deepEqual(faults(), ["b"]);
+  assert.equal(readLog.mock.callCount(), 1);
+  const stored = JSON.stringify(api.all(WorkflowNodes));
+  assert.ok(stored.length < 100_000, `${stored.length} characters are stored`);
+  assert.match(stored, /x done/);
+  end();
+});
+
+test("the log of a pod that only has a task's labels isn't read", async (t) => {
+  const readLog = t.mock.fn(async () => "");
+  const { api, faults, advance, end } = await setUp([task, fault("b", "1h")], { readLog });
+  const { metadata, spec } = api.all(Pods)[0]!;
+
+  api.seed(Pods, {
+    metadata: { name: "other", namespace: NAMESPACE, labels: metadata.labels },
+    spec,
+    status: EXITED as Pod["status"],
+  });
+  await advance(2);
+
+  assert.equal(readLog.mock.callCount(), 0);
+  assert.deepEqual(faults(), []);
   end();
 });
 
@@ -231,7 +263,7 @@ test("a pod of another namespace can't supply a task's result", async () => {
 
   const namespace = "attacker";
   api.seed(Pods, {
-    metadata: { name: "forged", namespace, labels: metadata.labels },
+    metadata: { name: metadata.name, namespace, labels: metadata.labels },
     spec,
     status: { phase: "Failed" },
   });

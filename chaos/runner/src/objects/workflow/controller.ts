@@ -36,7 +36,15 @@ import {
   type WorkflowStatus,
   Workflows,
 } from "../types.ts";
-import { getBranches, getStep, getWork, type NodeState, nodeSpec, nodeStatus } from "./nodes.ts";
+import {
+  awaitsResult,
+  getBranches,
+  getStep,
+  getWork,
+  type NodeState,
+  nodeSpec,
+  nodeStatus,
+} from "./nodes.ts";
 
 const WORKFLOW_LABEL = "chaos-mesh.org/workflow";
 /** Names the node that has created the object. */
@@ -61,8 +69,6 @@ const KINDS: readonly ResourceType[] = [
 export class WorkflowController {
   private readonly deps: ControllerDeps;
   private readonly ownNodes: MutationCache<WorkflowNodeObject>;
-  /** The exit code and output of each task, by the namespace and name of its node. */
-  private readonly results = new Map<string, TaskResult>();
 
   constructor(deps: ControllerDeps) {
     this.deps = deps;
@@ -93,9 +99,6 @@ export class WorkflowController {
     const byLabel = ({ metadata: { labels, namespace } }: Pick<KubeObject, "metadata">) =>
       labels?.[WORKFLOW_LABEL] ? objectKey({ name: labels[WORKFLOW_LABEL], namespace }) : undefined;
     reconciler.watch(workflows, selfKey);
-    informers
-      .informer(WorkflowNodes)
-      .subscribe({ delete: ({ metadata }) => this.results.delete(objectKey(metadata)) });
     for (const state of states) reconciler.watch(state, byLabel);
     reconciler.watch(pods, byLabel);
 
@@ -133,19 +136,13 @@ export class WorkflowController {
       ]),
     );
 
-    const hasAllResults = await this.readResults(pods);
+    const nodes = list(WorkflowNodes).map((listed) => this.ownNodes.latest(listed));
+    const { results, hasAllResults } = await this.readResults(nodes, pods);
     const states = new Map(
-      list(WorkflowNodes).map((listed): [string, NodeState] => {
-        const node = this.ownNodes.latest(listed);
+      nodes.map((node): [string, NodeState] => {
         const nodeName = node.metadata.name;
-        return [
-          nodeName,
-          {
-            node,
-            created: created.get(nodeName),
-            branches: getBranches(node, this.results.get(objectKey(node.metadata))),
-          },
-        ];
+        const branches = getBranches(node, results.get(nodeName));
+        return [nodeName, { node, created: created.get(nodeName), branches }];
       }),
     );
 
@@ -299,23 +296,27 @@ export class WorkflowController {
   }
 
   /**
-   * Reads the exit codes and logs of terminated tasks. Resolves to false if a log can't be read
-   * yet. That must not block the rest of the workflow, because one of its faults may be the cause
-   * and must still be healed at its deadline.
+   * Reads the exit codes and logs of terminated tasks whose nodes don't have them yet, by node name.
+   * A log that can't be read must not block the rest of the workflow, because one of its faults may
+   * be the cause and must still be healed at its deadline.
    */
-  private async readResults(pods: readonly Stored<Pod>[]): Promise<boolean> {
-    let isComplete = true;
+  private async readResults(
+    nodes: readonly Stored<WorkflowNodeObject>[],
+    pods: readonly Stored<Pod>[],
+  ): Promise<{ results: Map<string, TaskResult>; hasAllResults: boolean }> {
+    const waiting = new Set(nodes.filter(awaitsResult).map(({ metadata }) => metadata.name));
+    const results = new Map<string, TaskResult>();
+    let hasAllResults = true;
+
     for (const { metadata, status, spec } of pods) {
-      const name = metadata.labels?.[CONTROLLED_BY];
-      const node = name && objectKey({ name, namespace: metadata.namespace });
+      const node = metadata.name; // see createWork
       const [container] = spec.containers;
-      if (!node || !container || this.results.has(node)) continue;
+      if (!container || !waiting.has(node)) continue;
 
       const exitCode = status?.containerStatuses?.[0]?.state?.terminated?.exitCode;
       if (exitCode === undefined) {
         // The pod was rejected or evicted before its container ran.
-        if (status?.phase === "Failed")
-          this.results.set(node, { exitCode: NO_EXIT_CODE, stdout: "" });
+        if (status?.phase === "Failed") results.set(node, { exitCode: NO_EXIT_CODE, stdout: "" });
         continue;
       }
 
@@ -325,17 +326,17 @@ export class WorkflowController {
           metadata.name,
           container.name,
         );
-        this.results.set(node, { exitCode, stdout: log.trim() });
+        results.set(node, { exitCode, stdout: log.trim() });
       } catch (error) {
         this.deps.log.warn("can't read the log of a task", {
           pod: objectKey(metadata),
           error: errorMessage(error),
         });
-        isComplete = false;
+        hasAllResults = false;
       }
     }
 
-    return isComplete;
+    return { results, hasAllResults };
   }
 }
 

@@ -5,6 +5,7 @@ import type { EndReason, Step, StepSlot, Work, WorkflowPlan } from "../../flow/p
 import { isTrue } from "../../flow/status-check.ts";
 import type { Workflow } from "../../flow/types.ts";
 import { durationToMs } from "../../kinds/duration.ts";
+import { boundedOutput } from "../../watch/output.ts";
 import type {
   ChaosObject,
   NodeCondition,
@@ -69,6 +70,10 @@ function outcomeOf(check: StatusCheckObject | undefined): { completed: boolean; 
   return { completed, failed: completed && !isTrue(check.status, "SuccessThresholdExceed") };
 }
 
+/** Whether the node is a task that can't go on without the result of its pod. */
+export const awaitsResult = (node: Stored<WorkflowNodeObject>): boolean =>
+  node.spec.type === "Task" && !node.status?.conditionalBranchesStatus && !getStep(node).end;
+
 /** Returns which steps follow a task; undefined if it hasn't ended. */
 export function getBranches(
   { spec, status }: WorkflowNodeObject,
@@ -79,7 +84,10 @@ export function getBranches(
     target: branch.target,
     evaluationResult: holds(branch, result) ? ("True" as const) : ("False" as const),
   }));
-  return { branches, context: [JSON.stringify(result)] };
+
+  // A status that is too large to store would stall the workflow, and its faults with it.
+  const context = JSON.stringify({ ...result, stdout: boundedOutput(result.stdout) });
+  return { branches, context: [context] };
 }
 
 /** The status of a node, as Chaos Mesh writes it. */
