@@ -347,7 +347,9 @@ export class TestCluster {
     }
     if (this.hasOwnDisk) spawnSync("umount", ["--lazy", this.stateDir], { stdio: "inherit" });
 
-    const hasMounts = readFileSync("/proc/mounts", "utf8").includes(basename(this.home));
+    const hasMounts =
+      process.platform === "linux" &&
+      readFileSync("/proc/mounts", "utf8").includes(basename(this.home));
     if (isDown && !hasMounts) rmSync(this.home, { recursive: true, force: true });
   }
 }
