@@ -45,6 +45,9 @@ test("the npm package creates a cluster from an empty directory, with dashboard,
   assert.match(await (await fetch(url, { headers })).text(), /<title>/);
   assert.match(await cluster.kubectl("get", "nodes"), /worker1 +Ready/);
   assert.match(await cluster.flotilla(["lab", "ls"], inDir), /leader-election/);
+  const unknownLab = await cluster.tryFlotilla(["lab", "start", "99", "--language=en"], inDir);
+  assert.match(unknownLab.stderr, /^flotilla: lab "99" not found/);
+
   // The experiment limits request latency to two seconds, which an overloaded host can't guarantee.
   const { stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", "kubelet-killed"], inDir);
   assert.match(

@@ -53,6 +53,7 @@ export async function createDrillRunner(
     .then(exit);
 
   return {
+    reportsShutdown: true,
     // Every command can be interrupted: the active drill always has what it takes to reset or stop
     // it.
     async stop() {

@@ -24,16 +24,19 @@ export async function createLabRunner(
   const labEnv = new HostLabEnvironment(deps, config);
   const command = COMMANDS[config.command];
   if (!command) throw new Error(`there is no command "${config.command}"`);
-  const running = command({ labEnv, screen, input, signal: stopped.signal }).finally(() =>
-    labEnv.close(),
-  );
+
+  // A command may also throw before it returns a promise.
+  const run = async () => command({ labEnv, screen, input, signal: stopped.signal });
+  const running = run().finally(() => labEnv.close());
   running.then(exit, (error) => {
     new Screen(config, printErr).printMarkdown(
       `flotilla: ${LabError.messageOf(error, config.language)}`,
     );
     exit(1);
   });
+
   return {
+    reportsShutdown: true,
     async stop() {
       stopped.abort();
       await running.catch(() => {}); // reported above

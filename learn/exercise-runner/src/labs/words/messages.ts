@@ -55,7 +55,8 @@ export const MESSAGES: Record<Language, Messages> = {
     minutes: (count) => `${count} min`,
     namespace: (name) =>
       `kubectl uses the namespace ${name} until the lab ends (\`flotilla lab stop\`).`,
-    secondTerminal: "Open a second terminal for your commands. This one tracks your progress.",
+    secondTerminal:
+      "Open a second terminal for your commands. This one tracks your progress until you press Ctrl-C.",
     watchAgain: "The lab is still running. Continue with `flotilla lab check --watch`.",
     step: (number, of) => `Step ${number} of ${of}`,
     askHint: "(Type ? and Enter for a hint.)",
@@ -137,7 +138,8 @@ export const MESSAGES: Record<Language, Messages> = {
     minutes: (count) => `${count} min`,
     namespace: (name) =>
       `kubectl trabaja en el namespace ${name} hasta que termine la práctica (\`flotilla lab stop\`).`,
-    secondTerminal: "Abre otra terminal para tus comandos. Esta sigue tu progreso.",
+    secondTerminal:
+      "Abre otra terminal para tus comandos. Esta sigue tu progreso hasta que pulses Ctrl-C.",
     watchAgain: "Continúa con `flotilla lab check --watch`. La práctica se queda como está.",
     step: (number, of) => `Paso ${number} de ${of}`,
     askHint: "(Escribe ? y pulsa Intro para ver una pista.)",
