@@ -163,6 +163,26 @@ describe("outages", () => {
     assert.deepEqual(summarize(two, [fail(100), fail(9000)]), ["undetected-crash 1", "unknown 1"]);
   });
 
+  test("a container that restarts at once is only blamed for what it refuses afterward", () => {
+    const restarted = createPod("web-1", {
+      ready: [
+        [BEFORE_MS, 400],
+        [700, Infinity],
+      ],
+      exits: exitAt(0, 137),
+    });
+    const refuseUntil = (toMs: number) => ({
+      ...crash({ pods: [restarted, createPod("web-2")] }),
+      connections: [...refuse(restarted, 0, toMs), connect(restarted, toMs + 100)],
+    });
+
+    diagnoseOne(refuseUntil(600), failBetween(0, 600), "undetected-crash");
+    assert.deepEqual(summarize(refuseUntil(4000), failBetween(0, 4000)), [
+      "no-readiness-probe 33",
+      "undetected-crash 8",
+    ]);
+  });
+
   test("what may be a database gets no second replica", () => {
     const claim = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
     for (const options of [{ service: { ports: [{ port: 6379 }] } }, { podSpec: claim }]) {

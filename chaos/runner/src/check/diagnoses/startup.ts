@@ -1,5 +1,5 @@
 import { findContainer } from "../model/application.ts";
-import type { ConnectionRecord } from "../model/records.ts";
+import type { ConnectionRecord, Period } from "../model/records.ts";
 import { defineDiagnosis } from "./diagnosis.ts";
 import {
   formatSeconds,
@@ -7,10 +7,21 @@ import {
   listConnectionsTo,
   listFailures,
   matchAttempts,
+  PROXY_SYNC_MS,
   selectWorstPod,
   TOLERANCE_MS,
 } from "./evidence.ts";
 import { patchContainer } from "./patches.ts";
+
+/**
+ * Whether a connection may have arrived before a ready period, because kube-proxy still had the pod
+ * from the previous one. No probe prevents that.
+ */
+function mayPrecedeRestart({ server, startMs }: ConnectionRecord, { fromMs }: Period): boolean {
+  const previous = server.readyPeriods.findLast((period) => period.fromMs < fromMs);
+  if (!previous) return false;
+  return startMs <= previous.toMs + PROXY_SYNC_MS && startMs <= fromMs + TOLERANCE_MS;
+}
 
 export const noReadinessProbe = defineDiagnosis({
   name: "no-readiness-probe",
@@ -31,6 +42,8 @@ export const noReadinessProbe = defineDiagnosis({
         const { server, startMs } = connection;
         const period = findPeriod(connection);
         if (!period || period.fromMs < evidence.startMs) return undefined;
+        if (mayPrecedeRestart(connection, period)) return undefined;
+
         const hasAccepted = (firstAcceptedMs.get(period) ?? startMs) < startMs;
         // A pod that has been ready for a moment may be terminating before kube-proxy adds it.
         const mayHaveClosed =
