@@ -133,10 +133,11 @@ function byNamespace(
     all.filter(({ name }) => name),
     (one) => one[kind],
   );
-  return [...groups.values()].map(([first]) => [
-    `${first!.name!.split("@")[1] ?? "host"} (${first!.name})`,
-    first!,
-  ]);
+  return [...groups].map(([namespace, members]) => {
+    // The name of a node's agent doesn't include the node.
+    const node = members.map(({ name }) => name?.split("@")[1]).find(Boolean);
+    return [`${node ?? "host"} (${namespace})`, members[0]!];
+  });
 }
 
 const COUNTS = [

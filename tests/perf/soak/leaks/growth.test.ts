@@ -92,3 +92,8 @@ test("large collections are listed with their newest entry, even if the input in
   );
   assert.equal(find()[0]?.id, first?.id);
 });
+
+test("two readings with the same name are refused", () => {
+  const readings = [3, 7].map((value) => ({ what: "host", unit: "links" as const, value }));
+  assert.throws(() => computeGrowth([{ pods: 1000, readings }]), /host has two readings of links/);
+});

@@ -94,6 +94,7 @@ export interface Growth {
 /**
  * Returns the growth of everything that is there at the last point and has been for at least half
  * of them, the fastest first.
+ * @throws Error if a point has two readings with the same name, whose mix would hide a leak
  */
 export function computeGrowth(points: readonly Point[]): Growth[] {
   const series = new Map<string, { reading: Reading; xs: number[]; ys: number[] }>();
@@ -101,6 +102,9 @@ export function computeGrowth(points: readonly Point[]): Growth[] {
     for (const reading of readings) {
       const key = `${reading.what}\n${reading.unit}`;
       const one = series.get(key) ?? { reading, xs: [], ys: [] };
+      if (one.xs.at(-1) === pods / 1000)
+        throw new Error(`${reading.what} has two readings of ${reading.unit}`);
+
       series.set(key, one);
       one.xs.push(pods / 1000);
       one.ys.push(reading.value);
