@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer, type Socket } from "node:net";
+import { createServer as createHttpServer } from "node:http";
+import { type AddressInfo, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
-import { createChaos } from "./app.ts";
+import { connectCluster, createChaos } from "./app.ts";
 
 const KUBECONFIG = `
 current-context: a
@@ -64,4 +66,22 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
   for (const socket of sockets) socket.destroy();
   silent.close();
   rmSync(dir, { recursive: true });
+});
+
+test("only the last 10 MiB of a log are kept", async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "chaos-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+
+  const server = createHttpServer((_, response) => response.end(`${"x".repeat(25e6)} done`));
+  t.after(() => server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+
+  const { port } = server.address() as AddressInfo;
+  const access = { controlSocket: join(dir, "control.sock"), kubeconfig: join(dir, "kubeconfig") };
+  writeFileSync(access.kubeconfig, KUBECONFIG.replace("127.0.0.1:1", `127.0.0.1:${port}`));
+  const { requests, close } = connectCluster(new FakeClock(), access, {});
+  t.after(close);
+
+  const log = await requests.readLog("default", "task", "main");
+  assert.deepEqual([log.length, log.slice(-6)], [10 * 1024 * 1024, "x done"]);
 });

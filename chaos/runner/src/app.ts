@@ -54,6 +54,8 @@ export interface ChaosConfig extends ClusterAccess {
 }
 
 const LOG_TIMEOUT_MS = 10_000;
+/** The kubelet's default `containerLogMaxSize`. A log can grow far beyond it between rotations. */
+const MAX_LOG_BYTES = 10 * 1024 * 1024;
 /**
  * Below the ten-second shutdown timeout, after which the process would exit with the code for a
  * failure.
@@ -66,6 +68,24 @@ export interface ChaosDeps extends BaseDeps, Pick<ConsentDeps, "prompt"> {
 }
 
 const readFile = (path: string) => readFileSync(path, "utf8");
+
+/** Reads a body to its end, and returns its last `MAX_LOG_BYTES` as text. */
+async function readTail(body: AsyncIterable<Uint8Array>): Promise<string> {
+  let chunks: Uint8Array[] = [];
+  let sizeBytes = 0;
+  const joinTail = () => Buffer.concat(chunks).subarray(-MAX_LOG_BYTES);
+
+  for await (const chunk of body) {
+    chunks.push(chunk);
+    sizeBytes += chunk.length;
+    if (sizeBytes > 2 * MAX_LOG_BYTES) {
+      chunks = [joinTail()];
+      sizeBytes = MAX_LOG_BYTES;
+    }
+  }
+
+  return joinTail().toString("utf8");
+}
 
 /** Connects to one API server. */
 export function connectApi(clock: Clock, kubeconfig: string, socket?: string): ApiClient {
@@ -95,12 +115,6 @@ export function connectCluster(
   const logs = createNodeHttp(config.server, config.tls);
   const { serviceUrls, openTunnel } = control;
 
-  const textOf = async (body: AsyncIterable<Uint8Array>) => {
-    const chunks: Uint8Array[] = [];
-    for await (const chunk of body) chunks.push(chunk);
-    return Buffer.concat(chunks).toString("utf8");
-  };
-
   const openLog = async (
     namespace: string,
     pod: string,
@@ -109,12 +123,12 @@ export function connectCluster(
   ) => {
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}/log?${new URLSearchParams(query)}`;
     const { status, body } = await logs.request({ method: "GET", path, headers: {}, ...limits });
-    if (status !== 200) throw new Error(`HTTP ${status}: ${await textOf(body)}`);
+    if (status !== 200) throw new Error(`HTTP ${status}: ${await readTail(body)}`);
     return body;
   };
 
   const readLog: RequestDeps["readLog"] = async (namespace, pod, container) =>
-    textOf(await openLog(namespace, pod, { container }, { timeoutMs: LOG_TIMEOUT_MS }));
+    readTail(await openLog(namespace, pod, { container }, { timeoutMs: LOG_TIMEOUT_MS }));
 
   const streamLog: RequestDeps["streamLog"] = (
     { namespace, pod, container, previous, follow, sinceTime },

@@ -33,7 +33,7 @@ export interface RequestDeps {
    * "10.96.0.10:53".
    */
   openTunnel: (address: string) => Promise<string>;
-  /** Reads the log of a container. */
+  /** Reads the log of a container, or its last 10 MiB. */
   readLog: (namespace: string, pod: string, container: string) => Promise<string>;
   /** Reads the log of a container with timestamps, until it ends or `signal` aborts. */
   streamLog: (request: LogRequest, signal: AbortSignal) => Promise<AsyncIterable<Uint8Array>>;
