@@ -2,6 +2,7 @@
 // watch them. The memory of the API server and etcd must not grow. The arguments are the minutes
 // and the concurrency:
 //   npm run bench -- api-churn 60 8
+import { eventually } from "@flotilla/testing";
 import { Pool } from "./api-client.ts";
 import { memoryMb } from "./api-load.ts";
 import { BenchApiServer } from "./api-server.ts";
@@ -55,7 +56,9 @@ export default async function churn(args: string[]): Promise<Record<string, unkn
     store: new Memory(server.etcdPids[0]!),
   };
   const pool = await Pool.open(server.ports, server.identity, workers);
-  const watchers = await watchDelays(server.ports, server.identity, `${PATH}?watch=true`, WATCHERS);
+  // By default, the server ends a watch after 30 to 60 minutes, which would free what it has leaked.
+  const watchPath = `${PATH}?watch=true&timeoutSeconds=${Math.ceil(minutes + 5) * 60}`;
+  const watchers = await watchDelays(server.ports, server.identity, watchPath, WATCHERS);
   const sampler = setInterval(
     () => Object.values(memories).forEach((memory) => void memory.sample()),
     SAMPLE_MS,
@@ -80,6 +83,11 @@ export default async function churn(args: string[]): Promise<Record<string, unkn
 
   try {
     await Promise.all(Array.from({ length: workers }, (_, i) => worker(i)));
+
+    const annotations = { sent: String(performance.now()) };
+    await pool.send("POST", PATH, { metadata: { name: "o-0", annotations } });
+    await eventually("all watches are still open", () => watchers.delaysMs.length === WATCHERS);
+
     return {
       minutes,
       calls,
