@@ -83,8 +83,6 @@ const FAULTS: Record<string, { templateType: string; [field: string]: unknown }>
 const DURATION_SECONDS = 2;
 /** After this time an experiment only observes the cluster, even on a busy host. */
 const START_SECONDS = 20;
-/** A new cluster uses more CPU than an idle one, which would hide what an experiment adds. */
-const WARM_UP_SECONDS = 90;
 
 export default async function chaos(args: string[]): Promise<Record<string, unknown>> {
   const rounds = Number(args[0] ?? 3);
@@ -188,24 +186,17 @@ async function delaysOf(cluster: TestCluster): Promise<Record<string, Delay>> {
   return Object.fromEntries(Object.keys(FAULTS).map((name, i) => [name, runs[0]!.proofs[i]!]));
 }
 
-/** The CPU time of an idle experiment, and the load it adds to the cluster. */
+/** The CPU time of an idle experiment. */
 async function watching(cluster: TestCluster, seconds: number): Promise<Record<string, unknown>> {
-  await pause(WARM_UP_SECONDS);
-  const idle = await usageFor(cluster, seconds);
   const running = run(cluster, "watching", [
     { templateType: "Suspend", deadline: `${seconds + START_SECONDS}s` },
   ]);
   await pause(START_SECONDS);
   const busy = await usageFor(cluster, seconds);
   await running;
-  const engine = (usages: readonly Usage[]) =>
-    usages.filter(({ component }) => ["chaos", "fault-agent"].includes(component));
-  const others = (usages: readonly Usage[]) =>
-    total(usages, "cpuSeconds") - total(engine(usages), "cpuSeconds");
-  return {
-    engineCores: round(total(engine(busy), "cpuSeconds") / seconds, 4),
-    causedCores: round((others(busy) - others(idle)) / seconds, 4),
-  };
+
+  const engine = busy.filter(({ component }) => ["chaos", "fault-agent"].includes(component));
+  return { engineCores: round(total(engine, "cpuSeconds") / seconds, 4) };
 }
 
 async function usageFor(cluster: TestCluster, seconds: number): Promise<Usage[]> {
