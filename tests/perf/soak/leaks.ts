@@ -65,6 +65,9 @@ export default async function soak(argv: string[]): Promise<number> {
   const perRound = (total: string) => Math.ceil(Number(total) / rounds);
   const containers = perRound(values.containers);
   const simulated = Math.max(0, perRound(values.pods) - containers);
+  if (!(simulated + containers > 0))
+    throw new Error("--pods or --containers must be positive, because growth is measured per pod");
+
   const eventsPerPod = simulated === 0 ? 0 : Math.round(perRound(values.events) / simulated);
 
   const cluster = new TestCluster("leaks");
