@@ -28,16 +28,21 @@ export class RegexBudgetError extends Error {
  */
 export class RegexBudget {
   readonly patterns = new Set<string>();
+  private readonly maxSteps: number;
   private steps = 0;
 
+  constructor(maxSteps = MAX_STEPS) {
+    this.maxSteps = maxSteps;
+  }
+
   get isExceeded(): boolean {
-    return this.steps > MAX_STEPS;
+    return this.steps > this.maxSteps;
   }
 
   /** @throws RegexBudgetError */
   charge(steps: number): void {
     this.steps += steps;
-    if (this.steps > MAX_STEPS) throw new RegexBudgetError();
+    if (this.isExceeded) throw new RegexBudgetError();
   }
 }
 

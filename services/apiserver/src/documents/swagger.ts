@@ -14,7 +14,7 @@ import {
   type SwaggerDocument,
 } from "@flotilla/api";
 import type { Clock, Logger } from "@flotilla/base";
-import { pacer } from "../registry/pacer.ts";
+import { pacer } from "../request/pacer.ts";
 
 type Part = Pick<SwaggerDocument, "paths" | "definitions">;
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { builtinDefinitions } from "@flotilla/api";
+import { FakeClock } from "@flotilla/testing";
 import { createAdmission } from "../admission/admission.ts";
 import { mutatingAdmissionPolicies } from "../admission/policies/mutating-admission-policy.ts";
 import { validatingAdmissionPolicies } from "../admission/policies/validating-admission-policy.ts";
@@ -41,7 +42,12 @@ async function exec(
     annotations: {},
   };
   const admission = createAdmission([
-    mutatingAdmissionPolicies({ store: store as unknown as EtcdStore, definitions, authorizer }),
+    mutatingAdmissionPolicies({
+      clock: new FakeClock(),
+      store: store as unknown as EtcdStore,
+      definitions,
+      authorizer,
+    }),
   ]);
   const operation = connecting(
     authorizer,
@@ -116,6 +122,7 @@ test("an admission policy may reject a request to a proxy because of its path", 
       spec: { policyName: "p", validationActions: ["Deny"] },
     });
   const plugin = validatingAdmissionPolicies({
+    clock: new FakeClock(),
     store: store as unknown as EtcdStore,
     definitions,
     authorizer: alwaysAllow,

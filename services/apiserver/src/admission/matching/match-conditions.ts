@@ -1,6 +1,7 @@
-import { type Budget, EvaluationError } from "@flotilla/cel";
+import { EvaluationError } from "@flotilla/cel";
 import { type Compiled, compileWebhookCondition } from "@flotilla/kube-cel";
 import { aggregate } from "../../request/errors.ts";
+import { createBudget } from "./budget.ts";
 
 export interface MatchCondition {
   name?: string;
@@ -41,7 +42,7 @@ export class MatchConditions {
     if (this.empty) return "match";
     this.programs ??= this.conditions.map(({ expression = "" }) => this.compile(expression));
     const values = bindings();
-    const budget: Budget = { left: MAX_CONDITIONS_COST };
+    const budget = createBudget(MAX_CONDITIONS_COST);
     const errors: string[] = [];
     for (const compiled of this.programs) {
       try {

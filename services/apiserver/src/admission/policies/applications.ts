@@ -11,7 +11,9 @@ import type {
   ValidatingAdmissionPolicy,
   ValidatingAdmissionPolicyBinding,
 } from "@flotilla/api";
+import type { Clock } from "@flotilla/base";
 import type { Authorizer } from "../../authz/authorizer.ts";
+import type { Pace } from "../../request/pacer.ts";
 import { cachedNamespace } from "../../storage/cached.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { buildBindings } from "../matching/environment.ts";
@@ -22,6 +24,7 @@ import { type CompiledMatch, type Constraints, compileConstraints } from "./comp
 import { findParams, paramDefinition } from "./params.ts";
 
 export interface PolicyDeps {
+  clock: Clock;
   store: EtcdStore;
   definitions: Definitions;
   authorizer: Authorizer;
@@ -31,6 +34,8 @@ export interface PolicyRequest {
   attributes: AdmissionAttributes;
   object: KubeObject | undefined;
   old: KubeObject | undefined;
+  /** Each binding and parameter has its own cost budget, so nothing limits their sum. */
+  pace: Pace;
 }
 
 export type Policy = ValidatingAdmissionPolicy | MutatingAdmissionPolicy;

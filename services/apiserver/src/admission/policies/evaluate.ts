@@ -1,5 +1,7 @@
 import { type Budget, CostError, EvaluationError, LazyObject, type Value } from "@flotilla/cel";
 import type { Compiled } from "@flotilla/kube-cel";
+import type { Pace } from "../../request/pacer.ts";
+import { createBudget } from "../matching/budget.ts";
 import type { CompiledMatch, CompiledValidation, Validation } from "./compiled.ts";
 
 /**
@@ -33,12 +35,13 @@ export interface Findings {
 }
 
 /** Evaluates all validations of a policy for one object and one parameter. */
-export function evaluatePolicy(
+export async function evaluatePolicy(
   policy: CompiledValidation,
   activation: Record<string, unknown>,
-): Findings {
+  pace: Pace,
+): Promise<Findings> {
   try {
-    return findingsOf(policy, activation, { left: MAX_POLICY_COST });
+    return await findingsOf(policy, activation, createBudget(MAX_POLICY_COST), pace);
   } catch (error) {
     if (!(error instanceof CostBudgetError)) throw error;
     return {
@@ -58,7 +61,7 @@ export function evaluatePatch(
   activation: Record<string, unknown>,
 ): Value {
   if ("error" in patch) throw new Error(patch.error);
-  const budget: Budget = { left: MAX_POLICY_COST };
+  const budget = createBudget(MAX_POLICY_COST);
   try {
     return run(patch, withVariables(policy, activation, budget), budget);
   } catch (error) {
@@ -76,17 +79,24 @@ class CostBudgetError extends Error {
   }
 }
 
-function findingsOf(
+async function findingsOf(
   policy: CompiledValidation,
   activation: Record<string, unknown>,
   budget: Budget,
-): Findings {
+  pace: Pace,
+): Promise<Findings> {
   const bindings = withVariables(policy, activation, budget);
-  const failures = policy.validations
-    .map((validation, index) => validate(validation, index, bindings, budget))
-    .filter((failure) => failure !== undefined);
+
+  const failures: Failure[] = [];
+  for (const [index, validation] of policy.validations.entries()) {
+    await pace();
+    const failure = validate(validation, index, bindings, budget);
+    if (failure) failures.push(failure);
+  }
+
   const annotations: Findings["annotations"] = [];
   for (const { key, value } of policy.auditAnnotations) {
+    await pace();
     try {
       const found = run(value, bindings, budget);
       if (typeof found === "string" && found.trim() !== "")

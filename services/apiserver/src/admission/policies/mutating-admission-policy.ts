@@ -4,6 +4,7 @@ import {
   type MutatingAdmissionPolicy,
   type MutatingAdmissionPolicyBinding,
 } from "@flotilla/api";
+import { pacer } from "../../request/pacer.ts";
 import { cachedObjects } from "../../storage/cached.ts";
 import { mutateInVersion } from "../matching/change.ts";
 import { isExemptFromPolicies } from "../matching/rules.ts";
@@ -29,7 +30,8 @@ export function mutatingAdmissionPolicies(deps: PolicyDeps): AdmissionPlugin {
       const bindings = cachedObjects(deps.store, "mutatingadmissionpolicybindings", "");
       if (bindings.length === 0 || isExemptFromPolicies(attributes)) return;
       const policies = cachedObjects(deps.store, "mutatingadmissionpolicies", "");
-      return mutateAll(deps, { policies, bindings, compile }, { attributes, object, old });
+      const request = { attributes, object, old, pace: pacer(deps.clock) };
+      return mutateAll(deps, { policies, bindings, compile }, request);
     },
   };
 }
@@ -55,6 +57,7 @@ async function mutateAll(
   const problems: Problem[] = [];
   let isPatched = false;
   for (const application of applications) {
+    await request.pace();
     const { policy, binding } = application;
     const { found, applied } = await mutate(deps, application, request, reinvocation);
     isPatched ||= applied > 0;
@@ -126,6 +129,7 @@ async function mutate(
   const problems: Problem[] = [];
   let changed = false;
   for (const mutation of compiled.mutations) {
+    await request.pace();
     try {
       changed = (await applyMutation(deps, application, mutation, request)) || changed;
     } catch (error) {

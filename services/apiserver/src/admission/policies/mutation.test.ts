@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { builtinDefinitions, type KubeObject, type MutatingAdmissionPolicy } from "@flotilla/api";
+import { FakeClock } from "@flotilla/testing";
 import type { Authorizer } from "../../authz/authorizer.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { createAdmission } from "../admission.ts";
@@ -49,6 +50,7 @@ function fixture(
   }
   store.seed("namespaces", { metadata: { name: "ns", labels: { team: "blue" } } });
   return mutatingAdmissionPolicies({
+    clock: new FakeClock(),
     store: store as unknown as EtcdStore,
     definitions: builtinDefinitions(),
     authorizer,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { builtinDefinitions, type ValidatingAdmissionPolicy } from "@flotilla/api";
+import { FakeClock } from "@flotilla/testing";
 import type { Authorizer } from "../../authz/authorizer.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { admit, MemoryStore, type What } from "../testing/fixture.ts";
@@ -36,6 +37,7 @@ function fixture(spec: Spec, binding: object = {}, store = new MemoryStore()) {
   });
   store.seed("namespaces", { metadata: { name: "ns", labels: { env: "prod" } } });
   return validatingAdmissionPolicies({
+    clock: new FakeClock(),
     store: store as unknown as EtcdStore,
     definitions: builtinDefinitions(),
     authorizer,
@@ -295,4 +297,17 @@ test("an expression sees the options of a deletion", async () => {
     admit(plugin, { ...DEPLOYMENTS, operation: "DELETE", deleteOptions }, undefined, deployment(1));
   assert.equal(await remove({}), "");
   assert.match(await remove({ gracePeriodSeconds: 0 }), /failed expression/);
+});
+
+test("regular expressions have a lower limit than in the validation of an object", async () => {
+  // Compiling each pattern takes about 50,000 steps.
+  const compiling = (count: number) => ({
+    name: "patterns",
+    expression: `lists.range(${count}).all(i, !''.matches(string(i) + '.{1000}'))`,
+  });
+  const run = (spec: Spec) => admit(fixture(spec), DEPLOYMENTS, deployment(1));
+
+  assert.equal(await run({ validations: [compiling(50)] }), "");
+  assert.match(await run({ validations: [compiling(70)] }), /cost limit exceeded/);
+  assert.match(await run({ ...SMALL, matchConditions: [compiling(70)] }), /cost limit exceeded/);
 });

@@ -6,6 +6,7 @@ import {
   type ValidatingAdmissionPolicyBinding,
 } from "@flotilla/api";
 import { forbidden } from "../../request/errors.ts";
+import { pacer } from "../../request/pacer.ts";
 import { cachedObjects } from "../../storage/cached.ts";
 import { isExemptFromPolicies } from "../matching/rules.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
@@ -42,7 +43,8 @@ export function validatingAdmissionPolicies(deps: PolicyDeps): AdmissionPlugin {
       const bindings = cachedObjects(deps.store, "validatingadmissionpolicybindings", "");
       if (bindings.length === 0 || isExemptFromPolicies(attributes)) return;
       const policies = cachedObjects(deps.store, "validatingadmissionpolicies", "");
-      return validateAll(deps, { policies, bindings, compile }, { attributes, object, old });
+      const request = { attributes, object, old, pace: pacer(deps.clock) };
+      return validateAll(deps, { policies, bindings, compile }, request);
     },
   };
 }
@@ -61,6 +63,7 @@ async function validateAll(
   const decisions: Decision[] = [];
   const collected: AuditAnnotations = new Map();
   for (const application of await listApplications(deps, configured, request)) {
+    await request.pace();
     const { policy, binding } = application;
     const counted = (await failuresOf(deps, application, request, collected)).filter(
       ({ errored }) => !errored || policy.spec?.failurePolicy !== "Ignore",
@@ -108,7 +111,7 @@ async function failuresOf(
   const verdict = compiled.conditions.check(() => names);
   if (verdict === "no match") return [];
   if (verdict !== "match") return [errored(verdict.error)];
-  const { failures, annotations } = evaluatePolicy(compiled, names);
+  const { failures, annotations } = await evaluatePolicy(compiled, names, request.pace);
   for (const { key, value } of annotations) {
     const name = `${policy.metadata.name}/${key}`;
     collected.set(name, (collected.get(name) ?? new Set<string>()).add(value));

@@ -5,6 +5,7 @@ import {
   type ResourceDefinition,
   withNulls,
 } from "@flotilla/api";
+import { pacer } from "../../request/pacer.ts";
 import { mutateInVersion } from "../matching/change.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 import { MutationRounds } from "../reinvocation.ts";
@@ -28,7 +29,10 @@ export function mutatingWebhooks(deps: WebhookDeps): AdmissionPlugin {
     async validate(attributes, object, old) {
       // `mutate` doesn't run for deletions, but mutating webhooks are called for them, too.
       if (attributes.operation !== "DELETE") return;
+
+      const pace = pacer(deps.clock);
       for (const [index, hook] of hooks.list().entries()) {
+        await pace();
         const subject = { attributes, object, old };
         const selection = await selects(deps, hook, subject);
         if (selection) await mutateBy(deps, { type: "admit", hook, index }, selection, subject);
@@ -46,7 +50,10 @@ async function mutateAll(
 ): Promise<void> {
   const reinvocation = (attributes.rounds ?? new MutationRounds()).of("MutatingAdmissionWebhook");
   reinvocation.begin(object);
+
+  const pace = pacer(deps.clock);
   for (const [index, hook] of hooks.entries()) {
+    await pace();
     if (!reinvocation.isDue(hook.id)) continue;
     const subject = { attributes, object, old };
     const selection = await selects(deps, hook, subject);

@@ -1,4 +1,4 @@
-import { zip } from "@flotilla/base";
+import { pacer } from "../../request/pacer.ts";
 import type { AdmissionPlugin } from "../plugin.ts";
 import { callWebhook, excludeFromSli, type WebhookDeps } from "./call.ts";
 import { type Hook, Hooks, type Selection, type Subject, selects } from "./hooks.ts";
@@ -13,23 +13,21 @@ export function validatingWebhooks(deps: WebhookDeps): AdmissionPlugin {
     name: "ValidatingAdmissionWebhook",
     validate(attributes, object, old) {
       const all = hooks.list();
-      if (all.length === 0) return;
-      const subject = { attributes, object, old };
-      const selecting = all.map((hook) => selects(deps, hook, subject));
-      return selecting.some(Boolean) ? callAll(deps, all, selecting, subject) : undefined;
+      return all.length === 0 ? undefined : callAll(deps, all, { attributes, object, old });
     },
   };
 }
 
-async function callAll(
-  deps: WebhookDeps,
-  hooks: readonly Hook[],
-  selecting: (Promise<Selection | undefined> | undefined)[],
-  subject: Subject,
-): Promise<void> {
-  const called = zip(hooks, await Promise.all(selecting)).flatMap(([hook, selection]) =>
-    selection ? [{ hook, selection }] : [],
-  );
+async function callAll(deps: WebhookDeps, hooks: readonly Hook[], subject: Subject): Promise<void> {
+  const pace = pacer(deps.clock);
+  const called: { hook: Hook; selection: Selection }[] = [];
+  for (const hook of hooks) {
+    await pace();
+    const selection = await selects(deps, hook, subject);
+    if (selection) called.push({ hook, selection });
+  }
+  if (called.length === 0) return;
+
   const callAll = () =>
     called.map(({ hook, selection }, index) =>
       callWebhook(deps, { type: "validating", hook, index }, selection, subject),

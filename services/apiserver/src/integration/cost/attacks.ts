@@ -81,6 +81,30 @@ const rule = (expression: string, text = ""): Request[] =>
     },
   });
 
+/** The expression is evaluated once per binding, for a ConfigMap with the text in `data.a`. */
+function policy(expression: string, text: string, bindings = 1): Request[] {
+  const group = "/apis/admissionregistration.k8s.io/v1";
+  const resourceRules = [
+    { operations: ["*"], apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"] },
+  ];
+
+  return [
+    post(`${group}/validatingadmissionpolicies`, {
+      metadata,
+      spec: { matchConstraints: { resourceRules }, validations: [{ expression }] },
+    }),
+    ...times(bindings, (i) =>
+      post(`${group}/validatingadmissionpolicybindings`, {
+        metadata: { name: `b${i}` },
+        spec: { policyName: metadata.name, validationActions: ["Deny"] },
+      }),
+    ),
+    post(CONFIG_MAPS, { metadata, data: { a: text } }),
+  ];
+}
+
+const bits = (size: number): string => times(size / 12, (i) => i.toString(2)).join("");
+
 const doubled = `[[1]]${".map(x, [x, x])".repeat(28)}`;
 
 const ATTACKS: Record<string, Build> = {
@@ -275,12 +299,12 @@ const ATTACKS: Record<string, Build> = {
       },
     });
   },
-  "CRD: a text that keeps many states of a pattern alive": (size) => {
-    const text = times(size / 12, (i) => i.toString(2)).join("");
-    return crd({
-      properties: { a: { type: "string", pattern: "1[01]{1000}[xy]", default: text } },
-    });
-  },
+  "policy: a text that keeps many states of a pattern alive": (size) =>
+    policy("object.data.a.matches('1[01]{1000}[xy]')", bits(size / 4)),
+  "policy: many bindings": (size) =>
+    policy("object.data.a.matches('1[01]{30}[xy]')", bits(16_000), Math.ceil(size / 32_000)),
+  "CRD: a text that keeps many states of a pattern alive": (size) =>
+    crd({ properties: { a: { type: "string", pattern: "1[01]{1000}[xy]", default: bits(size) } } }),
   "CRD: many patterns that read one long text": (size) => {
     const allOf = times(size / 40, () => ({ pattern: "^x*$" }));
     return crd({ properties: { a: { type: "string", allOf, default: pump("x", size / 2) } } });

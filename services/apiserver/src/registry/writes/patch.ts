@@ -14,11 +14,11 @@ import {
 import { beforeFirst } from "@flotilla/base";
 import type { Call } from "../../request/call.ts";
 import { conflict, methodNotAllowed } from "../../request/errors.ts";
+import { pacer } from "../../request/pacer.ts";
 import type { Reply } from "../../request/reply.ts";
 import { getCache, getStorageKey } from "../../storage/keys.ts";
 import type { ServerContext } from "../context.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
-import { pacer } from "../pacer.ts";
 import { createInstead } from "./create.ts";
 import { modify } from "./update.ts";
 import { upsert } from "./upsert.ts";

@@ -26,6 +26,7 @@ import {
   MODIFIED,
   methodNotAllowed,
 } from "../../request/errors.ts";
+import { pacer } from "../../request/pacer.ts";
 import { entryReply, type Reply } from "../../request/reply.ts";
 import type { RequestInfo } from "../../request/request-info.ts";
 import type { Attempt } from "../../storage/compare-and-swap.ts";
@@ -35,7 +36,6 @@ import { formatKey, getStorageKey } from "../../storage/keys.ts";
 import { toServedEntry } from "../../storage/views.ts";
 import { type ServerContext, writeContext } from "../context.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
-import { pacer } from "../pacer.ts";
 import { compareAndSwap } from "./compare-and-swap.ts";
 import { checkVersion, createInstead, getDecodeOptions } from "./create.ts";
 import { dedupOwners } from "./owners.ts";

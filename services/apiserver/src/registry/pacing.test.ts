@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { pacer } from "./pacer.ts";
+import { pacer } from "../request/pacer.ts";
 import { apiFixture } from "./testing/api.ts";
 
 /** Returns whether a dry run yielded to the event loop before its response. */
