@@ -144,8 +144,24 @@ export function testPattern(compiled: RE2JS, text: string): boolean {
  * Counted repetitions are unrolled, so the seven characters `a{1000}` are a thousand instructions.
  */
 const MAX_INSTRUCTIONS = 30_000;
-/** An escape, a character class, a counted repetition, or any other character. */
-const PATTERN_PARTS = /\\.|\[\^?\]?(?:\\.|[^\]\\])*\]?|\{(\d{1,4})(?:,(\d{0,4}))?\}|./gs;
+
+// These must split a pattern where RE2 does, or a bracket could hide the rest from the estimate.
+const CHARACTER = String.raw`(?:\\x\{\w*\}|\\x\w\w|\\[0-7]{1,3}|\\.|.)`;
+const NAMED_CLASS = String.raw`\[:\^?[a-z]+:\]|\\[pP](?:\{\^?\w*\}|.)|\\[dswDSW]`;
+const CLASS_ITEM = String.raw`(?:${NAMED_CLASS}|${CHARACTER}(?:-(?!\])${CHARACTER})?)`;
+const COUNT = String.raw`0|[1-9]\d{0,3}`;
+const PATTERN_PARTS = new RegExp(
+  [
+    // A repetition after one of these applies to the operand before it.
+    String.raw`(?<suffix>[*+?]|\(\?[a-zA-Z-]*\)|\\Q\\E)`,
+    String.raw`\\Q(?<quoted>.*?)(?:\\E|$)`,
+    String.raw`\[\^?${CLASS_ITEM}(?:(?!\])${CLASS_ITEM})*\]?`,
+    String.raw`\{(?<min>${COUNT})(?:,(?<max>${COUNT})?)?\}`,
+    CHARACTER,
+  ].join("|"),
+  "gsu",
+);
+
 /** The upper end of a range of non-ASCII characters. */
 const RANGE_ENDS = /-(?:\\x\{([0-9a-fA-F]+)\}|(\P{ASCII}))/gu;
 const LAST_CASED_CHARACTER = 0x1e943;
@@ -174,13 +190,23 @@ export function checkProgramSize(pattern: string): number {
   const groupStarts: number[] = [];
   let size = parsingCost(pattern);
   let lastPart = 0;
-  for (const [part, min, max] of pattern.matchAll(PATTERN_PARTS)) {
-    if (part === "(") groupStarts.push(size);
-    else if (part === ")") lastPart = size - (groupStarts.pop() ?? 0);
-    else if (min === undefined) {
+
+  for (const { 0: part, groups = {} } of pattern.matchAll(PATTERN_PARTS)) {
+    const { suffix, quoted, min, max } = groups;
+    if (part === "(") {
+      groupStarts.push(size);
+    } else if (part === ")") {
+      size++; // even an empty group has instructions
+      lastPart = size - (groupStarts.pop() ?? 0);
+    } else if (suffix || min) {
+      const added = suffix ? 1 : lastPart * Math.max(Number(max ?? min) - 1, 0);
+      size += added;
+      lastPart += added;
+    } else {
+      size += quoted?.length ?? 1;
       lastPart = 1;
-      size++;
-    } else size += lastPart * Math.max(Number(max || min) - 1, 0);
+    }
+
     if (size > MAX_INSTRUCTIONS) throw tooLarge();
   }
   return size;
