@@ -55,3 +55,17 @@ test("a malformed part is omitted, and the later ones are served", async () => {
   assert.deepEqual(document, await buildSwagger(kinds, [healthy], deps));
   assert.ok(Buffer.from(encodeSwagger(document)).includes("Good"));
 });
+
+test("an extension server can't describe a kind of another group under a new name", async () => {
+  const claim = (kinds: object) => ({ "x-kubernetes-group-version-kind": kinds });
+  const foreign = { group: "", version: "v1", kind: "ConfigMap" };
+  const own = { group: "a.example.com", version: "v1", kind: "Widget" };
+  const json = {
+    paths: { [WIDGETS]: { get: claim(own), patch: claim(foreign) } },
+    definitions: { Widget: claim([own, foreign]) },
+  };
+
+  const { paths, definitions } = await buildSwagger(kinds, [remote(json)], deps);
+  assert.deepEqual(paths[WIDGETS], { get: claim(own), patch: {} });
+  assert.deepEqual(definitions["Widget"], claim([own]));
+});

@@ -32,6 +32,7 @@ export interface RemoteSwagger {
 
 const DEFINITION_PREFIX = "#/definitions/";
 const PARAMETER_PREFIX = "#/parameters/";
+const KIND_EXTENSION = "x-kubernetes-group-version-kind";
 const TYPES = new Set<unknown>([
   undefined,
   "",
@@ -138,9 +139,29 @@ function readRemotePart({ group, version, json }: RemoteSwagger): Part {
     if (!path.startsWith(`/apis/${group}/${version}/`)) continue;
     ownPaths[path] = inline(
       Object.fromEntries(
-        Object.entries(item).map(([method, operation]) => [method, inline(operation)]),
+        Object.entries(item).map(([method, operation]) => [
+          method,
+          omitForeignKinds(inline(operation), group),
+        ]),
       ),
     );
   }
-  return { paths: ownPaths, definitions };
+
+  const ownDefinitions = Object.fromEntries(
+    Object.entries(definitions).map(([name, schema]) => [name, omitForeignKinds(schema, group)]),
+  );
+  return { paths: ownPaths, definitions: ownDefinitions };
+}
+
+/**
+ * Removes the kinds of other groups that a definition or an operation claims to describe. Clients
+ * find a kind's schema by this claim, not by its name.
+ */
+function omitForeignKinds<T>(owner: T, group: string): T {
+  if (!isObject(owner)) return owner;
+
+  const { [KIND_EXTENSION]: kinds, ...rest } = owner;
+  const isOwn = (kind: unknown) => isObject(kind) && kind["group"] === group;
+  if (Array.isArray(kinds)) return { ...owner, [KIND_EXTENSION]: kinds.filter(isOwn) };
+  return isOwn(kinds) ? owner : (rest as T);
 }
