@@ -69,3 +69,18 @@ test("an extension server can't describe a kind of another group under a new nam
   assert.deepEqual(paths[WIDGETS], { get: claim(own), patch: {} });
   assert.deepEqual(definitions["Widget"], claim([own]));
 });
+
+test("an extension server in a built-in group can't describe the built-in version", async () => {
+  const claim = (...versions: string[]) => ({
+    "x-kubernetes-group-version-kind": versions.map((version) => ({
+      group: "apps",
+      version,
+      kind: "Deployment",
+    })),
+  });
+  const local = [builtinDefinitions().get("apps", "v1", "deployments")];
+  const json = { definitions: { Other: claim("v1", "v8", "v9") } };
+
+  const { definitions } = await buildSwagger(local, [{ group: "apps", version: "v9", json }], deps);
+  assert.deepEqual(definitions["Other"], claim("v8", "v9"));
+});

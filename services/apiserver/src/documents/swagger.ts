@@ -67,7 +67,7 @@ export async function buildSwagger(
     if (kind.custom)
       await add(`${kind.resource}.${kind.version}.${kind.group}`, () => openApiV2([kind]));
   for (const remote of remotes)
-    await add(`${remote.version}.${remote.group}`, () => readRemotePart(remote));
+    await add(`${remote.version}.${remote.group}`, () => readRemotePart(remote, kinds));
   return document;
 }
 
@@ -111,7 +111,10 @@ function checkSchema(schema: unknown, isDefined: (name: string) => boolean): voi
 }
 
 /** Returns the server's definitions, and the paths of its own group and version. */
-function readRemotePart({ group, version, json }: RemoteSwagger): Part {
+function readRemotePart(
+  { group, version, json }: RemoteSwagger,
+  localKinds: readonly ResourceDefinition[],
+): Part {
   const {
     paths = {},
     definitions = {},
@@ -134,6 +137,13 @@ function readRemotePart({ group, version, json }: RemoteSwagger): Part {
       ? { ...owner, parameters: owner["parameters"].map(resolve) }
       : owner;
 
+  // One document may describe several versions of the group, but others may be served locally.
+  const localVersions = new Set<unknown>(
+    localKinds.filter((kind) => kind.group === group).map((kind) => kind.version),
+  );
+  const isOwn = (kind: unknown) =>
+    isObject(kind) && kind["group"] === group && !localVersions.has(kind["version"]);
+
   const ownPaths: Part["paths"] = {};
   for (const [path, item] of Object.entries(paths)) {
     if (!path.startsWith(`/apis/${group}/${version}/`)) continue;
@@ -141,27 +151,26 @@ function readRemotePart({ group, version, json }: RemoteSwagger): Part {
       Object.fromEntries(
         Object.entries(item).map(([method, operation]) => [
           method,
-          omitForeignKinds(inline(operation), group),
+          omitForeignKinds(inline(operation), isOwn),
         ]),
       ),
     );
   }
 
   const ownDefinitions = Object.fromEntries(
-    Object.entries(definitions).map(([name, schema]) => [name, omitForeignKinds(schema, group)]),
+    Object.entries(definitions).map(([name, schema]) => [name, omitForeignKinds(schema, isOwn)]),
   );
   return { paths: ownPaths, definitions: ownDefinitions };
 }
 
 /**
- * Removes the kinds of other groups that a definition or an operation claims to describe. Clients
+ * Removes the kinds of other servers that a definition or an operation claims to describe. Clients
  * find a kind's schema by this claim, not by its name.
  */
-function omitForeignKinds<T>(owner: T, group: string): T {
+function omitForeignKinds<T>(owner: T, isOwn: (kind: unknown) => boolean): T {
   if (!isObject(owner)) return owner;
 
   const { [KIND_EXTENSION]: kinds, ...rest } = owner;
-  const isOwn = (kind: unknown) => isObject(kind) && kind["group"] === group;
   if (Array.isArray(kinds)) return { ...owner, [KIND_EXTENSION]: kinds.filter(isOwn) };
   return isOwn(kinds) ? owner : (rest as T);
 }
