@@ -13,6 +13,7 @@ import { readdir, rename, rm } from "node:fs/promises";
 import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
+import { createGzip } from "node:zlib";
 import { type Clock, hasErrorCode, type Logger, silentLogger } from "@flotilla/base";
 
 export interface LogFileOptions {
@@ -193,7 +194,6 @@ export class LogFile {
 }
 
 async function compressed(path: string): Promise<void> {
-  const { createGzip } = await import("node:zlib");
   await pipeline(
     createReadStream(path),
     createGzip(),

@@ -1,6 +1,7 @@
 import { type Clock, jitter, type Random, sleep } from "@flotilla/base";
 import type { ClientConfig } from "@flotilla/client/kubeconfig.ts";
 import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
+import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { Sink } from "./backend.ts";
 import type { AuditEvent } from "./event.ts";
 
@@ -34,7 +35,7 @@ export class WebhookSink implements Sink {
   private readonly closing = new AbortController();
   private readonly abortRequests = new AbortController();
   private readonly posting = new Set<Promise<void>>();
-  private http: Promise<HttpTransport> | undefined;
+  private http: HttpTransport | undefined;
 
   constructor(
     deps: { clock: Clock; random: Random },
@@ -68,7 +69,7 @@ export class WebhookSink implements Sink {
       sleep(this.clock, MAX_CLOSE_MS, this.abortRequests.signal),
     ]);
     this.abortRequests.abort();
-    (await this.http)?.close();
+    this.http?.close();
   }
 
   private async postWithRetry(body: Buffer): Promise<void> {
@@ -86,17 +87,13 @@ export class WebhookSink implements Sink {
 
   private async post(body: Buffer): Promise<void> {
     const { server, tls, token } = this.target;
-    // The HTTP client is only loaded when it is needed, since most servers have no webhook.
-    this.http ??= import("@flotilla/client/rest/node-http.ts").then(({ createNodeHttp }) =>
-      createNodeHttp(server, tls),
-    );
+    this.http ??= createNodeHttp(server, tls);
     const bearer = token();
     const headers = {
       "content-type": "application/json",
       ...(bearer === undefined ? {} : { authorization: `Bearer ${bearer}` }),
     };
-    const http = await this.http;
-    const { status, body: responseBody } = await http.request({
+    const { status, body: responseBody } = await this.http.request({
       method: "POST",
       path: "",
       headers,

@@ -87,15 +87,17 @@ test("an object with an extreme value in any field can be listed in every format
           ["protobuf", "object"],
         ] as const) {
           if (media === "protobuf" && !hasProtobuf(list)) continue;
-          await render(list, {
-            format: { media, as, version: "v1" },
-            includeObject: "Object",
-            nowMs: 0,
-          }).catch((error) =>
+          try {
+            render(list, {
+              format: { media, as, version: "v1" },
+              includeObject: "Object",
+              nowMs: 0,
+            });
+          } catch (error) {
             failures.push(
               `${definition.kind} ${path.join(".")}=${JSON.stringify(value)} as ${media} ${as}: ${error}`,
-            ),
-          );
+            );
+          }
         }
       }
     }

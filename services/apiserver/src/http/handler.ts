@@ -157,7 +157,7 @@ export class HttpHandler {
           nowMs: call.nowMs,
         };
 
-        const { contentType, body } = await render(reply, options);
+        const { contentType, body } = render(reply, options);
         return send(
           request,
           response,

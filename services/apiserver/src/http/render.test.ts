@@ -14,13 +14,13 @@ const a = entry({ kind: "ConfigMap", apiVersion: "v1", metadata: { name: "a" }, 
 /** Another etcd client wrote this one, with a different field order. */
 const b = entry({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "b" } });
 
-async function listed(
+function listed(
   definition: ResourceDefinition,
   entries: Entry[],
   format: Partial<Format> = {},
-): Promise<string> {
+): string {
   const options = { format: { ...JSON_FORMAT, ...format }, includeObject: null, nowMs: 0 };
-  const { body } = await render(
+  const { body } = render(
     { type: "list", definition, entries, metadata: { resourceVersion: "7" } },
     options,
   );
@@ -30,22 +30,22 @@ async function listed(
 const LIST =
   '{"kind":"ConfigMapList","apiVersion":"v1","metadata":{"resourceVersion":"7"},"items":';
 
-test("the items of a list don't name their kind, as in upstream", async () => {
-  assert.equal(await listed(configMaps, []), `${LIST}[]}`);
+test("the items of a list don't name their kind, as in upstream", () => {
+  assert.equal(listed(configMaps, []), `${LIST}[]}`);
   assert.equal(
-    await listed(configMaps, [a, b]),
+    listed(configMaps, [a, b]),
     `${LIST}[{"metadata":{"name":"a"},"data":{"k":"v"}},{"metadata":{"name":"b"}}]}`,
   );
-  assert.doesNotMatch(await listed(configMaps, [a, b], { media: "yaml" }), /kind: ConfigMap\n/);
+  assert.doesNotMatch(listed(configMaps, [a, b], { media: "yaml" }), /kind: ConfigMap\n/);
 });
 
-test("custom resources and partial objects do name it", async () => {
+test("custom resources and partial objects do name it", () => {
   const custom = { ...configMaps, custom: {} as NonNullable<ResourceDefinition["custom"]> };
   const list = LIST.replace('"metadata":{', '"metadata":{"continue":"",');
-  assert.equal(await listed(custom, [a, b]), `${list}[${a.json},${b.json}]}`);
-  assert.match(await listed(custom, [a], { media: "yaml" }), /kind: ConfigMap\n/);
+  assert.equal(listed(custom, [a, b]), `${list}[${a.json},${b.json}]}`);
+  assert.match(listed(custom, [a], { media: "yaml" }), /kind: ConfigMap\n/);
   assert.match(
-    await listed(configMaps, [a], { as: "metadata" }),
+    listed(configMaps, [a], { as: "metadata" }),
     /"items":\[\{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io\/v1"/,
   );
 });

@@ -34,15 +34,15 @@ const NEWLINE = Buffer.from("\n");
 const LIST_END = Buffer.from("]}\n");
 
 /** Formats an object or a list as JSON, YAML or protobuf, whichever was negotiated. */
-export async function render(
+export function render(
   reply: Extract<Reply, { type: "object" | "list" }>,
   options: RenderOptions,
-): Promise<Rendered> {
+): Rendered {
   const { format } = options;
   if (format.media === "yaml")
     return {
       contentType: "application/yaml",
-      body: Buffer.from(await yamlText(objectOf(reply, options))),
+      body: Buffer.from(yamlText(objectOf(reply, options))),
     };
   if (format.media === "protobuf")
     return { contentType: PROTOBUF_MEDIA_TYPE, body: renderProtobuf(objectOf(reply, options)) };

@@ -3,11 +3,11 @@ import { test } from "node:test";
 import { readYaml } from "@flotilla/api/decode/yaml-text.ts";
 import { yamlText } from "./yaml.ts";
 
-test("a small response has quotes only where they are needed", async () => {
-  assert.equal(await yamlText({ b: ["yes", "x"], a: 1 }), 'a: 1\nb:\n- "yes"\n- x\n');
+test("a small response has quotes only where they are needed", () => {
+  assert.equal(yamlText({ b: ["yes", "x"], a: 1 }), 'a: 1\nb:\n- "yes"\n- x\n');
 });
 
-test("a large response reads back the same", async () => {
+test("a large response reads back the same", () => {
   let deep: unknown = [1, { a: "b" }];
   for (let level = 0; level < 30; level++) deep = { a: [deep] };
   const strings = ["yes", "010", "a: b\n", "\x85\u2028\x7f", ""];
@@ -17,5 +17,5 @@ test("a large response reads back the same", async () => {
     deep,
     ["k".repeat(2_000)]: { "<<": [[], {}, [[null, 2n ** 62n]]] },
   };
-  assert.deepEqual(readYaml(await yamlText(object), true), { tree: object, duplicates: [] });
+  assert.deepEqual(readYaml(yamlText(object), true), { tree: object, duplicates: [] });
 });

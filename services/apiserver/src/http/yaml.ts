@@ -1,4 +1,5 @@
 /** Writes responses as YAML. */
+import { stringify } from "yaml";
 
 /**
  * The `yaml` package chooses the most readable style for each string, but needs seconds for a
@@ -15,9 +16,9 @@ const MAX_BLOCK_DEPTH = 32;
 /** YAML allows longer keys only after a question mark. */
 const MAX_SIMPLE_KEY_CHARS = 1_000;
 
-export async function yamlText(object: object): Promise<string> {
+export function yamlText(object: object): string {
   if (weightOf(object, 1) > MAX_READABLE_WEIGHT) return `${quotedYaml(object, "", 0)}\n`;
-  const { stringify } = await import("yaml");
+
   // Go's YAML library sorts keys, and quotes strings that YAML 1.1 would read as another type, such
   // as "yes".
   return stringify(object, { sortMapEntries: true, indentSeq: false, version: "1.1" });
