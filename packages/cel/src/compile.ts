@@ -7,7 +7,7 @@ import { spendTime } from "@flotilla/api/custom/time-slice.ts";
 import type { Node } from "./ast.ts";
 import { Compiler, type MessageTypes, type Run, type Variable } from "./compiler.ts";
 import { estimateCost } from "./cost/estimate.ts";
-import { CompileError, CostError } from "./errors.ts";
+import { CompileError, WorkLimitError } from "./errors.ts";
 import { type Budget, Evaluation, MAX_CALL_COST } from "./evaluation.ts";
 import type { Library, Overload } from "./functions.ts";
 import { fromJson } from "./json.ts";
@@ -137,7 +137,8 @@ function programOf(
       } catch (error) {
         // The expression's own depth is limited, but deeply nested data can still exhaust the
         // stack.
-        if (error instanceof RangeError) throw new CostError({ cause: error });
+        if (error instanceof RangeError)
+          throw new WorkLimitError("a value is too large or too deep", { cause: error });
         throw error;
       } finally {
         if (budget) budget.left -= evaluation.spent;

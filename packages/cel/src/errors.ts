@@ -40,8 +40,20 @@ export class EvaluationError extends Error {
 export class CostError extends Error {
   override name = "CostError";
 
-  constructor(options?: ErrorOptions) {
-    super("operation cancelled: actual cost limit exceeded", options);
+  constructor(reason = "actual cost limit exceeded", options?: ErrorOptions) {
+    super(`operation cancelled: ${reason}`, options);
+  }
+}
+
+/**
+ * A limit that upstream doesn't have is exceeded. Upstream may compute any result for the same
+ * expression, so callers must not treat this as an error that their user has chosen to ignore.
+ */
+export class WorkLimitError extends CostError {
+  override name = "WorkLimitError";
+
+  constructor(detail: string, options?: ErrorOptions) {
+    super(`Flotilla's own cost limit exceeded: ${detail}`, options);
   }
 }
 

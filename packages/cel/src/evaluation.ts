@@ -1,7 +1,7 @@
 /** The state of one evaluation: its variables and its budget. */
 import { RegexBudget } from "@flotilla/api/custom/regex.ts";
 import { spendTime } from "@flotilla/api/custom/time-slice.ts";
-import { CostError } from "./errors.ts";
+import { CostError, WorkLimitError } from "./errors.ts";
 import type { Value } from "./values.ts";
 
 /** Upstream's cost limit for one expression (apiservercel.PerCallLimit). */
@@ -72,14 +72,14 @@ export class Evaluation {
   /**
    * Counts work that isn't part of the cost, so that costs stay those of upstream. Call it before
    * doing the work.
-   * @throws CostError if there was too much
+   * @throws WorkLimitError if there was too much
    */
   work(chars: number): void {
     spendTime(chars * CHAR_MICROSECONDS);
     this.workChars += chars;
     this.shared.workChars = (this.shared.workChars ?? 0) + chars;
     if (this.workChars > MAX_WORK_CHARS || this.shared.workChars > MAX_SHARED_WORK_CHARS)
-      throw new CostError();
+      throw new WorkLimitError("too much data is read or built");
   }
 
   /** Counts the visit of list items or map entries as work. */

@@ -2,23 +2,26 @@
 import {
   compilePattern,
   RegexBudgetError,
+  RegexSizeError,
   testPattern,
   withRegexBudget,
 } from "@flotilla/api/custom/regex.ts";
 import { findFrom } from "@flotilla/api/custom/regex-search.ts";
-import { CostError, EvaluationError } from "./errors.ts";
+import { EvaluationError, WorkLimitError } from "./errors.ts";
 import type { Evaluation } from "./evaluation.ts";
 
 const MAX_PATTERN_CHARS = 10_000;
 
-/** @throws EvaluationError with the message of Go's regexp; RegexBudgetError */
+const isLimitError = (error: unknown): error is Error =>
+  error instanceof RegexBudgetError || error instanceof RegexSizeError;
+
+/** @throws EvaluationError with the message of Go's regexp; RegexBudgetError; RegexSizeError */
 export function compileRegex(pattern: string): ReturnType<typeof compilePattern> {
-  if (pattern.length > MAX_PATTERN_CHARS)
-    throw new EvaluationError("error parsing regexp: expression too large");
+  if (pattern.length > MAX_PATTERN_CHARS) throw new RegexSizeError();
   try {
     return compilePattern(pattern);
   } catch (error) {
-    throw error instanceof RegexBudgetError
+    throw isLimitError(error)
       ? error
       : new EvaluationError((error as Error).message, { cause: error });
   }
@@ -26,13 +29,13 @@ export function compileRegex(pattern: string): ReturnType<typeof compilePattern>
 
 /**
  * Upstream's costs only depend on the length of a pattern, so its real work is limited separately.
- * @throws CostError
+ * @throws WorkLimitError
  */
 function limited<T>(evaluation: Evaluation, run: () => T): T {
   try {
     return withRegexBudget(evaluation.regexBudget, run);
   } catch (error) {
-    throw error instanceof RegexBudgetError ? new CostError({ cause: error }) : error;
+    throw isLimitError(error) ? new WorkLimitError(error.message, { cause: error }) : error;
   }
 }
 
@@ -56,6 +59,7 @@ export function findAll(
   max: number,
   evaluation: Evaluation,
 ): string[] {
+  chargeRegex(text, pattern, evaluation);
   return limited(evaluation, () => search(text, pattern, max, evaluation));
 }
 

@@ -5,9 +5,12 @@
  */
 import type { RE2JS } from "@bufbuild/re2";
 
+const WORK_PER_POSITION = 35;
+const WORK_PER_THREAD = 5;
+
 export interface SearchOptions {
-  /** Receives the cost of each step, and may throw to abort the search. */
-  meter?: { work(amount: number): void; charge(cost: number): void };
+  /** Receives the work of each step, in characters read, and may throw to abort the search. */
+  meter?: { work(amount: number): void };
   /** The number of the last group whose position is wanted. */
   lastGroup?: number;
 }
@@ -84,7 +87,7 @@ export function findFrom(
       continue;
     }
 
-    meter?.charge(1 + Math.ceil(current.length / 4));
+    meter?.work(WORK_PER_POSITION + WORK_PER_THREAD * current.length);
     threads = [];
     for (const { pc, start, captures } of current) {
       const instruction = program.getInst(pc);

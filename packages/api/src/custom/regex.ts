@@ -22,6 +22,15 @@ export class RegexBudgetError extends Error {
   }
 }
 
+/** Go's regexp has the same message, but a much higher limit. */
+export class RegexSizeError extends Error {
+  override name = "RegexSizeError";
+
+  constructor() {
+    super("error parsing regexp: expression too large");
+  }
+}
+
 /**
  * Tracks the compile and match steps used so far, and the patterns whose compilation has been
  * charged.
@@ -182,11 +191,10 @@ function parsingCost(pattern: string): number {
 
 /**
  * Estimates the size of a pattern's program without compiling it.
- * @throws Error with the message of Go's regexp if it is too large
+ * @throws RegexSizeError
  */
 export function checkProgramSize(pattern: string): number {
-  const tooLarge = () => new Error("error parsing regexp: expression too large");
-  if (pattern.length > MAX_INSTRUCTIONS) throw tooLarge();
+  if (pattern.length > MAX_INSTRUCTIONS) throw new RegexSizeError();
   const groupStarts: number[] = [];
   let size = parsingCost(pattern);
   let lastPart = 0;
@@ -207,7 +215,7 @@ export function checkProgramSize(pattern: string): number {
       lastPart = 1;
     }
 
-    if (size > MAX_INSTRUCTIONS) throw tooLarge();
+    if (size > MAX_INSTRUCTIONS) throw new RegexSizeError();
   }
   return size;
 }

@@ -1,5 +1,5 @@
 import { RegexBudget } from "@flotilla/api/custom/regex.ts";
-import type { Budget } from "@flotilla/cel";
+import { type Budget, WorkLimitError } from "@flotilla/cel";
 
 /**
  * Lower than in validation, because a match can't be interrupted, and admission can't move to the
@@ -11,3 +11,9 @@ const MAX_REGEX_STEPS = 3_000_000;
 export function createBudget(maxCost: number): Budget {
   return { left: maxCost, regex: new RegexBudget(MAX_REGEX_STEPS) };
 }
+
+/**
+ * Returns whether `failurePolicy: Ignore` applies to an error. It doesn't if only Flotilla gives up
+ * on the expression, because upstream would evaluate it, and might deny the request.
+ */
+export const isIgnorable = (error: unknown): boolean => !(error instanceof WorkLimitError);

@@ -21,11 +21,17 @@ test("all conditions must be true; a false one decides even if others fail", () 
     [["object.nope == 1", "false"], "no match"],
     [
       ["object.nope == 1"],
-      { error: "expression 'object.nope == 1' resulted in error: no such key: nope" },
+      {
+        error: "expression 'object.nope == 1' resulted in error: no such key: nope",
+        ignorable: true,
+      },
     ],
     [
       ["object.nope"],
-      { error: "expression 'object.nope' resulted in error: must evaluate to bool but got dyn" },
+      {
+        error: "expression 'object.nope' resulted in error: must evaluate to bool but got dyn",
+        ignorable: true,
+      },
     ],
   ] as const)
     assert.deepEqual(check(...expressions), expected, expressions.join());

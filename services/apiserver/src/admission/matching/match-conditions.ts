@@ -1,14 +1,14 @@
 import { EvaluationError } from "@flotilla/cel";
 import { type Compiled, compileWebhookCondition } from "@flotilla/kube-cel";
 import { aggregate } from "../../request/errors.ts";
-import { createBudget } from "./budget.ts";
+import { createBudget, isIgnorable } from "./budget.ts";
 
 export interface MatchCondition {
   name?: string;
   expression?: string;
 }
 
-export type Verdict = "match" | "no match" | { error: string };
+export type Verdict = "match" | "no match" | { error: string; ignorable: boolean };
 
 /**
  * Maximum cost of all conditions of one webhook or policy together (upstream's
@@ -44,19 +44,19 @@ export class MatchConditions {
     const values = bindings();
     const budget = createBudget(MAX_CONDITIONS_COST);
     const errors: string[] = [];
+    let ignorable = true;
     for (const compiled of this.programs) {
       try {
         if ("error" in compiled) throw new EvaluationError(compiled.error);
         if (compiled.program.evaluate(values, { budget }) === false) return "no match";
       } catch (error) {
         errors.push(describe(compiled, error as Error));
+        ignorable &&= isIgnorable(error);
       }
     }
-    return errors.length > 0 ? { error: aggregate(errors) } : "match";
+    return errors.length > 0 ? { error: aggregate(errors), ignorable } : "match";
   }
 }
 
 const describe = ({ expression }: Compiled, error: Error): string =>
-  error instanceof EvaluationError
-    ? `expression '${expression}' resulted in error: ${error.message}`
-    : `expression '${expression}' resulted in error: ${error.name}: ${error.message}`;
+  `expression '${expression}' resulted in error: ${error.message}`;

@@ -1,7 +1,7 @@
 import { type Budget, CostError, EvaluationError, LazyObject, type Value } from "@flotilla/cel";
 import type { Compiled } from "@flotilla/kube-cel";
 import type { Pace } from "../../request/pacer.ts";
-import { createBudget } from "../matching/budget.ts";
+import { createBudget, isIgnorable } from "../matching/budget.ts";
 import type { CompiledMatch, CompiledValidation, Validation } from "./compiled.ts";
 
 /**
@@ -17,11 +17,8 @@ export interface Failure {
   index: number;
   message: string;
   reason: string | undefined;
-  /**
-   * Whether evaluation failed with an error instead of returning `false`. The failurePolicy then
-   * applies.
-   */
-  errored: boolean;
+  /** Whether this is an error to which `failurePolicy: Ignore` applies. */
+  ignorable: boolean;
   /**
    * Set for errors outside of the validations. They reject the request even if the binding only
    * warns or audits.
@@ -45,7 +42,7 @@ export async function evaluatePolicy(
   } catch (error) {
     if (!(error instanceof CostBudgetError)) throw error;
     return {
-      failures: [{ index: -1, message: error.message, reason: undefined, errored: true }],
+      failures: [{ index: -1, message: error.message, reason: undefined, ignorable: true }],
       annotations: [],
     };
   }
@@ -53,7 +50,7 @@ export async function evaluatePolicy(
 
 /**
  * Evaluates one mutation of a policy. Each mutation has a separate cost budget.
- * @throws Error with upstream's message if the expression fails.
+ * @throws Error with upstream's message if the expression fails, or WorkLimitError.
  */
 export function evaluatePatch(
   policy: CompiledMatch,
@@ -65,7 +62,8 @@ export function evaluatePatch(
   try {
     return run(patch, withVariables(policy, activation, budget), budget);
   } catch (error) {
-    throw error instanceof CostBudgetError ? error : new Error(failed(patch, error));
+    if (error instanceof CostBudgetError || !isIgnorable(error)) throw error;
+    throw new Error(failed(patch, error), { cause: error });
   }
 }
 
@@ -107,7 +105,7 @@ async function findingsOf(
         index: -1,
         message: failed(value, error),
         reason: undefined,
-        errored: true,
+        ignorable: true,
         denies: true,
       });
     }
@@ -151,10 +149,15 @@ function validate(
   const { check, reason } = validation;
   try {
     if (run(check, bindings, budget) === true) return undefined;
-    return { index, message: messageOf(validation, bindings, budget), reason, errored: false };
+    return { index, message: messageOf(validation, bindings, budget), reason, ignorable: false };
   } catch (error) {
     if (error instanceof CostBudgetError) throw error;
-    return { index, message: failed(check, error), reason: undefined, errored: true };
+    return {
+      index,
+      message: failed(check, error),
+      reason: undefined,
+      ignorable: isIgnorable(error),
+    };
   }
 }
 

@@ -6,6 +6,7 @@ import {
 } from "@flotilla/api";
 import { pacer } from "../../request/pacer.ts";
 import { cachedObjects } from "../../storage/cached.ts";
+import { isIgnorable } from "../matching/budget.ts";
 import { mutateInVersion } from "../matching/change.ts";
 import { isExemptFromPolicies } from "../matching/rules.ts";
 import { type AdmissionPlugin, forbiddenError } from "../plugin.ts";
@@ -62,16 +63,13 @@ async function mutateAll(
     const { found, applied } = await mutate(deps, application, request, reinvocation);
     isPatched ||= applied > 0;
 
-    if (policy.spec?.failurePolicy === "Ignore") continue;
     const by = binding
       ? `policy '${policy.metadata.name}' with binding '${binding.metadata.name}'`
       : `policy "${policy.metadata.name}"`;
-    problems.push(
-      ...found.map(({ message, reason }) => ({
-        message: `${by} denied request: ${message}`,
-        reason,
-      })),
-    );
+    for (const problem of found) {
+      if (problem.ignorable && policy.spec?.failurePolicy === "Ignore") continue;
+      problems.push({ ...problem, message: `${by} denied request: ${problem.message}` });
+    }
   }
 
   // As in upstream, any patch causes a second round, even if it changes nothing. So a policy with
@@ -97,6 +95,8 @@ type Applied = Awaited<
 interface Problem {
   message: string;
   reason: "Forbidden" | "Invalid";
+  /** Whether `failurePolicy: Ignore` applies. */
+  ignorable: boolean;
 }
 
 type MutatedRequest = PolicyRequest & { object: KubeObject };
@@ -112,14 +112,20 @@ async function mutate(
   reinvocation: Reinvocation,
 ): Promise<{ found: Problem[]; applied: number }> {
   if ("error" in application)
-    return { found: [{ message: application.error, reason: "Forbidden" }], applied: 0 };
+    return {
+      found: [{ message: application.error, reason: "Forbidden", ignorable: true }],
+      applied: 0,
+    };
 
   const { policy, binding, compiled, param } = application;
   const names = compiled.conditions.empty ? {} : await namesFor(deps, request, application);
   const verdict = compiled.conditions.check(() => names);
   if (verdict === "no match") return { found: [], applied: 0 };
   if (verdict !== "match")
-    return { found: [{ message: verdict.error, reason: "Invalid" }], applied: 0 };
+    return {
+      found: [{ message: verdict.error, reason: "Invalid", ignorable: verdict.ignorable }],
+      applied: 0,
+    };
 
   const id = [policy, binding, param]
     .map((one) => `${one?.metadata.namespace ?? ""}/${one?.metadata.name ?? ""}`)
@@ -134,7 +140,11 @@ async function mutate(
       changed = (await applyMutation(deps, application, mutation, request)) || changed;
     } catch (error) {
       if (error instanceof ApiError) throw error;
-      problems.push({ message: (error as Error).message, reason: "Invalid" });
+      problems.push({
+        message: (error as Error).message,
+        reason: "Invalid",
+        ignorable: isIgnorable(error),
+      });
     }
   }
 

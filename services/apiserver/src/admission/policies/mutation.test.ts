@@ -160,6 +160,17 @@ for (const [expression, problem] of REFUSED) {
   });
 }
 
+test("failurePolicy Ignore doesn't skip a mutation that exceeds a limit of Flotilla's own", async () => {
+  const expression = "lists.range(70).all(i, !''.matches(string(i) + '.{1000}'))";
+  for (const spec of [
+    { mutations: [configuration(`${expression} ? Object{} : Object{}`)] },
+    { mutations: [configuration("Object{}")], matchConditions: [{ name: "c", expression }] },
+  ]) {
+    const plugin = fixture([{ ...spec, failurePolicy: "Ignore" }]);
+    assert.match(await admit(plugin, PODS, pod()), /Flotilla's own cost limit/);
+  }
+});
+
 test("a rejection has the reason Invalid, and all problems as causes", async () => {
   const plugin = fixture([
     { mutations: [configuration("Object{x: 1}")] },

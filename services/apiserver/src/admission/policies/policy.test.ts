@@ -311,3 +311,29 @@ test("regular expressions have a lower limit than in the validation of an object
   assert.match(await run({ validations: [compiling(70)] }), /cost limit exceeded/);
   assert.match(await run({ ...SMALL, matchConditions: [compiling(70)] }), /cost limit exceeded/);
 });
+
+test("failurePolicy Ignore applies to upstream's cost limit, but not to Flotilla's own limits", async () => {
+  const object = { ...deployment(1), text: "x".repeat(600_000), pattern: "a{1000}".repeat(40) };
+  const run = (spec: Spec, binding = {}) =>
+    admit(fixture({ ...spec, failurePolicy: "Ignore" }, binding), DEPLOYMENTS, object);
+
+  for (const expression of [
+    "lists.range(70).exists(i, ''.matches(string(i) + '.{1000}'))",
+    "''.matches(object.pattern)",
+    "object.text.find('y') != ''",
+    "lists.range(100).exists(i, size(object.text) == 0)",
+  ]) {
+    const named = [{ name: "v", expression }];
+    for (const spec of [
+      { validations: [{ expression }] },
+      { variables: named, validations: [{ expression: "variables.v" }] },
+      { ...SMALL, matchConditions: named },
+    ])
+      assert.match(await run(spec), /Flotilla's own cost limit/, JSON.stringify(spec));
+
+    assert.equal(await run({ validations: [{ expression }] }, { validationActions: ["Warn"] }), "");
+  }
+
+  const expression = "object.text.matches('y{100}|' + object.pattern)";
+  assert.equal(await run({ validations: [{ expression }] }), "");
+});

@@ -66,7 +66,7 @@ async function validateAll(
     await request.pace();
     const { policy, binding } = application;
     const counted = (await failuresOf(deps, application, request, collected)).filter(
-      ({ errored }) => !errored || policy.spec?.failurePolicy !== "Ignore",
+      ({ ignorable }) => !ignorable || policy.spec?.failurePolicy !== "Ignore",
     );
     for (const failure of counted) {
       const actions = (failure.denies ? undefined : binding?.spec?.validationActions) ?? ["Deny"];
@@ -99,18 +99,18 @@ async function failuresOf(
   request: PolicyRequest,
   collected: AuditAnnotations,
 ): Promise<Failure[]> {
-  const errored = (message: string): Failure => ({
+  const errored = (message: string, ignorable = true): Failure => ({
     index: -1,
     message,
     reason: undefined,
-    errored: true,
+    ignorable,
   });
   if ("error" in application) return [{ ...errored(application.error), denies: true }];
   const { policy, compiled } = application;
   const names = await namesFor(deps, request, application);
   const verdict = compiled.conditions.check(() => names);
   if (verdict === "no match") return [];
-  if (verdict !== "match") return [errored(verdict.error)];
+  if (verdict !== "match") return [errored(verdict.error, verdict.ignorable)];
   const { failures, annotations } = await evaluatePolicy(compiled, names, request.pace);
   for (const { key, value } of annotations) {
     const name = `${policy.metadata.name}/${key}`;

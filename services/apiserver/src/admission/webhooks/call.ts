@@ -63,7 +63,7 @@ export async function callWebhook(
   const ignore = webhook.failurePolicy === "Ignore";
 
   if (verdict !== "match") {
-    if (ignore) return undefined;
+    if (ignore && verdict.ignorable) return undefined;
     throw forbiddenError(attributes, object, verdict.error);
   }
   if (

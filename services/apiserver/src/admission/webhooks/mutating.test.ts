@@ -11,6 +11,7 @@ import { MemoryStore } from "../../storage/testing/memory-store.ts";
 import { createAdmission } from "../admission.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 import { attributesFor } from "../testing/fixture.ts";
+import type { Webhook } from "./hooks.ts";
 import { WebhookMetrics } from "./metrics.ts";
 import { mutatingWebhooks } from "./mutating.ts";
 
@@ -24,6 +25,7 @@ async function calls(
   operation: AdmissionAttributes["operation"],
   subresource: string,
   stats?: RequestStats,
+  overrides: Partial<Webhook> = {},
 ): Promise<number> {
   const clock = new FakeClock();
   const rule = {
@@ -38,6 +40,7 @@ async function calls(
     rules: [rule],
     admissionReviewVersions: ["v1"],
     sideEffects: "None",
+    ...overrides,
   };
   const store = new MemoryStore().seed("mutatingwebhookconfigurations", {
     metadata: { name: "h" },
@@ -97,4 +100,18 @@ test("the time of a webhook is reported, so that the latency SLI can exclude it"
   const stats = { waitedMs: 0, isThrottled: false };
   await calls("CREATE", "", stats);
   assert.equal(stats.waitedMs, 250);
+});
+
+test("failurePolicy Ignore skips a failed match condition, unless only Flotilla gives up on it", async () => {
+  const create = (expression: string) =>
+    calls("CREATE", "", undefined, {
+      failurePolicy: "Ignore",
+      matchConditions: [{ name: "c", expression }],
+    });
+
+  assert.equal(await create("object.nope == 1"), 0);
+  await assert.rejects(
+    create("lists.range(70).all(i, !''.matches(string(i) + '.{1000}'))"),
+    /forbidden: .*Flotilla's own cost limit/,
+  );
 });
