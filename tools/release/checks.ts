@@ -9,10 +9,7 @@ interface Precondition {
 }
 
 /** Compares major, minor and patch. */
-function compareVersions(a: string, b: string): number {
-  const withoutPrerelease = (version: string) => version.replace(/-.*/, "");
-  return withoutPrerelease(a).localeCompare(withoutPrerelease(b), "en", { numeric: true });
-}
+const compareVersions = (a: string, b: string) => a.localeCompare(b, "en", { numeric: true });
 
 /** What must be true before a release. */
 export const PRECONDITIONS: Precondition[] = [

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { formatError, run } from "../lib/command.ts";
 import { readText } from "../lib/repository.ts";
 
-const ARCHITECTURES = ["amd64", "arm64"];
+export const ARCHITECTURES = ["amd64", "arm64"];
 const HOST_ARCHITECTURE = process.arch === "x64" ? "amd64" : process.arch;
 
 const buildx = (...args: string[]) =>

@@ -11,12 +11,19 @@ import { markReleased } from "./changelog.ts";
 import { writeChart } from "./chart.ts";
 import { PRECONDITIONS } from "./checks.ts";
 import { releaseComposeFile } from "./compose-file.ts";
-import { buildImage, imagePlan, publishCommands, saveImages, tagFor } from "./images.ts";
+import {
+  ARCHITECTURES,
+  buildImage,
+  imagePlan,
+  publishCommands,
+  saveImages,
+  tagFor,
+} from "./images.ts";
 import { setVersion } from "./versions.ts";
 
 const USAGE = `Usage:
-  npm run release -- VERSION [--dry-run]                create a release, such as 0.2.0. --dry-run only runs the checks
-  npm run release -- image NAME [--push] [-- FLAG...]   only build the multi-architecture image. FLAGs are passed to docker build`;
+  npm run release -- MAJOR.MINOR.PATCH [--dry-run]          create a release, such as 0.2.0. --dry-run only runs the checks
+  npm run release -- image NAME:TAG [--push] [-- FLAG...]   only build the multi-architecture image. FLAGs are passed to docker build`;
 
 /**
  * Records the Git tree that has passed all tests, so that retrying a failed release doesn't repeat
@@ -42,7 +49,8 @@ function releaseImage(args: string[]): void {
     allowPositionals: true,
   });
   const [name] = positionals;
-  if (!name || positionals.length > 1) exitWithUsage(USAGE);
+  // Without a tag, the suffix of an architecture would name another repository.
+  if (!name || !/:[\w.-]+$/.test(name) || positionals.length > 1) exitWithUsage(USAGE);
   const { supported, unsupported, reason } = imagePlan();
   if (unsupported.length > 0)
     throw new Error(`cannot build the image for ${unsupported.join(" and ")}: ${reason}`);
@@ -66,7 +74,7 @@ function release(args: string[]): void {
     allowPositionals: true,
   });
   const [version = ""] = positionals;
-  if (!/^\d+\.\d+\.\d+(-[0-9a-z.]+)?$/.test(version)) exitWithUsage(USAGE);
+  if (!/^\d+\.\d+\.\d+$/.test(version)) exitWithUsage(USAGE);
 
   let isReady = true;
   for (const { name, check } of PRECONDITIONS) {
@@ -155,4 +163,10 @@ function createRelease(version: string, architectures: string[]): void {
     `\nreleases/${version} has ${files.length} files and their checksums. These commands publish them (docs/guides/releasing.md):\n`,
   );
   console.log(commands.join("\n"));
+
+  const missing = ARCHITECTURES.filter((each) => !images.includes(tagFor(image, each)));
+  if (missing.length > 0)
+    console.log(
+      `\n! They publish no image for ${missing.join(" and ")}, where docker-compose.yml and the Helm chart need one. An image made from this host's binaries is only for testing.`,
+    );
 }
