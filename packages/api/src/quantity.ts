@@ -26,6 +26,9 @@ export class QuantityError extends Error {
   override name = "QuantityError";
 }
 
+/** The quantity has too many digits for Flotilla. Upstream would parse it. */
+export class QuantitySizeError extends QuantityError {}
+
 const NANO = 1_000_000_000n;
 /** Binary quantities such as 9Ei are capped at 2^63-1, as in upstream. */
 const LIMIT = (2n ** 63n - 1n) * NANO;
@@ -78,7 +81,7 @@ function split(text: string): Parts {
   // Upstream parses "k" and "." as 0. Only the largest binary suffixes require a number.
   if (integer + fraction === "" && scale.two > 40) throw new QuantityError(QUANTITY_ERRORS.numeric);
   if (integer.length + fraction.length > MAX_DIGITS || scale.ten > MAX_DIGITS)
-    throw new QuantityError(QUANTITY_ERRORS.numeric);
+    throw new QuantitySizeError(QUANTITY_ERRORS.numeric);
   return { negative: sign === "-", integer: integer.replace(/^0+/, ""), fraction, scale };
 }
 

@@ -45,10 +45,7 @@ export class CostError extends Error {
   }
 }
 
-/**
- * A limit that upstream doesn't have is exceeded. Upstream may compute any result for the same
- * expression, so callers must not treat this as an error that their user has chosen to ignore.
- */
+/** A limit that upstream doesn't have is exceeded. */
 export class WorkLimitError extends CostError {
   override name = "WorkLimitError";
 

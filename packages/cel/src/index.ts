@@ -5,7 +5,7 @@ export {
   type EvaluateOptions,
   type Program,
 } from "./compile.ts";
-export { CompileError, CostError, EvaluationError, type Issue, WorkLimitError } from "./errors.ts";
+export { CompileError, CostError, EvaluationError, type Issue } from "./errors.ts";
 export { type Budget, Evaluation, MAX_CALL_COST } from "./evaluation.ts";
 export { readsField } from "./fields.ts";
 export { fn, type Library, method, type Overload } from "./functions.ts";

@@ -19,6 +19,8 @@ test("work that upstream's costs leave out is limited, too", () => {
     "text.size() > 0",
     "bytes(text) != b''",
     "text.startsWith(text)",
+    "text.find('') == ''",
+    "text.find('^y') == ''",
     "timestamp(i).getHours('Asia/Tokyo') >= 0",
   ])
     assert.throws(() => run(`lists.range(20000).all(i, ${call})`, LONG), CostError, call);

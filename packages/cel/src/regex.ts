@@ -65,6 +65,7 @@ export function findAll(
 
 function search(text: string, pattern: string, max: number, evaluation: Evaluation): string[] {
   const compiled = compileRegex(pattern);
+  evaluation.workOnItems(text.length);
   const runes = Array.from(text, (char) => char.codePointAt(0)!);
   const found: string[] = [];
   let from = 0;

@@ -5,7 +5,7 @@
  */
 import type { RE2JS } from "@bufbuild/re2";
 
-const WORK_PER_POSITION = 35;
+const WORK_PER_POSITION = 25;
 const WORK_PER_THREAD = 5;
 
 export interface SearchOptions {
@@ -66,7 +66,7 @@ export function findFrom(
   let best: Match | undefined;
 
   for (let at = from; at <= runes.length; at++) {
-    meter?.work(program.numInst() >> 3);
+    meter?.work(WORK_PER_POSITION + (program.numInst() >> 3));
     const seen = new Uint8Array(program.numInst());
     const current: Thread[] = [];
     for (const thread of threads) addThreads(program, thread, at, runes, lastGroup, seen, current);
@@ -87,7 +87,7 @@ export function findFrom(
       continue;
     }
 
-    meter?.work(WORK_PER_POSITION + WORK_PER_THREAD * current.length);
+    meter?.work(WORK_PER_THREAD * current.length);
     threads = [];
     for (const { pc, start, captures } of current) {
       const instruction = program.getInst(pc);

@@ -5,9 +5,10 @@ import {
   parseQuantity,
   type Quantity,
   QuantityError,
+  QuantitySizeError,
   subtractQuantity,
 } from "@flotilla/api/quantity.ts";
-import { EvaluationError } from "../errors.ts";
+import { EvaluationError, WorkLimitError } from "../errors.ts";
 import { fn, type Library, method } from "../functions.ts";
 import { Opaque } from "../values.ts";
 
@@ -26,25 +27,25 @@ class QuantityValue extends Opaque {
   }
 }
 
-function parsed(text: string): Quantity | undefined {
+function parse(text: string): Quantity | QuantityError {
   try {
     return parseQuantity(text);
   } catch (error) {
-    if (error instanceof QuantityError) return undefined;
+    if (error instanceof QuantitySizeError)
+      throw new WorkLimitError("a quantity has too many digits", { cause: error });
+    if (error instanceof QuantityError) return error;
     throw error;
   }
 }
 
 /**
  * Returns the value of `quantity(text)`.
- * @throws EvaluationError
+ * @throws EvaluationError, WorkLimitError
  */
 export function toQuantityValue(text: string): QuantityValue {
-  try {
-    return new QuantityValue(parseQuantity(text));
-  } catch (error) {
-    throw new EvaluationError((error as Error).message, { cause: error });
-  }
+  const result = parse(text);
+  if (result instanceof QuantityError) throw new EvaluationError(result.message, { cause: result });
+  return new QuantityValue(result);
 }
 
 const ofInt = (value: bigint): Quantity => ({ nanos: value * NANO, format: "DecimalSI" });
@@ -58,7 +59,7 @@ function integer(quantity: Quantity): bigint {
 
 export const QUANTITIES: Library = [
   fn("quantity", "string -> kubernetes.Quantity", ([text]) => toQuantityValue(text)),
-  fn("isQuantity", "string -> bool", ([text]) => parsed(text) !== undefined),
+  fn("isQuantity", "string -> bool", ([text]) => !(parse(text) instanceof QuantityError)),
   fn("sign", `${NAME} -> int`, ([{ quantity }]) => BigInt(compareQuantity(quantity, ofInt(0n)))),
   method("isInteger", `${NAME} -> bool`, ([{ quantity }]) => isInteger(quantity)),
   method("asInteger", `${NAME} -> int`, ([{ quantity }]) => integer(quantity)),

@@ -1,5 +1,5 @@
 import { RegexBudget } from "@flotilla/api/custom/regex.ts";
-import { type Budget, WorkLimitError } from "@flotilla/cel";
+import { type Budget, CostError } from "@flotilla/cel";
 
 /**
  * Lower than in validation, because a match can't be interrupted, and admission can't move to the
@@ -13,7 +13,9 @@ export function createBudget(maxCost: number): Budget {
 }
 
 /**
- * Returns whether `failurePolicy: Ignore` applies to an error. It doesn't if only Flotilla gives up
- * on the expression, because upstream would evaluate it, and might deny the request.
+ * Returns whether `failurePolicy: Ignore` applies to an error. Unlike in upstream, it doesn't apply
+ * to exceeded limits. Flotilla has more of them, and its costs only approximate upstream's, so
+ * upstream might evaluate the same expression and deny the request.
  */
-export const isIgnorable = (error: unknown): boolean => !(error instanceof WorkLimitError);
+export const isIgnorable = (error: unknown): boolean =>
+  !(error instanceof CostError || (error instanceof Error && error.cause instanceof CostError));

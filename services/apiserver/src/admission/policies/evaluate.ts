@@ -42,7 +42,7 @@ export async function evaluatePolicy(
   } catch (error) {
     if (!(error instanceof CostBudgetError)) throw error;
     return {
-      failures: [{ index: -1, message: error.message, reason: undefined, ignorable: true }],
+      failures: [{ index: -1, message: error.message, reason: undefined, ignorable: false }],
       annotations: [],
     };
   }
@@ -50,7 +50,7 @@ export async function evaluatePolicy(
 
 /**
  * Evaluates one mutation of a policy. Each mutation has a separate cost budget.
- * @throws Error with upstream's message if the expression fails, or WorkLimitError.
+ * @throws Error with upstream's message if the expression fails.
  */
 export function evaluatePatch(
   policy: CompiledMatch,
@@ -62,19 +62,17 @@ export function evaluatePatch(
   try {
     return run(patch, withVariables(policy, activation, budget), budget);
   } catch (error) {
-    if (error instanceof CostBudgetError || !isIgnorable(error)) throw error;
-    throw new Error(failed(patch, error), { cause: error });
+    throw error instanceof CostBudgetError
+      ? error
+      : new Error(failed(patch, error), { cause: error });
   }
 }
 
 /** The policy has used up its cost budget, so its other expressions aren't evaluated. */
-class CostBudgetError extends Error {
+class CostBudgetError extends CostError {
   override name = "CostBudgetError";
-  constructor() {
-    super(
-      "validation failed due to running out of cost budget, no further validation rules will be run",
-    );
-  }
+  override message =
+    "validation failed due to running out of cost budget, no further validation rules will be run";
 }
 
 async function findingsOf(
@@ -105,7 +103,7 @@ async function findingsOf(
         index: -1,
         message: failed(value, error),
         reason: undefined,
-        ignorable: true,
+        ignorable: isIgnorable(error),
         denies: true,
       });
     }

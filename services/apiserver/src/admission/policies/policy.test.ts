@@ -312,7 +312,7 @@ test("regular expressions have a lower limit than in the validation of an object
   assert.match(await run({ ...SMALL, matchConditions: [compiling(70)] }), /cost limit exceeded/);
 });
 
-test("failurePolicy Ignore applies to upstream's cost limit, but not to Flotilla's own limits", async () => {
+test("failurePolicy Ignore doesn't apply to exceeded limits", async () => {
   const object = { ...deployment(1), text: "x".repeat(600_000), pattern: "a{1000}".repeat(40) };
   const run = (spec: Spec, binding = {}) =>
     admit(fixture({ ...spec, failurePolicy: "Ignore" }, binding), DEPLOYMENTS, object);
@@ -320,7 +320,9 @@ test("failurePolicy Ignore applies to upstream's cost limit, but not to Flotilla
   for (const expression of [
     "lists.range(70).exists(i, ''.matches(string(i) + '.{1000}'))",
     "''.matches(object.pattern)",
-    "object.text.find('y') != ''",
+    "quantity('1e5000').isLessThan(quantity('1'))",
+    "!isQuantity('1e5000')",
+    "[lists.range(1100)].all(list, list.exists(i, list != list + []))",
     "lists.range(100).exists(i, size(object.text) == 0)",
   ]) {
     const named = [{ name: "v", expression }];
@@ -328,12 +330,13 @@ test("failurePolicy Ignore applies to upstream's cost limit, but not to Flotilla
       { validations: [{ expression }] },
       { variables: named, validations: [{ expression: "variables.v" }] },
       { ...SMALL, matchConditions: named },
+      { auditAnnotations: [{ key: "k", valueExpression: `string(${expression})` }] },
     ])
-      assert.match(await run(spec), /Flotilla's own cost limit/, JSON.stringify(spec));
+      assert.match(await run(spec), /cost limit exceeded/, JSON.stringify(spec));
 
     assert.equal(await run({ validations: [{ expression }] }, { validationActions: ["Warn"] }), "");
   }
 
-  const expression = "object.text.matches('y{100}|' + object.pattern)";
+  const expression = "object.nothing == 1";
   assert.equal(await run({ validations: [{ expression }] }), "");
 });

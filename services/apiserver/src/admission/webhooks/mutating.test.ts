@@ -102,7 +102,7 @@ test("the time of a webhook is reported, so that the latency SLI can exclude it"
   assert.equal(stats.waitedMs, 250);
 });
 
-test("failurePolicy Ignore skips a failed match condition, unless only Flotilla gives up on it", async () => {
+test("failurePolicy Ignore skips a failed match condition, unless it exceeds a limit", async () => {
   const create = (expression: string) =>
     calls("CREATE", "", undefined, {
       failurePolicy: "Ignore",
