@@ -13,6 +13,12 @@ test("JSON uses Go's escapes and round-trips", () => {
   assert.deepEqual(JSON.parse(text), value);
 });
 
+test("a long text has the same escapes as a short one", () => {
+  const text = '<a>&\u2028\u2029é😀\ud800"';
+  const escaped = jsonText(text).slice(1, -1);
+  assert.ok(jsonText(text.repeat(50_000)) === `"${escaped.repeat(50_000)}"`);
+});
+
 test("JSON within protobuf has Go's escapes, too, because newer versions of kubectl read ControllerRevisions that way", () => {
   const revision = {
     apiVersion: "apps/v1",

@@ -11,7 +11,37 @@ export const jsonText = (value: unknown): string => escapedAsInGo(JSON.stringify
 /**
  * Escapes JSON as Go does. These characters occur only inside strings, so a global replace is safe.
  */
-export const escapedAsInGo = (json: string): string => json.replace(ESCAPED_BY_GO, escapeOf);
+export function escapedAsInGo(json: string): string {
+  return json.length > MAX_REPLACED_CHARS && json.search(ESCAPED_BY_GO) >= 0
+    ? escapeBytes(json)
+    : json.replace(ESCAPED_BY_GO, escapeOf);
+}
+
+/** `replace` is much faster for a few matches, but blocks for seconds if there are millions. */
+const MAX_REPLACED_CHARS = 300_000;
+
+const encoder = new TextEncoder();
+/** The escapes of ASCII characters, by their byte. */
+const ESCAPES = Array.from({ length: 256 }, (_, byte) => {
+  const char = String.fromCharCode(byte);
+  return "<>&".includes(char) ? encoder.encode(escapeOf(char)) : undefined;
+});
+
+function escapeBytes(json: string): string {
+  const bytes = encoder.encode(
+    json.replaceAll("\u2028", "\\u2028").replaceAll("\u2029", "\\u2029"),
+  );
+  let length = 0;
+  for (let from = 0; from < bytes.length; from++) length += ESCAPES[bytes[from]!]?.length ?? 1;
+
+  const escaped = new Uint8Array(length);
+  for (let from = 0, to = 0; from < bytes.length; from++) {
+    const sequence = ESCAPES[bytes[from]!];
+    if (sequence) for (let at = 0; at < sequence.length; at++) escaped[to++] = sequence[at]!;
+    else escaped[to++] = bytes[from]!;
+  }
+  return new TextDecoder().decode(escaped);
+}
 
 /**
  * JSON tokens: strings, empty objects and arrays, punctuation, and other literals. Whitespace is

@@ -123,6 +123,9 @@ const ATTACKS: Record<string, Build> = {
     yaml(`spec: ${"[".repeat(190)}${pump("1,", size)}${"]: 1".repeat(189)}]`),
   "YAML: duplicate keys": (size) => yaml(pump("a: 1\n", size)),
   "YAML: unindented brackets": (size) => yaml(pump("a: [\n]\n", size)),
+  "JSON: an error that repeats a text of escaped characters": (size) => [
+    post(PODS, pod({ hostname: "<".repeat(size) })),
+  ],
   "YAML: response for a large object": (size) => [
     { ...post(THINGS, thing(buildMap(size / 10, () => 0))), accept: MEDIA.yaml },
   ],
