@@ -14,7 +14,7 @@ test("JSON uses Go's escapes and round-trips", () => {
 });
 
 test("a long text has the same escapes as a short one", () => {
-  const text = '<a>&\u2028\u2029é😀\ud800"';
+  const text = '<a>&\u2028\u2029é…€😀\ud800"';
   const escaped = jsonText(text).slice(1, -1);
   assert.ok(jsonText(text.repeat(50_000)) === `"${escaped.repeat(50_000)}"`);
 });

@@ -21,24 +21,36 @@ export function escapedAsInGo(json: string): string {
 const MAX_REPLACED_CHARS = 300_000;
 
 const encoder = new TextEncoder();
-/** The escapes of ASCII characters, by their byte. */
-const ESCAPES = Array.from({ length: 256 }, (_, byte) => {
-  const char = String.fromCharCode(byte);
-  return "<>&".includes(char) ? encoder.encode(escapeOf(char)) : undefined;
-});
+const [LESS, GREATER, AMPERSAND, LINE_SEPARATOR, PARAGRAPH_SEPARATOR] = [..."<>&\u2028\u2029"].map(
+  (char) => ({ charBytes: encoder.encode(char).length, sequence: encoder.encode(escapeOf(char)) }),
+);
+
+/** Returns the escape of the character that starts at this index of UTF-8 text, if it has one. */
+function findEscape(bytes: Uint8Array, at: number): typeof LESS {
+  const byte = bytes[at];
+  if (byte === 0x3c) return LESS;
+  if (byte === 0x3e) return GREATER;
+  if (byte === 0x26) return AMPERSAND;
+  if (byte !== 0xe2 || bytes[at + 1] !== 0x80) return undefined;
+  if (bytes[at + 2] === 0xa8) return LINE_SEPARATOR;
+  return bytes[at + 2] === 0xa9 ? PARAGRAPH_SEPARATOR : undefined;
+}
 
 function escapeBytes(json: string): string {
-  const bytes = encoder.encode(
-    json.replaceAll("\u2028", "\\u2028").replaceAll("\u2029", "\\u2029"),
-  );
-  let length = 0;
-  for (let from = 0; from < bytes.length; from++) length += ESCAPES[bytes[from]!]?.length ?? 1;
+  const bytes = encoder.encode(json);
+  let { length } = bytes;
+  for (let from = 0; from < bytes.length; from++) {
+    const found = findEscape(bytes, from);
+    if (found) length += found.sequence.length - found.charBytes;
+  }
 
   const escaped = new Uint8Array(length);
-  for (let from = 0, to = 0; from < bytes.length; from++) {
-    const sequence = ESCAPES[bytes[from]!];
-    if (sequence) for (let at = 0; at < sequence.length; at++) escaped[to++] = sequence[at]!;
+  for (let from = 0, to = 0; from < bytes.length; ) {
+    const found = findEscape(bytes, from);
+    if (found)
+      for (let at = 0; at < found.sequence.length; at++) escaped[to++] = found.sequence[at]!;
     else escaped[to++] = bytes[from]!;
+    from += found?.charBytes ?? 1;
   }
   return new TextDecoder().decode(escaped);
 }
