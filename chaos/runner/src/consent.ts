@@ -3,8 +3,9 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { Pods } from "@flotilla/api";
+import { isWithin } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { type Install, isWithin } from "@flotilla/cluster-spec";
+import type { Install } from "@flotilla/cluster-spec";
 import { findHostAccess } from "./experiment/host-access.ts";
 import type { ExperimentWithoutFaults } from "./experiment/types.ts";
 

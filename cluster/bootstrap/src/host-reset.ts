@@ -1,7 +1,6 @@
 import { existsSync, realpathSync, rmdirSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { errorMessage, unlessErrorCode } from "@flotilla/base";
-import { isWithin } from "@flotilla/cluster-spec";
+import { errorMessage, isWithin, unlessErrorCode } from "@flotilla/base";
 import { describeKeptForwarding } from "@flotilla/forwarding/host-sysctls.ts";
 import { removeTree } from "@flotilla/process";
 import { ownMountPoints } from "@flotilla/process/mount-table.ts";

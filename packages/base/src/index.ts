@@ -24,6 +24,7 @@ export * from "./lists.ts";
 export * from "./logger.ts";
 export * from "./maps.ts";
 export * from "./mutex.ts";
+export { isWithin } from "./paths.ts";
 export { allOrFirstError } from "./promises.ts";
 export { Queue } from "./queue.ts";
 export * from "./random.ts";

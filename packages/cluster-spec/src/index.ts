@@ -87,7 +87,6 @@ export {
 } from "./network.ts";
 export {
   FLOTILLA_PATHS,
-  isWithin,
   locateOnNode,
   NODE_INSTALL,
   NODE_PATHS,

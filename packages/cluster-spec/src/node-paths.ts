@@ -45,7 +45,3 @@ export const locateOnNode = (program: string): string =>
  * the node's.
  */
 export const STAGING = ".staging";
-
-/** Whether an absolute, normalized path is `directory` or inside it. */
-export const isWithin = (path: string, directory: string): boolean =>
-  path === directory || path.startsWith(`${directory}/`);

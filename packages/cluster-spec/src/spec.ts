@@ -1,4 +1,5 @@
 import { type HollowPool, listHollowNodes } from "@flotilla/api/hollow.ts";
+import { isWithin } from "@flotilla/base";
 import type { TracingSettings } from "@flotilla/tracing/settings.ts";
 import { type DistributionSpec, getDistribution } from "./distribution.ts";
 import { type Failover, failoverFlags } from "./failover.ts";
@@ -10,7 +11,7 @@ import {
   getNodeAddresses,
   type Network,
 } from "./network.ts";
-import { isWithin, NODE_PATHS } from "./node-paths.ts";
+import { NODE_PATHS } from "./node-paths.ts";
 import { getProxyMode } from "./proxy-mode.ts";
 import type { ControlPlaneSettings } from "./schema.ts";
 

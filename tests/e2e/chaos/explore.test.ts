@@ -175,5 +175,26 @@ for (const { who, uid, skip } of USERS) {
         /^FAILED.*cache/ms,
       );
     });
+
+    test("a claim on a file system that the user has mounted is refused, not cloned empty", async () => {
+      const mount = "mkdir /mnt/disk && mount -t tmpfs tmpfs /mnt/disk";
+      const ssh = cluster.command(["ssh", `--name=${cluster.name}`, "worker1", mount]);
+      await ok(...ssh, { env: cluster.environment });
+      await cluster.apply(`
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: mounted}
+spec:
+  accessModes: [ReadWriteOnce]
+  capacity: {storage: 8Mi}
+  claimRef: {namespace: default, name: mounted}
+  hostPath: {path: /mnt/disk/data}
+`);
+      await assert.rejects(
+        cluster.flotilla([...prepare("mounted", {}), "--for=1ms"]),
+        /a PersistentVolume is on the file system that is mounted at \/mnt\/disk/,
+      );
+      assert.deepEqual(listClones(), []);
+    });
   });
 }

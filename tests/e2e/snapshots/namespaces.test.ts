@@ -352,6 +352,30 @@ spec:
       );
     });
 
+    test("a claim that contains a user's mount below /usr is refused too", async () => {
+      await cluster.fastKubectl("delete", "pv", "mounted", "--ignore-not-found");
+      await onWorker("mkdir -p /usr/local/data/disk && mount -t tmpfs tmpfs /usr/local/data/disk");
+      await cluster.apply(`
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: below-usr}
+spec:
+  accessModes: [ReadWriteOnce]
+  capacity: {storage: 8Mi}
+  claimRef: {namespace: default, name: below-usr}
+  hostPath: {path: /usr/local/data}
+`);
+      await assert.rejects(
+        cluster.flotilla(["snapshot", "restore", "base"]),
+        /mounted at \/usr\/local\/data\/disk.*Nothing was erased/,
+      );
+
+      await onWorker("umount /usr/local/data/disk");
+      await cluster.flotilla(["snapshot", "save", "unmounted"]);
+      await cluster.flotilla(["snapshot", "rm", "unmounted"]);
+      await cluster.fastKubectl("delete", "pv", "below-usr");
+    });
+
     test("the next flotillad finishes a restore, which also brings back a removed node", async () => {
       await shell(cluster, "db", "echo discarded >/data/marker");
       await cluster.fastKubectl("delete", "pod", "writer");

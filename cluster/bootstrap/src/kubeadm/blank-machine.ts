@@ -1,12 +1,7 @@
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { joinHostPort } from "@flotilla/base";
-import {
-  isWithin,
-  type KubeadmNode,
-  NODE_PATHS,
-  POD_NETWORK_MANIFEST,
-} from "@flotilla/cluster-spec";
+import { isWithin, joinHostPort } from "@flotilla/base";
+import { type KubeadmNode, NODE_PATHS, POD_NETWORK_MANIFEST } from "@flotilla/cluster-spec";
 import { createAddonConfig } from "@flotilla/cluster-spec/addons/index.ts";
 import { AUDIT_POLICY, auditPolicyFile } from "@flotilla/cluster-spec/manifests/index.ts";
 import { callAgent } from "@flotilla/control/nodes.ts";

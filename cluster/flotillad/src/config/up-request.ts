@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { isWithin } from "@flotilla/base";
 import {
   applyCloudDefaults,
   type ChangeRequest,
@@ -20,7 +21,6 @@ import {
   getGateway,
   type Install,
   inSubnet,
-  isWithin,
   type Layout,
   listCreatedAs,
   listNodes,

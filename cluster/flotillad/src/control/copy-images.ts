@@ -4,7 +4,8 @@
 import { mkdirSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Clock } from "@flotilla/base";
-import { clusterLayout, type Install, isWithin, type Layout } from "@flotilla/cluster-spec";
+import { isWithin } from "@flotilla/base";
+import { clusterLayout, type Install, type Layout } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import {

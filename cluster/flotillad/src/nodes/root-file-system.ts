@@ -2,7 +2,8 @@
 
 import { existsSync, lstatSync, mkdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { FLOTILLA_PATHS, isWithin, NODE_INSTALL } from "@flotilla/cluster-spec";
+import { isWithin } from "@flotilla/base";
+import { FLOTILLA_PATHS, NODE_INSTALL } from "@flotilla/cluster-spec";
 import { getCommandsDir } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { NodeMount, RootFileSystem } from "@flotilla/rpc/node";
 import type { NodeContext } from "./components.ts";

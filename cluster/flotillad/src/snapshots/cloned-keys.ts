@@ -12,7 +12,7 @@ import {
   type Service,
   type StorageClass,
 } from "@flotilla/api";
-import { isWithin } from "@flotilla/cluster-spec";
+import { isWithin } from "@flotilla/base";
 import { ADDON_RECORD } from "@flotilla/cluster-spec/addons/index.ts";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { decodeObject, editObjects, getItems, getKeyPath, podSpecsIn } from "./objects.ts";

@@ -40,7 +40,12 @@ export async function exportRunningCluster(
   try {
     // `exportFiles` refuses external volumes, also those of a saved snapshot.
     const request = { name: NAME, skipExternalVolumes: true };
-    const keys = await pauseAndCopy(deps, cluster, { ...target, request, paths });
+    const keys = await pauseAndCopy(deps, cluster, {
+      ...target,
+      request,
+      paths,
+      needsNodeVolumes: true,
+    });
     writeFileSync(paths.keys, formatKeyLines(keys));
     return await exportFiles(deps, { createdMs: deps.clock.now(), spec, chaos }, paths, target);
   } finally {

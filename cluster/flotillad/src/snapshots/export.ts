@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { siBytes } from "@flotilla/base";
-import { getDistribution, getHollowCount, isWithin } from "@flotilla/cluster-spec";
+import { isWithin, siBytes } from "@flotilla/base";
+import { getDistribution, getHollowCount } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { ImageStore } from "@flotilla/oci";

@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import type { Pod } from "@flotilla/api";
-import { unlessErrorCode } from "@flotilla/base";
-import { getRole, isWithin, NODE_PATHS, STAGING } from "@flotilla/cluster-spec";
+import { isWithin, unlessErrorCode } from "@flotilla/base";
+import { getRole, NODE_PATHS, STAGING } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { FileSelection } from "@flotilla/rpc/node";
 import { parseDocument } from "yaml";

@@ -86,8 +86,11 @@ interface CopyOptions {
   paths: SnapshotPaths;
   steps: Steps;
   canceled: AbortSignal;
-  /** Whether the nodes' files are about to be erased, so that the copy must have all their volumes. */
-  isUndo?: boolean;
+  /**
+   * Whether the copy must have every volume that is on a node, even if the request skips external
+   * volumes. Undo snapshots and clones need that.
+   */
+  needsNodeVolumes?: boolean;
 }
 
 /** Copies the nodes' files to `paths`, and resolves to etcd's keys of the same instant. */
@@ -120,7 +123,7 @@ export async function writeSnapshot(
   requireSnapshots(cluster.spec, deps.isRoot);
   const keys = await (isFrozen ? copyFrozen : pauseAndCopy)(deps, cluster, {
     ...copy,
-    isUndo: true,
+    needsNodeVolumes: true,
   });
 
   const unsaved = unsavedNodeVolumes(keys);
@@ -179,7 +182,7 @@ const findLeader = (clock: Clock, cluster: Cluster): Promise<string> =>
 async function copyState(
   cluster: Cluster,
   etcd: Channel,
-  { request: { skipExternalVolumes }, paths, isUndo = false }: CopyOptions,
+  { request: { skipExternalVolumes }, paths, needsNodeVolumes = false }: CopyOptions,
   signal: AbortSignal,
 ): Promise<KeyLine[]> {
   const keys = await readKeys(etcd, signal);
@@ -192,7 +195,7 @@ async function copyState(
     );
   }
 
-  const needsAllVolumes = isUndo || !skipExternalVolumes;
+  const needsAllVolumes = needsNodeVolumes || !skipExternalVolumes;
   await onAllNodes(cluster.all(), signal, (node, signal) =>
     saveNodeFiles(node, keys, paths.node(node.name), { signal, needsAllVolumes }),
   );

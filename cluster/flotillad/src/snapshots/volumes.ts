@@ -6,7 +6,8 @@ import {
   quantityValue,
   storageCapacity,
 } from "@flotilla/api";
-import { type ClusterSpec, isWithin, NODE_PATHS, type NodeSpec } from "@flotilla/cluster-spec";
+import { isWithin } from "@flotilla/base";
+import { type ClusterSpec, NODE_PATHS, type NodeSpec } from "@flotilla/cluster-spec";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import type { VolumeImage } from "@flotilla/rpc/node";
 import { listObjects } from "./objects.ts";

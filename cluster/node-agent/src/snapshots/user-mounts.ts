@@ -4,6 +4,7 @@
 
 import { readFileSync } from "node:fs";
 import { relative } from "node:path";
+import { isWithin } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { run } from "@flotilla/process/command.ts";
 import { findMount, type MountPoint, mountTable } from "@flotilla/process/mount-table.ts";
@@ -16,7 +17,7 @@ const RUNTIME_DIRECTORIES = ["/var/lib/cri", "/var/lib/containerd"];
  * Writes what is cached for the users' block devices to their image files. The node must be frozen
  * or off.
  * @param requiredDirectories relative to the node's root
- * @throws UsageError if one of those is on a user's mount
+ * @throws UsageError if one of those is on a user's mount, or contains a writable one
  */
 export async function flushUserMounts(
   node: Pick<Node, "config" | "paths" | "sandbox">,
@@ -28,7 +29,9 @@ export async function flushUserMounts(
   const mounts = listUserMounts(node, readFileSync(`/proc/${init.pid}/mountinfo`, "utf8"));
 
   for (const directory of requiredDirectories) {
-    const mount = findMount(mounts, `/${directory}`);
+    const mount =
+      findMount(mounts, `/${directory}`) ??
+      mounts.find((each) => isWritable(each) && isWithin(each.path, `/${directory}`));
     if (!mount) continue;
     throw new UsageError(
       `a PersistentVolume is on the file system that is mounted at ${mount.path}, and snapshots lack such mounts`,
@@ -50,10 +53,17 @@ function listUserMounts(
     ...KERNEL_DIRECTORIES,
     ...RUNTIME_DIRECTORIES,
     `/${relative(paths.root, paths.kubelet)}`,
-    ...base.map(({ path }) => path),
     ...mounts.map(({ target }) => target),
   ];
-  return mountTable(mountinfo).filter(
-    ({ path }) => path !== "/" && !own.some((directory) => `${path}/`.startsWith(`${directory}/`)),
-  );
+
+  // A base directory such as /usr consists of overlays and of read-only mounts from the host.
+  const isPartOfBase = (mount: MountPoint) =>
+    base.some(({ path }) => isWithin(mount.path, path)) &&
+    (mount.source === "overlay" || !isWritable(mount));
+
+  return mountTable(mountinfo)
+    .filter(({ path }) => path !== "/" && !own.some((directory) => isWithin(path, directory)))
+    .filter((mount) => !isPartOfBase(mount));
 }
+
+const isWritable = ({ options }: MountPoint): boolean => options.includes("rw");

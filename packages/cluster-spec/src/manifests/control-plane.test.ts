@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { isWithin } from "@flotilla/base";
 import { parse } from "yaml";
 import { clusterLayout } from "../layout.ts";
 import { DEFAULT_NETWORK } from "../network.ts";
-import { isWithin, NODE_PATHS } from "../node-paths.ts";
+import { NODE_PATHS } from "../node-paths.ts";
 import { type ClusterSpec, defaultNodes, listNodes } from "../spec.ts";
 import { controlPlanePods } from "./control-plane.ts";
 import { staticPodManifest } from "./static-pod.ts";

@@ -8,7 +8,7 @@ import {
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { constants, createZstdCompress } from "node:zlib";
-import { isWithin } from "@flotilla/cluster-spec";
+import { isWithin } from "@flotilla/base";
 import { readXattrs } from "@flotilla/linux/files.ts";
 import { locate, namesIn } from "@flotilla/oci/stack.ts";
 import { encodePath, readLink } from "@flotilla/process/raw-paths.ts";
