@@ -30,15 +30,17 @@ function installDependencies() {
   if (
     isInstalled &&
     modifiedMs(STAMP) >= Math.max(modifiedMs("package.json"), modifiedMs("package-lock.json"))
-  )
+  ) {
     return;
+  }
 
   if (isInstallDisabled()) {
-    if (!isInstalled)
+    if (!isInstalled) {
       fail(
         "the npm packages are missing, and automatic installation is disabled",
         "Install them with: npm install",
       );
+    }
     return;
   }
 
@@ -48,11 +50,12 @@ function installDependencies() {
     cwd: root,
     stdio: ["ignore", "ignore", "inherit"],
   });
-  if (status !== 0)
+  if (status !== 0) {
     fail(
       error?.message ?? "npm install failed",
       "Is the package registry reachable? Try `npm install` manually.",
     );
+  }
 
   // npm doesn't touch the file if nothing had to be installed.
   if (modifiedMs(STAMP) > 0) utimesSync(join(root, STAMP), new Date(), new Date());

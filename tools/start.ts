@@ -24,11 +24,12 @@ function prepareHost(): void {
     );
   }
   const command = installSystemPackages(log);
-  if (command)
+  if (command) {
     fail(
       "this host is missing tools that cluster networking requires",
       `Install them, for example with: ${command}`,
     );
+  }
 }
 
 const modifiedMs = (path: string) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
@@ -39,9 +40,11 @@ function lastChangeMs(directory: string): number {
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
     if (entry.name === "node_modules" || entry.name === "dist") continue;
     const path = join(directory, entry.name);
-    if (entry.isDirectory()) latestMs = Math.max(latestMs, lastChangeMs(path));
-    else if (/\.(tsx?|mjs|json|css|html|svg)$/.test(entry.name))
+    if (entry.isDirectory()) {
+      latestMs = Math.max(latestMs, lastChangeMs(path));
+    } else if (/\.(tsx?|mjs|json|css|html|svg)$/.test(entry.name)) {
       latestMs = Math.max(latestMs, modifiedMs(path));
+    }
   }
   return latestMs;
 }
@@ -62,8 +65,9 @@ const args = process.argv.slice(2);
 prepareHost();
 buildIfStale();
 if (args[0] !== "--prepare") {
-  if (!onPath("kubectl"))
+  if (!onPath("kubectl")) {
     log("kubectl not found; install it from https://kubernetes.io/docs/tasks/tools/");
+  }
   const env = { ...process.env, FLOTILLA_COMMAND: "./flotilla" };
   process.exitCode =
     spawnSync(join(ROOT, "flotilla"), ["up", ...args], { stdio: "inherit", env }).status ?? 1;

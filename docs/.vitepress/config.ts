@@ -34,10 +34,12 @@ function resolveLinks(markdown: MarkdownRenderer): void {
         if (token.type !== "link_open") return true;
         const href = token.attrGet("href") ?? "";
         const target = linkTarget(document, href);
-        if (target && !existsSync(join(ROOT, target)))
+        if (target && !existsSync(join(ROOT, target))) {
           throw new Error(`${document} has a dead link: ${href}`);
-        if (target && pages.has(target))
+        }
+        if (target && pages.has(target)) {
           token.attrSet("href", `/${getPagePath(target)}${/#.*/.exec(href)?.[0] ?? ""}`);
+        }
         isUnlinked = target !== undefined && !pages.has(target);
         return !isUnlinked;
       });

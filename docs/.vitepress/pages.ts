@@ -58,8 +58,9 @@ export function getPagePath(document: string): string {
 export function sidebar(): DefaultTheme.SidebarItem[] {
   const sections: { text: string; items: DefaultTheme.SidebarItem[] }[] = [];
   for (const token of tokensOf(INDEX)) {
-    if (token.type === "heading" && token.depth === 2)
+    if (token.type === "heading" && token.depth === 2) {
       sections.push({ text: token.text, items: [] });
+    }
     if (token.type !== "list") continue;
     for (const { href, text } of linksIn([token])) {
       const target = linkTarget(INDEX, href);

@@ -36,13 +36,15 @@ test("time, randomness and the environment are injected", () => {
       source.isTest ||
       EXEMPT_WORKSPACES.includes(source.workspace) ||
       EXEMPT_FILES.some((m) => m.test(source.path))
-    )
+    ) {
       continue;
+    }
     codeOnly(source.text)
       .split("\n")
       .forEach((line, i) => {
-        for (const [pattern, why] of BANNED)
+        for (const [pattern, why] of BANNED) {
           if (pattern.test(line)) violations.push(`${source.path}:${i + 1}: ${why}`);
+        }
       });
   }
   assert.deepEqual(violations, []);

@@ -28,8 +28,9 @@ test("only the programs that run experiments, labs and drills load zod when they
   // For each file that loads zod, the shortest chain of imports. The loop also visits new entries.
   const chains = new Map([["zod", "zod"]]);
   for (const [path, chain] of chains) {
-    for (const { importer } of edgesTo.get(path) ?? [])
+    for (const { importer } of edgesTo.get(path) ?? []) {
       if (!chains.has(importer)) chains.set(importer, `${importer} → ${chain}`);
+    }
   }
 
   const programs = [...chains.keys()].filter((path) => path.endsWith("/main.ts")).sort();

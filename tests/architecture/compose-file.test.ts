@@ -24,8 +24,9 @@ test("no volume, network or container has a name that two Compose projects would
   assert.ok(!("name" in file));
   for (const section of ["services", "volumes", "networks"]) {
     for (const [name, settings] of Object.entries(file[section] ?? {})) {
-      for (const key of ["name", "container_name", "external"])
+      for (const key of ["name", "container_name", "external"]) {
         assert.ok(!(key in (settings ?? {})), `${section}.${name}.${key}`);
+      }
     }
   }
 });

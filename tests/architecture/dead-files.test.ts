@@ -30,13 +30,14 @@ function referencedFiles(path: string, text: string): string[] {
   return literals.flatMap((literal) => {
     const [, name, rest] = /^(@flotilla\/[^/]+)(?:\/(.+))?$/.exec(literal) ?? [];
     const workspace = WORKSPACES.find(({ manifest }) => manifest.name === name);
-    if (workspace)
+    if (workspace) {
       return [
         join(
           workspace.directory,
           workspace.manifest.exports?.[`./${rest}`] ?? `src/${rest ?? "index.ts"}`,
         ),
       ];
+    }
     return /\.(ts|tsx|mjs)$/.test(literal) ? [join(dirname(path), literal), join(literal)] : [];
   });
 }
@@ -46,9 +47,11 @@ test("every file is used by a program or a test", () => {
   const reached = new Set(
     [...files.keys()].filter((path) => ENTRY.test(path) || CHOSEN_BY_NAME.test(path)),
   );
-  for (const path of reached)
-    for (const next of referencedFiles(path, files.get(path)!))
+  for (const path of reached) {
+    for (const next of referencedFiles(path, files.get(path)!)) {
       if (files.has(next)) reached.add(next);
+    }
+  }
   assert.deepEqual(
     [...files.keys()].filter((path) => !reached.has(path)),
     [],

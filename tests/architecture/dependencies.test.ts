@@ -79,16 +79,18 @@ test("each workspace declares what it imports, and nothing else", () => {
     const shipped = { ...manifest.dependencies, ...manifest.peerDependencies };
 
     for (const { path, name, isShipped } of imports) {
-      if (isProvided(name) || name === manifest.name || name in (isShipped ? shipped : all))
+      if (isProvided(name) || name === manifest.name || name in (isShipped ? shipped : all)) {
         continue;
+      }
       const field = isShipped ? "dependencies" : "devDependencies";
       problems.push(`${directory}: add ${name} to ${field}, for ${path}`);
     }
 
     const used = new Set([...imports.map(({ name }) => name), ...(USED_BY_PATH[directory] ?? [])]);
     for (const name of Object.keys(all)) {
-      if (!used.has(name) && !used.has(name.replace("@types/", "")))
+      if (!used.has(name) && !used.has(name.replace("@types/", ""))) {
         problems.push(`${directory}: remove ${name}`);
+      }
     }
   }
 
@@ -123,8 +125,9 @@ test("published libraries depend only on workspaces that are published too", () 
   for (const { name, dependencies = {} } of manifests.filter(
     ({ publishConfig }) => publishConfig,
   )) {
-    for (const other of unpublished)
+    for (const other of unpublished) {
       assert.ok(!(other.name in dependencies), `${name} depends on ${other.name}`);
+    }
   }
 });
 

@@ -95,11 +95,15 @@ export function missingPaths(document: string, text: string, paths: ReadonlySet<
         EXTERNAL_PATH.test(word) ||
         API_VERSION.test(word) ||
         !(FROM_ROOT.test(word) || isShort(word))
-      )
+      ) {
         continue;
+      }
       const found = ["", ...dirs].map((dir) => join(dir, word)).find((path) => exists(path, paths));
-      if (found === undefined) missing.push(word);
-      else for (const dir of baseDirsOf(found)) dirs.add(dir);
+      if (found === undefined) {
+        missing.push(word);
+      } else {
+        for (const dir of baseDirsOf(found)) dirs.add(dir);
+      }
     }
     const inCodeBlocks = programs.filter(
       (word) => FROM_ROOT.test(word) && !API_VERSION.test(word) && !EXTERNAL_PATH.test(word),

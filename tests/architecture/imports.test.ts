@@ -289,8 +289,9 @@ test("workspaces have only allowed imports", () => {
           directory === source.workspace && manifest.name === `@flotilla/${workspace}`,
       );
       const testing = source.isTest && ["testing", "checkers"].includes(workspace);
-      if (!itself && !testing && !allowed.includes(workspace))
+      if (!itself && !testing && !allowed.includes(workspace)) {
         violations.push(`${source.path} imports ${specifier}`);
+      }
     }
   }
   assert.deepEqual(violations, []);
@@ -310,8 +311,9 @@ test("imports between top-level directories point one way", () => {
       const target = specifier.startsWith(".")
         ? join(dirname(path), specifier)
         : directories.get(specifier.split("/", 2).join("/"));
-      if (target && getLevel(target) > getLevel(path))
+      if (target && getLevel(target) > getLevel(path)) {
         violations.push(`${path} imports ${specifier}`);
+      }
     }
   }
   assert.deepEqual(violations, [], "move the shared code to a lower directory");
@@ -331,8 +333,9 @@ test("workspaces do not depend on each other in a cycle", () => {
   // A topological sort: what can't be removed is part of a cycle, or depends on one.
   for (let size = 0; size !== remaining.size; ) {
     size = remaining.size;
-    for (const [name, allowed] of remaining)
+    for (const [name, allowed] of remaining) {
       if (!allowed.some((other) => remaining.has(other))) remaining.delete(name);
+    }
   }
   assert.deepEqual([...remaining.keys()], []);
 });
@@ -343,8 +346,9 @@ test("no source imports from another workspace by a relative path", () => {
     const depth = source.path.split("/").length - source.workspace.split("/").length - 1;
     for (const specifier of imports(source.text)) {
       const ups = specifier.split("/").filter((part) => part === "..").length;
-      if (specifier.startsWith(".") && ups > depth)
+      if (specifier.startsWith(".") && ups > depth) {
         violations.push(`${source.path} imports ${specifier}`);
+      }
     }
   }
   assert.deepEqual(violations, []);

@@ -25,8 +25,9 @@ test("the docker-compose.yml of a release needs nothing but its image and a work
 
   const cluster = Object.values(services).filter(({ profiles }) => !profiles);
   assert.equal(cluster.length, 5);
-  for (const service of [...cluster, services["monitoring-setup"]!])
+  for (const service of [...cluster, services["monitoring-setup"]!]) {
     assert.match(service.image, /:-flotilla\/node:0\.2\.0\}$/);
+  }
 
   for (const service of Object.values(services)) {
     const mounts = service.profiles ? /^(state|monitoring|grafana):/ : /^state:/;

@@ -51,8 +51,9 @@ export function allSources(): Map<string, string> {
   for (const dir of ["tests", "tools"]) {
     for (const entry of readdirSync(join(ROOT, dir), { withFileTypes: true, recursive: true })) {
       const path = relative(ROOT, join(entry.parentPath, entry.name)).split(sep).join("/");
-      if (entry.isFile() && /\.(ts|mjs)$/.test(path) && !path.includes("node_modules"))
+      if (entry.isFile() && /\.(ts|mjs)$/.test(path) && !path.includes("node_modules")) {
         files.set(path, readFileSync(join(ROOT, path), "utf8"));
+      }
     }
   }
   return files;
@@ -69,10 +70,14 @@ export function allFiles(): string[] {
   const found: string[] = [];
   const visit = (dir: string): void => {
     for (const entry of readdirSync(join(ROOT, dir), { withFileTypes: true })) {
-      if (dirs.has(entry.name) || extensions.some((extension) => entry.name.endsWith(extension)))
+      if (dirs.has(entry.name) || extensions.some((extension) => entry.name.endsWith(extension))) {
         continue;
-      if (entry.isDirectory()) visit(join(dir, entry.name));
-      else if (entry.isFile()) found.push(join(dir, entry.name).split(sep).join("/"));
+      }
+      if (entry.isDirectory()) {
+        visit(join(dir, entry.name));
+      } else if (entry.isFile()) {
+        found.push(join(dir, entry.name).split(sep).join("/"));
+      }
     }
   };
   visit("");
@@ -83,8 +88,11 @@ function* walk(dir: string): Generator<string> {
   for (const entry of readdirSync(dir, { withFileTypes: true })) {
     if (SKIPPED.has(entry.name)) continue;
     const path = join(dir, entry.name);
-    if (entry.isDirectory()) yield* walk(path);
-    else if (/\.tsx?$/.test(entry.name)) yield path;
+    if (entry.isDirectory()) {
+      yield* walk(path);
+    } else if (/\.tsx?$/.test(entry.name)) {
+      yield path;
+    }
   }
 }
 

@@ -80,8 +80,11 @@ function changeSlot({ parent, key }: Slot, others: readonly Slot[], random: Rand
   const chooseValue = (values = VALUES) => structuredClone(randomItem(random, values));
   const sameType = [null, ...VALUES.filter((each) => typeof each === typeof value)];
   const add = (name: string, added: unknown) => {
-    if (Array.isArray(parent)) parent.push(added);
-    else parent[name] = added;
+    if (Array.isArray(parent)) {
+      parent.push(added);
+    } else {
+      parent[name] = added;
+    }
   };
   const changes = [
     ...Array.from({ length: 6 }, () => () => (parent[key] = chooseValue())),
@@ -108,8 +111,9 @@ function changeSlot({ parent, key }: Slot, others: readonly Slot[], random: Rand
 export function mutateDocuments(text: string, random: Random, { isJson = false } = {}): string {
   const documents = parseSeed(text);
   const slots = isJson ? listSlots(documents[0]) : listSlots(documents);
-  for (let left = randomItem(random, [1, 1, 1, 2, 3]); left > 0; left--)
+  for (let left = randomItem(random, [1, 1, 1, 2, 3]); left > 0; left--) {
     changeSlot(randomItem(random, slots), slots, random);
+  }
 
   // JSON is several times faster to write.
   const isBlockStyle = !isJson && randomInt(random, 4) === 0;

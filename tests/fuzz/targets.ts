@@ -171,8 +171,9 @@ function writeResults(directory: string, random: Random | undefined): string {
   const isInEntries = random && randomInt(random, 3) > 0;
   const [run, drill] = journals.map((entries) => {
     const lines: string[] = [];
-    for (const entry of [mutateValue(entries, isInEntries ? random : undefined)].flat())
+    for (const entry of [mutateValue(entries, isInEntries ? random : undefined)].flat()) {
       lines.push(writeLine(entry, digestLines(lines), key));
+    }
     return lines;
   });
 
@@ -366,8 +367,9 @@ export const TARGETS: Record<string, Target> = {
       const onBug = (error: Error) => {
         throw error;
       };
-      for (const command of ["view", "view --minify", "get-contexts"])
+      for (const command of ["view", "view --minify", "get-contexts"]) {
         await kubectl(["config", ...command.split(" ")], { ...KUBECTL, kubeconfig: path, onBug });
+      }
 
       const config = loadKubeconfig(path, readUserText);
       const http = createNodeHttp(config.server, config.tls);
@@ -396,8 +398,9 @@ export const TARGETS: Record<string, Target> = {
     runs: 40,
     write: writeOneOf("registries.yaml", [seeds.REGISTRIES]),
     read(path) {
-      for (const endpoint of getEndpoints("docker.io", readRegistries(path), undefined))
+      for (const endpoint of getEndpoints("docker.io", readRegistries(path), undefined)) {
         repositoryAt(endpoint, "library/nginx");
+      }
     },
   },
 

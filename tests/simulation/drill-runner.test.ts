@@ -366,10 +366,11 @@ describe("the proof", () => {
     const { trials } = planTrials(catalog, SIZE, { names: [name], seed: 1, symptomTimeoutMs: 0 });
     assert.ok(trials.length >= 2);
     const problems: string[] = [];
-    for (const trial of trials)
+    for (const trial of trials) {
       problems.push(
         (await cluster.until(runTrial(envWith({ catalog }), trial, 2000))).problem ?? "",
       );
+    }
     return problems.join("");
   }
 

@@ -55,8 +55,9 @@ const BUGS = {
   },
   "a controller that deletes pods without waiting for their end": {
     request(call) {
-      if (is(call, "kube-controller-manager", "delete", "pods"))
+      if (is(call, "kube-controller-manager", "delete", "pods")) {
         rewrite(call, (options) => (options.gracePeriodSeconds = 0));
+      }
     },
     seed: 31,
     found: /two pods named .* run at once/,
@@ -66,8 +67,9 @@ const BUGS = {
       if (
         !is(call, "kube-controller-manager", "update", "jobs") ||
         call.info.subresource !== "status"
-      )
+      ) {
         return;
+      }
       rewrite(call, ({ status }) => {
         if (status.succeeded) status.succeeded++;
       });

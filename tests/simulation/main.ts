@@ -112,12 +112,15 @@ async function runScenario(link: string): Promise<void> {
   }
 }
 
-if (values.scenario !== undefined) await runScenario(values.scenario);
-else if (values.seed !== undefined) await runWithTrace(integerFlag("seed"));
-else if (integerFlag("stride") > 0)
+if (values.scenario !== undefined) {
+  await runScenario(values.scenario);
+} else if (values.seed !== undefined) {
+  await runWithTrace(integerFlag("seed"));
+} else if (integerFlag("stride") > 0) {
   await runAsChild(integerFlag("from"), integerFlag("seeds"), integerFlag("stride"));
-else
+} else {
   await runInParallel(integerFlag("from"), integerFlag("seeds"), Math.max(1, integerFlag("jobs")));
+}
 
 async function runWithTrace(seed: number): Promise<void> {
   try {
@@ -174,6 +177,7 @@ async function runInParallel(from: number, seeds: number, jobs: number): Promise
   console.log(
     `${progress()}${failed.length > 0 ? `: ${failed.sort((a, b) => a - b).join(", ")}` : ""}`,
   );
-  if (failed.length > 0 || done < seeds || children.some(({ exitCode }) => exitCode !== 0))
+  if (failed.length > 0 || done < seeds || children.some(({ exitCode }) => exitCode !== 0)) {
     process.exitCode = 1;
+  }
 }

@@ -185,7 +185,8 @@ export class Nemesis {
     const { simulator } = this.targets;
     if (this.stopped) return;
     simulator.after(TICK_MS, () => this.tick());
-    for (const { perMinute, inject } of this.faults)
+    for (const { perMinute, inject } of this.faults) {
       if (simulator.chance((perMinute * TICK_MS) / MINUTE_MS)) inject(this.targets);
+    }
   }
 }

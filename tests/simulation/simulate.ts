@@ -132,8 +132,9 @@ class ClusterSimulation {
       await this.advance(CHECK_MS);
       const left = [...listUnfinished(this.written), ...this.watcher.missing(this.written)];
       if (left.length === 0) return waitedMs;
-      if (waitedMs >= MAX_CONVERGE_MS)
+      if (waitedMs >= MAX_CONVERGE_MS) {
         throw new ViolationError(`after ${waitedMs / 1000} s without faults: ${left.join("; ")}`);
+      }
     }
   }
 

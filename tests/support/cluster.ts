@@ -85,8 +85,9 @@ export class TestCluster {
       [`/sys/fs/cgroup/cpu/${cgroup}/cpu.shares`]: "4096",
       [`/sys/fs/cgroup/${cgroup}/cpu.weight`]: "400",
     };
-    for (const [file, weight] of Object.entries(weights))
+    for (const [file, weight] of Object.entries(weights)) {
       if (existsSync(file)) writeFileSync(file, weight);
+    }
   }
 
   /** Returns the program and the arguments that run `flotilla` as this cluster's user. */

@@ -14,11 +14,13 @@ export function cleanUpAtExit(cleanUp: () => void): void {
     process.once("exit", () => {
       for (const each of cleanUps) each();
     });
-    for (const signal of ["SIGINT", "SIGTERM"] as const)
+    for (const signal of ["SIGINT", "SIGTERM"] as const) {
       process.prependListener(signal, () => {
-        if (IS_TEST_PROCESS || process.listenerCount(signal) === 1)
+        if (IS_TEST_PROCESS || process.listenerCount(signal) === 1) {
           process.exit(128 + constants.signals[signal]);
+        }
       });
+    }
   }
   cleanUps.push(cleanUp);
 }

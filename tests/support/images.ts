@@ -53,8 +53,9 @@ const APPLETS = [
 /** Creates a directory with a minimal busybox root file system. */
 export function busyboxRootfs(parent = tmpdir()): string {
   const root = mkdtempSync(join(parent, "flotilla-busybox-"));
-  for (const dir of ["bin", "tmp", "etc", "proc", "sys", "dev", "www", "data"])
+  for (const dir of ["bin", "tmp", "etc", "proc", "sys", "dev", "www", "data"]) {
     mkdirSync(join(root, dir));
+  }
   cpSync("/bin/busybox", join(root, "bin/busybox"));
   for (const applet of APPLETS) symlinkSync("busybox", join(root, "bin", applet));
   return root;
@@ -81,8 +82,9 @@ export async function saveNodeImage(parent: string): Promise<string> {
   const dir = mkdtempSync(join(parent, "flotilla-node-"));
   const root = join(dir, "root");
   cpSync(process.execPath, join(root, "bin/node"));
-  for (const library of (await ok("ldd", [process.execPath])).match(/\/\S+/g) ?? [])
+  for (const library of (await ok("ldd", [process.execPath])).match(/\/\S+/g) ?? []) {
     cpSync(realpathSync(library), join(root, library));
+  }
   await ok("tar", ["-C", root, "-cf", join(dir, "layer.tar"), "."]);
 
   const config = {

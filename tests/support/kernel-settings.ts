@@ -44,9 +44,11 @@ export function rememberKernel(): () => Promise<void> {
  * @throws Error while a process hasn't exited
  */
 function removeGroup(group: string): void {
-  for (const entry of readdirSync(group, { withFileTypes: true }))
+  for (const entry of readdirSync(group, { withFileTypes: true })) {
     if (entry.isDirectory()) removeGroup(join(group, entry.name));
-  for (const pid of readFileSync(join(group, "cgroup.procs"), "utf8").split("\n").filter(Boolean))
+  }
+  for (const pid of readFileSync(join(group, "cgroup.procs"), "utf8").split("\n").filter(Boolean)) {
     process.kill(Number(pid), "SIGKILL");
+  }
   rmdirSync(group);
 }

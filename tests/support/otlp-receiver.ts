@@ -88,13 +88,15 @@ function fields(message: Buffer, number: number): Buffer[] {
   const values: Buffer[] = [];
   while (reader.pos < reader.len) {
     const [found, type] = reader.tag();
-    if (found !== number) reader.skip(type);
-    else
+    if (found !== number) {
+      reader.skip(type);
+    } else {
       values.push(
         type === WireType.Varint
           ? Buffer.from(String(reader.int64()))
           : Buffer.from(reader.bytes()),
       );
+    }
   }
   return values;
 }

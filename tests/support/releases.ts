@@ -50,8 +50,9 @@ export async function fetchPrograms(
     ]);
 
     mkdirSync(join(scratch, "bin"));
-    for (const name of programs)
+    for (const name of programs) {
       await copyFile(join(prefix, "bin", name), join(scratch, "bin", name));
+    }
     renameSync(join(scratch, "bin"), directory);
   } finally {
     rmSync(scratch, { recursive: true, force: true });

@@ -39,9 +39,10 @@ export function readTranscript(path: string): Step[] {
     }
     const command = [lines[at++]!.slice(2)];
     const [, end] = /<<'?(\w+)'?/.exec(command[0]!) ?? [];
-    if (end)
+    if (end) {
       do command.push(lines[at]!);
       while (lines[at++] !== end);
+    }
 
     const outputs = new Map<string, string>();
     let versions = [""];
@@ -60,7 +61,9 @@ export function readTranscript(path: string): Step[] {
         close();
         versions = others.split(", ");
         text = [];
-      } else text.push(lines[at]!);
+      } else {
+        text.push(lines[at]!);
+      }
     }
     close();
     steps.push({ comment: comment.join("\n"), command: command.join("\n"), outputs });

@@ -245,14 +245,16 @@ async function buildPrograms(bundler: Bundler, entryPoints: Record<string, strin
     conditions: ["require"],
   });
 
-  for (const { path, contents, text } of [...programs, ...grpcJs, ...openTelemetry])
+  for (const { path, contents, text } of [...programs, ...grpcJs, ...openTelemetry]) {
     writeIfChanged(path, path.endsWith(".js") ? Buffer.from(toAscii(text)) : contents);
+  }
 
   const bundleScript = (path: string) =>
     bundler.bundleFile({ entryPoints: [path], platform: "node", format: "esm" });
   const launcher = await bundleScript("tools/build/launcher.ts");
-  for (const name of [...Object.keys(entryPoints), GRPC_JS, OPENTELEMETRY])
+  for (const name of [...Object.keys(entryPoints), GRPC_JS, OPENTELEMETRY]) {
     writeIfChanged(join(DIST, `${name}.mjs`), launcher);
+  }
   writeIfChanged(PRECOMPILE, await bundleScript("tools/build/precompile.ts"));
 }
 

@@ -57,8 +57,9 @@ export function fillTemplate(template: string, values: Record<string, string>): 
     remaining.delete(word);
     return value;
   });
-  if (remaining.size > 0)
+  if (remaining.size > 0) {
     throw new Error(`the template has no placeholder ${[...remaining.keys()].join(", ")}`);
+  }
   return filled;
 }
 

@@ -13,19 +13,25 @@ const USAGE = `Usage:
 
 async function build(args: string[]): Promise<void> {
   const [target, ...targetArgs] = args;
-  if (args.includes("--help")) console.log(USAGE);
-  else if (target === "playground") await (await import("./playground.ts")).main(targetArgs);
-  else if (target === "docs") await (await import("./docs.ts")).main(targetArgs);
-  else if (target === "packages") (await import("../package/pack.ts")).main(targetArgs);
-  else if (target === "image") run("sh", ["deploy/build-image.sh", ...targetArgs]);
-  else {
+  if (args.includes("--help")) {
+    console.log(USAGE);
+  } else if (target === "playground") {
+    await (await import("./playground.ts")).main(targetArgs);
+  } else if (target === "docs") {
+    await (await import("./docs.ts")).main(targetArgs);
+  } else if (target === "packages") {
+    (await import("../package/pack.ts")).main(targetArgs);
+  } else if (target === "image") {
+    run("sh", ["deploy/build-image.sh", ...targetArgs]);
+  } else {
     const { buildDist, componentNames } = await import("./components.ts");
     const known = componentNames();
     const unknown = args.filter((name) => !known.includes(name));
-    if (unknown.length > 0)
+    if (unknown.length > 0) {
       exitWithUsage(
         `unknown component: ${unknown.join(", ")}; the components are ${known.join(", ")}\n\n${USAGE}`,
       );
+    }
     await buildDist(args);
   }
 }

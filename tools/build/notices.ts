@@ -34,8 +34,9 @@ export class Bundler {
     for (const { inputs } of Object.values(metafile.outputs)) {
       for (const [path, { bytesInOutput }] of Object.entries(inputs)) {
         // Modules that a plugin or a `browser` field has replaced are listed as "namespace:path".
-        if (bytesInOutput > 0 && !path.includes(":"))
+        if (bytesInOutput > 0 && !path.includes(":")) {
           this.inputs.add(resolve(options.absWorkingDir ?? ROOT, path));
+        }
       }
     }
     return outputFiles;
@@ -49,10 +50,11 @@ export class Bundler {
   /** Bundles an entry point that produces a single file. */
   async bundleFile(options: BuildOptions): Promise<Buffer> {
     const [file, ...others] = await this.bundle(options);
-    if (!file || others.length > 0)
+    if (!file || others.length > 0) {
       throw new Error(
         `expected exactly one output file for ${JSON.stringify(options.entryPoints)}`,
       );
+    }
     return Buffer.from(file.contents);
   }
 
@@ -109,8 +111,9 @@ export function packageNotice(directory: string, files: string[] = []): Notice {
   );
   const texts = licenseTexts(directory);
   if (texts.length === 0) texts.push(...embeddedLicenseTexts(directory, files));
-  if (texts.length === 0 && !license)
+  if (texts.length === 0 && !license) {
     throw new Error(`${name} ${version} is bundled, but has no license`);
+  }
   const text =
     texts.map((each) => each.trim()).join("\n\n") || "The package contains no license text.";
   return { title: `${name} ${version}`, license, text };
@@ -123,8 +126,9 @@ export function packageNotice(directory: string, files: string[] = []): Notice {
 export function nodeNotice(binary: string): Notice {
   const directory = dirname(dirname(binary));
   const [text] = licenseTexts(directory);
-  if (!text)
+  if (!text) {
     throw new Error(`the license of Node.js was not found in ${directory}; run npm install`);
+  }
   return {
     title: "Node.js (in the container image; a dependency of the npm package)",
     license: "MIT",

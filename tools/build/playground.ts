@@ -235,8 +235,9 @@ function sourceUrl(flag: string | undefined): string {
   const text = flag ?? (server && repository && `${server}/${repository}`);
   if (!text) return "";
   const url = URL.parse(text);
-  if (!url || !/^https?:$/.test(url.protocol))
+  if (!url || !/^https?:$/.test(url.protocol)) {
     throw new Error(`--source ${text}: use an http or https URL`);
+  }
   return url.href.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
 }
 
@@ -286,9 +287,11 @@ async function playgroundFiles(
   const style = `example-${contentHash(css)}.css`;
   files.set(`assets/${style}`, css);
   const icon = assetName(files, "icon", ".svg");
-  if (base !== undefined)
-    for (const [path, contents] of await docsFiles(bundler, docsBase(base)))
+  if (base !== undefined) {
+    for (const [path, contents] of await docsFiles(bundler, docsBase(base))) {
       files.set(`docs/${path}`, contents);
+    }
+  }
   files.set(
     "example.html",
     Buffer.from(
@@ -339,8 +342,9 @@ export async function main(args: string[]): Promise<void> {
   const [output = join(ROOT, "site")] = positionals;
   const bundler = new Bundler();
   if (values["list-missing-apis"]) return console.log((await missingNodeApis(bundler)).join("\n"));
-  if (values.entry)
+  if (values.entry) {
     return writeFileSync(output, await bundleWithShims(bundler, resolve(values.entry)));
+  }
   const files = await playgroundFiles(
     bundler,
     values["no-docs"] ? undefined : values.base,

@@ -102,5 +102,6 @@ export function referencePages(): Map<string, string> {
   ]);
 }
 
-if (import.meta.main)
+if (import.meta.main) {
   for (const [path, text] of referencePages()) writeFileSync(join(ROOT, path), text);
+}

@@ -60,9 +60,13 @@ function parse(text: string): Package {
   let fields: string[] = [];
   for (const line of text.split("\n").filter(Boolean)) {
     const [name = "", mark, ...rest] = line.trim().split(" ");
-    if (line.startsWith("  ")) fields.push(line.trim());
-    else if (mark === "=") named.set(name, rest.join(" "));
-    else structs.set(name, { atomic: mark === "atomic", fields: (fields = []) });
+    if (line.startsWith("  ")) {
+      fields.push(line.trim());
+    } else if (mark === "=") {
+      named.set(name, rest.join(" "));
+    } else {
+      structs.set(name, { atomic: mark === "atomic", fields: (fields = []) });
+    }
   }
   return { named, structs };
 }
@@ -129,11 +133,13 @@ function compileField(line: string, current: string): unknown[] {
 
 function compile({ named, structs }: Package, current: string): object {
   const types: Record<string, unknown[]> = {};
-  for (const [name, { fields }] of structs)
+  for (const [name, { fields }] of structs) {
     types[name] = fields.map((line) => compileField(line, current));
+  }
   const enums: Record<string, string[]> = {};
-  for (const [name, base] of named)
+  for (const [name, base] of named) {
     if (base.startsWith('"')) enums[name] = base.split(" | ").map((value) => JSON.parse(value));
+  }
   return {
     types,
     enums,
@@ -164,10 +170,11 @@ if (process.argv.includes("--check")) {
   const stale =
     present.length !== files.size ||
     present.some((file) => files.get(file) !== readFileSync(join(output, file), "utf8"));
-  if (stale)
+  if (stale) {
     throw new Error(
       "packages/api/src/schema/gen differs from packages/api/schema: run npm run gen",
     );
+  }
 } else {
   rmSync(output, { recursive: true, force: true });
   mkdirSync(output, { recursive: true });

@@ -38,8 +38,9 @@ export type Stop = () => Promise<void>;
 export async function ensureDocker(log: Log): Promise<Stop | undefined> {
   if (isDockerReachable()) return undefined;
   if (process.env["DOCKER_HOST"]) throw new Error("the engine at DOCKER_HOST is unreachable");
-  if (!isRoot || !onPath("dockerd"))
+  if (!isRoot || !onPath("dockerd")) {
     throw new Error("no Docker engine is reachable, and starting one requires root and dockerd");
+  }
   log("starting dockerd");
   const output = openSync(DOCKERD_LOG, "a");
   const child = spawn("dockerd", [], { detached: true, stdio: ["ignore", output, output] });

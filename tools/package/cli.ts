@@ -38,8 +38,9 @@ export function stageCli(staging: string): string {
   };
 
   const target = join(staging, "flotilla");
-  for (const path of CONTENTS)
+  for (const path of CONTENTS) {
     cpSync(join(ROOT, path), join(target, path), { recursive: true, filter: isRuntimeFile });
+  }
   downloadOtherAddons(join(target, "dist"));
 
   // npm shows this on the package's page.

@@ -163,8 +163,9 @@ export function stageLibraries(staging: string): string[] {
     );
     copyFileSync(join(ROOT, "LICENSE"), join(target, "LICENSE"));
 
-    if (!existsSync(join(target, "dist/index.js")))
+    if (!existsSync(join(target, "dist/index.js"))) {
       throw new Error(`${original.name} has no index.js`);
+    }
     return target;
   });
 }

@@ -53,16 +53,18 @@ export function main(args: string[]): void {
       ["pack", "--silent", "--pack-destination", target, ...directories],
       { encoding: "utf8" },
     );
-    if (packed.status !== 0)
+    if (packed.status !== 0) {
       throw new Error(`npm pack failed: ${packed.stderr}`, { cause: packed.error });
+    }
 
     for (const name of packed.stdout.trim().split("\n")) {
       const file = join(target, name);
       console.error(`${Math.ceil(statSync(file).size / 1000)} kB  ${name}`);
       console.log(relative(process.cwd(), file) || file);
     }
-    if (directories.includes(join(staging, "flotilla")))
+    if (directories.includes(join(staging, "flotilla"))) {
       console.error("Try it in an empty directory: npx --package=FILE flotilla up");
+    }
   } finally {
     rmSync(staging, { recursive: true, force: true });
   }

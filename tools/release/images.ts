@@ -91,8 +91,9 @@ export const publishCommands = (name: string, images: string[]): string[][] => [
  * @throws Error if Docker already has an image of this name, whose tag would be lost
  */
 export function saveImages(name: string, architectures: string[], directory: string): string[] {
-  if (spawnSync("docker", ["image", "inspect", name]).status === 0)
+  if (spawnSync("docker", ["image", "inspect", name]).status === 0) {
     throw new Error(`the image ${name} already exists; remove it with: docker image rm ${name}`);
+  }
 
   const publishable: string[] = [];
 

@@ -33,8 +33,11 @@ const TESTED_STAMP = join(ROOT, "node_modules/.cache/release-tested");
 
 const [command, ...commandArgs] = process.argv.slice(2);
 try {
-  if (command === "image") releaseImage(commandArgs);
-  else release(process.argv.slice(2));
+  if (command === "image") {
+    releaseImage(commandArgs);
+  } else {
+    release(process.argv.slice(2));
+  }
 } catch (error) {
   console.error(formatError(error));
   process.exitCode = 1;
@@ -52,14 +55,17 @@ function releaseImage(args: string[]): void {
   // Without a tag, the suffix of an architecture would name another repository.
   if (!name || !/:[\w.-]+$/.test(name) || positionals.length > 1) exitWithUsage(USAGE);
   const { supported, unsupported, reason } = imagePlan();
-  if (unsupported.length > 0)
+  if (unsupported.length > 0) {
     throw new Error(`cannot build the image for ${unsupported.join(" and ")}: ${reason}`);
+  }
 
-  for (const architecture of supported)
+  for (const architecture of supported) {
     buildImage(architecture, tagFor(name, architecture), args.slice(end + 1));
+  }
   const images = supported.map((architecture) => tagFor(name, architecture));
-  if (values.push)
+  if (values.push) {
     for (const dockerArgs of publishCommands(name, images)) run("docker", dockerArgs);
+  }
   console.log(
     values.push
       ? `Published ${name} for ${supported.join(" and ")}.`
@@ -88,8 +94,9 @@ function release(args: string[]): void {
   const isTested = existsSync(TESTED_STAMP) && readFileSync(TESTED_STAMP, "utf8") === tree;
 
   if (values["dry-run"]) printPlan(version, supported, isTested);
-  if (!isReady)
+  if (!isReady) {
     throw new Error("\nThe release can't be created yet. First fix what is marked with ✗.");
+  }
   if (values["dry-run"]) return;
 
   if (!isTested) {
@@ -165,8 +172,9 @@ function createRelease(version: string, architectures: string[]): void {
   console.log(commands.join("\n"));
 
   const missing = ARCHITECTURES.filter((each) => !images.includes(tagFor(image, each)));
-  if (missing.length > 0)
+  if (missing.length > 0) {
     console.log(
       `\n! They publish no image for ${missing.join(" and ")}, where docker-compose.yml and the Helm chart need one. An image made from this host's binaries is only for testing.`,
     );
+  }
 }

@@ -37,8 +37,9 @@ function versionedFiles(): { path: string; pattern: RegExp }[] {
 export function currentVersions(): Map<string, string> {
   const versions = new Map<string, string>();
   for (const { path, pattern } of versionedFiles()) {
-    for (const version of readText(path).match(pattern) ?? [])
+    for (const version of readText(path).match(pattern) ?? []) {
       if (!versions.has(version)) versions.set(version, path);
+    }
   }
   return versions;
 }
@@ -52,7 +53,8 @@ export function setVersion(version: string): void {
   const lock: LockFile = JSON.parse(readText(LOCK_FILE));
   lock.version = version;
   // The workspaces are the entries outside of node_modules.
-  for (const [path, entry] of Object.entries(lock.packages))
+  for (const [path, entry] of Object.entries(lock.packages)) {
     if (!path.includes("node_modules/") && entry.version) entry.version = version;
+  }
   writeFileSync(join(ROOT, LOCK_FILE), `${JSON.stringify(lock, undefined, 2)}\n`);
 }

@@ -29,8 +29,9 @@ const BENCHMARKS = [
 ];
 
 const [name = "", ...args] = process.argv.slice(2);
-if (!BENCHMARKS.includes(name))
+if (!BENCHMARKS.includes(name)) {
   exitWithUsage(`usage: npm run bench -- NAME\nbenchmarks: ${BENCHMARKS.join(", ")}`);
+}
 // Clusters run the bundles, so without a build the benchmark could measure outdated code.
 buildComponents();
 const benchmark = await loadMain<Record<string, unknown>>(`tests/perf/bench/${name}.ts`);

@@ -85,8 +85,9 @@ export function findAffectedTests(tests: string[], changed: string[]): string[] 
   const readers = [...visited].filter((source) => listNamedPaths(source).some(hasChanged));
 
   const affected = new Set([...changed, ...readers]);
-  for (const path of affected)
+  for (const path of affected) {
     for (const importer of importers.get(path) ?? []) affected.add(importer);
+  }
   return tests.filter(
     (path) => affected.has(path) || changedWorkspaces.some((prefix) => path.startsWith(prefix)),
   );

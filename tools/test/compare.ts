@@ -13,10 +13,16 @@ Each has --help.`;
 const DIFFERENTIAL = "tests/upstream/differential/main.ts";
 
 const [target, ...args] = process.argv.slice(2);
-if (target === "api") flushAndExit(await runMain("tests/upstream/api-fuzzer/main.ts", args));
-else if (target === "controllers") flushAndExit(await runMain(DIFFERENTIAL, args));
-else if (target === "kubelets") flushAndExit(await runMain(DIFFERENTIAL, ["--kubelets", ...args]));
-else if (target === "failures")
+if (target === "api") {
+  flushAndExit(await runMain("tests/upstream/api-fuzzer/main.ts", args));
+} else if (target === "controllers") {
+  flushAndExit(await runMain(DIFFERENTIAL, args));
+} else if (target === "kubelets") {
+  flushAndExit(await runMain(DIFFERENTIAL, ["--kubelets", ...args]));
+} else if (target === "failures") {
   flushAndExit(await runMain("tests/upstream/failures/main.ts", args));
-else if (target === "flags") flushAndExit(await runMain("tests/upstream/flags/record.ts", args));
-else exitWithUsage(USAGE);
+} else if (target === "flags") {
+  flushAndExit(await runMain("tests/upstream/flags/record.ts", args));
+} else {
+  exitWithUsage(USAGE);
+}

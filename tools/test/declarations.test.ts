@@ -16,8 +16,9 @@ test("pure workspaces need nothing on the host", () => {
 test("tier 1 uses neither Docker nor a browser, and its cluster needs no root", () => {
   const { e2e, unit } = listTier(1);
   const names = listRequirements([...e2e, ...unit]);
-  for (const name of ["docker", "chromium", "pinned-clients", "tun-for-nobody"] as const)
+  for (const name of ["docker", "chromium", "pinned-clients", "tun-for-nobody"] as const) {
     assert.ok(!names.includes(name), name);
+  }
 
   assert.equal(e2e.length, 1);
   assert.deepEqual(findUnrunnable(e2e, ["root"], false), []);

@@ -131,8 +131,9 @@ const NO_CLUSTER =
 function timeoutOf(file: string): number {
   if (file.startsWith(`${getSuiteDirectory("vm")}/`)) return TIMEOUTS_SECONDS.vm;
   if (MANY_DRILLS.test(file)) return TIMEOUTS_SECONDS.drills;
-  if (REPEATED.test(file))
+  if (REPEATED.test(file)) {
     return TIMEOUTS_SECONDS.repeated * (Number(process.env["FLOTILLA_TEST_RUNS"]) || 1);
+  }
   return TIMEOUTS_SECONDS.e2e;
 }
 
@@ -154,16 +155,18 @@ export function planJobs(stage: string, files: string[], failFast: boolean): Job
     }));
   }
   return groupFiles(files).map((group) => {
-    if (group.every((file) => SIMULATION.test(file)))
+    if (group.every((file) => SIMULATION.test(file))) {
       return {
         stage,
         files: group,
         timeoutSeconds: TIMEOUTS_SECONDS.simulation,
         kind: "simulation",
       };
+    }
     const kind = group.some((file) => BROWSER_FILES.includes(file)) ? "browser" : "default";
-    if (failFast && !group.some(isSlow))
+    if (failFast && !group.some(isSlow)) {
       return { stage, files: group, timeoutSeconds: TIMEOUTS_SECONDS.quick, kind, failFast };
+    }
     return { stage, files: group, timeoutSeconds: TIMEOUTS_SECONDS.default, kind };
   });
 }

@@ -89,8 +89,9 @@ function parseCommandLine(args: string[]) {
 function parseList(kind: string, text: string, known: string[]): string[] {
   const names = text.split(",");
   const unknown = names.filter((name) => !known.includes(name));
-  if (unknown.length > 0)
+  if (unknown.length > 0) {
     exitWithUsage(`unknown ${kind}: ${unknown.join(", ")}; the ${kind}s are ${known.join(", ")}`);
+  }
   return names;
 }
 
@@ -98,8 +99,9 @@ function planRun({ values, positionals }: ReturnType<typeof parseCommandLine>): 
   const paths = positionals.map((path) => relative(ROOT, resolve(path)));
   const isPartial = paths.length > 0 || values.changed === true;
   if (![undefined, "1", "2"].includes(values.tier)) exitWithUsage("--tier must be 1 or 2");
-  if (values.tier !== undefined && (isPartial || values.suite !== undefined))
+  if (values.tier !== undefined && (isPartial || values.suite !== undefined)) {
     exitWithUsage("--tier can't be combined with --suite, --changed or paths");
+  }
   if (values.resume && values.suite === undefined) exitWithUsage("--resume needs --suite");
 
   if (values.suite !== undefined) {
@@ -107,8 +109,9 @@ function planRun({ values, positionals }: ReturnType<typeof parseCommandLine>): 
       values.suite === "all"
         ? Object.keys(SUITES)
         : parseList("suite", values.suite, Object.keys(SUITES));
-    if (values.only !== undefined || isPartial)
+    if (values.only !== undefined || isPartial) {
       exitWithUsage("--suite can't be combined with --only, --changed or paths");
+    }
     return planSuites(suites, values.resume === true);
   }
 
@@ -157,9 +160,11 @@ function selectTests(paths: string[], changed: boolean): TestFiles {
     (file) => !all.unit.includes(file),
   );
   const candidates = [...e2e, ...all.unit, ...all.architecture];
-  for (const path of paths)
-    if (!candidates.some((file) => isBelow(file, path)))
+  for (const path of paths) {
+    if (!candidates.some((file) => isBelow(file, path))) {
       exitWithUsage(`there are no tests at ${path}`);
+    }
+  }
 
   const changes = changed ? listChangedFiles() : [];
   const unit = new Set([...matching(all.unit), ...findAffectedTests(all.unit, changes)]);

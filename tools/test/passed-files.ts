@@ -16,8 +16,11 @@ export class PassedFiles {
     const passed = new Map<string, string>();
     const lines = existsSync(this.path) ? readFileSync(this.path, "utf8").split("\n") : [];
     for (const [file = "", commit] of lines.map((line) => line.split("\t"))) {
-      if (commit) passed.set(file, commit);
-      else passed.delete(file);
+      if (commit) {
+        passed.set(file, commit);
+      } else {
+        passed.delete(file);
+      }
     }
     return passed;
   }

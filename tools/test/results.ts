@@ -91,11 +91,13 @@ const toLine = (result: Result) => `${JSON.stringify(result)}\n`;
 export async function* jsonReporter(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   let file: string | undefined;
   for await (const event of events) {
-    if (event.type === "test:dequeue" && event.data.nesting === 0) file = event.data.name;
-    else if (event.type === "test:dequeue" && event.data.nesting === 1)
+    if (event.type === "test:dequeue" && event.data.nesting === 0) {
+      file = event.data.name;
+    } else if (event.type === "test:dequeue" && event.data.nesting === 1) {
       yield toLine({ file, started: event.data.name });
-    else if (event.type === "test:pass" || event.type === "test:fail")
+    } else if (event.type === "test:pass" || event.type === "test:fail") {
       yield toLine({ file, ...resultOf(event) });
+    }
   }
   await sleep(REAP_DELAY_MS);
   let endSeconds = cpuTimeSeconds();
@@ -141,8 +143,9 @@ export function readResults(path: string, files: string[], exitedCleanly: boolea
   const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n").filter(Boolean) : [];
   const results = lines.map((line): Result => JSON.parse(line));
   const isComplete = results.at(-1)?.complete === true;
-  if (isComplete && (exitedCleanly || results.some(({ outcome }) => outcome === "failed")))
+  if (isComplete && (exitedCleanly || results.some(({ outcome }) => outcome === "failed"))) {
     return results;
+  }
   const {
     started,
     finished,

@@ -93,8 +93,9 @@ function start(
     },
   );
   // Only root may lower the niceness, which would happen if this process already runs under `nice`.
-  if (kind === "default" && child.pid && getPriority() < DEFAULT_NICENESS)
+  if (kind === "default" && child.pid && getPriority() < DEFAULT_NICENESS) {
     setPriority(child.pid, DEFAULT_NICENESS);
+  }
 
   const output: Buffer[] = [];
   const onData = (data: Buffer) => (streamOutput ? process.stdout.write(data) : output.push(data));
@@ -106,12 +107,14 @@ function start(
     await Promise.race([closed, sleep(OUTPUT_TIMEOUT_MS)]);
 
     process.stdout.write(Buffer.concat(output));
-    if (child.signalCode)
+    if (child.signalCode) {
       console.log(`✖ ${child.signalCode} terminated the process that ran ${files.join(", ")}`);
+    }
 
     const results = readResults(resultsFile, files, child.exitCode === 0);
-    if (existsSync(logs) && results.some(({ outcome }) => outcome === "failed"))
+    if (existsSync(logs) && results.some(({ outcome }) => outcome === "failed")) {
       return [...results, { logs }];
+    }
     rmSync(directory, { recursive: true });
     return results;
   };
@@ -177,8 +180,12 @@ export async function runJobs(
   const canStart = ({ kind }: Job) => {
     if (kind === "simulation") return count("simulation") < cpuCount;
     if (kind === "cluster" && count("cluster") >= MAX_CLUSTERS) return false;
-    if (kind === "browser" && [...pending, ...running.keys()].some((job) => job.kind === "cluster"))
+    if (
+      kind === "browser" &&
+      [...pending, ...running.keys()].some((job) => job.kind === "cluster")
+    ) {
       return false;
+    }
     const foreground = running.size - count("simulation");
     return foreground < cpuCount || (isIdle && foreground < cpuCount * MAX_PROCESSES_PER_CPU);
   };

@@ -108,6 +108,9 @@ export function getOperands({ value }: Invocation): { written: string; expected:
 
 /** Calls `close` when the signal aborts, or at once if it has. */
 export function closeOn(signal: AbortSignal, close: () => void): void {
-  if (signal.aborted) close();
-  else signal.addEventListener("abort", close, { once: true });
+  if (signal.aborted) {
+    close();
+  } else {
+    signal.addEventListener("abort", close, { once: true });
+  }
 }

@@ -49,11 +49,13 @@ export const connectHttp: Connect<HttpConfig> = async (config, { model, first, s
       const { status } = response;
       const text = await textOf(response.body);
 
-      if (hasResult && status === template.emptyStatus)
+      if (hasResult && status === template.emptyStatus) {
         return { value: model === "set" ? [] : null };
+      }
       if (f === "cas" && MISMATCH.has(status)) return { isMismatch: true };
-      if (status >= 200 && status < 300)
+      if (status >= 200 && status < 300) {
         return hasResult ? { value: valueIn(text, template, model) } : {};
+      }
       const message = `HTTP ${status} ${text.slice(0, EXCERPT_LENGTH)}`.trim();
       throw REJECTED.has(status) ? new RejectedError(message) : new Error(message);
     },
@@ -65,8 +67,9 @@ async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
   let sizeBytes = 0;
   for await (const chunk of body) {
     sizeBytes += chunk.length;
-    if (sizeBytes > MAX_BODY_BYTES)
+    if (sizeBytes > MAX_BODY_BYTES) {
       throw new Error(`the response is larger than ${MAX_BODY_BYTES} bytes`);
+    }
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();
@@ -78,8 +81,9 @@ async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
  */
 function valueIn(text: string, { valueField }: RequestTemplate, model: ModelName): Value {
   let found: unknown = JSON.parse(text);
-  for (const field of valueField?.split(".") ?? [])
+  for (const field of valueField?.split(".") ?? []) {
     found = typeof found === "object" && found ? Reflect.get(found, field) : undefined;
+  }
   const isInteger = (value: unknown) =>
     typeof value !== "object" && /^-?\d{1,15}$/.test(String(value));
   if (model === "set" && Array.isArray(found) && found.every(isInteger)) return found.map(Number);

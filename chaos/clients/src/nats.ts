@@ -49,8 +49,9 @@ export const connectNats: Connect<NatsConfig> = async (
   const manager = await jetstreamManager(connection, { checkAPI: false });
   const stream = first.key;
   await manager.streams.info(stream).catch((error) => {
-    if (!(error instanceof JetStreamApiError) || error.code !== JetStreamApiCodes.StreamNotFound)
+    if (!(error instanceof JetStreamApiError) || error.code !== JetStreamApiCodes.StreamNotFound) {
       throw error;
+    }
     return manager.streams.add({
       name: stream,
       subjects: [stream],
@@ -112,10 +113,12 @@ async function readCopy(
 
       const consumer = manager.jetstream().consumers.getConsumerFromInfo(info);
       const values: number[] = [];
-      for await (const message of await consumer.fetch({ max_messages: info.num_pending }))
+      for await (const message of await consumer.fetch({ max_messages: info.num_pending })) {
         values.push(toInteger(message.string()));
-      if (values.length < info.num_pending)
+      }
+      if (values.length < info.num_pending) {
         throw new Error(`${server} delivered ${values.length} of its ${info.num_pending} messages`);
+      }
       return values;
     } finally {
       await manager.consumers.delete(stream, info.name);

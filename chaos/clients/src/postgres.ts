@@ -71,8 +71,9 @@ export const connectPostgres: Connect<PostgresConfig> = async (
         );
       } catch (error) {
         // The replica has not even received the table.
-        if (replica && error instanceof DatabaseError && error.code === UNDEFINED_TABLE)
+        if (replica && error instanceof DatabaseError && error.code === UNDEFINED_TABLE) {
           return resultOf(invocation, model, []);
+        }
         throw error instanceof DatabaseError && ROLLED_BACK.test(error.code ?? "")
           ? new RejectedError(error.message, { cause: error })
           : error;
@@ -119,8 +120,9 @@ function statementOf(
 
 function resultOf({ f }: Invocation, model: ModelName, rows: readonly Row[]): Result {
   const [row] = rows;
-  if (f === "read" && hasElements(model))
+  if (f === "read" && hasElements(model)) {
     return { value: rows.map(({ value }) => toInteger(value)) };
+  }
   if (f === "read" || f === "dequeue") return { value: toIntegerOrNull(row?.value) };
   if (!row && f !== "cas") throw new Error("no row was written");
   return { isMismatch: !row, node: row?.node, term: row?.term };

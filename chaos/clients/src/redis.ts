@@ -56,7 +56,7 @@ export const connectRedis: Connect<RedisConfig> = async (
   const openPrimary = () => open({ ...(viaSentinel ?? { host, port }), ...common }, signal);
   const openReplica = async (ip: string) => {
     // Only Sentinel knows the servers' port, and their certificates don't have its name.
-    if (sentinel)
+    if (sentinel) {
       return open(
         {
           ...common,
@@ -65,6 +65,7 @@ export const connectRedis: Connect<RedisConfig> = async (
         },
         signal,
       );
+    }
     return open(
       {
         ...common,
@@ -78,8 +79,9 @@ export const connectRedis: Connect<RedisConfig> = async (
 
   const redis = await (first.replica ? openReplica(first.replica) : openPrimary());
   // A replica may not have caught up yet.
-  if (first.final && !first.replica && (await redis.role())[0] !== "master")
+  if (first.final && !first.replica && (await redis.role())[0] !== "master") {
     throw new Error(`${host} leads to a replica`);
+  }
   return {
     async execute(invocation) {
       const node = redis.stream.remoteAddress;
@@ -148,8 +150,9 @@ async function requireAgreement(
   const primaries = new Set(
     replies.flatMap((reply) => (reply.status === "fulfilled" ? [String(reply.value)] : [])),
   );
-  if (primaries.size > 1)
+  if (primaries.size > 1) {
     throw new Error(`the Sentinels name different primaries: ${[...primaries].join(" and ")}`);
+  }
 }
 
 type Command = [name: string, ...args: string[]];
@@ -195,8 +198,9 @@ async function send(
     if (command[0]) throw command[0];
     return { reply: command[1], term: /master_replid:(\w{8})/.exec(String(info?.[1]))?.[1] };
   } catch (error) {
-    if (!(error instanceof Error) || error.name !== "ReplyError" || !REFUSED.test(error.message))
+    if (!(error instanceof Error) || error.name !== "ReplyError" || !REFUSED.test(error.message)) {
       throw error;
+    }
     const [reason = error] =
       "previousErrors" in error && Array.isArray(error.previousErrors) ? error.previousErrors : [];
     throw new RejectedError(errorMessage(reason), { cause: error });

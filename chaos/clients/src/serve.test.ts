@@ -40,8 +40,9 @@ test("a write only fails if it wasn't sent or was rejected, and every error clos
       async execute({ value }) {
         if (value === 2) throw new RejectedError("read-only");
         if (value === 3) throw new Error("reset");
-        if (value === 4)
+        if (value === 4) {
           await new Promise(() => queueMicrotask(() => void clock.advanceAsync(1000)));
+        }
         return {};
       },
     };

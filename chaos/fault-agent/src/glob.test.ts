@@ -19,6 +19,7 @@ const CASES: [pattern: string, path: string, matches: boolean][] = [
 ];
 
 test("a glob matches whole paths, and only ** crosses a slash", () => {
-  for (const [pattern, path, matches] of CASES)
+  for (const [pattern, path, matches] of CASES) {
     assert.equal(glob(pattern)(path), matches, `${pattern} ${path}`);
+  }
 });

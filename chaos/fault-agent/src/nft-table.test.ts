@@ -13,8 +13,11 @@ test("rules stay until they are released, even if nft finds no terminfo entry", 
   const terminal = process.env["TERM"];
   process.env["TERM"] = "unheard-of";
   t.after(() => {
-    if (terminal === undefined) delete process.env["TERM"];
-    else process.env["TERM"] = terminal;
+    if (terminal === undefined) {
+      delete process.env["TERM"];
+    } else {
+      process.env["TERM"] = terminal;
+    }
   });
   const table = "{ flags owner; chain resets { type filter hook output priority 0; }; }";
   const rules = await createOwnedTable("inet held", table, netns.network);

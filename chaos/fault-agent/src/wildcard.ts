@@ -19,7 +19,9 @@ export function wildcard(pattern: string): (text: string) => boolean {
       } else if (star) {
         star.inText += 1;
         ({ inPattern, inText } = star);
-      } else return false;
+      } else {
+        return false;
+      }
     }
     while (pattern[inPattern] === "*") inPattern += 1;
     return inPattern === pattern.length;

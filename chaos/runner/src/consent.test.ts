@@ -187,8 +187,9 @@ test("what stays in ordinary pods needs no consent", async () => {
 
 test("only the files that really are in this installation's examples are trusted", async () => {
   await check(probe, { file: "examples/e.yaml" });
-  for (const file of ["examples/link.yaml", "examples-2/e.yaml", "mine/examples/e.yaml"])
+  for (const file of ["examples/link.yaml", "examples-2/e.yaml", "mine/examples/e.yaml"]) {
     await assert.rejects(check(probe, { file }), /--allow-host-commands/);
+  }
 });
 
 test("run and explore show the commands escaped, and abort before they contact the cluster", async () => {

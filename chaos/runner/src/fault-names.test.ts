@@ -82,8 +82,11 @@ function assertNamed(file: string, name: FaultName): void {
   const kind = faultKind(template.templateType);
   const injection = kind.injections(template[kind.field], context)[0]!;
 
-  if (injection.kind === "once") assert.ok(FAULTS[name].isInstant, file);
-  else assert.equal(identifyFault(injection.fault), name, file);
+  if (injection.kind === "once") {
+    assert.ok(FAULTS[name].isInstant, file);
+  } else {
+    assert.equal(identifyFault(injection.fault), name, file);
+  }
   assert.ok(describeInjection(injection).predicate.startsWith(FAULTS[name].predicate!), file);
 }
 
@@ -92,9 +95,11 @@ const readExplore = (explore: object) =>
   readExperimentWithoutFaults(writeExperiment("test", { explore }), "test.yaml").spec;
 
 test("the faults of `chaos new` keep their names through Chaos Mesh YAML", async () => {
-  for (const [target, { actions }] of Object.entries(TARGETS))
-    for (const action of actions)
+  for (const [target, { actions }] of Object.entries(TARGETS)) {
+    for (const action of actions) {
       assertNamed(compose(await complete({ target, action }, undefined)), action);
+    }
+  }
 
   for (const action of APP_ACTIONS) {
     const faults = podFault(action, getDuration(action), { namespaces: ["default"] });
@@ -109,11 +114,12 @@ test("the faults of `chaos explore` keep their names through Chaos Mesh YAML", (
   const catalog = buildCatalog(groups, spec.explore.actions);
 
   assert.deepEqual(new Set(catalog.map(({ action }) => action)), new Set(EXPLORE_ACTIONS));
-  for (const { action, template } of catalog)
+  for (const { action, template } of catalog) {
     assertNamed(
       writeExperiment("test", { faults: workflow(getDuration(action), template) }),
       action,
     );
+  }
 });
 
 test("files and scripts with former names still work", async () => {

@@ -34,8 +34,9 @@ const print = (text: string) => void process.stdout.write(text);
  */
 async function promptOnce(question: string, signal: AbortSignal): Promise<string> {
   print(question);
-  for await (const line of createInterface({ input: process.stdin, terminal: false, signal }))
+  for await (const line of createInterface({ input: process.stdin, terminal: false, signal })) {
     return line;
+  }
   return "";
 }
 
@@ -73,9 +74,13 @@ async function showReports(
     (report) => experiment === "" || report.experiment === experiment,
   );
   const newest = reports.sort((a, b) => (a.date < b.date ? -1 : 1)).at(-1);
-  if (json) print(`${JSON.stringify(reports.map(summarizeReport), null, 2)}\n`);
-  else if (experiment && newest) print(`${trend(reports)}Latest report: ${newest.page}\n`);
-  else print(experiment ? `No report of ${experiment}.\n` : listReports(reports));
+  if (json) {
+    print(`${JSON.stringify(reports.map(summarizeReport), null, 2)}\n`);
+  } else if (experiment && newest) {
+    print(`${trend(reports)}Latest report: ${newest.page}\n`);
+  } else {
+    print(experiment ? `No report of ${experiment}.\n` : listReports(reports));
+  }
   if (!open || !newest) return;
   const browser = spawn("xdg-open", [newest.page], { stdio: "ignore", detached: true });
   await new Promise<void>((resolve, reject) => {
@@ -272,12 +277,14 @@ await run(
     },
   },
   async (flags, deps) => {
-    if (flags.compare.length > 0)
+    if (flags.compare.length > 0) {
       return runAndExit(() => compareReports(flags.compare, flags["report-dir"], deps));
-    if (flags["list-reports"])
+    }
+    if (flags["list-reports"]) {
       return runAndExit(() =>
         showReports(flags["report-dir"], flags.experiment, flags.open, flags.json),
       );
+    }
     if (flags.schema) return runAndExit(printSchema);
 
     if (flags.new) {

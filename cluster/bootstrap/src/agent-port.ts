@@ -41,8 +41,11 @@ export function agentPortServer(
     (client) => {
       client.on("error", () => client.destroy());
       // The same CA has signed the certificates of all users and nodes.
-      if (client.getPeerCertificate().subject?.CN === CLIENT) joinSockets(client, connect(socket));
-      else client.destroy();
+      if (client.getPeerCertificate().subject?.CN === CLIENT) {
+        joinSockets(client, connect(socket));
+      } else {
+        client.destroy();
+      }
     },
   );
   // Node.js only reports a handshake timeout. The connection would keep its slot forever.

@@ -51,8 +51,9 @@ export function expiryAdvice(nowMs: number, files = systemFiles): string | undef
 
   const expired = listExpired(files, nowMs).length > 0;
   const what = `certificates of this host ${expired ? "have expired" : "expire within 30 days"}: ${expiring.join(", ")}.`;
-  if (files.readFile(caFile("ca", "key")) !== undefined)
+  if (files.readFile(caFile("ca", "key")) !== undefined) {
     return `${what} Renew them, and restart what uses them: flotilla certs renew all --restart`;
+  }
 
   // The kubelet rotates its certificate before it expires, unless the node was powered off.
   if (!expired) return undefined;
@@ -71,7 +72,8 @@ const listExpired = (files: CertificateFiles, atMs: number): string[] =>
  */
 export function renew({ clock, random, terminal }: Deps, name: string, files = systemFiles): void {
   for (const certificate of HOST_CERTIFICATES) {
-    if (name === "all" || name === certificate.name)
+    if (name === "all" || name === certificate.name) {
       terminal.print(renewCertificate(files, certificate, { nowMs: clock.now(), random }));
+    }
   }
 }

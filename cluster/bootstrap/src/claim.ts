@@ -88,8 +88,9 @@ export async function claimHost(
 \t- a service that runs the kubelet and the container runtime (with systemd: the unit flotilla-node)
 \t- the network interfaces cni0, flotilla.1 and services0, with routes and firewall rules for pods and Services
 \t- kernel parameters for connection tracking, bridges and node ports`);
-  if (enablesForwarding(sysctls))
+  if (enablesForwarding(sysctls)) {
     terminal.print(
       "\t- net.ipv4.ip_forward=1: unless a firewall prevents it, the host routes between all of its networks",
     );
+  }
 }

@@ -121,6 +121,7 @@ export async function putAll(
   clock: Clock,
   objects: readonly { kind?: string }[],
 ): Promise<void> {
-  for (const object of objects)
+  for (const object of objects) {
     await putObject(client, clock, TYPES[object.kind!]!, object as KubeObject);
+  }
 }

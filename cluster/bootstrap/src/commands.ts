@@ -75,9 +75,11 @@ function checkGiven({ given }: Machine, options: Record<string, string | undefin
     ["--pod-network-cidr", options["podNetworkCidr"], given.podSubnet, inClusterFile("podSubnet")],
     ["--service-cidr", options["serviceCidr"], given.serviceSubnet, inClusterFile("serviceSubnet")],
   ];
-  for (const [flag, value, expected, advice] of flags)
-    if (value !== undefined && value !== expected)
+  for (const [flag, value, expected, advice] of flags) {
+    if (value !== undefined && value !== expected) {
       throw new Error(`${flag} must be ${expected}, not ${value}. ${advice}`);
+    }
+  }
 }
 
 const defaultAddress = (): Promise<string> =>
@@ -161,8 +163,9 @@ function initCommand(program: Command, deps: MachineDeps): void {
     .hook("preAction", applyConfigFile)
     .action(async (args: string[], options) => {
       if (args.length > 0) return runPhase(deps, args.join(" "), options);
-      if (options.certificateKey && !options.uploadCerts)
+      if (options.certificateKey && !options.uploadCerts) {
         throw new Error("cannot use --certificate-key without --upload-certs");
+      }
       checkGiven(deps.machine, options);
       checkCidrs(options.podNetworkCidr, options.serviceCidr);
 
@@ -220,10 +223,11 @@ async function applyConfigFile(command: Command): Promise<void> {
   const mixed = command.options.filter(
     (option) => isGiven(option) && !MIXABLE.includes(option.attributeName()),
   );
-  if (mixed.length > 0)
+  if (mixed.length > 0) {
     throw new Error(
       `can not mix '--config' with arguments [${mixed.map((option) => option.name()).join(" ")}]`,
     );
+  }
 
   const { toInitFlags } = await import("./init-config.ts");
   const values = toInitFlags(readUserText(path), path);
@@ -243,8 +247,9 @@ async function runPhase(
   args: string,
   { certificateKey }: { certificateKey?: string },
 ): Promise<void> {
-  if (args !== "phase upload-certs")
+  if (args !== "phase upload-certs") {
     throw new Error(`'init ${args}': only 'init phase upload-certs' can be run by itself`);
+  }
   const client = createClient(deps, "admin.conf");
   await uploadCertificates(
     deps,
@@ -314,24 +319,28 @@ function joinCommand(program: Command, deps: MachineDeps): void {
     .action(async (endpoint: string, options) => {
       const discoveryToken = options.discoveryToken ?? options.token;
       const bootstrapToken = options.tlsBootstrapToken ?? options.token;
-      if (!discoveryToken || !bootstrapToken)
+      if (!discoveryToken || !bootstrapToken) {
         throw new Error(
           `the bootstrap token is invalid: pass --token, which '${deps.program} token create' prints`,
         );
+      }
 
-      if (!options.controlPlane && (options.certificateKey || options.apiserverCertExtraSans))
+      if (!options.controlPlane && (options.certificateKey || options.apiserverCertExtraSans)) {
         throw new Error(
           "cannot use --certificate-key or --apiserver-cert-extra-sans without --control-plane",
         );
-      if (options.controlPlane && options.behindNat)
+      }
+      if (options.controlPlane && options.behindNat) {
         throw new Error(
           "cannot use --behind-nat with --control-plane: all hosts have to reach a control plane",
         );
+      }
 
       checkGiven(deps.machine, options);
       const hashes = options.discoveryTokenCaCertHash ?? [];
-      if (hashes.length === 0 && !options.discoveryTokenUnsafeSkipCaVerification)
+      if (hashes.length === 0 && !options.discoveryTokenUnsafeSkipCaVerification) {
         throw new Error(UNSAFE);
+      }
 
       await join(deps, {
         nodeName: given?.name ?? options.nodeName ?? defaultNodeName(),
@@ -413,8 +422,9 @@ function tokenCommands(program: Command, deps: CommandDeps): void {
         usages,
         groups,
       } = options;
-      if (certificateKey && !printJoinCommand)
+      if (certificateKey && !printJoinCommand) {
         throw new Error("cannot use --certificate-key without --print-join-command");
+      }
       const token = text === undefined ? undefined : parseToken(text);
       return createToken(deps, {
         kubeconfig,

@@ -84,9 +84,10 @@ test("rejects invalid input with kubeadm's messages", async () => {
     ],
   ];
 
-  for (const [args, message] of cases)
+  for (const [args, message] of cases) {
     await assert.rejects(
       run(...args),
       ({ message: text }: Error) => message.test(text) || assert.fail(text),
     );
+  }
 });

@@ -60,13 +60,15 @@ function checkHashes(hashes: readonly string[]): void {
     const invalid = (why: string) =>
       new Error(`invalid discovery token CA certificate hash: ${why}`);
     if (value === undefined) throw invalid('invalid public key hash, expected "format:value"');
-    if (format.toLowerCase() !== "sha256")
+    if (format.toLowerCase() !== "sha256") {
       throw invalid(`unknown hash format ${JSON.stringify(format)}. Known format(s) are: sha256`);
+    }
     const bytes = Math.floor(value.length / 2);
-    if (bytes !== 32)
+    if (bytes !== 32) {
       throw invalid(
         `invalid hash ${JSON.stringify(hash)}, expected a 32 byte SHA-256 hash, found ${bytes} bytes`,
       );
+    }
   }
 }
 
@@ -111,8 +113,9 @@ function verified({ data }: ConfigMap, token: BootstrapToken): string {
       `there is no kubeconfig key in the ${NAME} ConfigMap. This API Server isn't set up for token bootstrapping, can't connect`,
     );
   }
-  if (data[`jws-kubeconfig-${token.id}`] === detachedSignature(kubeconfig, token))
+  if (data[`jws-kubeconfig-${token.id}`] === detachedSignature(kubeconfig, token)) {
     return kubeconfig;
+  }
   throw new Error(
     "failed to verify JWS signature of received cluster info object, can't trust this API Server",
   );

@@ -85,12 +85,13 @@ const tryAddLearner = (
     const known = current.find(({ peerURLs }) => peerURLs.includes(peerUrl(address)));
     // A named member has run before. Its host has since lost the data, so it can only rejoin as a
     // new member.
-    if (known?.name)
+    if (known?.name) {
       await channel.call(
         ClusterService.memberRemove,
         { ID: known.ID },
         { timeoutMs: CALL_TIMEOUT_MS },
       );
+    }
     const request = { peerURLs: [peerUrl(address)], isLearner: true };
     const members =
       known?.name === ""
@@ -132,12 +133,13 @@ export const promoteMember = (
       );
       const self = members.find(({ peerURLs }) => peerURLs.includes(peerUrl(address)));
       if (!self) throw new Error(`etcd has no member at ${address}`);
-      if (self.isLearner)
+      if (self.isLearner) {
         await channel.call(
           ClusterService.memberPromote,
           { ID: self.ID },
           { timeoutMs: CALL_TIMEOUT_MS },
         );
+      }
     }),
   );
 

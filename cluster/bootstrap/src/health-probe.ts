@@ -14,8 +14,11 @@ export const isHealthy = (url: string): Promise<void> =>
       { timeout: 5_000, agent: false, rejectUnauthorized: false },
       (response) => {
         response.resume();
-        if (response.statusCode === 200) resolve();
-        else failed(`status code: ${response.statusCode}`);
+        if (response.statusCode === 200) {
+          resolve();
+        } else {
+          failed(`status code: ${response.statusCode}`);
+        }
       },
     );
     call.on("timeout", () => call.destroy(new Error("timeout")));

@@ -17,10 +17,11 @@ export function hostCommands(hostDeps: HostDeps): Command {
   certsCommands(program, deps);
 
   return program.hook("preAction", (_, command) => {
-    if (command.name() === "reset" && isMember())
+    if (command.name() === "reset" && isMember()) {
       throw new Error(
         "this node is a pod in another Kubernetes cluster; remove it there with the Helm chart",
       );
+    }
   });
 }
 

@@ -93,9 +93,11 @@ async function removeNetwork(
   const warn = (error: unknown) =>
     terminal.warn(`[reset] Failed to clean up the network: ${errorMessage(error)}`);
   for (const object of await networkObjects()) {
-    if (foreignNetwork.includes(object))
+    if (foreignNetwork.includes(object)) {
       terminal.print(`[reset] Keeping ${object}, which existed before`);
-    else await removeNetworkObject(object).catch(warn);
+    } else {
+      await removeNetworkObject(object).catch(warn);
+    }
   }
   await removeMarkedRules().catch(warn);
 
@@ -116,8 +118,9 @@ async function removeFiles(
   const paths = ownedPaths(ownership);
   for (const directory of [host.kubelet, host.cri]) {
     terminal.print(`[reset] Unmounting mounted directories in ${JSON.stringify(directory)}`);
-    for (const path of paths.filter((each) => isWithin(each, directory)))
+    for (const path of paths.filter((each) => isWithin(each, directory))) {
       await unmountAll(path, log);
+    }
   }
   // A recursive delete would descend into mounts, such as a hostPath volume or one of the user's
   // disks.
@@ -125,15 +128,17 @@ async function removeFiles(
   const mounted = ownMountPoints().filter((point) =>
     realPaths.some((path) => isWithin(point, path)),
   );
-  if (mounted.length > 0)
+  if (mounted.length > 0) {
     throw new Error(
       `no files were deleted, because these paths are still mounted: ${mounted.join(", ")}`,
     );
+  }
   terminal.print(`[reset] Deleting files and directories: [${paths.join(" ")}]`);
   for (const path of paths) await removeTree(path);
   const kept = ownership.foreign.filter(
     (path) => ownership.paths.includes(path) && existsSync(path),
   );
-  if (kept.length > 0)
+  if (kept.length > 0) {
     terminal.print(`[reset] Keeping what existed before in: [${kept.join(" ")}]`);
+  }
 }

@@ -34,8 +34,9 @@ export async function saveImages(
 ): Promise<void> {
   const root = mkdtempSync(join(tmpdir(), "flotilla-images-"));
   try {
-    for (const dir of ["bin", "etc", "run", "tmp", "proc", "sys", "dev", "var/lib", DIST])
+    for (const dir of ["bin", "etc", "run", "tmp", "proc", "sys", "dev", "var/lib", DIST]) {
       mkdirSync(join(root, dir), { recursive: true });
+    }
     for (const binary of BINARIES) await copyBinary(root, lookPath(path, binary));
     await copyBinary(root, process.execPath);
 

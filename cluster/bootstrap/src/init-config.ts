@@ -51,10 +51,12 @@ const CLUSTER_CONFIGURATION = z.strictObject({
 export function toInitFlags(source: string, path: string): Map<string, string> {
   const flags = readDocuments(source, path).flatMap((document) => {
     const kind = isObject(document) ? document["kind"] : undefined;
-    if (kind === "InitConfiguration")
+    if (kind === "InitConfiguration") {
       return fromInit(parseFile(JSON.stringify(document), INIT_CONFIGURATION, path));
-    if (kind === "ClusterConfiguration")
+    }
+    if (kind === "ClusterConfiguration") {
       return fromCluster(parseFile(JSON.stringify(document), CLUSTER_CONFIGURATION, path));
+    }
     throw new Error(
       `${path}: the kind must be InitConfiguration or ClusterConfiguration, not ${JSON.stringify(kind)}`,
     );

@@ -96,9 +96,11 @@ export async function init(deps: MachineDeps, options: InitOptions): Promise<voi
     });
 
     await phase("upload-certs", async () => {
-      if (certificateKey)
+      if (certificateKey) {
         await uploadCertificates(deps, client, certificateKey, options.uploadCerts !== "permanent");
-      else terminal.print("[upload-certs] Skipping phase. Please see --upload-certs");
+      } else {
+        terminal.print("[upload-certs] Skipping phase. Please see --upload-certs");
+      }
     });
     await phase("mark-control-plane", () => markControlPlanePhase(deps, client, node.name));
     await phase("bootstrap-token", () => createToken(deps, client, options, spec, token));
@@ -111,8 +113,9 @@ export async function init(deps: MachineDeps, options: InitOptions): Promise<voi
   }
 
   // This output goes to a log, where the join command would only leak secrets.
-  if (options.uploadCerts !== "permanent")
+  if (options.uploadCerts !== "permanent") {
     terminal.print(doneText(deps, options, token, certificateKey));
+  }
 }
 
 async function preflight(
@@ -194,8 +197,9 @@ async function installAddons(
     kubeconfig: publicKubeconfig(spec),
     config: JSON.stringify(spec),
   });
-  for (const name of ["DNS", "kube-proxy", ...(spec.disableDefaultCNI ? [] : ["pod-network"])])
+  for (const name of ["DNS", "kube-proxy", ...(spec.disableDefaultCNI ? [] : ["pod-network"])]) {
     terminal.print(`[addons] Applied essential addon: ${name}`);
+  }
 }
 
 function doneText(

@@ -39,8 +39,9 @@ export function installBinaries(layout: HostLayout, dist: string): void {
   }
   // The dashboard and its example experiments.
   for (const dir of ["dashboard", "../examples/chaos"]) {
-    if (existsSync(join(dist, dir)))
+    if (existsSync(join(dist, dir))) {
       cpSync(join(dist, dir), join(install.dist, dir), { recursive: true });
+    }
   }
 }
 

@@ -70,9 +70,11 @@ export async function join(deps: MachineDeps, options: JoinOptions): Promise<voi
     await phase("preflight", () =>
       deps.machine.claim(node.name, options.controlPlane ? "control-plane" : "worker"),
     );
-    if (options.controlPlane)
+    if (options.controlPlane) {
       await joinControlPlane(deps, layout, client, start, found, options.controlPlane);
-    else await joinWorker(deps, layout, start, found.access);
+    } else {
+      await joinWorker(deps, layout, start, found.access);
+    }
   } finally {
     client.close();
   }
@@ -93,8 +95,9 @@ async function joinWorker(
     try {
       await waitForKubelet(deps);
       terminal.print("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap");
-      if (!existsSync(joinPath(layout.host.kubernetes, "kubelet.conf")))
+      if (!existsSync(joinPath(layout.host.kubernetes, "kubelet.conf"))) {
         throw new Error("the kubelet did not obtain a certificate");
+      }
     } finally {
       // The token is no longer needed, and would allow others to join.
       rmSync(layout.bootstrapKubeconfig, { force: true });
@@ -178,8 +181,9 @@ async function preflight(
   try {
     const config = await configMap(client, "kubeadm-config", "ClusterConfiguration");
     const clusterConfiguration = config["ClusterConfiguration"]!;
-    if (options.behindNat && config[POD_NETWORK.key] !== POD_NETWORK.encrypted)
+    if (options.behindNat && config[POD_NETWORK.key] !== POD_NETWORK.encrypted) {
       throw new Error(NOT_ENCRYPTED);
+    }
     if (options.controlPlane) checkReady(clusterConfiguration, options.controlPlane.certificateKey);
 
     const failover = config[FAILOVER_KEY] === "fast" ? "fast" : "default";
@@ -219,10 +223,11 @@ async function configMap(
     .catch((error) => {
       throw wrapError("failed to get config map", error);
     });
-  if (data[key] === undefined)
+  if (data[key] === undefined) {
     throw new Error(
       `unexpected error when reading ${name} ConfigMap: ${key} key value pair missing`,
     );
+  }
   return data;
 }
 

@@ -37,10 +37,11 @@ if (service === "pod") {
     async (_, deps) => {
       const { nodeFile } = hostLayout("");
       const node = readNode(nodeFile);
-      if (!node)
+      if (!node) {
         throw new Error(
           `${nodeFile} is missing: this host isn't a node. Run 'flotilla join' first`,
         );
+      }
       return createSupervisor(hostLayout(node.name), node.name, deps);
     },
   );

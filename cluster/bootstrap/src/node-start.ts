@@ -37,8 +37,9 @@ export async function startNode(
   { terminal, supervise }: Pick<HostDeps, "terminal" | "supervise">,
 ): Promise<void> {
   const { manifests, pki, cniConf, kubelet, cri, podLogs, logs, run } = layout.host;
-  for (const dir of [manifests, pki, cniConf, join(kubelet, "pki"), cri, podLogs, logs, run])
+  for (const dir of [manifests, pki, cniConf, join(kubelet, "pki"), cri, podLogs, logs, run]) {
     mkdirSync(dir, { recursive: true });
+  }
   // These directories also hold pods' files, among which other users could run binaries as root.
   for (const dir of [layout.state, run]) chmodSync(dir, 0o700);
   await installNode(layout, dist);

@@ -18,17 +18,19 @@ import { PATTERN } from "./tokens.ts";
  */
 export function parseToken(text: string): BootstrapToken {
   const token = parseBootstrapToken(text);
-  if (!token)
+  if (!token) {
     throw new InvalidArgumentError(
       `the bootstrap token ${JSON.stringify(text)} was not of the form ${JSON.stringify(PATTERN)}`,
     );
+  }
   return token;
 }
 
 export function parseDurationFlag(text: string): number {
   const durationMs = parseDuration(text);
-  if (durationMs === undefined || durationMs < 0)
+  if (durationMs === undefined || durationMs < 0) {
     throw new InvalidArgumentError("Use a duration such as 24h0m0s or 30m.");
+  }
   return durationMs;
 }
 
@@ -40,10 +42,12 @@ export const cidrParser =
   (text: string): string => {
     const cidr = parseCidr(text);
     if (!cidr) throw new InvalidArgumentError("Use a CIDR such as 10.244.0.0/16.");
-    if (getIpFamily(text) === "IPv6")
+    if (getIpFamily(text) === "IPv6") {
       throw new InvalidArgumentError("Multi-host clusters only support IPv4.");
-    if (cidr.prefix > MAX_PREFIX[kind])
+    }
+    if (cidr.prefix > MAX_PREFIX[kind]) {
       throw new InvalidArgumentError(`Use /${MAX_PREFIX[kind]} or a larger range.`);
+    }
     return text;
   };
 
@@ -82,8 +86,9 @@ export function parseNodeName(text: string): string {
 /** Parses host:port. The port is optional. */
 export function parseEndpoint(text: string): string {
   const [, host, port = "6443"] = /^([^:\s]+)(?::(\d+))?$/.exec(text) ?? [];
-  if (host === undefined || Number(port) > 65535)
+  if (host === undefined || Number(port) > 65535) {
     throw new InvalidArgumentError("Use host:port, such as 192.168.0.10:6443.");
+  }
   return `${host}:${port}`;
 }
 
@@ -95,10 +100,11 @@ export function parseControlPlaneEndpoint(text: string): string {
 }
 
 export function parseCertificateKey(text: string): string {
-  if (!/^[0-9a-f]{64}$/i.test(text))
+  if (!/^[0-9a-f]{64}$/i.test(text)) {
     throw new InvalidArgumentError(
       "Use the 64 hexadecimal digits that --upload-certs has printed.",
     );
+  }
   return text;
 }
 
@@ -112,9 +118,10 @@ const USAGES = ["signing", "authentication"];
 export function parseUsages(text: string, before?: readonly string[]): string[] {
   const usages = parseList(text, before);
   const invalid = usages.find((usage) => !USAGES.includes(usage));
-  if (invalid !== undefined)
+  if (invalid !== undefined) {
     throw new InvalidArgumentError(
       `invalid bootstrap token usage string: ${invalid}, valid usage options: ${USAGES.join(", ")}`,
     );
+  }
   return usages;
 }

@@ -21,8 +21,9 @@ export async function printPodNetwork(deps: MachineDeps, kubeconfig: string): Pr
         throw wrapError("failed to get config map", error);
       });
     const settings = parseClusterSettings(data?.["ClusterConfiguration"] ?? "");
-    if (!settings.podSubnet)
+    if (!settings.podSubnet) {
       throw new Error("this cluster has no pod CIDR: 'kubeadm init' needs --pod-network-cidr");
+    }
 
     const address = new URL(access.server).hostname;
     const { machine } = deps;

@@ -62,9 +62,11 @@ export async function runChecks(
   for (const { name, problem } of checks) {
     const found = await problem();
     if (found === undefined) continue;
-    if (names.has("all") || names.has(name.toLowerCase()))
+    if (names.has("all") || names.has(name.toLowerCase())) {
       terminal.warn(`\t[WARNING ${name}]: ${found}`);
-    else fatal.push(`\t[ERROR ${name}]: ${found}`);
+    } else {
+      fatal.push(`\t[ERROR ${name}]: ${found}`);
+    }
   }
   if (fatal.length === 0) return;
   terminal.warn(`[preflight] Some fatal errors occurred:\n${fatal.join("\n")}`);

@@ -22,8 +22,9 @@ export async function reset(deps: MachineDeps, { force, ignored }: ResetOptions)
         `[reset] WARNING: Changes made to this host by '${program} init' or '${program} join' will be reverted.`,
       );
       const answer = await terminal.prompt("[reset] Are you sure you want to proceed? [y/N]: ");
-      if (!/^y(es)?$/i.test(answer))
+      if (!/^y(es)?$/i.test(answer)) {
         throw new Error("won't proceed; the user didn't answer (Y|y) in order to continue");
+      }
     }
 
     terminal.print("[preflight] Running pre-flight checks");

@@ -26,8 +26,9 @@ export async function runCommand(
 ): Promise<number> {
   let level = 0;
   addVerbosityOption(program, (value) => (level = value));
-  for (const command of [program, ...listSubcommands(program)])
+  for (const command of [program, ...listSubcommands(program)]) {
     command.exitOverride().allowExcessArguments(false);
+  }
 
   try {
     await program.parseAsync(argv, { from: "user" });
@@ -35,8 +36,9 @@ export async function runCommand(
   } catch (error) {
     // Commander has already printed its errors, except for arguments that the commands parse
     // themselves.
-    if (error instanceof CommanderError && !(error instanceof InvalidArgumentError))
+    if (error instanceof CommanderError && !(error instanceof InvalidArgumentError)) {
       return error.exitCode;
+    }
 
     const { stack } = error as Error;
     terminal.warn(

@@ -114,10 +114,11 @@ export async function downloadCertificates(
   const key = Buffer.from(certificateKey, "hex");
   const files = SHARED_FILES.map((file) => {
     const text = data[keyOf(file)];
-    if (!text)
+    if (!text) {
       throw new Error(
         `the Secret does not include the required certificate or key - name: ${file}, path: ${join(PKI, file)}`,
       );
+    }
     try {
       return { path: join(PKI, file), content: decrypt(Buffer.from(text, "base64"), key) };
     } catch (error) {

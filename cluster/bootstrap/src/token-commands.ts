@@ -74,10 +74,11 @@ export const deleteTokens = (
   withApi(deps, kubeconfig, async (client) => {
     for (const text of tokens) {
       const id = isBootstrapTokenId(text) ? text : parseBootstrapToken(text)?.id;
-      if (!id)
+      if (!id) {
         throw new Error(
           `given token didn't match pattern ${JSON.stringify(PATTERN)} or ${JSON.stringify(ID_PATTERN)}`,
         );
+      }
       await client.delete(Secrets, secretName(id), { namespace: "kube-system" }).catch((error) => {
         throw wrapError(`failed to delete bootstrap token ${JSON.stringify(id)}`, error);
       });

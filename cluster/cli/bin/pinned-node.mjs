@@ -33,8 +33,9 @@ export function installedNode() {
  */
 export function requireNode() {
   // The newest API that the components use. Some releases with a higher number lack it.
-  if (Number.parseInt(process.versions.node, 10) >= REQUIRED_MAJOR && "BoundSocket" in net)
+  if (Number.parseInt(process.versions.node, 10) >= REQUIRED_MAJOR && "BoundSocket" in net) {
     return process.execPath;
+  }
   const installed = installedNode();
   if (installed) return installed;
   process.stderr.write(

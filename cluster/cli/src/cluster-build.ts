@@ -47,8 +47,9 @@ export async function prepareBuild(
   const own = getOwnBuild(hostEnv);
   if (isInImage(own)) return own;
 
-  if (!isCluster(stateDir)) await replaceBuild(settings, hostEnv, clock);
-  else if (!hasIntactCopy(stateDir)) {
+  if (!isCluster(stateDir)) {
+    await replaceBuild(settings, hostEnv, clock);
+  } else if (!hasIntactCopy(stateDir)) {
     throw new Error(
       `the cluster's copy of Flotilla in ${getCopyDirectory(stateDir)} is missing or damaged. To replace it and keep the cluster's data, run: flotilla up --update-build --name ${name}`,
     );

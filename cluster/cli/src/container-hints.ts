@@ -19,11 +19,12 @@ export function containerCommands(
 ) {
   const shell = command.replace(/flotilla$/, "bash");
   // kubectl cp requires a destination name.
-  if (IN_POD.test(command))
+  if (IN_POD.test(command)) {
     return {
       shell,
       copy: command.replace(IN_POD, `kubectl cp $1/$2:${path} ${path.split("/").at(-1)}`),
     };
+  }
   if (!removal || !DOCKER_EXEC.test(command)) return undefined;
   return { shell, copy: command.replace(DOCKER_EXEC, `cp $1:${path} .`) };
 }

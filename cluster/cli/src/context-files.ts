@@ -165,9 +165,11 @@ function reportSwitch(
   to: string | undefined,
 ): void {
   if (from === to) return;
-  if (to === undefined) printErr("kubectl no longer has a current context.\n");
-  else
+  if (to === undefined) {
+    printErr("kubectl no longer has a current context.\n");
+  } else {
     printErr(
       `Switched kubectl ${from ? `from the context "${from}" to` : "to the context"} "${to}".\n`,
     );
+  }
 }

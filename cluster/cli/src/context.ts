@@ -40,8 +40,9 @@ export async function withControl<T>(
   create = false,
 ): Promise<T> {
   const settings = readSettings(options, context.hostEnv);
-  if (!create && (await targetsHostCluster(options, settings)))
+  if (!create && (await targetsHostCluster(options, settings))) {
     return withHostControl(context, settings, action);
+  }
   context.selected.flags = settings.selectionFlags;
   checkStatePath(settings);
   if (!create && !clusterExists(settings)) {

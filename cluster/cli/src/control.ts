@@ -39,11 +39,12 @@ function toControlError(error: unknown, method?: unknown): Error {
   const { code, message, metadata } = error;
   const stack = metadata[STACK_METADATA_KEY];
   if (stack !== undefined) return new InvariantError(`in flotillad: ${decodeURI(stack)}`);
-  if (code === Code.UNAVAILABLE)
+  if (code === Code.UNAVAILABLE) {
     return new ControlError(
       "flotillad exited unexpectedly; see its log, or run the command again",
       false,
     );
+  }
   if (code === Code.ABORTED && ERASING.includes(method)) {
     return new ControlError(
       `${message}. Nothing was erased. To erase it anyway, add --discard`,
@@ -51,8 +52,9 @@ function toControlError(error: unknown, method?: unknown): Error {
     );
   }
   if (code === Code.PERMISSION_DENIED) return new ConsentError(message, true);
-  if (code === Code.UNIMPLEMENTED)
+  if (code === Code.UNIMPLEMENTED) {
     return new ControlError("this command is not supported on multi-host clusters yet", true);
+  }
   return new ControlError(message, code === Code.INVALID_ARGUMENT);
 }
 

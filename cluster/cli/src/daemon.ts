@@ -30,8 +30,9 @@ export async function connectDaemon(
   hostEnv: HostEnvironment,
   clock: Clock,
 ): Promise<Control> {
-  if (!(await acceptsConnections(settings.controlSocket)))
+  if (!(await acceptsConnections(settings.controlSocket))) {
     await startDaemon(settings, hostEnv, clock);
+  }
   return new Control(new Channel(`unix://${settings.controlSocket}`, { clock }));
 }
 
@@ -55,8 +56,9 @@ function daemonArguments(
     `--state-dir=${settings.stateDir}`,
     `--dist-dir=${dist}`,
   ];
-  if (hostEnv.dockerHost?.startsWith("unix://"))
+  if (hostEnv.dockerHost?.startsWith("unix://")) {
     args.push(`--docker-endpoint=${hostEnv.dockerHost}`);
+  }
   args.push(`--docker-config=${join(dockerConfigDir(hostEnv), "config.json")}`);
   return args;
 }
@@ -80,10 +82,11 @@ export async function runDoctor(
   hostEnv: HostEnvironment,
   config: ClusterConfig,
 ): Promise<{ report: string; hasErrors: boolean }> {
-  if (process.platform !== "linux")
+  if (process.platform !== "linux") {
     throw new Error(
       "nodes are Linux namespaces, and this is not Linux. Use Docker instead: docker compose up",
     );
+  }
   const argv = [
     process.execPath,
     ...daemonArguments(settings, hostEnv),

@@ -89,8 +89,9 @@ async function findContainer(run: RunProcess): Promise<Container | undefined> {
 
 /** Explains that the container isn't running, and how to start it. */
 function notRunning({ name, state, isCompose }: Container): string {
-  if (state === "restarting")
+  if (state === "restarting") {
     return `The container ${name} can't start its cluster. See the logs: docker logs --tail 9 ${name}\n`;
+  }
   const command =
     state === "paused"
       ? `docker unpause ${name}`
@@ -112,8 +113,9 @@ export async function runInDocker(
     !isNonEmpty(argv) ||
     LOCAL.has(argv[0]) ||
     argv.some((arg) => /^--(name|state-dir|help)(=|$)/.test(arg))
-  )
+  ) {
     return undefined;
+  }
   const container = await findContainer(deps.run);
   if (!container) return undefined;
   const { name } = container;
@@ -214,8 +216,9 @@ async function copyIn(
     "-p",
     ...new Set(files.map((file) => copy + dirname(file))),
   );
-  for (const file of files)
+  for (const file of files) {
     await docker("cp", "--follow-link", file, `${container}:${copy}${file}`);
+  }
   return copy + path;
 }
 

@@ -16,6 +16,7 @@ export function checkUnlocked(cluster: Cluster): void {
 
 /** Notes a command for the debrief, because no audit log has it. */
 export function noteCommand(cluster: Cluster, action: Action): void {
-  if (isLocked(cluster))
+  if (isLocked(cluster)) {
     appendFileSync(getCommandLog(cluster.stateDir), `${JSON.stringify(action)}\n`);
+  }
 }

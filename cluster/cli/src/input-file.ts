@@ -28,10 +28,11 @@ export async function withInputFile<T>(
   use: (path: string) => Promise<T>,
 ): Promise<T> {
   if (isStdin(input)) {
-    if (stdin().isTTY)
+    if (stdin().isTTY) {
       throw new UsageError(
         "standard input is a terminal; pipe the archive in (with `docker compose exec`, add -T)",
       );
+    }
   } else {
     const stats = statSync(input);
     if (stats.isFile() || stats.isDirectory()) return use(realpathSync(input));
@@ -49,8 +50,9 @@ export async function withInputFile<T>(
   try {
     const copy = join(temporary, "stdin");
     await pipeline(isStdin(input) ? stdin() : createReadStream(input), createWriteStream(copy));
-    if (statSync(copy).size === 0)
+    if (statSync(copy).size === 0) {
       throw new UsageError(`${isStdin(input) ? "standard input" : input} is empty`);
+    }
 
     return await use(copy);
   } finally {

@@ -101,15 +101,21 @@ function applyChange<T>(file: string, backup: string, change: (config: Kubeconfi
   if (before !== undefined) hideFromGit(dirname(backup));
 
   if (hasContexts && !hadContexts) {
-    if (before === undefined) rmSync(originalFile, { force: true });
-    else replaceUserFile(originalFile, before);
+    if (before === undefined) {
+      rmSync(originalFile, { force: true });
+    } else {
+      replaceUserFile(originalFile, before);
+    }
   }
 
   const isLastRemoval = hadContexts && !hasContexts;
   const original = isLastRemoval ? readUserFile(originalFile) : undefined;
   if (isLastRemoval && differsOnlyByTraces(config, original ?? "")) {
-    if (original === undefined) rmSync(realPath(file));
-    else replaceUserFile(file, original);
+    if (original === undefined) {
+      rmSync(realPath(file));
+    } else {
+      replaceUserFile(file, original);
+    }
     rmSync(backup, { force: true });
   } else {
     replaceUserFile(file, config.text, backup);

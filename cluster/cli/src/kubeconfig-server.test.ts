@@ -20,6 +20,7 @@ test("a kubeconfig for another address sets tls-server-name", () => {
 
 test("only https URLs are accepted", () => {
   assert.equal(httpsUrl("https://a:6443"), "https://a:6443");
-  for (const invalid of ["a:6443", "http://a", ""])
+  for (const invalid of ["a:6443", "http://a", ""]) {
     assert.throws(() => httpsUrl(invalid), /https:\/\//, invalid);
+  }
 });

@@ -10,8 +10,9 @@ const TLS_SERVER_NAME = "localhost";
  */
 export function withServer(kubeconfig: string, server: string): string {
   const document = parse(kubeconfig) as { clusters: { cluster: Record<string, unknown> }[] };
-  for (const { cluster } of document.clusters)
+  for (const { cluster } of document.clusters) {
     Object.assign(cluster, { server, "tls-server-name": TLS_SERVER_NAME });
+  }
   return stringify(document, { lineWidth: 0 });
 }
 

@@ -12,7 +12,8 @@ export function resolveLanguage(
   locale: string | undefined,
 ): Language {
   const known = LANGUAGES.find((language) => language === requested);
-  if (requested !== undefined && !known)
+  if (requested !== undefined && !known) {
     throw new UsageError(`--language "${requested}": use ${LANGUAGES.join(" or ")}`);
+  }
   return known ?? LANGUAGES.find((language) => locale?.startsWith(language)) ?? "en";
 }

@@ -27,8 +27,9 @@ async function inDocker(): Promise<number | undefined> {
     isHostCommand(process.argv[2]) ||
     env.FLOTILLA_HOME ||
     clustersIn(join(env.HOME ?? homedir(), ".flotilla")).length > 0
-  )
+  ) {
     return undefined;
+  }
   const printErr = (text: string) => void process.stderr.write(text);
   const isTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true;
   return runInDocker(process.argv.slice(2), {

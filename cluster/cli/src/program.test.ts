@@ -182,8 +182,9 @@ test("flotilla up: rejects an unsupported path before creating anything, also be
 test("flotilla up: without --name it selects the only cluster", async () => {
   const clusters = join(home, "one");
   mkdirSync(join(clusters, "mine"), { recursive: true });
-  for (const name of ["cluster.json", ".flotilla-cluster"])
+  for (const name of ["cluster.json", ".flotilla-cluster"]) {
     writeFileSync(join(clusters, "mine", name), "");
+  }
   assert.match(
     (await cli("up", "--state-dir", clusters)).text,
     /^flotilla: the cluster's copy of Flotilla in .*mine\/build is missing or damaged/,

@@ -10,8 +10,9 @@ export const runLocal: RunProcess = ([executable, ...args], inherit = false) =>
     // The terminal sends Ctrl-C to both processes, and the child decides what to do.
     if (inherit) process.on("SIGINT", () => {});
     let output = "";
-    for (const stream of [child.stdout, child.stderr])
+    for (const stream of [child.stdout, child.stderr]) {
       stream?.setEncoding("utf8").on("data", (text) => (output += text));
+    }
     child.on("error", (error) => resolve({ code: 127, output: error.message }));
     child.on("close", (code) => resolve({ code: code ?? 1, output }));
   });

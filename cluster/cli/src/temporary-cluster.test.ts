@@ -54,8 +54,9 @@ test("a cluster that fails to start is deleted, unless the user keeps it", async
 
 test("only a cluster whose owner has ended counts as abandoned", async (t) => {
   const { context, userSettings, directory } = setUp(t);
-  for (const name of ["abandoned", "kept", "owned"])
+  for (const name of ["abandoned", "kept", "owned"]) {
     mkdirSync(join(directory, name), { recursive: true });
+  }
   writeFileSync(join(directory, "abandoned/owner.lock"), "");
   const unlock = tryLock(join(directory, "owned/owner.lock"), "exclusive");
 

@@ -101,8 +101,11 @@ export async function createTemporaryCluster(
 
   context.printErr(`Creating the temporary cluster ${settings.name}\n`);
   await using cleanup = new AsyncDisposableStack();
-  if (keep) cleanup.defer(() => context.printErr(describeKept(context, settings)));
-  else cleanup.use(ownCluster(context, settings));
+  if (keep) {
+    cleanup.defer(() => context.printErr(describeKept(context, settings)));
+  } else {
+    cleanup.use(ownCluster(context, settings));
+  }
 
   const control = await connectDaemon(settings, context.hostEnv, context.clock);
   cleanup.defer(() => control.close());

@@ -150,8 +150,11 @@ export class YamlEditor {
     const [start, end] = getRange(field.value);
     const afterColon = this.source.indexOf(":", getRange(field.key)[1]) + 1;
 
-    if (start === end) this.splice(afterColon, afterColon, text && ` ${text}`);
-    else this.splice(text === "" ? afterColon : start, end, text);
+    if (start === end) {
+      this.splice(afterColon, afterColon, text && ` ${text}`);
+    } else {
+      this.splice(text === "" ? afterColon : start, end, text);
+    }
   }
 
   /** Inserts lines below the one that ends at or after `after`, indented as far as `alignWith`. */

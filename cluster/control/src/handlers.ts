@@ -27,10 +27,11 @@ function statusHandlers(backend: ControlBackend): ControlHandlers {
       return { ...reply, warnings: [...reply.warnings, ...backend.faults.leases.problems()] };
     }),
     leader: unaryHandler(async ({ component }) => {
-      if (!hasLeaderElection(component))
+      if (!hasLeaderElection(component)) {
         throw new UsageError(
           `"${component}" has no leader; use etcd, kube-scheduler or kube-controller-manager`,
         );
+      }
       return { identity: (await backend.leader(component)) ?? "" };
     }),
     logs:

@@ -74,8 +74,9 @@ export function resolveTarget<C extends Component>(
   if (split) {
     const [alias, node] = split;
     const component = COMPONENT_ALIASES[alias] ?? alias;
-    if (!nodes.includes(node))
+    if (!nodes.includes(node)) {
       return { kind: "unknown", why: `there is no node "${node}"; there are ${nodes.join(", ")}` };
+    }
 
     const found = components.filter((c) => c.node === node && c.component === component);
     if (found.length > 0) return { kind: "components", components: found };

@@ -38,8 +38,9 @@ export function requestEvent(line: string, node: string): ClusterEvent | undefin
     !WRITES.has(verb) ||
     !objectRef ||
     client === COMPONENT_USER_AGENT
-  )
+  ) {
     return undefined;
+  }
 
   const { resource, subresource, namespace, name } = objectRef;
   const at = Date.parse(times.stageTimestamp);

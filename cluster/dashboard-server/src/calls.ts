@@ -55,8 +55,9 @@ export class CallGraph {
       if (destinations.size === 0) this.clients.delete(client);
     }
 
-    for (const [key] of [...listEntries(live.table, "calls")])
+    for (const [key] of [...listEntries(live.table, "calls")]) {
       if (!entries.has(key)) live.delete(key);
+    }
     for (const [key, entry] of entries) live.set(key, entry);
   }
 }

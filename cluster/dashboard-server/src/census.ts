@@ -33,11 +33,13 @@ export function takeCensus({
   const countPod = (key: Key<"pod">, { node, health, owner }: UnlistedPod) => {
     const group = groupOfNode.get(node);
     if (group) group.pods++;
-    if (health !== "ready" && health !== "completed")
+    if (health !== "ready" && health !== "completed") {
       unreadyPods.add(`${owner ?? key}/${health}/${node === ""}`, key.slice("pod/".length));
+    }
   };
-  for (const [key, entry] of listEntries(live.table, "pod"))
+  for (const [key, entry] of listEntries(live.table, "pod")) {
     countPod(key, { node: entry.node, health: podHealth(entry), owner: entry.owner });
+  }
   for (const [key, pod] of unlisted.all) countPod(key, pod);
 
   const services = new Examples();
@@ -45,8 +47,9 @@ export function takeCensus({
     live.table,
     "service",
   )) {
-    if (hasSelector && endpoints.length === 0 && !unlistedEndpoints)
+    if (hasSelector && endpoints.length === 0 && !unlistedEndpoints) {
       services.add(key, key.slice("service/".length));
+    }
   }
   return {
     groups: [...groups.values()],

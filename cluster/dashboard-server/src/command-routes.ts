@@ -46,14 +46,18 @@ export function commandRoutes(
     if (typeof target !== "string" || target === "") throw new UsageError("target is required");
     const command = formatCommand(action, target);
     const known = ACTIONS[action];
-    if (known !== undefined)
+    if (known !== undefined) {
       return { command, message: (await backend.act(known, target)).message };
-    if (action === "stop") await backend.stop(target);
-    else if (action === "start") await backend.start(target);
-    else
+    }
+    if (action === "stop") {
+      await backend.stop(target);
+    } else if (action === "start") {
+      await backend.start(target);
+    } else {
       throw new UsageError(
         `there is no action "${action}"; use ${Object.keys(ACTIONS).join(", ")}, stop or start`,
       );
+    }
     return { command, message: `${action === "stop" ? "stopped" : "started"} ${target}` };
   };
 

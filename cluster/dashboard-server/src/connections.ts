@@ -53,7 +53,8 @@ export function setConnectionRates(live: LiveTable, rates: readonly EndpointCoun
     perSecond[address] = Math.round(((perSecond[address] ?? 0) + value) * 10) / 10;
     services.set(key, perSecond);
   }
-  for (const [key] of [...listEntries(live.table, "connections")])
+  for (const [key] of [...listEntries(live.table, "connections")]) {
     if (!services.has(key)) live.delete(key);
+  }
   for (const [key, perSecond] of services) live.set(key, { perSecond });
 }

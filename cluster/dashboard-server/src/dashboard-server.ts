@@ -133,8 +133,9 @@ export class DashboardServer<C> {
     const targets = reply.components.map(
       ({ node, component }): Key => `process/${node}/${component}`,
     );
-    if (targets.length === 0)
+    if (targets.length === 0) {
       targets.push(target.startsWith("pod/") ? (target as Key<"pod">) : `node/${target}`);
+    }
     this.observer.live.report({
       type: "acted",
       at: reply.atMs,

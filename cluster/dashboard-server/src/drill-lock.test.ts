@@ -29,8 +29,9 @@ test("during a drill, requests for the past and for explanations are refused", a
     return routes[`GET ${name}`]?.(new URLSearchParams(query), undefined, "");
   };
   const revealing = ["history", "trace", "file", "why", "table?at=1", "object?at=1"];
-  for (const target of revealing)
+  for (const target of revealing) {
     await assert.rejects(get(target), /locked during a drill/, target);
+  }
   for (const target of ["object", "logs"]) assert.equal(await get(target), frame);
   assert.deepEqual(await get("table"), { ...frame, entries: { "cluster/a": CLUSTER } });
   isLocked = false;

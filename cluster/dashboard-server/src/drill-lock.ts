@@ -23,10 +23,11 @@ export function lockRoutes(
     async (query, body, rest) => {
       const isRevealing =
         LOCKED_ROUTES.has(route) || (LOCKED_IN_THE_PAST.has(route) && query.has("at"));
-      if (isRevealing && isLocked())
+      if (isRevealing && isLocked()) {
         throw new UsageError(
           "this is locked during a drill; to unlock it, run: flotilla drill give-up",
         );
+      }
       const found = await handler(query, body, rest);
       return route === "GET table" && isLocked() ? redact(found as Frame) : found;
     };

@@ -21,8 +21,9 @@ const dir = mkdtempSync(join(tmpdir(), "flotilla-experiments-"));
 after(() => rmSync(dir, { recursive: true }));
 const layout = clusterLayout(join(dir, "test"));
 const runningDir = join(layout.run, "experiments");
-for (const part of ["dist", "examples/chaos", ".reports"])
+for (const part of ["dist", "examples/chaos", ".reports"]) {
   mkdirSync(join(dir, part), { recursive: true });
+}
 mkdirSync(runningDir, { recursive: true });
 writeFileSync(
   join(dir, "examples/chaos/a.yaml"),

@@ -65,8 +65,9 @@ export function experimentRoutes({
     }
     const name = readExperiment(String(request.text)).metadata?.name ?? "";
     // The name is used as a file name.
-    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name))
+    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) {
       throw new UsageError("the experiment needs a metadata.name of lower-case letters and digits");
+    }
     const dir = join(layout.state, "experiments");
     mkdirSync(dir, { recursive: true });
     writeFileSync(join(dir, `${name}.yaml`), request.text);
@@ -146,8 +147,9 @@ export function experimentRoutes({
     "GET report": async (query) => {
       const page = query.get("page") ?? "";
       const file = join(dirname(layout.state), ".reports", basename(page));
-      if (!/^[\w.-]+\.html$/.test(page) || !existsSync(file))
+      if (!/^[\w.-]+\.html$/.test(page) || !existsSync(file)) {
         throw new NotFoundError(`there is no report "${page}"`);
+      }
       return new HtmlPage(readFileSync(file, "utf8"));
     },
   };
@@ -172,7 +174,8 @@ function readExperiment(text: string): ExperimentText {
   } catch (error) {
     throw new UsageError((error as Error).message.split("\n")[0]!, { cause: error });
   }
-  if (found?.kind !== "Experiment")
+  if (found?.kind !== "Experiment") {
     throw new UsageError("this file is not an experiment: it needs kind: Experiment");
+  }
   return found;
 }

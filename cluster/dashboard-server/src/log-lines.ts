@@ -40,8 +40,9 @@ export function logRoutes(live: LiveTable, readLog: ReadLog): Record<string, Rou
   return {
     "GET logs": async (query) => {
       const lines = Number(query.get("lines") ?? LINES);
-      if (!Number.isInteger(lines) || lines < 1 || lines > MAX_LINES)
+      if (!Number.isInteger(lines) || lines < 1 || lines > MAX_LINES) {
         throw new UsageError(`lines: use a number from 1 to ${MAX_LINES}`);
+      }
       const text = await read(query, MAX_READ_BYTES);
       return text
         .split("\n")
@@ -70,8 +71,11 @@ export function linesUntil(text: string, until: number, count: number): LogLine[
   let to = lines.length;
   while (from < to) {
     const middle = (from + to) >> 1;
-    if (timeAt(lines, middle) <= until) from = middle + 1;
-    else to = middle;
+    if (timeAt(lines, middle) <= until) {
+      from = middle + 1;
+    } else {
+      to = middle;
+    }
   }
   const first = Math.max(0, from - count);
   return lines

@@ -139,8 +139,9 @@ export class Observer {
     if (
       cluster?.[1].state === "running" &&
       frame.events.some(({ type }) => DISRUPTIVE_EVENTS.has(type))
-    )
+    ) {
       this.poller.boost();
+    }
   }
 
   /**

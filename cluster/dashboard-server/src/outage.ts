@@ -61,8 +61,11 @@ export class OutageDetector {
     this.check(now);
     // Earlier attempts may be stuck in a paused server, and no longer matter.
     this.attempts.clear();
-    if (this.since !== undefined) this.report(true, now);
-    else this.durationsMs = [...this.durationsMs.slice(1 - LAST_WRITES), now - startMs];
+    if (this.since !== undefined) {
+      this.report(true, now);
+    } else {
+      this.durationsMs = [...this.durationsMs.slice(1 - LAST_WRITES), now - startMs];
+    }
     this.since = undefined;
   }
 }

@@ -33,8 +33,9 @@ export function* parseCounters(metrics: string): Generator<Counter> {
 export function requestCounts(counters: Iterable<Counter>): RequestCounts {
   const counts = { reads: 0, writes: 0, errors: 0, watches: 0 };
   for (const { metric, verb, code, value } of counters) {
-    if (metric === OPEN) counts.watches += value;
-    else if (verb !== "WATCH") {
+    if (metric === OPEN) {
+      counts.watches += value;
+    } else if (verb !== "WATCH") {
       counts[READS.has(verb) ? "reads" : "writes"] += value;
       if (code.startsWith("5")) counts.errors += value;
     }

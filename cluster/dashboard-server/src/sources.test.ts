@@ -46,8 +46,9 @@ test("an audit log line becomes a request event, unless it is a read or comes fr
     { userAgent: "flotilla" },
     { stage: "RequestReceived" },
     { objectRef: undefined },
-  ])
+  ]) {
     assert.equal(event(other), undefined);
+  }
 });
 
 test("an API server's counters are summed without closed watches", () => {

@@ -45,8 +45,12 @@ export class UnlistedPods {
   private count({ node, health }: UnlistedPod, change: 1 | -1): void {
     const key: Key<"unlisted"> = `unlisted/${node}`;
     const { [health]: before = 0, ...others } = this.live.get(key) ?? {};
-    if (before + change > 0) this.live.set(key, { ...others, [health]: before + change });
-    else if (Object.keys(others).length > 0) this.live.set(key, others);
-    else this.live.delete(key);
+    if (before + change > 0) {
+      this.live.set(key, { ...others, [health]: before + change });
+    } else if (Object.keys(others).length > 0) {
+      this.live.set(key, others);
+    } else {
+      this.live.delete(key);
+    }
   }
 }

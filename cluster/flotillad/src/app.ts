@@ -179,8 +179,9 @@ function forTemporaryCluster(config: FlotilladConfig): FlotilladConfig {
  */
 function moveApiPort(layout: Layout, apiPort: number): void {
   const state = readState(layout.clusterFile);
-  if (state && state.spec.apiPort !== apiPort)
+  if (state && state.spec.apiPort !== apiPort) {
     writeState(layout.clusterFile, { ...state, spec: { ...state.spec, apiPort } });
+  }
 }
 
 function createDriver(
@@ -189,8 +190,9 @@ function createDriver(
   config: FlotilladConfig,
 ): { driver: Driver; uplink: Uplink | undefined } {
   const { install, isRoot } = config;
-  if (config.hasContainerNodes)
+  if (config.hasContainerNodes) {
     return { driver: new ContainerDriver(layout, deps), uplink: undefined };
+  }
   const scope = layout.scope ? new UserScope(layout.scope, deps.clock) : undefined;
   const driver = new NetnsDriver(layout.namespaces, isRoot, { ...deps, scope });
   const uplink = isRoot

@@ -104,8 +104,9 @@ await runMain(
   "Keeps the nodes of one Flotilla cluster running and serves flotilla.control.v1 on <state-dir>/run/control.sock.",
   FLAGS,
   async (flags, deps) => {
-    if (!flags["state-dir"].startsWith("/"))
+    if (!flags["state-dir"].startsWith("/")) {
       throw new Error("--state-dir must be an absolute path");
+    }
     const isRoot = process.getuid?.() === 0;
     const install = {
       node: process.execPath,

@@ -203,8 +203,9 @@ export class Agent {
       })),
       // It responds first, because the caller is one of the processes that will be terminated.
       power: unaryHandler(({ action }) => {
-        if (action !== PowerRequest_Action.REBOOT && action !== PowerRequest_Action.SHUT_DOWN)
+        if (action !== PowerRequest_Action.REBOOT && action !== PowerRequest_Action.SHUT_DOWN) {
           throw new UsageError("a node can only reboot itself, or shut itself down");
+        }
         this.deps.clock.setTimeout(() => this.inBackground(node.power.perform(action)), REPLY_MS);
         return this.status();
       }),
@@ -262,8 +263,9 @@ export class Agent {
       }
       // The kubelet will soon restart a component that has exited.
       const hasExited = status.components.some(({ state }) => state === NodeComponent_State.EXITED);
-      if (status.power === NodeStatus_Power.ON)
+      if (status.power === NodeStatus_Power.ON) {
         this.node?.components.refresh(hasExited ? poll : list);
+      }
       await sleep(clock, poll, signal);
     }
   }

@@ -18,11 +18,13 @@ const SHUTDOWN_TIMEOUT_MS = 3_600_000;
 export async function createNodeAgent(deps: AgentDeps, socket: string): Promise<Component> {
   const { clock, log } = deps;
   // The directory is in the cluster's state, which only flotillad may create.
-  if (!existsSync(dirname(socket)))
+  if (!existsSync(dirname(socket))) {
     log.info("waiting for flotillad", { directory: dirname(socket) });
+  }
   while (!existsSync(dirname(socket))) await sleep(clock, DIRECTORY_POLL_MS);
-  if (await acceptsConnections(socket))
+  if (await acceptsConnections(socket)) {
     throw new Error(`another agent serves ${socket}, so two nodes have the same name`);
+  }
   const agent = new Agent(deps);
   await agent.serve(socket);
   return {

@@ -34,9 +34,13 @@ export function execOnNode(
   const { stdin } = streams;
   const exited = Promise.withResolvers<number>();
   const onReply = ({ kind }: ExecReply) => {
-    if (kind?.$case === "stdinRead") stdin.resume();
-    else if (kind?.$case === "exitCode") exited.resolve(kind.value);
-    else if (kind) streams[kind.$case](kind.value);
+    if (kind?.$case === "stdinRead") {
+      stdin.resume();
+    } else if (kind?.$case === "exitCode") {
+      exited.resolve(kind.value);
+    } else if (kind) {
+      streams[kind.$case](kind.value);
+    }
   };
   const requests = channel.stream(NodeAgentService.exec, onReply, exited.reject);
   const send = (value: Buffer) => {

@@ -27,8 +27,9 @@ await runMain(
     },
   },
   async (flags, deps) => {
-    if (!flags.name || !flags["socket-dir"])
+    if (!flags.name || !flags["socket-dir"]) {
       throw new Error("--name and --socket-dir are required");
+    }
     setSessionPriority(NICE);
     const containerPid = flags["container-pid"];
     const name =
@@ -36,8 +37,9 @@ await runMain(
         ? flags.name + (await lookUpReplicaNumber(deps.clock))
         : flags.name;
     if (containerPid) {
-      for (const file of ["/proc/sys/kernel/hostname", "/etc/hostname"])
+      for (const file of ["/proc/sys/kernel/hostname", "/etc/hostname"]) {
         writeFileSync(file, `${name}\n`);
+      }
       // flotillad writes it for the container's health check
       rmSync(join(flags["socket-dir"], name, "ready"), { force: true });
     }

@@ -38,10 +38,11 @@ export class FrameCipher {
 
   /** @throws Error if the secret isn't KEY_BYTES long */
   constructor(secret: Buffer, random: Random) {
-    if (secret.length !== KEY_BYTES)
+    if (secret.length !== KEY_BYTES) {
       throw new Error(
         `the key for the pod network has ${secret.length} bytes instead of ${KEY_BYTES}`,
       );
+    }
     this.secret = secret;
     this.header = Buffer.concat([random.bytes(SESSION_BYTES), Buffer.alloc(COUNTER_BYTES)]);
     this.key = this.keyOf(this.header.subarray(0, SESSION_BYTES));
@@ -65,8 +66,9 @@ export class FrameCipher {
     if (
       known &&
       (counter <= known.newest - WINDOW || known.replayWindow[counter % WINDOW] === counter)
-    )
+    ) {
       return undefined;
+    }
 
     const end = datagram.length - TAG_BYTES;
     const cipher = createDecipheriv("aes-256-gcm", key, nonceOf(datagram)).setAuthTag(

@@ -43,8 +43,11 @@ export async function createEncryptedLink(
       // Reply immediately, so that the peer doesn't have to wait for the next keepalive to learn
       // that this host is reachable.
       if (found === "moved") sendKeepalive(sender, endpoint);
-      if (target !== self) send(datagram, hosts.endpointOf(target, nowMs));
-      else if (frame.toString("hex", 12, 14) !== KEEPALIVE_ETHERTYPE) write(frame);
+      if (target !== self) {
+        send(datagram, hosts.endpointOf(target, nowMs));
+      } else if (frame.toString("hex", 12, 14) !== KEEPALIVE_ETHERTYPE) {
+        write(frame);
+      }
     });
 
     return (frame) => {
@@ -54,8 +57,9 @@ export async function createEncryptedLink(
   });
 
   const sendKeepalives = () => {
-    for (const { target, endpoint } of hosts.keepalives(clock.monotonic()))
+    for (const { target, endpoint } of hosts.keepalives(clock.monotonic())) {
       sendKeepalive(target, endpoint);
+    }
   };
   const timer = clock.setInterval(sendKeepalives, KEEPALIVE_INTERVAL_MS);
 

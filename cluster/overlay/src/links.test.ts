@@ -121,8 +121,9 @@ for (const [first, second, nat] of [
     hosts.connect(1, "eth0", 2);
     for (const host of [1, 2]) hosts.on(host, `ip address add 10.62.0.${host}/24 dev eth0`);
     if (nat) hosts.on(2, NAT);
-    for (const [i, backend] of [first, second].entries())
+    for (const [i, backend] of [first, second].entries()) {
       await hosts.startOverlay(i + 1, ["10.62.0.1", "10.62.0.2"], backend);
+    }
     hosts.assertReaches(1, "10.244.2.0");
   });
 }
@@ -138,8 +139,9 @@ test("two hosts that only reach a third one use it as a forwarder", {
     hosts.on(1, `ip route add 10.62.${host}.2 dev to${host}`);
     hosts.on(host, `ip address add 10.62.${host}.2/32 dev eth0 && ip route add 10.62.0.1 dev eth0`);
   }
-  for (const host of [1, 2, 3])
+  for (const host of [1, 2, 3]) {
     await hosts.startOverlay(host, ["10.62.0.1", "10.244.2.0", "10.244.3.0"], "encrypted");
+  }
   assert.match(
     hosts.on(2, "busybox ping -c 1 -W 2 10.62.3.2 2>&1 || true"),
     /100% packet loss|unreachable/,

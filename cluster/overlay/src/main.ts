@@ -67,13 +67,15 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
 
   const keyFile = flags["encryption-key-file"];
   const cipher = keyFile ? new FrameCipher(readFileSync(keyFile), deps.random) : undefined;
-  if (cipher && flags.backend === "kernel")
+  if (cipher && flags.backend === "kernel") {
     throw new FlagError("--encryption-key-file: the kernel's VXLAN can't encrypt packets");
+  }
 
   const createLink = (config: LinkConfig) => {
     if (cipher) return createEncryptedLink(config, cipher, deps.clock);
-    if (!hasAddress(config.local))
+    if (!hasAddress(config.local)) {
       throw new Error("this host is behind NAT, which requires encryption");
+    }
     if (flags.backend === "process") return createUserspaceLink(config);
     if (flags.backend === "kernel") return createKernelLink(config);
     return createKernelLink(config).catch((error) => {
@@ -94,8 +96,9 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
       ip: runIp,
       mtuOf: readMtu,
       writeCniConfig(pods, isFlotillaKubelet) {
-        if (!isFlotillaKubelet || flags["cni-config"] === "always")
+        if (!isFlotillaKubelet || flags["cni-config"] === "always") {
           writeCniConfig(flags["cni-conf-dir"], cniConfig(pods));
+        }
       },
       createLink: (peer) => createLink({ name: flags.interface, local: peer, port: flags.port }),
     },

@@ -36,8 +36,9 @@ test("datagrams follow RFC 7348, and malformed ones are dropped", () => {
   assert.equal(destinationMac(frame), "0a580af40200");
   const otherNetwork = Buffer.from(datagram);
   otherNetwork[6] = 2;
-  for (const wrong of [otherNetwork, datagram.subarray(0, 20), Buffer.alloc(64)])
+  for (const wrong of [otherNetwork, datagram.subarray(0, 20), Buffer.alloc(64)]) {
     assert.equal(decapsulate(wrong), undefined);
+  }
 });
 
 test("routes are synced with the nodes, and a failed sync is retried", async () => {

@@ -23,8 +23,9 @@ export const encapsulate = (frame: Uint8Array): Uint8Array[] => [HEADER, frame];
 
 /** Decapsulates a datagram. Returns undefined if it is malformed or has another VNI. */
 export function decapsulate(datagram: Buffer): Buffer | undefined {
-  if (datagram.length < HEADER_BYTES + MIN_FRAME_BYTES || (datagram[0]! & VNI_FLAG) === 0)
+  if (datagram.length < HEADER_BYTES + MIN_FRAME_BYTES || (datagram[0]! & VNI_FLAG) === 0) {
     return undefined;
+  }
   return datagram.readUIntBE(4, 3) === VNI ? datagram.subarray(HEADER_BYTES) : undefined;
 }
 

@@ -27,9 +27,11 @@ const DAEMONS_WEIGHT = 0.5;
 /** Gives a cgroup the CPU weight of `processes` regular processes, if it exists. */
 export function setCgroupWeight(parent: string, processes: number, root = ROOT): void {
   try {
-    if (existsSync(join(root, "cgroup.controllers")))
+    if (existsSync(join(root, "cgroup.controllers"))) {
       writeFileSync(join(root, parent, "cpu.weight"), String(WEIGHT * processes));
-    else writeFileSync(join(root, "cpu", parent, "cpu.shares"), String(SHARES * processes));
+    } else {
+      writeFileSync(join(root, "cpu", parent, "cpu.shares"), String(SHARES * processes));
+    }
   } catch {
     // Cgroups aren't writable. Containers then have no cgroups either, so the weight doesn't
     // matter.
@@ -97,8 +99,9 @@ export async function removeCgroups(clock: Clock, parent: string, root = ROOT): 
   // With Docker's systemd cgroup driver the pods were in a slice, which stays active when it is
   // empty. If it can't be stopped, it stays.
   const slice = getSliceName(parent);
-  if (cgroupDirs(slice, root).length > 0)
+  if (cgroupDirs(slice, root).length > 0) {
     await capture(["systemctl", "--no-ask-password", "stop", slice]).catch(undefinedIfMissing);
+  }
 }
 
 /**
@@ -106,12 +109,16 @@ export async function removeCgroups(clock: Clock, parent: string, root = ROOT): 
  */
 function removeTree(dir: string): void {
   try {
-    for (const entry of readdirSync(dir, { withFileTypes: true }))
+    for (const entry of readdirSync(dir, { withFileTypes: true })) {
       if (entry.isDirectory()) removeTree(join(dir, entry.name));
+    }
     rmdirSync(dir);
   } catch (error) {
     // The cgroup is gone already or belongs to another user, or a process is still in it.
-    if (!hasErrorCode(error, "ENOENT", "ENODEV", "EACCES", "EPERM", "EROFS", "EBUSY", "ENOTEMPTY"))
+    if (
+      !hasErrorCode(error, "ENOENT", "ENODEV", "EACCES", "EPERM", "EROFS", "EBUSY", "ENOTEMPTY")
+    ) {
       throw error;
+    }
   }
 }

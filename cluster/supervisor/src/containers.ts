@@ -124,8 +124,9 @@ const CORE_COMPONENT = /^(etcd|kube-(apiserver|controller-manager|scheduler|prox
 
 function isComponent({ image, labels }: ContainerStatus): boolean {
   const name = labels["io.kubernetes.container.name"] ?? "";
-  if (CORE_COMPONENT.test(name) && labels["io.kubernetes.pod.name"]?.startsWith(`${name}-`))
+  if (CORE_COMPONENT.test(name) && labels["io.kubernetes.pod.name"]?.startsWith(`${name}-`)) {
     return true;
+  }
 
   // The pod that deletes a volume and the clients of a chaos experiment have one of our images, but
   // are no components.

@@ -81,8 +81,9 @@ export function createDocker(endpoint: string): Docker {
   let apiVersion: string | undefined;
   const call = async (method: string, path: string, timeout?: number) => {
     apiVersion ??= negotiateApiVersion(await get("/version"));
-    if (!apiVersion)
+    if (!apiVersion) {
       throw new Error(`Docker at ${endpoint} supports none of Flotilla's API versions`);
+    }
     const response = await send(method, `/v${apiVersion}${path}`, timeout);
     if (response.code === 400) apiVersion = undefined; // the daemon may have been upgraded
     return response;
@@ -121,8 +122,9 @@ export function createDocker(endpoint: string): Docker {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
         request({ socketPath, path }, resolve).on("error", reject).end();
       });
-      if (response.statusCode !== 200)
+      if (response.statusCode !== 200) {
         throw new Error(`docker: save ${name}: ${response.statusCode} ${await text(response)}`);
+      }
       await pipeline(response, createWriteStream(file));
     },
     async kill(id) {
@@ -140,8 +142,9 @@ export function createDocker(endpoint: string): Docker {
         `/containers/${id}?force=true&v=true`,
         REMOVE_TIMEOUT_MS,
       );
-      if (code >= 400 && code !== 404 && code !== 409)
+      if (code >= 400 && code !== 404 && code !== 409) {
         throw new Error(`docker: remove ${id}: ${code} ${body}`);
+      }
     },
     async pruneImages(label) {
       const filters = encodeURIComponent(JSON.stringify({ dangling: ["false"], label: [label] }));
@@ -190,8 +193,9 @@ export async function removeContainers(
       return [];
     });
     if (remaining.length === 0) return;
-    if (clock.monotonic() > deadlineMs)
+    if (clock.monotonic() > deadlineMs) {
       return log.warn("Docker has not removed all containers", { labels, left: remaining.length });
+    }
     await sleep(clock, 250);
   }
 }

@@ -78,8 +78,11 @@ export async function* readLog(
       if (size < at) at = 0;
       const count = size > at ? readSync(fd, chunk, 0, Math.min(CHUNK_BYTES, size - at), at) : 0;
       at += count;
-      if (count > 0) yield clean(chunk.toString("utf8", 0, count));
-      else await sleep(clock, FOLLOW_POLL_MS, signal);
+      if (count > 0) {
+        yield clean(chunk.toString("utf8", 0, count));
+      } else {
+        await sleep(clock, FOLLOW_POLL_MS, signal);
+      }
     }
   } finally {
     closeSync(fd);

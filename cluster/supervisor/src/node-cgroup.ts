@@ -35,8 +35,9 @@ export function cgroupLimitsProblem(cgroup: string, root?: string): string | und
 export function limitNodeCgroup(cgroup: string, limits: NodeLimits, root?: string): void {
   const cgroups = openCgroups(dirname(cgroup), root);
   const isLimited = limits.cpuMillicores !== undefined || limits.memoryBytes !== undefined;
-  if (cgroups.problem && isLimited)
+  if (cgroups.problem && isLimited) {
     throw new Error(`CPU and memory can't be limited: ${cgroups.problem}`);
+  }
   for (const directory of cgroups.create(basename(cgroup), undefined)) {
     for (const [file, value] of limitSettings(limits, directory)) {
       const path = join(directory, file);

@@ -16,8 +16,9 @@ export function makeNodeDirectory(root: string, directory: string): void {
   for (const name of relative(root, directory).split("/")) {
     path = join(path, name);
     const found = lstatSync(path, { throwIfNoEntry: false });
-    if (!found) mkdirSync(path, { recursive: true });
-    else if (!found.isDirectory()) {
+    if (!found) {
+      mkdirSync(path, { recursive: true });
+    } else if (!found.isDirectory()) {
       throw new Error(
         `/${relative(root, path)} of the node must be a directory, not a symlink or a file: remove ${path}`,
       );

@@ -31,8 +31,9 @@ export function readRecord(file: string): ProcessRecord | undefined {
     const isOfThisBoot = boot === undefined || boot === bootId();
     return { pid, startTicks: isOfThisBoot ? startTicks : NEVER, restarts };
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT" || error instanceof SyntaxError)
+    if ((error as NodeJS.ErrnoException).code === "ENOENT" || error instanceof SyntaxError) {
       return undefined;
+    }
     throw error;
   }
 }

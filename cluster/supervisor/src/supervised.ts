@@ -78,8 +78,11 @@ export class Supervised {
     if (this.state.kind !== "stopped" && this.state.kind !== "untouched") return;
     const record = readRecord(this.spec.recordFile);
     this.restarts = record?.restarts ?? 0;
-    if (record && isAlive(record)) this.adopt(record);
-    else this.spawn();
+    if (record && isAlive(record)) {
+      this.adopt(record);
+    } else {
+      this.spawn();
+    }
   }
 
   /** The running process, without its shell wrapper. */
@@ -215,8 +218,9 @@ export class Supervised {
   private onExit(record: ProcessRecord, watch: Timer | undefined): void {
     watch?.cancel();
     if (this.state.kind !== "running" || this.state.record !== record) return;
-    if (this.clock.monotonic() - this.state.sinceMs > STABLE_MS)
+    if (this.clock.monotonic() - this.state.sinceMs > STABLE_MS) {
       this.backoff.reset(this.spec.component);
+    }
     this.scheduleRestart();
   }
 

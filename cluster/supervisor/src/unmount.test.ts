@@ -18,8 +18,9 @@ test("Secrets can be unmounted without the other volumes, even through a symlink
   );
   for (const path of volumes) {
     mkdirSync(path, { recursive: true });
-    if (spawnSync("mount", ["-t", "tmpfs", "tmpfs", path]).status !== 0)
+    if (spawnSync("mount", ["-t", "tmpfs", "tmpfs", path]).status !== 0) {
       return t.skip("needs root, to mount");
+    }
     writeFileSync(join(path, "file"), "");
   }
   const mounted = () => volumes.map((path) => existsSync(join(path, "file")));

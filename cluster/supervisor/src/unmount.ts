@@ -23,8 +23,9 @@ export async function unmountForRemoval(dir: string, log: Logger, entries = [""]
   while (mounts.length > 0) {
     await unmount(mounts, log);
     const remaining = mountsBelow(dir, entries);
-    if (remaining.length >= mounts.length)
+    if (remaining.length >= mounts.length) {
       throw new Error(`${remaining[0]} could not be unmounted, so ${dir} was not deleted`);
+    }
     mounts = remaining;
   }
 }

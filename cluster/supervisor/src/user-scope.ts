@@ -74,10 +74,12 @@ export class UserScope {
    */
   add(pid: number): Promise<void> {
     return this.mutex.runExclusive(async () => {
-      if (inspectDelegation(this.cgroup) !== "available" || isIn(pid, `${this.cgroup}/${AGENTS}`))
+      if (inspectDelegation(this.cgroup) !== "available" || isIn(pid, `${this.cgroup}/${AGENTS}`)) {
         return;
-      if (!read(join(ROOT, this.cgroup, "cgroup.events"))?.includes("populated 1"))
+      }
+      if (!read(join(ROOT, this.cgroup, "cgroup.events"))?.includes("populated 1")) {
         await this.start(pid);
+      }
       mkdirSync(join(ROOT, this.cgroup, AGENTS), { recursive: true });
       await callSystemd(
         "AttachProcessesToUnit",
@@ -123,8 +125,9 @@ export class UserScope {
     // The call only queues a job.
     const deadlineMs = this.clock.monotonic() + TIMEOUT_MS;
     while (!isIn(pid, this.cgroup)) {
-      if (this.clock.monotonic() > deadlineMs)
+      if (this.clock.monotonic() > deadlineMs) {
         throw new Error(`systemd did not start ${unit}; see: journalctl --user --unit ${unit}`);
+      }
       await sleep(this.clock, POLL_MS);
     }
   }

@@ -53,8 +53,9 @@ export class VolumeDisks {
     for (const image of this.failedImages.splice(0)) {
       await retry(clock, RELEASE, async () => {
         const device = await findLoopDevice((command, args) => run([command, ...args]), image);
-        if (device)
+        if (device) {
           throw new Error(`${image} is still in use through ${device} after the power failure`);
+        }
       });
     }
   }

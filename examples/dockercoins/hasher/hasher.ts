@@ -6,8 +6,9 @@ import { serve, sleep } from "../shared/serve.ts";
 const DELAY_MS = 100;
 
 serve("hasher", async (request, body) => {
-  if (request.method !== "POST")
+  if (request.method !== "POST") {
     return { type: "text/plain", body: `HASHER running on ${hostname()}\n` };
+  }
   await sleep(DELAY_MS);
   return { type: "text/plain", body: createHash("sha256").update(body).digest("hex") };
 });

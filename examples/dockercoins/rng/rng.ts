@@ -13,8 +13,9 @@ let queue = Promise.resolve();
 serve("rng", async (request) => {
   const size = /^\/(\d+)$/.exec(request.url ?? "")?.[1];
   if (size === undefined) return { type: "text/plain", body: `RNG running on ${hostname()}\n` };
-  if (Number(size) > LIMIT_BYTES)
+  if (Number(size) > LIMIT_BYTES) {
     return { code: 400, type: "text/plain", body: `at most ${LIMIT_BYTES} bytes\n` };
+  }
 
   // A client that has given up costs no time, so the queue can't grow without limit.
   queue = queue.then(() => (request.socket.destroyed ? undefined : sleep(DELAY_MS)));

@@ -69,8 +69,11 @@ export class Redis {
     for (let reply = parse(this.buffer); reply; reply = parse(this.buffer)) {
       this.buffer = this.buffer.slice(reply.length);
       const waiting = this.waiting.shift();
-      if (reply.value instanceof Error) waiting?.reject(reply.value);
-      else waiting?.resolve(reply.value);
+      if (reply.value instanceof Error) {
+        waiting?.reject(reply.value);
+      } else {
+        waiting?.resolve(reply.value);
+      }
     }
   }
 }

@@ -27,8 +27,9 @@ serve("webui", async (request) => {
   const path = (request.url ?? "/").split("?")[0];
   if (path === "/json") return { type: "application/json", body: JSON.stringify(await sample()) };
   if (path === "/history") return { type: "application/json", body: JSON.stringify(history) };
-  if (path === "/" || path === "/index.html")
+  if (path === "/" || path === "/index.html") {
     return { type: "text/html; charset=utf-8", body: PAGE };
+  }
   return { code: 404, type: "text/plain", body: "not found\n" };
 });
 

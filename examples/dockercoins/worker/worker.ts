@@ -24,8 +24,11 @@ function send(method: "GET" | "POST", url: string, body?: Buffer): Promise<Buffe
       try {
         const chunks: Buffer[] = [];
         for await (const chunk of response) chunks.push(chunk);
-        if (response.statusCode === 200) resolve(Buffer.concat(chunks));
-        else reject(new Error(`${url} answered ${response.statusCode}`));
+        if (response.statusCode === 200) {
+          resolve(Buffer.concat(chunks));
+        } else {
+          reject(new Error(`${url} answered ${response.statusCode}`));
+        }
       } catch (error) {
         reject(error);
       }

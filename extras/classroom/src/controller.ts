@@ -112,8 +112,9 @@ async function applyPlan(
   for (const cluster of plan.write) {
     try {
       await write(context, classroom, cluster);
-      if (cluster.event)
+      if (cluster.event) {
         recorder.event(classroom, "Normal", cluster.event.reason, cluster.event.message);
+      }
     } catch (error) {
       recorder.event(
         classroom,
@@ -158,10 +159,11 @@ async function write(
 ): Promise<void> {
   const writes = objectsToApply(cluster).map((object) => {
     const type = KINDS.find(({ kind }) => kind === object.kind);
-    if (!type)
+    if (!type) {
       throw new Error(
         `the template of clusters has a ${object.kind}, which a Classroom can't create`,
       );
+    }
     const { name } = object.metadata;
     if (!name) throw new Error(`the template of clusters has a ${object.kind} without a name`);
     return { type, name, object };

@@ -52,8 +52,9 @@ const windows: Windows = new Windows({
 const drillLink = computed(() => cluster.scenario.info.value.drill);
 effect(() => {
   const link = drillLink.value;
-  if (link !== undefined && !isEmbedded)
+  if (link !== undefined && !isEmbedded) {
     history.replaceState(null, "", `${location.pathname}${link && `?${link}`}${location.hash}`);
+  }
 });
 
 renderDashboard(document.body, {
@@ -68,13 +69,15 @@ renderDashboard(document.body, {
 });
 // Cache the playground for offline use, after the cluster has started so as not to slow it down. If
 // service workers are unavailable, it still works online.
-if (!isEmbedded)
+if (!isEmbedded) {
   browser.after(
     STARTED_MS,
     () => void navigator.serviceWorker?.register("offline.js").catch(() => {}),
   );
-if (isEmbedded)
+}
+if (isEmbedded) {
   // A page may embed many clusters, so pause those that are off screen.
   new IntersectionObserver(
     ([entry]) => entry && worker.postMessage({ kind: "visible", isVisible: entry.isIntersecting }),
   ).observe(document.body);
+}

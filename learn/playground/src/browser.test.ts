@@ -121,8 +121,9 @@ test("the playground's scripts stay within their size limits", () => {
         : "onDemand";
     sizes[group] += statSync(join(dir, "assets", name)).size;
   }
-  for (const group of ["atStart", "onDemand", "clusterOnDemand"] as const)
+  for (const group of ["atStart", "onDemand", "clusterOnDemand"] as const) {
     assert.ok(sizes[group] > 0 && sizes[group] < LIMIT_BYTES[group], JSON.stringify(sizes));
+  }
 });
 
 /**

@@ -162,6 +162,9 @@ function serveDashboard(
 
 let running: Promise<(message: ToWorker) => void>;
 scope.onmessage = ({ data }) => {
-  if (data.kind === "begin") running = begin(data);
-  else void running.then((receive) => receive(data));
+  if (data.kind === "begin") {
+    running = begin(data);
+  } else {
+    void running.then((receive) => receive(data));
+  }
 };

@@ -56,8 +56,9 @@ export class Pacer {
       const endMs =
         simulator.nowMs + (this.isStopped ? 0 : Math.min(nowMs - lastMs, MAX_LAG_MS) * speed);
       lastMs = nowMs;
-      while (simulator.nowMs < endMs && real.nowMs() - nowMs < MAX_LAG_MS)
+      while (simulator.nowMs < endMs && real.nowMs() - nowMs < MAX_LAG_MS) {
         await simulator.run(Math.min(STEP_MS, endMs - simulator.nowMs), () => {});
+      }
       this.measure();
       await real.pause(real.nowMs() - nowMs < 1 ? 4 : 0);
     }
@@ -66,9 +67,11 @@ export class Pacer {
   private measure(): void {
     const realMs = this.real.nowMs();
     const simulatedMs = this.simulator.nowMs;
-    if (this.isStopped || simulatedMs < START.durationMs) this.since = undefined;
-    else if (!this.since) this.since = { realMs, simulatedMs };
-    else if (realMs - this.since.realMs >= MEASURED_MS) {
+    if (this.isStopped || simulatedMs < START.durationMs) {
+      this.since = undefined;
+    } else if (!this.since) {
+      this.since = { realMs, simulatedMs };
+    } else if (realMs - this.since.realMs >= MEASURED_MS) {
       this.reached = (simulatedMs - this.since.simulatedMs) / (realMs - this.since.realMs);
       this.since = { realMs, simulatedMs };
     }

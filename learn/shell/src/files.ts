@@ -52,8 +52,9 @@ export class FileTree {
 
   find(path: string): File | Directory | undefined {
     let at: File | Directory | undefined = this.root;
-    for (const part of partsOf(path))
+    for (const part of partsOf(path)) {
       at = at instanceof Directory ? at.entries.get(part) : undefined;
+    }
     return at;
   }
 

@@ -136,9 +136,11 @@ export class Process {
     if (isProgrammingError(error)) {
       this.system.reportBug(error);
       this.errors.write(`${name}: ${INTERNAL_ERROR}\n`);
-    } else if (error instanceof FileError)
+    } else if (error instanceof FileError) {
       this.errors.write(`${name}: can't open '${error.path}': ${error.message}\n`);
-    else this.errors.write(`${name}: ${error instanceof Error ? error.message : error}\n`);
+    } else {
+      this.errors.write(`${name}: ${error instanceof Error ? error.message : error}\n`);
+    }
     return 1;
   }
 

@@ -140,8 +140,9 @@ const CASES: [script: string, output: string][] = [
   ],
   [`mkdir -p d/e; echo x > d/e/f; cp -r d g; rm -r d; find g -type f`, "g/e/f\n"],
 ];
-for (const [script, output] of CASES)
+for (const [script, output] of CASES) {
   test(script.replaceAll("\n", "⏎"), async () => assert.equal(await run(script), output));
+}
 
 test("a program reads stdin", async () =>
   assert.equal(await run("read a; echo $a; cat", "1\n2\n3\n"), "1\n2\n3\n"));

@@ -47,7 +47,10 @@ export class Input {
   private async fill(): Promise<void> {
     if (this.isEof) return;
     const { done, value } = await this.source.next();
-    if (done) this.isEof = true;
-    else this.rest += value;
+    if (done) {
+      this.isEof = true;
+    } else {
+      this.rest += value;
+    }
   }
 }

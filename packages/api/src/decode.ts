@@ -67,16 +67,19 @@ export function decodeAs(
 ): Decoded {
   try {
     const mediaType = options.contentType?.split(";")[0]?.trim();
-    if (mediaType === PROTOBUF_MEDIA_TYPE)
+    if (mediaType === PROTOBUF_MEDIA_TYPE) {
       return { object: fromProtobuf(expected, body), warnings: [] };
-    if (mediaType === "application/yaml")
+    }
+    if (mediaType === "application/yaml") {
       return fromYaml(expected, bodyText(body), options.fieldValidation);
+    }
     if (mediaType && mediaType.toLowerCase() !== "application/json") throw unknownFormat(expected);
     const text = bodyText(body);
     return fromTree(expected, parseTree(expected, text), text, options.fieldValidation);
   } catch (error) {
-    if (error instanceof RangeError)
+    if (error instanceof RangeError) {
       throw apiError("BadRequest", `${expected.kind}: exceeded max depth`);
+    }
     throw error;
   }
 }
@@ -178,8 +181,9 @@ function fromTree(
   const found = conformTo(expected, tree, { text, converted, reject }, mode);
   const problems = [...known, ...(sorted ? found.sort() : found)];
   const warnings = mode === "Warn" ? problems : [];
-  if (mode === "Strict" && problems.length > 0)
+  if (mode === "Strict" && problems.length > 0) {
     throw reject(`strict decoding error: ${problems.join(", ")}`);
+  }
   return { object: tree as KubeObject, warnings };
 }
 
@@ -235,11 +239,13 @@ function checkKind(expected: ExpectedKind, tree: Record<string, unknown>): void 
       `the API version in the data (${apiVersion}) does not match the expected API version (${expectedVersion})`,
     );
   }
-  if (typeof kind === "string" && kind !== "" && kind !== expected.kind)
+  if (typeof kind === "string" && kind !== "" && kind !== expected.kind) {
     throw wrongKind(expected, kind);
+  }
   if (kind === undefined || kind === "" || kind === null) tree["kind"] = expected.kind;
-  if (apiVersion === undefined || apiVersion === "" || apiVersion === null)
+  if (apiVersion === undefined || apiVersion === "" || apiVersion === null) {
     tree["apiVersion"] = expectedVersion;
+  }
 }
 
 function wrongKind(expected: ExpectedKind, kind: string): ApiError {
@@ -278,8 +284,9 @@ function fromProtobuf(expected: ExpectedKind, body: Uint8Array): KubeObject {
     conform(type, named);
     return named as KubeObject;
   } catch (error) {
-    if (error instanceof DecodeError || error instanceof WireError)
+    if (error instanceof DecodeError || error instanceof WireError) {
       throw cannotHandle(expected, error.message);
+    }
     throw error;
   }
 }

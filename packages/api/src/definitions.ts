@@ -16,8 +16,9 @@ export function createDefinitions(definitions: readonly ResourceDefinition[]): D
       `${def.resource} of ${def.group}/${def.version} is defined twice`,
     );
     byResource.set(key(def.group, def.version, def.resource), def);
-    if (def.storage !== undefined || !byKind.has(key(def.group, def.version, def.kind)))
+    if (def.storage !== undefined || !byKind.has(key(def.group, def.version, def.kind))) {
       byKind.set(key(def.group, def.version, def.kind), def);
+    }
     ordered.push(def);
     revision++;
   }

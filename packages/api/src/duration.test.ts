@@ -30,6 +30,7 @@ test("durations as kubectl prints them", () => {
     [365 * 9 * d, "9y"],
   ]; // prettier-ignore
 
-  for (const [durationMs, want] of table)
+  for (const [durationMs, want] of table) {
     assert.equal(humanDuration(durationMs), want, String(durationMs));
+  }
 });

@@ -17,8 +17,9 @@ export function humanDuration(durationMs: number): string {
   if (hours < 48) return `${hours}h`;
   if (hours < 24 * 8) return pair(Math.floor(hours / 24), "d", hours % 24, "h");
   if (hours < 24 * 365 * 2) return `${Math.floor(hours / 24)}d`;
-  if (hours < 24 * 365 * 8)
+  if (hours < 24 * 365 * 8) {
     return pair(Math.floor(hours / 24 / 365), "y", Math.floor(hours / 24) % 365, "d");
+  }
   return `${Math.floor(hours / 24 / 365)}y`;
 }
 

@@ -63,8 +63,9 @@ export function findLegacyKeys(keys: readonly string[]): Map<string, string> {
     if (rest.length > 2 || customResources.has(`${first}/${rest[0]}`)) continue;
 
     const resource = first.replace(/\.([^.]+)$/, "/$1");
-    if (SPECIAL_PATHS.has(resource) || customResources.has(resource))
+    if (SPECIAL_PATHS.has(resource) || customResources.has(resource)) {
       moves.set(ETCD_PREFIX + path, resourcePrefix(resource) + rest.join("/"));
+    }
   }
   return moves;
 }

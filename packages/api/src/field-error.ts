@@ -172,9 +172,11 @@ export class FieldErrors {
     };
     for (const error of this.list) {
       const { ratchetedValues } = error;
-      if (ratchetedValues?.values.some((value) => storedAt(ratchetedValues.path).has(value)))
+      if (ratchetedValues?.values.some((value) => storedAt(ratchetedValues.path).has(value))) {
         kept.list.push(...(ratchetedValues.instead ?? []));
-      else kept.list.push(error);
+      } else {
+        kept.list.push(error);
+      }
     }
     return kept;
   }
@@ -268,8 +270,9 @@ const namesIn = (field: string): string[] => field.replace(/\[\d+\]/g, "").split
 
 /** Returns all values at a path, whichever list item they are in, because items may have moved. */
 function valuesAt(value: unknown, [name, ...rest]: readonly string[]): unknown[] {
-  if (Array.isArray(value))
+  if (Array.isArray(value)) {
     return value.flatMap((item) => valuesAt(item, name === undefined ? [] : [name, ...rest]));
+  }
   if (name === undefined) return [value];
   return typeof value === "object" && value !== null
     ? valuesAt((value as Record<string, unknown>)[name], rest)

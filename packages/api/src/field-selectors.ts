@@ -13,8 +13,9 @@ interface Term {
 
 export function parseFieldSelector(def: ResourceDefinition, text: string): FieldMatcher {
   const parts = splitTerms(text).filter((part) => part !== "");
-  if (parts.length > MAX_REQUIREMENTS)
+  if (parts.length > MAX_REQUIREMENTS) {
     throw apiError("BadRequest", `the selector has more than ${MAX_REQUIREMENTS} requirements`);
+  }
   // The order determines which of several errors is reported. Upstream sorts the terms, and parses
   // all of them before it checks their fields.
   const terms = parts
@@ -37,8 +38,9 @@ function splitTerms(text: string): string[] {
   const parts: string[] = [];
   let start = 0;
   for (let at = 0; at < text.length; at++) {
-    if (text[at] === "\\") at++;
-    else if (text[at] === ",") {
+    if (text[at] === "\\") {
+      at++;
+    } else if (text[at] === ",") {
       parts.push(text.slice(start, at));
       start = at + 1;
     }
@@ -61,8 +63,9 @@ export function isFieldSelector(text: string): boolean {
 /** @throws ApiError BadRequest */
 function splitTerm(text: string, part: string): { label: string; equal: boolean; value: string } {
   const match = /^((?:[^\\=!]|\\.|!(?!=))*)(!=|==|=)(.*)$/s.exec(part);
-  if (!match)
+  if (!match) {
     throw apiError("BadRequest", `invalid selector: '${text}'; can't understand '${part}'`);
+  }
   const [, label = "", operator, raw = ""] = match;
   return { label, equal: operator !== "!=", value: unescapeValue(raw) };
 }
@@ -75,8 +78,9 @@ function readerOf(def: ResourceDefinition, label: string): Term["read"] {
   const hasOwnList = def.custom !== undefined || Object.keys(def.selectableFields).length > 0;
   // Kinds without their own selectable fields use a default set that includes the namespace, even
   // if they are cluster-scoped.
-  if (label === "metadata.namespace" && (def.namespaced || !hasOwnList))
+  if (label === "metadata.namespace" && (def.namespaced || !hasOwnList)) {
     return (obj) => obj.metadata.namespace ?? "";
+  }
   const problem = hasOwnList
     ? (def.unsupportedFieldMessage?.(label) ?? `field label not supported: ${label}`)
     : `${JSON.stringify(label)} is not a known field selector: only "metadata.name", "metadata.namespace"`;
@@ -87,11 +91,12 @@ function unescapeValue(raw: string): string {
   return raw.replace(
     /\\(.?)|([,=])/gs,
     (match, escaped: string | undefined, bare: string | undefined) => {
-      if (bare !== undefined)
+      if (bare !== undefined) {
         throw apiError(
           "BadRequest",
           `invalid field selector: unescaped character in value: ${bare.charCodeAt(0)}`,
         );
+      }
       if (escaped === "\\" || escaped === "," || escaped === "=") return escaped;
       throw apiError("BadRequest", `invalid field selector: invalid escape sequence: ${match}`);
     },

@@ -131,19 +131,21 @@ export function validateHollowPool(
   const subnet = parseCidr(pool.podSubnet);
   const maxCount =
     subnet?.bits === 32 ? Math.floor(Number(countAddresses(subnet)) / NODE_ADDRESSES) : 0;
-  if (maxCount === 0)
+  if (maxCount === 0) {
     errors.invalid(
       `${path}podSubnet`,
       pool.podSubnet,
       "must be an IPv4 CIDR of at least the size of a /24",
     );
-  else if (!(pool.count >= 0 && pool.count <= maxCount))
+  } else if (!(pool.count >= 0 && pool.count <= maxCount)) {
     errors.invalid(`${path}count`, pool.count, `must be 0 to ${maxCount}`);
+  }
 
   for (const [name, amount] of Object.entries(pool.capacity)) {
     const problem = amountProblem(name, amount);
-    if (problem)
+    if (problem) {
       errors.invalid(`${path}resources.${name === GPU_RESOURCE ? "gpus" : name}`, amount, problem);
+    }
   }
   for (const [i, zone] of pool.zones.entries()) {
     errors.invalidEach(
@@ -155,18 +157,20 @@ export function validateHollowPool(
 
   validateLabels(pool.labels, `${path}labels`, errors);
   for (const key of Object.keys(pool.labels)) {
-    if ([HOLLOW_LABEL, POOL_LABEL, ZONE_LABEL].includes(key))
+    if ([HOLLOW_LABEL, POOL_LABEL, ZONE_LABEL].includes(key)) {
       errors.invalid(`${path}labels`, key, "is set from the pool's name and zones");
-    else if (KUBERNETES_LABEL.test(key) && !KUBELET_LABEL.test(key))
+    } else if (KUBERNETES_LABEL.test(key) && !KUBELET_LABEL.test(key)) {
       errors.invalid(`${path}labels`, key, "a kubelet may not set it");
+    }
   }
 
   const keysAndEffects = pool.taints.map((taint) => taint.replace(/=[^:]*/, ""));
   for (const [i, taint] of pool.taints.entries()) {
     const at = `${path}taints[${i}]`;
     errors.invalidEach(at, taint, taintErrors(taint));
-    if (keysAndEffects.indexOf(keysAndEffects[i]!) < i)
+    if (keysAndEffects.indexOf(keysAndEffects[i]!) < i) {
       errors.invalid(at, taint, "taints must be unique by key and effect pair");
+    }
   }
 
   if (pool.startLatencyMs < 0 || pool.startLatencyMs >= 120_000) {

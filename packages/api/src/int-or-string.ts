@@ -13,8 +13,9 @@ export function isPercent(value: IntOrString): value is string {
  */
 export function scaledValue(value: IntOrString, total: number, round: "up" | "down"): number {
   if (typeof value === "number") return value;
-  if (!PERCENT.test(value))
+  if (!PERCENT.test(value)) {
     throw new Error("invalid value for IntOrString: invalid type: string is not a percentage");
+  }
   const exact = (Number.parseInt(value, 10) * total) / 100;
   return round === "up" ? Math.ceil(exact) : Math.floor(exact);
 }

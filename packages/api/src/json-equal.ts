@@ -4,8 +4,9 @@
  */
 export function jsonEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null)
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) {
     return typeof a !== typeof b && sameNumber(a, b);
+  }
   if (Array.isArray(a) || Array.isArray(b)) {
     return (
       Array.isArray(a) &&
@@ -39,8 +40,9 @@ export function cloneJson<T>(value: T): T {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(cloneJson) as T;
   const copy: Record<string, unknown> = {};
-  for (const key of Object.keys(value))
+  for (const key of Object.keys(value)) {
     setMember(copy, key, cloneJson((value as Record<string, unknown>)[key]));
+  }
   return copy as T;
 }
 
@@ -49,12 +51,14 @@ export function cloneJson<T>(value: T): T {
  * prototype.
  */
 export function setMember(object: Record<string, unknown>, key: string, value: unknown): void {
-  if (key === "__proto__")
+  if (key === "__proto__") {
     Object.defineProperty(object, key, {
       value,
       writable: true,
       enumerable: true,
       configurable: true,
     });
-  else object[key] = value;
+  } else {
+    object[key] = value;
+  }
 }

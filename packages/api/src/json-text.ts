@@ -47,9 +47,11 @@ function escapeBytes(json: string): string {
   const escaped = new Uint8Array(length);
   for (let from = 0, to = 0; from < bytes.length; ) {
     const found = findEscape(bytes, from);
-    if (found)
+    if (found) {
       for (let at = 0; at < found.sequence.length; at++) escaped[to++] = found.sequence[at]!;
-    else escaped[to++] = bytes[from]!;
+    } else {
+      escaped[to++] = bytes[from]!;
+    }
     from += found?.charBytes ?? 1;
   }
   return new TextDecoder().decode(escaped);
@@ -75,11 +77,17 @@ export function indentJson(text: string): string {
   const out: string[] = [];
   let depth = 0;
   for (const [token] of text.matchAll(TOKENS)) {
-    if (token === "{" || token === "[") out.push(token, indentAt(++depth));
-    else if (token === "}" || token === "]") out.push(indentAt(--depth), token);
-    else if (token === ",") out.push(token, indentAt(depth));
-    else if (token === ":") out.push(": ");
-    else out.push(token[0] === "{" ? "{}" : token[0] === "[" ? "[]" : token);
+    if (token === "{" || token === "[") {
+      out.push(token, indentAt(++depth));
+    } else if (token === "}" || token === "]") {
+      out.push(indentAt(--depth), token);
+    } else if (token === ",") {
+      out.push(token, indentAt(depth));
+    } else if (token === ":") {
+      out.push(": ");
+    } else {
+      out.push(token[0] === "{" ? "{}" : token[0] === "[" ? "[]" : token);
+    }
   }
   return out.join("");
 }

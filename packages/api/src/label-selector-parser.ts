@@ -46,8 +46,9 @@ function tokens(text: string): Token[] {
   let at = 0;
 
   while (at < text.length) {
-    if (found.length > MAX_TOKENS)
+    if (found.length > MAX_TOKENS) {
       throw new SelectorSyntaxError(`the selector has more than ${MAX_TOKENS} tokens`);
+    }
 
     const char = text.charAt(at);
     if (/\s/.test(char)) {
@@ -63,8 +64,9 @@ function tokens(text: string): Token[] {
         end < text.length &&
         !SYMBOLS.includes(text.charAt(end)) &&
         !/\s/.test(text.charAt(end))
-      )
+      ) {
         end++;
+      }
       found.push({ type: "identifier", text: text.slice(at, end) });
       at = end;
     }
@@ -87,33 +89,38 @@ class Parser {
     for (;;) {
       const token = this.peek();
       if (token.type === "end") return requirements;
-      if (requirements.length >= MAX_REQUIREMENTS)
+      if (requirements.length >= MAX_REQUIREMENTS) {
         throw new SelectorSyntaxError(
           `the selector has more than ${MAX_REQUIREMENTS} requirements`,
         );
-      if (!startsRequirement(token))
+      }
+      if (!startsRequirement(token)) {
         throw new SelectorSyntaxError(
           `found '${token.text}', expected: !, identifier, or 'end of string'`,
         );
+      }
 
       try {
         requirements.push(this.requirement());
       } catch (error) {
-        if (error instanceof SelectorSyntaxError)
+        if (error instanceof SelectorSyntaxError) {
           throw new SelectorSyntaxError(`unable to parse requirement: ${error.message}`, {
             cause: error,
           });
+        }
         throw error;
       }
 
       const next = this.take();
       if (next.type === "end") return requirements;
-      if (next.text !== ",")
+      if (next.text !== ",") {
         throw new SelectorSyntaxError(`found '${next.text}', expected: ',' or 'end of string'`);
+      }
 
       const after = this.peek();
-      if (!startsRequirement(after))
+      if (!startsRequirement(after)) {
         throw new SelectorSyntaxError(`found '${after.text}', expected: identifier after ','`);
+      }
     }
   }
 
@@ -121,8 +128,9 @@ class Parser {
     let token = this.take();
     const negated = isSymbol(token, "!");
     if (negated) token = this.take();
-    if (token.type !== "identifier")
+    if (token.type !== "identifier") {
       throw new SelectorSyntaxError(`found '${token.text}', expected: identifier`);
+    }
     const key = token.text;
     check("key", key, qualifiedNameErrors(key));
     const next = this.peek();
@@ -134,10 +142,11 @@ class Parser {
   private comparison(key: string): Requirement {
     const token = this.take();
     const operator = OPERATOR_TOKENS[token.text];
-    if (operator === undefined)
+    if (operator === undefined) {
       throw new SelectorSyntaxError(
         `found '${token.text}', expected: ${BINARY_OPERATORS.join(", ")}`,
       );
+    }
     const values = operator === "in" || operator === "notin" ? this.values() : [this.exactValue()];
     values.forEach((value, index) => {
       check(`values[${index}][${key}]`, value, labelValueErrors(value));
@@ -165,16 +174,19 @@ class Parser {
     }
     for (;;) {
       const token = this.take();
-      if (token.type === "identifier") values.push(token.text);
-      else if (isSymbol(token, ",") || isSymbol(token, ")")) {
+      if (token.type === "identifier") {
+        values.push(token.text);
+      } else if (isSymbol(token, ",") || isSymbol(token, ")")) {
         values.push(""); // "(a,)" and "(,a)" also name the empty value
         this.at--;
-      } else
+      } else {
         throw new SelectorSyntaxError(`found '${token.text}', expected: ',', ')' or identifier`);
+      }
       const next = this.take();
       if (isSymbol(next, ")")) return values;
-      if (!isSymbol(next, ","))
+      if (!isSymbol(next, ",")) {
         throw new SelectorSyntaxError(`found '${next.text}', expected: ',' or ')'`);
+      }
     }
   }
 
@@ -182,8 +194,9 @@ class Parser {
     const token = this.peek();
     if (token.type === "end" || isSymbol(token, ",")) return "";
     this.take();
-    if (token.type !== "identifier")
+    if (token.type !== "identifier") {
       throw new SelectorSyntaxError(`found '${token.text}', expected: identifier`);
+    }
     return token.text;
   }
 
@@ -205,8 +218,9 @@ const startsRequirement = (token: Token): boolean =>
   token.type === "identifier" || isSymbol(token, "!");
 
 function check(field: string, value: string, errors: readonly string[]): void {
-  if (errors.length > 0)
+  if (errors.length > 0) {
     throw new SelectorSyntaxError(
       `${field}: Invalid value: ${JSON.stringify(value)}: ${errors.join("; ")}`,
     );
+  }
 }

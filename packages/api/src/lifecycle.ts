@@ -75,7 +75,9 @@ export function checkIdentity(
         "the namespace of the provided object does not match the namespace sent on the request",
       );
     }
-  } else delete meta.namespace;
+  } else {
+    delete meta.namespace;
+  }
   if (url.name === undefined) return;
   if (!meta.name) {
     throw apiError(
@@ -108,8 +110,9 @@ export function removeSystemFields(meta: ObjectMeta): void {
  * @throws ApiError without a reason
  */
 export function requireNoVersion({ resourceVersion = "" }: ObjectMeta): void {
-  if (/^0*[1-9]\d*$/.test(resourceVersion))
+  if (/^0*[1-9]\d*$/.test(resourceVersion)) {
     throw errorWithoutReason("resourceVersion should not be set on objects to be created");
+  }
 }
 
 /** An object that is about to be stored. */
@@ -180,8 +183,11 @@ export function validateWrite(
   { object, old, subresource }: Write,
   ctx: ValidationContext,
 ): void {
-  if (old) validateUpdate(def, subresource, object, old, ctx);
-  else validateCreate(def, object);
+  if (old) {
+    validateUpdate(def, subresource, object, old, ctx);
+  } else {
+    validateCreate(def, object);
+  }
 }
 
 /**
@@ -245,9 +251,13 @@ function prepareUpdate(
 ): void {
   copySystemMeta(obj, old);
   const { strategy, style, fixedMetadata = [] } = strategyOf(def, subresource);
-  if (style === "status") keepAllButStatus(obj, old, fixedMetadata);
+  if (style === "status") {
+    keepAllButStatus(obj, old, fixedMetadata);
+  }
   // Other subresources (approval, resize) decide for themselves which fields may change.
-  else if (style === "main" && hasStatus(def)) resetStatus(def, obj, old);
+  else if (style === "main" && hasStatus(def)) {
+    resetStatus(def, obj, old);
+  }
   strategy.prepareForUpdate?.(obj, old, ctx);
   if (style !== "status") bumpGeneration(def, obj, old);
 }
@@ -301,8 +311,11 @@ const hasStatus = (def: ResourceDefinition): boolean =>
 
 /** Restores the stored status, because a write to the object itself can't change it. */
 function resetStatus(def: ResourceDefinition, obj: KubeObject, old: KubeObject | undefined): void {
-  if (old?.["status"] !== undefined) obj["status"] = old["status"];
-  else if (obj["status"] !== undefined) obj["status"] = emptyStatus(def);
+  if (old?.["status"] !== undefined) {
+    obj["status"] = old["status"];
+  } else if (obj["status"] !== undefined) {
+    obj["status"] = emptyStatus(def);
+  }
 }
 
 /**
@@ -320,13 +333,18 @@ function keepAllButStatus(
   old: KubeObject,
   fixed: readonly WritableMetadata[],
 ): void {
-  for (const key of Object.keys(obj))
+  for (const key of Object.keys(obj)) {
     if (key !== "metadata" && key !== "status" && old[key] === undefined) delete obj[key];
-  for (const key of Object.keys(old))
+  }
+  for (const key of Object.keys(old)) {
     if (key !== "metadata" && key !== "status") obj[key] = old[key];
+  }
   for (const name of fixed) {
-    if (old.metadata[name]) Object.assign(obj.metadata, { [name]: old.metadata[name] });
-    else delete obj.metadata[name];
+    if (old.metadata[name]) {
+      Object.assign(obj.metadata, { [name]: old.metadata[name] });
+    } else {
+      delete obj.metadata[name];
+    }
   }
 }
 
@@ -358,11 +376,15 @@ const IDENTITY_FIELDS = ["uid", "deletionTimestamp", "deletionGracePeriodSeconds
 function copySystemMeta(obj: KubeObject, old: KubeObject): void {
   const meta = obj.metadata as Record<string, unknown>;
   for (const field of SYSTEM_FIELDS) {
-    if (old.metadata[field] !== undefined) meta[field] = old.metadata[field];
-    else if (field in meta) delete meta[field];
+    if (old.metadata[field] !== undefined) {
+      meta[field] = old.metadata[field];
+    } else if (field in meta) {
+      delete meta[field];
+    }
   }
-  for (const field of IDENTITY_FIELDS)
+  for (const field of IDENTITY_FIELDS) {
     if (old.metadata[field] !== undefined) meta[field] ??= old.metadata[field];
+  }
   // An update can never undo a deletion.
   if (old.metadata.deletionTimestamp) meta["deletionTimestamp"] = old.metadata.deletionTimestamp;
 }
@@ -415,8 +437,9 @@ export function beforeDelete(
   const isBlocked = finalizers.length > 0 || (strategy.holdsDeletion?.(live) ?? false);
   const { deletionTimestamp, deletionGracePeriodSeconds: runningSeconds = 0 } = live.metadata;
 
-  if (deletionTimestamp !== undefined && strategy.holdsDeletion?.(live))
+  if (deletionTimestamp !== undefined && strategy.holdsDeletion?.(live)) {
     return { action: "none", object: live };
+  }
 
   if (deletionTimestamp !== undefined && runningSeconds > 0) {
     // During the grace period, only a request for a shorter one changes anything.
@@ -431,19 +454,21 @@ export function beforeDelete(
 
   if (deletionTimestamp !== undefined) {
     if (!isBlocked) return { action: "remove", object: live };
-    if (jsonEqual(finalizers, live.metadata.finalizers ?? []))
+    if (jsonEqual(finalizers, live.metadata.finalizers ?? [])) {
       return { action: "none", object: live };
+    }
     return { action: "mark", object: marked(def, live, finalizers, 0, ctx) };
   }
 
   const graceSeconds = strategy.gracePeriodSeconds?.(live, options.gracePeriodSeconds) ?? 0;
   // Clients read the deletion time from a pod's final state. Other kinds aren't marked before they
   // are removed.
-  if (!isBlocked && graceSeconds === 0)
+  if (!isBlocked && graceSeconds === 0) {
     return {
       action: "remove",
       object: strategy.gracePeriodSeconds ? marked(def, live, [], 0, ctx) : live,
     };
+  }
   return { action: "mark", object: marked(def, live, finalizers, graceSeconds, ctx) };
 }
 
@@ -456,8 +481,11 @@ function marked(
 ): KubeObject {
   const object = cloneJson(live);
   const { metadata } = object;
-  if (finalizers.length > 0) metadata.finalizers = finalizers;
-  else delete metadata.finalizers;
+  if (finalizers.length > 0) {
+    metadata.finalizers = finalizers;
+  } else {
+    delete metadata.finalizers;
+  }
   const wasTerminating = metadata.deletionTimestamp !== undefined;
   const { endMs, periodSeconds } = graceOf(metadata, graceSeconds, ctx.nowMs);
   metadata.deletionTimestamp = rfc3339(Math.min(endMs, LAST_TIME_MS));
@@ -468,8 +496,9 @@ function marked(
     !def.strategy.markDeleted &&
     metadata.generation &&
     metadata.generation > 0
-  )
+  ) {
     metadata.generation = incrementInt64(metadata.generation);
+  }
   def.strategy.markDeleted?.(object);
   return object;
 }
@@ -483,11 +512,13 @@ function graceOf(
   requestedSeconds: Int64,
   nowMs: number,
 ) {
-  if (deletionTimestamp === undefined)
+  if (deletionTimestamp === undefined) {
     return { endMs: nowMs + Number(requestedSeconds) * 1000, periodSeconds: requestedSeconds };
+  }
   const endMs = Date.parse(deletionTimestamp) - (Number(before) - Number(requestedSeconds)) * 1000;
-  if (requestedSeconds >= before || endMs >= nowMs)
+  if (requestedSeconds >= before || endMs >= nowMs) {
     return { endMs, periodSeconds: requestedSeconds };
+  }
   // A shortened period may have elapsed already. Only a period of 0 removes the object without
   // waiting for its kubelet, so others get one second.
   return { endMs: nowMs, periodSeconds: requestedSeconds === 0 ? 0 : 1 };
@@ -533,12 +564,13 @@ function checkNamespacePreconditions(
   ] as const) {
     const requested = preconditions[key];
     const current = live.metadata[key];
-    if (requested !== undefined && requested !== current)
+    if (requested !== undefined && requested !== current) {
       throw conflict(
         def,
         live,
         `Precondition failed: ${name} in precondition: ${requested}, ${name} in object meta: ${current}`,
       );
+    }
   }
 }
 
@@ -589,8 +621,9 @@ function defaultPropagation(
   def: ResourceDefinition,
   current: readonly string[],
 ): string | undefined {
-  if (current.includes(ORPHAN_FINALIZER) || current.includes(FOREGROUND_FINALIZER))
+  if (current.includes(ORPHAN_FINALIZER) || current.includes(FOREGROUND_FINALIZER)) {
     return undefined;
+  }
   return def.strategy.orphansByDefault ? "Orphan" : undefined;
 }
 
@@ -604,7 +637,8 @@ export function finishesDeletion(def: ResourceDefinition, obj: KubeObject): bool
     deletionTimestamp === undefined ||
     (finalizers?.length ?? 0) > 0 ||
     def.strategy.holdsDeletion?.(obj)
-  )
+  ) {
     return false;
+  }
   return (deletionGracePeriodSeconds ?? 0) === 0;
 }

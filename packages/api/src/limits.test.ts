@@ -122,8 +122,9 @@ test("the format duration doesn't backtrack", () => {
 
 test("quantities, selectors and indentation are limited", () => {
   assert.equal(canonicalQuantity("1e-9999"), "1e-9");
-  for (const text of ["1e9998", "9".repeat(1_000)])
+  for (const text of ["1e9998", "9".repeat(1_000)]) {
     assert.throws(() => canonicalQuantity(text), /numeric part/);
+  }
   assert.throws(() => parseLabelSelector(`${"a,".repeat(1_000)}a`), /more than 1000 requirements/);
   const many = parseLabelSelector(`a in (${times(100, (i) => `v${i}`)})`);
   assert.deepEqual([many.matches({ a: "v99" }), many.matches({ a: "v100" })], [true, false]);

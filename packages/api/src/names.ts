@@ -53,8 +53,9 @@ export function searchDomainErrors(value: string): string[] {
 function subdomainErrors(value: string, problem: string): string[] {
   const errors: string[] = [];
   if (byteLength(value) > 253) errors.push(problem);
-  if (!SUBDOMAIN_RE.test(value))
+  if (!SUBDOMAIN_RE.test(value)) {
     errors.push(regexError(SUBDOMAIN_TEXT, `${LABEL}(\\.${LABEL})*`, "example.com"));
+  }
   return errors;
 }
 
@@ -62,8 +63,11 @@ export function dns1123LabelErrors(value: string): string[] {
   const errors: string[] = [];
   if (byteLength(value) > 63) errors.push(tooLong(63));
   if (!LABEL_RE.test(value)) {
-    if (SUBDOMAIN_RE.test(value)) errors.push("must not contain dots");
-    else errors.push(regexError(LABEL_TEXT, LABEL, "my-name", "123-abc"));
+    if (SUBDOMAIN_RE.test(value)) {
+      errors.push("must not contain dots");
+    } else {
+      errors.push(regexError(LABEL_TEXT, LABEL, "my-name", "123-abc"));
+    }
   }
   return errors;
 }
@@ -85,21 +89,28 @@ export function qualifiedNameErrors(value: string): string[] {
   if (parts.length === 2 && parts[1] !== undefined) {
     const prefix = parts[0];
     name = parts[1];
-    if (prefix === "") errors.push("prefix part must be non-empty");
-    else
-      for (const error of subdomainErrors(prefix, maxLength(253)))
+    if (prefix === "") {
+      errors.push("prefix part must be non-empty");
+    } else {
+      for (const error of subdomainErrors(prefix, maxLength(253))) {
         errors.push(`prefix part ${error}`);
+      }
+    }
   } else if (parts.length > 2) {
     return [
       `a valid label key ${regexError(QUALIFIED_TEXT, QUALIFIED, "MyName", "my.name", "123-abc")} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
     ];
   }
-  if (name === "") errors.push("name part must be non-empty");
-  else if (byteLength(name) > 63) errors.push(`name part ${maxLength(63)}`);
-  if (!QUALIFIED_RE.test(name))
+  if (name === "") {
+    errors.push("name part must be non-empty");
+  } else if (byteLength(name) > 63) {
+    errors.push(`name part ${maxLength(63)}`);
+  }
+  if (!QUALIFIED_RE.test(name)) {
     errors.push(
       `name part ${regexError(QUALIFIED_TEXT, QUALIFIED, "MyName", "my.name", "123-abc")}`,
     );
+  }
   return errors;
 }
 
@@ -145,8 +156,11 @@ export function configKeyErrors(value: string): string[] {
     );
   }
   if (value === ".") errors.push("must not be '.'");
-  if (value === "..") errors.push("must not be '..'");
-  else if (value.startsWith("..")) errors.push("must not start with '..'");
+  if (value === "..") {
+    errors.push("must not be '..'");
+  } else if (value.startsWith("..")) {
+    errors.push("must not start with '..'");
+  }
   return errors;
 }
 
@@ -167,12 +181,14 @@ export function envVarNameErrors(value: string): string[] {
 export function portNameErrors(value: string): string[] {
   const errors: string[] = [];
   if (byteLength(value) > 15) errors.push(tooLong(15));
-  if (!/^[-a-z0-9]+$/.test(value))
+  if (!/^[-a-z0-9]+$/.test(value)) {
     errors.push("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
+  }
   if (!/[a-z]/.test(value)) errors.push("must contain at least one letter (a-z)");
   if (value.includes("--")) errors.push("must not contain consecutive hyphens");
-  if (value.startsWith("-") || value.endsWith("-"))
+  if (value.startsWith("-") || value.endsWith("-")) {
     errors.push("must not begin or end with a hyphen");
+  }
   return errors;
 }
 

@@ -80,8 +80,9 @@ function split(text: string): Parts {
   const scale = scaleOf(letters, digits);
   // Upstream parses "k" and "." as 0. Only the largest binary suffixes require a number.
   if (integer + fraction === "" && scale.two > 40) throw new QuantityError(QUANTITY_ERRORS.numeric);
-  if (integer.length + fraction.length > MAX_DIGITS || scale.ten > MAX_DIGITS)
+  if (integer.length + fraction.length > MAX_DIGITS || scale.ten > MAX_DIGITS) {
     throw new QuantitySizeError(QUANTITY_ERRORS.numeric);
+  }
   return { negative: sign === "-", integer: integer.replace(/^0+/, ""), fraction, scale };
 }
 
@@ -253,8 +254,9 @@ export function maxResourceLists(a: ResourceList, b: ResourceList): ResourceList
   const max = { ...a };
   for (const [name, text] of Object.entries(b)) {
     const current = Object.hasOwn(max, name) ? max[name] : undefined;
-    if (current === undefined || compareQuantity(parseQuantity(text), parseQuantity(current)) > 0)
+    if (current === undefined || compareQuantity(parseQuantity(text), parseQuantity(current)) > 0) {
       setMember(max, name, text);
+    }
   }
   return max;
 }

@@ -29,8 +29,9 @@ test("selectors match labels", () => {
     ["empty in (,a)", true],
   ]; // prettier-ignore
 
-  for (const [text, want] of table)
+  for (const [text, want] of table) {
     assert.equal(parseLabelSelector(text).matches(labels), want, text);
+  }
 });
 
 test("errors are upstream's", () => {
@@ -42,8 +43,9 @@ test("errors are upstream's", () => {
     ["app in a", "unable to parse requirement: found 'a' expected: '('"],
     ["app=(", "unable to parse requirement: found '(', expected: identifier"],
   ]; // prettier-ignore
-  for (const [text, message] of table)
+  for (const [text, message] of table) {
     assert.throws(() => parseLabelSelector(text), { message }, text);
+  }
 });
 
 test("LabelSelector objects", () => {

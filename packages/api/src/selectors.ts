@@ -63,8 +63,9 @@ const OPERATORS = { In: "in", NotIn: "notin", Exists: "exists", DoesNotExist: "!
 export function labelSelectorMatcher(selector: LabelSelector | undefined): LabelMatcher {
   if (!selector) return NOTHING;
   const requirements: Requirement[] = [];
-  for (const [key, value] of Object.entries(selector.matchLabels ?? {}))
+  for (const [key, value] of Object.entries(selector.matchLabels ?? {})) {
     requirements.push({ key, operator: "=", values: [value] });
+  }
   for (const expression of selector.matchExpressions ?? []) {
     const operator = OPERATORS[expression.operator as keyof typeof OPERATORS];
     // validation rejects this operator, so it must not match anything by accident

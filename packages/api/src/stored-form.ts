@@ -21,8 +21,9 @@ export function withNulls(
   wasStored = true,
 ): KubeObject {
   const schema = def.custom ? undefined : getProtobufSchema(object);
-  if (schema !== undefined)
+  if (schema !== undefined) {
     addNulls(getStruct(schema), object as Record<string, unknown>, wasStored);
+  }
   return object;
 }
 

@@ -43,8 +43,9 @@ export function partialObject(
   version = "v1",
 ): object {
   const partial = { kind: "PartialObjectMetadata", apiVersion: `meta.k8s.io/${version}` };
-  if (hiddenAnnotation === undefined || metadata.annotations?.[hiddenAnnotation] === undefined)
+  if (hiddenAnnotation === undefined || metadata.annotations?.[hiddenAnnotation] === undefined) {
     return { ...partial, metadata };
+  }
   const { annotations, ...rest } = metadata;
   const { [hiddenAnnotation]: _, ...others } = annotations;
   return {

@@ -108,8 +108,9 @@ function toTree(document: Document, limits: Limits): unknown {
     return cloneJson(document.toJS({ maxAliasCount: -1 }));
   } catch (error) {
     // The library finds invalid merge keys only now.
-    if (error instanceof Error && error.name === "Error")
+    if (error instanceof Error && error.name === "Error") {
       throw new YamlError(error.message, { cause: error });
+    }
     throw error;
   }
 }
@@ -191,8 +192,9 @@ class Limits {
     if (!extent) this.fail(node, `anchor '${name}' value contains itself`);
 
     this.aliasedSize += extent.size;
-    if (++this.aliases > MAX_ALIASES || this.aliasedSize > MAX_ALIASED_SIZE)
+    if (++this.aliases > MAX_ALIASES || this.aliasedSize > MAX_ALIASED_SIZE) {
       this.fail(node, "document contains excessive aliasing");
+    }
     if (depth + extent.height > MAX_DEPTH) this.fail(node, "exceeded max depth");
     return extent;
   }

@@ -1,8 +1,9 @@
 /** Encodes base64 without Buffer, because this library runs in browsers, too. */
 export function toBase64(bytes: Uint8Array): string {
   let binary = "";
-  for (let at = 0; at < bytes.length; at += 0x8000)
+  for (let at = 0; at < bytes.length; at += 0x8000) {
     binary += String.fromCharCode(...bytes.subarray(at, at + 0x8000));
+  }
   return btoa(binary);
 }
 

@@ -33,8 +33,9 @@ export function allCaptures<N extends number>(
 
 function groupsOf<N extends number>(match: RegExpExecArray, mandatory: N): Captures<N> {
   for (let group = 1; group <= mandatory; group++) {
-    if (match[group] === undefined)
+    if (match[group] === undefined) {
       throw new InvariantError(`group ${group} of the pattern isn't mandatory`);
+    }
   }
   return match.slice(1) as Captures<N>;
 }

@@ -49,8 +49,9 @@ let formatted = { second: Number.NaN, text: "" };
 /** RFC 3339 in UTC with whole seconds, as metav1.Time is written ("2006-01-02T15:04:05Z"). */
 export function rfc3339(epochMs: number): string {
   const second = Math.floor(epochMs / 1000);
-  if (second !== formatted.second)
+  if (second !== formatted.second) {
     formatted = { second, text: `${new Date(epochMs).toISOString().slice(0, 19)}Z` };
+  }
   return formatted.text;
 }
 

@@ -19,10 +19,12 @@ test("durations are parsed like Go's time.ParseDuration", () => {
     "1.1s": 1100,
   };
 
-  for (const [text, durationMs] of Object.entries(valid))
+  for (const [text, durationMs] of Object.entries(valid)) {
     assert.equal(parseDuration(text), durationMs, text);
-  for (const text of ["1500us", "1500µs", "1500μs", "1500000ns"])
+  }
+  for (const text of ["1500us", "1500µs", "1500μs", "1500000ns"]) {
     assert.equal(parseDuration(text), 1.5, text);
+  }
 
   for (const text of [
     "",

@@ -37,8 +37,9 @@ export function parseDurationNanos(text: string): bigint | undefined {
       unit === undefined ||
       (integer === "" && fraction === "") ||
       significant.length > MAX_DIGITS
-    )
+    ) {
       return undefined;
+    }
     const decimals = fraction.slice(0, MAX_DIGITS);
     nanos += (BigInt(significant + decimals) * unit) / 10n ** BigInt(decimals.length);
     at += term.length;

@@ -6,8 +6,9 @@ const systemError = (code: string) => Object.assign(new Error(code), { code });
 
 test("only errors with one of the codes match", () => {
   assert.equal(hasErrorCode(systemError("ENOENT"), "ESRCH", "ENOENT"), true);
-  for (const other of [systemError("EIO"), new Error("ENOENT"), "ENOENT", undefined, null])
+  for (const other of [systemError("EIO"), new Error("ENOENT"), "ENOENT", undefined, null]) {
     assert.equal(hasErrorCode(other, "ENOENT"), false);
+  }
 });
 
 test("a missing file becomes undefined, and other errors are rethrown", async () => {

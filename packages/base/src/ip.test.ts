@@ -25,8 +25,9 @@ const ADDRESSES: [string, bigint | undefined][] = [
   ["1::2::3", undefined],
   ["x", undefined],
 ];
-for (const [text, value] of ADDRESSES)
+for (const [text, value] of ADDRESSES) {
   test(`address ${text}`, () => assert.equal(parseIp(text)?.value, value));
+}
 
 test("addresses are formatted per RFC 5952", () => {
   for (const [text, canonical] of [
@@ -84,8 +85,9 @@ for (const bad of [
   "/8",
   "10.0.0.0/",
   "fd00::/129",
-])
+]) {
   test(`"${bad}" is not a valid CIDR`, () => assert.equal(parseCidr(bad), undefined));
+}
 
 test("the bytes of an address are in network byte order", () => {
   assert.deepEqual([...ipToBytes({ bits: 32, value: 0x0a000102n })], [10, 0, 1, 2]);

@@ -19,11 +19,12 @@ const IPV4 = /^(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(25[0-5]|2[0-4]\d|1\d\d|[1-9]
 
 /** Returns the address as a number, or undefined if the text is not an IP address. */
 export function parseIp(text: string): IpAddress | undefined {
-  if (IPV4.test(text))
+  if (IPV4.test(text)) {
     return {
       bits: 32,
       value: BigInt(text.split(".").reduce((sum, part) => sum * 256 + Number(part), 0)),
     };
+  }
   const groups = text.includes(":") ? ipv6Groups(text) : undefined;
   return (
     groups && { bits: 128, value: groups.reduce((sum, group) => (sum << 16n) | BigInt(group), 0n) }
@@ -86,8 +87,9 @@ export const joinHostPort = (host: string, port: number): string => `${urlHost(h
 export function parseCidr(text: string): IpRange | undefined {
   const [ip = "", prefix = "", ...more] = text.split("/");
   const parsed = parseIp(ip);
-  if (!parsed || more.length > 0 || !/^\d{1,3}$/.test(prefix) || Number(prefix) > parsed.bits)
+  if (!parsed || more.length > 0 || !/^\d{1,3}$/.test(prefix) || Number(prefix) > parsed.bits) {
     return undefined;
+  }
   const host = BigInt(parsed.bits - Number(prefix));
   return { bits: parsed.bits, address: (parsed.value >> host) << host, prefix: Number(prefix) };
 }

@@ -60,8 +60,11 @@ export function raceTimeout(
 export function raceAbort<T>(signal: AbortSignal, promise: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = () => reject(signal.reason);
-    if (signal.aborted) abort();
-    else signal.addEventListener("abort", abort, { once: true });
+    if (signal.aborted) {
+      abort();
+    } else {
+      signal.addEventListener("abort", abort, { once: true });
+    }
     const unsubscribe = () => signal.removeEventListener("abort", abort);
     promise.then(unsubscribe, unsubscribe);
     promise.then(resolve, reject);
@@ -71,7 +74,10 @@ export function raceAbort<T>(signal: AbortSignal, promise: Promise<T>): Promise<
 /** Resolves when the signal aborts, or at once if it already has. Like `<-ctx.Done()` in Go. */
 export function untilAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener("abort", () => resolve(), { once: true });
+    if (signal.aborted) {
+      resolve();
+    } else {
+      signal.addEventListener("abort", () => resolve(), { once: true });
+    }
   });
 }

@@ -41,9 +41,10 @@ function commonType(compiler: Compiler, parts: readonly { type: CelType; at: num
   let found: CelType = OPEN;
   for (const { type, at } of parts) {
     const joined = join(found, type);
-    if (compiler.homogeneous && !(joined && areAlike(found, type)))
+    if (compiler.homogeneous && !(joined && areAlike(found, type))) {
       return compiler.issue(at, `expected type '${typeText(found)}' but found '${typeText(type)}'`)
         .type;
+    }
     if (!joined) return DYN;
     found = joined;
   }
@@ -62,11 +63,12 @@ function valueTypeOf(
 ): CelType {
   if (!optional) return compiled.type;
   if (compiled.type.kind === "optional") return compiled.type.value;
-  if (!isDyn(compiled.type))
+  if (!isDyn(compiled.type)) {
     compiler.issue(
       at,
       `expected type 'optional_type(${typeText(compiled.type)})' but found '${typeText(compiled.type)}'`,
     );
+  }
   return DYN;
 }
 
@@ -152,19 +154,22 @@ export function compileMessage(
   node: Extract<Node, { kind: "message" }>,
 ): Compiled {
   const type = compiler.messages?.(node.name);
-  if (!type)
+  if (!type) {
     return compiler.issue(node.at, `undeclared reference to '${node.name}' (in container '')`);
+  }
 
   const fields = node.fields.map(({ name, at, value, optional }) => {
     const compiled = compiler.compile(value);
     const actual = valueTypeOf(compiler, compiled, optional, value.at);
     const expected = type.field(name)?.type;
-    if (!expected) compiler.issue(at, `undefined field '${name}'`);
-    else if (!assignable(expected, actual, new Map()))
+    if (!expected) {
+      compiler.issue(at, `undefined field '${name}'`);
+    } else if (!assignable(expected, actual, new Map())) {
       compiler.issue(
         at,
         `expected type of field '${name}' is '${typeText(expected)}' but provided type is '${typeText(actual)}'`,
       );
+    }
     return { name, optional, run: compiled.run };
   });
 

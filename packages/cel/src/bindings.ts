@@ -24,11 +24,12 @@ export function compileOptMap(
   node: Extract<Node, { kind: "optMap" }>,
 ): Compiled {
   const target = compiler.compile(node.target);
-  if (target.type.kind !== "optional" && !isDyn(target.type))
+  if (target.type.kind !== "optional" && !isDyn(target.type)) {
     return compiler.issue(
       node.at,
       `expected type 'optional_type(${typeText(target.type)})' but found '${typeText(target.type)}'`,
     );
+  }
   const inner = target.type.kind === "optional" ? target.type.value : DYN;
   return compiler.within({ [node.name]: inner }, (slot) => {
     const body = compiler.compile(node.body);

@@ -30,8 +30,9 @@ export function compileCall(compiler: Compiler, node: Call): Compiled {
   if (target) {
     const qualified = compiler.qualifiedName(target);
     const name = `${qualified}.${node.name}`;
-    if (qualified !== undefined && compiler.functions.has(name))
+    if (qualified !== undefined && compiler.functions.has(name)) {
       return resolved(compiler, node, name, node.args, false);
+    }
     return resolved(compiler, node, node.name, [target, ...node.args], true);
   }
   if (node.name === "_==_" || node.name === "_!=_") return equality(compiler, node);
@@ -42,8 +43,9 @@ function equality(compiler: Compiler, node: Call): Compiled {
   const [left, right] = node.args.map((arg) => compiler.compile(arg)) as [Compiled, Compiled];
   const variable: CelType = { kind: "param", name: "A" };
   const bindings: Bindings = new Map();
-  if (!assignable(variable, left.type, bindings) || !assignable(variable, right.type, bindings))
+  if (!assignable(variable, left.type, bindings) || !assignable(variable, right.type, bindings)) {
     return mismatch(compiler, node, node.name, [left, right], false);
+  }
   const expected = node.name === "_==_";
   return {
     type: BOOL,
@@ -77,8 +79,9 @@ function resolved(
       !zip(overload.parameters, args).every(([parameter, { type }]) =>
         assignable(parameter, type, bindings),
       )
-    )
+    ) {
       return [];
+    }
     return [{ overload, result: substitute(overload.result, bindings) }];
   });
 

@@ -133,20 +133,22 @@ test("objects of declared types can be created", () => {
       [true, false, false],
     ],
     ["true ? [] : [Edit{op: 'add'}]", []],
-  ] as const)
+  ] as const) {
     assert.deepEqual(make(expression), expected, expression);
+  }
 
   for (const [expression, expected] of [
     ["Nothing{a: 1}", "1:8: undeclared reference to 'Nothing' (in container '')"],
     ["Edit{what: 1}", "1:10: undefined field 'what'"],
     ["Edit{op: 1}", "1:8: expected type of field 'op' is 'string' but provided type is 'int'"],
     ["Edit{?op: 'x'}", "1:11: expected type 'optional_type(string)' but found 'string'"],
-  ] as const)
+  ] as const) {
     assert.throws(
       () => make(expression),
       (error: Error) => error.message.startsWith(`ERROR: <input>:${expected}\n`),
       expression,
     );
+  }
 });
 
 test("an invalid expression is rejected with the position of the error", () => {
@@ -252,8 +254,9 @@ test("evaluations are charged for their work", () => {
     ["self.numbers.all(n, n >= 0)", 2 + 1 + 100 + 1000 * 5],
     ["self.numbers.exists(n, n == 1)", 2 + 1 + 100 + 2 * 6],
     ["self.name.upperAscii() == 'WEB'", 5],
-  ] as const)
+  ] as const) {
     assert.equal(charged(expression), expected, expression);
+  }
 });
 
 test("a malicious expression is stopped by the cost limit", () => {

@@ -100,11 +100,12 @@ function check(
     messages: options.messages,
   });
   const { type, run } = compiler.compile(node);
-  if (compiler.issues.length > 0)
+  if (compiler.issues.length > 0) {
     throw new CompileError(
       expression,
       [...compiler.issues].sort((a, b) => a.at - b.at),
     );
+  }
   return { node, compiler, program: programOf(expression, type, run, variables, compiler) };
 }
 
@@ -122,9 +123,11 @@ function programOf(
     constantProblem: conversions.problem(),
     evaluate(bindings, { maxCost = MAX_CALL_COST, budget } = {}) {
       const slots = new Array<Value | undefined>(slotCount);
-      for (const [name, variable] of variables)
-        if (bindings[name] !== undefined)
+      for (const [name, variable] of variables) {
+        if (bindings[name] !== undefined) {
           slots[variable.slot] = fromJson(bindings[name], variable.type);
+        }
+      }
 
       const evaluation = new Evaluation(
         slots,
@@ -137,8 +140,9 @@ function programOf(
       } catch (error) {
         // The expression's own depth is limited, but deeply nested data can still exhaust the
         // stack.
-        if (error instanceof RangeError)
+        if (error instanceof RangeError) {
           throw new WorkLimitError("a value is too large or too deep", { cause: error });
+        }
         throw error;
       } finally {
         if (budget) budget.left -= evaluation.spent;
@@ -177,8 +181,11 @@ function byName(libraries: readonly Library[]): ReadonlyMap<string, readonly Ove
   const functions = new Map<string, Overload[]>();
   for (const overload of libraries.flat()) {
     const known = functions.get(overload.name);
-    if (known) known.push(overload);
-    else functions.set(overload.name, [overload]);
+    if (known) {
+      known.push(overload);
+    } else {
+      functions.set(overload.name, [overload]);
+    }
   }
   return functions;
 }

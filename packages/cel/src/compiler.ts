@@ -76,8 +76,9 @@ const TYPE_NAMES: Record<string, string> = Object.fromEntries(
     "optional_type",
   ].map((name) => [name, name]),
 );
-for (const name of ["google.protobuf.Timestamp", "google.protobuf.Duration"])
+for (const name of ["google.protobuf.Timestamp", "google.protobuf.Duration"]) {
   TYPE_NAMES[name] = name;
+}
 
 export class Compiler {
   readonly issues: Issue[] = [];
@@ -150,8 +151,9 @@ export class Compiler {
 
   compile(node: Node): Compiled {
     let compiled = this.compileNode(node);
-    if (typeSize(compiled.type) > MAX_TYPE_SIZE)
+    if (typeSize(compiled.type) > MAX_TYPE_SIZE) {
       compiled = this.issue(node.at, "type is too complex");
+    }
     this.types.set(node, compiled.type);
     return compiled;
   }
@@ -192,8 +194,9 @@ export class Compiler {
 
   /** Returns `a.b.c` as a single name, or undefined if it begins with a variable. */
   qualifiedName(node: Node): string | undefined {
-    if (node.kind === "ident")
+    if (node.kind === "ident") {
       return this.find(node.name) ? undefined : node.name.replace(/^\./, "");
+    }
     if (node.kind !== "select" || node.optional) return undefined;
     const operand = this.qualifiedName(node.operand);
     return operand === undefined ? undefined : `${operand}.${node.field}`;
@@ -212,10 +215,11 @@ export class Compiler {
     const variable = this.find(name);
     const bare = name.replace(/^\./, "");
     if (variable && this.scopes[0].get(bare) === variable) this.referencedVariables.add(bare);
-    if (!variable)
+    if (!variable) {
       return (
         this.typeName(name) ?? this.issue(at, `undeclared reference to '${name}' (in container '')`)
       );
+    }
     const { slot, type } = variable;
     return {
       type,
@@ -272,8 +276,9 @@ export class Compiler {
   private fieldType(type: CelType, field: string, at: number): CelType {
     if (isDyn(type)) return DYN;
     if (type.kind === "map") return type.value;
-    if (type.kind !== "object")
+    if (type.kind !== "object") {
       return this.issue(at, `type '${typeText(type)}' does not support field selection`).type;
+    }
     return type.field(field)?.type ?? this.issue(at, `undefined field '${field}'`).type;
   }
 
@@ -300,10 +305,13 @@ export class Compiler {
     const inner = operand.type.kind === "optional" ? operand.type.value : operand.type;
 
     let type: CelType | undefined;
-    if (isDyn(inner)) type = DYN;
-    else if (inner.kind === "list" && assignable(INT, index.type, new Map())) type = inner.element;
-    else if (inner.kind === "map" && assignable(inner.key, index.type, new Map()))
+    if (isDyn(inner)) {
+      type = DYN;
+    } else if (inner.kind === "list" && assignable(INT, index.type, new Map())) {
+      type = inner.element;
+    } else if (inner.kind === "map" && assignable(inner.key, index.type, new Map())) {
       type = inner.value;
+    }
     if (type === undefined) {
       const types = `${typeText(operand.type)}, ${typeText(index.type)}`;
       return this.issue(

@@ -136,10 +136,12 @@ export function compileComprehension(compiler: Compiler, node: Comprehension): C
     const test = node.test && compiler.compile(node.test);
     const body = compiler.compile(node.body);
 
-    if (node.test && test && !assignable(BOOL, test.type, new Map()))
+    if (node.test && test && !assignable(BOOL, test.type, new Map())) {
       return wrongBody(compiler, node.test.at, test);
-    if (NEEDS_BOOL.has(node.macro) && !assignable(BOOL, body.type, new Map()))
+    }
+    if (NEEDS_BOOL.has(node.macro) && !assignable(BOOL, body.type, new Map())) {
       return wrongBody(compiler, node.body.at, body);
+    }
     if (node.macro === "sortBy" && !isSortable(range.type, body.type)) {
       const applied = `${typeText(range.type)}.(list(${typeText(body.type)}))`;
       return compiler.issue(
@@ -194,8 +196,9 @@ function resultType(macro: Macro, [first]: [CelType, CelType], body: CelType): C
 }
 
 function iterationsOf(range: Value, two: boolean): (readonly [Value, Value])[] {
-  if (range instanceof ListValue)
+  if (range instanceof ListValue) {
     return Array.from(range, (value, index) => (two ? [BigInt(index), value] : [value, value]));
+  }
   if (range instanceof MapValue) return range.pairs();
   const type =
     range === null ? "Null" : getTypeName(range).replace(/^./, (first) => first.toUpperCase());

@@ -142,18 +142,22 @@ function mapped(entries: { key: ProtoValue; value: ProtoValue }[]): Value {
 }
 
 function same(actual: Value, expected: Value): boolean {
-  if (typeof actual === "number" && typeof expected === "number")
+  if (typeof actual === "number" && typeof expected === "number") {
     return Object.is(actual, expected) || actual === expected;
+  }
   if (typeof actual !== typeof expected) return false;
-  if (actual instanceof ListValue && expected instanceof ListValue)
+  if (actual instanceof ListValue && expected instanceof ListValue) {
     return (
       actual.size === expected.size &&
       [...actual].every((item, index) => same(item, expected.at(index)))
     );
-  if (actual instanceof MapValue && expected instanceof MapValue)
+  }
+  if (actual instanceof MapValue && expected instanceof MapValue) {
     return equal(actual, expected, new Evaluation([], 1e6));
-  if (actual instanceof Uint8Array && expected instanceof Uint8Array)
+  }
+  if (actual instanceof Uint8Array && expected instanceof Uint8Array) {
     return compare(actual, expected) === 0;
+  }
   return equal(actual, expected, new Evaluation([], 1e6));
 }
 
@@ -170,13 +174,15 @@ for (const suite of (getConformanceSuite() as Suite).suites) {
         original.container !== "" ||
         original.disableMacros ||
         original.disableCheck
-      )
+      ) {
         continue;
+      }
       const values = Object.entries(bindings).map(
         ([variable, { kind }]) => [variable, kind.value && toValue(kind.value)] as const,
       );
-      if (values.some(([variable, value]) => value === undefined || variable.includes(".")))
+      if (values.some(([variable, value]) => value === undefined || variable.includes("."))) {
         continue;
+      }
 
       run++;
       const variables: Record<string, CelType> = Object.fromEntries(
@@ -204,8 +210,9 @@ for (const suite of (getConformanceSuite() as Suite).suites) {
             : `failed: ${error.message}`;
       }
 
-      if (FAIL_IN_KUBERNETES.has(name))
+      if (FAIL_IN_KUBERNETES.has(name)) {
         outcome = outcome === "" ? "passed, unlike in Kubernetes" : "";
+      }
       if (outcome !== "") failures.push(`${name}: ${expr} → ${outcome}`);
     }
 

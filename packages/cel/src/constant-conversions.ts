@@ -20,8 +20,9 @@ export class ConstantConversions {
    * must have been added before.
    */
   add(call: Node, name: string, [argument]: readonly Node[], run: Run): void {
-    if (argument && NAMES.has(name) && (argument.kind === "const" || this.runs.delete(argument)))
+    if (argument && NAMES.has(name) && (argument.kind === "const" || this.runs.delete(argument))) {
       this.runs.set(call, run);
+    }
   }
 
   /** Returns the error of the first conversion that fails. */

@@ -24,8 +24,9 @@ export function equal(a: Value, b: Value, evaluation: Evaluation): boolean {
   if (a === b) return true;
 
   if (a instanceof ListValue && b instanceof ListValue) return equalLists(a, b, evaluation);
-  if (a instanceof MapValue && b instanceof MapValue)
+  if (a instanceof MapValue && b instanceof MapValue) {
     return a.typeName === b.typeName && equalMaps(a, b, evaluation);
+  }
   if (a instanceof Uint8Array && b instanceof Uint8Array) {
     if (a.length !== b.length) return false;
     evaluation.work(a.length);
@@ -50,8 +51,9 @@ function equalLists(a: ListValue, b: ListValue, evaluation: Evaluation): boolean
     const others = [...b];
     return [...a].every((item) => others.some((other) => equal(item, other, evaluation)));
   }
-  for (let index = 0; index < a.size; index++)
+  for (let index = 0; index < a.size; index++) {
     if (!equal(a.at(index), b.at(index), evaluation)) return false;
+  }
   return true;
 }
 
@@ -64,8 +66,9 @@ function equalMaps(a: MapValue, b: MapValue, evaluation: Evaluation): boolean {
       aValue === undefined || other === undefined
         ? aValue !== other
         : !equal(aValue, other, evaluation)
-    )
+    ) {
       return false;
+    }
   }
   return true;
 }
@@ -106,8 +109,9 @@ export function compare(a: Value, b: Value): number | undefined {
     return a.nanos < b.nanos ? -1 : a.nanos > b.nanos ? 1 : 0;
   }
   if (a instanceof Uint8Array && b instanceof Uint8Array) {
-    for (let index = 0; index < Math.min(a.length, b.length); index++)
+    for (let index = 0; index < Math.min(a.length, b.length); index++) {
       if (a[index] !== b[index]) return a[index]! - b[index]!;
+    }
     return a.length - b.length;
   }
   return undefined;

@@ -70,8 +70,9 @@ function reportAll(expression: string, issues: readonly Issue[]): string {
     reports.push(text);
     chars += Math.max(text.length, expression.length);
   }
-  if (reports.length < issues.length)
+  if (reports.length < issues.length) {
     reports.push(`${issues.length - reports.length} more errors were truncated`);
+  }
   return reports.join("\n");
 }
 

@@ -78,8 +78,9 @@ export class Evaluation {
     spendTime(chars * CHAR_MICROSECONDS);
     this.workChars += chars;
     this.shared.workChars = (this.shared.workChars ?? 0) + chars;
-    if (this.workChars > MAX_WORK_CHARS || this.shared.workChars > MAX_SHARED_WORK_CHARS)
+    if (this.workChars > MAX_WORK_CHARS || this.shared.workChars > MAX_SHARED_WORK_CHARS) {
       throw new WorkLimitError("too much data is read or built");
+    }
   }
 
   /** Counts the visit of list items or map entries as work. */

@@ -62,9 +62,11 @@ function splitTop(text: string): string[] {
   let depth = 0;
   let start = 0;
   for (let at = 0; at <= text.length; at++) {
-    if (text[at] === "<") depth++;
-    else if (text[at] === ">") depth--;
-    else if ((text[at] === "," && depth === 0) || at === text.length) {
+    if (text[at] === "<") {
+      depth++;
+    } else if (text[at] === ">") {
+      depth--;
+    } else if ((text[at] === "," && depth === 0) || at === text.length) {
       const part = text.slice(start, at).trim();
       if (part !== "") parts.push(part);
       start = at + 1;

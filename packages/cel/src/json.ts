@@ -155,12 +155,17 @@ export class LazyObject extends MapValue {
  */
 export function countWork(value: Value, evaluation: Evaluation): void {
   evaluation.workOnItems(1);
-  if (typeof value === "string" || value instanceof Uint8Array) evaluation.work(value.length);
-  else if (value instanceof Optional) countWork(value.value ?? null, evaluation);
-  else if (value instanceof JsonList) countJson(value.items, evaluation);
-  else if (value instanceof JsonMap) countJson(value.json, evaluation);
-  else if (value instanceof ListValue) for (const item of value) countWork(item, evaluation);
-  else if (value instanceof MapValue) {
+  if (typeof value === "string" || value instanceof Uint8Array) {
+    evaluation.work(value.length);
+  } else if (value instanceof Optional) {
+    countWork(value.value ?? null, evaluation);
+  } else if (value instanceof JsonList) {
+    countJson(value.items, evaluation);
+  } else if (value instanceof JsonMap) {
+    countJson(value.json, evaluation);
+  } else if (value instanceof ListValue) {
+    for (const item of value) countWork(item, evaluation);
+  } else if (value instanceof MapValue) {
     for (const key of value.keys()) {
       countWork(key, evaluation);
       countWork(value.get(key) ?? null, evaluation);
@@ -170,9 +175,11 @@ export function countWork(value: Value, evaluation: Evaluation): void {
 
 function countJson(json: unknown, evaluation: Evaluation): void {
   evaluation.workOnItems(1);
-  if (typeof json === "string") evaluation.work(json.length);
-  else if (typeof json === "object" && json !== null)
+  if (typeof json === "string") {
+    evaluation.work(json.length);
+  } else if (typeof json === "object" && json !== null) {
     for (const member of Object.values(json)) countJson(member, evaluation);
+  }
 }
 
 /**
@@ -181,8 +188,9 @@ function countJson(json: unknown, evaluation: Evaluation): void {
  */
 export function toJson(value: Value): unknown {
   // Wrapped JSON is returned as it is, at no cost.
-  if (!(value instanceof JsonList || value instanceof JsonMap))
+  if (!(value instanceof JsonList || value instanceof JsonMap)) {
     countWork(value, new Evaluation([], 0));
+  }
   return convert(value);
 }
 
@@ -192,11 +200,13 @@ function convert(value: Value): unknown {
     typeof value === "string" ||
     typeof value === "boolean" ||
     typeof value === "number"
-  )
+  ) {
     return value;
+  }
   if (typeof value === "bigint") return normalizeInt64(value);
-  if (value instanceof Uint)
+  if (value instanceof Uint) {
     return isInt64(value.value) ? normalizeInt64(value.value) : Number(value.value);
+  }
   if (value instanceof Uint8Array) return toBase64(value);
   if (value instanceof Timestamp) return formatTimestamp(value);
   if (value instanceof Duration) return formatDuration(value);
@@ -204,9 +214,10 @@ function convert(value: Value): unknown {
   if (value instanceof JsonList) return value.items;
   if (value instanceof ListValue) return Array.from(value, convert);
   if (value instanceof JsonMap) return value.json;
-  if (value instanceof MapValue)
+  if (value instanceof MapValue) {
     return Object.fromEntries(
       value.pairs().map(([key, item]) => [String(convert(key)), convert(item)]),
     );
+  }
   return getTypeName(value);
 }

@@ -64,8 +64,9 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
         quote,
         fail,
       );
-      if (value === undefined) skip(end);
-      else {
+      if (value === undefined) {
+        skip(end);
+      } else {
         at = end;
         tokens.push({ kind: "const", text: text.slice(start, end), at: start, value });
       }
@@ -84,10 +85,13 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
       at += found[0].length;
       const word = found[0];
       const keyword = KEYWORDS.get(word);
-      if (word === "in") tokens.push({ kind: "op", text: word, at: start });
-      else if (keyword !== undefined)
+      if (word === "in") {
+        tokens.push({ kind: "op", text: word, at: start });
+      } else if (keyword !== undefined) {
         tokens.push({ kind: "const", text: word, at: start, value: keyword });
-      else tokens.push({ kind: "ident", text: word, at: start });
+      } else {
+        tokens.push({ kind: "ident", text: word, at: start });
+      }
     } else if ((found = take(QUOTED))) {
       at += found[0].length;
       tokens.push({ kind: "quoted", text: found[0].slice(1, -1), at: start });
@@ -97,7 +101,9 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
     } else if ("=&|".includes(text.charAt(at))) {
       // The lexer expects the same character again, and then skips what it finds instead.
       skip(Math.min(at + 2, text.length));
-    } else skip(at + String.fromCodePoint(text.codePointAt(at)!).length);
+    } else {
+      skip(at + String.fromCodePoint(text.codePointAt(at)!).length);
+    }
   }
 
   tokens.push({ kind: "end", text: "<EOF>", at: text.length });
@@ -134,8 +140,9 @@ function stringLiteral(
   let at = open;
   while (!text.startsWith(quote, at)) {
     const char = text[at];
-    if (char === undefined || (quote.length === 1 && (char === "\n" || char === "\r")))
+    if (char === undefined || (quote.length === 1 && (char === "\n" || char === "\r"))) {
       return { end: Math.min(at, text.length) };
+    }
     at += char === "\\" && !raw ? 2 : 1;
   }
   const body = text.slice(open, at);

@@ -22,8 +22,9 @@ test("work that upstream's costs leave out is limited, too", () => {
     "text.find('') == ''",
     "text.find('^y') == ''",
     "timestamp(i).getHours('Asia/Tokyo') >= 0",
-  ])
+  ]) {
     assert.throws(() => run(`lists.range(20000).all(i, ${call})`, LONG), CostError, call);
+  }
   assert.throws(() => run("text.replace('x', text)", "x".repeat(10_000)), CostError);
   assert.equal(run("text.size()", `${LONG}😀`), 300_001n);
 });

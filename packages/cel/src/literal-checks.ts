@@ -56,9 +56,10 @@ function checkFormat(compiler: Compiler, at: number, [receiver, list]: readonly 
   } catch (error) {
     return report(at, (error as Error).message);
   }
-  if (used < elements.length)
+  if (used < elements.length) {
     report(
       at,
       `too many arguments supplied to string.format (expected ${used}, got ${elements.length})`,
     );
+  }
 }

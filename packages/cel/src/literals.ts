@@ -23,8 +23,9 @@ export function parseStringLiteral(body: string, raw: boolean): string {
     const digits = hex ?? short ?? long;
     if (digits === undefined && octal === undefined) throw new Error("invalid escape sequence");
     const code = digits !== undefined ? Number.parseInt(digits, 16) : Number.parseInt(octal, 8);
-    if (code > 0x10ffff || (code >= 0xd800 && code < 0xe000))
+    if (code > 0x10ffff || (code >= 0xd800 && code < 0xe000)) {
       throw new Error("invalid unicode code point");
+    }
     return String.fromCodePoint(code);
   });
 }
@@ -41,12 +42,17 @@ export function parseBytes(body: string, raw: boolean): Uint8Array {
     parts.push(...ENCODER.encode(body.slice(last, match.index)));
     last = match.index + match[0].length;
     const [, simple, hex, short, long, octal] = match;
-    if (simple !== undefined) parts.push(...ENCODER.encode(SIMPLE[simple] ?? simple));
-    else if (hex !== undefined) parts.push(Number.parseInt(hex, 16));
-    else if (octal !== undefined) parts.push(Number.parseInt(octal, 8));
-    else if (short !== undefined || long !== undefined)
+    if (simple !== undefined) {
+      parts.push(...ENCODER.encode(SIMPLE[simple] ?? simple));
+    } else if (hex !== undefined) {
+      parts.push(Number.parseInt(hex, 16));
+    } else if (octal !== undefined) {
+      parts.push(Number.parseInt(octal, 8));
+    } else if (short !== undefined || long !== undefined) {
       throw new Error("unicode escapes are not allowed in bytes literals");
-    else throw new Error("invalid escape sequence");
+    } else {
+      throw new Error("invalid escape sequence");
+    }
   }
   parts.push(...ENCODER.encode(body.slice(last)));
   return Uint8Array.from(parts);

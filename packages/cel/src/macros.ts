@@ -52,13 +52,15 @@ export function memberMacro(
     target.name === "cel" &&
     name === "bind" &&
     hasLength(args, 3)
-  )
+  ) {
     return bind(args, at);
+  }
 
   if ((name === "optMap" || name === "optFlatMap") && hasLength(args, 2)) {
     const [variable, body] = args;
-    if (variable.kind !== "ident")
+    if (variable.kind !== "ident") {
       return misused(variable, `${name}() variable name must be a simple identifier`);
+    }
     return { kind: "optMap", at, target, name: variable.name, body, flat: name === "optFlatMap" };
   }
 
@@ -67,12 +69,15 @@ export function memberMacro(
 
   const [first, second] = args;
   if (first.kind !== "ident") return misused(first, "argument must be a simple name");
-  if (shape.variables === 2 && second.kind !== "ident")
+  if (shape.variables === 2 && second.kind !== "ident") {
     return misused(second, "argument must be a simple name");
-  if (shape.variables === 2 && second.kind === "ident" && second.name === first.name)
+  }
+  if (shape.variables === 2 && second.kind === "ident" && second.name === first.name) {
     return misused(second, `duplicate variable name: ${first.name}`);
-  if (first.name === "__result__")
+  }
+  if (first.name === "__result__") {
     return misused(first, "iteration variable overwrites accumulator variable");
+  }
 
   return {
     kind: "comprehension",
@@ -87,7 +92,8 @@ export function memberMacro(
 }
 
 function bind([variable, value, body]: Tuple<Node, 3>, at: number): Node | Issue {
-  if (variable.kind !== "ident")
+  if (variable.kind !== "ident") {
     return misused(variable, "cel.bind() variable names must be simple identifiers");
+  }
   return { kind: "bind", at, name: variable.name, value, body };
 }

@@ -118,8 +118,9 @@ class Parser {
       expected === EXPRESSION
         ? startsExpression(next)
         : expected.includes(next?.kind === "end" ? "<EOF>" : `'${next?.text}'`);
-    if (next && fits)
+    if (next && fits) {
       this.fail(token.at, `Syntax error: extraneous input '${token.text}' expecting ${expected}`);
+    }
     const isMissing =
       expected === "':'"
         ? startsExpression(token)
@@ -136,8 +137,9 @@ class Parser {
   }
 
   private nested<T>(parse: () => T): T {
-    if (++this.depth > MAX_DEPTH)
+    if (++this.depth > MAX_DEPTH) {
       this.fail(this.peek.at, `expression recursion limit exceeded: ${MAX_DEPTH}`);
+    }
     try {
       return parse();
     } finally {
@@ -232,15 +234,19 @@ class Parser {
     let node = first;
     for (let chain = 0; ; chain++) {
       const token = this.peek;
-      if (chain > MAX_CHAIN)
+      if (chain > MAX_CHAIN) {
         this.fail(token.at, `expression recursion limit exceeded: ${MAX_CHAIN}`);
-      if (this.accept(".") || this.accept(".?")) node = this.selection(node, token);
-      else if (this.accept("[") || this.accept("[?")) {
+      }
+      if (this.accept(".") || this.accept(".?")) {
+        node = this.selection(node, token);
+      } else if (this.accept("[") || this.accept("[?")) {
         if (this.atEnd) this.unexpected(EXPRESSION.replace("'!', ", "'!', '?', "));
         const index = this.expression();
         this.expect("]");
         node = { kind: "index", at: token.at, operand: node, index, optional: token.text === "[?" };
-      } else return node;
+      } else {
+        return node;
+      }
     }
   }
 
@@ -254,8 +260,9 @@ class Parser {
       );
     }
     if (name.kind === "quoted") this.fail(name.at, "unsupported syntax: '`'");
-    if (optional || !this.is("("))
+    if (optional || !this.is("(")) {
       return { kind: "select", at: dot.at, operand, field: name.text, optional };
+    }
     const open = this.peek;
     const args = this.arguments();
     const macro = memberMacro(operand, name.text, args, open.at, this.binds);
@@ -315,10 +322,12 @@ class Parser {
     const open = this.peek;
     const args = this.arguments();
     const [only] = args;
-    if (name.text !== "has" || !only || args.length > 1)
+    if (name.text !== "has" || !only || args.length > 1) {
       return { kind: "call", at: open.at, name: name.text, target: undefined, args };
-    if (only.kind !== "select" || only.optional)
+    }
+    if (only.kind !== "select" || only.optional) {
       this.fail(only.at, "invalid argument to has() macro");
+    }
     return { kind: "test", at: open.at, operand: only.operand, field: only.field };
   }
 

@@ -75,13 +75,14 @@ function search(text: string, pattern: string, max: number, evaluation: Evaluati
     if (!match) break;
     const { start, end } = match;
     // As in Go, an empty match directly after another match doesn't count.
-    if (!(start === end && start === lastEnd))
+    if (!(start === end && start === lastEnd)) {
       found.push(
         runes
           .slice(start, end)
           .map((rune) => String.fromCodePoint(rune))
           .join(""),
       );
+    }
     lastEnd = end;
     from = end > start ? end : end + 1;
   }

@@ -3,10 +3,11 @@ import { EvaluationError } from "./errors.ts";
 import { getTypeName, ListValue, MapValue, Optional, Uint, type Value } from "./values.ts";
 
 export function selectField(operand: Value, field: string, optional: boolean): Value {
-  if (operand instanceof Optional)
+  if (operand instanceof Optional) {
     return operand.value === undefined
       ? operand
       : asOptional(selectField(operand.value, field, true));
+  }
   const value = lookUp(operand, field);
   if (optional) return new Optional(value);
   if (value === undefined) throw new EvaluationError(`no such key: ${field}`);
@@ -14,24 +15,28 @@ export function selectField(operand: Value, field: string, optional: boolean): V
 }
 
 export function testField(operand: Value, field: string): boolean {
-  if (operand instanceof Optional)
+  if (operand instanceof Optional) {
     return operand.value !== undefined && testField(operand.value, field);
+  }
   return lookUp(operand, field) !== undefined;
 }
 
 export function readIndex(operand: Value, index: Value): Value {
-  if (operand instanceof Optional)
+  if (operand instanceof Optional) {
     return operand.value === undefined ? operand : readOptionalIndex(operand.value, index);
+  }
   const found = lookUp(operand, index);
   if (found !== undefined) return found;
-  if (operand instanceof ListValue)
+  if (operand instanceof ListValue) {
     throw new EvaluationError(`index out of bounds: ${String(position(index))}`);
+  }
   throw new EvaluationError(`no such key: ${index instanceof Uint ? index.value : String(index)}`);
 }
 
 export function readOptionalIndex(operand: Value, index: Value): Value {
-  if (operand instanceof Optional)
+  if (operand instanceof Optional) {
     return operand.value === undefined ? operand : readOptionalIndex(operand.value, index);
+  }
   return new Optional(lookUp(operand, index));
 }
 
@@ -51,8 +56,9 @@ function position(index: Value): bigint {
   if (typeof index === "bigint") return index;
   if (index instanceof Uint) return index.value;
   if (typeof index === "number" && Number.isInteger(index)) return BigInt(index);
-  if (typeof index === "number")
+  if (typeof index === "number") {
     throw new EvaluationError(`unsupported index value ${index} in list`);
+  }
   throw new EvaluationError(`unsupported index type '${getTypeName(index)}' in list`);
 }
 

@@ -11,8 +11,9 @@ export function parseTimestamp(text: string): Timestamp {
   const timeMs = match?.[8]
     ? Date.parse(`${text.slice(0, 19).toUpperCase()}${match[8].toUpperCase()}`)
     : Number.NaN;
-  if (!match || Number.isNaN(timeMs))
+  if (!match || Number.isNaN(timeMs)) {
     throw new EvaluationError(`invalid timestamp: ${JSON.stringify(text)}`);
+  }
   return new Timestamp(BigInt(timeMs) * 1_000_000n + BigInt((match[7] ?? "").padEnd(9, "0")));
 }
 

@@ -187,10 +187,12 @@ function commonType(a: CelType, b: CelType): CelType {
   if (a === OPEN || b === OPEN) return a === OPEN ? b : a;
   if (isDyn(a) || isDyn(b)) return DYN;
   if (a.kind === "list" && b.kind === "list") return listOf(commonType(a.element, b.element));
-  if (a.kind === "map" && b.kind === "map")
+  if (a.kind === "map" && b.kind === "map") {
     return mapOf(commonType(a.key, b.key), commonType(a.value, b.value));
-  if (a.kind === "optional" && b.kind === "optional")
+  }
+  if (a.kind === "optional" && b.kind === "optional") {
     return optionalOf(commonType(a.value, b.value));
+  }
   return isNull(a) || (b.kind === "simple" && b.nullable) ? b : a;
 }
 
@@ -201,8 +203,9 @@ function commonType(a: CelType, b: CelType): CelType {
 export function areAlike(a: CelType, b: CelType): boolean {
   if (a === OPEN || b === OPEN) return true;
   if (a.kind === "list" && b.kind === "list") return areAlike(a.element, b.element);
-  if (a.kind === "map" && b.kind === "map")
+  if (a.kind === "map" && b.kind === "map") {
     return areAlike(a.key, b.key) && areAlike(a.value, b.value);
+  }
   if (a.kind === "optional" && b.kind === "optional") return areAlike(a.value, b.value);
   return isDyn(a) === isDyn(b) && isNull(a) === isNull(b);
 }

@@ -31,8 +31,9 @@ export class Timestamp {
   /** Nanoseconds since 1970-01-01 UTC. */
   readonly nanos: bigint;
   constructor(nanos: bigint) {
-    if (nanos < -62_135_596_800_000_000_000n || nanos > 253_402_300_799_999_999_999n)
+    if (nanos < -62_135_596_800_000_000_000n || nanos > 253_402_300_799_999_999_999n) {
       throw new EvaluationError("timestamp overflow");
+    }
     this.nanos = nanos;
   }
 }
@@ -122,14 +123,16 @@ export class EntryMap extends MapValue {
   add(key: Value, value: Value): void {
     const { size } = this;
     this.set(key, value);
-    if (this.size === size)
+    if (this.size === size) {
       throw new EvaluationError(`insert failed: key ${String(key)} already exists`);
+    }
   }
   /** @throws EvaluationError if the key's type isn't allowed for keys */
   set(key: Value, value: Value): void {
     const name = keyName(key);
-    if (name === undefined || typeof key === "number")
+    if (name === undefined || typeof key === "number") {
       throw new EvaluationError(`unsupported key type: ${getTypeName(key)}`);
+    }
     this.entries.set(name, { key, value });
   }
   override get size(): number {

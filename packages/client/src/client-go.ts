@@ -58,8 +58,9 @@ export function createRetrier(clock: Clock, isClusterStarting = false): Retrier 
 
 /** Returns undefined if client-go doesn't repeat a request after this error. */
 export function getRetryDelayMs(method: string, error: unknown): number | undefined {
-  if (error instanceof ConnectionError)
+  if (error instanceof ConnectionError) {
     return method === "GET" && error.wasConnected ? RECONNECT_DELAY_MS : undefined;
+  }
   if (!(error instanceof ApiError) || (error.code !== 429 && error.code < 500)) return undefined;
 
   const seconds = error.status.details?.retryAfterSeconds;

@@ -68,8 +68,9 @@ export class Indexer<T> implements Lister<T> {
     const key = objectKey(meta(object));
     const old = this.remove(key);
     this.objects.set(key, object);
-    for (const { index, entries } of this.indexes.values())
+    for (const { index, entries } of this.indexes.values()) {
       insert(entries, index(object), key, object);
+    }
     return old;
   }
 
@@ -93,10 +94,11 @@ export class Indexer<T> implements Lister<T> {
 
   list(filter: { namespace?: string; selector?: LabelSelector } = {}): Stored<T>[] {
     const { namespace, selector } = filter;
-    if (!selector)
+    if (!selector) {
       return namespace === undefined
         ? [...this.objects.values()]
         : this.byIndex(NAMESPACE, namespace);
+    }
     const matcher = labelSelectorMatcher(selector);
     const candidates =
       namespace === undefined

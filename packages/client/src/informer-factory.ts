@@ -25,8 +25,9 @@ export function createInformerFactory(deps: ReflectorDeps): InformerFactory {
       ]);
 
       let informer = informers.get(key);
-      if (informer) informer.addIndexers(options.indexers ?? {});
-      else {
+      if (informer) {
+        informer.addIndexers(options.indexers ?? {});
+      } else {
         informer = new SharedInformer<T>(deps, type, options);
         informers.set(key, informer);
         if (running) informer.start(running);

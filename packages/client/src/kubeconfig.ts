@@ -144,10 +144,12 @@ export function parseKubeconfig(
   const context = find(doc["contexts"], "context", requested);
   const cluster = find(doc["clusters"], "cluster", context["cluster"]);
   const user = context["user"] ? find(doc["users"], "user", context["user"]) : {};
-  if (!cluster["server"])
+  if (!cluster["server"]) {
     throw new KubeconfigError(`cluster "${context["cluster"]}" has no server`);
-  if (!URL.canParse(cluster["server"]))
+  }
+  if (!URL.canParse(cluster["server"])) {
     throw new KubeconfigError(`the server of the cluster "${context["cluster"]}" is not a URL`);
+  }
   const file = (entry: Entry, name: FileField) => pem(entry, name, readFile, directory);
   return {
     server: cluster["server"],
@@ -181,8 +183,9 @@ export function inClusterConfig(
 }
 
 function find(list: unknown, key: "context" | "cluster" | "user", name: unknown): Entry {
-  if (typeof name !== "string" || name === "")
+  if (typeof name !== "string" || name === "") {
     throw new KubeconfigError(`no current ${key} is set`);
+  }
   const entries = Array.isArray(list)
     ? (list as ({ name: string } & Partial<Record<typeof key, Entry>>)[])
     : [];

@@ -99,8 +99,9 @@ export async function reflect<T>(
       for await (const event of events) {
         if (signal.aborted) return;
         progressed = true;
-        if (event.type === "BOOKMARK") version = event.resourceVersion;
-        else {
+        if (event.type === "BOOKMARK") {
+          version = event.resourceVersion;
+        } else {
           sink.apply(event.type, event.object);
           version = event.object.metadata.resourceVersion ?? version;
         }
@@ -108,16 +109,18 @@ export async function reflect<T>(
       backoff.reset("");
 
       // The server closed the watch normally. Reopen it immediately, unless it was too short-lived.
-      if (!progressed && clock.monotonic() - openedMs < HOT_LOOP_MS)
+      if (!progressed && clock.monotonic() - openedMs < HOT_LOOP_MS) {
         await sleep(clock, recovery?.backOff() ?? backoff.next(""), signal);
+      }
     } catch (error) {
       if (signal.aborted) return;
       const wasOpen = progressed || clock.monotonic() - openedMs >= HOT_LOOP_MS;
       if (wasOpen) backoff.reset("");
 
       // Unlike an outage, this won't pass by itself, and nothing else may show it.
-      if (isApiError(error) && (error.code === 401 || error.code === 403))
+      if (isApiError(error) && (error.code === 401 || error.code === 403)) {
         log.warn("Failed to watch", { resource: type.resource, error: error.message });
+      }
 
       if (recovery) {
         log.debug("watch broke", { resource: type.resource, why: (error as Error).message });
@@ -137,7 +140,9 @@ export async function reflect<T>(
         // A restarted server doesn't know old versions, so we relist immediately. We back off if it
         // rejects the version of its own list.
         if (!listed) continue;
-      } else log.debug("watch broke", { resource: type.resource, why: (error as Error).message });
+      } else {
+        log.debug("watch broke", { resource: type.resource, why: (error as Error).message });
+      }
       await sleep(clock, backoff.next(""), signal);
     }
   }
@@ -192,8 +197,11 @@ async function listAll<T>(
   let page = await client.list(type, { ...filter, resourceVersion: from, limit, signal });
   const version = page.resourceVersion;
   for (let isFirst = true; !signal.aborted; isFirst = false) {
-    if (sink.page) sink.page(page.items, isFirst);
-    else for (const item of page.items) items.push(item);
+    if (sink.page) {
+      sink.page(page.items, isFirst);
+    } else {
+      for (const item of page.items) items.push(item);
+    }
     if (!page.continue) break;
     page = await client.list(type, { ...filter, limit, continue: page.continue, signal });
   }

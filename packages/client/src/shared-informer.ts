@@ -73,8 +73,11 @@ export class SharedInformer<T> implements Informer<T> {
   }
 
   private readonly apply = (type: "ADDED" | "MODIFIED" | "DELETED", object: Stored<T>): void => {
-    if (type === "DELETED") this.drop(objectKey(object.metadata), object);
-    else this.upsert(object);
+    if (type === "DELETED") {
+      this.drop(objectKey(object.metadata), object);
+    } else {
+      this.upsert(object);
+    }
   };
 
   private upsert(object: Stored<T>): void {
@@ -86,8 +89,9 @@ export class SharedInformer<T> implements Informer<T> {
     if (known && known.uid !== meta.uid) this.drop(objectKey(meta));
     if (this.deps.dropManagedFields && meta.managedFields) meta.managedFields = undefined;
     const old = this.store.set(object);
-    for (const h of this.handlers)
+    for (const h of this.handlers) {
       this.call(() => (old === undefined ? h.add?.(object) : h.update?.(object, old)));
+    }
   }
 
   private drop(key: string, last?: Stored<T>): void {

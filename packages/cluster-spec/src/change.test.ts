@@ -130,8 +130,9 @@ test("a blank node can't mount the user's files where kubeadm would delete them"
         nodes: SPEC.nodes.map((node) => ({ ...node, mounts: { [path]: "/home" }, readOnlyMounts })),
       });
 
-  for (const path of ["/var/lib", "/var/lib/etcd", "/etc/kubernetes/pki/mine"])
+  for (const path of ["/var/lib", "/var/lib/etcd", "/etc/kubernetes/pki/mine"]) {
     assert.throws(validate(path), /'kubeadm reset' empties/);
+  }
   assert.doesNotThrow(validate("/var/lib/kubelet/config.json", ["/var/lib/kubelet/config.json"]));
   assert.doesNotThrow(validate("/etc/kubernetes/policies"));
 });

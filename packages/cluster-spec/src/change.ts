@@ -85,8 +85,9 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   const refused: string[] = [];
 
   const immutable = (what: string, was: unknown, want: unknown) => {
-    if (want !== undefined && was !== want)
+    if (want !== undefined && was !== want) {
       refused.push(`${what} is ${was} and cannot become ${want}`);
+    }
   };
 
   const controlPlanes = listCreatedAs(before, "control-plane").length;
@@ -105,16 +106,20 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   const upgradeTo = release && !isKnown ? request.upstream : undefined;
   if (!release) immutable("--upstream", "not set", request.upstream);
   immutable("--grpc-transport", before.grpcTransport ?? "builtin", request.grpcTransport);
-  if (file?.controlPlane && !isDeepStrictEqual(file.controlPlane, before.controlPlane ?? {}))
+  if (file?.controlPlane && !isDeepStrictEqual(file.controlPlane, before.controlPlane ?? {})) {
     refused.push("certSANs and extraVolumes cannot be changed");
+  }
 
-  if (request.isolation && !isDeepStrictEqual(request.isolation, before.isolation))
+  if (request.isolation && !isDeepStrictEqual(request.isolation, before.isolation)) {
     refused.push("a cluster's isolation and --allow-egress cannot be changed");
+  }
 
-  if (before.federation && request.workers)
+  if (before.federation && request.workers) {
     refused.push("--workers: a federation runs no pods itself, so it has no workers");
-  if (request.federation && !before.federation)
+  }
+  if (request.federation && !before.federation) {
     refused.push("the cluster runs pods and cannot become a federation");
+  }
 
   const zones = (cloud: CloudSpec | undefined) => cloud?.zones.join(",") ?? "not set";
   immutable("--cloud", zones(before.cloud), request.cloud && zones(request.cloud));
@@ -127,8 +132,9 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   );
   for (const field of ["podSubnet", "serviceSubnet"] as const) {
     immutable(`networking.${field}`, before.network[field], file?.network[field]);
-    if (before.network.ipv6)
+    if (before.network.ipv6) {
       immutable(`networking.${field}`, before.network.ipv6[field], file?.network.ipv6?.[field]);
+    }
   }
 
   const named = file?.nodes
@@ -149,16 +155,20 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
     flags: changeFlags(file?.flags ?? before.flags, request.flags),
     ...changeResources(before.nodeResources, request.nodeResources),
   };
-  if (request.tracing === "off") delete spec.tracing;
-  else if (request.tracing) spec.tracing = request.tracing;
+  if (request.tracing === "off") {
+    delete spec.tracing;
+  } else if (request.tracing) {
+    spec.tracing = request.tracing;
+  }
 
   for (const old of before.nodes) {
     const was = getResources(before, old).disk;
     const { disk } = getResources(spec, nodes.find(({ name }) => name === old.name) ?? old);
-    if (disk !== was)
+    if (disk !== was) {
       refused.push(
         `the disk size of ${old.name} is ${was ?? "not set"} and cannot become ${disk ?? "unset"}`,
       );
+    }
   }
 
   const settingsOf = ({ flags, tracing }: ClusterSpec, name: ComponentName) => [
@@ -250,8 +260,9 @@ function matchNodes(
     return { ...now, address: old.address, ...(old.membership && { membership: old.membership }) };
   });
 
-  for (const { address: _, role, ...more } of byName.values())
+  for (const { address: _, role, ...more } of byName.values()) {
     if (role === "worker") nodes = withNode(nodes, role, more);
+  }
 
   const kept = new Set(desired.map(({ name }) => name));
   return {

@@ -45,8 +45,9 @@ function usedRanges(
   candidate: string,
   ipFamily: NonNullable<NetworkOptions["ipFamily"]>,
 ): string[] {
-  if (field === "nodeSubnet")
+  if (field === "nodeSubnet") {
     return ipFamily === "ipv4" ? [candidate] : [candidate, ipv6NodeSubnet(candidate)];
+  }
   const ipv6 = ipv6RangesFor({ podSubnet: candidate, serviceSubnet: candidate })[field];
   return { ipv4: [candidate], ipv6: [ipv6], dual: [candidate, ipv6] }[ipFamily];
 }

@@ -27,10 +27,11 @@ export function applyCloudDefaults({
   const invalid = zones.find(
     (zone, i) => !/^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$/.test(zone) || zones.indexOf(zone) !== i,
   );
-  if (invalid !== undefined)
+  if (invalid !== undefined) {
     throw new SpecError(
       `--cloud: "${invalid}" is not a valid zone name; use distinct names such as eu-1a,eu-1b`,
     );
+  }
   return {
     region: region ?? /^(.*\d)[a-z]$/.exec(zones[0]!)?.[1] ?? "region-1",
     zones,

@@ -158,14 +158,17 @@ function networkOf(
   for (const field of ["serviceSubnet", "podSubnet"] as const) {
     for (const cidr of texts[field]?.split(",") ?? []) {
       const family = getIpFamily(cidr);
-      if (family === (ipFamily === "ipv6" ? "IPv6" : "IPv4")) specified[field] = cidr;
-      else if (ipFamily === "dual") specified.ipv6 = { ...specified.ipv6, [field]: cidr };
-      else
+      if (family === (ipFamily === "ipv6" ? "IPv6" : "IPv4")) {
+        specified[field] = cidr;
+      } else if (ipFamily === "dual") {
+        specified.ipv6 = { ...specified.ipv6, [field]: cidr };
+      } else {
         errors.invalid(
           `networking.${field}`,
           cidr,
           `${family} ranges need ipFamily: dual or ${family.toLowerCase()}`,
         );
+      }
     }
   }
 
@@ -181,8 +184,9 @@ function networkOf(
 
   const ipv4 = { ...DEFAULT_NETWORK, ...specified };
   validateRanges("IPv4", ipv4, [ipv4.nodeSubnet], errors);
-  if (ipFamily === "dual")
+  if (ipFamily === "dual") {
     validateRanges("IPv6", { ...ipv6RangesFor(ipv4), ...specified.ipv6 }, [], errors);
+  }
   return specified;
 }
 
@@ -221,8 +225,9 @@ function flagsOf(
 
   const mode = networking?.kubeProxyMode;
   if (!mode) return all;
-  if ((all["kube-proxy"]?.["proxy-mode"] ?? mode) !== mode)
+  if ((all["kube-proxy"]?.["proxy-mode"] ?? mode) !== mode) {
     errors.invalid("networking.kubeProxyMode", mode, "conflicts with flags.kubeProxy.proxy-mode");
+  }
   return withProxyMode(all, mode);
 }
 
@@ -251,9 +256,11 @@ function flagValues(
   return Object.fromEntries(
     Object.entries(values).map(([name, value]) => {
       const reason = Object.hasOwn(owned, name) && owned[name];
-      if (reason) errors.forbidden(`${path}.${name}`, reason);
-      else if (value === null || typeof value === "object")
+      if (reason) {
+        errors.forbidden(`${path}.${name}`, reason);
+      } else if (value === null || typeof value === "object") {
         errors.typeInvalid(`${path}.${name}`, value, "must be a string, number or boolean");
+      }
       return [name, typeof value === "object" ? "" : String(value)];
     }),
   );
@@ -268,15 +275,17 @@ function nodesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors): 
     if (node.name && names.has(node.name)) errors.duplicate(`${path}.name`, node.name);
     if (node.name) names.add(node.name);
     for (const [k, { hostPort, protocol = "TCP" }] of (node.extraPortMappings ?? []).entries()) {
-      if (hostPorts.has(`${hostPort}/${protocol}`))
+      if (hostPorts.has(`${hostPort}/${protocol}`)) {
         errors.duplicate(`${path}.extraPortMappings[${k}].hostPort`, hostPort);
+      }
       hostPorts.add(`${hostPort}/${protocol}`);
     }
     return { role: node.role, more: settingsOf(node, path, host, errors) };
   });
 
-  if (!nodes.some(({ role }) => role === "control-plane"))
+  if (!nodes.some(({ role }) => role === "control-plane")) {
     errors.required("nodes", "one must have the role control-plane");
+  }
 
   // Generated names must differ from all names in the file, including those of later nodes.
   const ordered = [
@@ -308,12 +317,13 @@ function settingsOf(
   }
   for (const [i, { hostPath }] of (extraMounts ?? []).entries()) {
     const found = host.exists(resolve(host.dir, hostPath));
-    if (!found)
+    if (!found) {
       errors.invalid(
         `${path}.extraMounts[${i}].hostPath`,
         hostPath,
         `there is no ${resolve(host.dir, hostPath)}`,
       );
+    }
   }
 
   const mounts = extraMounts?.map(

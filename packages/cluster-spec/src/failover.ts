@@ -210,8 +210,9 @@ function canTake(spec: FailoverSpec, component: Tunable, flag: string): boolean 
   // kubeadm gives each client one API server, and each API server one etcd member.
   if (spec.blank && (flag === "api-failover" || flag === "etcd-failover")) return false;
   if (component === "kube-proxy") return !federation;
-  if (component === "cloud-controller-manager" || component === "cluster-autoscaler")
+  if (component === "cloud-controller-manager" || component === "cluster-autoscaler") {
     return cloud !== undefined;
+  }
   return component !== "federation" || federation === true;
 }
 

@@ -22,16 +22,18 @@ export function poolsFrom(docs: readonly PoolFields[], errors: FieldErrors): Hol
   return docs.map(
     ({ resources: { gpus, ...resources } = {}, startLatency = "0s", ...settings }, i) => {
       const path = `hollowNodePools[${i}].`;
-      if (docs.slice(0, i).some(({ name }) => name === settings.name))
+      if (docs.slice(0, i).some(({ name }) => name === settings.name)) {
         errors.duplicate(`${path}name`, settings.name);
+      }
 
       const startLatencyMs = parseDuration(startLatency);
-      if (startLatencyMs === undefined)
+      if (startLatencyMs === undefined) {
         errors.invalid(
           `${path}startLatency`,
           startLatency,
           "must be a duration such as 500ms or 2s",
         );
+      }
 
       const amounts = Object.entries({ ...resources, ...(gpus && { [GPU_RESOURCE]: gpus }) });
       const capacity = Object.fromEntries(

@@ -29,8 +29,9 @@ export function parseRegistryOption(
   if (option === "" || option === "on") return file?.registry?.port ?? "on";
   if (option === "off") return option;
 
-  if (!/^\d+$/.test(option) || !isPort(Number(option)))
+  if (!/^\d+$/.test(option) || !isPort(Number(option))) {
     throw new SpecError(`--registry "${option}": use a port from 1 to 65535, or off`);
+  }
   return Number(option);
 }
 
@@ -62,9 +63,13 @@ export function changeHostPorts<T extends HostPorts>(
 ): T {
   const spec = { ...before };
 
-  if (registry === "off") delete spec.registryPort;
-  else if (registry === "on") spec.registryPort ??= DEFAULT_REGISTRY_PORT;
-  else if (registry) spec.registryPort = registry;
+  if (registry === "off") {
+    delete spec.registryPort;
+  } else if (registry === "on") {
+    spec.registryPort ??= DEFAULT_REGISTRY_PORT;
+  } else if (registry) {
+    spec.registryPort = registry;
+  }
 
   if (nodePorts) spec.nodePorts = nodePorts;
   return spec;

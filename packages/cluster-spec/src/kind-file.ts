@@ -139,8 +139,9 @@ function rejectUnsupported(fields: object, prefix: string, errors: FieldErrors):
     const unsupported = UNSUPPORTED[name];
     // An empty dnsSearch removes the host's domains.
     const isEmpty = !value || (Array.isArray(value) && value.length === 0 && name !== "dnsSearch");
-    if (unsupported && !isEmpty && !unsupported.except?.includes(value))
+    if (unsupported && !isEmpty && !unsupported.except?.includes(value)) {
       errors.forbidden(prefix + name, unsupported.reason);
+    }
   }
 }
 
@@ -169,9 +170,11 @@ export function fromKindFile(text: string, what: string): { text: string; notes:
   const clusterPatches = patchesOf(cluster, "", errors);
   const apis: string[] = [];
   for (const [api, value] of Object.entries(runtimeConfig)) {
-    if (typeof value === "object")
+    if (typeof value === "object") {
       errors.typeInvalid(`runtimeConfig.${api}`, value, "must be a string");
-    else apis.push(`${api}=${value}`);
+    } else {
+      apis.push(`${api}=${value}`);
+    }
   }
   const flags: Record<string, Record<string, unknown>> = apis.length > 0
     ? { apiServer: { "runtime-config": apis.join(",") } }
@@ -183,8 +186,9 @@ export function fromKindFile(text: string, what: string): { text: string; notes:
     const applies = ({ kind }: KubeadmPatch) =>
       (kind === "JoinConfiguration") !== (i === initIndex);
     const own = patchesOf(node, `nodes[${i}].`, errors);
-    for (const { kind } of own.filter((patch) => !applies(patch)))
+    for (const { kind } of own.filter((patch) => !applies(patch))) {
       notes.add(`As in kind, a patch of ${kind} has no effect on nodes[${i}]`);
+    }
 
     const applied = [...clusterPatches, ...own].filter(applies);
     let kubeletFlags: object | undefined;
@@ -193,14 +197,16 @@ export function fromKindFile(text: string, what: string): { text: string; notes:
     for (const patch of applied) {
       if (patch.kubeletFlags) kubeletFlags = { ...kubeletFlags, ...patch.kubeletFlags };
       taints = patch.taints ?? taints;
-      for (const [component, values] of Object.entries(patch.flags))
+      for (const [component, values] of Object.entries(patch.flags)) {
         flags[component] = { ...flags[component], ...values };
+      }
       if (patch.certSANs) {
         const earlier = (patch.appends && controlPlane.certSANs) || [];
         controlPlane.certSANs = [...new Set([earlier, patch.certSANs].flat())];
       }
-      if (patch.extraVolumes.length > 0)
+      if (patch.extraVolumes.length > 0) {
         controlPlane.extraVolumes = [...(controlPlane.extraVolumes ?? []), ...patch.extraVolumes];
+      }
     }
     return { ...translateNode(node, `nodes[${i}].`, errors), kubeletFlags, taints };
   });
@@ -208,8 +214,9 @@ export function fromKindFile(text: string, what: string): { text: string; notes:
   if (!errors.empty) throw new ConfigFileError(what, errors);
 
   const proxyMode = flags["kubeProxy"]?.["proxy-mode"];
-  if (proxyMode === "iptables")
+  if (proxyMode === "iptables") {
     flags["kubeProxy"] = { ...flags["kubeProxy"], "proxy-mode": "nftables" };
+  }
   if ([proxyMode, networking.kubeProxyMode].includes("iptables")) notes.add(IPTABLES_NOTE);
 
   const { ipFamily, podSubnet, serviceSubnet, apiServerPort = 0 } = networking;
@@ -260,13 +267,14 @@ function findUpstreamVersion(nodes: readonly KindNode[], errors: FieldErrors): s
 
     const version = /^(?:docker\.io\/)?kindest\/node:v(\d+\.\d+\.\d+)(@|$)/.exec(image)?.[1];
     selected ??= version;
-    if (!version)
+    if (!version) {
       errors.forbidden(
         `nodes[${i}].image`,
         "nodes have no image; use kindest/node:vX.Y.Z to select a version, or remove this field",
       );
-    else if (version !== selected)
+    } else if (version !== selected) {
       errors.invalid(`nodes[${i}].image`, image, `all nodes must have the version ${selected}`);
+    }
   }
 
   return selected?.startsWith(`${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}.`) ? undefined : selected;
@@ -275,8 +283,9 @@ function findUpstreamVersion(nodes: readonly KindNode[], errors: FieldErrors): s
 function translateNode(node: KindNode, prefix: string, errors: FieldErrors): object {
   const { role = "control-plane", labels, extraMounts, extraPortMappings } = node;
   rejectUnsupported(node, prefix, errors);
-  for (const [i, mount] of (extraMounts ?? []).entries())
+  for (const [i, mount] of (extraMounts ?? []).entries()) {
     rejectUnsupported(mount, `${prefix}extraMounts[${i}].`, errors);
+  }
   return {
     role,
     // kind reads any scalar as a string.

@@ -27,10 +27,13 @@ const fromArgs =
   (patch, value) => {
     const isArg = (arg: unknown) =>
       isObject(arg) && typeof arg["name"] === "string" && "value" in arg;
-    if (isObject(value)) set(patch, value);
-    else if (Array.isArray(value) && value.every(isArg))
+    if (isObject(value)) {
+      set(patch, value);
+    } else if (Array.isArray(value) && value.every(isArg)) {
       set(patch, Object.fromEntries(value.map((arg) => [arg.name, arg.value])));
-    else return "must be a map of flags, or a list of names and values";
+    } else {
+      return "must be a map of flags, or a list of names and values";
+    }
     return undefined;
   };
 
@@ -167,11 +170,12 @@ function toPatch(content: unknown, path: string, errors: FieldErrors): KubeadmPa
       [...supported.keys()].some((other) => other.startsWith(`${field}.`))
     ) {
       for (const [name, inner] of Object.entries(value)) visit(`${field}.${name}`, inner);
-    } else
+    } else {
       errors.forbidden(
         `${path}.${field}`,
         `a patch of ${patch.kind} can only set ${[...supported.keys()].join(", ")}`,
       );
+    }
   };
 
   for (const [name, value] of Object.entries(settings)) visit(name, value);

@@ -134,8 +134,9 @@ export function rangeProblem(
         : "IPv4 range such as 10.96.0.0/12";
     return `must be an ${example}, beginning at its first address`;
   }
-  if (range.bits - range.prefix < bits)
+  if (range.bits - range.prefix < bits) {
     return `is too small: use /${range.bits - bits} or a larger range`;
+  }
   const overlapping = others.find((other) => rangesOverlap(parseCidr(other)!, range));
   return overlapping && `overlaps ${overlapping}, which the cluster uses already`;
 }

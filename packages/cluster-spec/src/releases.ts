@@ -30,10 +30,12 @@ export const resolveSource = (text: string, directory: string): string =>
 
 /** @throws SpecError unless Flotilla's nodes can run this version of Kubernetes */
 export function requireSupportedVersion(version: string): void {
-  if (!/^1\.\d+\.\d+/.test(version))
+  if (!/^1\.\d+\.\d+/.test(version)) {
     throw new SpecError(`"${version}" is not a complete version of Kubernetes, such as 1.34.3`);
-  if (getMinor(version) < OLDEST_MINOR)
+  }
+  if (getMinor(version) < OLDEST_MINOR) {
     throw new SpecError(`Kubernetes ${version} is too old; use 1.${OLDEST_MINOR}.0 or later`);
+  }
 
   const newest = getMinor(KUBERNETES_VERSION) + MAX_KUBELET_SKEW;
   if (getMinor(version) > newest) {
@@ -45,8 +47,9 @@ export function requireSupportedVersion(version: string): void {
 
 /** @throws SpecError */
 export function requireSupportedEtcd(version: string): void {
-  if (!version.startsWith("3.") || getMinor(version) < OLDEST_ETCD_MINOR)
+  if (!version.startsWith("3.") || getMinor(version) < OLDEST_ETCD_MINOR) {
     throw new SpecError(`etcd ${version} is not supported; use 3.${OLDEST_ETCD_MINOR} or later`);
+  }
 }
 
 /** Returns the official image of a component. etcd's is one that kubeadm pairs with the release. */

@@ -284,17 +284,21 @@ function checkCapabilities(spec: ClusterSpec): void {
 function checkHollowNodes(spec: ClusterSpec): void {
   const count = getHollowCount(spec);
   if (count === 0) return;
-  if (!(count > 0 && count <= MAX_HOLLOW_NODES))
+  if (!(count > 0 && count <= MAX_HOLLOW_NODES)) {
     throw new SpecError(`${count} hollow nodes: use 0 to ${MAX_HOLLOW_NODES} in all pools`);
+  }
 
-  if (spec.cloud)
+  if (spec.cloud) {
     throw new SpecError(
       "hollow nodes can't be combined with --cloud, which would delete them because they have no instances",
     );
-  if (spec.federation)
+  }
+  if (spec.federation) {
     throw new SpecError("a federation runs no pods itself, so it has no hollow nodes");
-  if (getFamilies(spec.network).includes("IPv6"))
+  }
+  if (getFamilies(spec.network).includes("IPv6")) {
     throw new SpecError("hollow nodes need networking.ipFamily: ipv4");
+  }
 
   const renewalSeconds = nodeLeaseDurationSeconds(spec) / 4;
   if (count / renewalSeconds > MAX_RENEWALS_PER_SECOND) {
@@ -306,10 +310,11 @@ function checkHollowNodes(spec: ClusterSpec): void {
 
   const real = new Set(spec.nodes.map(({ name }) => name));
   const same = spec.hollowPools?.flatMap(listHollowNodes).find(({ name }) => real.has(name));
-  if (same)
+  if (same) {
     throw new SpecError(
       `the node ${same.name} has the name of a node in the pool "${same.pool.name}"; rename one of them`,
     );
+  }
 }
 
 /** @throws SpecError */
@@ -426,8 +431,9 @@ export const getNodeCount = (spec: Pick<ClusterSpec, "nodes" | "hollowPools">): 
 /** Summarizes the nodes: "3 control plane nodes and 1 worker (process runtime)". */
 export function describeSpec(spec: ClusterSpec): string {
   const count = (n: number, what: string) => `${n} ${what}${n === 1 ? "" : "s"}`;
-  if (spec.blank)
+  if (spec.blank) {
     return `${count(spec.nodes.length, "node")} for kubeadm (${spec.runtime} runtime)`;
+  }
 
   const planes = listControlPlanes(spec).length;
   const workers = spec.nodes.length - planes;
@@ -439,11 +445,13 @@ export function describeSpec(spec: ClusterSpec): string {
  * @throws SpecError if an older version wrote it, whose state directory has another layout
  */
 export function readSpec(stored: ClusterSpec | Omit<ClusterSpec, "nodes">): ClusterSpec {
-  if (!("nodes" in stored))
+  if (!("nodes" in stored)) {
     throw new SpecError(
       "it has no list of nodes; an older version of Flotilla may have written it",
     );
-  if ("etcd" in stored)
+  }
+  if ("etcd" in stored) {
     throw new SpecError("it was created with --etcd-binary, which --upstream has replaced");
+  }
   return stored;
 }

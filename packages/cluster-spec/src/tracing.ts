@@ -34,10 +34,11 @@ export function requestedTracing(
     ...(option === "on" ? {} : { endpoint: option }),
   };
   const problem = endpointProblem(settings.endpoint);
-  if (problem)
+  if (problem) {
     throw new SpecError(
       `--tracing "${option}": the endpoint ${problem}. Use --tracing=off to turn tracing off`,
     );
+  }
   return settings;
 }
 
@@ -81,10 +82,12 @@ export function tracingArgs(
   const settings = nodeTracing(spec);
   if (!settings) return [];
   const { endpoint, samplingRatePerMillion } = settings;
-  if (component === "kubelet")
+  if (component === "kubelet") {
     return [`--tracing=endpoint=${endpoint},samplingRatePerMillion=${samplingRatePerMillion}`];
-  if (READS_TRACING_FILE.includes(component))
+  }
+  if (READS_TRACING_FILE.includes(component)) {
     return [`--tracing-config-file=${tracingFile(layout)}`];
+  }
   // etcd begins no traces of its own.
   return component === "etcd"
     ? ["--enable-distributed-tracing=true", `--distributed-tracing-address=${endpoint}`]

@@ -24,8 +24,9 @@ export class MutationCache<T> {
   mutation(object: Stored<T>): void {
     const { name, namespace, uid } = object.metadata;
     const cached = this.informer.lister.get(name, namespace);
-    if (cached?.metadata.uid === uid && isOlder(cached, this.newer.get(uid) ?? object))
+    if (cached?.metadata.uid === uid && isOlder(cached, this.newer.get(uid) ?? object)) {
       this.newer.set(uid, object);
+    }
   }
 
   /**

@@ -51,10 +51,14 @@ export function planClaims<T extends { metadata: KubeObject["metadata"] }>(
     const fits = matches(object.metadata.labels);
     if (controller) {
       if (controller.uid !== owner.metadata.uid) continue;
-      if (fits) claims.owned.push(object);
-      else if (!ownerTerminating) claims.release.push(object);
-    } else if (fits && !ownerTerminating && object.metadata.deletionTimestamp === undefined)
+      if (fits) {
+        claims.owned.push(object);
+      } else if (!ownerTerminating) {
+        claims.release.push(object);
+      }
+    } else if (fits && !ownerTerminating && object.metadata.deletionTimestamp === undefined) {
       claims.adopt.push(object);
+    }
   }
   return claims;
 }

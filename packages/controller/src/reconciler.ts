@@ -112,8 +112,9 @@ export class Reconciler {
     if (syncError) return `${this.options.name}: ${syncError}`;
     for (const [key, startedAtMs] of this.startedAtMs) {
       const tookMs = this.deps.clock.monotonic() - startedAtMs;
-      if (tookMs > STUCK_MS)
+      if (tookMs > STUCK_MS) {
         return `${this.options.name} has been working on ${key} for ${Math.round(tookMs / 1000)} s`;
+      }
     }
     return undefined;
   }
@@ -155,8 +156,9 @@ export class Reconciler {
     if (
       times < REQUEUES_BEFORE_WARNING ||
       !Number.isInteger(Math.log2(times / REQUEUES_BEFORE_WARNING))
-    )
+    ) {
       return;
+    }
     this.deps.log.warn(
       "hot loop: the key keeps being requeued, because another actor reverts this controller's changes or it triggers itself",
       {
@@ -204,15 +206,16 @@ export class Reconciler {
 
       // A conflict only means that our cache was stale. The newer object will arrive soon.
       const expected = isApiError(error, "Conflict", "AlreadyExists", "NotFound");
-      if (expected)
+      if (expected) {
         log.debug("reconcile again", { controller: name, key, why: (error as Error).message });
-      else
+      } else {
         log.warn("reconcile failed", {
           controller: name,
           key,
           why: (error as Error).message,
           stack: stackOfBug(error),
         });
+      }
 
       this.queue.addRateLimited(key);
       finish("error");

@@ -11,14 +11,16 @@ export function semanticEqual(a: unknown, b: unknown): boolean {
     return a.every((item, i) => semanticEqual(item, b[i]));
   }
   const keys = new Set([...Object.keys(a), ...Object.keys(b)]);
-  for (const key of keys)
+  for (const key of keys) {
     if (!semanticEqual(Reflect.get(a, key), Reflect.get(b, key))) return false;
+  }
   return true;
 }
 
 function isUnset(value: unknown): boolean {
-  if (value === undefined || value === null || value === "" || value === 0 || value === false)
+  if (value === undefined || value === null || value === "" || value === 0 || value === false) {
     return true;
+  }
   if (Array.isArray(value)) return value.length === 0;
   return typeof value === "object" && Object.keys(value).length === 0;
 }

@@ -18,8 +18,9 @@ export function safeEncode(text: string | number): string {
 export function templateHash(template: unknown, collisionCount = 0): string {
   const text = canonical(template) + (collisionCount > 0 ? `#${collisionCount}` : "");
   let hash = 0x811c9dc5;
-  for (const byte of new TextEncoder().encode(text))
+  for (const byte of new TextEncoder().encode(text)) {
     hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;
+  }
   return safeEncode(hash);
 }
 

@@ -92,14 +92,20 @@ export class WorkQueue {
       return;
     }
     const { times, waitMs } = this.hotLoops.added(key, this.clock.monotonic());
-    if (waitMs === 0) this.enqueue(key);
-    else if (this.delay(key, waitMs, () => this.enqueue(key))) this.slowed?.(key, times);
+    if (waitMs === 0) {
+      this.enqueue(key);
+    } else if (this.delay(key, waitMs, () => this.enqueue(key))) {
+      this.slowed?.(key, times);
+    }
   }
 
   addAfter(key: string, delayMs: number): void {
     if (this.closed) return;
-    if (delayMs <= 0) this.add(key);
-    else this.delay(key, Math.min(delayMs, LONGEST_TIMER_MS), () => this.add(key));
+    if (delayMs <= 0) {
+      this.add(key);
+    } else {
+      this.delay(key, Math.min(delayMs, LONGEST_TIMER_MS), () => this.add(key));
+    }
   }
 
   /** Adds a key that failed. Each failure doubles the delay until `forget` is called. */

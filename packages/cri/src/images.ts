@@ -75,8 +75,9 @@ export async function addImage(
   dir: string,
   image: Partial<ProcessImage> & { name: string; rootfs: string },
 ): Promise<StoredImage> {
-  if (!image.rootfs.startsWith("/"))
+  if (!image.rootfs.startsWith("/")) {
     throw criErrors.invalid(`image "${image.name}": rootfs must be an absolute path`);
+  }
 
   const entry: ProcessImage = {
     name: normalizeImage(image.name),
@@ -90,8 +91,9 @@ export async function addImage(
     ...(image.volumes?.length ? { volumes: image.volumes } : {}),
     ...(image.namespaces ? { namespaces: image.namespaces } : {}),
   };
-  if (!(await isDirectory(entry.rootfs)))
+  if (!(await isDirectory(entry.rootfs))) {
     throw criErrors.invalid(`image "${entry.name}": rootfs ${entry.rootfs} is not a directory`);
+  }
 
   const imageDir = imageDirOf(dir, entry.name);
   await mkdir(imageDir, { recursive: true });
@@ -109,8 +111,9 @@ export async function addImage(
   const unpacked = (await readdir(imageDir))
     .filter((name) => name.startsWith(UNPACKED))
     .map((name) => join(imageDir, name));
-  for (const old of unpacked)
+  for (const old of unpacked) {
     if (old !== entry.rootfs) await rm(old, { recursive: true, force: true });
+  }
 
   return { ...entry, sizeBytes, id: idOf(stored) };
 }
@@ -131,8 +134,9 @@ export async function listImages(dir: string): Promise<StoredImage[]> {
 
 /** Finds an image by its name or its id. A name without a tag means "latest". */
 export async function findImage(dir: string, reference: string): Promise<StoredImage | undefined> {
-  if (reference.startsWith("sha256:"))
+  if (reference.startsWith("sha256:")) {
     return (await listImages(dir)).find((image) => image.id === reference);
+  }
   return readEntry(imageDirOf(dir, reference));
 }
 
@@ -204,11 +208,13 @@ async function directorySize(path: string): Promise<number> {
     for (const entry of await readdir(imageDir, { withFileTypes: true }).catch(() => [])) {
       seen++;
       const full = join(imageDir, entry.name);
-      if (entry.isDirectory()) queue.push(full);
-      else if (entry.isFile())
+      if (entry.isDirectory()) {
+        queue.push(full);
+      } else if (entry.isFile()) {
         total += await stat(full)
           .then((s) => s.size)
           .catch(() => 0);
+      }
     }
   }
   return total;

@@ -24,8 +24,9 @@ export function explain(object: KubeObject, snapshot: ClusterSnapshot): Explanat
 /** Lists the problems of the whole cluster. Omits findings of severity "fact". */
 export function explainCluster(snapshot: ClusterSnapshot): Explanation[] {
   const session = new Session(snapshot);
-  for (const type of SUBJECTS)
+  for (const type of SUBJECTS) {
     for (const object of snapshot.all(type) ?? []) session.follow(object as KubeObject, false);
+  }
   return session.found;
 }
 
@@ -74,8 +75,9 @@ class Session {
       this.found.some(
         (other) => other.about.metadata.uid === owner && other.text.en === finding.text.en,
       )
-    )
+    ) {
       return;
+    }
 
     // Several rules may find the same event. Only the first, most specific rule reports it.
     const fresh = finding.evidence.filter(
@@ -85,8 +87,9 @@ class Session {
 
     for (const evidence of fresh) {
       this.shown.add(keyOf(evidence));
-      if (evidence.kind !== "event")
+      if (evidence.kind !== "event") {
         this.texts.set(evidence.of, `${this.texts.get(evidence.of) ?? ""}\n${evidence.text}`);
+      }
     }
     this.found.push({ ...finding, evidence: fresh, about, similarCount: 0 });
   }

@@ -15,9 +15,11 @@ test("every fault round-trips through text and through protobuf", () => {
 });
 
 test("every button sends a valid fault", () => {
-  for (const action of COMMAND_NAMES)
-    for (const { on, parameters } of getCommand(action).buttons ?? [])
+  for (const action of COMMAND_NAMES) {
+    for (const { on, parameters } of getCommand(action).buttons ?? []) {
       validateFault({ action, targets: on === "link" ? ["a", "b"] : ["a"], ...parameters });
+    }
+  }
 });
 
 test("a former name is replaced", () => {

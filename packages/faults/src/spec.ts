@@ -79,10 +79,12 @@ export const getCommand = (name: FaultSpec["action"]): FaultCommand => FAULTS[na
  */
 export function validateFault({ action, targets, ...given }: Record<string, unknown>): FaultSpec {
   const name = findFaultName(action, COMMAND_NAMES);
-  if (action === "kill")
+  if (action === "kill") {
     throw new InvalidFaultError("kill has no duration; use: flotilla kill TARGET");
-  if (!name)
+  }
+  if (!name) {
     throw new InvalidFaultError(`the fault can't be "${action}"; use ${COMMAND_NAMES.join(", ")}`);
+  }
 
   const command = getCommand(name);
   const invalid = (problem: string) =>
@@ -93,15 +95,17 @@ export function validateFault({ action, targets, ...given }: Record<string, unkn
   const unknown = Object.keys(given).find(
     (key) => !command.parameters.some((each) => each === key),
   );
-  if (unknown)
+  if (unknown) {
     throw invalid(`${PARAMETERS[unknown as ParameterName]?.flag ?? unknown} doesn't apply`);
+  }
 
   const spec: Record<string, unknown> = { action: name, targets };
   for (const key of command.parameters) {
     const { flag, value: range } = PARAMETERS[key];
     const value = given[key] ?? command.defaults?.[key] ?? false;
-    if (range && !(Number.isInteger(value) && Number(value) >= 1 && Number(value) <= range.max))
+    if (range && !(Number.isInteger(value) && Number(value) >= 1 && Number(value) <= range.max)) {
       throw invalid(`${flag} must be ${range.expected}`);
+    }
     if (!range && typeof value !== "boolean") throw invalid(`${flag} must be a boolean`);
     if (value) spec[key] = value;
   }
@@ -109,8 +113,9 @@ export function validateFault({ action, targets, ...given }: Record<string, unkn
 }
 
 function areValidTargets(targets: unknown, command: FaultCommand): targets is string[] {
-  if (!Array.isArray(targets) || targets.some((each) => typeof each !== "string" || each === ""))
+  if (!Array.isArray(targets) || targets.some((each) => typeof each !== "string" || each === "")) {
     return false;
+  }
 
   const extra = targets.length - command.targets.length;
   return command.targets.at(-1)?.endsWith("...") ? extra >= 0 : extra === 0;
@@ -130,8 +135,11 @@ export function parseFault([action, ...words]: readonly string[]): FaultSpec {
     if (key) {
       const { value } = PARAMETERS[key];
       parameters[key] = value ? (value.parse(remaining.next().value ?? "") ?? Number.NaN) : true;
-    } else if (word.startsWith("-")) throw new InvalidFaultError(`unknown option ${word}`);
-    else targets.push(word);
+    } else if (word.startsWith("-")) {
+      throw new InvalidFaultError(`unknown option ${word}`);
+    } else {
+      targets.push(word);
+    }
   }
 
   return validateFault({ action, targets, ...parameters });

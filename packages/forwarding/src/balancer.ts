@@ -88,13 +88,16 @@ export class Balancer {
     this.affinityMs = affinityMs;
     this.allowed = sources && rangesOf(sources);
     this.preserveSource = this.addresses && preserveSource && rangesOf(preserveSource);
-    for (const backend of this.suspects?.keys() ?? [])
+    for (const backend of this.suspects?.keys() ?? []) {
       if (!this.has(backend)) this.suspects?.delete(backend);
-    for (const backend of this.served?.keys() ?? [])
+    }
+    for (const backend of this.served?.keys() ?? []) {
       if (!this.has(backend)) this.served?.delete(backend);
+    }
     if (affinityMs === undefined) this.sticky = undefined;
-    for (const [client, { backend }] of this.sticky ?? [])
+    for (const [client, { backend }] of this.sticky ?? []) {
       if (!this.has(backend)) this.sticky?.delete(client);
+    }
   }
 
   /** Whether the choice depends on the client's address. */
@@ -147,9 +150,11 @@ export class Balancer {
       !this.preserveSource ||
       !includes(this.preserveSource, clientIp) ||
       splitHostPort(backend).host === clientIp
-    )
+    ) {
       done(undefined);
-    else this.addresses.of(clientIp, done);
+    } else {
+      this.addresses.of(clientIp, done);
+    }
   }
 
   /** Tracks a new connection between a client and an endpoint. */

@@ -53,8 +53,9 @@ export class Listeners {
    */
   *connections(): Generator<{ service: string; endpoint: string; count: number }> {
     for (const { rule, balancer } of this.entries.values()) {
-      for (const [endpoint, count] of balancer.connections)
+      for (const [endpoint, count] of balancer.connections) {
         yield { service: rule.service, endpoint, count };
+      }
     }
   }
 
@@ -84,8 +85,11 @@ export class Listeners {
     }
     entry.rule = rule;
     entry.balancer.update(rule);
-    if (allBackends(rule).length === 0) this.close(entry);
-    else if (entry.state.at === "idle") this.open(key, entry);
+    if (allBackends(rule).length === 0) {
+      this.close(entry);
+    } else if (entry.state.at === "idle") {
+      this.open(key, entry);
+    }
     if (entry.state.at === "listening") entry.state.socket.changed();
   }
 

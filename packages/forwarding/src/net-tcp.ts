@@ -25,12 +25,13 @@ export function listenNet(
       counts.connections++;
 
       connectBackend(client, balancer, clock, (backend, target) => {
-        if (backend)
+        if (backend) {
           return relay(
             client,
             backend,
             balancer.opened(() => client.remoteAddress ?? "", target),
           );
+        }
         counts.refused++;
         client.resetAndDestroy();
       });

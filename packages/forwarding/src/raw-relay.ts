@@ -87,8 +87,11 @@ class Direction {
     const count = pair.raw.lastRead();
     if (count === 0) return; // EAGAIN: there is no data yet
     if (count < 0) {
-      if (count === UV_EOF) this.end();
-      else close(pair, true);
+      if (count === UV_EOF) {
+        this.end();
+      } else {
+        close(pair, true);
+      }
       return;
     }
     // If the previous write completed synchronously, its request was never used by libuv and can be
@@ -118,9 +121,13 @@ class Direction {
 
   private written(status: number): void {
     this.writing = false;
-    if (this.pair.closed) this.release();
-    else if (status !== 0) close(this.pair, true);
-    else this.start();
+    if (this.pair.closed) {
+      this.release();
+    } else if (status !== 0) {
+      close(this.pair, true);
+    } else {
+      this.start();
+    }
   }
 
   /** Propagates EOF to the receiver (half-close). The other direction continues. */
@@ -133,8 +140,11 @@ class Direction {
     const request = pair.raw.shutdownRequest(() => {
       this.shuttingDown = false;
     });
-    if (this.to.shutdown(request) !== 0) close(pair, true);
-    else this.release();
+    if (this.to.shutdown(request) !== 0) {
+      close(pair, true);
+    } else {
+      this.release();
+    }
   }
 
   release(): void {
@@ -161,8 +171,11 @@ function close(pair: Pair, reset: boolean): void {
  */
 function finish(direction: Direction, opposite: Direction, reset: boolean): void {
   direction.from.onread = ignore;
-  if (reset && !opposite.shuttingDown) direction.from.reset();
-  else direction.from.close();
+  if (reset && !opposite.shuttingDown) {
+    direction.from.reset();
+  } else {
+    direction.from.close();
+  }
   direction.release();
 }
 

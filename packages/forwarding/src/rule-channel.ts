@@ -29,8 +29,11 @@ export class RuleChannel {
   send(rules: readonly LoadBalancerRule[]): void {
     const first = this.desired === undefined;
     this.desired = JSON.stringify(rules);
-    if (first) this.open();
-    else this.write();
+    if (first) {
+      this.open();
+    } else {
+      this.write();
+    }
   }
 
   close(): void {
@@ -54,8 +57,9 @@ export class RuleChannel {
     });
     this.opened = next;
     next.setEncoding("utf8").on("data", (response) => {
-      if (!String(response).startsWith("OK"))
+      if (!String(response).startsWith("OK")) {
         this.deps.log.warn("the relay rejected the load balancer rules", { response });
+      }
     });
     next.on("error", () => {});
     next.on("close", () => {

@@ -33,9 +33,11 @@ test(`no connections leak, however they terminate (SEED=${SEED})`, {
     }
     if (chance(0.3)) socket.end();
     await delay(randomInt(random, 10));
-    if (chance(0.4)) socket.resetAndDestroy();
-    else if (chance(0.5)) socket.destroy();
-    else {
+    if (chance(0.4)) {
+      socket.resetAndDestroy();
+    } else if (chance(0.5)) {
+      socket.destroy();
+    } else {
       socket.resume().end();
       await delay(30);
       socket.destroy();

@@ -23,8 +23,9 @@ export function createSockets(
   return {
     async listen(protocol, address, port, balancer) {
       const target = await bind(protocol, address, port);
-      if (protocol === "UDP")
+      if (protocol === "UDP") {
         return listenUdp(address.includes(":") ? "udp6" : "udp4", target, balancer, clock, counts);
+      }
       return raw
         ? listenRaw(raw, target, balancer, clock, counts)
         : listenNet(target, balancer, clock, counts);

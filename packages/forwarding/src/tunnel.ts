@@ -59,8 +59,11 @@ export function forwardServer(
 
     const target = await pickTarget();
     const inside = target && (await connectInside(forwardSocket, target).catch(() => undefined));
-    if (inside) joinSockets(client, inside);
-    else client.destroy();
+    if (inside) {
+      joinSockets(client, inside);
+    } else {
+      client.destroy();
+    }
   });
 }
 

@@ -54,9 +54,11 @@ export function relayDatagrams(tunnel: Socket, address: string, port: number): v
   udp.on("error", dropOnError);
   udp.on("message", (datagram) => writeDatagram(tunnel, datagram));
   udp.connect(port, address, (error?: Error) => {
-    if (error) tunnel.destroy();
-    else if (!tunnel.destroyed)
+    if (error) {
+      tunnel.destroy();
+    } else if (!tunnel.destroyed) {
       readDatagrams(tunnel, (datagram) => udp.send(datagram, dropOnError));
+    }
   });
   tunnel.on("end", () => tunnel.destroy());
   tunnel.on("close", () => udp.close());

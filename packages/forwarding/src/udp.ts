@@ -92,13 +92,19 @@ class UdpFlows {
     if (from.port === 0) return;
     const key = `${from.address} ${from.port}`;
     let flow = this.flows.get(key);
-    if (flow) this.flows.delete(key);
-    else flow = this.open(key, from);
+    if (flow) {
+      this.flows.delete(key);
+    } else {
+      flow = this.open(key, from);
+    }
     if (!flow || flow.closed) return;
     this.used(flow);
     this.flows.set(key, flow);
-    if (!flow.waiting) flow.socket.send(data);
-    else if (flow.waiting.length < WAITING_LIMIT) flow.waiting.push(data);
+    if (!flow.waiting) {
+      flow.socket.send(data);
+    } else if (flow.waiting.length < WAITING_LIMIT) {
+      flow.waiting.push(data);
+    }
   }
 
   private used(flow: Flow): void {
@@ -111,8 +117,9 @@ class UdpFlows {
    * goes to another endpoint.
    */
   dropStale(): void {
-    for (const [key, flow] of this.flows)
+    for (const [key, flow] of this.flows) {
       if (!this.balancer.keepsClients(flow.backend)) this.drop(key, flow);
+    }
   }
 
   close(): void {

@@ -92,11 +92,12 @@ test("any string in a policy compiles or gets an error message", () => {
           compiler.condition(text),
           compiler.validation(text),
           compiler.message(text),
-        ])
+        ]) {
           assert.ok(
             "program" in compiled || compiled.error.startsWith("compilation failed: "),
             text,
           );
+        }
       },
     ),
     { numRuns: 500 },

@@ -54,6 +54,7 @@ test("only mutations can create patches", () => {
   for (const compiled of [
     compiler.variable("x", "Object{}"),
     compiler.validation("JSONPatch{} == JSONPatch{}"),
-  ])
+  ]) {
     assert.match("error" in compiled ? compiled.error : "", /undeclared reference to/);
+  }
 });

@@ -84,8 +84,11 @@ function runnable(program: Program): Compiled {
 /** Adds the reason why an expression is invalid to the errors of its field. */
 export function reportProblem(compiled: Compiled, field: string, errors: FieldErrors): void {
   if (!("error" in compiled)) return;
-  if (compiled.internal) errors.internal(field, compiled.error);
-  else errors.invalid(field, compiled.expression, compiled.error);
+  if (compiled.internal) {
+    errors.internal(field, compiled.error);
+  } else {
+    errors.invalid(field, compiled.expression, compiled.error);
+  }
 }
 
 export const compileWebhookCondition = (expression: string): Compiled =>

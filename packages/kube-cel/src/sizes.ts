@@ -34,15 +34,17 @@ export function textSizeMax(schema: Structural): number {
   const format = intOrString ? undefined : formatOf(schema);
   if (format) return format.maxBytes;
   const length = bound(source["maxLength"]);
-  if (length !== undefined)
+  if (length !== undefined) {
     return source["format"] === "byte" ? length : length * MAX_CHARACTER_BYTES;
-  if (!intOrString && Array.isArray(source["enum"]) && source["enum"].length > 0)
+  }
+  if (!intOrString && Array.isArray(source["enum"]) && source["enum"].length > 0) {
     return Math.max(
       0,
       ...source["enum"].map((value) =>
         typeof value === "string" ? new TextEncoder().encode(value).length : 0,
       ),
     );
+  }
   return MAX_TEXT_SIZE;
 }
 
@@ -87,8 +89,9 @@ function bytesMin(schema: Structural): number {
   for (const [name, property] of properties) {
     const visible = property.type !== "" || property.intOrString;
     // The four bytes are the name's quotes, a colon and a comma.
-    if (visible && required.has(name) && property.defaultValue === undefined)
+    if (visible && required.has(name) && property.defaultValue === undefined) {
       sum += name.length + bytesMin(property) + 4;
+    }
   }
   return sum;
 }

@@ -118,8 +118,9 @@ function objectOf(schema: Structural, resource: boolean): CelType | undefined {
     const type = toCelType(property);
     if (name !== undefined && type) fields.set(name, { type, json, nullIsAbsent: true });
   }
-  if ((resource || schema.embedded) && !describesResource(schema))
+  if ((resource || schema.embedded) && !describesResource(schema)) {
     for (const [name, field] of Object.entries(RESOURCE_FIELDS)) fields.set(name, field);
+  }
   return {
     kind: "object",
     name: "object",

@@ -105,8 +105,9 @@ test("expressions that fit the kind cause no warnings", () => {
     "object.spec.strategy.rollingUpdate.maxSurge == 1 || object.spec.strategy.rollingUpdate.maxSurge == '25%'",
     "quantity(object.spec.template.spec.containers[0].resources.limits['cpu']).isLessThan(quantity('2'))",
     "authorizer.requestResource.check('use').allowed() && request.userInfo.username != '' && namespaceObject.metadata.name == 'x'",
-  ])
+  ]) {
     assert.deepEqual(check(validation(expression)), [], expression);
+  }
 });
 
 test("all expressions of a policy are checked, but not the types of their results", () => {
@@ -169,11 +170,12 @@ test("wildcards, subresources and unknown kinds are skipped", () => {
     rule(["apps"], ["deployments/scale"]),
     rule(["apps"], ["deployments"], ["*"]),
     rule(["x"], ["y"]),
-  ])
+  ]) {
     assert.deepEqual(
       check({ ...validation("object.nope"), matchConstraints: { resourceRules: [one] } }),
       [],
       JSON.stringify(one),
     );
+  }
   assert.deepEqual(check({ validations: [{ expression: "object.nope" }] }), []);
 });

@@ -63,17 +63,21 @@ function* compileAll(
   spec: Spec,
   compiler: PolicyCompiler,
 ): Generator<[fieldRef: string, compiled: Compiled]> {
-  for (const [i, { name, expression }] of (spec.variables ?? []).entries())
+  for (const [i, { name, expression }] of (spec.variables ?? []).entries()) {
     yield [`spec.variables[${i}].expression`, compiler.variable(name, expression)];
-  for (const [i, { expression }] of (spec.matchConditions ?? []).entries())
+  }
+  for (const [i, { expression }] of (spec.matchConditions ?? []).entries()) {
     yield [`spec.matchConditions[${i}].expression`, compiler.condition(expression)];
+  }
   for (const [i, { expression, messageExpression }] of (spec.validations ?? []).entries()) {
     yield [`spec.validations[${i}].expression`, compiler.validation(expression)];
-    if (messageExpression)
+    if (messageExpression) {
       yield [`spec.validations[${i}].messageExpression`, compiler.message(messageExpression)];
+    }
   }
-  for (const [i, { valueExpression }] of (spec.auditAnnotations ?? []).entries())
+  for (const [i, { valueExpression }] of (spec.auditAnnotations ?? []).entries()) {
     yield [`spec.auditAnnotations[${i}].valueExpression`, compiler.annotation(valueExpression)];
+  }
 }
 
 /**

@@ -78,10 +78,12 @@ export function report(thrown: unknown): { text: string; code: number } {
     thrown instanceof AggregateCommandError && thrown.errors.length === 1
       ? thrown.errors[0]
       : thrown;
-  if (error instanceof ApiError && error.reason === "Invalid")
+  if (error instanceof ApiError && error.reason === "Invalid") {
     return { text: invalidText(error), code: 1 };
-  if (error instanceof AggregateCommandError)
+  }
+  if (error instanceof AggregateCommandError) {
     return { text: error.errors.map((each) => `${lineOf(each)}\n`).join(""), code: 1 };
+  }
   if (error instanceof PlainError) return { text: withNewline(error.message), code: error.code };
   const standard = standardText(error);
   if (standard !== undefined) return { text: withNewline(standard), code: 1 };
@@ -99,15 +101,17 @@ const lineOf = (error: unknown): string => standardText(error) ?? formatError(er
 
 function standardText(error: unknown): string | undefined {
   if (error instanceof ApiError) {
-    if (error.reason === "Unauthorized")
+    if (error.reason === "Unauthorized") {
       return `error: You must be logged in to the server (${error.message})`;
+    }
     return error.reason
       ? `Error from server (${error.reason}): ${error.message}`
       : `Error from server: ${error.message}`;
   }
   if (!(error instanceof ConnectionError)) return undefined;
-  if (/refused|ECONNREFUSED/.test(error.message))
+  if (/refused|ECONNREFUSED/.test(error.message)) {
     return `The connection to the server ${hostOf(error.server)} was refused - did you specify the right host or port?`;
+  }
   return `Unable to connect to the server: ${error.message}`;
 }
 
@@ -118,8 +122,9 @@ function invalidText({ status: { message = "", details } }: ApiError): string {
   const { kind = "", name = "", causes = [] } = details ?? {};
   const named = kind !== "" || name !== "";
   const head = named ? `The ${kind} ${JSON.stringify(name)} is invalid` : "The request is invalid";
-  if (causes.length === 0)
+  if (causes.length === 0) {
     return withNewline(!named && message !== "" ? `${head}: ${message}` : head);
+  }
   const lines = [...new Set(causes.map(causeText))];
   return lines.length === 1
     ? `${head}: ${lines[0]}\n`

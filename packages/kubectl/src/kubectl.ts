@@ -51,10 +51,11 @@ async function run(args: readonly string[], env: Environment): Promise<void> {
   if (!command.run) return withoutSubcommand(parsed, path, help(), env);
   for (const warning of parsed.warnings) env.printErr(warning);
   const missing = (command.required ?? []).filter((name) => !parsed.given.has(name));
-  if (missing.length > 0)
+  if (missing.length > 0) {
     throw new CommandError(
       `required flag(s) ${missing.map((name) => `"${name}"`).join(", ")} not set`,
     );
+  }
   const call = await callOf(parsed, command, path, env);
   try {
     await command.run(call);
@@ -136,10 +137,11 @@ function noCommand(args: readonly string[], env: Environment): void {
 }
 
 function withoutSubcommand({ args }: Parsed, path: string, help: string, env: Environment): void {
-  if (args.length > 0)
+  if (args.length > 0) {
     throw new CommandError(
       `unknown command ${JSON.stringify(args.join(" "))}\nSee '${path} -h' for help and examples`,
     );
+  }
   env.printErr(help);
   throw new CommandError("", 1);
 }

@@ -86,10 +86,14 @@ export function openCgroups(parent: string, root = findRoot()): Cgroups {
   /** Few pods have this limit, so only those depend on the controller. Returns the cgroup. */
   const limitPids = (id: string, limit: string): string => {
     const dir = join(pidsBase, id);
-    if (v2) enableControllers(root, pidsBase, ["pids"]);
-    else if (existsSync(join(root, "pids"))) mkdirSync(dir, { recursive: true });
-    if (!existsSync(join(dir, "pids.max")))
+    if (v2) {
+      enableControllers(root, pidsBase, ["pids"]);
+    } else if (existsSync(join(root, "pids"))) {
+      mkdirSync(dir, { recursive: true });
+    }
+    if (!existsSync(join(dir, "pids.max"))) {
       throw new Error("processes can't be limited: there is no cgroup controller pids");
+    }
 
     writeFileSync(join(dir, "pids.max"), limit);
     return dir;
@@ -113,8 +117,9 @@ export function openCgroups(parent: string, root = findRoot()): Cgroups {
     update: (dirs, resources) => apply(v2, dirs, resources),
     usage: (dirs) => (dirs.length === 0 ? undefined : usage(v2, dirs)),
     killAsGroup(dirs) {
-      for (const file of dirs.map((dir) => join(dir, "memory.oom.group")))
+      for (const file of dirs.map((dir) => join(dir, "memory.oom.group"))) {
         if (existsSync(file)) writeFileSync(file, "1");
+      }
     },
     outOfMemory: (dirs) =>
       dirs.some((dir) =>
@@ -157,8 +162,9 @@ function findRoot(): string {
 
 function probe(v2: boolean, root: string, bases: string[]): string | undefined {
   if (bases.length === 0) return `no cgroup hierarchy at ${root}`;
-  if (v2 && !bases.every((base) => mayMoveTo(root, base)))
+  if (v2 && !bases.every((base) => mayMoveTo(root, base))) {
     return "cgroups are not writable: systemd has delegated none to this node";
+  }
   try {
     prepare(v2, root, bases);
     return undefined;
@@ -209,11 +215,12 @@ function enableControllers(
   const names = relative(root, dir).split("/");
   const levels = [root, ...names.map((_, depth) => join(root, ...names.slice(0, depth + 1)))];
   for (const level of levels) {
-    if (!isEnabled(level))
+    if (!isEnabled(level)) {
       writeFileSync(
         join(level, "cgroup.subtree_control"),
         controllers.map((name) => `+${name}`).join(" "),
       );
+    }
   }
 }
 
@@ -234,22 +241,26 @@ export function settings(v2: boolean, r: CgroupResources): [string, string][] {
   const period = r.cpuPeriod || 100_000;
 
   if (v2) {
-    if (r.cpuShares > 0)
+    if (r.cpuShares > 0) {
       out.push([
         "cpu.weight",
         String(Math.max(1, Math.min(10_000, 1 + Math.floor(((r.cpuShares - 2) * 9999) / 262_142)))),
       ]);
-    if (r.cpuQuota !== 0)
+    }
+    if (r.cpuQuota !== 0) {
       out.push(["cpu.max", r.cpuQuota > 0 ? `${r.cpuQuota} ${period}` : `max ${period}`]);
+    }
     // With swap, a container would exceed its limit instead of being OOM-killed.
-    if (r.memoryLimitInBytes > 0)
+    if (r.memoryLimitInBytes > 0) {
       out.push(["memory.max", String(r.memoryLimitInBytes)], ["memory.swap.max", "0"]);
+    }
     return out;
   }
 
   if (r.cpuShares > 0) out.push(["cpu.shares", String(Math.max(2, r.cpuShares))]);
-  if (r.cpuQuota !== 0)
+  if (r.cpuQuota !== 0) {
     out.push(["cpu.cfs_period_us", String(period)], ["cpu.cfs_quota_us", String(r.cpuQuota)]);
+  }
   if (r.memoryLimitInBytes > 0) {
     const limit = String(r.memoryLimitInBytes);
     // the container can't use swap, as the kubelet expects

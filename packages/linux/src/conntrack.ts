@@ -77,8 +77,9 @@ export async function deleteUdpFlows(matches: (flow: UdpFlow) => boolean): Promi
       const attributes = entry.subarray(NFGENMSG_BYTES);
       const destination = parseAddress(attributes, IPPROTO_UDP, CTA_TUPLE_ORIG, DESTINATION);
       const translated = parseAddress(attributes, IPPROTO_UDP, CTA_TUPLE_REPLY, SOURCE);
-      if (destination && translated && matches({ destination, translated }))
+      if (destination && translated && matches({ destination, translated })) {
         entries.push(Buffer.from(entry));
+      }
     });
 
     // An entry as it was listed identifies itself, by its tuple, zone and ID.
@@ -200,8 +201,9 @@ const align = (bytes: number): number => (bytes + 3) & ~3;
 
 function findAttribute(attributes: Buffer | undefined, type: number): Buffer | undefined {
   for (let at = 0; attributes && at < attributes.length; at += align(attributes.readUInt16LE(at))) {
-    if ((attributes.readUInt16LE(at + 2) & NLA_TYPE_MASK) === type)
+    if ((attributes.readUInt16LE(at + 2) & NLA_TYPE_MASK) === type) {
       return attributes.subarray(at + 4, at + attributes.readUInt16LE(at));
+    }
   }
   return undefined;
 }

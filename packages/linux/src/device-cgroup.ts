@@ -24,8 +24,11 @@ export interface DeviceRule {
  * @throws Node's system error if the kernel lacks the feature, or refuses
  */
 export function restrictDevices(directory: string, rules: readonly DeviceRule[]): void {
-  if (existsSync(join(directory, "devices.list"))) writeAllowList(directory, rules);
-  else replaceFilter(directory, rules);
+  if (existsSync(join(directory, "devices.list"))) {
+    writeAllowList(directory, rules);
+  } else {
+    replaceFilter(directory, rules);
+  }
 }
 
 function writeAllowList(directory: string, rules: readonly DeviceRule[]): void {

@@ -116,8 +116,9 @@ export async function findLoopDevice(exec: Exec, image: string): Promise<string 
  * CAP_SYS_RESOURCE.
  */
 export async function growImage(exec: Exec, image: string, sizeBytes: number): Promise<void> {
-  if (statSync(image).size < imageSizeBytes(sizeBytes))
+  if (statSync(image).size < imageSizeBytes(sizeBytes)) {
     truncateSync(image, imageSizeBytes(sizeBytes));
+  }
   const device = await findLoopDevice(exec, image);
   if (device) {
     await exec("losetup", ["--set-capacity", device]);

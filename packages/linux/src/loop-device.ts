@@ -80,8 +80,9 @@ function loopDeviceWith(number: bigint): LoopDevice | undefined {
 export function discardUnsyncedWrites(directory: string, image: string): void {
   const fd = openSync(directory, "r");
   try {
-    if (loopDeviceWith(fstatSync(fd, { bigint: true }).dev)?.image === image)
+    if (loopDeviceWith(fstatSync(fd, { bigint: true }).dev)?.image === image) {
       ioctl(fd, FS_IOC_SHUTDOWN, Uint32Array.of(SHUTDOWN_NOLOGFLUSH));
+    }
   } finally {
     closeSync(fd);
   }

@@ -15,8 +15,9 @@ export function hashKv(store: Store, revision: number): number {
   store.forEachHead({ key: "", end: NO_END }, (head) => {
     for (let v: Version | undefined = head; v; v = v.prev) {
       if (v.mod > at) continue;
-      if (v.mod > store.compacted) hash = mix(hash, v);
-      else {
+      if (v.mod > store.compacted) {
+        hash = mix(hash, v);
+      } else {
         // Of the older versions, only the one that was alive at the compaction counts.
         const alive = versionAt(v, store.compacted);
         if (alive) hash = mix(hash, alive);

@@ -39,8 +39,11 @@ export class History {
     let high = this.items.length;
     while (low < high) {
       const mid = (low + high) >> 1;
-      if (this.items[mid]!.mod < revision) low = mid + 1;
-      else high = mid;
+      if (this.items[mid]!.mod < revision) {
+        low = mid + 1;
+      } else {
+        high = mid;
+      }
     }
     return low;
   }

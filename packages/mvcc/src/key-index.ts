@@ -46,8 +46,11 @@ export class KeyIndex {
   }
 
   set(key: Bytes, head: Version): void {
-    if (!this.find(key)) this.insert(key, head);
-    else this.currentLeaf.heads[this.slot] = head;
+    if (!this.find(key)) {
+      this.insert(key, head);
+    } else {
+      this.currentLeaf.heads[this.slot] = head;
+    }
     this.atEnd = this.slot === this.currentLeaf.keys.length - 1;
   }
 
@@ -106,8 +109,11 @@ export class KeyIndex {
     let high = leaves.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (key < this.leafAt(middle).keys[0]!) high = middle;
-      else low = middle + 1;
+      if (key < this.leafAt(middle).keys[0]!) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
     }
     this.leaf = low - 1;
     const { keys } = this.currentLeaf;
@@ -173,8 +179,9 @@ export class KeyIndex {
     const { leaves } = this;
     const { keys, heads } = this.leafAt(at);
     const next = leaves[at + 1];
-    if (keys.length === 0 && leaves.length > 1) leaves.splice(at, 1);
-    else if (next && keys.length + next.keys.length <= MAX_LEAF_KEYS / 2) {
+    if (keys.length === 0 && leaves.length > 1) {
+      leaves.splice(at, 1);
+    } else if (next && keys.length + next.keys.length <= MAX_LEAF_KEYS / 2) {
       keys.push(...next.keys);
       heads.push(...next.heads);
       leaves.splice(at + 1, 1);
@@ -188,8 +195,11 @@ function lowerBound(keys: readonly Bytes[], key: Bytes): number {
   let high = keys.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (keys[middle]! < key) low = middle + 1;
-    else high = middle;
+    if (keys[middle]! < key) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
   }
   return low;
 }

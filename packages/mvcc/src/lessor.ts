@@ -106,8 +106,9 @@ export class Lessor {
    */
   promote(nowMs: number, extendMs: number): void {
     this.primary = true;
-    for (const lease of this.leases.values())
+    for (const lease of this.leases.values()) {
       lease.expiresMs = this.deadline(lease.ttlSeconds, nowMs) + extendMs;
+    }
   }
 
   /** Extends all leases, because their holders could not reach this member for this long. */

@@ -27,9 +27,11 @@ class Model {
       if (value === undefined && !old) continue;
       wrote = true;
       const mod = this.revision + 1;
-      if (value === undefined) next.delete(key);
-      else
+      if (value === undefined) {
+        next.delete(key);
+      } else {
         next.set(key, { value, create: old?.create ?? mod, mod, version: (old?.version ?? 0) + 1 });
+      }
       this.events.push({ mod, key, value });
     }
     if (wrote) this.states.set(++this.revision, next);
@@ -106,13 +108,15 @@ function run(seed: number): void {
         e.mod >= w.start &&
         (w.end === undefined ? e.key === w.key : e.key >= w.key && e.key < w.end),
     );
-    if (w.compacted)
+    if (w.compacted) {
       assert.deepEqual(
         seen(w),
         expected.slice(0, w.got.length),
         "what came before the compaction is complete",
       );
-    else assert.deepEqual(seen(w), expected, "every event once, in order");
+    } else {
+      assert.deepEqual(seen(w), expected, "every event once, in order");
+    }
   }
 }
 
@@ -238,8 +242,9 @@ test("reads, transactions and watches agree with a model, even with compactions 
 test("equal histories have equal hashes regardless of how far the sweep is, and other histories have other hashes", () => {
   const build = (sweep: number, last = "z") => {
     const space = { store: new Store(), lessor: new Lessor() };
-    for (let i = 0; i < 50; i++)
+    for (let i = 0; i < 50; i++) {
       txn(space, { compare: [], success: [putOp(`k${i % 7}`, `v${i}`)], failure: [] });
+    }
     deleteRange(space, { key: "k3", end: undefined, prevKv: false });
     space.store.compact(30);
     space.store.sweep(sweep);

@@ -21,8 +21,9 @@ export function range(store: Store, query: RangeQuery): RangeResult {
   let count = 0;
   store.forEach(query, query.revision, (v) => {
     count++;
-    if (!query.countOnly && (collectAll || query.limit === 0 || kvs.length < query.limit))
+    if (!query.countOnly && (collectAll || query.limit === 0 || kvs.length < query.limit)) {
       kvs.push(v);
+    }
     return true;
   });
   if (query.countOnly) return { kvs: [], more: false, count };

@@ -63,22 +63,29 @@ function decide(store: Store, op: TxnOp): Plan {
  */
 function check(space: KvSpace, plan: Plan, written: string[]): void {
   for (const op of plan.ops) {
-    if (op.kind === "plan") check(space, op.plan, written);
-    else if (op.kind === "put") {
+    if (op.kind === "plan") {
+      check(space, op.plan, written);
+    } else if (op.kind === "put") {
       checkPut(space, op.put, written);
       written.push(op.put.key);
     } else if (op.kind === "range") {
       // A transaction may read its own writes, which have the next revision.
       if (op.range.revision > space.store.revision + 1) throw new StoreError("future-revision");
-      if (op.range.revision > 0 && op.range.revision < space.store.compacted)
+      if (op.range.revision > 0 && op.range.revision < space.store.compacted) {
         throw new StoreError("compacted");
+      }
     }
   }
 }
 
 function checkPut(space: KvSpace, op: PutOp, written: readonly string[] | undefined): void {
-  if ((op.ignoreValue || op.ignoreLease) && !space.store.get(op.key) && !written?.includes(op.key))
+  if (
+    (op.ignoreValue || op.ignoreLease) &&
+    !space.store.get(op.key) &&
+    !written?.includes(op.key)
+  ) {
     throw new StoreError("key-not-found");
+  }
   if (op.lease !== "0" && !space.lessor.has(op.lease)) throw new StoreError("lease-not-found");
 }
 

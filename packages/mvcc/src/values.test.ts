@@ -27,15 +27,17 @@ function run(random: Random, withFile: boolean): void {
       values.release(deleted!.slab, deleted!.bytes.length);
     }
     const some = kept[randomInt(random, kept.length || 1)];
-    if (some)
+    if (some) {
       assert.ok(
         Buffer.compare(values.read(some.slab, some.at, some.bytes.length), some.bytes) === 0,
         `value ${i}`,
       );
+    }
   }
 
-  for (const v of kept)
+  for (const v of kept) {
     assert.ok(Buffer.compare(values.read(v.slab, v.at, v.bytes.length), v.bytes) === 0);
+  }
   for (const v of kept) values.release(v.slab, v.bytes.length);
   file?.flush();
   if (file) assert.equal(file.slots, 0, "unused slots are freed");
@@ -73,8 +75,9 @@ test("memory stays bounded while no asynchronous write completes, as during a re
   });
   const inMemory = new Set(kept.map(({ slab }) => slab).filter(({ bytes }) => bytes !== undefined));
   assert.equal(inMemory.size, 5, "twice the limit, and the open slab");
-  for (const [i, { slab, at }] of kept.entries())
+  for (const [i, { slab, at }] of kept.entries()) {
     assert.deepEqual(values.read(slab, at, 100_000), filled(100_000, i % 256));
+  }
 });
 
 test("a discarded store keeps its values until the snapshot that is being read from it is complete", () => {
@@ -100,8 +103,9 @@ test("a discarded store keeps its values until the snapshot that is being read f
   const release = old.hold();
   old.discard();
   const next = fill(2);
-  for (const v of old.export(undefined, old.revision, Infinity))
+  for (const v of old.export(undefined, old.revision, Infinity)) {
     assert.deepEqual(v.bytes(), filled(4000, 1));
+  }
 
   release();
   next.discard();
@@ -129,8 +133,9 @@ test("after a compaction the live values are defragmented, and the freed memory 
   while (space.store.sweep(1000));
   file.flush();
   assert.ok(file.slots < 10, `${file.slots} slabs for one megabyte of values`);
-  for (let i = 0; i < 10_000; i += 100)
+  for (let i = 0; i < 10_000; i += 100) {
     assert.equal(space.store.get(`kept${i}`)!.bytes()[9999], i % 256);
+  }
 });
 
 test("slabs that fail to spill to a full disk are released with their values, and are spilled once there is space", () => {

@@ -123,8 +123,11 @@ export class Values {
     const { bytes } = slab;
     assert(bytes, "a reserved slab is in memory");
     const at = slab.usedBytes;
-    if (typeof value === "string") bufferOver(bytes).write(value, at, length, "latin1");
-    else bytes.set(value, at);
+    if (typeof value === "string") {
+      bufferOver(bytes).write(value, at, length, "latin1");
+    } else {
+      bytes.set(value, at);
+    }
     slab.usedBytes += length;
     slab.liveBytes += length;
     this.liveBytes += length;
@@ -162,8 +165,11 @@ export class Values {
     assert(slab.liveBytes >= 0, "no value is released twice");
     if (slab.liveBytes > 0 || slab === this.open || slab === this.none) return;
     this.cache.delete(slab);
-    if (slab.offset !== undefined) this.forget(slab);
-    else if (slab.state !== "writing") this.drop(slab);
+    if (slab.offset !== undefined) {
+      this.forget(slab);
+    } else if (slab.state !== "writing") {
+      this.drop(slab);
+    }
     // A slab that is being written is released afterwards.
   }
 
@@ -214,8 +220,11 @@ export class Values {
         if (offset !== undefined) file.free(offset);
         return;
       }
-      if (offset === undefined) this.spillFailed(slab);
-      else this.moved(slab, offset);
+      if (offset === undefined) {
+        this.spillFailed(slab);
+      } else {
+        this.moved(slab, offset);
+      }
       this.spill();
     });
   }
@@ -230,8 +239,11 @@ export class Values {
     if (!slab) return;
     assert(slab.bytes, "a movable slab is in memory");
     const offset = this.file.writeNow(slab.bytes.subarray(0, slab.usedBytes));
-    if (offset === undefined) this.spillFailed(slab);
-    else this.moved(slab, offset);
+    if (offset === undefined) {
+      this.spillFailed(slab);
+    } else {
+      this.moved(slab, offset);
+    }
   }
 
   /**

@@ -80,8 +80,11 @@ export class WatchHub {
   watch(spec: WatchSpec, sink: WatchSink): Watcher {
     const next = spec.start === 0 ? this.store.revision + 1 : spec.start;
     const watcher: Watcher = { spec, sink, next, state: "behind", batch: [] };
-    if (next > this.store.revision) this.sync(watcher);
-    else this.behind.add(watcher);
+    if (next > this.store.revision) {
+      this.sync(watcher);
+    } else {
+      this.behind.add(watcher);
+    }
     return watcher;
   }
 
@@ -188,11 +191,15 @@ export class WatchHub {
 
   private sync(w: Watcher): void {
     w.state = "synced";
-    if (w.spec.end !== undefined) this.ranges.add(w);
-    else {
+    if (w.spec.end !== undefined) {
+      this.ranges.add(w);
+    } else {
       const set = this.byKey.get(w.spec.key);
-      if (set) set.add(w);
-      else this.byKey.set(w.spec.key, new Set([w]));
+      if (set) {
+        set.add(w);
+      } else {
+        this.byKey.set(w.spec.key, new Set([w]));
+      }
     }
   }
 

@@ -65,8 +65,9 @@ async function loadFrom(
     );
   }
   const images: StoredImage[] = [];
-  for (const packed of contentsOf(dir, arch, file, unnamed))
+  for (const packed of contentsOf(dir, arch, file, unnamed)) {
     images.push(...(await add(store, dir, packed)));
+  }
   return images;
 }
 
@@ -77,8 +78,9 @@ async function add(
 ): Promise<StoredImage[]> {
   const text = read(dir, config);
   const settings = parseImageConfig(text);
-  if (settings.diffIds.length !== layers.length)
+  if (settings.diffIds.length !== layers.length) {
     throw new ImageError("invalid", "the archive lacks layers of its image");
+  }
   for (const [diffId, layer] of zip(settings.diffIds, layers)) {
     await store.ensureLayer(diffId, (target) =>
       unpackChecked(pathInArchive(dir, layer), diffId, target),
@@ -118,11 +120,12 @@ function contentsOf(
     const images = readJsonIn<SavedImage[]>(dir, "manifest.json", [SAVED_IMAGE], file);
     return images.map(({ Config, RepoTags, Layers = [] }) => {
       const names = RepoTags?.length ? RepoTags : unnamed === undefined ? [] : [unnamed];
-      if (names.length === 0)
+      if (names.length === 0) {
         throw new ImageError(
           "invalid",
           `${file}: an image in it has no name; save it by its name, not by its id`,
         );
+      }
       return { names, config: Config, layers: Layers };
     });
   }
@@ -159,17 +162,19 @@ function layoutImages(
       annotations?.["io.containerd.image.name"] ??
       annotations?.["org.opencontainers.image.ref.name"] ??
       unnamed;
-    if (!name)
+    if (!name) {
       throw new ImageError(
         "invalid",
         `${file}: an image in it has no name (annotation org.opencontainers.image.ref.name)`,
       );
+    }
 
     let parsed = parseManifest(read(dir, blob(digest)));
-    if (parsed.kind === "index")
+    if (parsed.kind === "index") {
       parsed = parseManifest(
         read(dir, blob(choosePlatform(parsed.manifests, getPlatform(arch)).digest)),
       );
+    }
     if (parsed.kind === "index") throw new ImageError("invalid", `${file}: an index of indexes`);
 
     const { config, layers } = parsed.manifest;

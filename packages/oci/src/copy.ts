@@ -40,10 +40,15 @@ export async function copyStack(layers: readonly string[], target: string): Prom
       if (stats.isDirectory()) {
         await mkdir(to);
         await copyDirectory(path);
-      } else if (stats.isSymbolicLink()) await symlink(await readlink(from), to);
+      } else if (stats.isSymbolicLink()) {
+        await symlink(await readlink(from), to);
+      }
       // Reading a named pipe would block until it has a writer.
-      else if (stats.isFIFO()) await run(["mkfifo", to]);
-      else await copyFile(from, to, constants.COPYFILE_FICLONE);
+      else if (stats.isFIFO()) {
+        await run(["mkfifo", to]);
+      } else {
+        await copyFile(from, to, constants.COPYFILE_FICLONE);
+      }
       if (stats.nlink > 1) copies.set(key, to);
 
       await lchown(to, stats.uid, stats.gid);

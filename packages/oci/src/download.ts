@@ -47,11 +47,12 @@ export async function download(
       const before = state.offset;
       try {
         for await (const batch of inBatches(reply.body as AsyncIterable<Buffer>)) {
-          if (state.offset + batch.length > size)
+          if (state.offset + batch.length > size) {
             throw new ImageError(
               "invalid",
               `${digest} is larger than the ${size} bytes it should have`,
             );
+          }
           state.hash.update(batch);
           await handle.appendFile(batch);
           state.offset += batch.length;
@@ -71,11 +72,12 @@ export async function download(
     });
 
     const found = `sha256:${state.hash.digest("hex")}`;
-    if (found !== digest)
+    if (found !== digest) {
       throw new ImageError(
         "invalid",
         `unexpected commit digest ${found}, expected ${digest}: failed precondition`,
       );
+    }
   } catch (error) {
     // A corrupt file is removed, while an incomplete one can be resumed later.
     if (error instanceof ImageError && error.kind === "invalid") await rm(file, { force: true });

@@ -80,11 +80,15 @@ for (const { name, entries, refused, shows } of HOSTILE_LAYERS) {
     const before = stateOutsideLayer();
     const archive = await createLayer(...entries(outside));
     const unpacking = unpackLayer(Readable.from([archive]), join(dir, "layer"));
-    if (refused) await assert.rejects(unpacking, refused);
-    else await unpacking;
+    if (refused) {
+      await assert.rejects(unpacking, refused);
+    } else {
+      await unpacking;
+    }
     assert.deepEqual(stateOutsideLayer(), before);
-    for (const [path, text] of Object.entries(shows ?? {}))
+    for (const [path, text] of Object.entries(shows ?? {})) {
       assert.equal(readFileSync(join(dir, "layer", path), "utf8"), text);
+    }
     const devices = filesIn(join(dir, "layer")).filter((path) => {
       const stats = lstatSync(path);
       return stats.isBlockDevice() || (stats.isCharacterDevice() && stats.rdev !== 0);

@@ -129,8 +129,9 @@ export async function readText({ body, url }: HttpResponse): Promise<string> {
   try {
     for await (const chunk of body) {
       size += (chunk as Buffer).length;
-      if (size > MAX_TEXT_BYTES)
+      if (size > MAX_TEXT_BYTES) {
         throw new Error(`the response is longer than ${MAX_TEXT_BYTES} bytes`);
+      }
       chunks.push(chunk as Buffer);
     }
   } catch (error) {

@@ -28,8 +28,9 @@ export function classifyEntry(name: string): EntryRole {
   // metadata of the file system aufs
   if (base.startsWith(`${WHITEOUT}${WHITEOUT}`)) return { kind: "ignored" };
   const removed = base.slice(WHITEOUT.length);
-  if (removed === "" || removed === "." || removed === "..")
+  if (removed === "" || removed === "." || removed === "..") {
     throw new ImageError("invalid", `invalid whiteout name: "${name}"`);
+  }
   return { kind: "whiteout", path: `${path.slice(0, at)}/${removed}` };
 }
 
@@ -41,9 +42,11 @@ export function pathInside(name: string): string {
   const parts: string[] = [];
   for (const part of name.split("/")) {
     if (part === "" || part === ".") continue;
-    if (part !== "..") parts.push(part);
-    else if (parts.pop() === undefined)
+    if (part !== "..") {
+      parts.push(part);
+    } else if (parts.pop() === undefined) {
       throw new ImageError("invalid", `"${name}" is outside of the image`);
+    }
   }
   const path = `/${parts.join("/")}`;
   if (

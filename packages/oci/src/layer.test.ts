@@ -124,10 +124,11 @@ test("stacked layers show replaced files, and hide deleted files and the content
     await createLayer([{ name: "link", type: "symlink", linkname: "/etc/x/../x" }]),
   ];
 
-  for (const layer of layers)
+  for (const layer of layers) {
     await store.ensureLayer(computeDigest(layer), (dir) =>
       unpackLayer(Readable.from([layer]), dir),
     );
+  }
   const { stack } = store.stackOf([...layers, layers[0]!].slice(0, 3).map(computeDigest));
   const tree = stack.map((name) => join(store.dir, "layers", name));
 

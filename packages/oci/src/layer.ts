@@ -108,8 +108,9 @@ class Unpacker {
 
   async add(entry: Entry): Promise<void> {
     const { header } = entry;
-    if (++this.entries > this.limits.maxEntries)
+    if (++this.entries > this.limits.maxEntries) {
       throw new ImageError("invalid", `a layer has more than ${this.limits.maxEntries} files`);
+    }
     this.checkSpace(0);
     const role = classifyEntry(header.name);
     if (role.kind === "opaque") this.opaque.add(this.resolve(role.dir));
@@ -245,8 +246,9 @@ class Unpacker {
         );
         return;
       case "fifo":
-        if (++this.pipes > MAX_PIPES)
+        if (++this.pipes > MAX_PIPES) {
           throw new ImageError("invalid", `a layer has more than ${MAX_PIPES} named pipes`);
+        }
         execFileSync("mkfifo", [full], { stdio: "pipe" });
         return this.owners.set(full, header);
       default: // devices are skipped, since a container gets them from the node
@@ -298,8 +300,9 @@ class Unpacker {
       this.sinceCheck.bytes < CHECK_BYTES &&
       this.sinceCheck.entries < CHECK_ENTRIES &&
       this.entries > 1
-    )
+    ) {
       return;
+    }
     this.sinceCheck = { bytes: 0, entries: 0 };
     const { bavail, bsize, ffree, files } = statfsSync(this.root);
     if (bavail * bsize < this.limits.minFreeBytes || (files > 0 && ffree < CHECK_ENTRIES * 2)) {

@@ -53,8 +53,9 @@ export async function removeLeftovers(dir: string, nowMs: number): Promise<void>
     const changedMs = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? nowMs;
     if (changedMs < nowMs - TTL_MS) rmSync(file, { force: true });
   }
-  for (const name of readdirSync(dir))
+  for (const name of readdirSync(dir)) {
     if (name.startsWith("load-")) await removeTree(join(dir, name));
+  }
 }
 
 function sizeIn(record: string): number {

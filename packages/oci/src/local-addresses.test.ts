@@ -19,11 +19,12 @@ test("a registry can't rebind its name to a local address between two requests",
     "::ffff:127.0.0.1",
     "fe80::1%lo",
     "fd00:ec2::254",
-  ])
+  ]) {
     await assert.rejects(
       connect(["registry", "192.0.2.1"], ["registry", address]),
       /a local address/,
     );
+  }
 });
 
 test("a registry gains nothing by having been local at first", async () => {

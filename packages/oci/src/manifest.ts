@@ -71,13 +71,16 @@ export function parseManifest(
   }
   // Different clients could see different images in it, one of which was never checked
   // (CVE-2021-41190).
-  if (json["manifests"] && (json["layers"] || json["config"]))
+  if (json["manifests"] && (json["layers"] || json["config"])) {
     throw invalid("the manifest is ambiguous: it is both an image and an index");
-  if (Array.isArray(json["manifests"]))
+  }
+  if (Array.isArray(json["manifests"])) {
     return { kind: "index", manifests: json["manifests"].map((d) => descriptor(d, "index")) };
+  }
   if (!Array.isArray(json["layers"])) throw invalid("the manifest has no layers");
-  if (json["layers"].length > MAX_LAYERS)
+  if (json["layers"].length > MAX_LAYERS) {
     throw invalid(`max depth exceeded: the image has ${json["layers"].length} layers`);
+  }
   const layers = json["layers"].map((layer) => descriptor(layer, "manifest"));
   return { kind: "manifest", manifest: { config: descriptor(json["config"], "manifest"), layers } };
 }
@@ -108,11 +111,12 @@ export function choosePlatform(
   const only =
     manifests.length === 1 && manifests[0]?.platform === undefined ? manifests[0] : undefined;
   const chosen = matching[0] ?? only;
-  if (!chosen)
+  if (!chosen) {
     throw new ImageError(
       "not-found",
       `no match for platform in manifest: not found (wanted ${os}/${architecture})`,
     );
+  }
   return chosen;
 }
 
@@ -163,10 +167,12 @@ function parseObject(text: string, what: string): Record<string, unknown> {
 function descriptor(value: unknown, where: string): Descriptor {
   const decoded = decodeDescriptor(value ?? {}, where);
   const { digest, size } = decoded;
-  if (digest === undefined || !DIGEST.test(digest))
+  if (digest === undefined || !DIGEST.test(digest)) {
     throw invalid(`the ${where} names something by ${digest}, not by a sha256 digest`);
-  if (size === undefined || !Number.isSafeInteger(size) || size < 0)
+  }
+  if (size === undefined || !Number.isSafeInteger(size) || size < 0) {
     throw invalid(`the ${where} gives ${digest} no size`);
+  }
   return { ...decoded, digest, size };
 }
 

@@ -91,8 +91,9 @@ export function serveMirror(options: MirrorOptions): Server {
   }
 
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    if (!hasToken(request, options.token))
+    if (!hasToken(request, options.token)) {
       return void response.writeHead(403, "the mirror's token is missing or wrong").end();
+    }
 
     const url = new URL(request.url ?? "/", "http://mirror");
     const [, repository = "", kind, name = ""] =
@@ -128,8 +129,11 @@ export function serveMirror(options: MirrorOptions): Server {
     response.writeHead(reply.status, Object.fromEntries(headers));
     response.on("close", () => reply.body.destroy());
     reply.body.on("error", () => response.destroy());
-    if (request.method === "HEAD") response.end();
-    else reply.body.pipe(response);
+    if (request.method === "HEAD") {
+      response.end();
+    } else {
+      reply.body.pipe(response);
+    }
   }
 
   return createServer((request, response) => {
@@ -170,8 +174,9 @@ function send(
 function statusOf(error: Error, withCredentials: boolean): [number, Record<string, string>] {
   const kind = error instanceof ImageError ? error.kind : "unavailable";
   if (kind === "not-found") return [404, {}];
-  if (kind === "denied")
+  if (kind === "denied") {
     return withCredentials ? [403, {}] : [401, { "www-authenticate": 'Basic realm="registry"' }];
+  }
   return [502, {}];
 }
 

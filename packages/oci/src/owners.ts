@@ -50,8 +50,9 @@ export class Owners {
     const special = files.filter(
       ([, header]) => header.type !== "symlink" && modeOf(header) & SET_IDS,
     );
-    for (const [mode, some] of Map.groupBy(special, ([, header]) => modeOf(header).toString(8)))
+    for (const [mode, some] of Map.groupBy(special, ([, header]) => modeOf(header).toString(8))) {
       await runOnFiles(["chmod", mode], some);
+    }
   }
 }
 

@@ -35,10 +35,11 @@ export function proxyFor(
 function isExempt(entry: string, name: string, port: number): boolean {
   if (entry === "*") return true;
   const range = captures(/^(.+)\/(\d+)$/, entry, 2);
-  if (range)
+  if (range) {
     return (
       isIP(name) !== 0 && isIP(range[0]) === isIP(name) && inRange(name, range[0], Number(range[1]))
     );
+  }
   const [, address = "", requestedPort] = /^(.*?)(?::(\d+))?$/.exec(entry) ?? [];
   if (isIP(entry) === 6) return entry === name;
   if (requestedPort !== undefined && Number(requestedPort) !== port) return false;

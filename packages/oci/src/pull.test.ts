@@ -308,8 +308,9 @@ test("images in use are kept, and others are removed, least recently used first,
   skip,
 }, async () => {
   const base = await createLayer(["base", "x"]);
-  for (const name of ["one", "two", "three"])
+  for (const name of ["one", "two", "three"]) {
     registry.push(`${name}:1`, createTestImage([base, await createLayer([name, name])]));
+  }
   const one = await pull("one:1");
   const two = await pull("two:1");
   const three = await pull("three:1");

@@ -81,8 +81,9 @@ export async function pullImage(
     const found = await resolve(deps, endpoints, reference);
     const repoDigest = `${familiarName(reference)}@${found.digest}`;
     const before = store.find(image);
-    if (before?.repoDigest === repoDigest && store.isComplete(before))
+    if (before?.repoDigest === repoDigest && store.isComplete(before)) {
       return adopt(store, before, image);
+    }
     return await fetchImage(store, deps, config, { image, repoDigest, ...found }, onProgress);
   } catch (error) {
     if (!(error instanceof ImageError)) throw error;
@@ -135,8 +136,9 @@ async function resolve(
             !endpoint.mirror &&
             error instanceof ImageError &&
             ["denied", "not-found"].includes(error.kind)
-          )
+          ) {
             break;
+          }
         }
       }
 
@@ -235,11 +237,12 @@ export async function unpackChecked(file: string, diffId: string, dir: string): 
     );
   }
   const found = digest();
-  if (found !== diffId)
+  if (found !== diffId) {
     throw new ImageError(
       "invalid",
       `failed to extract layer: wrong diff id ${found}, expected ${diffId}`,
     );
+  }
   return unpacked;
 }
 
@@ -264,14 +267,16 @@ function configText(
   repository: Repository,
   { digest, size }: Descriptor,
 ): Promise<string> {
-  if (size > MAX_CONFIG_BYTES)
+  if (size > MAX_CONFIG_BYTES) {
     throw new ImageError("invalid", `the image configuration has ${size} bytes`);
+  }
   return retrying(clock, MAX_MANIFEST_ATTEMPTS, async () => {
     const text = await readText(await repository.blob(digest, 0));
     const found = `sha256:${createHash("sha256").update(text).digest("hex")}`;
     if (found === digest) return text;
-    if (Buffer.byteLength(text) < size)
+    if (Buffer.byteLength(text) < size) {
       throw new TransientError(`failed to copy ${digest}: unexpected EOF`);
+    }
     throw new ImageError(
       "invalid",
       `unexpected commit digest ${found}, expected ${digest}: failed precondition`,

@@ -52,8 +52,9 @@ test("paths in a layer stay inside of the image, and whiteouts are recognized", 
   ] as const) {
     assert.deepEqual(classifyEntry(name), role, name);
   }
-  for (const name of ["../x", "a/../../x", "a/.wh...", "a/.wh.."])
+  for (const name of ["../x", "a/../../x", "a/.wh...", "a/.wh.."]) {
     assert.throws(() => classifyEntry(name), /outside of the image|invalid whiteout/, name);
+  }
   assert.throws(() => pathInside("x".repeat(256)), /not a valid path/);
 });
 

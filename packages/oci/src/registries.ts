@@ -66,8 +66,9 @@ const REGISTRIES = {
 export function parseRegistries(text: string): RegistriesConfig {
   const json = decodeShape<Partial<RegistriesConfig>>(parseYaml(text) ?? {}, REGISTRIES);
   onlyFields(json, "", ["mirrors", "configs"]);
-  for (const [name, config] of Object.entries(json.configs ?? {}))
+  for (const [name, config] of Object.entries(json.configs ?? {})) {
     onlyFields(config, ` in configs.${name}`, ["auth", "tls"]);
+  }
   for (const [name, mirror] of Object.entries(json.mirrors ?? {})) {
     onlyFields(mirror, ` in mirrors.${name}`, ["endpoint", "rewrite"]);
     // The SyntaxError says what is wrong with the pattern.
@@ -75,10 +76,11 @@ export function parseRegistries(text: string): RegistriesConfig {
     const wrong = (mirror?.endpoint ?? []).find(
       (url) => !/^https?:\/\/[^/]/.test(withScheme(url)) || !URL.canParse(withScheme(url)),
     );
-    if (wrong !== undefined)
+    if (wrong !== undefined) {
       throw new Error(
         `mirrors.${name}.endpoint: "${wrong}" is not a URL such as https://mirror.example`,
       );
+    }
   }
   return { mirrors: json.mirrors ?? {}, configs: json.configs ?? {} };
 }
@@ -97,8 +99,9 @@ function parseYaml(text: string): unknown {
 /** Rejects unknown fields, because an ignored setting would only be noticed at the next pull. */
 function onlyFields(given: object | null, where: string, fields: readonly string[]): void {
   const unknown = Object.keys(given ?? {}).find((key) => !fields.includes(key));
-  if (unknown)
+  if (unknown) {
     throw new Error(`unknown field "${unknown}"${where}; there are ${fields.join(" and ")}`);
+  }
 }
 
 /**

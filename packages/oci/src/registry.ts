@@ -54,8 +54,9 @@ export class Repository {
       `blobs/${digest}`,
       offset > 0 ? { range: `bytes=${offset}-` } : {},
     );
-    if (reply.status !== 200 && reply.status !== 206 && reply.status !== 416)
+    if (reply.status !== 200 && reply.status !== 206 && reply.status !== 416) {
       throw await this.errorFor(reply);
+    }
     return reply;
   }
 
@@ -93,12 +94,14 @@ export class Repository {
         headers: { ...headers, ...authHeader },
         tls: this.endpoint.tls,
       });
-      if (![301, 302, 303, 307, 308].includes(reply.status) || !reply.headers.location)
+      if (![301, 302, 303, 307, 308].includes(reply.status) || !reply.headers.location) {
         return reply;
+      }
       reply.body.destroy();
       url = new URL(reply.headers.location, url);
-      if (url.protocol !== "https:" && url.protocol !== "http:")
+      if (url.protocol !== "https:" && url.protocol !== "http:") {
         throw new ImageError("invalid", `the registry redirects to ${url.protocol}`);
+      }
       this.rejectLocal(url);
     }
     throw new ImageError(
@@ -127,8 +130,9 @@ export class Repository {
       if (credentials?.registryToken) return `Bearer ${credentials.registryToken}`;
       return `Bearer ${await this.token(bearer.parameters)}`;
     }
-    if (!challenges.some(({ scheme }) => scheme === "basic") || !credentials?.username)
+    if (!challenges.some(({ scheme }) => scheme === "basic") || !credentials?.username) {
       return undefined;
+    }
     return basic(credentials.username, credentials.password);
   }
 
@@ -142,8 +146,9 @@ export class Repository {
     service = "",
     scope,
   }: Record<string, string>): Promise<string> {
-    if (!URL.canParse(realm))
+    if (!URL.canParse(realm)) {
       throw new ImageError("denied", `failed to authorize: the registry names no token server`);
+    }
     const url = new URL(realm);
     this.rejectLocal(url);
 
@@ -153,11 +158,12 @@ export class Repository {
     // A password is only sent over HTTPS, unless the registry itself uses plain HTTP. Otherwise an
     // attacker who tampers with the challenge could steal it.
     const safe = url.protocol === "https:" || this.endpoint.url.startsWith("http:");
-    if (credentials?.username && !safe)
+    if (credentials?.username && !safe) {
       throw new ImageError(
         "denied",
         `failed to authorize: ${url.origin} wants a password without encryption`,
       );
+    }
 
     let reply: HttpResponse;
     if (credentials?.identityToken) {
@@ -194,8 +200,9 @@ export class Repository {
 
     const { token, access_token } = parseJson(text) as { token?: string; access_token?: string };
     const granted = token || access_token;
-    if (!granted)
+    if (!granted) {
       throw new ImageError("denied", "failed to authorize: the token server sent no token");
+    }
     return granted;
   }
 
@@ -209,8 +216,9 @@ export class Repository {
       ? `${(first.code ?? "").toLowerCase()}: ${first.message ?? ""}`
       : "";
 
-    if (reply.status === 404)
+    if (reply.status === 404) {
       return new ImageError("not-found", `${fullName(this.reference)}: not found`);
+    }
     if (reply.status === 401 || reply.status === 403) {
       const server = serverMessage ? `: server message: ${serverMessage}` : "";
       return new ImageError(

@@ -63,8 +63,9 @@ export function readTextIn(
   if (file === undefined) return undefined;
   const stats = lstatIfExists(file);
   if (!stats?.isFile()) return undefined;
-  if (stats.size > maxBytes)
+  if (stats.size > maxBytes) {
     throw new Error(`${path} of the image has ${stats.size} bytes, more than ${maxBytes}`);
+  }
   return readFileSync(file, "utf8");
 }
 
@@ -76,8 +77,9 @@ export function namesIn(layers: readonly string[], dir: string): string[] {
     const at = lookUp(layer, parts);
     if (at === undefined) continue;
     if (at === "hidden" || !lstatIfExists(encodePath(at))?.isDirectory()) break;
-    for (const name of readNames(at))
+    for (const name of readNames(at)) {
       if (!shown.has(name)) shown.set(name, !isWhiteout(lstatSync(encodePath(join(at, name)))));
+    }
   }
   return [...shown].filter(([, visible]) => visible).map(([name]) => name);
 }
@@ -100,8 +102,9 @@ export function maskDirectories(
     if (names.length === 0) continue;
     any = true;
     mkdirSync(join(target, dir), { recursive: true });
-    for (const name of names)
+    for (const name of names) {
       if (!lstatIfExists(join(target, dir, name))) whiteout(join(target, dir, name));
+    }
   }
   return any;
 }

@@ -38,8 +38,9 @@ export function createStoreWriter(
     try {
       store.markUsedImages();
       const images = await collectByDiskUse(store, clock, config.collection);
-      if (images.length > 0)
+      if (images.length > 0) {
         log.info("removed unused images, since the disk is nearly full", { images });
+      }
     } catch (error) {
       log.warn("could not remove unused images", { error });
     }

@@ -157,8 +157,9 @@ export class ImageStore {
     if (!found) return false;
     const isId =
       found.name !== canonicalName(reference) && found.repoDigest !== canonicalName(reference);
-    for (const { name, id } of this.list())
+    for (const { name, id } of this.list()) {
       if (name === found.name || (isId && id === found.id)) this.remove(name);
+    }
     await this.collect();
     return true;
   }
@@ -319,8 +320,9 @@ export class ImageStore {
     try {
       execFileSync("mknod", [whiteout, "c", "0", "0"], { stdio: "pipe" });
       const under = below.map((layer) => join(this.dir, "layers", layer));
-      if (!maskDirectories(under, opaque, fresh, (path) => linkSync(whiteout, path)))
+      if (!maskDirectories(under, opaque, fresh, (path) => linkSync(whiteout, path))) {
         return undefined;
+      }
       if (!existsSync(dir)) renameSync(fresh, dir);
       this.write(`${dir}.json`, { diffId: "", sizeBytes: 0, opaque: [] } satisfies LayerRecord);
       return name;

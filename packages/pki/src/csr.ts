@@ -92,8 +92,9 @@ export function createCsr(
 /** @throws Error if the request is malformed, too large, or not signed by its own key */
 export function parseCsr(csrPem: string): ParsedCsr {
   const der = pemBody(csrPem, LABEL);
-  if (der.length > MAX_REQUEST_BYTES)
+  if (der.length > MAX_REQUEST_BYTES) {
     throw new Error(`the certificate request is larger than ${MAX_REQUEST_BYTES} bytes`);
+  }
   const request = fromDer(der, CertificationRequest);
   const { subject, subjectPKInfo, attributes } = request.certificationRequestInfo;
   const spki = toDer(subjectPKInfo);
@@ -119,8 +120,9 @@ function checkSignature(
   const options = pss
     ? { key, padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: pss.saltLength }
     : key;
-  if (!signed || !verify(hash, Buffer.from(signed), options, Buffer.from(signature)))
+  if (!signed || !verify(hash, Buffer.from(signed), options, Buffer.from(signature))) {
     throw new Error("bad signature");
+  }
 }
 
 function requestedAltNames(attributes: Attributes): AltNames {

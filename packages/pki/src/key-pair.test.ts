@@ -21,8 +21,9 @@ test("a certificate matches its own key in every format, and no other key", () =
     assert.equal(problemWith(other, type), "tls: private key does not match public key");
   }
   const rsa = generateKeyPairSync("rsa", { modulusLength: 1024 }).privateKey;
-  for (const type of ["pkcs8", "pkcs1"] as const)
+  for (const type of ["pkcs8", "pkcs1"] as const) {
     assert.equal(problemWith(rsa, type), "tls: private key type does not match public key type");
+  }
 });
 
 test("malformed input is reported, not thrown", () => {

@@ -13,8 +13,9 @@ export function validateKeyPair(
   if (!certificate || !publicKey) return "x509: malformed certificate";
   const privateKey = parsePrivateKey(Buffer.from(privateKeyDer));
   if (!privateKey) return "tls: failed to parse private key";
-  if (privateKey.asymmetricKeyType !== publicKey.asymmetricKeyType)
+  if (privateKey.asymmetricKeyType !== publicKey.asymmetricKeyType) {
     return "tls: private key type does not match public key type";
+  }
   return certificate.checkPrivateKey(privateKey)
     ? undefined
     : "tls: private key does not match public key";

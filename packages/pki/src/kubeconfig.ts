@@ -80,8 +80,9 @@ export function buildKubeconfig(options: KubeconfigOptions): Kubeconfig {
 function userEntry(credentials: KubeconfigOptions["credentials"]): Record<string, unknown> {
   if ("token" in credentials) return { token: credentials.token };
   if ("tokenFile" in credentials) return { tokenFile: credentials.tokenFile };
-  if ("certFile" in credentials)
+  if ("certFile" in credentials) {
     return { "client-certificate": credentials.certFile, "client-key": credentials.keyFile };
+  }
   return {
     "client-certificate-data": base64(credentials.cert),
     "client-key-data": base64(credentials.key),

@@ -109,8 +109,9 @@ export function encodeAltNames(
 export function decodeAltNames(names: readonly GeneralName[]): AltNames {
   const texts = (type: "dNSName" | "iPAddress" | "rfc822Name" | "uniformResourceIdentifier") => {
     const found = [...names].flatMap((name) => name[type] ?? []);
-    if (found.some((text) => /\P{ASCII}/u.test(text)))
+    if (found.some((text) => /\P{ASCII}/u.test(text))) {
       throw new Error(`x509: SAN ${type} is malformed`);
+    }
     return found;
   };
   return {

@@ -16,7 +16,8 @@ test("a renewed certificate keeps its subject, SANs and key usages, and is valid
   );
   const later = { nowMs: Date.parse("2027-06-01T00:00:00Z"), random };
   const renewed = new X509Certificate(renew(ca, old.toString(), later).cert);
-  for (const field of ["subject", "subjectAltName", "keyUsage", "issuer"] as const)
+  for (const field of ["subject", "subjectAltName", "keyUsage", "issuer"] as const) {
     assert.deepEqual(renewed[field], old[field], field);
+  }
   assert.equal(new Date(renewed.validTo).toISOString(), "2028-05-31T00:00:00.000Z");
 });

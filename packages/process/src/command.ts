@@ -64,8 +64,9 @@ export async function run(argv: readonly string[], options: CommandOptions = {})
     const printed = (stderr.length > 0 ? stderr : stdout).toString().trim();
     throw new CommandError(`${argv.join(" ")} exited with ${code ?? signal}: ${printed}`, printed);
   }
-  if (truncated)
+  if (truncated) {
     throw new CommandError(`${argv.join(" ")} printed more than ${stdout.length} bytes`);
+  }
   return stdout.toString();
 }
 
@@ -140,8 +141,9 @@ function collect(
 ): { chunks: Buffer[]; totalBytes: number } {
   const output: { chunks: Buffer[]; totalBytes: number } = { chunks: [], totalBytes: 0 };
   stream?.on("data", (chunk: Buffer) => {
-    if (output.totalBytes < limitBytes)
+    if (output.totalBytes < limitBytes) {
       output.chunks.push(chunk.subarray(0, limitBytes - output.totalBytes));
+    }
     output.totalBytes += chunk.length;
   });
   return output;

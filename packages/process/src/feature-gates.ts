@@ -12,16 +12,20 @@ export function featureGateProblem(
   for (const [name, value] of Object.entries(gates)) {
     const byDefault = ON_BY_DEFAULT.includes(name) || REMOVED.includes(name);
     const isOptional = optional.includes(name);
-    if (!byDefault && !isOptional && !OFF_BY_DEFAULT.includes(name))
+    if (!byDefault && !isOptional && !OFF_BY_DEFAULT.includes(name)) {
       return `unrecognized feature gate: ${name}`;
-    if (!/^(true|false|t|f|1|0)$/i.test(value))
+    }
+    if (!/^(true|false|t|f|1|0)$/i.test(value)) {
       return `invalid value of ${name}=${value}, use true or false`;
+    }
 
     // AllBeta=false would turn off the beta features that are on by default.
-    if (name === "AllBeta")
+    if (name === "AllBeta") {
       return "cannot set feature gate AllBeta, Flotilla only has the defaults";
-    if (isOn(value) !== byDefault && !isOptional)
+    }
+    if (isOn(value) !== byDefault && !isOptional) {
       return `cannot set feature gate ${name} to ${value}, feature is locked to ${byDefault}`;
+    }
   }
   return undefined;
 }

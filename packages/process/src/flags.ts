@@ -88,11 +88,13 @@ export function parseFlags<const S extends FlagSpecs>(specs: S, argv: string[]):
     const spec = specs[name];
     if (!spec) throw new FlagError(`unknown flag: --${name}`);
     out[name] = merge(spec, name, value, given.has(name) ? out[name] : undefined);
-    if (spec.fixed !== undefined && out[name] !== spec.default)
+    if (spec.fixed !== undefined && out[name] !== spec.default) {
       throw new FlagError(`invalid argument "${value}" for "--${name}" flag: ${spec.fixed}`);
+    }
     const missing = spec.isFile && unreadable([out[name]].flat() as string[]);
-    if (missing)
+    if (missing) {
       throw new FlagError(`invalid argument "${value}" for "--${name}" flag: ${missing}`);
+    }
     given.add(name);
   }
   return out as Flags<S>;
@@ -124,8 +126,11 @@ function* tokens(specs: FlagSpecs, argv: string[]): Generator<[string, string]> 
   const rest: string[] = [];
   for (const arg of argv) {
     const match = captures(/^--([^=]+)=(.*)$/s, arg, 2);
-    if (match && specs[match[0]]?.type === "bool") yield [match[0], match[1]];
-    else rest.push(arg);
+    if (match && specs[match[0]]?.type === "bool") {
+      yield [match[0], match[1]];
+    } else {
+      rest.push(arg);
+    }
   }
 
   let parsed: ReturnType<typeof parseArgs>;
@@ -157,13 +162,15 @@ function merge(spec: FlagSpec, name: string, text: string, before: unknown): unk
 
   switch (spec.type) {
     case "string":
-      if (spec.oneOf && !spec.oneOf.includes(text))
+      if (spec.oneOf && !spec.oneOf.includes(text)) {
         throw invalid(`must be one of ${spec.oneOf.join(", ")}`);
+      }
       return text;
     case "int":
       if (!/^-?\d+$/.test(text)) throw invalid("must be an integer");
-      if (spec.min !== undefined && Number(text) < spec.min)
+      if (spec.min !== undefined && Number(text) < spec.min) {
         throw invalid(`must be at least ${spec.min}`);
+      }
       return Number(text);
     case "float":
       if (text.trim() === "" || Number.isNaN(Number(text))) throw invalid("must be a number");
@@ -174,8 +181,9 @@ function merge(spec: FlagSpec, name: string, text: string, before: unknown): unk
     case "duration": {
       const ms = parseDuration(text);
       if (ms === undefined) throw invalid('must be a duration such as "300ms" or "1m30s"');
-      if (spec.min !== undefined && ms < spec.min)
+      if (spec.min !== undefined && ms < spec.min) {
         throw invalid(`must be at least ${formatDuration(spec.min)}`);
+      }
       return ms;
     }
     case "list": {

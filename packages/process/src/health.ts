@@ -40,8 +40,9 @@ export function healthPage(
     }
     const passed = check() === undefined;
     metrics?.record(name, endpoint, passed);
-    if (passed) lines.push(`[+]${name} ok`);
-    else {
+    if (passed) {
+      lines.push(`[+]${name} ok`);
+    } else {
       failed = true;
       // This endpoint is unauthenticated, so the reason is withheld. Only /healthz/NAME returns it.
       lines.push(`[-]${name} failed: reason withheld`);

@@ -89,8 +89,9 @@ export class HostLoad {
     const dueMs = this.clock.monotonic() + SAMPLE_MS;
     return this.clock.setTimeout(() => {
       const lateMs = Math.max(0, this.clock.monotonic() - dueMs);
-      if (this.suspensions === 0)
+      if (this.suspensions === 0) {
         this.samples.push({ perCore: this.cpus.runnable() / this.cpus.cores, lateMs });
+      }
       if (this.samples.length > this.samplesMax) this.samples.shift();
       this.timer = this.next();
     }, SAMPLE_MS);

@@ -57,8 +57,9 @@ test("a logged error mentions its cause once", () => {
   const { file, write } = disk(100_000);
   const log = createLogger("test", 0, write);
   const cause = new Error("disk full");
-  for (const message of ["cannot save", "cannot save: disk full"])
+  for (const message of ["cannot save", "cannot save: disk full"]) {
     log.warn("failed", { error: new Error(message, { cause }) });
+  }
   const messages = file.text
     .trim()
     .split("\n")

@@ -76,8 +76,11 @@ class LogOutput {
       this.lost > 0
         ? `${JSON.stringify({ level: "warn", lost: this.lost, msg: "log lines could not be written" })}\n`
         : "";
-    if (this.put(`${this.torn ? "\n" : ""}${report}${line}`)) this.lost = 0;
-    else this.lost++;
+    if (this.put(`${this.torn ? "\n" : ""}${report}${line}`)) {
+      this.lost = 0;
+    } else {
+      this.lost++;
+    }
   }
 
   private put(text: string): boolean {

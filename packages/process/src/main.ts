@@ -78,9 +78,13 @@ interface Reporter {
 const LOG_REPORTER: Reporter = {
   createLogger,
   fail(error, log, isUncaught) {
-    if (!isUncaught) log.error("command failed", { error });
-    else if (error instanceof FatalError) log.error(error.message);
-    else log.error("crashed", { error, stack: error instanceof Error ? error.stack : undefined });
+    if (!isUncaught) {
+      log.error("command failed", { error });
+    } else if (error instanceof FatalError) {
+      log.error(error.message);
+    } else {
+      log.error("crashed", { error, stack: error instanceof Error ? error.stack : undefined });
+    }
     process.exit(1);
   },
 };

@@ -16,6 +16,9 @@ export function writeOutputFile(path: string, text: string, earlierOutput: RegEx
   }
 
   // /dev/stdout also looks like a regular file if the shell has redirected it to one.
-  if (existing?.isFile() && !/^\/(dev|proc)\//.test(path)) replaceUserFile(path, text);
-  else writeFileSync(path, text);
+  if (existing?.isFile() && !/^\/(dev|proc)\//.test(path)) {
+    replaceUserFile(path, text);
+  } else {
+    writeFileSync(path, text);
+  }
 }

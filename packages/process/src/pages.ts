@@ -75,11 +75,13 @@ export function failingWith500(
 ): RequestListener {
   return (request, response) => {
     handle(request, response).catch((error) => {
-      if (response.headersSent) response.destroy();
-      else
+      if (response.headersSent) {
+        response.destroy();
+      } else {
         response
           .writeHead(500, { "content-type": "text/plain; charset=utf-8" })
           .end(`${errorMessage(error)}\n`);
+      }
     });
   };
 }

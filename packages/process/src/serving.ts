@@ -68,10 +68,11 @@ export function serveSecure(options: ServingOptions): Promise<Listening> {
       }
 
       const denied = await admit(request, pathname);
-      if (denied)
+      if (denied) {
         return reply(denied.code, `${JSON.stringify(denied.body)}\n`, {
           "content-type": "application/json",
         });
+      }
       connections.markAuthenticated(request.socket);
 
       if (pathname === "/metrics") return reply(200, await options.metrics());

@@ -52,8 +52,9 @@ function plannedMaps(): Maps | string {
   const { username, uid, gid } = currentUser();
   const users = parseRanges(read("/etc/subuid"), username, uid);
   const groups = parseRanges(read("/etc/subgid"), username, uid);
-  if (users.length === 0 || groups.length === 0)
+  if (users.length === 0 || groups.length === 0) {
     return `/etc/subuid and /etc/subgid reserve no ids for ${username}`;
+  }
   const missing = ["newuidmap", "newgidmap"].find(
     (binary) => spawnSync(binary, { stdio: "ignore" }).error,
   );

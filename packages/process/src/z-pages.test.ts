@@ -49,8 +49,9 @@ test("/statusz reports uptime, version and the available endpoints", () => {
     "Up: 1 hr 02 min 05 sec",
     `Binary version: ${GIT_VERSION.slice(1)}`,
     "Paths: /healthz /pods /statusz",
-  ])
+  ]) {
     assert.ok(body.includes(`\n${line}\n`), line);
+  }
 });
 
 test("JSON must be requested with its group, version and kind", () => {

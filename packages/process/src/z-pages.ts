@@ -38,8 +38,9 @@ export class ZPages {
    * @param paths all paths that this component serves
    */
   page(path: string, accept: string | undefined, paths: readonly string[]): Page | undefined {
-    if (path === "/flagz")
+    if (path === "/flagz") {
       return this.respond("Flagz", accept, () => this.flagsText(), { flags: this.flags });
+    }
     if (path !== "/statusz") return undefined;
     const listed = [...new Set(paths.map((each) => each.split("/")[1] ?? ""))].filter(
       (name) => !NOT_LISTED.has(name),
@@ -112,8 +113,9 @@ function formatFor(kind: string, accept = "text/plain"): "text" | "json" | undef
     const [type = "", ...rest] = range.split(";").map((part) => part.trim());
     if (["text/plain", "text/*", "*/*"].includes(type)) return "text";
     const requested = ["g=config.k8s.io", "v=v1beta1", `as=${kind}`];
-    if (type === "application/json" && requested.every((parameter) => rest.includes(parameter)))
+    if (type === "application/json" && requested.every((parameter) => rest.includes(parameter))) {
       return "json";
+    }
   }
   return undefined;
 }

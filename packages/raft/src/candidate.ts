@@ -56,8 +56,11 @@ function countVote(core: Core, role: CandidateRole, m: VoteReply): void {
   if (!role.votes.has(m.from)) role.votes.set(m.from, m.granted);
   switch (tally(core.conf, (id) => role.votes.get(id))) {
     case "won":
-      if (role.kind === "pre-candidate") campaign(core, "vote", false);
-      else becomeLeader(core);
+      if (role.kind === "pre-candidate") {
+        campaign(core, "vote", false);
+      } else {
+        becomeLeader(core);
+      }
       return;
     case "lost":
       becomeFollower(core, core.term, NONE);

@@ -28,8 +28,9 @@ export const isJoint = (conf: Conf) => conf.outgoing.length > 0;
  */
 export function applyChange(conf: Conf, change: ConfChange): Conf {
   if (change.steps.length === 0) return leaveJoint(conf);
-  if (isJoint(conf))
+  if (isJoint(conf)) {
     throw new ConfChangeError("a joint configuration must be left before the next change");
+  }
   const joint = change.steps.length > 1;
   let next: Conf = joint ? { ...conf, outgoing: conf.voters } : conf;
   for (const step of change.steps) next = applyStep(next, step);
@@ -47,8 +48,9 @@ function applyStep(conf: Conf, { op, id }: ConfStep): Conf {
       return { ...conf, voters: sorted([...voters, id]), learners, learnersNext };
     case "add-learner":
       // A voter of the outgoing configuration keeps voting until the joint phase ends.
-      if (conf.outgoing.includes(id))
+      if (conf.outgoing.includes(id)) {
         return { ...conf, voters, learners, learnersNext: sorted([...learnersNext, id]) };
+      }
       return { ...conf, voters, learners: sorted([...learners, id]), learnersNext };
     case "remove":
       return { ...conf, voters, learners, learnersNext };

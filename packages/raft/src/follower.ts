@@ -26,8 +26,9 @@ export function stepFollower(core: Core, m: Message): void {
 
 /** Accepts the sender as the leader of this term and restarts the election timeout. */
 export function followLeader(core: Core, leader: number): void {
-  if (core.role.kind !== "follower" || core.leader !== leader)
+  if (core.role.kind !== "follower" || core.leader !== leader) {
     becomeFollower(core, core.term, leader);
+  }
   core.elapsedTicks = 0;
   core.leaderSuspected = false;
 }

@@ -21,8 +21,9 @@ test("each id is accepted once, in any order, separately for each sender and ser
     [1, 9000, true],
     [1, 4, false],
   ];
-  for (const [from, id, first] of rows)
+  for (const [from, id, first] of rows) {
     assert.equal(forwarded.take(from, id), first, `${id} from ${from}`);
+  }
 });
 
 test("the number of remembered ids is limited", () => {

@@ -21,8 +21,9 @@ export class ForwardedProposals {
     if (id <= window.highest - WINDOW || window.seen.has(id)) return false;
     window.seen.add(id);
     window.highest = Math.max(window.highest, id);
-    if (window.seen.size > WINDOW)
+    if (window.seen.size > WINDOW) {
       for (const old of window.seen) if (old <= window.highest - WINDOW) window.seen.delete(old);
+    }
     return true;
   }
 

@@ -14,8 +14,9 @@ export function becomeLeader(core: Core): void {
   assert(core.role.kind === "candidate", "only a candidate becomes leader");
 
   const progress = new Map<NodeId, Progress>();
-  for (const member of allMembers(core.conf))
+  for (const member of allMembers(core.conf)) {
     progress.set(member, new Progress(core.log.lastIndex + 1));
+  }
 
   core.role = {
     kind: "leader",
@@ -58,8 +59,9 @@ export function appendProposals(
  * pending.
  */
 function appendForwarded(core: Core, role: LeaderRole, proposals: readonly Proposal[]): void {
-  for (const p of proposals)
+  for (const p of proposals) {
     if (p.kind !== "conf" || mayProposeConf(core, role)) appendProposals(core, role, [p]);
+  }
   role.broadcastDue = true;
 }
 
@@ -103,8 +105,11 @@ export function stepLeader(core: Core, role: LeaderRole, m: Message): void {
       // A batch of forwarded proposals is valid for one term only. So two leaders can never append
       // the same batch, and neither can one leader twice.
       if (!role.forwarded.take(m.from, m.id)) return;
-      if (role.transfer) role.transfer.held.push(...m.proposals);
-      else appendForwarded(core, role, m.proposals);
+      if (role.transfer) {
+        role.transfer.held.push(...m.proposals);
+      } else {
+        appendForwarded(core, role, m.proposals);
+      }
       return;
     default:
       return;
@@ -131,8 +136,9 @@ function handleAppendReply(core: Core, role: LeaderRole, m: AppendReply, progres
  */
 export function acknowledgeSelf(core: Core, role: LeaderRole): void {
   const selfProgress = role.progress.get(core.settings.id);
-  if (selfProgress?.acknowledged(Math.min(core.log.persisted, core.log.lastIndex)))
+  if (selfProgress?.acknowledged(Math.min(core.log.persisted, core.log.lastIndex))) {
     maybeCommit(core, role);
+  }
 }
 
 /**
@@ -175,8 +181,11 @@ function respondToRead(
   { id, from, index }: { id: number; from: NodeId; index: number },
 ): void {
   const self = core.settings.id;
-  if (from === self) core.reads.push({ id, index });
-  else core.messages.push({ type: "read-reply", from: self, to: from, term: core.term, id, index });
+  if (from === self) {
+    core.reads.push({ id, index });
+  } else {
+    core.messages.push({ type: "read-reply", from: self, to: from, term: core.term, id, index });
+  }
 }
 
 export function tickLeader(core: Core, role: LeaderRole): void {
@@ -193,8 +202,9 @@ export function tickLeader(core: Core, role: LeaderRole): void {
       return;
     }
   }
-  if (role.transfer && ++role.transfer.waitedTicks >= core.settings.electionTicks)
+  if (role.transfer && ++role.transfer.waitedTicks >= core.settings.electionTicks) {
     abortTransfer(core, role);
+  }
   if (core.heartbeatTicks >= core.settings.heartbeatTicks) {
     core.heartbeatTicks = 0;
     sendHeartbeats(core, role);

@@ -158,8 +158,9 @@ export class RaftLog {
   }
 
   hasUnappliedConf(): boolean {
-    for (let i = this.applied + 1; i <= this.committed; i++)
+    for (let i = this.applied + 1; i <= this.committed; i++) {
       if (this.entries[i - this.offset - 1]?.kind === "conf") return true;
+    }
     return false;
   }
 

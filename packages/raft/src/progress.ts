@@ -83,8 +83,11 @@ export class Progress {
       return false;
     }
     this.match = index;
-    if (this.sending.kind === "probe") this.replicate();
-    else if (this.sending.kind === "snapshot" && this.match >= this.sending.index) this.replicate();
+    if (this.sending.kind === "probe") {
+      this.replicate();
+    } else if (this.sending.kind === "snapshot" && this.match >= this.sending.index) {
+      this.replicate();
+    }
     this.check();
     return true;
   }
@@ -118,9 +121,11 @@ export class Progress {
   }
 
   probe(): void {
-    if (this.sending.kind === "snapshot")
+    if (this.sending.kind === "snapshot") {
       this.next = Math.max(this.match + 1, this.sending.index + 1);
-    else this.next = this.match + 1;
+    } else {
+      this.next = this.match + 1;
+    }
     this.sending = { kind: "probe", waiting: false };
     this.check();
   }

@@ -49,8 +49,11 @@ function tallyOne(voters: readonly NodeId[], voteOf: (id: NodeId) => boolean | u
   let missing = 0;
   for (const id of voters) {
     const vote = voteOf(id);
-    if (vote === undefined) missing++;
-    else if (vote) yes++;
+    if (vote === undefined) {
+      missing++;
+    } else if (vote) {
+      yes++;
+    }
   }
   if (yes >= needed) return "won";
   return yes + missing >= needed ? "pending" : "lost";

@@ -132,17 +132,22 @@ export class RawNode {
           m.type === "snapshot" &&
           core.log.offset !== before &&
           core.log.offset === m.snapshot.index
-        )
+        ) {
           this.pendingSnapshot = m.snapshot;
+        }
         return;
       }
       case "timeout-now":
         if (core.role.kind !== "leader" && mayCampaign(core)) campaign(core, "vote", true);
         return;
       default:
-        if (core.role.kind === "leader") stepLeader(core, core.role, m);
-        else if (core.role.kind === "follower") stepFollower(core, m);
-        else stepCandidate(core, core.role, m);
+        if (core.role.kind === "leader") {
+          stepLeader(core, core.role, m);
+        } else if (core.role.kind === "follower") {
+          stepFollower(core, m);
+        } else {
+          stepCandidate(core, core.role, m);
+        }
     }
   }
 
@@ -150,8 +155,9 @@ export class RawNode {
     const { core } = this;
     if (core.role.kind === "leader") {
       if (core.role.transfer || !core.role.progress.has(core.settings.id)) return "busy";
-      if (proposals.some((p) => p.kind === "conf") && !mayProposeConf(core, core.role))
+      if (proposals.some((p) => p.kind === "conf") && !mayProposeConf(core, core.role)) {
         return "busy";
+      }
       appendProposals(core, core.role, proposals);
       return "appended";
     }
@@ -173,9 +179,11 @@ export class RawNode {
    */
   readIndex(id: number): boolean {
     const { core } = this;
-    if (core.role.kind === "leader") requestRead(core, core.role, id, core.settings.id);
-    else if (core.leader === NONE || core.leaderSuspected) return false;
-    else
+    if (core.role.kind === "leader") {
+      requestRead(core, core.role, id, core.settings.id);
+    } else if (core.leader === NONE || core.leaderSuspected) {
+      return false;
+    } else {
       core.messages.push({
         type: "read",
         from: core.settings.id,
@@ -183,6 +191,7 @@ export class RawNode {
         term: core.term,
         id,
       });
+    }
     return true;
   }
 
@@ -193,9 +202,13 @@ export class RawNode {
     // A member that may not campaign still forgets its unresponsive leader. Otherwise it would
     // ignore vote requests although the others may need its vote: it may be a new voter that hasn't
     // received the log yet.
-    if (mayCampaign(core)) campaign(core, "pre-vote", false);
-    else if (core.leader !== NONE) becomeFollower(core, core.term, NONE);
-    else core.elapsedTicks = 0;
+    if (mayCampaign(core)) {
+      campaign(core, "pre-vote", false);
+    } else if (core.leader !== NONE) {
+      becomeFollower(core, core.term, NONE);
+    } else {
+      core.elapsedTicks = 0;
+    }
   }
 
   /**
@@ -328,8 +341,9 @@ export class RawNode {
   reportSnapshot(id: NodeId, index: number | undefined): void {
     const progress = this.progressOf(id);
     if (progress?.sending.kind !== "snapshot") return;
-    if (index === undefined) progress.snapshotFailed();
-    else {
+    if (index === undefined) {
+      progress.snapshotFailed();
+    } else {
       progress.waitForSnapshot(index);
       progress.probe();
     }

@@ -31,8 +31,9 @@ export class ReadLease {
 
   tick(): void {
     this.nowTicks++;
-    while (this.sent[0] && this.sent[0].atTicks + this.lengthTicks <= this.nowTicks)
+    while (this.sent[0] && this.sent[0].atTicks + this.lengthTicks <= this.nowTicks) {
       this.sent.shift();
+    }
   }
 
   /** Called when the heartbeats of this round are sent. */

@@ -8,8 +8,9 @@ import type { Progress } from "./progress.ts";
  */
 
 export function broadcast(core: Core, role: LeaderRole): void {
-  for (const [to, progress] of role.progress)
+  for (const [to, progress] of role.progress) {
     if (to !== core.settings.id) sendAppend(core, to, progress, true);
+  }
 }
 
 /**

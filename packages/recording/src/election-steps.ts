@@ -135,8 +135,9 @@ function shortened({ records, won }: Election): MemberRecord[] {
 
 function isCause(event: ClusterEvent): event is Cause {
   if (event.type === "acted") return event.action !== "resume";
-  if (event.type === "node-changed")
+  if (event.type === "node-changed") {
     return event.state === "dead" || event.state === "stopped" || event.state === "paused";
+  }
   return event.type === "process-exited" || event.type === "fault-started";
 }
 
@@ -200,8 +201,9 @@ class Replay {
     );
     if (affected.length === 0) return;
     if (event.type !== "fault-started" || stopsTarget(event.action)) {
-      for (const member of affected)
+      for (const member of affected) {
         this.members.set(member.name, { ...member, role: "down", votes: [] });
+      }
     }
     this.steps.push({ kind: "fault", event, ...this.scene(event.at, []) });
   }
@@ -220,21 +222,23 @@ class Replay {
     // arrive.
     const arrived =
       kind === "received" && message && !message.type.endsWith("-reply") && message.type !== "vote";
-    if (change)
+    if (change) {
       this.add(
         change,
         record,
         votes,
         arrived ? [{ ...message, from: peer, to: member, isLost: false }] : [],
       );
+    }
 
-    if (kind === "sent" && message)
+    if (kind === "sent" && message) {
       this.sent(record, {
         ...message,
         from: member,
         to: peer,
         isLost: !this.delivered.has(record),
       });
+    }
   }
 
   private apply(record: MemberRecord, votes: readonly string[]): void {
@@ -255,8 +259,9 @@ class Replay {
       this.firstEntry = { index: record.last, term, progress: new Map([[member, "stored"]]) };
       return "elected";
     }
-    if (role === "follower" && before?.role === "leader")
+    if (role === "follower" && before?.role === "leader") {
       return kind === "changed" ? "no-quorum" : "stepped-down";
+    }
     if (role === "follower" && before?.role.endsWith("candidate")) return "withdrew";
     if (this.isIgnored(record)) return "ignored";
     const entry = this.firstEntry;
@@ -264,8 +269,9 @@ class Replay {
       entry?.term !== term ||
       entry.progress.get(member) === "committed" ||
       record.committed < entry.index
-    )
+    ) {
       return undefined;
+    }
     entry.progress.set(member, "committed");
     return role === "leader" ? "committed" : "learned";
   }
@@ -277,8 +283,9 @@ class Replay {
       kind !== "received" ||
       leader === "" ||
       (message?.type !== "pre-vote" && message?.type !== "vote")
-    )
+    ) {
       return false;
+    }
     const next = this.records
       .slice(this.records.indexOf(record) + 1)
       .find((each) => each.member === member && each.peer === peer);
@@ -294,20 +301,26 @@ class Replay {
     } else if (type === "append-reply") {
       if (progress?.get(from) !== "sent") return;
       // After a rejection, the leader's next attempt is shown too.
-      if (rejected) progress.delete(from);
-      else progress.set(from, "stored");
+      if (rejected) {
+        progress.delete(from);
+      } else {
+        progress.set(from, "stored");
+      }
     } else if (
       type !== "pre-vote" &&
       type !== "pre-vote-reply" &&
       type !== "vote" &&
       type !== "vote-reply"
-    )
+    ) {
       return;
+    }
     // The messages of a broadcast are one step.
     const last = this.steps.at(-1);
-    if (last?.kind === type && last.record.member === from && !type.endsWith("-reply"))
+    if (last?.kind === type && last.record.member === from && !type.endsWith("-reply")) {
       last.messages.push(message);
-    else this.add(type, record, [], [message]);
+    } else {
+      this.add(type, record, [], [message]);
+    }
   }
 
   private add(

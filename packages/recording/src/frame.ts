@@ -26,8 +26,11 @@ export function changeTable(table: Map<Key, Entry>, frame: Frame): Map<Key, Entr
   if (frame.full) table.clear();
   for (const key of Object.keys(frame.entries) as Key[]) {
     const entry = frame.entries[key];
-    if (entry) table.set(key, entry);
-    else table.delete(key);
+    if (entry) {
+      table.set(key, entry);
+    } else {
+      table.delete(key);
+    }
   }
   return table;
 }
@@ -53,6 +56,7 @@ export function* listEntries<T extends EntryType>(
   // The start of the key ensures that the entry has the type that belongs to it. Comparing it is
   // much faster than typeOf().
   const start = `${type}/`;
-  for (const [key, entry] of table)
+  for (const [key, entry] of table) {
     if (key.startsWith(start)) yield [key as Key<T>, entry as EntryTypes[T]];
+  }
 }

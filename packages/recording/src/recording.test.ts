@@ -64,10 +64,14 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
     for (let step = 0; step < 600; step++) {
       at += randomInt(random, 50) + 1;
       const key: Key<"pod"> = `pod/default/p${randomInt(random, 30)}`;
-      if (random.next() < 0.3) live.delete(key);
-      else live.set(key, pod(`worker${randomInt(random, 9)}`, randomInt(random, 3)));
-      if (random.next() < 0.2)
+      if (random.next() < 0.3) {
+        live.delete(key);
+      } else {
+        live.set(key, pod(`worker${randomInt(random, 9)}`, randomInt(random, 3)));
+      }
+      if (random.next() < 0.2) {
         live.report({ type: "pod-ready", at: at - randomInt(random, 40), pod: key });
+      }
 
       const frame = live.take(at);
       if (frame) recording.add(frame);
@@ -90,8 +94,9 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
       if (random.next() > 0.01) continue;
       // flotillad crashes mid-write. Its successor starts with an empty table and observes the same
       // cluster.
-      for (const stream of Object.values(parts))
+      for (const stream of Object.values(parts)) {
         if (stream.texts.size > 0) stream.append(Math.max(...stream.texts.keys()), '{"at":99,"ent');
+      }
       recording = new Recording(files, () => live.table);
       if (version) recording.addObject(at, "pod/default/web", version);
     }

@@ -70,10 +70,12 @@ export class Recording implements Past {
     const { events, ...rest } = frame;
     // If a frame is lost here, the recording is wrong until the next file, which begins with a full
     // frame.
-    if (Object.keys(frame.entries).length > 0)
+    if (Object.keys(frame.entries).length > 0) {
       this.frames.append(frame.at, JSON.stringify({ ...rest, events: [] }));
-    if (events.length > 0)
+    }
+    if (events.length > 0) {
       this.events.append(frame.at, events.map((event) => JSON.stringify(event)).join("\n"));
+    }
   }
 
   /**
@@ -85,8 +87,9 @@ export class Recording implements Past {
     const before = this.newest.get(key);
     if (!before && this.newestChars > MAX_NEWEST_CHARS) return;
     this.newestChars -= before?.length ?? 0;
-    if (object === null) this.newest.delete(key);
-    else {
+    if (object === null) {
+      this.newest.delete(key);
+    } else {
       this.newest.set(key, line);
       this.newestChars += line.length;
     }

@@ -73,9 +73,11 @@ export function traceRequest(
   );
   const pods = new Set(created.slice(0, MAX_PODS).map(({ pod }) => pod));
   // Consequences of pods that were created in time may come later than the next write.
-  for (const event of events)
-    if (event.at >= received)
+  for (const event of events) {
+    if (event.at >= received) {
       steps.push(...stepsOf(event, pods, subject, attributed.includes(event), table));
+    }
+  }
   return { request, steps: steps.sort((a, b) => a.at - b.at) };
 }
 

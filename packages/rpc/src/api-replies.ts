@@ -37,12 +37,13 @@ function encodeWatchReply({ events }: WatchReply): Buffer {
   const writer = new Writer(
     events.reduce((size, { object }) => size + object.length + OVERHEAD_BYTES, 0),
   );
-  for (const { type, object } of events)
+  for (const { type, object } of events) {
     writer.message(
       field(1),
       () => writer.text(field(1), type).bytes(field(2), object),
       object.length,
     );
+  }
   return writer.finish();
 }
 

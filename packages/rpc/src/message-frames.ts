@@ -131,11 +131,12 @@ export class Deframer {
   private begin(header: Buffer): Buffer {
     this.headerBytes = 0;
     this.filled = 0;
-    if (header[0] !== 0)
+    if (header[0] !== 0) {
       throw new RpcError(
         Code.UNIMPLEMENTED,
         "grpc: Decompressor is not installed for grpc-encoding",
       );
+    }
     const length = header.readUInt32BE(1);
     if (length > this.maxMessageBytes) {
       throw new RpcError(

@@ -88,8 +88,9 @@ export class StartedFlotillaContainer extends AbstractStartedContainer {
    */
   async flotilla(...args: readonly string[]): Promise<string> {
     const { exitCode, stdout, stderr } = await this.exec(["flotilla", ...args]);
-    if (exitCode !== 0)
+    if (exitCode !== 0) {
       throw new Error(`flotilla ${args.join(" ")} has failed: ${stdout}${stderr}`);
+    }
     return stdout;
   }
 }

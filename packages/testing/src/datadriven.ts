@@ -61,8 +61,11 @@ function parse(text: string, at: string): Command {
   const options = new Map<string, string>();
   for (const word of rest) {
     const i = word.indexOf("=");
-    if (i > 0) options.set(word.slice(0, i), word.slice(i + 1));
-    else args.push(word);
+    if (i > 0) {
+      options.set(word.slice(0, i), word.slice(i + 1));
+    } else {
+      args.push(word);
+    }
   }
   return { name, args, options, at };
 }

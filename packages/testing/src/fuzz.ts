@@ -38,12 +38,15 @@ export function generateDamagedBytes(valid: readonly Buffer[]): fc.Arbitrary<Buf
       let out = Buffer.from(bytes);
       for (const c of changes) {
         const i = Math.floor(c.at * out.length);
-        if (c.kind === "set" && out.length > 0) out[i] = c.byte;
-        else if (c.kind === "flip" && out.length > 0) out[i] = out[i]! ^ (1 << c.bit);
-        else if (c.kind === "cut") out = out.subarray(0, i);
-        else if (c.kind === "insert")
+        if (c.kind === "set" && out.length > 0) {
+          out[i] = c.byte;
+        } else if (c.kind === "flip" && out.length > 0) {
+          out[i] = out[i]! ^ (1 << c.bit);
+        } else if (c.kind === "cut") {
+          out = out.subarray(0, i);
+        } else if (c.kind === "insert") {
           out = Buffer.concat([out.subarray(0, i), c.bytes, out.subarray(i)]);
-        else if (c.kind === "copy") {
+        } else if (c.kind === "copy") {
           const to = Math.floor(c.to * out.length);
           out = Buffer.concat([
             out.subarray(0, to),

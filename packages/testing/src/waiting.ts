@@ -93,8 +93,9 @@ const MAX_ATTEMPTS_PER_PORT = 1000;
 export async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
   for (let attempt = 0; ports.size < count; attempt++) {
-    if (attempt === count * MAX_ATTEMPTS_PER_PORT)
+    if (attempt === count * MAX_ATTEMPTS_PER_PORT) {
       throw new Error(`found no ${count} free ports between ${PORTS.join(" and ")}`);
+    }
     const port = randomInt(...PORTS);
     if ((await reserve(port)) && (await isFree(port))) ports.add(port);
   }

@@ -26,12 +26,13 @@ test("an invalid file is rejected with all of its errors", () => {
     () => parse("samplingRatePerMillion: -1\nrate: 1"),
     /Invalid value: -1: sampling rate must be positive; unknown field "rate"/,
   );
-  for (const endpoint of ["http://otel:4317", "otel", "otel:70000", "unix-abstract:otel", "4317"])
+  for (const endpoint of ["http://otel:4317", "otel", "otel:70000", "unix-abstract:otel", "4317"]) {
     assert.throws(
       () => parse(`endpoint: ${endpoint}`),
       /endpoint: Invalid value: .*must be HOST:PORT/,
       endpoint,
     );
+  }
 });
 
 test("endpoints have gRPC's syntax", () => {

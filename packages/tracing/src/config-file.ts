@@ -39,8 +39,9 @@ export function readTracingFile({
 export function parseTracingFile(text: string): TracingSettings {
   const { apiVersion, kind, ...given } = { ...parse(text) };
   if (kind !== "TracingConfiguration") throw new Error('kind: must be "TracingConfiguration"');
-  if (!API_VERSIONS.includes(apiVersion))
+  if (!API_VERSIONS.includes(apiVersion)) {
     throw new Error(`apiVersion: must be one of ${API_VERSIONS.join(", ")}`);
+  }
   const fields = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== null));
   const problem = settingsProblem(fields);
   if (problem) throw new Error(problem);

@@ -86,7 +86,8 @@ test("while the collector hangs, spans beyond the queue are dropped, and its fai
   await clock.advance(1000);
   await stopped;
   assert.equal(spans.length, MAX_BATCH_SPANS + MAX_QUEUE_SPANS);
-  for (const done of hanging)
+  for (const done of hanging) {
     done({ code: ExportResultCode.FAILED, error: new Error("deadline exceeded") });
+  }
   assert.deepEqual(warnings, ["could not export spans, dropping them"]);
 });

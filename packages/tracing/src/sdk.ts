@@ -85,11 +85,12 @@ function loggingOutages(exporter: SpanExporter, log: Logger, endpoint: string): 
     export: (spans, done) =>
       exporter.export(spans, (result) => {
         const failed = result.code !== ExportResultCode.SUCCESS;
-        if (failed && !isFailing)
+        if (failed && !isFailing) {
           log.warn("could not export spans, dropping them", {
             endpoint,
             why: result.error?.message,
           });
+        }
         if (!failed && isFailing) log.info("exporting spans again", { endpoint });
         isFailing = failed;
         done(result);
@@ -178,11 +179,12 @@ class OpenTelemetrySpan implements Span {
   }
 
   end(error?: string): void {
-    if (error !== undefined)
+    if (error !== undefined) {
       this.span.setStatus({
         code: otel.SpanStatusCode.ERROR,
         message: error.slice(0, MAX_ATTRIBUTE_CHARS),
       });
+    }
     this.span.end();
     this.endedMs = this.clock.monotonic();
   }
@@ -196,8 +198,9 @@ class OpenTelemetrySpan implements Span {
     if (
       !(traceFlags & otel.TraceFlags.SAMPLED) ||
       this.clock.monotonic() - this.endedMs > LINGER_MS
-    )
+    ) {
       return undefined;
+    }
     return `00-${traceId}-${spanId}-01`;
   }
 }

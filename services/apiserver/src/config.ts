@@ -105,8 +105,9 @@ export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Pr
   const serviceCidrs = serviceRanges(flags["service-cluster-ip-range"]);
   const admissionFile = flags["admission-control-config-file"];
   const issuers = flags["service-account-issuer"];
-  if (issuers.length === 0 || issuers.includes(""))
+  if (issuers.length === 0 || issuers.includes("")) {
     throw new FlagError("--service-account-issuer can not be empty");
+  }
 
   return {
     etcd: {
@@ -216,10 +217,11 @@ async function encryptionOf(flags: ParsedFlags): Promise<Config["encryption"]> {
   const path = flags["encryption-provider-config"];
   const reload = flags["encryption-provider-config-automatic-reload"];
   if (path === undefined) {
-    if (reload)
+    if (reload) {
       throw new FlagError(
         '--encryption-provider-config-automatic-reload requires "--encryption-provider-config"',
       );
+    }
     return undefined;
   }
   return { path, text: await readFile(path, "utf8"), reload };
@@ -234,8 +236,9 @@ function maxTokenSeconds(flagMs: number): number {
 }
 
 function chance(value: number): number {
-  if (value < 0 || value > 0.02)
+  if (value < 0 || value > 0.02) {
     throw new FlagError("--goaway-chance can not be greater than 0.02 or less than 0");
+  }
   return value;
 }
 
@@ -250,8 +253,9 @@ function serviceRanges(text: string): IpRange[] {
     if (range && range.prefix >= widest && range.prefix <= narrowest) return range;
     throw invalid("want a CIDR of 8 to 30 bits, or of 64 to 126 bits for IPv6");
   });
-  if (ranges.length > 2 || (ranges[1] && ranges[0]?.bits === ranges[1].bits))
+  if (ranges.length > 2 || (ranges[1] && ranges[0]?.bits === ranges[1].bits)) {
     throw invalid("want one CIDR, or one of each IP family");
+  }
   return ranges;
 }
 
@@ -259,19 +263,21 @@ function readNodePorts(range: string, port: number): Pick<Config, "nodePorts" | 
   const nodePorts = portRange(range);
   if (port === 0) return { nodePorts };
 
-  if (port < nodePorts.first || port > nodePorts.last)
+  if (port < nodePorts.first || port > nodePorts.last) {
     throw new FlagError(
       `kubernetes service node port range ${range} doesn't contain --kubernetes-service-node-port ${port}`,
     );
+  }
   return { nodePorts, serviceNodePort: port };
 }
 
 function portRange(text: string): { first: number; last: number } {
   const [, first, last] = /^(\d+)-(\d+)$/.exec(text) ?? [];
-  if (!first || !last || Number(first) > Number(last))
+  if (!first || !last || Number(first) > Number(last)) {
     throw new FlagError(
       `invalid argument ${JSON.stringify(text)} for "--service-node-port-range" flag: want FIRST-LAST`,
     );
+  }
   return { first: Number(first), last: Number(last) };
 }
 

@@ -210,8 +210,9 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     metrics: requestMetrics,
     start() {
       const { onEtcdUnavailable } = deps;
-      if (onEtcdUnavailable)
+      if (onEtcdUnavailable) {
         void store.ping(ETCD_START_TIMEOUT_MS).then((error) => error && onEtcdUnavailable());
+      }
 
       storage.start();
       authentication.start();

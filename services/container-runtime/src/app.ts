@@ -38,10 +38,12 @@ export async function createContainerRuntime(
   config: ContainerRuntimeConfig,
 ): Promise<{ stop(): Promise<void> }> {
   const [first] = config.handlers;
-  if (first === undefined)
+  if (first === undefined) {
     throw criErrors.invalid("--handlers needs at least one of process and docker");
-  if (config.node.root && config.handlers.includes("process"))
+  }
+  if (config.node.root && config.handlers.includes("process")) {
     throw criErrors.invalid("the handler process runs on the node, so it has no --node-root");
+  }
 
   const network = createPodNetwork({
     confDir: config.cniConfDir,
@@ -50,8 +52,9 @@ export async function createContainerRuntime(
     toHostPath: config.node.root ? (path) => toHostPath(config.node, path).path : undefined,
   });
   const backends: Backend[] = [];
-  for (const handler of config.handlers)
+  for (const handler of config.handlers) {
     backends.push(await createHandler(handler, { ...deps, network }, config));
+  }
   const { listen, streamingAddress } = config;
   return serveCri(
     deps,
@@ -67,8 +70,9 @@ async function createHandler(
 ): Promise<Backend> {
   if (handler === "process") return createProcessBackend(deps, config);
   if (handler !== "docker") throw criErrors.unknownHandler(handler, ["process", "docker"]);
-  if (config.hostAccessPolicy)
+  if (config.hostAccessPolicy) {
     throw criErrors.invalid("the handler docker can't enforce --host-access-policy");
+  }
   // Loaded lazily, so that nodes without Docker don't pay for the client's memory.
   const { createDockerBackend } = await import("./docker/backend.ts");
   return createDockerBackend(deps, config);

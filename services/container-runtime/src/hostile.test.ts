@@ -32,8 +32,9 @@ const INNER = "FLOTILLA_TEST_INNER";
 const MAIN = getProgram("container-runtime");
 const skip = skipReason("root", "busybox");
 
-if (process.env[INNER]) innerTests();
-else {
+if (process.env[INNER]) {
+  innerTests();
+} else {
   test(`${HOSTILE_PODS.length} hostile pods can't escape`, { skip }, () => {
     const env: NodeJS.ProcessEnv = { ...process.env, [INNER]: "1" };
     delete env["NODE_TEST_CONTEXT"];
@@ -63,11 +64,13 @@ function innerTests(): void {
   });
   after(async () => runtime?.stop());
   test("CVE-2021-41103: other users on the node can't enter container directories", () => {
-    for (const directory of ["containers", "sandboxes"])
+    for (const directory of ["containers", "sandboxes"]) {
       assert.equal(lstatSync(join(runtime.dir, "root", directory)).mode & 0o777, 0o700);
+    }
   });
-  for (const [i, pod] of HOSTILE_PODS.entries())
+  for (const [i, pod] of HOSTILE_PODS.entries()) {
     test(pod.name, () => runAttack(runtime, pod, `hostile-${i}`));
+  }
 }
 
 /** What a pod must not change. */
@@ -82,8 +85,9 @@ function snapshotFiles(outside: string): unknown {
 async function runAttack(runtime: TestRuntime, hostile: HostilePod, name: string): Promise<void> {
   const dir = join(runtime.dir, name);
   const paths = { outside: join(dir, "outside"), volume: join(dir, "volume") };
-  for (const directory of [join(paths.outside, "dir"), join(paths.volume, "sub")])
+  for (const directory of [join(paths.outside, "dir"), join(paths.volume, "sub")]) {
     mkdirSync(directory, { recursive: true });
+  }
   writeFileSync(join(paths.outside, "secret"), "the host's secret", { mode: 0o600 });
   writeFileSync(join(paths.outside, "program"), `#!/bin/sh\necho > ${paths.outside}/ran\n`, {
     mode: 0o755,
@@ -115,11 +119,15 @@ async function runAttack(runtime: TestRuntime, hostile: HostilePod, name: string
     return existsSync(log) ? readFileSync(log, "utf8").replace(/^\S+ \w+ [FP] /gm, "") : "";
   };
 
-  if (hostile.refused) await assert.rejects(attack(), hostile.refused);
-  else {
+  if (hostile.refused) {
+    await assert.rejects(attack(), hostile.refused);
+  } else {
     const output = (await attack()).replaceAll("\r", "").replace(/\n$/, "");
-    if (hostile.prints instanceof RegExp) assert.match(output, hostile.prints);
-    else assert.equal(output, hostile.prints ?? "");
+    if (hostile.prints instanceof RegExp) {
+      assert.match(output, hostile.prints);
+    } else {
+      assert.equal(output, hostile.prints ?? "");
+    }
     assert.doesNotMatch(output, /the host's secret/);
   }
   assert.deepEqual(snapshotFiles(paths.outside), before, "the pod has changed the host's files");

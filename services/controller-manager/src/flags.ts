@@ -290,10 +290,11 @@ function positive(flag: string, valueMs: number): number {
 function validateCidrs(flag: string, cidrs: string[]): string[] {
   const wrong = cidrs.find((cidr) => !parseCidr(cidr));
   if (wrong !== undefined) throw new FlagError(`--${flag}: invalid CIDR address: ${wrong}`);
-  if (new Set(cidrs.map(getIpFamily)).size < cidrs.length)
+  if (new Set(cidrs.map(getIpFamily)).size < cidrs.length) {
     throw new FlagError(
       `--${flag}: expected one CIDR, or one of each IP family, but got ${cidrs.join(",")}`,
     );
+  }
   return cidrs;
 }
 
@@ -303,8 +304,9 @@ function validateCidrs(flag: string, cidrs: string[]): string[] {
  */
 function maskSizes(flags: ManagerFlags): Record<IpFamily, number> {
   const all = flags["node-cidr-mask-size"];
-  if (all && flags["cluster-cidr"].length > 1)
+  if (all && flags["cluster-cidr"].length > 1) {
     throw new FlagError("usage of --node-cidr-mask-size is not allowed with dual-stack clusters");
+  }
   const { IPv4, IPv6 } = defaultConfig.nodeCidrMaskSizes;
   return {
     IPv4: all || flags["node-cidr-mask-size-ipv4"] || IPv4,

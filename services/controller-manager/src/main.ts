@@ -110,8 +110,9 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
 function exitIfForbidden(accounts: AccountClients, client: ApiClient): AccountClients["of"] {
   const check = (name: string) =>
     client.get(ServiceAccounts, name, { namespace: "kube-system" }).catch((error) => {
-      if (isApiError(error) && error.code === 403)
+      if (isApiError(error) && error.code === 403) {
         throw new FatalError(error.message, { cause: error });
+      }
     });
 
   let isFirst = true;

@@ -46,9 +46,11 @@ export class ReplyCache {
     }
     const reply = Buffer.from(entry.reply);
     const ageSeconds = Math.floor((nowMs - entry.sinceMs) / 1000);
-    if (ageSeconds > 0)
-      for (const at of entry.ttls)
+    if (ageSeconds > 0) {
+      for (const at of entry.ttls) {
         reply.writeUInt32BE(Math.max(0, reply.readUInt32BE(at) - ageSeconds), at);
+      }
+    }
     return reply;
   }
 
@@ -72,8 +74,9 @@ const OPT = 41; // its TTL field contains flags
 function ttlOffsets(message: Buffer): number[] {
   let at = 12;
   const skipName = () => {
-    while (message.readUInt8(at) > 0 && message.readUInt8(at) < 0xc0)
+    while (message.readUInt8(at) > 0 && message.readUInt8(at) < 0xc0) {
       at += message.readUInt8(at) + 1;
+    }
     at += message.readUInt8(at) >= 0xc0 ? 2 : 1;
   };
   for (let i = message.readUInt16BE(4); i > 0; i--) {

@@ -42,13 +42,15 @@ export function getEndpoints(slices: readonly EndpointSlice[]): Endpoint[] {
       if (endpoint.conditions?.ready === false) continue;
       for (const ip of endpoint.addresses) {
         const known = byAddress.get(ip);
-        if (known) addPorts(known, ports);
-        else
+        if (known) {
+          addPorts(known, ports);
+        } else {
           byAddress.set(ip, {
             ip,
             hostname: endpoint.hostname || toDashedIp(ip),
             ports: [...ports],
           });
+        }
       }
     }
   }
@@ -61,8 +63,9 @@ function addPorts(endpoint: Endpoint, ports: Endpoint["ports"]): void {
       !endpoint.ports.some(
         (q) => q.name === p.name && q.protocol === p.protocol && q.port === p.port,
       )
-    )
+    ) {
       endpoint.ports.push(p);
+    }
   }
 }
 

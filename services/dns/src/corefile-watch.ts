@@ -31,23 +31,25 @@ export function watchCorefile(
     try {
       const unsupported = dns.configure(current?.["Corefile"], current);
       log.info("configured", { resourceVersion: map?.metadata.resourceVersion, unsupported });
-      if (map && unsupported.length > 0)
+      if (map && unsupported.length > 0) {
         events.event(
           map,
           "Warning",
           "NotSupported",
           `ignored in the Corefile: ${unsupported.join(", ")}`,
         );
+      }
     } catch (error) {
       metrics.reloadFailed.inc();
       log.error("invalid Corefile, keeping the previous one", { error: (error as Error).message });
-      if (map)
+      if (map) {
         events.event(
           map,
           "Warning",
           "InvalidCorefile",
           `${(error as Error).message}; keeping the previous Corefile`,
         );
+      }
     }
   };
 

@@ -148,8 +148,9 @@ class Writer {
         this.bytes(Buffer.from(record.data, "latin1").subarray(0, 255));
         break;
       case "SRV":
-        for (const value of [record.data.priority, record.data.weight, record.data.port])
+        for (const value of [record.data.priority, record.data.weight, record.data.port]) {
           this.u16(value);
+        }
         this.name(record.data.target, false); // RFC 2782
         break;
       case "SOA": {

@@ -78,8 +78,9 @@ export class Forwarder {
     }
     answeredBy.plugin = "forward";
     cache.miss();
-    if (this.options.servers.length === 0 || this.pending >= this.options.maxConcurrent)
+    if (this.options.servers.length === 0 || this.pending >= this.options.maxConcurrent) {
       return undefined;
+    }
     this.pending++;
     try {
       const reply = await this.queryUpstreams(query, this.options.forceTcp ? "tcp" : transport);
@@ -104,8 +105,9 @@ export class Forwarder {
     // A random ID per query makes replies hard to spoof.
     const sent = Buffer.from(query);
     sent.writeUInt16BE(randomInt(this.deps.random, 65_536), 0);
-    if (this.options.servers.every((server) => this.isUnhealthy(server)))
+    if (this.options.servers.every((server) => this.isUnhealthy(server))) {
       this.deps.metrics.allUnhealthy.inc();
+    }
 
     for (let round = 0; round < 2; round++) {
       for (const server of this.order()) {

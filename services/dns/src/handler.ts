@@ -74,8 +74,9 @@ export function createHandler(deps: HandlerDeps): Handler {
       seconds,
     });
 
-    if (block?.settings.log)
+    if (block?.settings.log) {
       log.info("query", { name, type, transport, rcode, bytes: reply.length, seconds });
+    }
     return reply;
   };
 }

@@ -129,8 +129,9 @@ await runMain(
     const configured = raceTimeout(clock, CONFIG_WAIT_MS, configMaps.synced());
     void Promise.all([dns.synced(), configured]).then(async () => {
       if (stopped.signal.aborted) return;
-      for (const address of addresses)
+      for (const address of addresses) {
         closers.push((await listen(dns.handle, address, flags.port, { clock, log })).close);
+      }
       log.info("serving", { domain: flags.domain, addresses, port: flags.port, upstreams });
     });
 

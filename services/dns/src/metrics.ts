@@ -189,9 +189,11 @@ function registerServerMetrics(registry: Registry, servers: () => readonly Serve
     registers: [registry],
     collect() {
       this.reset();
-      for (const { zones, plugins } of servers())
-        for (const zone of zones)
+      for (const { zones, plugins } of servers()) {
+        for (const zone of zones) {
           for (const name of plugins) this.set({ ...SERVER, zone: `${zone}.`, name }, 1);
+        }
+      }
     },
   });
 }

@@ -168,8 +168,11 @@ export function serveStream(
         });
     }
 
-    if (pending < MAX_TCP_PENDING) socket.resume();
-    else socket.pause();
+    if (pending < MAX_TCP_PENDING) {
+      socket.resume();
+    } else {
+      socket.pause();
+    }
   };
 
   socket.on("error", () => socket.destroy());

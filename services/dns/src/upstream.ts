@@ -38,8 +38,11 @@ export function createExchange(clock: Clock): Exchange {
       const finish = (result: Buffer | Error) => {
         timer.cancel();
         close();
-        if (result instanceof Error) reject(result);
-        else resolve(result);
+        if (result instanceof Error) {
+          reject(result);
+        } else {
+          resolve(result);
+        }
       };
       const queryTls = queryOverStream((to) => tls.connect({ ...to, servername: tlsName }));
       const close = (secure ? queryTls : transport === "udp" ? queryUdp : queryTcp)(

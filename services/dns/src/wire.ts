@@ -102,8 +102,11 @@ export function encodeReply(query: Query, answer: Answer, limitBytes: number): B
   let tooMany = parts.answers.length;
   while (tooMany - fitting > 1) {
     const middle = (fitting + tooMany) >> 1;
-    if (truncated(middle).length <= limitBytes) fitting = middle;
-    else tooMany = middle;
+    if (truncated(middle).length <= limitBytes) {
+      fitting = middle;
+    } else {
+      tooMany = middle;
+    }
   }
   return truncated(fitting);
 }

@@ -69,8 +69,9 @@ const cluster: ClusterState = {
 };
 
 function show(record: Record): string {
-  if (record.type === "SRV")
+  if (record.type === "SRV") {
     return `SRV ${record.data.priority} ${record.data.weight} ${record.data.port} ${record.data.target}`;
+  }
   return record.type === "SOA" ? "SOA" : `${record.type} ${record.data}`;
 }
 

@@ -71,8 +71,9 @@ function find(labels: string[], cluster: ClusterState, domain: string): Found {
       : { kind: "none" };
   }
   const namespace = labels.at(-2);
-  if (namespace === undefined)
+  if (namespace === undefined) {
     return last === "svc" || last === "pod" ? { kind: "branch" } : { kind: "none" };
+  }
   if (last === "pod") return findPod(labels.slice(0, -2), namespace, cluster, domain);
   if (last !== "svc") return { kind: "none" };
   if (!cluster.namespaceExists(namespace)) return { kind: "none" };
@@ -182,17 +183,21 @@ function answerApex(question: Question, config: ZoneConfig, cluster: ClusterStat
     authorities: [],
     additionals: [],
   };
-  if (question.type === "SOA") answer.answers.push(soa(config));
-  else if (question.type === "NS") {
+  if (question.type === "SOA") {
+    answer.answers.push(soa(config));
+  } else if (question.type === "NS") {
     answer.answers.push({
       type: "NS",
       name,
       ttl: config.ttlSeconds,
       data: `ns.dns.${config.domain}`,
     });
-    for (const host of nameServers(cluster, config.domain))
+    for (const host of nameServers(cluster, config.domain)) {
       answer.additionals.push(addressRecord(host.name, host.ip, config));
-  } else answer.authorities.push(soa(config));
+    }
+  } else {
+    answer.authorities.push(soa(config));
+  }
   return answer;
 }
 

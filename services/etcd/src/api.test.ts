@@ -174,10 +174,11 @@ test("a watch from the past gets every event once, with the previous value, and 
   let progress = 0;
   stream.on("data", (r: WatchResponse) => {
     if (r.watchId === -1) progress = r.header!.revision;
-    for (const e of r.events)
+    for (const e of r.events) {
       got.push(
         `${e.type === 1 ? "DELETE" : "PUT"} ${e.kv!.key} ${e.kv!.value}<${e.prevKv?.value ?? ""}`,
       );
+    }
   });
   stream.on("error", () => {});
 

@@ -113,8 +113,11 @@ export async function createEtcd(
     metrics: () => metrics.text(measured),
     after: (fn, ms) => clock.setTimeout(fn, ms),
     checked: (healthy) => {
-      if (healthy) metrics.healthSuccess++;
-      else metrics.healthFailures++;
+      if (healthy) {
+        metrics.healthSuccess++;
+      } else {
+        metrics.healthFailures++;
+      }
     },
   });
   const listeners: { close(): Promise<void> }[] = [];
@@ -136,11 +139,13 @@ export async function createEtcd(
     await listener.listen(port, host);
     listeners.push(listener);
   };
-  for (const url of config.listenPeerUrls)
+  for (const url of config.listenPeerUrls) {
     await listen(url, member.peers, { request: http }, config.peerTls);
+  }
   member.start();
-  for (const url of config.listenClientUrls)
+  for (const url of config.listenClientUrls) {
     await listen(url, member.clients, json, config.clientTls);
+  }
   for (const url of config.listenMetricsUrls) {
     const server = createServer(http);
     new ConnectionLimiter(server);

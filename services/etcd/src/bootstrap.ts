@@ -127,18 +127,20 @@ export async function prepareStart(
       `${walOptions.dir} holds no log, but there is a snapshot of entry ${snapshot.index}: the log was lost. ${REPLACE_MEMBER_HINT}`,
     );
   }
-  if (config.initialClusterState === "existing")
+  if (config.initialClusterState === "existing") {
     return join(config, deps, minTtlSeconds, files, walOptions);
+  }
 
   const members = bootstrapMembers(
     parseInitialCluster(config.initialCluster),
     config.initialClusterToken,
   );
   const self = members.find((m) => m.name === config.name);
-  if (!self)
+  if (!self) {
     throw new Error(
       `couldn't find local name "${config.name}" in the initial cluster configuration`,
     );
+  }
   if (!sameUrls(self.peerURLs, config.advertisePeerUrls)) {
     throw new Error(
       `--initial-cluster has ${config.name}=${self.peerURLs.join()} but missing from --initial-advertise-peer-urls=${config.advertisePeerUrls.join()}`,
@@ -253,10 +255,11 @@ async function join(
   const remote = await requireRemoteMembers(config, deps);
 
   const self = remote.members.find((m) => sameUrls(m.peerURLs, config.advertisePeerUrls));
-  if (!self)
+  if (!self) {
     throw new Error(
       `the cluster has no member with the peer URLs ${config.advertisePeerUrls.join()}; add it first (etcdctl member add)`,
     );
+  }
   checkNotBootstrapped(remote, self.id, config);
 
   const dataId = freshDataId(deps.random);
@@ -326,10 +329,11 @@ async function requireRemoteMembers(
   deps: StartDeps,
 ): Promise<{ clusterId: string; members: Member[] }> {
   const remote = await remoteMembers(config, deps);
-  if (!remote)
+  if (!remote) {
     throw new Error(
       "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs",
     );
+  }
   return remote;
 }
 
@@ -351,8 +355,9 @@ async function remoteMembers(config: EtcdConfig, deps: StartDeps): Promise<Remot
     );
     try {
       response = decodeMembers(await callOnce(connection, `${PEER_PATH}/Members`, Buffer.alloc(0)));
-      if (response.members.some((m) => sameUrls(m.peerURLs, config.advertisePeerUrls)))
+      if (response.members.some((m) => sameUrls(m.peerURLs, config.advertisePeerUrls))) {
         return response;
+      }
     } catch (error) {
       deps.log.warn("failed to get cluster members", { url, error: (error as Error).message });
     } finally {

@@ -33,19 +33,21 @@ export async function commandLine(
   for (let i = 0; i < argv.length; i++) {
     const arg = argv[i]!;
     if (arg === "-h" || arg === "-v") continue;
-    if (!arg.startsWith("-"))
+    if (!arg.startsWith("-")) {
       return {
         exit: 1,
         text: `error verifying flags, '${arg}' is not a valid flag. See 'etcd --help'.\n`,
       };
+    }
 
     const [, name = "", value] = /^--([^=]+)(=.*)?$/s.exec(arg) ?? [];
     const spec = specs[name];
-    if (!spec)
+    if (!spec) {
       return {
         exit: 2,
         text: `flag provided but not defined: -${name || arg.replace(/^-+/, "")}\n${usage()}`,
       };
+    }
     if (name === "version") return { exit: 0, text: version() };
     // Skips the next argument, which is this flag's value.
     if (value === undefined && spec.type !== "bool") i++;
@@ -87,16 +89,18 @@ const SECTIONS: Record<string, string> = {
  */
 export function flagsFromFile(file: unknown): string[] {
   const config = file ?? {};
-  if (typeof config !== "object" || Array.isArray(config))
+  if (typeof config !== "object" || Array.isArray(config)) {
     throw new Error("it is not a map of flags");
+  }
   const out: string[] = [];
   const take = (map: object, prefix: string) => {
     for (const [key, value] of Object.entries(map)) {
       const section = SECTIONS[key];
-      if (section !== undefined && typeof value === "object" && value !== null)
+      if (section !== undefined && typeof value === "object" && value !== null) {
         take(value, section);
-      else if (prefix + key in FLAGS && value !== null && value !== "")
+      } else if (prefix + key in FLAGS && value !== null && value !== "") {
         out.push(`--${prefix}${key}=${String(value)}`);
+      }
     }
   };
   take(config, "");

@@ -25,8 +25,9 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
       : ["http://localhost:2380"];
 
   const state = f["initial-cluster-state"];
-  if (state !== "new" && state !== "existing")
+  if (state !== "new" && state !== "existing") {
     throw new FlagError(`--initial-cluster-state must be "new" or "existing", not "${state}"`);
+  }
   if (f["election-timeout"] < 5 * f["heartbeat-interval"]) {
     throw new FlagError(
       `--election-timeout[${f["election-timeout"]}ms] should be at least as 5 times as --heartbeat-interval[${f["heartbeat-interval"]}ms]`,
@@ -34,13 +35,16 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
   }
 
   const urls = [...f["listen-client-urls"], ...f["listen-peer-urls"], ...f["listen-metrics-urls"]];
-  for (const url of urls)
-    if (!/^https?:\/\/.+:\d+$/.test(url))
+  for (const url of urls) {
+    if (!/^https?:\/\/.+:\d+$/.test(url)) {
       throw new FlagError(`"${url}" is not a URL to listen on, such as http://127.0.0.1:2379`);
+    }
+  }
 
   const requires13 = f["tls-min-version"] === "TLS1.3";
-  if (requires13 && f["cipher-suites"].length > 0)
+  if (requires13 && f["cipher-suites"].length > 0) {
     throw new FlagError("cipher suites cannot be configured when only TLS1.3 is enabled");
+  }
   const policy = createTlsPolicy(requires13, f["cipher-suites"]);
 
   return {
@@ -98,10 +102,11 @@ export function buildEtcdConfig(f: Flags<typeof FLAGS>): EtcdConfig {
 
 /** @throws FlagError */
 function costOf(cost: number): number {
-  if (cost < MIN_BCRYPT_COST || cost > MAX_BCRYPT_COST)
+  if (cost < MIN_BCRYPT_COST || cost > MAX_BCRYPT_COST) {
     throw new FlagError(
       `--bcrypt-cost must be from ${MIN_BCRYPT_COST} to ${MAX_BCRYPT_COST}, not ${cost}`,
     );
+  }
   return cost;
 }
 
@@ -114,16 +119,19 @@ function tlsOf(
   policy: TlsPolicy,
 ): TlsFiles | undefined {
   if (!cert && !key) {
-    if (clientAuth)
+    if (clientAuth) {
       throw new FlagError(
         `--${prefix}client-cert-auth needs --${prefix}cert-file and --${prefix}key-file`,
       );
+    }
     return undefined;
   }
-  if (!cert || !key)
+  if (!cert || !key) {
     throw new FlagError(`--${prefix}cert-file and --${prefix}key-file must both be given`);
-  if (clientAuth && !ca)
+  }
+  if (clientAuth && !ca) {
     throw new FlagError(`--${prefix}client-cert-auth needs --${prefix}trusted-ca-file`);
+  }
   return { cert, key, ca: ca || undefined, clientAuth: clientAuth || ca !== "", policy };
 }
 
@@ -133,22 +141,25 @@ function tlsOf(
  * @throws FlagError
  */
 function compactionOf(mode: string, retention: string): EtcdConfig["compaction"] {
-  if (mode !== "periodic" && mode !== "revision")
+  if (mode !== "periodic" && mode !== "revision") {
     throw new FlagError(`--auto-compaction-mode must be "periodic" or "revision", not "${mode}"`);
+  }
   const plain = /^\d+$/.test(retention) ? Number(retention) : undefined;
   if (plain === 0) return undefined;
   if (mode === "revision") {
-    if (plain === undefined)
+    if (plain === undefined) {
       throw new FlagError(
         `--auto-compaction-retention must be a number of revisions, not "${retention}"`,
       );
+    }
     return { mode, revisions: plain };
   }
   const retentionMs = plain !== undefined ? plain * 3_600_000 : parseDuration(retention);
-  if (retentionMs === undefined)
+  if (retentionMs === undefined) {
     throw new FlagError(
       `--auto-compaction-retention must be hours or a duration, not "${retention}"`,
     );
+  }
   return { mode, retentionMs };
 }
 
@@ -165,10 +176,11 @@ export function getTracing(f: Flags<typeof FLAGS>): TracingSettings | undefined 
   const badAddress = endpointProblem(endpoint);
   if (badAddress) throw new FlagError(`--distributed-tracing-address "${endpoint}": ${badAddress}`);
   const badRate = samplingRateProblem(samplingRatePerMillion);
-  if (badRate)
+  if (badRate) {
     throw new FlagError(
       `--distributed-tracing-sampling-rate ${samplingRatePerMillion}: ${badRate}`,
     );
+  }
   return { endpoint, samplingRatePerMillion };
 }
 

@@ -17,8 +17,9 @@ type Step = ConfEntry["steps"][number];
 export async function forceNewCluster(state: InitialState): Promise<InitialState> {
   const { self, snapshot, wal } = state;
   const roles = getFinalRoles(state);
-  if (!roles.has(self))
+  if (!roles.has(self)) {
     throw new Error("cannot force a new cluster: the data directory doesn't list this member");
+  }
 
   const steps: Step[] = [
     ...(roles.get(self) === "add-learner" ? [{ op: "add-voter", id: self } as const] : []),
@@ -42,14 +43,18 @@ export async function forceNewCluster(state: InitialState): Promise<InitialState
 /** Returns the members at the end of the log, with the change that gave each its role. */
 function getFinalRoles({ stateMachine, entries }: InitialState): Map<NodeId, Step["op"]> {
   const roles = new Map<NodeId, Step["op"]>();
-  for (const { id, isLearner } of stateMachine.members.values())
+  for (const { id, isLearner } of stateMachine.members.values()) {
     roles.set(id, isLearner ? "add-learner" : "add-voter");
+  }
 
   for (const { data } of entries.filter(({ kind }) => kind === "conf")) {
     const { steps } = JSON.parse(Buffer.from(data).toString()) as ConfEntry;
     for (const { op, id } of steps) {
-      if (op === "remove") roles.delete(id);
-      else roles.set(id, op);
+      if (op === "remove") {
+        roles.delete(id);
+      } else {
+        roles.set(id, op);
+      }
     }
   }
   return roles;

@@ -66,8 +66,9 @@ export function httpApi(deps: HttpDeps): RequestListener {
     };
     const excluded = new Set(query.getAll("exclude"));
     for (const set of replica.stateMachine.alarms.values()) {
-      for (const alarm of set)
+      for (const alarm of set) {
         if (!excluded.has(ALARM_NAMES[alarm]!)) return respond(`ALARM ${ALARM_NAMES[alarm]}`);
+      }
     }
     const serializable = query.get("serializable") === "true";
     if (!serializable && replica.node.leader === 0) return respond("RAFT NO LEADER");

@@ -92,10 +92,11 @@ export function serverTls(
   log: Logger,
 ): ServerTls | undefined {
   if (!url.startsWith("https:")) return undefined;
-  if (!files)
+  if (!files) {
     throw new Error(
       `${url} needs a certificate: give --cert-file and --key-file (or the --peer- ones)`,
     );
+  }
   const certificates = new Certificates(files, log);
   const auth = files.ca
     ? { requestCert: files.clientAuth, rejectUnauthorized: files.clientAuth }

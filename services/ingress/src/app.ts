@@ -187,8 +187,9 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
 
   // Without any objects no event triggers a sync, but the ports must be served anyway.
   tables.queue.add(TABLE);
-  for (const [name, controller] of Object.entries({ tables, events, status, gateways }))
+  for (const [name, controller] of Object.entries({ tables, events, status, gateways })) {
     manager.addReconciler(name, () => controller);
+  }
   let running: ReturnType<Manager["start"]> | undefined;
   return {
     start() {

@@ -59,8 +59,11 @@ export function readyAddresses(
       const [ip] = addresses;
       if (ip === undefined) continue;
       const address = joinHostPort(ip, port);
-      if (conditions?.ready ?? true) ready.add(address);
-      else if (conditions?.serving && conditions.terminating) terminating.add(address);
+      if (conditions?.ready ?? true) {
+        ready.add(address);
+      } else if (conditions?.serving && conditions.terminating) {
+        terminating.add(address);
+      }
     }
   }
   return [...(ready.size > 0 ? ready : terminating)].sort();

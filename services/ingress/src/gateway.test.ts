@@ -194,7 +194,7 @@ test("Gateways with similar names that are created together share no Service and
     ["team-a", "web"],
     ["team", "a-web"],
     ["team", "shop"],
-  ] as const)
+  ] as const) {
     fixture.api.seed(Gateways, {
       metadata: { namespace, name },
       spec: {
@@ -203,6 +203,7 @@ test("Gateways with similar names that are created together share no Service and
         listeners: [{ name: "udp", port: 80, protocol: "UDP" }],
       },
     });
+  }
 
   await eventually("each has its own port", () => {
     const ports = fixture.api

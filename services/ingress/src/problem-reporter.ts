@@ -17,8 +17,9 @@ export class ProblemReporter {
     const next = new Map<string, ReadonlySet<string>>();
     for (const [object, messages] of problems) {
       const before = this.reported.get(object.metadata.uid ?? "");
-      for (const message of new Set(messages))
+      for (const message of new Set(messages)) {
         if (!before?.has(message)) this.recorder.event(object, "Warning", "Rejected", message);
+      }
       next.set(object.metadata.uid ?? "", new Set(messages));
     }
     this.reported = next;

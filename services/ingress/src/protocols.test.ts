@@ -146,8 +146,9 @@ function call(
 test("gRPC: HTTP/2 from the client to the pod, with trailers", async () => {
   const server = http2.createServer();
   server.on("stream", (stream, headers) => {
-    if (headers[":path"] === "/none")
+    if (headers[":path"] === "/none") {
       return stream.respond({ ":status": 200, "grpc-status": "12" }, { endStream: true });
+    }
     stream.respond(
       { ":status": 200, "content-type": "application/grpc" },
       { waitForTrailers: true },
@@ -179,8 +180,11 @@ test("gRPC: HTTP/2 from the client to the pod, with trailers", async () => {
 test("responses are streamed, and an upstream failure aborts them", async () => {
   const server = http.createServer((request, response) => {
     response.write("first");
-    if (request.url === "/broken") setImmediate(() => response.destroy());
-    else request.on("end", () => response.end("last")).resume();
+    if (request.url === "/broken") {
+      setImmediate(() => response.destroy());
+    } else {
+      request.on("end", () => response.end("last")).resume();
+    }
   });
   await fixture.serve("slow", [server]);
   fixture.ingress("slow", "slow.test", { "/": "slow" });

@@ -79,8 +79,9 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
       lastMs = nowMs;
       metrics.synced((clock.monotonic() - startMs) / 1000, nowMs / 1000);
       // The node's clock may be behind the one that has set the time.
-      for (const { family, triggeredMs } of appliedChanges())
+      for (const { family, triggeredMs } of appliedChanges()) {
         metrics.programmed(family, Math.max(0, nowMs - triggeredMs) / 1000);
+      }
     };
     forwarder.sync(rules, onApplied);
     deps.onRules?.(rules);
@@ -93,8 +94,9 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
     if (!forwarder.progress) onApplied();
   };
   const scheduleSync = () => {
-    if (periodic)
+    if (periodic) {
       pending ??= clock.setTimeout(sync, Math.max(0, nextAllowedMs - clock.monotonic()));
+    }
   };
 
   return {

@@ -59,8 +59,9 @@ export function withConfigFile(
 
 function toFlags(document: unknown): Map<string, string> {
   const { apiVersion, kind, featureGates, ...fields } = isObject(document) ? document : {};
-  if (apiVersion !== API_VERSION || kind !== "KubeProxyConfiguration")
+  if (apiVersion !== API_VERSION || kind !== "KubeProxyConfiguration") {
     throw new Error(`it must be a KubeProxyConfiguration of ${API_VERSION}`);
+  }
 
   const gates = Object.entries(featureGates ?? {}).map((pair) => pair.join("="));
   const set = listFields({ ...fields, featureGates: gates }).filter(

@@ -24,8 +24,9 @@ export function setConntrackTimeouts(
     const path = `${SYSCTL_DIR}/${name}`;
     const desired = String(Math.round(timeoutMs / 1000));
     try {
-      if (timeoutMs > 0 && readFileSync(path, "utf8").trim() !== desired)
+      if (timeoutMs > 0 && readFileSync(path, "utf8").trim() !== desired) {
         writeFileSync(path, desired);
+      }
     } catch (error) {
       log.debug("could not set conntrack timeout", {
         setting: name,

@@ -30,13 +30,15 @@ export class EndpointChanges {
   changed(slice: EndpointSlice, old?: EndpointSlice): void {
     const { annotations, labels } = slice.metadata;
     const time = annotations?.[LAST_CHANGE_TRIGGER_TIME];
-    if (time === undefined || time === old?.metadata.annotations?.[LAST_CHANGE_TRIGGER_TIME])
+    if (time === undefined || time === old?.metadata.annotations?.[LAST_CHANGE_TRIGGER_TIME]) {
       return;
+    }
     if (slice.addressType === "FQDN" || labels?.[HEADLESS_LABEL] !== undefined) return;
     const triggeredMs = Date.parse(time);
     const key = objectKey(slice.metadata);
-    if (triggeredMs > this.startedMs && !this.pending.has(key))
+    if (triggeredMs > this.startedMs && !this.pending.has(key)) {
       this.pending.set(key, { family: slice.addressType, triggeredMs, sync: this.syncs + 1 });
+    }
   }
 
   deleted(slice: EndpointSlice): void {

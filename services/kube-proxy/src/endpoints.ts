@@ -33,8 +33,9 @@ export function findEndpoints(
 
   for (const slice of slices) {
     for (const port of slice.ports ?? []) {
-      if ((port.name ?? "") !== portName || (port.protocol ?? "TCP") !== protocol || !port.port)
+      if ((port.name ?? "") !== portName || (port.protocol ?? "TCP") !== protocol || !port.port) {
         continue;
+      }
       for (const endpoint of slice.endpoints ?? []) {
         // Only the first address is used, as the EndpointSlice API requires.
         const ip = endpoint.addresses[0];

@@ -205,8 +205,9 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
     nodeEligible: isEligible(node.lister.get(nodeName)),
   });
   const servers: { close(): void }[] = [];
-  if (flags["healthz-bind-address"])
+  if (flags["healthz-bind-address"]) {
     servers.push(await serve(flags["healthz-bind-address"], healthResponder(healthState)));
+  }
   if (flags["metrics-bind-address"]) {
     servers.push(
       await serve(

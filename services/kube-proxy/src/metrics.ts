@@ -107,8 +107,9 @@ export function countEndpointConnections({ registry }: ProxyMetrics, forwarder: 
     registers: [registry],
     collect() {
       this.reset();
-      for (const { service, endpoint, count } of forwarder.connections?.() ?? [])
+      for (const { service, endpoint, count } of forwarder.connections?.() ?? []) {
         this.inc({ service, endpoint }, count);
+      }
     },
   });
 }

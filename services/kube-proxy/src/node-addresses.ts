@@ -31,8 +31,9 @@ export function nodePortAddresses(
   const addresses = localAddresses(interfaces).filter(
     (ip) => !options.serviceCIDRs.some((cidr) => inCIDR(ip, cidr)),
   );
-  if (options.nodePortAddresses.includes("primary"))
+  if (options.nodePortAddresses.includes("primary")) {
     return options.nodeIP ? [options.nodeIP] : addresses;
+  }
   if (options.nodePortAddresses.length === 0) return addresses;
   return addresses.filter((ip) => options.nodePortAddresses.some((cidr) => inCIDR(ip, cidr)));
 }

@@ -21,8 +21,9 @@ const BRIDGE_NF_SYSCTLS = ["iptables", "ip6tables"].map(
  */
 function enableBridgeNetfilter(): boolean {
   try {
-    for (const file of BRIDGE_NF_SYSCTLS)
+    for (const file of BRIDGE_NF_SYSCTLS) {
       if (readFileSync(file, "utf8").trim() !== "1") writeFileSync(file, "1");
+    }
     return true;
   } catch {
     // without the module there is no such file, and in a container it may be read-only

@@ -47,8 +47,9 @@ export function planRules(
     if (!proxied(service)) continue;
     const serviceSlices =
       slicesOf.get(`${service.metadata.namespace}/${service.metadata.name}`) ?? [];
-    for (const rule of rulesOf(service, serviceSlices, node, internalClients))
+    for (const rule of rulesOf(service, serviceSlices, node, internalClients)) {
       if (!rules.has(rule.key)) rules.set(rule.key, rule);
+    }
   }
   return rules;
 }
@@ -117,8 +118,9 @@ function* rulesOf(
       ...(preserveSource.length > 0 ? { preserveSource } : {}),
     });
 
-    for (const ip of clusterIPs(service))
+    for (const ip of clusterIPs(service)) {
       yield rule(ip, port.port, spec.internalTrafficPolicy === "Local", node.podRanges);
+    }
 
     const externalLocal = spec.externalTrafficPolicy === "Local";
     const external = (ip: string, number: number): Rule => {
@@ -138,8 +140,9 @@ function* rulesOf(
       ? { sources: spec.loadBalancerSourceRanges }
       : {};
     for (const ip of usable(balancerIPs(service))) yield { ...external(ip, port.port), ...sources };
-    if (port.nodePort)
+    if (port.nodePort) {
       for (const ip of usable(node.nodePortAddresses)) yield external(ip, port.nodePort);
+    }
   }
 }
 
@@ -210,12 +213,16 @@ export function groupByService(slices: readonly EndpointSlice[]): Map<string, En
       !name ||
       slice.addressType === "FQDN" ||
       slice.metadata.labels?.[HEADLESS_LABEL] !== undefined
-    )
+    ) {
       continue;
+    }
     const key = `${slice.metadata.namespace}/${name}`;
     const group = groups.get(key);
-    if (group) group.push(slice);
-    else groups.set(key, [slice]);
+    if (group) {
+      group.push(slice);
+    } else {
+      groups.set(key, [slice]);
+    }
   }
   return groups;
 }

@@ -48,8 +48,9 @@ export class SilenceMonitor implements ConnectionMonitor {
       setSilent(connection, false);
       // Only our own probes have found out that the connection is lost, so the client must not
       // learn it before it sends something. A socket in repair mode closes without a packet.
-      if (!state.hasPendingData && isSilent(getTcpInfo(connection.backend.fd)))
+      if (!state.hasPendingData && isSilent(getTcpInfo(connection.backend.fd))) {
         setSocketOption(connection.client.fd, "TCP_REPAIR", 1);
+      }
     } catch (error) {
       this.warnOnce(error);
     }
@@ -68,8 +69,11 @@ export class SilenceMonitor implements ConnectionMonitor {
   private checkAll(): void {
     for (const [connection, state] of this.connections) {
       try {
-        if (state.at === "new") this.startProbing(connection);
-        else this.check(connection, state);
+        if (state.at === "new") {
+          this.startProbing(connection);
+        } else {
+          this.check(connection, state);
+        }
       } catch (error) {
         this.warnOnce(error);
       }
@@ -105,8 +109,9 @@ export class SilenceMonitor implements ConnectionMonitor {
 
   /** Sandboxed kernels may lack a socket option. Connections must work there nevertheless. */
   private warnOnce(error: unknown): void {
-    if (!this.hasWarned)
+    if (!this.hasWarned) {
       this.deps.log.warn("could not pass an endpoint's silence on to its client", { error });
+    }
     this.hasWarned = true;
   }
 }

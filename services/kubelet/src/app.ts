@@ -83,8 +83,9 @@ function running(pods: readonly ObservedPod[]): {
   containers: Record<string, number>;
 } {
   const containers: Record<string, number> = {};
-  for (const { state } of pods.flatMap((pod) => pod.containers))
+  for (const { state } of pods.flatMap((pod) => pod.containers)) {
     containers[state] = (containers[state] ?? 0) + 1;
+  }
   return {
     pods: pods.filter(({ sandboxes }) => sandboxes.some(({ ready }) => ready)).length,
     containers,

@@ -39,8 +39,9 @@ export class Kubelet {
     devices
       .start()
       .catch((error) => log.error("device plugins cannot register", { error: formatError(error) }));
-    if (this.config.podCIDRs.length > 0)
+    if (this.config.podCIDRs.length > 0) {
       void network.update({ podCIDRs: this.config.podCIDRs }).then(nodeChanged);
+    }
     void runtimeWatch.run(nodeChanged, signal, pollPeriodMs);
 
     const relisted = (healthy: boolean, tookMs: number) => {

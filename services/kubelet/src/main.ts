@@ -39,8 +39,11 @@ function announceShutdownDelay({ rootDirectory, shutdownSteps }: KubeletConfig, 
   const file = join(rootDirectory, "shutdown-delay-seconds");
   const seconds = shutdownSteps.reduce((sum, step) => sum + step.periodSeconds, 0);
   try {
-    if (seconds > 0) writeFileSync(file, `${seconds}\n`);
-    else rmSync(file, { force: true });
+    if (seconds > 0) {
+      writeFileSync(file, `${seconds}\n`);
+    } else {
+      rmSync(file, { force: true });
+    }
   } catch (error) {
     log.warn("the node may shut down before its pods have terminated", { error });
   }
@@ -49,8 +52,9 @@ function announceShutdownDelay({ rootDirectory, shutdownSteps }: KubeletConfig, 
 /** @throws Error unless the runtime creates a cgroup for each pod, as only Flotilla's two do */
 async function requirePodCgroups(runtime: Runtime): Promise<void> {
   const { runtimeName } = await runtime.version();
-  if (runtimeName !== "flotilla-process" && runtimeName !== "docker")
+  if (runtimeName !== "flotilla-process" && runtimeName !== "docker") {
     throw new Error(`podPidsLimit is not supported with the container runtime ${runtimeName}`);
+  }
 }
 
 async function obtainCredentials(

@@ -76,8 +76,9 @@ export function decide(cycle: Cycle, framework: Framework, start = 0): Decision 
     const node = nodes[(start + evaluated) % nodes.length]!;
     const verdict = verdictOn(node);
     if (verdict && "why" in verdict) return { kind: "failed", why: verdict.why };
-    if (!verdict) feasible.push(node);
-    else {
+    if (!verdict) {
+      feasible.push(node);
+    } else {
       rejections.set(node.name, verdict.rejection);
       plugins.add(verdict.plugin);
     }
@@ -109,8 +110,9 @@ function startCycle(cycle: Cycle, { plugins }: Framework): CycleState {
   const postFilter = () => first.flatMap(({ instance }) => instance.postFilter?.() ?? []);
   const withNominated = cycle.snapshot.copies.filter(({ nominated }) => nominated.size > 0);
   const firstVerdict = filtersOf(first);
-  if (withNominated.length === 0)
+  if (withNominated.length === 0) {
     return { running: first, nodes: cycle.snapshot.nodes, verdictOn: firstVerdict, postFilter };
+  }
   const copies = new Map(withNominated.map((node) => [node, node.without(node.nominated)]));
   const snapshot = cycle.snapshot.replace(copies);
   const running = begin({ ...cycle, snapshot });
@@ -169,8 +171,9 @@ function filtersOf(running: readonly Running[]): (node: NodeInfo) => Verdict {
   );
   return (node) => {
     for (const { plugin, nodeNames } of allowLists) {
-      if (!nodeNames.has(node.name))
+      if (!nodeNames.has(node.name)) {
         return { rejection: reject(`node(s) didn't satisfy plugin(s) [${plugin}]`, true), plugin };
+      }
     }
     for (const { plugin, filter } of filters) {
       try {

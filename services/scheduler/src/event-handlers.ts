@@ -56,15 +56,19 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
     if (awaitsClaims(pod)) return;
     if (cache.isAssumed(pod)) return; // its bind is still in flight
 
-    if (pod.status?.nominatedNodeName) nominations.set(pod, pod.status.nominatedNodeName);
-    else if (old?.status?.nominatedNodeName) nominations.remove(pod);
+    if (pod.status?.nominatedNodeName) {
+      nominations.set(pod, pod.status.nominatedNodeName);
+    } else if (old?.status?.nominatedNodeName) {
+      nominations.remove(pod);
+    }
     queue.set(pod, old !== undefined && podChanged(pod, old));
     // The capacity that was reserved for the pod is free for others now.
     if (
       old?.status?.nominatedNodeName &&
       old.status.nominatedNodeName !== pod.status?.nominatedNodeName
-    )
+    ) {
       queue.onClusterEvent("pod-removed");
+    }
     deps.notify();
   };
 
@@ -109,11 +113,13 @@ function watchOthers(sources: SchedulerSources, notify: (event: ClusterEvent) =>
     sources.volumeBinder.changed();
     notify("volumes-changed");
   };
-  for (const informer of sources.storage)
+  for (const informer of sources.storage) {
     informer.subscribe({ add: storage, update: storage, delete: storage });
+  }
   const devices = () => notify("claims-changed");
-  for (const informer of sources.devices)
+  for (const informer of sources.devices) {
     informer.subscribe({ add: devices, update: devices, delete: devices });
+  }
   const classes = () => notify("device-classes-changed");
   sources.deviceClasses.subscribe({ add: classes, update: classes });
 }

@@ -69,8 +69,9 @@ test("a pod that is only nominated doesn't satisfy the affinity of another", asy
 test("a pod that terminates for another reason is not marked as preempted, and doesn't block the preemption of others", async (t) => {
   const s = setUp(t);
   s.node("w1", { cpu: "2" });
-  for (const name of ["leaving", "victim"])
+  for (const name of ["leaving", "victim"]) {
     await s.pod(name, { nodeName: "w1", ...requesting("1") });
+  }
   await s.api.delete(Pods, "leaving", { namespace });
   await s.pod("boss", { priority: 9, ...requesting("2") });
   await s.api.patch(

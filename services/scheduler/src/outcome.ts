@@ -175,8 +175,9 @@ export async function nominate(
   try {
     await patchStatus(deps, pod, { nominatedNodeName: nodeName });
   } catch (error) {
-    if (!isNotFound(error))
+    if (!isNotFound(error)) {
       deps.log.warn("could not nominate a node", { pod: pod.metadata.name, node: nodeName, error });
+    }
   }
 }
 
@@ -206,8 +207,9 @@ async function setPodScheduled(
   message: string,
 ): Promise<void> {
   const current = findCondition(pod.status?.conditions, "PodScheduled");
-  if (current?.status === "False" && current.reason === reason && current.message === message)
+  if (current?.status === "False" && current.reason === reason && current.message === message) {
     return;
+  }
   const lastTransitionTime = transitionTime(current, "False", deps.clock.now());
   const observedGeneration = pod.metadata.generation;
   const condition = {
@@ -222,8 +224,9 @@ async function setPodScheduled(
   try {
     await patchStatus(deps, pod, { conditions: [condition] });
   } catch (error) {
-    if (!isNotFound(error))
+    if (!isNotFound(error)) {
       deps.log.warn("could not write the pod's condition", { pod: pod.metadata.name, error });
+    }
   }
 }
 

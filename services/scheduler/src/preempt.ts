@@ -50,8 +50,11 @@ export function preempt(
     if (rejections.get(node.name)?.unresolvable !== false) continue;
     const outcome = selectVictimsOnNode(cycle, framework, node);
     if (!outcome) continue;
-    if ("victims" in outcome) found.push(outcome);
-    else tried.set(node.name, outcome.reasons);
+    if ("victims" in outcome) {
+      found.push(outcome);
+    } else {
+      tried.set(node.name, outcome.reasons);
+    }
     if (found.length >= NODES_LIMIT && found.some(({ violations }) => violations === 0)) break;
   }
   if (found.length === 0) return { kind: "none", tried };
@@ -151,8 +154,9 @@ function podsViolatingBudgets(pods: readonly Pod[], listers: Listers): Set<Pod> 
       if (
         !matchesLabelSelector(budget.spec?.selector, pod.metadata.labels) ||
         pod.metadata.name! in (budget.status?.disruptedPods ?? {})
-      )
+      ) {
         continue;
+      }
       const left = (allowed.get(budget) ?? budget.status?.disruptionsAllowed ?? 0) - 1;
       allowed.set(budget, left);
       if (left < 0) violators.add(pod);

@@ -15,10 +15,11 @@ test("a pod is bound, and an event says so", async (t) => {
 
 test("the event has upstream's text, and the pod is scheduled once there is capacity", async (t) => {
   const s = setUp(t);
-  for (const name of ["cp1", "cp2", "cp3"])
+  for (const name of ["cp1", "cp2", "cp3"]) {
     s.node(name, {
       taints: [{ key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" }],
     });
+  }
   for (const name of ["w1", "w2", "w3"]) s.node(name, { cpu: "2" });
   await s.start();
 
@@ -139,8 +140,9 @@ test("required topology constraints and anti-affinity are respected", async (t) 
     ["w1", "a"],
     ["w2", "a"],
     ["w3", "b"],
-  ] as const)
+  ] as const) {
     s.node(name, { labels: { zone } });
+  }
   await s.start();
 
   const labelSelector = { matchLabels: { app: "x" } };
@@ -404,6 +406,7 @@ test("the scheduling latency of a pod covers all its attempts", async (t) => {
     'scheduler_pod_scheduling_sli_duration_seconds_bucket{le="40.96",attempts="2"} 1',
     'scheduler_scheduling_attempt_duration_seconds_count{profile="default-scheduler",result="unschedulable"} 1',
     'scheduler_scheduling_attempt_duration_seconds_count{profile="default-scheduler",result="scheduled"} 1',
-  ])
+  ]) {
     assert.ok(lines.includes(line), line);
+  }
 });

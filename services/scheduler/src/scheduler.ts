@@ -101,11 +101,13 @@ export class Scheduler {
   fault(): string | undefined {
     const nowMs = this.deps.clock.monotonic();
     for (const [pod, startedMs] of this.binds) {
-      if (nowMs - startedMs > STUCK_MS)
+      if (nowMs - startedMs > STUCK_MS) {
         return `the bind of ${pod} has been in flight for ${Math.round((nowMs - startedMs) / 1000)} s`;
+      }
     }
-    if (this.extenderCallSinceMs !== undefined && nowMs - this.extenderCallSinceMs > STUCK_MS)
+    if (this.extenderCallSinceMs !== undefined && nowMs - this.extenderCallSinceMs > STUCK_MS) {
       return `an extender call has been in flight for ${Math.round((nowMs - this.extenderCallSinceMs) / 1000)} s`;
+    }
     return undefined;
   }
 
@@ -130,16 +132,22 @@ export class Scheduler {
     ) {
       const pod = this.components.queue.pop();
       if (!pod) break;
-      if (isPodTerminating(pod)) this.skip(pod);
-      else this.scheduleOne(pod, this.deps.clock.monotonic());
+      if (isPodTerminating(pod)) {
+        this.skip(pod);
+      } else {
+        this.scheduleOne(pod, this.deps.clock.monotonic());
+      }
     }
     // notify() is called when a bind or an extender call completes
-    if (!this.running || this.extenderCallSinceMs !== undefined || this.binds.size >= BINDS_LIMIT)
+    if (!this.running || this.extenderCallSinceMs !== undefined || this.binds.size >= BINDS_LIMIT) {
       return;
+    }
     const nextMs = this.components.queue.nextWakeMs();
-    if (nextMs === 0) this.notify();
-    else if (nextMs !== undefined && !this.wake)
+    if (nextMs === 0) {
+      this.notify();
+    } else if (nextMs !== undefined && !this.wake) {
       this.wake = this.deps.clock.setTimeout(() => this.run(), nextMs);
+    }
   }
 
   private skip(pod: Pod): void {
@@ -192,11 +200,15 @@ export class Scheduler {
 
     // If the pod was nominated to another node, that capacity is free for others now.
     const nominated = pod.status?.nominatedNodeName;
-    if (nominated && nominated !== decision.node.name)
+    if (nominated && nominated !== decision.node.name) {
       this.components.queue.onClusterEvent("pod-removed");
+    }
 
-    if (reservations.length === 0) void this.bind(pod, decision.node.name, startedMs);
-    else void this.commit(pod, decision.node.name, reservations, startedMs);
+    if (reservations.length === 0) {
+      void this.bind(pod, decision.node.name, startedMs);
+    } else {
+      void this.commit(pod, decision.node.name, reservations, startedMs);
+    }
   }
 
   private secondsSince(startMs: number): number {
@@ -225,9 +237,13 @@ export class Scheduler {
         feasible,
         this.deps.log,
       );
-      if (!this.running) queue.retry(pod);
-      else if (queue.wantsNode(pod)) this.scheduleOne(pod, startedMs, extenderPlugin);
-      else queue.retry(pod);
+      if (!this.running) {
+        queue.retry(pod);
+      } else if (queue.wantsNode(pod)) {
+        this.scheduleOne(pod, startedMs, extenderPlugin);
+      } else {
+        queue.retry(pod);
+      }
     } catch (error) {
       await this.failed(pod, (error as Error).message, startedMs);
     } finally {
@@ -271,16 +287,18 @@ export class Scheduler {
       );
       // The recorder rate-limits a pod's warnings. Early attempts with an unchanged result must not
       // use up that budget.
-      if (early && findCondition(pod.status?.conditions, "PodScheduled")?.message === message)
+      if (early && findCondition(pod.status?.conditions, "PodScheduled")?.message === message) {
         return;
+      }
       await reportUnscheduled(deps, pod, "Unschedulable", message);
     };
 
     const reported = attempts.length === 0 ? report([]) : Promise.all(attempts).then(report);
     // A preempting pod waits out its backoff. Until the cache shows its writes, it would preempt
     // again.
-    if (result?.kind !== "found" && attempts.length === 0)
+    if (result?.kind !== "found" && attempts.length === 0) {
       void this.allowEarlyAfter(pod, [cleared, reported]);
+    }
   }
 
   /**
@@ -311,8 +329,9 @@ export class Scheduler {
     this.extenderCallSinceMs = this.deps.clock.monotonic();
     void processPreemptionWithExtenders(interested, pod, candidates, deps.log)
       .then((agreed) => {
-        if (agreed.length > 0 && this.running && this.components.queue.wantsNode(pod))
+        if (agreed.length > 0 && this.running && this.components.queue.wantsNode(pod)) {
           this.preempt(pod, deps, cheapest(agreed));
+        }
       })
       .catch((error) =>
         deps.log.warn("no preemption", { pod: podKey(pod), why: (error as Error).message }),
@@ -329,8 +348,11 @@ export class Scheduler {
     nominations.set(pod, node.name);
     const bound: Pod[] = [];
     for (const victim of victims) {
-      if (this.preBinds.preempt(victim)) reportPreemptedInMemory(deps, pod, node.name, victim);
-      else bound.push(victim);
+      if (this.preBinds.preempt(victim)) {
+        reportPreemptedInMemory(deps, pod, node.name, victim);
+      } else {
+        bound.push(victim);
+      }
     }
     void this.evict(pod, deps, node.name, bound);
     for (const other of outranked) void nominate(deps, other, null);
@@ -392,8 +414,11 @@ export class Scheduler {
       queue.remove(pod);
     } catch (error) {
       this.forget(pod);
-      if (isNotFound(error)) queue.remove(pod);
-      else await this.failed(pod, (error as Error).message, startedMs);
+      if (isNotFound(error)) {
+        queue.remove(pod);
+      } else {
+        await this.failed(pod, (error as Error).message, startedMs);
+      }
     } finally {
       this.binds.delete(podKey(pod));
       this.notify();

@@ -207,8 +207,9 @@ export class SchedulingQueue {
     if (
       entry.changed ||
       [...this.recent].some((event) => names.some((plugin) => this.mayHelp(event, plugin)))
-    )
+    ) {
       this.requeue(entry);
+    }
   }
 
   /**
@@ -247,8 +248,9 @@ export class SchedulingQueue {
     if (this.active.size > 0) return 0;
     const now = this.clock.monotonic();
     let next = Number.POSITIVE_INFINITY;
-    for (const entry of this.waiting.backoff)
+    for (const entry of this.waiting.backoff) {
       next = Math.min(next, dueAt(entry), entry.early ? this.earlyFromMs : next);
+    }
     // The set is in the order of insertion, so its first pod is the next one due.
     for (const entry of this.waiting.unschedulable) {
       next = Math.min(next, dueAt(entry));
@@ -304,25 +306,38 @@ export class SchedulingQueue {
     if (now < this.firstBackoffEndMs) return;
     this.firstBackoffEndMs = Number.POSITIVE_INFINITY;
     for (const entry of this.waiting.backoff) {
-      if (dueAt(entry) <= now) this.move(entry, { at: "active" });
-      else this.firstBackoffEndMs = Math.min(this.firstBackoffEndMs, dueAt(entry));
+      if (dueAt(entry) <= now) {
+        this.move(entry, { at: "active" });
+      } else {
+        this.firstBackoffEndMs = Math.min(this.firstBackoffEndMs, dueAt(entry));
+      }
     }
   }
 
   private move(entry: Entry, state: QueueState): void {
     const before = entry.state;
-    if (before.at === "active") this.active.delete(rank(entry));
-    else if (before.at !== "inFlight") this.waiting[before.at].delete(entry);
-    if (before.at === "unschedulable")
+    if (before.at === "active") {
+      this.active.delete(rank(entry));
+    } else if (before.at !== "inFlight") {
+      this.waiting[before.at].delete(entry);
+    }
+    if (before.at === "unschedulable") {
       for (const plugin of before.plugins) this.rejectedBy.get(plugin)?.delete(entry);
+    }
     entry.state = state;
-    if (state.at === "active") this.active.set(rank(entry), entry);
-    else if (state.at !== "inFlight") this.waiting[state.at].add(entry);
-    if (state.at === "unschedulable")
-      for (const plugin of state.plugins)
+    if (state.at === "active") {
+      this.active.set(rank(entry), entry);
+    } else if (state.at !== "inFlight") {
+      this.waiting[state.at].add(entry);
+    }
+    if (state.at === "unschedulable") {
+      for (const plugin of state.plugins) {
         getOrInsert(this.rejectedBy, plugin, () => new Set()).add(entry);
-    if (state.at === "backoff")
+      }
+    }
+    if (state.at === "backoff") {
       this.firstBackoffEndMs = Math.min(this.firstBackoffEndMs, state.untilMs);
+    }
   }
 }
 

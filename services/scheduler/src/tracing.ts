@@ -19,8 +19,9 @@ export const podSpan = (clock: Clock, pod: Pod, more?: SpanAttributes): SpanOpti
 /** Describes a decision. The results are those of the metric scheduler_schedule_attempts_total. */
 export function decisionAttributes(decision: Decision): SpanAttributes {
   if (decision.kind === "failed") return { result: "error" };
-  if (decision.kind === "none")
+  if (decision.kind === "none") {
     return { result: "unschedulable", unschedulable_plugins: [...decision.plugins].join(",") };
+  }
   return {
     result: "scheduled",
     "k8s.node.name": decision.node.name,

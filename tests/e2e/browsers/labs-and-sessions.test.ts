@@ -29,7 +29,7 @@ before(async () => {
   labs = (await LabCluster.start(1, files)).labs([]);
 });
 
-for (const browser of ["chromium", "firefox"] as const)
+for (const browser of ["chromium", "firefox"] as const) {
   describe(browser, { skip: browser === "firefox" && noFirefox }, () => {
     describe("labs", () => {
       let tab: WorkerTab;
@@ -39,8 +39,9 @@ for (const browser of ["chromium", "firefox"] as const)
       after(() => tab?.close());
       test("each solution completes its lab", async (t) => {
         assert.notEqual(labs.length, 0);
-        for (const lab of labs)
+        for (const lab of labs) {
           await t.test(lab, async () => assert.equal(await tab.request(lab), ""));
+        }
       });
     });
 
@@ -52,9 +53,11 @@ for (const browser of ["chromium", "firefox"] as const)
       after(() => tab?.close());
       const run = async (input: CommandRequest) =>
         JSON.parse(await tab.request(JSON.stringify(input))) as CommandOutput;
-      for (const session of sessions)
+      for (const session of sessions) {
         test(session, async (t) =>
           t.diagnostic(`${await playSession(session, run)} steps print the same`),
         );
+      }
     });
   });
+}

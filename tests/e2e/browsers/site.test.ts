@@ -83,7 +83,7 @@ const SEARCH = `(() => {
   return result !== null;
 })()`;
 
-for (const browser of ["chromium", "firefox"] as const)
+for (const browser of ["chromium", "firefox"] as const) {
   describe(browser, { skip: browser === "firefox" && noFirefox }, () => {
     let tab: Tab;
     let site: Awaited<ReturnType<typeof serveDirectory>>;
@@ -182,6 +182,7 @@ for (const browser of ["chromium", "firefox"] as const)
       await shows(tab, ".headline", /3\/3 members healthy/);
     });
   });
+}
 
 /** Returns the etcd leader, or "" if there is none. */
 const leaderIn = async (tab: Tab) =>

@@ -277,8 +277,9 @@ describe("disk faults", { skip: fuseProblem() }, () => {
     t.after(kill);
 
     let printed = "";
-    for (const stream of [runner.stdout, runner.stderr])
+    for (const stream of [runner.stdout, runner.stderr]) {
       stream.on("data", (text) => (printed += text));
+    }
     await eventually("writes fail", async () => {
       assert.equal(runner.exitCode, null, printed);
       return (await sh("plain", "echo a >file")).includes("Input/output error");

@@ -77,8 +77,9 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "needs root" }
     await cluster.flotilla(["chaos", "install"]);
     await cluster.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
 
-    for (const each of [pod("client", "client"), pod("near", "web"), pod("far", "web")])
+    for (const each of [pod("client", "client"), pod("near", "web"), pod("far", "web")]) {
       await cluster.apply(JSON.stringify(each));
+    }
     await cluster.kubectl("create", "service", "clusterip", "web", "--tcp=80:8080");
     await cluster.fastKubectl(
       "wait",

@@ -65,12 +65,13 @@ describe("a cluster on grpc-js", () => {
       ({ name, pid }) => pid > 0 && /^(etcd|kube-|kubelet)/.test(name),
     );
     assert.ok(callers.length >= 15, `only ${callers.length} components run`);
-    for (const { name, pid } of callers)
+    for (const { name, pid } of callers) {
       assert.match(
         readFileSync(`/proc/${pid}/environ`, "utf8"),
         /FLOTILLA_GRPC_TRANSPORT=grpc-js/,
         name,
       );
+    }
   });
 
   test("after the etcd leader is killed, data survives, writes succeed and controllers keep working", async () => {

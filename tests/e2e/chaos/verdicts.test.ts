@@ -83,8 +83,9 @@ describe("verdicts", () => {
 
   function assertReported({ printed, reports }: Result, ...texts: string[]): void {
     assert.deepEqual([...reports.keys()].sort(), [".html", ".json", ".md", ".xml"], printed);
-    for (const report of [printed, ...reports.values()])
+    for (const report of [printed, ...reports.values()]) {
       for (const text of texts) assert.ok(report.includes(text), `${text} in ${report}`);
+    }
   }
 
   test("a slow checker is judged by an attempt that began after the fault, and all reports have its output", async () => {

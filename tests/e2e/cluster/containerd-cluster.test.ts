@@ -133,8 +133,9 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
     const left = (existsSync(results) ? readdirSync(results) : []).filter((name) =>
       /^flotilla-/.test(name),
     );
-    for (const name of left)
+    for (const name of left) {
       assert.ok(!readFileSync(join(results, name), "utf8").includes(cluster.home), name);
+    }
   });
 });
 

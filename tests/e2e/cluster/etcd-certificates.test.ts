@@ -63,8 +63,9 @@ test("members reload rotated server and peer certificates without a restart", as
     await after[0]!.put("a", "3");
     install(certificate(next));
     for (const m of cluster.members) {
-      for (const url of [m.clientUrl, m.peerUrl])
+      for (const url of [m.clientUrl, m.peerUrl]) {
         assert.equal(await issuerOf(url, certificate(old)), "new-ca", url);
+      }
     }
     writeFileSync(at("ca.crt"), next.cert);
     // Existing connections continue, but new ones need a certificate from the new CA.

@@ -61,8 +61,9 @@ test("users are authenticated by certificate and by signed token on every member
     await waitForLeader([0, 1, 2].map((i) => as("root", i)));
     const root = as("root");
     await until(() => root.put("up", "x"));
-    for (const name of ["root", "alice"])
+    for (const name of ["root", "alice"]) {
       await auth(root, "UserAdd", rpc.AuthUserAddRequest, { name, options: { noPassword: true } });
+    }
     await auth(root, "UserAdd", rpc.AuthUserAddRequest, { name: "bob", password: "builder" });
     await auth(root, "RoleAdd", rpc.AuthRoleAddRequest, { name: "app" });
     const app = { permType: 2, key: Buffer.from("app/"), rangeEnd: Buffer.from("app0") };
@@ -71,8 +72,9 @@ test("users are authenticated by certificate and by signed token on every member
       perm: app,
     });
     await auth(root, "UserGrantRole", rpc.AuthUserGrantRoleRequest, { user: "root", role: "root" });
-    for (const user of ["alice", "bob"])
+    for (const user of ["alice", "bob"]) {
       await auth(root, "UserGrantRole", rpc.AuthUserGrantRoleRequest, { user, role: "app" });
+    }
     await auth(root, "AuthEnable");
 
     for (const index of [0, 1, 2]) {

@@ -30,8 +30,9 @@ import { storageSuite } from "./suites/storage.ts";
 const IMAGE = "busybox:1";
 
 describe("small clusters with the process runtime", { concurrency: USERS.length }, () => {
-  for (const { who, uid, skip } of USERS)
+  for (const { who, uid, skip } of USERS) {
     describe(`by ${who}`, { concurrency: 1, skip }, () => suite(uid));
+  }
 });
 
 function suite(uid: number | undefined): void {

@@ -53,8 +53,9 @@ describe("kubectl sessions", { concurrency: 1 }, () => {
       "--workers",
       "1",
     ]);
-    for (const image of ["busybox:1", "busybox:2"])
+    for (const image of ["busybox:1", "busybox:2"]) {
       await cluster.flotilla(["image", "add", image, "--path", rootfs]);
+    }
   });
   after(async () => {
     await cluster.destroy();
@@ -64,8 +65,9 @@ describe("kubectl sessions", { concurrency: 1 }, () => {
 
   const add = (name: string) => {
     describe(name, { concurrency: 1 }, () => {
-      for (const version of kubectlVersions())
+      for (const version of kubectlVersions()) {
         test(`${name}, kubectl ${version}`, () => check(cluster, name, version));
+      }
     });
   };
   const names = files.map(nameOf);

@@ -65,8 +65,9 @@ async function assertDenied(
   attacks: Record<string, [spec: PodSpec, reason: string]>,
 ): Promise<void> {
   for (const [name, [spec]] of Object.entries(attacks)) await createPod(clone, name, spec);
-  for (const [name, [, reason]] of Object.entries(attacks))
+  for (const [name, [, reason]] of Object.entries(attacks)) {
     await waitForEvent(name, `denies access to its host: ${reason}`);
+  }
 
   assert.deepEqual(readdirSync(outside), ["canary"]);
   await clone.fastKubectl(

@@ -62,12 +62,14 @@ export async function startCluster(
   if (process.getuid?.() === 0) chownSync(workspace, 1234, 2345);
   Object.assign(env, variables);
   const ports = await freePorts(4);
-  for (const [index, name] of ["API", "DASHBOARD", "SERVICES", "REGISTRY"].entries())
+  for (const [index, name] of ["API", "DASHBOARD", "SERVICES", "REGISTRY"].entries()) {
     Object.assign(env, { [`FLOTILLA_${name}_PORT`]: String(ports[index]) });
-  if (!process.env["FLOTILLA_IMAGE"])
+  }
+  if (!process.env["FLOTILLA_IMAGE"]) {
     await ok("sh", ["deploy/build-image.sh"], {
       env: { KUBECTL: clients.kubectl(), HELM: clients.helm() },
     });
+  }
   const isBlank = "FLOTILLA_BLANK" in variables;
   const project = new DockerComposeEnvironment(ROOT, ["docker-compose.yml", ...overrides])
     .withProjectName(PROJECT)

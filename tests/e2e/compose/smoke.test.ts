@@ -54,11 +54,12 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
         container.endsWith("_flotilla_1") ? [workspace] : [],
         "no other file of the host is needed",
       );
-      for (const { Name } of Mounts.filter(({ Type }) => Type === "volume"))
+      for (const { Name } of Mounts.filter(({ Type }) => Type === "volume")) {
         assert.ok(
           Name.startsWith(PROJECT),
           "docker-compose down would leave a volume without a name",
         );
+      }
     }
   });
 

@@ -115,11 +115,12 @@ describe("the built-in clients", { skip: process.getuid?.() !== 0 && "chroot nee
         };
 
         for (let i = 0; i < 30; i++) assert.equal((await perform(generator.next())).type, "ok");
-        if (model === "register")
+        if (model === "register") {
           assert.equal(
             (await perform({ f: "cas", key: `${first.key}-1`, value: [998, 999] })).type,
             "fail",
           );
+        }
 
         const [{ key } = first] = generator.finalOperations();
         const ofReplica = { ...first, key, replica: "127.0.0.1" };
@@ -131,8 +132,9 @@ describe("the built-in clients", { skip: process.getuid?.() !== 0 && "chroot nee
           (await replica.execute(ofReplica)).value,
           (await connection.execute({ ...first, key })).value,
         );
-        for (const final of generator.finalOperations())
+        for (const final of generator.finalOperations()) {
           while ((await perform(final)).value !== null && final.f === "dequeue");
+        }
       } finally {
         lifetime.abort();
       }

@@ -37,8 +37,9 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
 
   async function addImagesOf(file: string): Promise<void> {
     for (const [, image = ""] of readFileSync(file, "utf8").matchAll(/^ +image: (\S+)$/gm)) {
-      if (!images.has(image))
+      if (!images.has(image)) {
         await cluster.flotilla(["image", "add", image, "--path", rootfs, "--env", `PATH=${PATH}`]);
+      }
       images.add(image);
     }
   }

@@ -25,8 +25,9 @@ describe("experiments that nobody has written", {
       ["up", "--runtime", "process", "--control-planes", "1", "--workers", "3"],
       { timeoutMs: TIMEOUT_MS },
     );
-    for (const image of ["redis:7.0", "postgres:15"])
+    for (const image of ["redis:7.0", "postgres:15"]) {
       await cluster.flotilla(["image", "add", image, "--path", rootfs, "--env", `PATH=${PATH}`]);
+    }
     await deploy("redis");
   });
 

@@ -13,8 +13,9 @@ const view = async (...args: string[]): Promise<DrillView> =>
 
 test("why and the timeline are locked until the learner gives up, and the debrief has what they did", async () => {
   const { namespace } = await view("--cause", "service-selector");
-  for (const command of ["why", "timeline"])
+  for (const command of ["why", "timeline"]) {
     assert.match((await cluster.tryFlotilla([command])).stderr, /locked until the drill is over/);
+  }
   assert.match(
     (await cluster.tryFlotilla(["lab", "start", "1", "--language", "en"])).stderr,
     /a drill is running/,

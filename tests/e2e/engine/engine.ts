@@ -115,8 +115,9 @@ export class Engine {
         return child.kill("SIGKILL") && exited;
       }),
     );
-    for (const hierarchy of [CGROUPS, ...readdirSync(CGROUPS).map((name) => join(CGROUPS, name))])
+    for (const hierarchy of [CGROUPS, ...readdirSync(CGROUPS).map((name) => join(CGROUPS, name))]) {
       removeCgroup(join(hierarchy, this.cgroup));
+    }
     // The engine's mounts disappear shortly after its processes exit.
     await eventually(
       "its files can be removed",
@@ -135,8 +136,9 @@ const inNetworkOf = ({ pid }: ChildProcess): string[] => ["nsenter", `--net=/pro
 
 function removeCgroup(path: string): void {
   if (!existsSync(path)) return;
-  for (const entry of readdirSync(path, { withFileTypes: true }))
+  for (const entry of readdirSync(path, { withFileTypes: true })) {
     if (entry.isDirectory()) removeCgroup(join(path, entry.name));
+  }
   try {
     rmdirSync(path);
   } catch {

@@ -72,8 +72,9 @@ export async function startEnvironment(
     await until(
       async () => server.process.exitCode !== null || (await statusOf(healthUrl)) === 200,
     );
-    if (server.process.exitCode !== null)
+    if (server.process.exitCode !== null) {
       throw new Error(`${name} exited: ${(await server.closed).output}`);
+    }
     return server;
   };
   const hasFlag = async (name: string, flag: string) =>

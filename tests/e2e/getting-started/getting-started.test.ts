@@ -54,11 +54,12 @@ test("the commands of the getting started guide work on Linux", async (t) => {
 
   const [start, ...commands] = commandsOf("On Linux");
   assert.equal(start, "npm start");
-  for (const [pattern] of EXPECTED)
+  for (const [pattern] of EXPECTED) {
     assert.ok(
       commands.some((command) => pattern.test(command)),
       `the guide has no ${pattern}`,
     );
+  }
 
   // The name keeps the cluster apart from the user's. The process runtime can run an image without
   // a registry.
@@ -80,9 +81,11 @@ test("the commands of the getting started guide work on Linux", async (t) => {
   for (const command of commands) {
     const run = () => shell(command.replace("IMAGE", IMAGE).replace(":7080", `:${port}`));
     const expected = EXPECTED.find(([pattern]) => pattern.test(command))?.[1];
-    if (expected)
+    if (expected) {
       await eventually(`${command} prints ${expected}`, async () => expected.test(await run()));
-    else await run();
+    } else {
+      await run();
+    }
   }
   assert.equal(
     existsSync(join(cluster.stateDir, cluster.name)),

@@ -71,8 +71,9 @@ before(async () => {
   };
 });
 
-for (const { name, steps } of TUTORIALS)
+for (const { name, steps } of TUTORIALS) {
   test(`a user can follow ${name}`, async () => {
     await followTutorial(steps, user);
     assert.deepEqual(bugs(), []);
   });
+}

@@ -35,8 +35,9 @@ export async function buildStandIns(dir: string): Promise<StandIn[]> {
   const busybox = () => {
     const rootfs = busyboxRootfs(dir);
     symlinkSync("busybox", join(rootfs, "bin/ping"));
-    for (const [path, text] of Object.entries(SCRIPTS))
+    for (const [path, text] of Object.entries(SCRIPTS)) {
       writeFileSync(join(rootfs, path), text, { mode: 0o755 });
+    }
     return rootfs;
   };
 

@@ -39,15 +39,16 @@ const bin = join(cluster.home, "bin");
 
 before(async () => {
   mkdirSync(bin);
-  for (const [name, text] of Object.entries(PROGRAMS))
+  for (const [name, text] of Object.entries(PROGRAMS)) {
     writeFileSync(join(bin, name), text, { mode: 0o755 });
+  }
   writeFileSync(join(cluster.home, "variables"), "");
   const images = await buildStandIns(cluster.home);
   await cluster.flotilla(
     ["up", "--runtime", "process", "--control-planes", "1", "--workers", "2"],
     { timeoutMs: 900_000 },
   );
-  for (const { name, rootfs, command } of images)
+  for (const { name, rootfs, command } of images) {
     await cluster.flotilla([
       "image",
       "add",
@@ -58,6 +59,7 @@ before(async () => {
       "PATH=/bin",
       ...command.map((word) => `--cmd=${word}`),
     ]);
+  }
 });
 after(() => cluster.destroy());
 
@@ -96,9 +98,10 @@ const user: TutorialUser = {
   pause: () => setTimeout(PAUSE_MS),
 };
 
-for (const { name, steps } of TUTORIALS)
+for (const { name, steps } of TUTORIALS) {
   test(`a user can follow ${name}`, () =>
     followTutorial(
       steps.filter(({ onRealCluster }) => onRealCluster !== ""),
       user,
     ));
+}

@@ -28,10 +28,11 @@ describe("multiple control plane hosts", {
 
   /** Points the control plane endpoint at another host, as a load balancer would. */
   const point = async (to: Host) => {
-    for (const host of hosts)
+    for (const host of hosts) {
       await host.sh(
         `sed -i '/${ENDPOINT}/d' /etc/hosts && echo ${to.address} ${ENDPOINT} >> /etc/hosts`,
       );
+    }
   };
   const success = (result: Result): string => {
     if (result.code !== 0) throw failure("flotilla", [], result);

@@ -133,8 +133,9 @@ describe("the dashboard of a multi-host cluster", {
         socket.onmessage = ({ data }) => {
           text += typeof data === "string" ? data : new TextDecoder().decode(data);
           // What is typed before the shell is ready gets lost.
-          if (!requested && text.includes("madrid#"))
+          if (!requested && text.includes("madrid#")) {
             socket.send(new TextEncoder().encode("echo name=$(cat /etc/hostname)\n"));
+          }
           requested ||= text.includes("madrid#");
           if (/^name=madrid/m.test(text)) resolve(text);
         };

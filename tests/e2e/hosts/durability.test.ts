@@ -50,8 +50,11 @@ describe("acknowledged writes in a multi-host cluster", {
       const { code } = await kube(name, "create", "configmap", object, "--namespace=written").catch(
         () => ({ code: 1 }),
       );
-      if (code === 0) acknowledged.add(object);
-      else await new Promise((resolve) => setTimeout(resolve, 500));
+      if (code === 0) {
+        acknowledged.add(object);
+      } else {
+        await new Promise((resolve) => setTimeout(resolve, 500));
+      }
     }
   };
   const missingOn = async (name: string): Promise<string[]> => {
@@ -144,8 +147,9 @@ describe("acknowledged writes in a multi-host cluster", {
       "apiserver-etcd-client",
       "etcd/server",
       "etcd/peer",
-    ])
+    ]) {
       await expire(paris, name);
+    }
     await paris.sh(
       "nohup /var/lib/flotilla/install/bin/node /var/lib/flotilla/install/dist/bootstrap.mjs run >/dev/null 2>&1 </dev/null &",
     );

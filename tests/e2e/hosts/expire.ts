@@ -16,6 +16,7 @@ export async function expire(host: Host, name: string): Promise<void> {
   const ca = { cert: await read(`${signer}.crt`), key: await read(`${signer}.key`) };
   const env = { nowMs: systemClock.now() - 395 * DAY_MS, random: systemRandom };
   const { cert, key } = renew(ca, await read(`${name}.crt`), env);
-  for (const [extension, stdin] of Object.entries({ crt: cert, key }))
+  for (const [extension, stdin] of Object.entries({ crt: cert, key })) {
     await host.sh(`cat > ${PKI_DIR}/${name}.${extension}`, { stdin });
+  }
 }

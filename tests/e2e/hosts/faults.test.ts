@@ -40,8 +40,9 @@ describe("faults in a multi-host cluster", {
     await flotilla("init", "--encrypt-pod-network");
     const command = await flotilla("token", "create", "--print-join-command");
     success(await madrid.flotilla(...command.trim().split(" ").slice(1)));
-    for (const host of [berlin, madrid])
+    for (const host of [berlin, madrid]) {
       await addImage(host.images, { name: "busybox:1", rootfs, env: ["PATH=/bin"] });
+    }
     await kube(["apply", "-f", "-"], {
       stdin: [webPod("here", "berlin"), webPod("there", "madrid")].join("---"),
     });
@@ -75,8 +76,9 @@ describe("faults in a multi-host cluster", {
       "kube-apiserver-berlin",
       "kubelet-madrid",
       "kube-proxy-madrid",
-    ])
+    ]) {
       assert.ok(names.includes(name), name);
+    }
     assert.deepEqual(
       components.filter(({ leader }: any) => leader).map(({ name }: any) => name),
       ["etcd-berlin", "kube-scheduler-berlin", "kube-controller-manager-berlin"],

@@ -126,8 +126,9 @@ nft add table ip flotilla-mine`);
   });
 
   test("pods of different hosts reach each other by their own addresses", async () => {
-    for (const host of [control, worker])
+    for (const host of [control, worker]) {
       await addImage(host.images, { name: "busybox:1", rootfs, env: ["PATH=/bin"] });
+    }
     const manifest = [webPod("here", control.name), webPod("there", worker.name)].join("---");
     success(
       await control.try(

@@ -72,10 +72,11 @@ export class Host {
 
   async sh(script: string, options: RunOptions = {}): Promise<string> {
     const result = await this.try("sh", ["-c", script], options);
-    if (result.code !== 0)
+    if (result.code !== 0) {
       throw new Error(
         `${this.name}: ${script} ended with ${result.code}: ${result.stdout}${result.stderr}`,
       );
+    }
     return result.stdout;
   }
 

@@ -77,8 +77,9 @@ describe("hosts behind different routers with NAT", {
   });
 
   test("their pods reach each other, and work with logs, exec, port-forward and top", async () => {
-    for (const host of natHosts)
+    for (const host of natHosts) {
       await addImage(host.images, { name: "busybox:1", rootfs, env: ["PATH=/bin"] });
+    }
     await kube("apply -f -", NAT_HOSTS.map((name) => webPod(`web-${name}`, name)).join("---"));
     await kube("wait --for=condition=Ready pod/web-ana pod/web-ben --timeout=5m");
 

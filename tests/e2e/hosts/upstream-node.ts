@@ -132,8 +132,9 @@ export async function importImages(
 /** Creates a root file system that contains these binaries. */
 export async function rootfsWith(binaries: readonly string[]): Promise<string> {
   const root = mkdtempSync(join(tmpdir(), "flotilla-rootfs-"));
-  for (const name of ["bin", "etc", "tmp", "run", "proc", "sys", "dev"])
+  for (const name of ["bin", "etc", "tmp", "run", "proc", "sys", "dev"]) {
     mkdirSync(join(root, name));
+  }
   for (const binary of binaries) await copyBinary(root, binary);
   return root;
 }

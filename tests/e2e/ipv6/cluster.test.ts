@@ -49,8 +49,9 @@ describe("a cluster with IPv6 only", {
       (slice: any) => (slice.endpoints ?? []).flatMap(({ addresses }: any) => addresses),
     );
     assert.equal(nodes.length, 3);
-    for (const address of [...nodes, ...pods, ...services, ...endpoints])
+    for (const address of [...nodes, ...pods, ...services, ...endpoints]) {
       assert.ok(isIPv6(address), address);
+    }
   });
 
   const leftovers = connectivitySuite(cluster, "busybox:1");

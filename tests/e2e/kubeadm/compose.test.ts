@@ -36,8 +36,9 @@ describe("blank nodes as containers", { concurrency: 1 }, () => {
     const kubeconfig = join(workspace, "kubeconfig.yaml");
     await eventually("there is a kubeconfig", () => existsSync(kubeconfig));
     assert.match(await kubectl(`--kubeconfig=${kubeconfig}`, "get", "pods"), /web/);
-    for (const service of ["flotilla", "cp1"])
+    for (const service of ["flotilla", "cp1"]) {
       assert.match(await compose("exec", "-T", service, "kubectl", "get", "pods"), /web/);
+    }
   });
 
   test("the cluster survives recreating all containers", async () => {

@@ -122,8 +122,9 @@ describe("a cluster on blank nodes", { concurrency: 1 }, () => {
   });
 
   test("after all nodes are reset, Flotilla follows the next cluster", async () => {
-    for (const node of ["worker2", "worker1", "cp2", "cp1"])
+    for (const node of ["worker2", "worker1", "cp2", "cp1"]) {
       await on(node, "kubeadm reset --force");
+    }
     await becomes("cp1", "blank");
     assert.match(await fail("snapshot", "save", "nothing"), /no cluster yet/);
 

@@ -44,15 +44,17 @@ describe("the workshop", { concurrency: 1 }, () => {
 
   before(async () => {
     const variables = { FLOTILLA_BLANK: "true", FLOTILLA_NODE_PORTS: NODE_PORT };
-    for (const [name, value] of Object.entries(variables))
+    for (const [name, value] of Object.entries(variables)) {
       assert.ok(start?.includes(`${name}=${value}\n`), name);
+    }
     await startCluster({ ...variables, FLOTILLA_WORKERS: String(WORKERS.length) });
     registry = `localhost:${/--registry=(\d+)/.exec(await compose("config"))?.[1]}`;
   });
   after(async () => {
     const pushed = await ok("docker", ["images", "--format={{.Repository}}:{{.Tag}}"]);
-    for (const image of pushed.split("\n").filter((name) => name.startsWith(`${registry}/`)))
+    for (const image of pushed.split("\n").filter((name) => name.startsWith(`${registry}/`))) {
       await run("docker", ["rmi", image]);
+    }
     await removeCluster();
   });
 

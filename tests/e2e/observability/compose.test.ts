@@ -81,10 +81,12 @@ describe("the Compose profile monitoring", {
     env["FLOTILLA_WORKSPACE"] = dir;
     writeFileSync(join(dir, "stand-ins.yml"), standIns(await receiver.listen()));
     const names = ["API", "DASHBOARD", "SERVICES", "REGISTRY", "PROMETHEUS", "JAEGER"];
-    for (const [index, port] of (await freePorts(names.length)).entries())
+    for (const [index, port] of (await freePorts(names.length)).entries()) {
       env[`FLOTILLA_${names[index]}_PORT`] = String(port);
-    if (!process.env["FLOTILLA_IMAGE"])
+    }
+    if (!process.env["FLOTILLA_IMAGE"]) {
       await ok("sh", ["deploy/build-image.sh"], { env: { KUBECTL: clients.kubectl() } });
+    }
     await compose("up", "-d", "flotilla", "cp1", "worker", "prometheus", "jaeger");
   });
   after(async () => {

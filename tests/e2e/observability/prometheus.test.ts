@@ -104,8 +104,9 @@ async function prometheusRootfs(parent: string): Promise<string> {
   cpSync(PROMETHEUS, join(root, "bin/prometheus"), { dereference: true });
   // ldd fails for a static binary, which needs no libraries.
   const { stdout } = await run("ldd", [PROMETHEUS]);
-  for (const library of stdout.match(/\/\S+/g) ?? [])
+  for (const library of stdout.match(/\/\S+/g) ?? []) {
     cpSync(library, join(root, library), { dereference: true });
+  }
   return root;
 }
 

@@ -61,8 +61,9 @@ describe("nodes with their own resources", {
 
   test("a new cluster survives a power failure of all nodes, with every acknowledged write", async () => {
     await cluster.fastKubectl("create", "configmap", "acknowledged");
-    for (const node of ["cp1", "worker1", "worker2"])
+    for (const node of ["cp1", "worker1", "worker2"]) {
       assert.doesNotMatch(await cluster.flotilla(["kill", node]), /not lost/);
+    }
     await cluster.flotilla(["start"]);
     await cluster.fastKubectl("get", "configmap", "acknowledged");
   });
@@ -80,8 +81,9 @@ describe("nodes with their own resources", {
 
   test("a clean shutdown loses nothing, even if the power fails afterwards", async () => {
     await shell(cluster, "server", "echo kept > /data/unsynced");
-    for (const command of ["stop", "start", "kill", "start"])
+    for (const command of ["stop", "start", "kill", "start"]) {
       await cluster.flotilla([command, "worker1"]);
+    }
     assert.equal(await shell(cluster, "server", "cat /data/unsynced"), "kept");
     await cluster.fastKubectl("delete", "pod", "server", "client");
   });

@@ -79,8 +79,9 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
       "run/ns/processes/cp1.json",
       "nodes/cp1/run/kubelet.json",
     ];
-    for (const file of [".flotilla-cluster", "cluster.json", ...records])
+    for (const file of [".flotilla-cluster", "cluster.json", ...records]) {
       cpSync(join(state, file), join(backup, cluster.name, file));
+    }
     const processes = records.map((file) => JSON.parse(readFileSync(join(state, file), "utf8")));
     await cluster.flotilla(["down", "--state-dir", backup]);
     assert.deepEqual(readdirSync(backup), []);
@@ -144,8 +145,9 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
       );
     assert.ok(await links());
 
-    for (const id of processesIn(cluster.home))
+    for (const id of processesIn(cluster.home)) {
       if (commandLine(id.pid).includes("flotillad.mjs\0")) signal(id, "SIGSTOP");
+    }
     const fileSystems = [state, join(state, "nodes/cp1"), join(state, "nodes/worker1")];
     await ok("find", [
       ...fileSystems,

@@ -101,8 +101,9 @@ export class Canaries {
     for (const node of list("nodes")) {
       for (const file of list("nodes", node, ON_NODE)) found.push(`node ${node}/${file}`);
       for (const volume of list("nodes", node, "var/lib/volumes")) {
-        for (const file of list("nodes", node, "var/lib/volumes", volume))
+        for (const file of list("nodes", node, "var/lib/volumes", volume)) {
           found.push(`claim ${file}`);
+        }
       }
     }
     return new Set(found.filter((canary) => canary.includes(PREFIX)));

@@ -34,16 +34,18 @@ function locateCurrent(program: string): string {
 async function listVersions(): Promise<string[]> {
   const versions = new Set<string>();
   for (const { component, pid } of (await cluster.status()).components) {
-    if (/^kube-(?!dns)/.test(component))
+    if (/^kube-(?!dns)/.test(component)) {
       versions.add((await ok(`/proc/${pid}/exe`, ["--version"])).trim());
+    }
   }
   return [...versions].map((text) => text.replace("Kubernetes v", "")).sort();
 }
 
 before(async () => {
   for (const version of [PREVIOUS_RELEASE, CURRENT_RELEASE]) {
-    for (const source of [await fetchRelease(version), ETCD_BIN ?? []].flat())
+    for (const source of [await fetchRelease(version), ETCD_BIN ?? []].flat()) {
       cpSync(source, join(cluster.home, version), { recursive: true });
+    }
   }
   await cluster.flotilla(["up", "--runtime=process", "--workers=1", `--upstream=${previous}`]);
   await cluster.kubectl("create", "configmap", "before");
@@ -131,8 +133,9 @@ test("etcd's last member isn't rolled back to another minor version, and can be 
   const createRelease = (patch: number, failingMember: string) => {
     const directory = join(cluster.home, `etcd-${patch}`);
     mkdirSync(directory);
-    for (const name of readdirSync(current).filter((each) => each !== "etcd"))
+    for (const name of readdirSync(current).filter((each) => each !== "etcd")) {
       symlinkSync(join(current, name), join(directory, name));
+    }
     const script = `#!/bin/sh
 case "$*" in
   --version) echo etcd Version: 3.${minor}.${patch} ;;

@@ -95,8 +95,9 @@ export async function imageBase(architecture: Architecture): Promise<string> {
   const dockerfile = readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8");
   const suite = /^ARG BASE_IMAGE=debian:(\w+)/m.exec(dockerfile)?.[1];
   const packages = /--no-install-recommends \\\n([^&]*)&&/.exec(dockerfile)?.[1];
-  if (!suite || !packages)
+  if (!suite || !packages) {
     throw new Error("the base image and its packages weren't found in deploy/Dockerfile");
+  }
   const args = [
     "--variant=minbase",
     `--include=${packages.replaceAll(/[\\\s]+/g, " ").trim()}`,

@@ -101,8 +101,9 @@ class VolumePod {
   }
 
   async create(value: string): Promise<void> {
-    for (const name of ["host-path", "local"])
+    for (const name of ["host-path", "local"]) {
       mkdirSync(join(this.root, VOLUMES, name), { recursive: true });
+    }
 
     const image = this.hasImageVolumes
       ? { image: { image: { reference: IMAGE, pullPolicy: "Never" } } }

@@ -62,8 +62,9 @@ test("only the classroom's proxy reaches a student's pod", {
     student("ben"),
     pod("proxy", proxyLabels),
     pod("stranger", {}),
-  ])
+  ]) {
     await cluster.apply(each);
+  }
   await cluster.fastKubectl("wait", "--for=condition=Ready", "pod", "--all", "--timeout=5m");
 
   const { podIP } = (await cluster.json("get", "pod", "ana")).status;

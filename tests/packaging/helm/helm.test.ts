@@ -93,10 +93,11 @@ function chartSuite(cluster: HostCluster): void {
 
   test("a paused cluster resumes with its data", async () => {
     await cluster.sh(`${IN_POD} kubectl create configmap kept`);
-    for (const replicas of [0, 1])
+    for (const replicas of [0, 1]) {
       await cluster.sh(`kubectl scale -n lab statefulset/flotilla --replicas=${replicas}
 kubectl rollout status -n lab statefulset/flotilla --timeout=5m
 kubectl wait -n lab pod/flotilla-0 --for=${replicas ? "condition=Ready" : "delete"} --timeout=5m`);
+    }
     assert.match(
       await cluster.sh(`${IN_POD} kubectl get configmap kept -o name`),
       /configmap\/kept/,

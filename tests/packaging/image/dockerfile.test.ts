@@ -24,11 +24,13 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
   const dir = mkdtempSync(join(tmpdir(), "flotilla-image-"));
   /** Serves the files that the Dockerfile downloads, at their original paths. */
   const downloads = createServer((request, response) => {
-    if (/^\/v[\d.]+\/bin\/linux\/amd64\/kubectl$/.test(request.url ?? ""))
+    if (/^\/v[\d.]+\/bin\/linux\/amd64\/kubectl$/.test(request.url ?? "")) {
       createReadStream(kubectl()).pipe(response);
-    else if (/^\/helm-v[\d.]+-linux-amd64\.tar\.gz$/.test(request.url ?? ""))
+    } else if (/^\/helm-v[\d.]+-linux-amd64\.tar\.gz$/.test(request.url ?? "")) {
       createReadStream(join(dir, "helm.tar.gz")).pipe(response);
-    else response.writeHead(404).end();
+    } else {
+      response.writeHead(404).end();
+    }
   });
 
   before(async () => {

@@ -69,8 +69,9 @@ test("the job for GitLab CI has a cluster, and removes it", { skip: skipReason()
     ])
   ).trim();
   await ok("docker", ["exec", container, "sh", "-ec", WRITABLE_KERNEL_FILES]);
-  for (const name of ["package.json", file])
+  for (const name of ["package.json", file]) {
     await ok("docker", ["cp", join(dir, name), `${container}:${PROJECT}/${name}`]);
+  }
   /** The lines of a script share a shell, which exits at the first failure. */
   const runScript = (lines: string[]) => {
     // The package isn't published yet.

@@ -87,8 +87,9 @@ export class BenchApiServer {
     try {
       writeCertificates(etcd.dir);
       const started = performance.now();
-      for (let i = 0; i < count; i++)
+      for (let i = 0; i < count; i++) {
         replicas.push(await startReplica(etcd, i, program, flags, nodes));
+      }
       await Promise.all(replicas.map((replica) => untilReady(replica, limitMs)));
       return new BenchApiServer(etcd, replicas, performance.now() - started);
     } catch (error) {

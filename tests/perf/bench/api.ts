@@ -43,8 +43,9 @@ export default async function api(args: string[] = []): Promise<Record<string, u
   const runs: Record<Program, Metrics[]> = { ours: [], upstream: [] };
   for (let run = 0; single && run < RUNS; run++) {
     runs.ours.push(await oneServer({ store }, isSelected));
-    if (version)
+    if (version) {
       runs.upstream.push(await oneServer({ program: "upstream", store: "etcd" }, isSelected));
+    }
   }
 
   const ours = single ? medians(runs.ours) : {};
@@ -72,12 +73,13 @@ function ratios(ours: Metrics, upstream: Metrics): Metrics {
   const out: Metrics = {};
   for (const [name, flotillaValue] of Object.entries(ours)) {
     const other = upstream[name];
-    if (typeof flotillaValue === "object")
+    if (typeof flotillaValue === "object") {
       out[name] = ratios(flotillaValue as Metrics, other as Metrics);
-    else if (name.endsWith("PerSecond") || name === "perSecond")
+    } else if (name.endsWith("PerSecond") || name === "perSecond") {
       out[name] = round(Number(flotillaValue) / Number(other));
-    else if (name.endsWith("Ms") || name.endsWith("Mb"))
+    } else if (name.endsWith("Ms") || name.endsWith("Mb")) {
       out[name] = round(Number(other) / Number(flotillaValue));
+    }
   }
   return out;
 }
@@ -115,16 +117,18 @@ async function oneServer(
     out["watchDelay"] = created.delay;
 
     const name = (n: number) => `${NAMESPACE}/o-${n % created.measured.count}`;
-    if (isSelected("get"))
+    if (isSelected("get")) {
       out["get"] = figures(await load((n) => pool.send("GET", name(n)), options));
-    if (isSelected("patch"))
+    }
+    if (isSelected("patch")) {
       out["patch"] = figures(
         await load((n) => pool.send("PATCH", name(n), { data: { n: String(n) } }, MERGE), options),
       );
+    }
 
     // A new server is slow until V8 has compiled what a create needs. Here it has, because many
     // clients have created objects before.
-    if (isSelected("alone"))
+    if (isSelected("alone")) {
       out["createAlone"] = figures(
         await load((n) => pool.send("POST", NAMESPACE, object(`alone-${n}`)), {
           ...options,
@@ -132,21 +136,24 @@ async function oneServer(
           seconds: 2,
         }),
       );
-    if (isSelected("delete"))
+    }
+    if (isSelected("delete")) {
       out["delete"] = figures(
         await load((n) => pool.send("DELETE", name(n)), {
           ...options,
           calls: created.measured.count,
         }),
       );
+    }
 
     out["memoryMb"] = round(memoryMb(pids[0]!), 0);
     // During the first creates, V8 still compiles. This is the rate of a server that has run for a
     // while.
-    if (isSelected("create"))
+    if (isSelected("create")) {
       out["createAgain"] = figures(
         (await createAndWatch(pool, ports, identity, options, AGAIN)).measured,
       );
+    }
     return out;
   } finally {
     pool.close();

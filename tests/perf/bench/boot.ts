@@ -19,8 +19,9 @@ interface Start {
 }
 
 export default async function boot([runs = "3", reference]: string[]) {
-  if (!/^[1-9]\d*$/.test(runs) || ![undefined, "upstream"].includes(reference))
+  if (!/^[1-9]\d*$/.test(runs) || ![undefined, "upstream"].includes(reference)) {
     throw new Error("usage: npm run bench -- boot [RUNS [upstream]]");
+  }
   const release = reference && (await fetchRelease(CURRENT_RELEASE));
 
   const first = await start([]);

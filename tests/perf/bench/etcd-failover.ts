@@ -91,8 +91,9 @@ export async function restartSeconds(cluster: EtcdCluster, clients: EtcdClient[]
   const client = new EtcdClient(cluster.members[victim]!.clientUrl);
   try {
     // A serializable read is served locally, without contacting the leader.
-    while ((await client.value("restart/last", true).catch(() => undefined)) !== "x")
+    while ((await client.value("restart/last", true).catch(() => undefined)) !== "x") {
       await pause(10);
+    }
     return (performance.now() - started) / 1000;
   } finally {
     client.close();

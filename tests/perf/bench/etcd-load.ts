@@ -112,8 +112,11 @@ export async function load(
         () => true,
         () => false,
       );
-      if (ok) tookMs.push(performance.now() - started);
-      else failed++;
+      if (ok) {
+        tookMs.push(performance.now() - started);
+      } else {
+        failed++;
+      }
     }
   };
 

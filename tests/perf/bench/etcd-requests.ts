@@ -33,9 +33,13 @@ export async function guardedPut(
   let succeeded = false;
   let revision = 0;
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x0a) revision = revisionOf(r.message());
-    else if (tag === 0x10) succeeded = r.bool();
-    else r.skip(tag);
+    if (tag === 0x0a) {
+      revision = revisionOf(r.message());
+    } else if (tag === 0x10) {
+      succeeded = r.bool();
+    } else {
+      r.skip(tag);
+    }
   }
   return { succeeded, revision };
 }
@@ -61,8 +65,9 @@ export async function putMany(
   value: string,
 ): Promise<void> {
   const w = new Writer(keys.length * (value.length + 64));
-  for (const key of keys)
+  for (const key of keys) {
     w.message(0x12, () => void w.message(0x12, () => void w.latin1(0x0a, key).latin1(0x12, value)));
+  }
   await client.call("/etcdserverpb.KV/Txn", w.finish());
 }
 
@@ -81,11 +86,14 @@ export async function watchPrefix(
     const r = new Reader(message);
     let events = 0;
     for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-      if (tag === 0x18 && r.bool()) resolve();
-      else if (tag === 0x5a) {
+      if (tag === 0x18 && r.bool()) {
+        resolve();
+      } else if (tag === 0x5a) {
         events++;
         r.skip(tag);
-      } else if (tag !== 0x18) r.skip(tag);
+      } else if (tag !== 0x18) {
+        r.skip(tag);
+      }
     }
     if (events > 0) onEvents(events);
   };

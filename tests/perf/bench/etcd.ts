@@ -47,16 +47,19 @@ export default async function bench(args: string[] = []): Promise<Record<string,
   const perf: Partial<Record<Kind, Metrics["checkPerf"]>> = { bundle: {}, etcd: {} };
   // The two implementations alternate for each load, so that other work on the host affects both
   // equally.
-  for (const load of quick ? [] : LOADS)
+  for (const load of quick ? [] : LOADS) {
     for (const kind of kinds) perf[kind]![load] = await checkPerf(kind, load);
+  }
 
   const runs: Partial<Record<Kind, Omit<Metrics, "checkPerf">[]>> = { bundle: [], etcd: [] };
-  for (let run = 0; run < RUNS; run++)
-    for (const kind of kinds)
+  for (let run = 0; run < RUNS; run++) {
+    for (const kind of kinds) {
       runs[kind]!.push({
         ...(await measure(kind)),
         restartSameDataSeconds: round(await restartWithSameDataSeconds(kind)),
       });
+    }
+  }
 
   const ours: Metrics = { ...medians(runs.bundle!), checkPerf: perf.bundle! };
   if (kinds.length === 1) return { ...ours, reference: "etcd is not installed" };

@@ -67,8 +67,9 @@ async function waitUntilHealthy(cluster: TestCluster): Promise<void> {
     if (
       all.every((c) => c.state === "running") &&
       all.some((c) => c.name.startsWith("etcd") && c.leader)
-    )
+    ) {
       break;
+    }
     await pause(500);
   }
   await pause(3000);

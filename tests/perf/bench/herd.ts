@@ -126,10 +126,12 @@ class Herd {
   private async call(method: string, path: string, body?: unknown): Promise<any> {
     for (let tries = 0; ; tries++) {
       const reply = await this.api.call(method, path, body).catch((error: Error) => error);
-      if (!(reply instanceof Error) && (reply.status < 300 || reply.status === 409))
+      if (!(reply instanceof Error) && (reply.status < 300 || reply.status === 409)) {
         return reply.body;
-      if (tries === 100)
+      }
+      if (tries === 100) {
         throw reply instanceof Error ? reply : new Error(JSON.stringify(reply.body));
+      }
       await new Promise((resolve) => setTimeout(resolve, 200));
     }
   }
@@ -147,8 +149,9 @@ async function up(
   more: string[],
 ): Promise<void> {
   await cluster.flotilla(["up", "--runtime", runtime, ...more], { timeoutMs: 300_000 });
-  if (runtime === "process")
+  if (runtime === "process") {
     await cluster.flotilla(["image", "add", BUSYBOX, "--path", rootfs, "--env", "PATH=/bin"]);
+  }
   if (runtime === "containerd") await cluster.flotilla(["image", "load", archive]);
 }
 
@@ -158,8 +161,9 @@ async function up(
  */
 function cpuByComponent(cluster: TestCluster): Record<string, number> {
   const sums: Record<string, number> = {};
-  for (const { component, cpuSeconds } of clusterUsage(cluster))
+  for (const { component, cpuSeconds } of clusterUsage(cluster)) {
     sums[component] = (sums[component] ?? 0) + cpuSeconds;
+  }
   return sums;
 }
 

@@ -80,10 +80,11 @@ interface Summary {
 
 export default async function compareWithK6(args: string[]): Promise<Record<string, unknown>> {
   const unknown = args.find((name) => !SCENARIOS[name]);
-  if (unknown)
+  if (unknown) {
     throw new Error(
       `there is no scenario ${unknown}; choose from ${Object.keys(SCENARIOS).join(", ")}`,
     );
+  }
 
   const cluster = new TestCluster("bench-http-load");
   const rootfs = busyboxRootfs();
@@ -107,8 +108,9 @@ export default async function compareWithK6(args: string[]): Promise<Record<stri
 
     const results: Record<string, unknown> = {};
     for (const [name, fault] of Object.entries(SCENARIOS)) {
-      if (args.length === 0 || args.includes(name))
+      if (args.length === 0 || args.includes(name)) {
         results[name] = await runScenario(cluster, fault);
+      }
     }
     return results;
   } finally {

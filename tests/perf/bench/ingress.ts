@@ -16,8 +16,9 @@ const SECONDS = 3;
  * @throws Error if it is missing or a request fails
  */
 export default async function bench(args: string[] = []): Promise<Record<string, unknown>> {
-  if ((await run("which", ["wrk"])).code !== 0)
+  if ((await run("which", ["wrk"])).code !== 0) {
     throw new Error("wrk is not installed: apt-get install wrk");
+  }
   const runs = Number(args[0] ?? 3);
 
   const backend = createServer((_request, response) => response.end("hello"));
@@ -40,8 +41,9 @@ export default async function bench(args: string[] = []): Promise<Record<string,
     for (let i = 0; i < runs; i++) {
       const beforeSeconds = usedSeconds();
       const text = await ok("wrk", ["-t1", `-c${CONNECTIONS}`, `-d${SECONDS}s`, url]);
-      if (/Non-2xx|connect [1-9]|timeout [1-9]/.test(text))
+      if (/Non-2xx|connect [1-9]|timeout [1-9]/.test(text)) {
         throw new Error(`requests failed:\n${text}`);
+      }
       rates.push(Number(/Requests\/sec:\s+([\d.]+)/.exec(text)![1]));
       const requests = Number(/(\d+) requests in/.exec(text)![1]);
       costsUs.push(((usedSeconds() - beforeSeconds) / requests) * 1e6);

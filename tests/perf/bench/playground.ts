@@ -101,8 +101,9 @@ async function opened(
     stopThrottling();
 
     const { id, cpuTime } = await newestRenderer(browser);
-    if (id !== renderer.id)
+    if (id !== renderer.id) {
       throw new Error("the browser has changed the page's process, which was slowed down");
+    }
     found.push({ firstMs, readyMs, cpuMs: (cpuTime - renderer.cpuTime) * 1000 });
     await context.close();
   }

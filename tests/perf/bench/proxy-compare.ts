@@ -72,8 +72,9 @@ async function load(port: number, keepAlive: boolean): Promise<number> {
     `http://127.0.0.1:${port}/`,
   ]);
   // wrk counts the closing of a connection as a read error only if the reply is incomplete.
-  if (/Non-2xx|connect [1-9]|timeout [1-9]/.test(text))
+  if (/Non-2xx|connect [1-9]|timeout [1-9]/.test(text)) {
     throw new Error(`requests failed:\n${text}`);
+  }
   return Number(/Requests\/sec:\s+([\d.]+)/.exec(text)![1]);
 }
 

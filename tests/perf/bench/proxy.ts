@@ -11,8 +11,9 @@ const UNSHARE = process.getuid?.() === 0 ? ["--net"] : ["--user", "--map-root-us
  */
 export default async function bench(args: string[] = []): Promise<Record<string, unknown>> {
   for (const tool of ["wrk", "haproxy", "nft"]) {
-    if ((await run("which", [tool])).code !== 0)
+    if ((await run("which", [tool])).code !== 0) {
       throw new Error(`${tool} is not installed: apt-get install ${tool}`);
+    }
   }
   const program = fileURLToPath(new URL("./proxy-compare.ts", import.meta.url));
   return JSON.parse(

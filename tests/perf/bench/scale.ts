@@ -46,10 +46,12 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   const { values, positionals } = parseArgs({ args, options: OPTIONS, allowPositionals: true });
   const names = positionals.length > 0 ? positionals : NAMES;
   const unknown = names.find((name) => !NAMES.includes(name));
-  if (unknown)
+  if (unknown) {
     throw new Error(`unknown scenario "${unknown}"; the scenarios are ${NAMES.join(", ")}`);
-  if ((values.nodes ?? values["control-planes"]) !== undefined && !names.includes("hollow"))
+  }
+  if ((values.nodes ?? values["control-planes"]) !== undefined && !names.includes("hollow")) {
     throw new Error('--nodes and --control-planes only apply to the scenario "hollow"');
+  }
 
   const versions = { kubernetes: upstreamVersion(), etcd: realEtcdVersion() };
   const hasUpstream = Boolean(
@@ -58,22 +60,27 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   if (!hasUpstream && names.some((name) => name in SCENARIOS)) console.error(NO_UPSTREAM);
   const available: Implementation[] = hasUpstream ? ["ours", "upstream"] : ["ours"];
   const sides = available.filter((side) => side === (values.only ?? side));
-  if (sides.length === 0)
+  if (sides.length === 0) {
     throw new Error(`--only must be ${available.join(" or ")}, not "${values.only}"`);
+  }
 
   const runs = Number(values.runs);
-  if (!Number.isInteger(runs) || runs < 1)
+  if (!Number.isInteger(runs) || runs < 1) {
     throw new Error(`--runs must be a positive integer, not "${values.runs}"`);
+  }
 
   const results: Record<string, unknown> = { runs, upstream: versions };
   for (const name of names) {
-    if (name === "plain") results[name] = await runPlain();
-    else if (name === "hollow")
+    if (name === "plain") {
+      results[name] = await runPlain();
+    } else if (name === "hollow") {
       results[name] = await runHollow(
         Number(values.nodes ?? 5000),
         Number(values["control-planes"] ?? 1),
       );
-    else results[name] = await compare(name, sides, runs);
+    } else {
+      results[name] = await compare(name, sides, runs);
+    }
   }
   return results;
 }

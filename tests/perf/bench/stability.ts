@@ -96,8 +96,9 @@ async function signalLeader(
   const from = performance.now();
   member.process!.kill(signal);
   const first = await Promise.any(others.map((c, i) => retryWrite(c, `after/${i}`)));
-  if (signal === "SIGSTOP") member.process!.kill("SIGCONT");
-  else {
+  if (signal === "SIGSTOP") {
+    member.process!.kill("SIGCONT");
+  } else {
     await cluster.kill(member);
     clients[leader]!.close();
     cluster.run(member);

@@ -167,8 +167,9 @@ class Testbed {
     await this.createNamespace(namespace);
     for (const [resource, count, body] of CONTENT) {
       const path = `/api/v1/namespaces/${namespace}/${resource}`;
-      for (let i = 0; i < count; i++)
+      for (let i = 0; i < count; i++) {
         await this.pool.send("POST", path, { metadata: { name: `o-${i}` }, ...body });
+      }
     }
     return timedSeconds(() => this.removeNamespace(namespace));
   }

@@ -62,18 +62,22 @@ export default async function soak(argv: string[]): Promise<number> {
 
     await ledger.stop();
     const lost = await eventually("Redis responds", async () => ({ numbers: await ledger.lost() }));
-    if (lost.numbers.length > 0)
+    if (lost.numbers.length > 0) {
       problems.push(
         `Redis has lost ${lost.numbers.length} acknowledged writes: ${lost.numbers.slice(0, 20)}`,
       );
+    }
     console.log(
       `Redis: ${ledger.acknowledged.length} acknowledged writes, ${lost.numbers.length} lost; ${ledger.failures} writes failed`,
     );
   } catch (error) {
     problems.push((error as Error).message);
   } finally {
-    if (values.keep && problems.length > 0) cluster.keep();
-    else await cluster.destroy();
+    if (values.keep && problems.length > 0) {
+      cluster.keep();
+    } else {
+      await cluster.destroy();
+    }
   }
 
   console.log(problems.length > 0 ? `PROBLEMS\n${problems.join("\n")}` : "HEALTHY, with all data");
@@ -101,8 +105,9 @@ async function prepare(cluster: TestCluster): Promise<LedgerClient> {
       join(IMAGES, name),
       ...command.flatMap((c) => ["--cmd", c]),
     ]);
-  for (const name of ["rng", "hasher", "worker", "webui"])
+  for (const name of ["rng", "hasher", "worker", "webui"]) {
     await add(name, "/bin/node", `/app/${name}.mjs`);
+  }
   await add("redis", "/bin/redis-server", "/etc/redis.conf");
 
   await cluster.apply(LEDGER);

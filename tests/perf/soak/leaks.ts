@@ -59,14 +59,16 @@ export default async function soak(argv: string[]): Promise<number> {
   });
 
   const rounds = Number(values.rounds);
-  if (!Number.isInteger(rounds) || rounds < MIN_POINTS)
+  if (!Number.isInteger(rounds) || rounds < MIN_POINTS) {
     throw new Error(`--rounds must be at least ${MIN_POINTS}, to tell a leak from a warm-up`);
+  }
 
   const perRound = (total: string) => Math.ceil(Number(total) / rounds);
   const containers = perRound(values.containers);
   const simulated = Math.max(0, perRound(values.pods) - containers);
-  if (!(simulated + containers > 0))
+  if (!(simulated + containers > 0)) {
     throw new Error("--pods or --containers must be positive, because growth is measured per pod");
+  }
 
   const eventsPerPod = simulated === 0 ? 0 : Math.round(perRound(values.events) / simulated);
 
@@ -124,8 +126,11 @@ export default async function soak(argv: string[]): Promise<number> {
     testbed.close();
     console.log(readFileSync(values.report, "utf8"));
   } finally {
-    if (values.keep && failed) cluster.keep();
-    else await cluster.destroy();
+    if (values.keep && failed) {
+      cluster.keep();
+    } else {
+      await cluster.destroy();
+    }
   }
 
   console.log(`report: ${resolve(values.report)}`);

@@ -48,8 +48,9 @@ export default async function soak(argv: string[]): Promise<number> {
     const snapshots: Snapshot[] = [];
     for (let passed = 0; passed < minutes; ) {
       const next = Math.floor(passed) + 1;
-      while ((passed = (Number(await tab.evaluate(TIME)) - startedMs) / MINUTE_MS) < next)
+      while ((passed = (Number(await tab.evaluate(TIME)) - startedMs) / MINUTE_MS) < next) {
         await delay(POLL_INTERVAL_MS);
+      }
       const snapshot = { minutes: passed, memory: await tab.memory() };
       snapshots.push(snapshot);
       const sizes = Object.entries(snapshot.memory).map(
@@ -61,10 +62,11 @@ export default async function soak(argv: string[]): Promise<number> {
     }
 
     const growths = computeGrowth(snapshots);
-    for (const { what, beforeBytes, afterBytes, isFlat } of growths)
+    for (const { what, beforeBytes, afterBytes, isFlat } of growths) {
       console.log(
         `${what}: ${megabytes(beforeBytes)}, then ${megabytes(afterBytes)}: ${isFlat ? "flat" : "IT GROWS"}`,
       );
+    }
     return growths.every(({ isFlat }) => isFlat) ? 0 : 1;
   } finally {
     await tab.close();

@@ -35,8 +35,9 @@ export function checkAcknowledged(
   const resources = ["deployments", "statefulsets", "jobs", "pods", "services"];
   for (const { metadata } of resources.flatMap((resource) => written.objects(resource))) {
     const one = deleted.get(metadata.uid!);
-    if (one)
+    if (one) {
       return `${one.user} ${one.what}, which was confirmed, but ${metadata.name} is still there`;
+    }
   }
   return undefined;
 }

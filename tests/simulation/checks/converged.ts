@@ -19,8 +19,9 @@ const isReady = ({ status }: Pod) => isConditionTrue(status?.conditions, "Ready"
 
 const nodes: Check = (written) =>
   written.objects<Node>("nodes").map((node) => {
-    if (!isConditionTrue(node.status?.conditions, "Ready"))
+    if (!isConditionTrue(node.status?.conditions, "Ready")) {
       return `node ${nameOf(node)} is not ready`;
+    }
     const taint = node.spec?.taints?.[0];
     return taint && `node ${nameOf(node)} still has the taint ${taint.key}`;
   });
@@ -34,8 +35,9 @@ const deployments: Check = (written) =>
       updatedReplicas = 0,
       readyReplicas = 0,
     } = one.status ?? {};
-    if (observedGeneration !== one.metadata.generation)
+    if (observedGeneration !== one.metadata.generation) {
       return `deployment ${nameOf(one)} was not looked at since its last change`;
+    }
     if ([all, updatedReplicas, readyReplicas].every((n) => n === replicas)) return undefined;
     return `deployment ${nameOf(one)} wants ${replicas} pods and has ${all}: ${updatedReplicas} new, ${readyReplicas} ready`;
   });
@@ -49,8 +51,9 @@ const statefulSets: Check = (written) =>
       currentRevision,
       updateRevision,
     } = one.status ?? {};
-    if (all === replicas && readyReplicas === replicas && currentRevision === updateRevision)
+    if (all === replicas && readyReplicas === replicas && currentRevision === updateRevision) {
       return undefined;
+    }
     return `stateful set ${nameOf(one)} wants ${replicas} pods and has ${all}: ${readyReplicas} ready, ${currentRevision} → ${updateRevision}`;
   });
 
@@ -69,8 +72,9 @@ const pods: Check = (written) => {
   return written.objects<Pod>("pods").map((pod) => {
     const { deletionTimestamp, ownerReferences = [] } = pod.metadata;
     if (deletionTimestamp) return `pod ${nameOf(pod)} is still being deleted`;
-    if (ownerReferences.some(({ uid }) => !owners.has(uid)))
+    if (ownerReferences.some(({ uid }) => !owners.has(uid))) {
       return `pod ${nameOf(pod)} has lost its owner and still exists`;
+    }
     const { phase } = pod.status!;
     return phase === "Succeeded" || phase === "Failed" || isReady(pod)
       ? undefined

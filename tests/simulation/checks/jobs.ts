@@ -15,8 +15,11 @@ export function checkJobs(objectHistory: ObjectHistory): string | undefined {
     if (!owner) continue;
     const counted = pods.get(owner) ?? new Set();
     pods.set(owner, counted);
-    if (event.prev === null) counted.add(event.key);
-    else if (isSurplus(pod)) counted.delete(event.key);
+    if (event.prev === null) {
+      counted.add(event.key);
+    } else if (isSurplus(pod)) {
+      counted.delete(event.key);
+    }
   }
   for (const { metadata, status } of objectHistory.objects<Job>("jobs")) {
     const createdCount = pods.get(metadata.uid!)?.size ?? 0;

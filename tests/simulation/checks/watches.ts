@@ -43,8 +43,9 @@ export class Watcher {
       allowBookmarks: true,
       timeoutSeconds,
     })) {
-      if (event.type === "BOOKMARK") this.revision = Number(event.resourceVersion);
-      else {
+      if (event.type === "BOOKMARK") {
+        this.revision = Number(event.resourceVersion);
+      } else {
         const { metadata } = event.object as Pod;
         this.revision = Number(metadata.resourceVersion);
         seen.events.push({
@@ -83,8 +84,9 @@ export class Watcher {
           want.revision === event.revision &&
           want.type === event.type &&
           want.name === event.name
-        )
+        ) {
           continue;
+        }
         return `${this.name} watched from ${from} and got ${show(event)} instead of ${want ? show(want) : "nothing"}`;
       }
     }

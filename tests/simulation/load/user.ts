@@ -177,8 +177,9 @@ export class User {
     const { simulator, clients, nodes } = this.deps;
     const client = simulator.pick(clients);
     const node = simulator.pick(nodes);
-    if (!(await this.attempt(`cordons ${node}`, setUnschedulable(client, node, true))))
+    if (!(await this.attempt(`cordons ${node}`, setUnschedulable(client, node, true)))) {
       return this.uncordon(node);
+    }
     const pods = await client
       .list(Pods, { fieldSelector: `spec.nodeName=${node}` })
       .catch(() => ({ items: [] }));
@@ -207,8 +208,9 @@ export class User {
     const { simulator, clients } = this.deps;
     for (let round = 0; round < UNCORDON_ROUNDS; round++) {
       const nodes = await clients[0]!.list(Nodes).catch(() => ({ items: [] }));
-      for (const { metadata, spec } of nodes.items)
+      for (const { metadata, spec } of nodes.items) {
         if (spec?.unschedulable) await this.uncordon(metadata.name!);
+      }
       await simulator.sleep(UNCORDON_INTERVAL_MS);
     }
   }
@@ -220,8 +222,9 @@ export class User {
         `uncordons ${node}`,
         setUnschedulable(simulator.pick(clients), node, false),
       ))
-    )
+    ) {
       await simulator.sleep(1000);
+    }
   }
 
   private async attempt<T>(what: string, work: Promise<T>): Promise<T | undefined> {

@@ -34,8 +34,9 @@ const kind = <T extends KubeObject>(
 const upTo = (simulator: Simulator, max: number) => Math.floor(simulator.between(0, max + 1));
 
 function scaleOrRollOut(simulator: Simulator) {
-  if (simulator.chance(0.5))
+  if (simulator.chance(0.5)) {
     return { verb: "scales", body: { spec: { replicas: upTo(simulator, 4) } } };
+  }
   const containers = [{ name: "main", image: `app:v${upTo(simulator, 9)}` }];
   return { verb: "rolls out", body: { spec: { template: { spec: { containers } } } } };
 }

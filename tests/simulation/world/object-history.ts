@@ -39,8 +39,9 @@ export class ObjectHistory {
       if (store) this.oracle.observe(member.name, store);
     }
     const { history } = this.oracle;
-    for (; this.tracedCount < history.length; this.tracedCount++)
+    for (; this.tracedCount < history.length; this.tracedCount++) {
       this.trace(history[this.tracedCount]!);
+    }
   }
 
   get revision(): number {

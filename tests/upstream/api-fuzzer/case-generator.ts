@@ -68,8 +68,9 @@ export class CaseGenerator {
     const usable = ({ apiVersion, kind }: CreatedObject) =>
       resources.has(`${apiVersion}/${kind}`) && !EXCLUDED.has(kind);
     this.objects = objects.filter(usable).map(portable);
-    if (this.objects.length === 0)
+    if (this.objects.length === 0) {
       throw new Error("the files contain no objects that can be created");
+    }
     this.byKind = [
       ...Map.groupBy(this.objects, ({ apiVersion, kind }) => `${apiVersion}/${kind}`).values(),
     ];
@@ -133,8 +134,9 @@ export class CaseGenerator {
         : object;
     // A default PriorityClass would change the pods of other cases.
     delete create["globalDefault"];
-    if (SERVER_SETTINGS.has(object.kind) || NAMELESS.has(object.kind))
+    if (SERVER_SETTINGS.has(object.kind) || NAMELESS.has(object.kind)) {
       return { create, changes: [], dryRun: true };
+    }
     return {
       create,
       changes: this.changesOf(create, isGrown || create === object),
@@ -165,8 +167,9 @@ const DEFAULT_CLASSES = [
 function portable(object: CreatedObject): CreatedObject {
   const copy = structuredClone(object);
   const { labels, annotations } = copy.metadata ?? {};
-  for (const name of DEFAULT_CLASSES)
+  for (const name of DEFAULT_CLASSES) {
     delete (annotations as Record<string, unknown> | undefined)?.[name];
+  }
   delete copy["globalDefault"];
 
   const name = SERVER_SETTINGS.has(copy.kind) ? (copy.metadata?.["name"] ?? "x") : "x";
@@ -177,8 +180,9 @@ function portable(object: CreatedObject): CreatedObject {
   };
 
   // Otherwise the roles in one case would decide what users may do in others.
-  if (copy.kind.endsWith("RoleBinding") && Array.isArray(copy["subjects"]))
+  if (copy.kind.endsWith("RoleBinding") && Array.isArray(copy["subjects"])) {
     for (const subject of copy["subjects"]) subject.name = "nobody";
+  }
 
   const spec = copy["spec"] as
     | { clusterIP?: string; clusterIPs?: string[]; ports?: { nodePort?: number }[] }

@@ -84,11 +84,12 @@ export class Comparator {
         if (step.method === "POST" && !accepted(verdict.upstream)) break;
       }
     } finally {
-      if (!tried.dryRun)
+      if (!tried.dryRun) {
         await this.remove(
           getUrls(tried, resource, name),
           this.upstream ? [this.upstream, this.flotilla] : [this.flotilla],
         );
+      }
     }
     return verdicts;
   }
@@ -101,8 +102,9 @@ export class Comparator {
   async tryWithRetries(tried: Case, resource: Resource): Promise<Verdict[]> {
     const name = `x${this.names++}`;
     const verdicts = await this.try(tried, resource, name);
-    if (!this.upstream || !this.allowances.some((allowed) => allowed.name === NONDETERMINISTIC))
+    if (!this.upstream || !this.allowances.some((allowed) => allowed.name === NONDETERMINISTIC)) {
       return verdicts;
+    }
 
     for (const pauseMs of PAUSES_MS) {
       const steps = buildSteps(tried, resource, name).slice(
@@ -123,8 +125,9 @@ export class Comparator {
           verdicts[index]!.kind !== undefined &&
           verdict.kind === undefined &&
           !verdict.allowed.includes(CRASHES);
-        if (isExplained)
+        if (isExplained) {
           verdicts[index] = { ...verdict, allowed: [...verdict.allowed, NONDETERMINISTIC] };
+        }
         // If the object can't be created again, for example because a finalizer has kept the first
         // one, this is another case.
         if (index === 0 && verdict.upstream.status === 409) break;

@@ -25,8 +25,11 @@ export function remove(value: unknown, path: Path): boolean {
   const parent = at(value, path.slice(0, -1));
   const last = path.at(-1)!;
   if (typeof parent !== "object" || parent === null || !(last in parent)) return false;
-  if (Array.isArray(parent)) parent.splice(Number(last), 1);
-  else delete (parent as Container)[last];
+  if (Array.isArray(parent)) {
+    parent.splice(Number(last), 1);
+  } else {
+    delete (parent as Container)[last];
+  }
   return true;
 }
 
@@ -70,9 +73,14 @@ export function damageField<T extends object>(object: T, random: Random): T {
   const parent = at(copy, path.slice(0, -1)) as Container;
   const values = replacements(parent[last]);
   const choice = randomInt(random, values.length + 3);
-  if (choice < values.length) parent[last] = structuredClone(values[choice]);
-  else if (choice === values.length) remove(copy, path);
-  else if (choice === values.length + 1) parent[last] = null;
-  else (Array.isArray(parent) ? (copy as Container) : parent)[UNKNOWN_FIELD] = 1;
+  if (choice < values.length) {
+    parent[last] = structuredClone(values[choice]);
+  } else if (choice === values.length) {
+    remove(copy, path);
+  } else if (choice === values.length + 1) {
+    parent[last] = null;
+  } else {
+    (Array.isArray(parent) ? (copy as Container) : parent)[UNKNOWN_FIELD] = 1;
+  }
   return copy;
 }

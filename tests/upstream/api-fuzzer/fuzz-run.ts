@@ -66,8 +66,9 @@ export class FuzzRun {
   }
 
   private countAll(tried: NamedCase, verdicts: readonly Verdict[]): void {
-    for (const [index, verdict] of verdicts.entries())
+    for (const [index, verdict] of verdicts.entries()) {
       this.count(verdict, { ...tried, changes: tried.changes.slice(0, index) });
+    }
   }
 
   private count(verdict: Verdict, example: NamedCase): void {
@@ -76,8 +77,11 @@ export class FuzzRun {
     const { method = "POST", type = "" } = example.changes.at(-1) ?? {};
     const key = `${signature(verdict)} ${example.create.kind} ${method} ${example.field ?? type}`;
     const group = this.groups.get(key);
-    if (group) group.count++;
-    else this.groups.set(key, { count: 1, example, verdict });
+    if (group) {
+      group.count++;
+    } else {
+      this.groups.set(key, { count: 1, example, verdict });
+    }
   }
 
   private resourceOf({ apiVersion, kind }: CreatedObject): Resource {
@@ -97,8 +101,9 @@ export class FuzzRun {
 
   print(): void {
     for (const line of this.summary.lines) console.log(line);
-    for (const [key, { count }] of this.sorted.slice(0, MAX_GROUPS_SHOWN))
+    for (const [key, { count }] of this.sorted.slice(0, MAX_GROUPS_SHOWN)) {
       console.log(`${String(count).padStart(6)}  ${key.slice(0, 180)}`);
+    }
   }
 
   /**
@@ -114,8 +119,9 @@ export class FuzzRun {
       const shrunk = isLate
         ? first
         : await shrink(this.comparator, example, this.resourceOf(example.create));
-      if (!shrunk)
+      if (!shrunk) {
         console.log(`did not happen again, so it probably depends on the time: ${group}`);
+      }
 
       const found = shrunk ?? first;
       const { kind: difference, differences, upstream, flotilla } = found.verdict;

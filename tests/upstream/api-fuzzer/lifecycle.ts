@@ -44,8 +44,9 @@ function mergePatch(object: CreatedObject, random: Random): unknown {
   const inside = (path: Path) =>
     path.every((key) => typeof key === "string") && path[0] !== "metadata";
   const paths = fieldPaths(object).filter(inside);
-  if (paths.length === 0 || randomInt(random, 10) === 0)
+  if (paths.length === 0 || randomInt(random, 10) === 0) {
     return { metadata: { labels: { a: "b" } } };
+  }
   const path = pick(random, paths);
   return nested(path, at(object, path));
 }

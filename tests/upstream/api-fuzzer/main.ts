@@ -66,10 +66,11 @@ const OWN_OBJECTS = [
 export default async function fuzz(args: string[]): Promise<number> {
   const { values, positionals } = parseArgs({ args, allowPositionals: true, options: OPTIONS });
   const badFlag = values.sweep && args.find((arg) => NOT_WITH_SWEEP.test(arg));
-  if (badFlag)
+  if (badFlag) {
     throw new Error(
       `--sweep always sends the same requests to both servers, so it can't be used with ${badFlag}`,
     );
+  }
 
   const program = upstreamServer();
   if (values.help || (!program && !values.replay)) {
@@ -118,8 +119,9 @@ export default async function fuzz(args: string[]): Promise<number> {
     const flotilla = await servers.startFlotilla(objects);
     const comparator = new Comparator(upstream, flotilla, allowances);
     if (values.record) return await record(comparator, resources, positionals);
-    if (values["inject-bugs"])
+    if (values["inject-bugs"]) {
       return await detectInjectedBugs(upstream, flotilla, resources, generator);
+    }
 
     const fuzzRun = new FuzzRun(comparator, resources);
     await (values.sweep

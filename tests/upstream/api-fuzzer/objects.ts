@@ -17,8 +17,11 @@ function* files(path: string): Generator<string> {
     a.name < b.name ? -1 : 1,
   )) {
     const inner = join(path, entry.name);
-    if (entry.isDirectory()) yield* files(inner);
-    else if (entry.isFile() && /\.(ya?ml|json)$/.test(entry.name)) yield inner;
+    if (entry.isDirectory()) {
+      yield* files(inner);
+    } else if (entry.isFile() && /\.(ya?ml|json)$/.test(entry.name)) {
+      yield inner;
+    }
   }
 }
 

@@ -34,8 +34,9 @@ export async function record(
   const cases = new Map<string, Case>();
   for (const line of known) if (line !== "") cases.set(keyOf(JSON.parse(line)), JSON.parse(line));
   for (const file of files) {
-    for (const each of JSON.parse(readFileSync(file, "utf8")) as Case[])
+    for (const each of JSON.parse(readFileSync(file, "utf8")) as Case[]) {
       cases.set(keyOf(each), pickCaseFields(each));
+    }
   }
   const responses = await forAll(cases.values(), (each, index) =>
     responseTo(comparator, resources, each, index),

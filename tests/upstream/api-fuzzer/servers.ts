@@ -61,8 +61,9 @@ async function aggregateRoles(upstream: Client): Promise<void> {
       body: { rules },
       type: "application/merge-patch+json",
     });
-    if (response.status !== 200)
+    if (response.status !== 200) {
       throw new Error(`upstream's role ${name} got no rules: ${JSON.stringify(response.body)}`);
+    }
   }
 }
 

@@ -43,16 +43,18 @@ export async function shrink(
       verdicts.length !== candidate.changes.length + 1 ||
       last.kind === undefined ||
       signature(last) !== expected
-    )
+    ) {
       return false;
+    }
     small = candidate;
     verdict = last;
     return true;
   };
   for (let round = 0; round < MAX_ROUNDS; round++) {
     let smaller = false;
-    for (let step = small.changes.length - 2; step >= 0; step--)
+    for (let step = small.changes.length - 2; step >= 0; step--) {
       smaller = (await keeps(without(small, step))) || smaller;
+    }
     for (const candidate of fieldsLeftOut(small)) smaller = (await keeps(candidate())) || smaller;
     if (!smaller) break;
   }
@@ -68,10 +70,12 @@ export async function shrink(
         if (
           ["apiVersion", "kind"].includes(String(path[0])) ||
           (path[0] === "metadata" && path.length === 1)
-        )
+        ) {
           continue;
-        if (at(index === 0 ? small.create : small.changes[index - 1]?.body, path) === undefined)
+        }
+        if (at(index === 0 ? small.create : small.changes[index - 1]?.body, path) === undefined) {
           continue;
+        }
         yield () => {
           const copy = structuredClone(small);
           remove(index === 0 ? copy.create : copy.changes[index - 1]!.body, path);

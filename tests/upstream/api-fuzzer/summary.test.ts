@@ -9,8 +9,9 @@ import { Summary } from "./summary.ts";
 test("responses that differ only in upstream's descriptions are counted separately", () => {
   const summary = new Summary();
   const other = ALLOWED.find(({ name }) => name !== DESCRIPTIONS)!.name;
-  for (const allowed of [[], [], [], [DESCRIPTIONS], [DESCRIPTIONS, other]])
+  for (const allowed of [[], [], [], [DESCRIPTIONS], [DESCRIPTIONS, other]]) {
     summary.add({ kind: undefined, allowed });
+  }
   summary.add({ kind: "other words", allowed: [DESCRIPTIONS] });
   const { lines } = summary;
   const counted = Object.fromEntries(

@@ -52,8 +52,9 @@ export function* everyField(objects: readonly CreatedObject[]): Generator<Varian
         if (
           isChosen(field, type) ||
           (path.length === 0 && ["apiVersion", "kind", "metadata"].includes(field.json))
-        )
+        ) {
           continue;
+        }
         const variants = valuesFor(field).map((value) => withField(object, path, field, value));
         if (field.ref !== undefined) queue.push(variants[0]!);
         yield {
@@ -76,12 +77,13 @@ function* structsIn(tree: Tree, place: StructLocation): Generator<StructLocation
         ? [[[json], tree[json]]]
         : Object.entries(tree[json] ?? {}).map(([key, value]) => [[json, key], value]);
     for (const [path, value] of inner) {
-      if (isTree(value))
+      if (isTree(value)) {
         yield* structsIn(value, {
           path: [...place.path, ...path],
           type: getStruct(ref),
           holder: `${place.type.name}.${json}`,
         });
+      }
     }
   }
 }

@@ -49,8 +49,9 @@ test("recorded responses are compared later, and any recorded variant matches", 
   const generator = new CaseGenerator(RESOURCES, OBJECTS, 1);
   await transcribe(server(), RESOURCES, generator, (sent) => sent < 200, FILE);
   let varied = 0;
-  for await (const { answers } of transcript(FILE))
+  for await (const { answers } of transcript(FILE)) {
     varied += answers.filter((all) => all.length === 2).length;
+  }
   assert.ok(varied > 20);
   assert.deepEqual([...(await found("wrong"))], []);
   const groups = [...(await found("other")).keys()];

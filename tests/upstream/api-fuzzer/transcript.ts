@@ -60,8 +60,9 @@ export async function transcribe(
         answers: await responsesTo(upstream, tried, resources, name),
       };
       sent += entry.answers.length;
-      if (!output.write(`${JSON.stringify(entry)}\n`))
+      if (!output.write(`${JSON.stringify(entry)}\n`)) {
         await new Promise<void>((resolve) => output.once("drain", resolve));
+      }
     },
   );
   await new Promise<void>((resolve) => output.end(resolve));
@@ -98,8 +99,9 @@ async function responsesTo(
 
 /** Yields the cases of the file. */
 export async function* transcript(file: string): AsyncGenerator<TranscriptEntry> {
-  for await (const line of createInterface({ input: createReadStream(file) }))
+  for await (const line of createInterface({ input: createReadStream(file) })) {
     yield JSON.parse(line) as TranscriptEntry;
+  }
 }
 
 /** Replays upstream's responses for one case. A repeated request gets the next recorded variant. */
@@ -114,8 +116,11 @@ export class RecordedResponses implements Pick<CaseRunner, "send"> {
   }
 
   send(step: Step): Promise<ApiResponse> {
-    if (step === this.last) this.retry++;
-    else [this.last, this.retry, this.at] = [step, 0, this.at + 1];
+    if (step === this.last) {
+      this.retry++;
+    } else {
+      [this.last, this.retry, this.at] = [step, 0, this.at + 1];
+    }
     const all = this.answers[this.at]!;
     return Promise.resolve(all[this.retry % all.length]!);
   }

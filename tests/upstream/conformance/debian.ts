@@ -49,8 +49,9 @@ export async function unpackPackages(
   link(root, "usr/bin/awk", "mawk");
   link(root, "bin/nc", "nc.openbsd");
 
-  for (const dir of ["etc", "root", "tmp", "var/tmp"])
+  for (const dir of ["etc", "root", "tmp", "var/tmp"]) {
     mkdirSync(join(root, dir), { recursive: true });
+  }
   for (const dir of ["tmp", "var/tmp"]) chmodSync(join(root, dir), 0o1777);
   writeFileSync(
     join(root, "etc/passwd"),
@@ -61,6 +62,7 @@ export async function unpackPackages(
 
 function link(root: string, path: string, target: string): void {
   const dir = join(root, path, "..");
-  if (existsSync(join(dir, target)) && !existsSync(join(root, path)))
+  if (existsSync(join(dir, target)) && !existsSync(join(root, path))) {
     symlinkSync(target, join(root, path));
+  }
 }

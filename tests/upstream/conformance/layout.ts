@@ -66,8 +66,9 @@ export async function writeLayout(images: readonly Image[], dir: string): Promis
     const written = new Map<Layer, Descriptor>();
     const manifests: Descriptor[] = [];
     for (const { name, layers, config } of images) {
-      for (const layer of layers)
+      for (const layer of layers) {
         if (!written.has(layer)) written.set(layer, await writeLayer(layer, work));
+      }
       const descriptors = layers.map((layer) => written.get(layer)!);
       const settings = addText(`${OCI}.config.v1+json`, {
         architecture: process.arch === "x64" ? "amd64" : process.arch,
@@ -127,10 +128,11 @@ export async function serveLayout(dir: string, port: number): Promise<TestRegist
   const { manifests } = JSON.parse(readFileSync(join(dir, "index.json"), "utf8")) as {
     manifests: Descriptor[];
   };
-  for (const { digest, annotations } of manifests)
+  for (const { digest, annotations } of manifests) {
     registry.pushText(
       annotations![NAME]!,
       readFileSync(join(blobs, digest.replace("sha256:", "")), "utf8"),
     );
+  }
   return registry;
 }

@@ -73,13 +73,15 @@ export default async function conformance(argv: string[]): Promise<number> {
     return 0;
   }
   const { runtime = "docker", workers = "2" } = values;
-  if (!RUNTIMES.includes(runtime))
+  if (!RUNTIMES.includes(runtime)) {
     throw new Error(`--runtime ${runtime}: choose ${RUNTIMES.join(", ")}`);
+  }
   const forNew = (["runtime", "workers"] as const).find((option) => values[option] !== undefined);
-  if (forNew && values.kubeconfig !== undefined)
+  if (forNew && values.kubeconfig !== undefined) {
     throw new Error(
       `--${forNew} is for a new cluster, and --kubeconfig names one that already runs: give only one of them`,
     );
+  }
   const programs = await findBinaries(resolve(values.programs));
   const dir = resolve(values.results);
   const all = await listSpecs(programs, CACHE);
@@ -96,8 +98,9 @@ export default async function conformance(argv: string[]): Promise<number> {
     ({ name, conformance }) => (conformance || values.all) && focus.test(name) && !skip?.test(name),
   );
   const chosen = named.filter((spec) => skipReason(spec) === undefined);
-  for (const [reason, count] of countSkipped(named))
+  for (const [reason, count] of countSkipped(named)) {
     console.error(`left out: ${formatCount(count)}. ${reason}`);
+  }
   if (chosen.length === 0) throw new Error(`no spec matches ${focus}`);
   const name = values.kubeconfig === undefined ? runtime : "other";
   const file = resultFile(name, values.resume ? readPublished(PUBLISHED) : []);
@@ -112,23 +115,25 @@ export default async function conformance(argv: string[]): Promise<number> {
   const minutes = values.minutes === undefined ? Number.POSITIVE_INFINITY : Number(values.minutes);
   const untilMs = performance.now() + minutes * 60_000;
   const interruption = new AbortController();
-  for (const signal of ["SIGINT", "SIGTERM"] as const)
+  for (const signal of ["SIGINT", "SIGTERM"] as const) {
     process.on(signal, () => interruption.abort());
+  }
   const run = (suite: Omit<Suite, "programs" | "logs">) =>
     runAll({ programs, logs: join(dir, name), ...suite }, specs, file, {
       processes: Number(values.processes),
       untilMs,
       interrupted: interruption.signal,
     });
-  if (values.kubeconfig !== undefined)
+  if (values.kubeconfig !== undefined) {
     await run({ kubeconfig: resolve(values.kubeconfig), environment: {} });
-  else if (specs.length > 0)
+  } else if (specs.length > 0) {
     await onNewCluster(
       { runtime, workers, isForAll: values.all },
       programs,
       resolve(values.programs),
       run,
     );
+  }
   console.log(summary(chosen, file.results, join(dir, name)));
   return chosen.some((spec) => file.results.specs[spec.name]?.state === "failed") ? 1 : 0;
 }

@@ -99,15 +99,16 @@ export function summary(specs: readonly Spec[], { specs: results }: Results, log
 
   for (const { name } of specs) {
     const result = results[name];
-    if (result?.state === "failed")
+    if (result?.state === "failed") {
       lines.push(
         "",
         `failed: ${name}`,
         `  ${explanationOf(name, result) ?? result.reason}`,
         `  ${join(logs, logName(name))}`,
       );
-    else if (result?.state === "passed" && result.attempts > 1)
+    } else if (result?.state === "passed" && result.attempts > 1) {
       lines.push("", `passed at attempt ${result.attempts}: ${name}`);
+    }
   }
 
   const skipped = specs.flatMap(({ name }) =>
@@ -163,16 +164,18 @@ function table(specs: readonly Spec[], results: readonly Results[]): string {
     row(["area", "specs", ...results.map(({ runtime }) => runtime)]),
     row(Array(2 + results.length).fill("---")),
   ];
-  for (const [area, names] of [...areas(specs), ["all", specs.map(({ name }) => name)] as const])
+  for (const [area, names] of [...areas(specs), ["all", specs.map(({ name }) => name)] as const]) {
     lines.push(row([area, names.length, ...results.map((each) => cell(names, each))]));
+  }
   lines.push("");
 
   for (const each of results) {
     const dates = specs.flatMap(({ name }) => each.specs[name]?.date ?? []).sort();
-    if (dates.length > 0)
+    if (dates.length > 0) {
       lines.push(
         `- ${each.runtime}: suite ${each.version}, ${[...new Set([dates[0], dates.at(-1)])].join(" to ")}`,
       );
+    }
   }
 
   const failures = failureLines(
@@ -185,13 +188,14 @@ function table(specs: readonly Spec[], results: readonly Results[]): string {
     ({ name }) =>
       results.find((each) => each.specs[name]?.state === "skipped")?.specs[name]?.reason ?? [],
   );
-  if (skipped.length > 0)
+  if (skipped.length > 0) {
     lines.push(
       "",
       "What the suite itself skipped:",
       "",
       ...countEach(skipped).map(([reason, count]) => `- ${formatCount(count)}: ${shorten(reason)}`),
     );
+  }
   return lines.join("\n");
 }
 

@@ -57,8 +57,9 @@ function latest(all: readonly (Results | undefined)[], version: string): Record<
   const specs: Record<string, Result> = {};
   for (const results of all) {
     if (results?.version !== version) continue;
-    for (const [name, result] of Object.entries(results.specs))
+    for (const [name, result] of Object.entries(results.specs)) {
       if (result.date >= (specs[name]?.date ?? "")) specs[name] = result;
+    }
   }
   return specs;
 }

@@ -46,11 +46,12 @@ export async function runAll(
     specs.filter(({ serial }) => serial).map(({ name }) => name),
     1,
   );
-  if (processes > 1)
+  if (processes > 1) {
     await runSome(
       parallel.filter((name) => file.results.specs[name]?.state === "failed"),
       1,
     );
+  }
 
   async function runSome(names: readonly string[], concurrency: number): Promise<void> {
     const queue = interleaved(names);

@@ -157,8 +157,9 @@ export function getOutcome(report: SpecReport | undefined, problem: string): Out
   const seconds = Math.round((report?.RunTime ?? 0) / 1e9);
   if (report?.State === "passed") return { state: "passed", seconds };
   const message = report?.Failure?.Message;
-  if (!report || !message)
+  if (!report || !message) {
     return { state: "failed", seconds, reason: `it did not run: ${problem}` };
+  }
   return {
     state: report.State === "skipped" ? "skipped" : "failed",
     seconds,

@@ -68,8 +68,11 @@ export class Api {
           response.on("end", () => {
             const reply = Buffer.concat(chunks).toString();
             const status = response.statusCode!;
-            if (status < 300) resolve(JSON.parse(reply));
-            else reject(new ApiError(`${method} ${path}: ${status} ${reply}`, status));
+            if (status < 300) {
+              resolve(JSON.parse(reply));
+            } else {
+              reject(new ApiError(`${method} ${path}: ${status} ${reply}`, status));
+            }
           });
         },
       );

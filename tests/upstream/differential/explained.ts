@@ -48,8 +48,9 @@ const EXPLAINED: readonly Explanation[] = [
     apply(object) {
       const reports =
         object.reason === "FailedScheduling" ? [object] : (object.status?.conditions ?? []);
-      for (const each of reports.filter(({ message }: Json) => message))
+      for (const each of reports.filter(({ message }: Json) => message)) {
         each.message = each.message.replace(NO_PREEMPTION, "");
+      }
       return undefined;
     },
   },
@@ -59,12 +60,14 @@ const EXPLAINED: readonly Explanation[] = [
     apply(object) {
       const reportsMissingClaim = ({ message = "" }: Json) =>
         /resourceclaim\.resource\.k8s\.io "[^"]*" not found/.test(message);
-      if (object.reason === "FailedScheduling")
+      if (object.reason === "FailedScheduling") {
         return reportsMissingClaim(object) ? "only-there" : undefined;
-      if (object.status?.conditions)
+      }
+      if (object.status?.conditions) {
         object.status.conditions = object.status.conditions.filter(
           (each: Json) => !reportsMissingClaim(each),
         );
+      }
       return undefined;
     },
   },
@@ -97,8 +100,10 @@ const EXPLAINED: readonly Explanation[] = [
 
 export function explain(resource: string, object: Json): "only-there" | undefined {
   let result: "only-there" | undefined;
-  for (const each of EXPLAINED)
-    if (each.resources.includes(resource) && each.apply(object) === "only-there")
+  for (const each of EXPLAINED) {
+    if (each.resources.includes(resource) && each.apply(object) === "only-there") {
       result = "only-there";
+    }
+  }
   return result;
 }

@@ -42,8 +42,9 @@ export class Kubelet {
     while (!this.stopped) {
       // If an object has changed meanwhile, the next round handles it.
       await this.round().catch((error: Error) => {
-        if (!(error instanceof ApiError) && !this.stopped)
+        if (!(error instanceof ApiError) && !this.stopped) {
           console.error(`fake kubelet: ${error.message}`);
+        }
       });
       await new Promise((resolve) => setTimeout(resolve, SYNC_INTERVAL_MS));
     }
@@ -52,8 +53,9 @@ export class Kubelet {
   private async round(): Promise<void> {
     if (performance.now() - this.leasesAt > LEASE_RENEW_INTERVAL_MS) {
       this.leasesAt = performance.now();
-      for (const node of await this.api.list("api/v1/nodes"))
+      for (const node of await this.api.list("api/v1/nodes")) {
         if (!this.silent.has(node.metadata.name)) await this.renew(node.metadata.name);
+      }
     }
     const pods = await this.api.list("api/v1/pods?fieldSelector=spec.nodeName!=");
     pods.sort((a, b) => a.metadata.name.localeCompare(b.metadata.name, "en", { numeric: true }));
@@ -71,8 +73,9 @@ export class Kubelet {
       // With a grace period of 0 the pod has already been ended, and only a finalizer keeps it.
       if (!(pod.metadata.deletionGracePeriodSeconds > 0)) return;
       // A kubelet reports the final container statuses before it deletes the pod.
-      if (["Running", "Pending"].includes(pod.status.phase))
+      if (["Running", "Pending"].includes(pod.status.phase)) {
         await this.api.patch(`${path}/status`, { status: this.status(pod, KILLED) });
+      }
       await this.api.remove(path, { gracePeriodSeconds: 0, preconditions: { uid } });
       return;
     }
@@ -154,8 +157,11 @@ export class Kubelet {
       renewTime: new Date().toISOString().replace("Z", "000Z"),
     };
     const found = await this.api.find(`${leases}/${node}`);
-    if (found) await this.api.patch(`${leases}/${node}`, { spec });
-    else await this.api.post(leases, { metadata: { name: node }, spec });
+    if (found) {
+      await this.api.patch(`${leases}/${node}`, { spec });
+    } else {
+      await this.api.post(leases, { metadata: { name: node }, spec });
+    }
   }
 }
 

@@ -30,8 +30,11 @@ async function waitForAgreement(
     const [expected, actual] = await Promise.all([observers[0].lines(), observers[1].lines()]);
     const found = difference(expected, actual).filter((line) => !reported.has(line));
     const now = performance.now();
-    if (found.length > 0) sameSince = undefined;
-    else sameSince ??= now;
+    if (found.length > 0) {
+      sameSince = undefined;
+    } else {
+      sameSince ??= now;
+    }
     if (sameSince !== undefined && now - sameSince >= STABLE_MS) return [];
     if (now > end && found.length > 0) return found;
   }
@@ -80,8 +83,9 @@ async function clear(ctx: ScenarioContext): Promise<void> {
       .patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } })
       .catch(() => undefined);
   }
-  if (await api.find(`api/v1/namespaces/${namespace}`))
+  if (await api.find(`api/v1/namespaces/${namespace}`)) {
     await api.remove(`api/v1/namespaces/${namespace}`);
+  }
   const isDeleted = async () => !(await api.find(`api/v1/namespaces/${namespace}`));
   await ctx
     .until("the namespace is gone", isDeleted)

@@ -51,16 +51,19 @@ export class Observer {
       { resource: "namespaces", items: namespace ? [namespace] : [] },
     ];
 
-    for (const { resource, items } of all)
-      if (resource === "replicasets" || resource === "controllerrevisions")
+    for (const { resource, items } of all) {
+      if (resource === "replicasets" || resource === "controllerrevisions") {
         this.recordHashes(items);
+      }
+    }
     return all
       .flatMap(({ resource, items }) => {
-        if (resource === "events")
+        if (resource === "events") {
           return eventLines(
             items.map((item) => this.normalize(item)),
             this.scenario.comparesNodes ?? false,
           );
+        }
         return items.flatMap((item) => this.objectLines(resource, item));
       })
       .sort();
@@ -103,10 +106,11 @@ export class Observer {
       .replace(RANDOM_SUFFIX, "-<random>")
       .replace(HASH_SUFFIX, "-<hash>")
       .replace(MINUTES_SUFFIX, "-<minutes>");
-    if (!this.scenario.comparesNodes)
+    if (!this.scenario.comparesNodes) {
       text = text
         .replace(/"nodeName":"\w+"/g, '"nodeName":"<node>"')
         .replace(/zone":"\w+"/g, 'zone":"<zone>"');
+    }
     return JSON.parse(text);
   }
 }
@@ -166,8 +170,9 @@ function detailsOf({
 function eventLines(events: Json[], comparesNodes: boolean): string[] {
   const counts = new Map<string, number>();
   for (const event of events) {
-    if (event.reason === "Scheduled" && !comparesNodes)
+    if (event.reason === "Scheduled" && !comparesNodes) {
       event.message = event.message.replace(/ to \S+$/, " to <node>");
+    }
     if (explain("events", event) === "only-there") continue;
     const { involvedObject: about, reason, type, message } = event;
     const normalized = REPEATED.has(reason)

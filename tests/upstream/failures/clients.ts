@@ -70,8 +70,9 @@ const summarizeText = (body: string): string => /^\[-\][a-z]+/m.exec(body)?.[0] 
 export const ping = (socket: Socket, index: number) =>
   attempt(SERVICE_TIMEOUT_MS, async (signal) => {
     socket.send(String(index));
-    for await (const [reply] of on(socket, "message", { signal }))
+    for await (const [reply] of on(socket, "message", { signal })) {
       if (String(reply) === String(index)) break;
+    }
     return undefined;
   });
 

@@ -28,8 +28,9 @@ export async function buildWithKubeadm(
   await cluster.flotilla(["up", "--blank", "--workers=2", `--upstream=${directory}`]);
 
   const images = await on("cp1", `kubeadm config images list --config ${KUBEADM_CONFIG_FILE}`);
-  for (const name of images.match(/\S+\/(coredns|pause):\S+/g) ?? [])
+  for (const name of images.match(/\S+\/(coredns|pause):\S+/g) ?? []) {
     await cluster.flotilla(["image", "add", name, "--path", busyboxRootfs(cluster.home)]);
+  }
 
   await on(
     "cp1",
@@ -39,8 +40,9 @@ echo '${flags.includes(NO_BACKOFF) ? NO_BACKOFF_CONFIG : ""}' >>kubeadm.yaml
 kubeadm init --config kubeadm.yaml --upload-certs --skip-phases addon/coredns`,
   );
   const join = (await on("cp1", "kubeadm token create --print-join-command")).trim();
-  for (const node of ["cp2", "cp3"])
+  for (const node of ["cp2", "cp3"]) {
     await on(node, `${join} --control-plane --certificate-key ${CERTIFICATE_KEY}`);
+  }
   await Promise.all(["worker1", "worker2"].map((node) => on(node, join)));
 
   await cluster.flotilla(["up"]);

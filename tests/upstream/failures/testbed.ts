@@ -61,9 +61,11 @@ export async function observe(cluster: TestCluster, scenario: Scenario): Promise
   let observation: Observation;
   try {
     await until(async () => {
-      for (const name of scenario.clients.filter((each) => each !== "aggregated"))
-        for (let i = 0; i < CONNECTION_COUNT; i++)
+      for (const name of scenario.clients.filter((each) => each !== "aggregated")) {
+        for (let i = 0; i < CONNECTION_COUNT; i++) {
           assert.equal(await connections.clients[name](i), undefined, name);
+        }
+      }
     });
     await scenario.prepare?.(stage);
     observation = await record(stage, scenario, connections);
@@ -213,8 +215,9 @@ async function record(
   );
 
   const milestones: Observation["milestones"] = {};
-  for (const { name, atMs } of sightings.sort((a, b) => a.revision - b.revision))
+  for (const { name, atMs } of sightings.sort((a, b) => a.revision - b.revision)) {
     if (atMs >= startMs) milestones[name] ??= round((atMs - startMs) / 1000);
+  }
 
   const { figures, errors } = summarize(Object.fromEntries(await Promise.all(loads)));
   return { figures, errors: [...errors, ...exits.map((name) => `${name}: exits`)], milestones };

@@ -94,8 +94,9 @@ export class MemoryCluster {
       supervised("cm", controllerManager([api.url], "cm")),
       supervised("sch", scheduler([api.url], "sch")),
       ...kubelets,
-    ])
+    ]) {
       each.start();
+    }
   }
 
   /** Lets the components start. */

@@ -33,7 +33,7 @@ describe("recorded sessions with our own kubectl", () => {
 
   for (const file of readdirSync(SESSIONS).sort(
     (a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10),
-  ))
+  )) {
     test(file, async (t) => {
       const namespace = `demo-${Number.parseInt(file, 10)}`;
       const run = terminal(cluster, address, namespace);
@@ -46,13 +46,19 @@ describe("recorded sessions with our own kubectl", () => {
           namespace,
           "demo",
         );
-        if (output === outputs.get("")) same++;
-        else if (output !== undefined && !DIFFERENCES.some(([pattern]) => pattern.test(command)))
+        if (output === outputs.get("")) {
+          same++;
+        } else if (
+          output !== undefined &&
+          !DIFFERENCES.some(([pattern]) => pattern.test(command))
+        ) {
           assert.equal(output, outputs.get(""), `$ ${command}`);
+        }
       }
       t.diagnostic(`${same} of ${steps.length} steps print the same`);
       await run(`kubectl delete deployments,replicasets,pods --all --force`);
     });
+  }
 });
 
 /** Returns a function that runs a command, or returns undefined if that isn't possible here. */
@@ -80,8 +86,9 @@ function terminal(cluster: MemoryCluster, address: string, namespace: string) {
       !parsed?.programs.every(
         ({ words: [program, name] }) => program !== "kubectl" || names.includes(name!),
       )
-    )
+    ) {
       return undefined;
+    }
 
     const stop = new AbortController();
     const timer = cluster.clock.setTimeout(() => stop.abort(), TIMEOUT_MS);

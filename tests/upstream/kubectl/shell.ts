@@ -13,12 +13,15 @@ function tokensOf(line: string): Token[] | undefined {
   TOKEN.lastIndex = 0;
   while (TOKEN.lastIndex < line.trimEnd().length) {
     const [, operator, word] = TOKEN.exec(line) ?? [];
-    if (operator !== undefined) tokens.push({ operator: operator.replace(/\s/g, "") });
-    else if (word !== undefined)
+    if (operator !== undefined) {
+      tokens.push({ operator: operator.replace(/\s/g, "") });
+    } else if (word !== undefined) {
       tokens.push({
         word: word.replace(/'([^']*)'|"([^"]*)"/g, (_, single, double) => single ?? double),
       });
-    else return undefined;
+    } else {
+      return undefined;
+    }
   }
   return tokens;
 }
@@ -35,9 +38,13 @@ function programsOf(tokens: readonly Token[]): Program[] {
     { words: [], marks: [], after: ";" },
   ];
   for (const token of tokens) {
-    if ("word" in token) programs.at(-1)!.words.push(token.word);
-    else if (/>/.test(token.operator)) programs.at(-1)!.marks.push(token.operator);
-    else programs.push({ words: [], marks: [], after: token.operator });
+    if ("word" in token) {
+      programs.at(-1)!.words.push(token.word);
+    } else if (/>/.test(token.operator)) {
+      programs.at(-1)!.marks.push(token.operator);
+    } else {
+      programs.push({ words: [], marks: [], after: token.operator });
+    }
   }
   return programs.filter(({ words }) => words.length > 0);
 }
@@ -91,8 +98,9 @@ export async function runCommand(
       ...env,
       input: async () => input,
       print(text) {
-        if (!marks.includes(">/dev/null"))
+        if (!marks.includes(">/dev/null")) {
           last += typeof text === "string" ? text : decoder.decode(text);
+        }
       },
       printErr(text) {
         if (!marks.includes("2>/dev/null")) last += text;

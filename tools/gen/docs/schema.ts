@@ -19,10 +19,11 @@ const anchorOf = (heading: string): string => heading.toLowerCase().replace(/[^\
 
 function typeOf(schema: JsonSchema): string {
   if (schema["type"] === "array") return `list of ${typeOf(schema["items"])}`;
-  if (schema["additionalProperties"])
+  if (schema["additionalProperties"]) {
     return schema["additionalProperties"].type
       ? `map of ${typeOf(schema["additionalProperties"])}`
       : "map";
+  }
   return schema["pattern"] === duration["pattern"]
     ? "duration"
     : (schema["type"] ?? "string or number");
@@ -35,14 +36,16 @@ function constraintsOf(schema: JsonSchema): string[] {
   const format = (value: unknown) =>
     code(typeof value === "string" ? value : JSON.stringify(value, null, 1).replace(/\s+/g, " "));
   const sentences: string[] = [];
-  if (values.length > 0)
+  if (values.length > 0) {
     sentences.push(
       `${values.length > 1 ? "Values:" : "Must be"} ${values.map(format).join(", ")}.`,
     );
-  if (minimum !== undefined)
+  }
+  if (minimum !== undefined) {
     sentences.push(
       maximum === undefined ? `At least ${minimum}.` : `From ${minimum} to ${maximum}.`,
     );
+  }
   if (fallback !== undefined && fallback !== "") sentences.push(`Defaults to ${format(fallback)}.`);
   return sentences;
 }
@@ -63,15 +66,19 @@ export function schemaSections(
     const nested: [string, JsonSchema][] = [];
     const rows = propertiesOf(schema).map(([field, property]) => {
       const fieldPath = path === kind ? prefix + field : `${path}.${field}`;
-      if (!property["description"])
+      if (!property["description"]) {
         throw new Error(`${fieldPath} of the ${kind} file has no description`);
+      }
       const item: JsonSchema = property["items"] ?? property;
       let type = typeOf(property);
       if (propertiesOf(item).length > 0) {
         const name = namedTypes.find((each) => each.field === field)?.name;
         const heading = name ?? (property["items"] ? `${fieldPath}[]` : fieldPath);
-        if (!name) nested.push([heading, item]);
-        else if (!named.has(name)) named.set(name, item);
+        if (!name) {
+          nested.push([heading, item]);
+        } else if (!named.has(name)) {
+          named.set(name, item);
+        }
         type = type.replace("object", `[${name ?? "object"}](#${anchorOf(heading)})`);
       }
       const marker = schema["required"]?.includes(field) ? "\\*" : "";

@@ -33,8 +33,9 @@ function start(t: TestContext, command: string, ...args: string[]) {
       child.stdin!.write("\n");
       const [line] = (await once(lines, "line")) as [string];
       const nowMs = Date.now();
-      if (nowMs - sentMs < LATE_MS)
+      if (nowMs - sentMs < LATE_MS) {
         return line.split(" ").map((time) => Number(time) - nowMs / 1000);
+      }
     }
   };
   return { child, skews, offBy: async () => Math.round((await skews())[0]!) || 0 };

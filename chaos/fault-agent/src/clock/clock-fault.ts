@@ -23,8 +23,9 @@ export async function startClockFault(
   { clock, random, log }: AgentDeps,
   { processes, offsetMs }: ClockTask,
 ): Promise<RunningFault> {
-  if (process.arch !== "x64")
+  if (process.arch !== "x64") {
     throw new Error("per-process clock skew is only supported on x86-64 CPUs");
+  }
 
   const owner = Buffer.from(random.bytes(8)).readBigInt64LE();
   const roots = processes.map(({ pid, startTicks }): ProcessId => ({ pid, startTicks }));
@@ -66,11 +67,12 @@ export async function startClockFault(
         try {
           restoreClock(id, owner);
         } catch (error) {
-          if (isAlive(id))
+          if (isAlive(id)) {
             log.error(
               "failed to restore the clock of a process; the skew expires in a few seconds",
               { pid: id.pid, error },
             );
+          }
         }
       }
     },

@@ -49,8 +49,9 @@ export function shiftClock(id: ProcessId, shift: Shift, nowSeconds: number): voi
     const current = read(memory, patchAddress, PATCH_BYTES);
     if (isShifted(site)) {
       const other = readShift(current);
-      if (other.owner !== shift.owner && other.untilSeconds > nowSeconds)
+      if (other.owner !== shift.owner && other.untilSeconds > nowSeconds) {
         throw new Error(`another fault has changed the clock of process ${id.pid}`);
+      }
       writeSync(memory, encodeDataSection(shift), 0, null, patchAddress);
       return;
     }
@@ -77,8 +78,9 @@ export function restoreClock(id: ProcessId, owner: bigint): void {
     if (!isShifted(site) || readShift(current).owner !== owner) return;
     const isSafe = () => true;
     whileStopped(id, isSafe, () => {
-      for (const [i, { from }] of functions.entries())
+      for (const [i, { from }] of functions.entries()) {
         writeSync(memory, current, SAVED_OFFSET + i * SAVED_BYTES, JUMP_BYTES, from);
+      }
     });
   });
 }

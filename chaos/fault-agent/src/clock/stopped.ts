@@ -30,8 +30,9 @@ export function whileStopped(
           waitUntilStopped(id.pid) &&
           threadsOf(id.pid).every((thread) => isSafe(addressOf(id.pid, thread)))
         )
-      )
+      ) {
         continue;
+      }
       change();
       return;
     } finally {

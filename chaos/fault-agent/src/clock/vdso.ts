@@ -39,8 +39,9 @@ export function readVdso(pid: number, memory: number): Vdso {
   const end = Number.parseInt(range[1], 16);
   const image = Buffer.alloc(end - address);
   readSync(memory, image, 0, image.length, address);
-  if (image[4] !== ELF_64)
+  if (image[4] !== ELF_64) {
     throw new Error(`process ${pid} runs a 32-bit binary, whose clock can't be changed`);
+  }
   return {
     address,
     functions: functionsOf(image),
@@ -55,8 +56,9 @@ function functionsOf(image: Buffer): Map<string, number> {
   const dynamic = segmentsOf(image).find(({ type }) => type === PT_DYNAMIC);
   if (!dynamic) throw new Error("the vDSO has no dynamic segment");
   const entries = new Map<number, number>();
-  for (let at = dynamic.start; offset(image, at) !== DT_NULL; at += 16)
+  for (let at = dynamic.start; offset(image, at) !== DT_NULL; at += 16) {
     entries.set(offset(image, at), offset(image, at + 8));
+  }
   const symbols = entries.get(DT_SYMTAB);
   const names = entries.get(DT_STRTAB);
   if (symbols === undefined || names === undefined) throw new Error("the vDSO has no symbol table");

@@ -37,10 +37,11 @@ export async function startDamageFault(
     if (found.length === 0) throw new Error(`no file with any data matches ${damage.path}`);
 
     const count = Math.ceil((found.length * damage.percent) / 100);
-    if (count > MAX_FILES)
+    if (count > MAX_FILES) {
       throw new Error(
         `${count} files would be changed, but the limit is ${MAX_FILES}; narrow path, or lower percent`,
       );
+    }
     const chosen = Array.from({ length: count }).flatMap(() =>
       found.splice(randomInt(random, found.length), 1),
     );
@@ -69,8 +70,9 @@ function listFiles(root: number): ByteString[] {
       if (entry.isDirectory()) directories.push(posix.join(directory, entry.name));
       if (entry.isFile()) files.push(posix.join(directory, entry.name));
     }
-    if (files.length + directories.length > MAX_ENTRIES)
+    if (files.length + directories.length > MAX_ENTRIES) {
       throw new Error(`the volume has more than ${MAX_ENTRIES} files`);
+    }
   }
   return files.sort();
 }
@@ -109,8 +111,11 @@ function change(
   // Without O_NONBLOCK, a pod could block this process by holding a lease on the file.
   const fd = fs.openSync(file, fs.constants.O_RDWR | fs.constants.O_NONBLOCK);
   try {
-    if (truncate) fs.ftruncateSync(fd, size - count);
-    else flipBits(fd, size, count, random);
+    if (truncate) {
+      fs.ftruncateSync(fd, size - count);
+    } else {
+      flipBits(fd, size, count, random);
+    }
     fs.fdatasyncSync(fd);
   } finally {
     fs.closeSync(fd);

@@ -6,8 +6,9 @@ import { faultyResponder } from "./responder.ts";
 
 /** Intercepts some of a pod's DNS queries and forwards the rest. Only UDP queries are affected. */
 export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<RunningFault> {
-  if (!task.fault || !task.queries || !task.responses)
+  if (!task.fault || !task.queries || !task.responses) {
     throw new Error("the DNS task is incomplete");
+  }
   const responder = faultyResponder(task.fault, deps.random);
   const { random } = task.fault;
   let hits = 0;

@@ -23,8 +23,9 @@ test("only names that match a pattern get an error", () => {
   for (const name of ["google.com", "chaos-mesh.org", "github.com", "GitHub.com"]) {
     assert.equal((send(fault, name) as { rcode?: string } | undefined)?.rcode, "SERVFAIL", name);
   }
-  for (const name of ["www.google.com", "google.com.default.svc.cluster.local", "github.comm"])
+  for (const name of ["www.google.com", "google.com.default.svc.cluster.local", "github.comm"]) {
     assert.equal(send(fault, name), undefined);
+  }
   assert.notEqual(send({ random: false, patterns: [] }, "anything"), undefined);
 });
 

@@ -35,8 +35,9 @@ export function readQuery(frame: Buffer): Query | undefined {
  */
 function udpOffset(frame: Buffer): number | undefined {
   const type = frame.readUInt16BE(12);
-  if (type === IPV6)
+  if (type === IPV6) {
     return frame[ETHERNET_BYTES + 6] === UDP ? ETHERNET_BYTES + IPV6_BYTES : undefined;
+  }
   const isUnfragmented = (frame.readUInt16BE(ETHERNET_BYTES + 6) & MORE_FRAGMENTS_AND_OFFSET) === 0;
   if (type !== IPV4 || frame[ETHERNET_BYTES + 9] !== UDP || !isUnfragmented) return undefined;
   return ETHERNET_BYTES + (frame.readUInt8(ETHERNET_BYTES) & 15) * 4;

@@ -23,11 +23,13 @@ export function faultyResponder(
       !query ||
       !question ||
       (tests.length > 0 && !tests.some((matches) => matches(question.name.toLowerCase())))
-    )
+    ) {
       return undefined;
+    }
     const { id, questions } = query;
-    if (!isRandom)
+    if (!isRandom) {
       return encode({ type: "response", id, flags: RECURSION_AVAILABLE | SERVFAIL, questions });
+    }
     const { name, type } = question;
     const answers: Answer[] =
       type === "A" || type === "AAAA"

@@ -93,8 +93,9 @@ export class EtcdProxy {
     request.once("trailers", (received) => (trailers = received));
     request.once("response", (received, flags) => {
       if (stream.destroyed) return;
-      if (flags & constants.NGHTTP2_FLAG_END_STREAM)
+      if (flags & constants.NGHTTP2_FLAG_END_STREAM) {
         return stream.respond(received, { endStream: true });
+      }
       stream.respond(received, { waitForTrailers: true });
       stream.once("wantTrailers", () => stream.sendTrailers(trailers));
       if (headers[":path"] !== WATCH) return void request.pipe(stream);

@@ -107,14 +107,16 @@ class Injector {
       open: guarded("open", inner.open),
       read: (request) => this.read(request),
       write: guarded("write", async (request: RequestOf<"write">) => {
-        if (await this.grows(request, request.offset + request.data.length))
+        if (await this.grows(request, request.offset + request.data.length)) {
           this.requireSpace(request);
+        }
         return inner.write({ ...request, data: this.changeData("write", request, request.data) });
       }),
       fallocate: guarded("write", async (request: RequestOf<"fallocate">) => {
         const { mode, offset, length } = request;
-        if ((mode & FALLOC_FL_PUNCH_HOLE) === 0 && (await this.grows(request, offset + length)))
+        if ((mode & FALLOC_FL_PUNCH_HOLE) === 0 && (await this.grows(request, offset + length))) {
           this.requireSpace(request);
+        }
         return inner.fallocate(request);
       }),
       flush: guarded("flush", inner.flush),
@@ -157,8 +159,9 @@ class Injector {
   private async disturb(method: Method, target: Target): Promise<void> {
     for (const rule of this.matching(method, target)) {
       const { action } = rule;
-      if (action.$case === "delayMs" && this.hit(rule))
+      if (action.$case === "delayMs" && this.hit(rule)) {
         await sleep(this.deps.clock, action.value, rule.healed);
+      }
       if (action.$case === "errno" && this.hit(rule)) throw errnoException(method, -action.value);
     }
   }
@@ -187,8 +190,9 @@ class Injector {
    */
   private async revalidate(request: RequestOf<"getattr">): Promise<CachedAttributes> {
     const result = this.changeAttributes("getattr", request, await this.inner.getattr(request));
-    if (!this.matching("read", request).some(({ action }) => action.$case !== "attributes"))
+    if (!this.matching("read", request).some(({ action }) => action.$case !== "attributes")) {
       return result;
+    }
     return {
       ...result,
       attributes: {
@@ -205,8 +209,9 @@ class Injector {
   ): Result {
     let { attributes } = result;
     for (const rule of this.matching(method, target)) {
-      if (rule.action.$case === "attributes" && this.hit(rule))
+      if (rule.action.$case === "attributes" && this.hit(rule)) {
         attributes = overridden(attributes, rule.action.value);
+      }
     }
     const mayCache = ![...this.deps.rules].some((rule) =>
       CACHED_METHODS.some((cached) => rule.hasMethod(cached)),
@@ -216,8 +221,9 @@ class Injector {
 
   private changeData(method: Method, target: Target, data: Buffer): Buffer {
     for (const rule of data.length > 0 ? this.matching(method, target) : []) {
-      if (rule.action.$case === "mistake" && this.hit(rule))
+      if (rule.action.$case === "mistake" && this.hit(rule)) {
         corruptData(data, rule.action.value, this.deps.random);
+      }
     }
     return data;
   }

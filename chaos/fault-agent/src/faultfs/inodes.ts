@@ -93,8 +93,9 @@ export class Inodes {
     const inode = this.byKey.get(keyOf(stats));
     if (!inode) return;
     // If directories are moved behind this file system's back, one can appear below itself.
-    for (let at: Inode | undefined = this.get(parent); at; at = at.location?.parent)
+    for (let at: Inode | undefined = this.get(parent); at; at = at.location?.parent) {
       if (at === inode) return;
+    }
     inode.location = { parent: this.get(parent), name };
   }
 

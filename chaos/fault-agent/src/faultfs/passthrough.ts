@@ -129,8 +129,9 @@ export function passthrough(inodes: Inodes): FileSystem {
           libc.renameat2(from, toCString(name), to, toCString(newName), flags);
           inodes.moved(newParent, newName, statAt(to, newName));
           // With RENAME_EXCHANGE, the other file now has the old name.
-          if (flags !== 0)
+          if (flags !== 0) {
             unlessErrorCode(["ENOENT"], () => inodes.moved(inode, name, statAt(from, name)));
+          }
         }),
       ),
 

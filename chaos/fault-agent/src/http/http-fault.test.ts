@@ -51,8 +51,9 @@ test("an in-flight request fails when the fault is healed, and the next one succ
   });
 
   client.stdin!.write("\n");
-  while (running.effect().hits === 0)
+  while (running.effect().hits === 0) {
     await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 5));
+  }
 
   const response = output();
   await running.stop();

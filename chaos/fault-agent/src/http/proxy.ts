@@ -81,9 +81,11 @@ export class HttpProxy {
       { requestTimeout: 0, headersTimeout: 0, keepAliveTimeout: 0 },
       (request, response) => {
         this.forward(request, response).catch((error: Error) => {
-          if (this.hasTls && !response.headersSent && !response.destroyed)
+          if (this.hasTls && !response.headersSent && !response.destroyed) {
             response.writeHead(502).end(`${error.message}\n`);
-          else response.socket?.destroy(); // the client or the upstream has disconnected
+          } else {
+            response.socket?.destroy(); // the client or the upstream has disconnected
+          }
         });
       },
     );
@@ -221,8 +223,11 @@ export class HttpProxy {
       if (!socket || socket.destroyed) break;
       const { abort, delayMs } = applied.fault;
       applied.hits += 1;
-      if (abort) socket.destroy();
-      else if (delayMs > 0) await sleep(this.clock, delayMs, applied.removed.signal);
+      if (abort) {
+        socket.destroy();
+      } else if (delayMs > 0) {
+        await sleep(this.clock, delayMs, applied.removed.signal);
+      }
     }
     return socket !== null && !socket.destroyed;
   }
@@ -253,8 +258,9 @@ async function readBody(message: AsyncIterable<Buffer>, discard: boolean): Promi
   for await (const chunk of message) {
     if (discard) continue;
     bytes += chunk.length;
-    if (bytes > MAX_BODY_BYTES)
+    if (bytes > MAX_BODY_BYTES) {
       throw new Error(`a body of more than ${MAX_BODY_BYTES} bytes can't be patched`);
+    }
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

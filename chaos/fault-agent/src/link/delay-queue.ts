@@ -52,8 +52,9 @@ export class DelayQueue {
     this.timer = undefined;
     const untilMs = this.clock.monotonic();
     const due = this.queue.findIndex(({ atMs }) => atMs > untilMs);
-    for (const { frame } of this.queue.splice(0, due < 0 ? this.queue.length : due))
+    for (const { frame } of this.queue.splice(0, due < 0 ? this.queue.length : due)) {
       this.write(frame);
+    }
     this.schedule();
   }
 }

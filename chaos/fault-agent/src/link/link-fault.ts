@@ -22,8 +22,9 @@ export async function startLinkFault(
     const queue = new DelayQueue(clock, write);
     queues.push(queue);
     return (frame) => {
-      for (const delayed of link.send(clock.monotonic(), frame, count))
+      for (const delayed of link.send(clock.monotonic(), frame, count)) {
         if (!queue.add(delayed)) count("lost");
+      }
     };
   };
 

@@ -74,8 +74,9 @@ async function readInput(options: CheckOptions, deps: AppDeps) {
   const unknown = options.scenarios.find(
     (word) => !SCENARIO_TYPES.some((type) => word === type || word.startsWith(`${type}-`)),
   );
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new Error(`--scenario ${unknown}: use one of ${SCENARIO_TYPES.join(", ")}`);
+  }
 
   if (source && !path) {
     return {
@@ -111,8 +112,9 @@ async function readApplication(
   namespace: string,
 ): Promise<KubeObject[]> {
   const objects = await readNamespace(api, kinds, namespace);
-  if (objects.every(({ kind }) => kind === "Namespace" || kind === "ServiceAccount"))
+  if (objects.every(({ kind }) => kind === "Namespace" || kind === "ServiceAccount")) {
     throw new Error(`the namespace ${namespace} has no application`);
+  }
   return objects;
 }
 

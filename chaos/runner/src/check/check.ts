@@ -162,10 +162,11 @@ class Check {
       const reason = findRolloutProblem(object);
       if (reason) this.note(`Rollouts of ${id} aren't checked, because ${reason}`);
     }
-    if (scenarios.some(({ type }) => type === "power-failure"))
+    if (scenarios.some(({ type }) => type === "power-failure")) {
       this.note(
         `The power failure ends after ${POWER_FAILURE_MS / 1000} s. Kubernetes would replace the node's pods five minutes later, which is not measured`,
       );
+    }
 
     const pace = this.maxLanes > 1 ? `up to ${this.maxLanes} at a time` : "one at a time";
     this.facts = [
@@ -196,8 +197,9 @@ class Check {
     behavior: Behavior,
   ): Promise<void> {
     // Parallel scenarios would add the image at the same time.
-    if (scenarios.some(({ type }) => type === "broken-rollout"))
+    if (scenarios.some(({ type }) => type === "broken-rollout")) {
       await this.deps.control.ensurePauseImage();
+    }
 
     const lanes = new Lanes(this.input.objects, copy, this.createLanesDeps(behavior));
     this.lanes = lanes;
@@ -300,10 +302,11 @@ class Check {
           ({ client, server }) =>
             client && own.includes(client.namespace) && others.includes(server.namespace),
         ) ?? {};
-    if (server)
+    if (server) {
       throw new Error(
         `it calls ${server.namespace}/${server.name} of the main copy, by an address that can't be rewritten`,
       );
+    }
   }
 
   private printResult(result: ScenarioResult, isFinal: boolean): void {
@@ -316,8 +319,9 @@ class Check {
 
     for (const cause of listFlaws(result)) {
       const id = identifyCause(cause, scenario);
-      if (!this.announced.has(id))
+      if (!this.announced.has(id)) {
         this.deps.print(`${" ".repeat(10)}${describeCause(cause, result)}.\n`);
+      }
       this.announced.add(id);
     }
   }

@@ -25,8 +25,9 @@ for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
 // The CLI has ended, and its cluster with it.
 process.on("disconnect", () => process.exit(EXIT_CODES.aborted));
 // The report is still written if the terminal or the pipe has been closed.
-for (const stream of [process.stdout, process.stderr])
+for (const stream of [process.stdout, process.stderr]) {
   stream.on("error", () => interrupted.abort());
+}
 
 // Node's own exit code would read as a finding.
 exitOnUncaughtError(EXIT_CODES.aborted);

@@ -45,12 +45,13 @@ async function experiment(provided: FlagValues, inputs?: string[]) {
     ports: [{ port: 26379 }],
   });
   seed(Deployments, "backend", template("api"));
-  for (const name of ["public", "admin"])
+  for (const name of ["public", "admin"]) {
     seed(Services, name, {
       clusterIP: "10.96.0.10",
       selector: { app: "api" },
       ports: [{ port: 80 }],
     });
+  }
 
   const questions: string[] = [];
   const prompt = async (question: string) => {
@@ -67,8 +68,9 @@ async function experiment(provided: FlagValues, inputs?: string[]) {
 const web = { target: "app", namespace: "shop", app: "web" };
 
 test("every application fault produces a valid experiment", async () => {
-  for (const action of APP_ACTIONS)
+  for (const action of APP_ACTIONS) {
     assert.equal((await experiment({ ...web, action })).name, `web-${action}`);
+  }
 });
 
 test("an application experiment sends requests to its Service, targets one of its pods, and expects its Deployment to recover", async () => {

@@ -121,8 +121,9 @@ function onlyHttpPort(services: readonly App[]): App["http"] {
 /** Describes what the experiment will hit and check, so that no choice is made silently. */
 export function describeApp({ text, namespace, http }: App, path: string): string {
   const hit = `No workload checks its data, because no database or message broker was recognized or chosen.\nThe experiment targets a pod of the ${text}`;
-  if (!("whyNot" in http))
+  if (!("whyNot" in http)) {
     return `${hit}, and sends HTTP requests for ${path} to port ${http.port} of the Service ${http.service}.\nTo run all ordinary operations and failures, and learn their causes: flotilla check -n ${namespace}\n`;
+  }
   return `${hit}. It sends no requests, because ${http.whyNot}.\nIt only checks that the pods become ready again. To check more, add a \`command\` probe to its steadyState.\n`;
 }
 

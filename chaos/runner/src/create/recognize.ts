@@ -56,8 +56,9 @@ export async function recognize(app: App, asker: Asker): Promise<Recognized | un
   const detector = new Detector(asker);
   const recognized = clue && (await propose(clue, app, detector));
   for (const topic of ["service", "secret"] as const) {
-    if (asker.provided[topic] !== undefined && !detector.decided.has(topic))
+    if (asker.provided[topic] !== undefined && !detector.decided.has(topic)) {
       throw new AnswerError(`--${topic} does not apply to ${app.name}`);
+    }
   }
   return recognized;
 }
@@ -116,8 +117,9 @@ async function chooseClue(
 
   if (asker.provided.system === undefined) {
     const sentinel = servers.find(isSentinel);
-    if (clues.length === 0 && sentinel)
+    if (clues.length === 0 && sentinel) {
       throw new AnswerError(`${app.name} has only Sentinels; choose the Redis servers with --app`);
+    }
     if (clues.length === 0) return undefined;
     // The user may mean a web server that has a cache as its sidecar.
     const mayBeSidecar = ({ server }: Clue) =>
@@ -148,10 +150,11 @@ function replicasOf({ server }: Clue, app: App): NonEmpty<Server> {
   const instance = findInstance(pod);
   const owner = pod.metadata.ownerReferences?.[0]?.uid;
   const related = inventory.pods.filter((other) => {
-    if (instance)
+    if (instance) {
       return (
         findInstance(other) === instance && other.metadata.ownerReferences?.[0]?.kind !== "Job"
       );
+    }
     return (
       matchesLabels(app.labels, other.metadata.labels) ||
       (owner !== undefined && other.metadata.ownerReferences?.[0]?.uid === owner)

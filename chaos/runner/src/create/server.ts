@@ -122,8 +122,9 @@ export class Server {
     const own = this.container.env?.findLast(({ name }) => name === variable);
     const { secretKeyRef, configMapKeyRef } = own?.valueFrom ?? {};
     if (secretKeyRef) return inSecret(secretKeyRef.name, secretKeyRef.key);
-    if (configMapKeyRef)
+    if (configMapKeyRef) {
       return literal(configMaps.get(configMapKeyRef.name ?? "")?.[configMapKeyRef.key]);
+    }
     if (own) return literal(own.value);
     const sources = (this.container.envFrom ?? []).filter(({ prefix = "" }) =>
       variable.startsWith(prefix),

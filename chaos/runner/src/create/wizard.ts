@@ -62,9 +62,11 @@ export async function create(
   );
 
   const unsupported = target === "app" ? (["load"] as const) : APP_FLAGS;
-  for (const name of unsupported)
-    if (provided[name] !== undefined)
+  for (const name of unsupported) {
+    if (provided[name] !== undefined) {
       throw new AnswerError(`${FLAGS[name]} cannot be used with --target ${target}`);
+    }
+  }
 
   if (target !== "app") {
     const answers = await complete({ ...provided, target }, prompt);
@@ -87,8 +89,9 @@ export async function create(
 const askerOf = (provided: FlagValues, prompt: Prompt): Asker => ({
   provided,
   async ask(topic, question, choices) {
-    if (prompt || provided[topic] !== undefined)
+    if (prompt || provided[topic] !== undefined) {
       return choose(question, FLAGS[topic], provided[topic], choices, prompt);
+    }
     const answers = Object.entries(choices).map(
       ([name, { text }]) => `\n  ${FLAGS[topic]} ${name}   (${text})`,
     );
@@ -102,8 +105,9 @@ async function createForDatabase(
   provided: FlagValues,
   prompt: Prompt,
 ) {
-  if (provided.path !== undefined)
+  if (provided.path !== undefined) {
     throw new AnswerError(`${FLAGS.path} needs HTTP requests; use it with ${FLAGS.system} none`);
+  }
   const findings = recognized.notes.map((note) => `${note}\n`).join("");
   const actions = databaseActions(recognized);
   const isAsked = prompt !== undefined && provided.action === undefined;
@@ -158,8 +162,9 @@ async function chooseApp(
 async function completeApp(app: App, provided: FlagValues, prompt: Prompt): Promise<AppAnswers> {
   const whyNoHttp = "whyNot" in app.http ? app.http.whyNot : undefined;
   for (const name of ["path", "gap"] as const) {
-    if (whyNoHttp && provided[name] !== undefined)
+    if (whyNoHttp && provided[name] !== undefined) {
       throw new AnswerError(`${FLAGS[name]} needs HTTP requests, but ${whyNoHttp}`);
+    }
   }
 
   const path = whyNoHttp
@@ -245,10 +250,11 @@ async function completeFault(
   const action = (await choose(question, FLAGS.action, requested, possible, prompt)) as FaultName;
 
   const lasts = !FAULTS[action].isInstant;
-  if (!lasts && provided.duration !== undefined)
+  if (!lasts && provided.duration !== undefined) {
     throw new AnswerError(
       `${FLAGS.duration} cannot be used with --action ${action}, which is instantaneous`,
     );
+  }
   return {
     action,
     duration: lasts

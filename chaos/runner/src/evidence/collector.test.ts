@@ -59,8 +59,9 @@ function clusterWithLogs() {
   };
 
   cluster.log = ({ pod, previous }) => {
-    if (!cluster.api.all(Pods).some(({ metadata }) => metadata.name === pod))
+    if (!cluster.api.all(Pods).some(({ metadata }) => metadata.name === pod)) {
       throw new Error("HTTP 404");
+    }
     return instances.at(previous ? -2 : -1) ?? "";
   };
   cluster.seed(Secrets, {

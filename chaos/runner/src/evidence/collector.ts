@@ -124,15 +124,17 @@ export class EvidenceCollector {
     factory.start(this.stopped.signal);
     const follow = (pod: Pod) => this.follow(pod, MAX_CONTAINERS);
     const markGone = ({ metadata }: Pod) => {
-      for (const [key, { log }] of this.logs)
+      for (const [key, { log }] of this.logs) {
         if (key.startsWith(`${metadata.namespace}/${metadata.name}/`)) log.isGone = true;
+      }
     };
     // If there are too many containers, the namespaces of the roles and workloads come first.
-    for (const namespace of this.namespaces)
+    for (const namespace of this.namespaces) {
       this.pods.lister
         .list()
         .filter(({ metadata }) => metadata.namespace === namespace)
         .forEach(follow);
+    }
     this.stopped.signal.addEventListener(
       "abort",
       this.pods.subscribe({ add: follow, update: follow, delete: markGone }),
@@ -277,8 +279,9 @@ export class EvidenceCollector {
       this.logs.get(key)?.log.follow(containerID, restartCount);
     }
 
-    if (namespace !== SYSTEM_NAMESPACE)
+    if (namespace !== SYSTEM_NAMESPACE) {
       for (const { image } of pod.spec?.containers ?? []) if (image) this.images.add(image);
+    }
   }
 
   private liveContainers(): number {
@@ -313,8 +316,9 @@ export class EvidenceCollector {
 
   private async readSecrets(): Promise<void> {
     const { clock, api, log } = this.deps;
-    for (const { metadata } of this.pods.lister.list())
+    for (const { metadata } of this.pods.lister.list()) {
       this.redactor.addPublicName(`${metadata.namespace}-${metadata.name}`);
+    }
     const read = async (namespace: string) => {
       try {
         const { items } = await withTimeout(clock, TIMEOUT_MS, (signal) =>

@@ -59,8 +59,9 @@ export class ContainerLog {
     this.instance = { id, hasUnreadPrevious: restartCount > 0, abort: new AbortController() };
     const { signal } = this.instance.abort;
     this.reading = this.reading.then(async () => {
-      while (!signal.aborted && !(await this.read(true, signal)) && !this.isGone)
+      while (!signal.aborted && !(await this.read(true, signal)) && !this.isGone) {
         await sleep(this.deps.clock, RETRY_MS, signal);
+      }
     });
   }
 
@@ -69,8 +70,9 @@ export class ContainerLog {
     this.instance?.abort.abort();
     await this.reading;
     if (this.isGone || signal.aborted) return;
-    if (!(await this.read(false, signal)) && signal.aborted)
+    if (!(await this.read(false, signal)) && signal.aborted) {
       this.error ??= "its node didn't respond at the end of the run";
+    }
   }
 
   /** Resolves to whether the log has ended. */

@@ -66,8 +66,9 @@ export class Redactor {
     } else if (isRecord(value)) {
       for (const [key, child] of Object.entries(value)) {
         // `secretName` and the like only refer to a Secret.
-        if (!/(Name|Ref)$/.test(key))
+        if (!/(Name|Ref)$/.test(key)) {
           this.addSecretsOf(child, key === "value" ? String(value["name"]) : key);
+        }
       }
     }
   }

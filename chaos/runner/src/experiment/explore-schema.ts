@@ -72,9 +72,11 @@ export function validateExplore(
 ): void {
   for (const [i, { labelSelector }] of targets.entries()) {
     const parsed = parseRequirements(labelSelector);
-    if (typeof parsed === "string")
+    if (typeof parsed === "string") {
       errors.invalid(`${path}.targets[${i}].labelSelector`, labelSelector, parsed);
+    }
   }
-  if (durationToMs(maxDuration) < 1000)
+  if (durationToMs(maxDuration) < 1000) {
     errors.invalid(`${path}.maxDuration`, maxDuration, "must be at least 1s");
+  }
 }

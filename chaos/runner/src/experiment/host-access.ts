@@ -56,8 +56,9 @@ export async function findHostAccess(
   };
 
   for (const field of ["steadyState", "beforeFaults", "checks"] as const) {
-    for (const [i, { command }] of (spec[field] ?? []).entries())
+    for (const [i, { command }] of (spec[field] ?? []).entries()) {
       if (command) add(`${field}[${i}]`, "runs on the host", command);
+    }
   }
 
   for (const [i, { job }] of spec.checks.entries()) {
@@ -76,8 +77,9 @@ export async function findHostAccess(
     });
     for (const file of files) {
       const target = realpathSync(resolve(dirname(path), file));
-      if (!isCompanion(target, path))
+      if (!isCompanion(target, path)) {
         add(`workloads[${i}]`, "copies a file of the host into a pod and the report", target);
+      }
     }
   }
 
@@ -90,31 +92,38 @@ export async function findHostAccess(
   }
 
   for (const field of ["steadyState", "load"] as const) {
-    for (const [i, { http }] of spec[field].entries())
-      if (http && !SAFE_METHODS.includes(http.method ?? "GET") && mayLeaveCluster(http))
+    for (const [i, { http }] of spec[field].entries()) {
+      if (http && !SAFE_METHODS.includes(http.method ?? "GET") && mayLeaveCluster(http)) {
         add(`${field}[${i}]`, `sends ${http.method} requests from the host`, http);
+      }
+    }
   }
 
   for (const [i, template] of (spec.faults?.templates ?? []).entries()) {
     const { task, statusCheck, upgrade, operation } = template;
-    if (task)
+    if (task) {
       addPod(
         `faults.templates[${i}]`,
         "default",
         listPrivileges({ containers: [task.container], volumes: task.volumes ?? [] }),
         task,
       );
-    if (statusCheck?.http.method === "POST")
+    }
+    if (statusCheck?.http.method === "POST") {
       add(`faults.templates[${i}]`, "sends a POST request from the host", statusCheck.http);
-    if (upgrade && isAbsolute(upgrade.to))
+    }
+    if (upgrade && isAbsolute(upgrade.to)) {
       add(`faults.templates[${i}]`, "runs the programs in a directory of the host", upgrade.to);
-    if (operation?.images || operation?.manifests)
+    }
+    if (operation?.images || operation?.manifests) {
       add(`faults.templates[${i}]`, "changes pods, which may have access to the host", operation);
+    }
 
     for (const step of [template, template.schedule]) {
       const { tls } = (step?.["httpChaos"] ?? {}) as Partial<HttpChaos>;
-      if (tls?.secretNamespace === SYSTEM_NAMESPACE)
+      if (tls?.secretNamespace === SYSTEM_NAMESPACE) {
         add(`faults.templates[${i}]`, `uses a Secret of ${SYSTEM_NAMESPACE}`, tls);
+      }
     }
   }
   return found;

@@ -50,8 +50,9 @@ test("the JSON Schema forbids additional properties, and has no Kubernetes exten
   const text = experimentJsonSchema();
   assert.doesNotMatch(text, /"x-kubernetes-/);
   const schema = JSON.parse(text, (_key, value) => {
-    if (value?.type === "object" && value.properties)
+    if (value?.type === "object" && value.properties) {
       assert.equal(value.additionalProperties, false, value.description);
+    }
     return value;
   });
   const { task } = schema.properties.spec.properties.faults.properties.templates.items.properties;
@@ -200,8 +201,9 @@ const WRONG: [string, string, RegExp][] = [
   ],
 ];
 
-for (const [what, text, message] of WRONG)
+for (const [what, text, message] of WRONG) {
   test(`${what} is rejected`, () => assert.throws(() => readExperiment(text, "x.yaml"), message));
+}
 
 test("limits that an HTTP load can't measure are rejected, and so is a load without a bound", () => {
   const load = { name: "web", http: { url: "http://web/" } };

@@ -61,8 +61,9 @@ export function readExperimentWithoutFaults(text: string, name: string): Experim
     requireOne(prometheus, ["url", "service"], `spec.expect.alerts[${i}].prometheus`, errors);
   }
   load.forEach(({ api }, i) => {
-    if (api?.verb === "write" && api.resourceVersion)
+    if (api?.verb === "write" && api.resourceVersion) {
       errors.forbidden(`spec.load[${i}].api.resourceVersion`, "only applies to reads");
+    }
   });
   if (expect.evictionRate && expect.evictionRate.min > expect.evictionRate.max) {
     errors.invalid(
@@ -78,8 +79,9 @@ export function readExperimentWithoutFaults(text: string, name: string): Experim
     );
   }
   (abortWhen?.probes ?? []).forEach((probe, i) => {
-    if (!steadyState.some((each) => each.name === probe))
+    if (!steadyState.some((each) => each.name === probe)) {
       errors.notFound(`spec.abortWhen.probes[${i}]`, probe);
+    }
   });
   if (!errors.empty) throw new ConfigFileError(name, errors);
   return experiment;
@@ -104,17 +106,19 @@ function validateHttpLoads(
     const limit = expect[name];
     if (limit === undefined) continue;
 
-    if (loads.length === 0)
+    if (loads.length === 0) {
       errors.required("spec.load", `spec.expect.${name} needs a load with \`http\``);
+    }
     const capped =
       name !== "errorRate" &&
       loads.find(({ timeout }) => durationToMs(timeout) <= durationToMs(limit));
-    if (capped)
+    if (capped) {
       errors.invalid(
         `spec.expect.${name}`,
         limit,
         `must be less than the timeout of the load ${capped.name}, ${capped.timeout}`,
       );
+    }
   }
 }
 
@@ -123,12 +127,13 @@ function validateRoleNames({ spec }: ExperimentWithoutFaults, errors: FieldError
   const schema = toOpenApiSchema(EXPERIMENT_SCHEMA)["properties"].spec;
   const defined = spec.roles.map(({ name }) => name);
   for (const { name, path } of roleReferences(schema, spec, "spec")) {
-    if (!defined.includes(name))
+    if (!defined.includes(name)) {
       errors.invalid(
         path,
         name,
         `must name a role; spec.roles has ${defined.join(", ") || "none"}`,
       );
+    }
   }
 }
 
@@ -140,8 +145,9 @@ function validateRequests(
 ): void {
   for (const [i, request] of list.entries()) {
     requireOne(request, fields, `${path}[${i}]`, errors);
-    if (list.findIndex(({ name }) => name === request.name) < i)
+    if (list.findIndex(({ name }) => name === request.name) < i) {
       errors.duplicate(`${path}[${i}].name`, request.name);
+    }
     if (request.http) requireOne(request.http, ["url", "service"], `${path}[${i}].http`, errors);
     if ("prometheus" in request && request.prometheus) {
       requireOne(request.prometheus, ["url", "service"], `${path}[${i}].prometheus`, errors);

@@ -9,6 +9,7 @@ export function requireOne(
 ): void {
   const set = fields.filter((field) => field in object);
   if (set.length === 0) errors.required(path, `one of ${fields.join(", ")}`);
-  if (set.length > 1)
+  if (set.length > 1) {
     errors.forbidden(`${path}.${set[1]}`, `may not be set together with ${set[0]}`);
+  }
 }

@@ -56,16 +56,19 @@ export const ROLE = z.strictObject({
 export function validateRoles(roles: readonly Role[], path: string, errors: FieldErrors): void {
   for (const [i, role] of roles.entries()) {
     const at = `${path}[${i}]`;
-    if (roles.findIndex(({ name }) => name === role.name) < i)
+    if (roles.findIndex(({ name }) => name === role.name) < i) {
       errors.duplicate(`${at}.name`, role.name);
+    }
     const [method, second] = METHODS.filter((field) => role[field]);
     if (!method) errors.required(at, `one of ${METHODS.join(", ")}`);
     if (second) errors.forbidden(`${at}.${second}`, `may not be set together with ${method}`);
-    if (role.container && !role.command)
+    if (role.container && !role.command) {
       errors.forbidden(`${at}.container`, "only applies to command");
+    }
     for (const field of ["interval", "timeout"] as const) {
-      if (durationToMs(role[field]) < MIN_INTERVAL_MS)
+      if (durationToMs(role[field]) < MIN_INTERVAL_MS) {
         errors.invalid(`${at}.${field}`, role[field], `must be at least ${MIN_INTERVAL_MS}ms`);
+      }
     }
     try {
       parseLabelSelector(role.labelSelector);

@@ -23,18 +23,21 @@ export function validateWorkloads(
   for (const [i, workload] of workloads.entries()) {
     const path = `spec.workloads[${i}]`;
     // They share the report's timeline with the loads.
-    if ([...load, ...workloads.slice(0, i)].some(({ name }) => name === workload.name))
+    if ([...load, ...workloads.slice(0, i)].some(({ name }) => name === workload.name)) {
       errors.duplicate(`${path}.name`, workload.name);
+    }
     validateWorkload(workload, path, errors);
   }
   for (const [i, check] of checks.entries()) {
-    if (checks.findIndex(({ name }) => name === check.name) < i)
+    if (checks.findIndex(({ name }) => name === check.name) < i) {
       errors.duplicate(`spec.checks[${i}].name`, check.name);
+    }
     requireOne(check, ["command", "job"], `spec.checks[${i}]`, errors);
   }
   for (const limit of ["downtime", "dataLoss"] as const) {
-    if (expect[limit] && workloads.length === 0)
+    if (expect[limit] && workloads.length === 0) {
       errors.required("spec.workloads", `spec.expect.${limit} needs a workload`);
+    }
   }
   if (
     expect.dataLoss &&
@@ -48,16 +51,19 @@ export function validateWorkloads(
 function validateWorkload(workload: WorkloadSpec, path: string, errors: FieldErrors): void {
   const { model, env, files = [] } = workload;
   requireOne(workload, ["command", ...BUILT_IN_CLIENTS], path, errors);
-  if (workload.cas && model !== "register")
+  if (workload.cas && model !== "register") {
     errors.forbidden(`${path}.cas`, "only applies to a register");
+  }
   if (workload.allowDuplicates && model !== "set" && model !== "queue") {
     errors.forbidden(`${path}.allowDuplicates`, "only applies to a set or a queue");
   }
-  for (const [i, variable] of env.entries())
+  for (const [i, variable] of env.entries()) {
     requireOne(variable, ["value", "valueFrom"], `${path}.env[${i}]`, errors);
+  }
   const names = files.map((file) => basename(file));
-  for (const [i, name] of names.entries())
+  for (const [i, name] of names.entries()) {
     if (names.indexOf(name) < i) errors.duplicate(`${path}.files[${i}]`, name);
+  }
   validateReplicas(workload, `${path}.replicas`, errors);
   const client = BUILT_IN_CLIENTS.find((name) => name in workload);
   if (client) validateBuiltIn(workload, client, path, errors);
@@ -70,12 +76,15 @@ function validateReplicas(
 ): void {
   if (!replicas) return;
   const { read, labelSelector, port } = replicas;
-  if (!read && (labelSelector || port))
+  if (!read && (labelSelector || port)) {
     errors.forbidden(`${path}.read`, "may not be false together with labelSelector or port");
-  if (read && command && !labelSelector)
+  }
+  if (read && command && !labelSelector) {
     errors.required(`${path}.labelSelector`, "for a workload with a command");
-  if (read && http && model === "queue")
+  }
+  if (read && http && model === "queue") {
     errors.forbidden(path, "the http client can't read a queue without consuming it");
+  }
 
   try {
     parseLabelSelector(labelSelector ?? "");
@@ -91,8 +100,9 @@ function validateBuiltIn(
   errors: FieldErrors,
 ): void {
   const { model, http } = workload;
-  for (const field of ["image", "files"] as const)
+  for (const field of ["image", "files"] as const) {
     if (workload[field]) errors.forbidden(`${path}.${field}`, "only applies to a command");
+  }
   const models = MODELS[client];
   if (models && !models.includes(model)) errors.notSupported(`${path}.model`, model, models);
   if (workload.singlePrimary && !KNOWS_PRIMARY.includes(client)) {
@@ -101,15 +111,19 @@ function validateBuiltIn(
       `the ${client} client can't tell which server is the primary`,
     );
   }
-  if (http && workload.cas && !http["cas"])
+  if (http && workload.cas && !http["cas"]) {
     errors.required(`${path}.http.cas`, "for a workload with cas");
-  if (http?.["cas"] && !workload.cas)
+  }
+  if (http?.["cas"] && !workload.cas) {
     errors.forbidden(`${path}.http.cas`, "only applies to a workload with cas");
-  if (http?.["tls"] && !String(http["url"]).startsWith("https:"))
+  }
+  if (http?.["tls"] && !String(http["url"]).startsWith("https:")) {
     errors.forbidden(`${path}.http.tls`, "only applies to an https URL");
+  }
   const known = [...workload.env.map(({ name }) => name), ...(http ? REQUEST_VARIABLES : [])];
   for (const [reference, name = ""] of JSON.stringify(workload[client]).matchAll(/\$\((\w+)\)/g)) {
-    if (!known.includes(name))
+    if (!known.includes(name)) {
       errors.invalid(`${path}.${client}`, reference, "this variable is not in env");
+    }
   }
 }

@@ -130,8 +130,9 @@ async function readExploration(
 
   const seed = config.seed ?? spec.seed ?? randomInt(deps.random, SEEDS);
   const output = config.output || `${metadata.name}-${seed}.yaml`;
-  if (existsSync(output))
+  if (existsSync(output)) {
     throw new Error(`${output} already exists; choose another file with --save`);
+  }
   accessSync(outputDir, constants.W_OK);
   deps.print(
     `Exploring ${metadata.name} with seed ${seed}${spec.faults ? ". Its own faults are not used" : ""}\n`,
@@ -217,12 +218,16 @@ async function searchAndReport(
       },
       keep(text, result) {
         // Another search may have taken the name since this one began.
-        if (failed) replaceFile(output, text);
-        else writeFileSync(output, text, { flag: "wx" });
-        if (!failed)
+        if (failed) {
+          replaceFile(output, text);
+        } else {
+          writeFileSync(output, text, { flag: "wx" });
+        }
+        if (!failed) {
           print(
             `          Saved it as ${output}. Ctrl-C keeps the smallest schedule that has failed.\n`,
           );
+        }
         failed = result;
       },
     },
@@ -281,11 +286,13 @@ async function findFaults({ experiment: { spec } }: Source, deps: Deps): Promise
   const { api, control, print } = deps;
   const [pods, { components }] = await Promise.all([api.list(Pods), control.status()]);
   const groups = findTargetGroups(spec, pods.items, components);
-  for (const { name, size, nodes } of groups)
+  for (const { name, size, nodes } of groups) {
     print(`Target ${name}: ${formatCount(size, "pod")} on ${nodes.join(", ")}\n`);
+  }
   const catalog = buildCatalog(await omitUnusableVolumes(groups, deps), spec.explore.actions);
-  if (catalog.length === 0)
+  if (catalog.length === 0) {
     throw new Error("none of spec.explore.actions applies to these targets");
+  }
   print(
     `Drawing from ${formatCount(catalog.length, "fault")}: ${[...new Set(catalog.map(({ action }) => action))].join(", ")}\n`,
   );

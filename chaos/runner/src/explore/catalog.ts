@@ -67,8 +67,9 @@ export function buildCatalog(
 
 /** The aims at a single pod. */
 function singleAims({ name, selector, size, roles, component }: TargetGroup): Aim[] {
-  if (size === 1)
+  if (size === 1) {
     return [{ text: `the pod ${name}`, needsLeader: false, pods: { mode: "all", selector } }];
+  }
   const aims: Aim[] = roles.map(({ name: role, holders }) => ({
     text: `${holders === "one" ? "the" : "one"} ${role}`,
     needsLeader: true,
@@ -125,7 +126,7 @@ function networkFaults(group: TargetGroup): CatalogFault[] {
     const partition = (what: string, fields: object) =>
       createFault("partition", what, needsLeader, { ...pods, ...fields });
     const alone = [createFault("isolate", `isolate ${text}`, needsLeader, pods)];
-    if (group.size === 1)
+    if (group.size === 1) {
       return [
         ...alone,
         createFault("delay", `delay the packets of ${text}`, needsLeader, {
@@ -133,6 +134,7 @@ function networkFaults(group: TargetGroup): CatalogFault[] {
           delay: DELAY,
         }),
       ];
+    }
 
     return [
       ...alone,
@@ -192,8 +194,9 @@ const DISK_FAULTS = {
 
 function diskFaults(group: TargetGroup): CatalogFault[] {
   return singleAims(group).flatMap(({ text, needsLeader, pods }) => {
-    if (group.component?.hasDisk)
+    if (group.component?.hasDisk) {
       return createFault("slow-disk", `slow down the disk of ${text}`, needsLeader, pods);
+    }
 
     return group.volumes.flatMap((volumePath) =>
       Object.entries(DISK_FAULTS).map(([verb, fields]) =>

@@ -50,10 +50,12 @@ test("an address that relocating doesn't rewrite is found", () => {
   const find = (value: string, name = "URL") =>
     findFixedAddress(read().spec, [service, { kind: "Job", metadata, env: [{ name, value }] }]);
 
-  for (const value of ["db.shop:80", "db-rw.shop.svc", "10.96.0.70", "shop"])
+  for (const value of ["db.shop:80", "db-rw.shop.svc", "10.96.0.70", "shop"]) {
     assert.equal(find(value), undefined, value);
-  for (const value of ["db-rw.shop:5432", "http://10.96.0.7/"])
+  }
+  for (const value of ["db-rw.shop:5432", "http://10.96.0.7/"]) {
     assert.match(find(value) ?? "", /the Job db may have an address/, value);
+  }
   assert.ok(find("shop", "NAMESPACE"));
   assert.match(findFixedAddress(read().spec, []) ?? "", /the Experiment itself/);
 });

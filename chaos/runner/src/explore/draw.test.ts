@@ -77,12 +77,13 @@ test("schedules keep their limits, and a fault only overlaps a network fault tha
     for (const [i, { durationSeconds, waitSeconds, overlaps }] of schedule.entries()) {
       const previous = schedule[i - 1];
       assert.ok(durationSeconds <= limits.maxDurationSeconds, text);
-      if (overlaps)
+      if (overlaps) {
         assert.ok(
           previous?.fault.template.templateType === "NetworkChaos" &&
             waitSeconds < previous.durationSeconds,
           text,
         );
+      }
     }
   }
 });

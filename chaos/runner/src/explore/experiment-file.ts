@@ -22,8 +22,9 @@ export interface Source {
 export function readSource(text: string, name: string, relocate: (path: string) => string): Source {
   const experiment = readExperimentWithoutFaults(text, name);
   const { spec } = parseYaml(text, KUBERNETES_YAML) as Pick<Source, "spec">;
-  for (const workload of spec.workloads ?? [])
+  for (const workload of spec.workloads ?? []) {
     if (workload.files) workload.files = workload.files.map(relocate);
+  }
   return { experiment, spec };
 }
 

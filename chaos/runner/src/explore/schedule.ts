@@ -77,7 +77,9 @@ export function buildWorkflow(schedule: FaultSchedule): Workflow {
           children: [...steps.splice(-1), delayed],
         }),
       );
-    } else steps.push(...children);
+    } else {
+      steps.push(...children);
+    }
   }
 
   const [first = ""] = steps;

@@ -165,8 +165,9 @@ class Search {
       const found = await this.confirmAny(suspects);
       if (found) return found;
 
-      if (problem && this.hasTime())
+      if (problem && this.hasTime()) {
         this.print(`Continuing with one schedule at a time, because ${problem}`);
+      }
       if (problem) break;
 
       const onNode =
@@ -195,8 +196,9 @@ class Search {
         if (suspect) suspects.push(suspect);
 
         falseStarts = hasInjected(result) ? 0 : falseStarts + 1;
-        if (falseStarts >= MAX_FALSE_STARTS)
+        if (falseStarts >= MAX_FALSE_STARTS) {
           problem = "runs on copies end before their first fault";
+        }
       }
     };
     const numbers = Array.from({ length: lanes.count }, (_, i) => i + 1);
@@ -287,8 +289,9 @@ class Search {
     let next = shrinker.next();
 
     for (let runs = 0; !next.done; runs++) {
-      if (this.isStopped() || runs === MAX_SHRINK_RUNS)
+      if (this.isStopped() || runs === MAX_SHRINK_RUNS) {
         return { smallest, caveat: `shrinking stopped after ${formatCount(runs, "run")}` };
+      }
       const schedule = next.value;
       const { trial, result } = await this.run("Shrinking", { ...first, schedule });
 

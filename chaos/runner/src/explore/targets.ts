@@ -41,10 +41,11 @@ export function findTargetGroups(
   allComponents: readonly Component[],
 ): TargetGroup[] {
   const all = [...roles, ...explore.targets];
-  if (all.length === 0)
+  if (all.length === 0) {
     throw new Error(
       "there is nothing to inject faults into; add spec.roles or spec.explore.targets",
     );
+  }
 
   return [
     ...groupBy(all, ({ namespace, labelSelector }) => `${namespace}/${labelSelector}`).values(),
@@ -53,8 +54,9 @@ export function findTargetGroups(
     assert(first, "a group has a member");
     const { namespace, labelSelector } = first;
     const pods = findCandidates(first, allPods).filter(({ spec }) => spec?.nodeName);
-    if (pods.length === 0)
+    if (pods.length === 0) {
       throw new Error(`no scheduled pod in the namespace ${namespace} matches ${labelSelector}`);
+    }
 
     const components = allComponents.filter(
       ({ name }) => namespace === "kube-system" && pods.some((pod) => pod.metadata.name === name),
@@ -134,8 +136,9 @@ function podSelector(namespace: string, labelSelector: string): PodSelector {
     };
   }
   const expressionSelectors = requirements.map(({ key, operator, values }) => {
-    if (operator === "gt" || operator === "lt")
+    if (operator === "gt" || operator === "lt") {
       throw new Error(`faults can't select pods with < or >, as in ${labelSelector}`);
+    }
     return {
       key,
       operator: OPERATORS[operator],

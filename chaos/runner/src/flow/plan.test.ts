@@ -35,8 +35,9 @@ class WorkflowDriver {
       for (const { name } of plan.stop) work.get(name)!.needsCleanup = false;
       const ended = plan.steps.filter(({ step, end }) => end && !step.end);
       for (const { step, end } of ended) step.end = end;
-      if (plan.begin.length + plan.start.length + plan.stop.length + ended.length === 0)
+      if (plan.begin.length + plan.start.length + plan.stop.length + ended.length === 0) {
         return this;
+      }
     }
     throw new Error("the workflow never comes to rest");
   }

@@ -113,13 +113,15 @@ export function planWorkflow({
     if (end) {
       if (stepWork?.needsCleanup) plan.stop.push(step);
     } else {
-      if (step.deadlineMs !== undefined)
+      if (step.deadlineMs !== undefined) {
         plan.nextMs = Math.min(plan.nextMs ?? step.deadlineMs, step.deadlineMs);
+      }
       if (!stepWork && hasWork(step)) plan.start.push(step);
       plan.begin.push(...nextOf(step, children));
     }
-    for (const child of children)
+    for (const child of children) {
       if (child.step) visit(child.step, end === "Accomplished" ? undefined : end);
+    }
   };
 
   visit(entry.step, undefined);

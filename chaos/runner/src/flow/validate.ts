@@ -29,20 +29,22 @@ export function validateWorkflow(
       if (!names.includes(child)) errors.notFound(`${at}.children[${n}]`, child);
     });
     (template.conditionalBranches ?? []).forEach(({ target, expression }, n) => {
-      if (!names.includes(target))
+      if (!names.includes(target)) {
         errors.notFound(`${at}.conditionalBranches[${n}].target`, target);
+      }
       const error = expressionError(expression);
       if (error) errors.invalid(`${at}.conditionalBranches[${n}].expression`, expression, error);
     });
     validateTemplate(template, at, errors, rules);
   });
   const cycle = findCycle(templates, entry, [], new Set());
-  if (cycle)
+  if (cycle) {
     errors.invalid(
       `${path}.templates`,
       cycle.join(" -> "),
       "templates must not contain themselves",
     );
+  }
 }
 
 function validateTemplate(
@@ -58,12 +60,14 @@ function validateTemplate(
   if (errors.list.length > known) return;
   if (schedule) {
     validateStarted(schedule, `${path}.schedule`, errors);
-    if (!deadline && faultsNeedEnd)
+    if (!deadline && faultsNeedEnd) {
       errors.required(`${path}.deadline`, "how long the schedule runs");
+    }
   }
   const isEndless = statusCheck?.mode === "Continuous" && !statusCheck.duration && !deadline;
-  if (isEndless && faultsNeedEnd)
+  if (isEndless && faultsNeedEnd) {
     errors.required(`${path}.deadline`, "a continuous check without a duration would never finish");
+  }
   const kind = kindOf(templateType);
   if (template.untilFailover && (!kind || kind.isInstant(template[kind.field]))) {
     errors.forbidden(`${path}.untilFailover`, "only applies to a fault that lasts");
@@ -71,8 +75,9 @@ function validateTemplate(
   if (!kind) return;
   const spec = template[kind.field];
   kind.validate?.(spec, `${path}.${kind.field}`, errors);
-  if (faultsNeedEnd && !deadline && !kind.isInstant(spec))
+  if (faultsNeedEnd && !deadline && !kind.isInstant(spec)) {
     errors.required(`${path}.deadline`, "how long the fault lasts");
+  }
 }
 
 /** Checks everything that the schema can't. */
@@ -94,10 +99,11 @@ function validateTime({ schedule }: ScheduleSpec, path: string, errors: FieldErr
 
 /** Checks what a schedule starts. */
 function validateStarted(spec: ScheduleSpec, path: string, errors: FieldErrors): void {
-  if (spec.type === "Workflow")
+  if (spec.type === "Workflow") {
     return validateWorkflow(spec["workflow"] as Workflow, `${path}.workflow`, errors, {
       faultsNeedEnd: false,
     });
+  }
   const kind = faultKind(spec.type);
   kind.validate?.(spec[kind.field], `${path}.${kind.field}`, errors);
 }

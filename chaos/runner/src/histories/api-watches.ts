@@ -77,8 +77,9 @@ export class ApiWatches {
 
     const endMs = this.clock.monotonic() + CATCH_UP_TIMEOUT_MS;
     await sleep(this.clock, RETRY_MS); // the last events may be in flight
-    while (!haveCaughtUp(etcd.shown, this.streams) && this.clock.monotonic() < endMs)
+    while (!haveCaughtUp(etcd.shown, this.streams) && this.clock.monotonic() < endMs) {
       await sleep(this.clock, POLL_INTERVAL_MS);
+    }
 
     this.stopped.abort();
     etcd.stop();

@@ -64,10 +64,11 @@ export function podTargets(
       )
     : selected;
   const found = context.chosen ? usable : choose(usable, targets, context.random);
-  if (found.length === 0)
+  if (found.length === 0) {
     throw new NoTargetError(
       `the selector matches no pod${selected.length > 0 ? " that is running" : ""}`,
     );
+  }
   return found.map((pod) => ({ pod, component: componentOf(pod) }));
 }
 
@@ -133,8 +134,9 @@ export function podNetworkTargets(
   return runningTargets(targets, context).map(({ pod, component }) => {
     const id = getPodId(pod);
     if (component) throw new NoTargetError(`${id}: ${why}`);
-    if (pod.spec?.hostNetwork)
+    if (pod.spec?.hostNetwork) {
       throw new NoTargetError(`${id} uses the host network, which is shared with other pods`);
+    }
     return { id, podRef: locatePod(pod) };
   });
 }
@@ -145,10 +147,11 @@ export function requireContainers(pod: Pod, names: readonly string[]): void {
     ({ name }) => name,
   );
   const missing = names.find((name) => !containerNames.includes(name));
-  if (missing !== undefined)
+  if (missing !== undefined) {
     throw new NoTargetError(
       `${getPodId(pod)} has no container "${missing}"; it has ${containerNames.join(", ")}`,
     );
+  }
 }
 
 const withLabel = (pod: Stored<Pod>, key: string, value: string): Stored<Pod> => ({

@@ -23,8 +23,9 @@ export const ioChaos: FaultKind<IoChaos> = {
       literal === path
         ? `${path}/`.startsWith(posix.join(volume, "/"))
         : volume.startsWith(literal) || literal.startsWith(posix.join(volume, "/"));
-    if (path && !isPossible)
+    if (path && !isPossible) {
       errors.invalid(`${at}.path`, path, `matches nothing in the volume at ${volume}`);
+    }
   },
   isInstant,
   injections: (spec, context) =>
@@ -42,12 +43,13 @@ function inject(spec: IoChaos, { pod, component }: PodTarget, context: FaultCont
     what: `volume ${spec.volumePath} of ${getPodId(pod)}`,
     hits: NOTHING_HIT,
   };
-  if (!isInstant(spec))
+  if (!isInstant(spec)) {
     return {
       ...target,
       kind: "sustained",
       fault: volumeFault(spec, pod, { $case: "io", value: ruleOf(spec) }),
     };
+  }
 
   const { path = "", percent, bytes = 1 } = spec;
   const damage = {
@@ -91,8 +93,11 @@ function actionOf({ delay, errno, attr, mistake }: IoChaos): IoRule["action"] {
 function overrideOf(attr: NonNullable<IoChaos["attr"]>): AttributeOverride {
   const override: AttributeOverride = { numbers: {}, times: {} };
   for (const [name, value] of Object.entries(attr)) {
-    if (typeof value === "number") override.numbers[name] = value;
-    else override.times[name] = value;
+    if (typeof value === "number") {
+      override.numbers[name] = value;
+    } else {
+      override.times[name] = value;
+    }
   }
   return override;
 }

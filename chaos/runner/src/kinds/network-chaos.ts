@@ -141,8 +141,9 @@ function shaped(shape: Shape, spec: NetworkChaos, context: FaultContext): Inject
     .map(({ member, unreachable }) =>
       flowsOf(member, [member], unreachable, { ...spec, direction: "both" }, context),
     );
-  if (parts.some(({ flows, podFlows }) => flows.length + podFlows.length === 0))
+  if (parts.some(({ flows, podFlows }) => flows.length + podFlows.length === 0)) {
     throw new NoTargetError(NO_LINK);
+  }
 
   const value = {
     ...toPacketFault(spec),
@@ -169,12 +170,13 @@ function shaped(shape: Shape, spec: NetworkChaos, context: FaultContext): Inject
 /** The pods of a shape, in the order of their positions. */
 function shapeMembers(spec: NetworkChaos, context: FaultContext): PodTarget[] {
   const targets = runningTargets(spec, context);
-  if (context.chosen)
+  if (context.chosen) {
     return inChosenOrder(
       [...targets, ...runningTargets(spec, context, ".Target")],
       ({ pod }) => getPodId(pod),
       context,
     );
+  }
   if (!spec.around) return targets;
   const holders = resolvedRole(spec.around, context).holders.map(getPodId);
   return holderFirst(targets, spec.around, ({ pod }) => holders.includes(getPodId(pod)));
@@ -223,10 +225,12 @@ function flowsOf(
       : others;
 
   const parts: Flows[] = [];
-  if (direction !== "from")
+  if (direction !== "from") {
     parts.push(flowsBetween(source, others, "to"), byService(source, others, "to", context));
-  if (direction !== "to")
+  }
+  if (direction !== "to") {
     parts.push(flowsBetween(source, senders, "from"), byService(source, senders, "from", context));
+  }
 
   if (source === sources[0]) {
     // Packets from the others to the Services of the sources. A pod already matches these at its

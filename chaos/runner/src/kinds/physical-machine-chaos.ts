@@ -182,10 +182,11 @@ function chooseNodes(spec: PhysicalMachineChaos, context: FaultContext): string[
 function requireRunning(names: readonly string[], { nodeStatuses }: FaultContext): void {
   const states = new Map(nodeStatuses.map(({ name, state }) => [name, state]));
   for (const name of names) {
-    if (!states.has(name))
+    if (!states.has(name)) {
       throw new NoTargetError(
         `there is no node "${name}"; there are ${nameList([...states.keys()])}`,
       );
+    }
     if (states.get(name) !== "running") throw new NoTargetError(`${name} is not running`);
   }
 }
@@ -240,8 +241,9 @@ function shaped(
 }
 
 function describe(spec: PhysicalMachineChaos, name: string): string {
-  if (spec["certificate-expired"])
+  if (spec["certificate-expired"]) {
     return `certificate of ${spec["certificate-expired"].process}@${name}`;
+  }
   if (spec.action === "stale-reads") return `kube-apiserver@${name}`;
   return spec.action.startsWith("network-") ? `network of ${name}` : name;
 }

@@ -134,8 +134,9 @@ function onPod(
 ): Injection {
   const id = getPodId(pod);
   requireContainers(pod, containerNames);
-  if (isMirrorPod(pod) && !isStaticPod(pod))
+  if (isMirrorPod(pod) && !isStaticPod(pod)) {
     throw new NoTargetError(`${id} is a static pod; these can only be targeted in kube-system`);
+  }
 
   const injection = { id, what: `pod ${id}`, hits: NOTHING_HIT };
   const killContainers = () => context.injectOnce(containerFault(pod, containerNames, "kill"));
@@ -203,7 +204,8 @@ async function deletePod(
     if (isNotFound(error)) return undefined;
     throw error;
   });
-  if (left?.metadata.uid === uid && !left?.metadata.deletionTimestamp)
+  if (left?.metadata.uid === uid && !left?.metadata.deletionTimestamp) {
     throw new Error(`${namespace}/${name} was not deleted`);
+  }
   return { message: `deleted pod ${namespace}/${name}`, atMs };
 }

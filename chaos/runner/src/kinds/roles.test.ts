@@ -169,7 +169,8 @@ test("a shape that is resumed keeps its positions", () => {
       { id, selectorKey: "." },
       ...peers.map((peer) => ({ id: peer, selectorKey: ".Target" })),
     ];
-    for (const seed of [1, 2, 3])
+    for (const seed of [1, 2, 3]) {
       assert.equal(targets(kind, spec, { ...contextOf("db-0", seed), chosen }), what);
+    }
   }
 });

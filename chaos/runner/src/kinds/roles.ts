@@ -21,8 +21,9 @@ export function roleReferences(
   path = "",
 ): { name: string; path: string }[] {
   if (typeof value === "string") return namesRole(schema) ? [{ name: value, path }] : [];
-  if (Array.isArray(value))
+  if (Array.isArray(value)) {
     return value.flatMap((item, i) => roleReferences(schema["items"] ?? {}, item, `${path}[${i}]`));
+  }
   if (typeof value !== "object" || value === null || !schema["properties"]) return [];
   return Object.entries(value).flatMap(([field, inner]) =>
     roleReferences(schema["properties"][field] ?? {}, inner, `${path}.${field}`),
@@ -61,8 +62,9 @@ const ZONE_LABEL = "topology.kubernetes.io/zone";
 /** @throws NoTargetError outside an experiment */
 export function resolvedRole(name: string, { roles }: FaultContext): ResolvedRole {
   const role = roles?.get(name);
-  if (!role)
+  if (!role) {
     throw new NoTargetError(`there is no role "${name}"; roles are defined in experiment files`);
+  }
   return role;
 }
 
@@ -84,10 +86,11 @@ const zoneOfNode = (name: string, { nodes }: FaultContext): string | undefined =
 export function getZones(role: string, context: FaultContext): string[] {
   const zones = nodeNames(resolvedRole(role, context).holders).map((node) => {
     const zone = zoneOfNode(node, context);
-    if (zone === undefined)
+    if (zone === undefined) {
       throw new NoTargetError(
         `the holder of the role ${role} runs on ${node}, which has no label ${ZONE_LABEL}`,
       );
+    }
     return zone;
   });
   return [...new Set(zones)];
@@ -123,8 +126,9 @@ export function nodesByRole(
   if (!peersOf) return undefined;
   const { holders, peers } = resolvedRole(peersOf, context);
   const others = nodeNames(peers).filter((node) => !nodeNames(holders).includes(node));
-  if (others.length === 0)
+  if (others.length === 0) {
     throw new NoTargetError(`the holder of the role ${peersOf} has no peer on another node`);
+  }
   return others;
 }
 

@@ -160,8 +160,9 @@ test("valid specs are accepted", () => {
   const errors = new FieldErrors();
   const spec = (kind: string, more: object) =>
     checkSpec(FAULT_KINDS.find(({ name }) => name === kind)!, { ...one, ...more }, kind, errors);
-  for (const size of ["256MB", "1.5 GiB", "4096", "100%"])
+  for (const size of ["256MB", "1.5 GiB", "4096", "100%"]) {
     spec("StressChaos", { stressors: { memory: { workers: 1, size } } });
+  }
   for (const timeOffset of ["-10m100ns", "1h", "1ms"]) spec("TimeChaos", { timeOffset });
   spec("PodChaos", { action: "pod-failure", value: "" });
   spec("NetworkChaos", { action: "netem", delay: { latency: "0ms" }, loss: { loss: "0" } });

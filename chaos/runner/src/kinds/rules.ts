@@ -53,9 +53,11 @@ export function checkRules(
   path: string,
   errors: FieldErrors,
 ): void {
-  if (Array.isArray(value))
-    for (const [i, item] of value.entries())
+  if (Array.isArray(value)) {
+    for (const [i, item] of value.entries()) {
       checkRules(schema["items"] ?? {}, item, `${path}[${i}]`, errors);
+    }
+  }
   if (typeof value !== "object" || value === null || Array.isArray(value)) return;
   const self = Object.fromEntries(
     Object.entries(value).map(([name, inner]) => [inCel(name), inner]),
@@ -64,9 +66,13 @@ export function checkRules(
     []) as Rule[]) {
     if (compile(rule, { variables: { self: DYN } }).evaluate({ self }) === true) continue;
     const at = `${path}${fieldPath}`;
-    if (reason === "FieldValueRequired") errors.required(at, message);
-    else if (reason === "FieldValueForbidden") errors.forbidden(at, message!);
-    else errors.invalid(at, valueAt(value, fieldPath), message!);
+    if (reason === "FieldValueRequired") {
+      errors.required(at, message);
+    } else if (reason === "FieldValueForbidden") {
+      errors.forbidden(at, message!);
+    } else {
+      errors.invalid(at, valueAt(value, fieldPath), message!);
+    }
   }
   for (const [name, inner] of Object.entries(
     (schema["properties"] ?? {}) as Record<string, JsonSchema>,

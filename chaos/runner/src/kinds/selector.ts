@@ -172,8 +172,9 @@ export function selectPods(
   defaultNamespace: string,
 ): Stored<Pod>[] {
   const named = new Map(Object.entries(selector.pods ?? {}));
-  if (named.size > 0)
+  if (named.size > 0) {
     return pods.filter(({ metadata }) => named.get(metadata.namespace)?.includes(metadata.name));
+  }
   const namespaces = getNamespaces(selector, defaultNamespace);
   const nodeNames = nodesOf(nodes, selector);
   return pods.filter(

@@ -170,8 +170,9 @@ export function parseSize(
 ): Partial<Pick<StressFault, "memoryBytes" | "memoryPercent">> | undefined {
   const [, amount, unit = "", binary, percent] = SIZE.exec(text) ?? [];
   if (!amount || Number(amount) === 0) return undefined;
-  if (percent)
+  if (percent) {
     return Number(amount) <= 100 ? { memoryPercent: Math.ceil(Number(amount)) } : undefined;
+  }
   return {
     memoryBytes: Math.ceil(
       Number(amount) * (binary ? 1024 : 1000) ** POWERS.indexOf(unit.toLowerCase()),

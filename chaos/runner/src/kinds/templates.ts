@@ -37,8 +37,9 @@ export function buildTemplate(
   on: "pods" | "nodes",
   fields: object,
 ): FaultTemplate {
-  if (isOperation(name))
+  if (isOperation(name)) {
     return { templateType: OPERATION.type, [OPERATION.field]: { action: name, ...fields } };
+  }
 
   const template = TEMPLATES[on][name];
   if (!template) throw new Error(`there is no template for ${name} on ${on}`);

@@ -62,8 +62,9 @@ export function summarizeRequests(samples: readonly Sample[]): Percentiles | und
   if (samples.length === 0) return undefined;
 
   const microseconds = createHistogram({ figures: 3 });
-  for (const { startMs, endMs } of samples)
+  for (const { startMs, endMs } of samples) {
     microseconds.record(Math.max(1, Math.round((endMs - startMs) * 1000)));
+  }
 
   const at = (percentile: number) =>
     Number((microseconds.percentile(percentile) / 1000).toPrecision(3));

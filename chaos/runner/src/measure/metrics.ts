@@ -199,8 +199,9 @@ export function measureRequests(
     // Other loads wait for their responses, so their rates and percentiles understate an outage.
     if (series.kind !== "http") continue;
     keepWorst("errorRate", (100 * failed) / count, text);
-    for (const [name, percentile] of LATENCY_METRICS)
+    for (const [name, percentile] of LATENCY_METRICS) {
       if (limits[name]) keepWorst(name, summary[percentile], requests);
+    }
   }
 
   const total = failures.reduce((sum, { failed }) => sum + failed, 0);

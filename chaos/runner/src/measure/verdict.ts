@@ -120,8 +120,9 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
       ? [...found("unavailable"), ...exceeded(run, expect)]
       : [aborted, ...found("unavailable")];
 
-  if (wrong.length > 0 && aborted !== INTERRUPTED)
+  if (wrong.length > 0 && aborted !== INTERRUPTED) {
     return { verdict: "failed", reasons: [...wrong, ...slow] };
+  }
   if (load.isBusy && slow.length > 0 && aborted !== INTERRUPTED) {
     // A broken client explains failures better than the host's load does.
     const broken = run.workloads.flatMap(({ name, clientError }) =>
@@ -210,8 +211,9 @@ export function limits(expect: Expectations): [MetricName, number][] {
   return (Object.keys(METRICS) as MetricName[]).flatMap((name): [MetricName, number][] => {
     const limit = expect[name];
     if (typeof limit === "object") return [[name, limit.max]];
-    if (name === "errorRate" && expect.errorRate)
+    if (name === "errorRate" && expect.errorRate) {
       return [[name, Number.parseFloat(expect.errorRate)]];
+    }
     return limit === undefined
       ? []
       : [[name, typeof limit === "number" ? limit : durationToMs(limit)]];
@@ -233,17 +235,19 @@ function exceeded(
     stuck.length > 0;
   const overLimit = limits(expect).flatMap(([name, limit]) => {
     const waited = (waitedMs as Metrics)[name] ?? 0;
-    if (waited > limit)
+    if (waited > limit) {
       return [
         `${METRICS[name]}: not within the ${format(name, waited)} of the fault, and the limit is ${format(name, limit)}`,
       ];
+    }
 
     const value = metrics[name];
     const minimum = getMinimum(expect, name);
-    if (value !== undefined && minimum > 0 && value < minimum)
+    if (value !== undefined && minimum > 0 && value < minimum) {
       return [
         `${METRICS[name]}: ${format(name, value)}, and the minimum is ${format(name, minimum)}`,
       ];
+    }
     if (value === undefined || value <= limit) return [];
 
     const which = name === "rescheduling" ? stuck.join(", ") : sources?.[name];

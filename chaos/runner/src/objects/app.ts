@@ -99,7 +99,8 @@ async function define(api: ApiClient, applied: Set<CustomResourceDefinition>): P
 
   for (const { metadata } of DEFINITIONS) {
     const { status } = await api.get(CustomResourceDefinitions, metadata.name!);
-    if (!isConditionTrue(status?.conditions, "Established"))
+    if (!isConditionTrue(status?.conditions, "Established")) {
       throw new Error("the API server does not serve them yet");
+    }
   }
 }

@@ -58,8 +58,9 @@ const specsOf = ({ name, field }: FaultKind<unknown>): string =>
 function permissionsOf(kind: FaultKind<unknown>): string {
   const { selector, target } = propertiesOf(kind.schema);
   const namespaces = selector ? [namespacesOf("spec.selector")] : ["['']"];
-  if (propertiesOf(target)["selector"])
+  if (propertiesOf(target)["selector"]) {
     namespaces.push(`(has(spec.target) ? ${namespacesOf("spec.target.selector")} : [])`);
+  }
   const create = permission("create", GROUP, kind.name.toLowerCase(), "targetNamespace");
   return `${specsOf(kind)}.map(spec, ${namespaces.join(" + ")}).flatten().distinct().map(targetNamespace, ${create})`;
 }

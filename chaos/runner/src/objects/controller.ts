@@ -171,16 +171,17 @@ export class FaultController {
       (!object.status || (isNewPhase && desired.phase === "Run"))
     ) {
       found = await this.find(object, state, undefined);
-      if (found.injections.length === 0)
+      if (found.injections.length === 0) {
         events.event(object, "Warning", "Failed", `Failed to select targets: ${found.skipReason}`);
-      else {
+      } else {
         before = recordsOf(found.injections);
         // Persist the selection before injecting. Otherwise a failed write would lead to a
         // different selection.
         await write(before);
       }
-    } else if (desired.phase === "Run" && before?.some(isPending))
+    } else if (desired.phase === "Run" && before?.some(isPending)) {
       found = await this.find(object, state, before);
+    }
 
     const after = before && (await this.syncTargets(object, state, desired, before, found));
     this.recordEvents(object, before, after);
@@ -209,11 +210,12 @@ export class FaultController {
   ): Promise<Found> {
     const errors = new FieldErrors();
     checkSpec(this.kind, object.spec, "spec", errors);
-    if (!errors.empty)
+    if (!errors.empty) {
       return {
         injections: [],
         skipReason: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", "),
       };
+    }
 
     const context = await readContext(
       this.deps,

@@ -80,8 +80,14 @@ export function recordAttempt(
   const last = record.events.at(-1);
   // Each status change triggers an immediate retry, so a repeated failure is only recorded once, to
   // avoid a hot loop.
-  if (failed && last?.type === "Failed" && last.operation === operation && last.message === message)
+  if (
+    failed &&
+    last?.type === "Failed" &&
+    last.operation === operation &&
+    last.message === message
+  ) {
     return record;
+  }
   const event = {
     type: failed ? "Failed" : "Succeeded",
     operation,

@@ -89,17 +89,20 @@ export async function rollOut(
 ): Promise<void> {
   const { metadata, spec } = await readRollable(ref, deps);
   const containers = Object.entries(images ?? {}).map(([name, image]) => ({ name, image }));
-  for (const { name } of containers)
-    if (!spec.template.spec?.containers.some((container) => container.name === name))
+  for (const { name } of containers) {
+    if (!spec.template.spec?.containers.some((container) => container.name === name)) {
       throw new NoTargetError(`${formatWorkload(ref)} has no container "${name}"`);
+    }
+  }
 
   const restartedAt = new Date(deps.clock.now()).toISOString();
   const template = images
     ? { spec: { containers } }
     : { metadata: { annotations: { "kubectl.kubernetes.io/restartedAt": restartedAt } } };
   const patched = await patch(ref, { type: "strategic", body: { spec: { template } } }, deps);
-  if (patched.metadata.generation === metadata.generation)
+  if (patched.metadata.generation === metadata.generation) {
     throw new NoTargetError(`${formatWorkload(ref)} already has these images`);
+  }
 
   await waitForRollout(ref, deps);
 }
@@ -149,11 +152,13 @@ export async function rollOutBrokenVersion(
         const observed = (await read(ref, deps)).status?.observedGeneration ?? 0;
         if (observed < (metadata.generation ?? 0)) throw new Error("the undo was not observed");
       });
-      for (const pod of await listBroken())
-        if (!isReady(pod))
+      for (const pod of await listBroken()) {
+        if (!isReady(pod)) {
           await deps.api
             .delete(Pods, pod.metadata.name, { namespace: ref.namespace })
             .catch(ignoreNotFound);
+        }
+      }
     });
   }
 
@@ -167,8 +172,9 @@ export async function rollOutBrokenVersion(
 export async function scaleDown(ref: WorkloadRef, deps: OperationDeps): Promise<void> {
   const workload = await read(ref, deps);
   const { replicas = 0 } = workload.spec;
-  if (replicas < 2)
+  if (replicas < 2) {
     throw new NoTargetError(`only a workload with several replicas can be scaled down`);
+  }
 
   const before = await listPods(ref, workload, deps);
   const scale = (count: number) =>

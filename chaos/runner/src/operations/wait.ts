@@ -43,7 +43,8 @@ export async function waitUntilDone(
       return errorMessage(error);
     });
     if (pending === undefined) return;
-    if (clock.monotonic() > deadlineMs)
+    if (clock.monotonic() > deadlineMs) {
       throw new BlockedError(`after ${timeoutMs / 1000} s, ${pending}`);
+    }
   }
 }

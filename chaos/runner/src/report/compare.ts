@@ -66,11 +66,13 @@ export function compareMetric(
   a: readonly number[],
   b: readonly number[],
 ): { text: string; isReal: boolean } {
-  if (a.length < MIN_RUNS || b.length < MIN_RUNS)
+  if (a.length < MIN_RUNS || b.length < MIN_RUNS) {
     return { text: `too few runs to tell (use --runs ${MIN_RUNS} or more)`, isReal: false };
+  }
   const [low, high] = Math.max(...a) < Math.min(...b) ? [a, b] : [b, a];
-  if (Math.max(...low) >= Math.min(...high))
+  if (Math.max(...low) >= Math.min(...high)) {
     return { text: "no difference beyond the noise", isReal: false };
+  }
   const ratio = median(high) / median(low);
   const times = Number.isFinite(ratio) ? `${ratio.toFixed(1)} times` : "far";
   return { text: `${times} ${low === a ? "more" : "less"}`, isReal: true };

@@ -81,8 +81,9 @@ test("every format names the failover shortcuts that were on", () => {
     toHtml(outcome, [], ""),
     toMarkdown(outcome, []),
     toJUnit(outcome),
-  ])
+  ]) {
     assert.match(report, /early-election, endpoint-retry/);
+  }
   assert.deepEqual(JSON.parse(toJson(outcome, "")).failoverShortcuts, [
     "early-election",
     "endpoint-retry",

@@ -88,8 +88,9 @@ export function strip(
   periods: readonly Period[],
 ): Pick<Lane, "height" | "shapes"> {
   const isMarked = new Uint8Array(STEPS);
-  for (const { fromMs, toMs } of periods)
+  for (const { fromMs, toMs } of periods) {
     if (toMs >= axis.fromMs) isMarked.fill(1, axis.step(fromMs), axis.step(toMs) + 1);
+  }
   let path = "";
   for (let start = isMarked.indexOf(1); start >= 0; ) {
     const gap = isMarked.indexOf(0, start);
@@ -110,8 +111,9 @@ export function latencyBars(
 ): Pick<Lane, "height" | "shapes"> & { slowestMs: number } {
   const slowest = new Map<number, number>();
   for (const { fromMs, toMs } of requests) {
-    if (toMs >= axis.fromMs)
+    if (toMs >= axis.fromMs) {
       slowest.set(axis.step(toMs), Math.max(slowest.get(axis.step(toMs)) ?? 0.1, toMs - fromMs));
+    }
   }
   const slowestMs = Math.max(0, ...slowest.values());
   // The range is wide enough that jitter doesn't look like a spike.

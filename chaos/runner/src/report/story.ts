@@ -107,8 +107,9 @@ function whatHeld(runs: readonly Run[]): string {
     0,
     ...runs.flatMap(({ metrics }) => RECOVERY_METRICS.map((name) => metrics[name] ?? 0)),
   );
-  if (slowestMs === 0 || slowestMs === Infinity)
+  if (slowestMs === 0 || slowestMs === Infinity) {
     return `all expectations were met${faults()}${failures}`;
+  }
   return `the cluster recovered within ${format("recovery", slowestMs)}${faults("after")}${failures}`;
 }
 
@@ -159,8 +160,9 @@ function whatWorkloadsShow(workloads: readonly WorkloadResult[]): string {
   const areAll = (model: string) => workloads.every((workload) => workload.model === model);
   // Only a set proves that each write is there. In a counter or a queue, operations with an unknown
   // outcome can hide a loss.
-  if (areAll("set"))
+  if (areAll("set")) {
     return `none of ${sum(({ writes }) => writes.ok)} acknowledged writes was lost`;
+  }
   const operations = sum(({ history }) => history.length);
   return areAll("register")
     ? `a history of ${operations} operations was linearizable`

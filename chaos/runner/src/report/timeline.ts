@@ -166,8 +166,11 @@ function faultLane(axis: TimeAxis, faults: readonly FaultPeriod[]): Lane {
       ([first]) =>
         first.predicate === fault.predicate && fault.fromMs - first.fromMs < SIMULTANEOUS_MS,
     );
-    if (step) step.push(fault);
-    else steps.push([fault]);
+    if (step) {
+      step.push(fault);
+    } else {
+      steps.push([fault]);
+    }
   }
 
   const rows: (Period & { text: string; periods: Period[] })[][] = [];
@@ -186,8 +189,11 @@ function faultLane(axis: TimeAxis, faults: readonly FaultPeriod[]): Lane {
     const row =
       free ??
       (rows.length < MAX_FAULT_ROWS ? undefined : rows.toSorted((a, b) => a.length - b.length)[0]);
-    if (row) row.push(item);
-    else rows.push([item]);
+    if (row) {
+      row.push(item);
+    } else {
+      rows.push([item]);
+    }
   }
 
   const shapes = rows.flatMap((row, level) =>
@@ -251,9 +257,11 @@ function eventLane(axis: TimeAxis, events: readonly { atMs: number; text: string
   const clusters: { atMs: number; first: number; last: number }[] = [];
   for (const [i, { atMs }] of events.entries()) {
     const cluster = clusters.at(-1);
-    if (cluster && axis.fraction(atMs) - axis.fraction(cluster.atMs) < LABEL_DISTANCE)
+    if (cluster && axis.fraction(atMs) - axis.fraction(cluster.atMs) < LABEL_DISTANCE) {
       cluster.last = i + 1;
-    else clusters.push({ atMs, first: i + 1, last: i + 1 });
+    } else {
+      clusters.push({ atMs, first: i + 1, last: i + 1 });
+    }
   }
   const dots = events.map(
     ({ atMs, text }) =>
@@ -314,8 +322,9 @@ function clientLanes(
     successes.length > 0
       ? [{ label: "latency", value: `max ${format("recovery", slowestMs)}`, ...bars }]
       : [];
-  if (workload)
+  if (workload) {
     return [...operationLanes(axis, workload), ...windowLanes(axis, workload), ...latency];
+  }
   const completions = successes.map(({ toMs }) => instant(toMs));
   return [
     ...countLane(axis, "ok", "good", completions),

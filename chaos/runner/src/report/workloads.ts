@@ -135,8 +135,9 @@ export function anomalyHtml(anomaly: Anomaly, withDetails: boolean): string {
     const [head, ...rows] = rowsOf(anomaly, maxRows);
     const titles = head?.cells ?? [];
     const body = rows.map(({ cells, isCulprit }) => {
-      if (cells.length === 1)
+      if (cells.length === 1) {
         return `<tr><td class="soft" colspan="${titles.length}">${e(cells.join())}</td></tr>`;
+      }
       return `<tr>${cells.map((cell, i) => `<td${isCulprit && titles[i] === "Outcome" ? ' class="culprit"' : ""}>${e(cell)}</td>`).join("")}</tr>`;
     });
     return `<div class="wide"><table class="operations"><tr>${titles.map((title) => `<th>${title}</th>`).join("")}</tr>${body.join("")}</table></div>`;

@@ -27,8 +27,9 @@ export function writeReport(
   writeFileSync(`${path}.json`, toJson(outcome, date));
   writeFileSync(`${path}.xml`, toJUnit(outcome));
   writeFileSync(`${path}.md`, toMarkdown(outcome, files));
-  if (outcome.experiment.spec.workloads.length > 0)
+  if (outcome.experiment.spec.workloads.length > 0) {
     writeFileSync(`${path}.history.jsonl`, historyLines(outcome.runs));
+  }
   writeFileSync(`${path}.html`, toHtml(outcome, files, date));
   return `${path}.html`;
 }

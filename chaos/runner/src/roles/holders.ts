@@ -73,14 +73,16 @@ const hasTerminated = (phase: string | undefined): boolean =>
 
 export async function observe(role: Role, deps: HolderDeps): Promise<Observation> {
   const candidates = findCandidates(role, deps.pods());
-  if (candidates.length === 0)
+  if (candidates.length === 0) {
     return {
       candidates,
       holders: [],
       why: `no pod in ${role.namespace} matches ${role.labelSelector}`,
     };
-  if (role.command)
+  }
+  if (role.command) {
     return { candidates, ...(await byCommand(role, role.command, candidates, deps)) };
+  }
   if (role.lease) return { candidates, ...(await byLease(role, role.lease, candidates, deps)) };
   return { candidates, ...byService(role, candidates, deps.slices()) };
 }
@@ -97,8 +99,9 @@ async function byCommand(
     if (!pod.spec?.nodeName) return "not scheduled";
 
     const privileges = privilegedRoles?.includes(role.name) ? [] : listPrivileges(pod.spec);
-    if (privileges.length > 0)
+    if (privileges.length > 0) {
       return `it has ${privileges.join(", ")}, so the command needs --allow-host-commands`;
+    }
 
     const container =
       role.container ??
@@ -138,8 +141,9 @@ async function byLease(
     lease = await deps.api.get(Leases, name, { namespace, signal }).catch(ignoreNotFound);
   };
   const { error } = await tryOnce(deps.clock, read, durationToMs(timeout));
-  if (error !== undefined)
+  if (error !== undefined) {
     return { holders: undefined, why: `failed to get the Lease ${name}: ${error}` };
+  }
   if (!lease) return { holders: [], why: `there is no Lease ${name} in ${namespace}` };
   const { holderIdentity, renewTime, leaseDurationSeconds } = lease.spec ?? {};
   if (!holderIdentity) return { holders: [], why: `the Lease ${name} has no holder` };

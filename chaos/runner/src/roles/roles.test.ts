@@ -232,8 +232,9 @@ test("a frozen pod that is still Ready doesn't delay the reported time of the fa
   let hanging = 0;
   cluster.onFault = () => cluster.later(3900, () => (primary = "web-2"));
   cluster.exec = async (pod) => {
-    if (pod !== "web-1" || cluster.state !== "faulty")
+    if (pod !== "web-1" || cluster.state !== "faulty") {
       return { exitCode: pod === primary ? 0 : 1, output: "" };
+    }
     hanging++;
     await sleep(cluster.clock, 15_000);
     throw new Error("timed out");

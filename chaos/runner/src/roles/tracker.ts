@@ -106,10 +106,11 @@ export class RoleTracker {
         needed.map(async (tracked) => ({ role: tracked.role, ...(await this.check(tracked)) })),
       );
       const problems = found.flatMap(({ role, ...observation }) => problemOf(role, observation));
-      if (problems.length === 0)
+      if (problems.length === 0) {
         return new Map(
           found.map(({ role, ...observation }) => [role.name, resolved(role, observation)]),
         );
+      }
 
       for (const { role, text } of problems) {
         if (signal.aborted) throw new UnresolvedRoleError(text);

@@ -155,8 +155,9 @@ export function connectControl(socket: string, clock: Clock, restores?: RestoreP
     async healOwned(owner) {
       const { faults } = await channel.call(ControlService.listFaults, {}, options);
       const ids = faults.filter((fault) => fault.owner === owner).map(({ id }) => id);
-      if (ids.length > 0)
+      if (ids.length > 0) {
         await channel.call(ControlService.heal, { ids }, options).catch(classifyError);
+      }
     },
     serviceUrls: async (namespace, name) =>
       (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options))
@@ -186,7 +187,8 @@ export function connectControl(socket: string, clock: Clock, restores?: RestoreP
         ControlService.saveSnapshot,
         { name, skipExternalVolumes: false },
         { signal },
-      ));
+      )) {
+      }
     },
     async saveBeforeUpgrade(signal) {
       if (restores?.discard) return;
@@ -281,8 +283,11 @@ async function followErasingCall(
 ): Promise<void> {
   try {
     for await (const event of replies) {
-      if (event.undoSnapshot) policy?.onSaved(event.undoSnapshot);
-      else onProgress(event);
+      if (event.undoSnapshot) {
+        policy?.onSaved(event.undoSnapshot);
+      } else {
+        onProgress(event);
+      }
     }
   } catch (error) {
     if (!(error instanceof RpcError) || error.code !== Code.ABORTED) throw error;

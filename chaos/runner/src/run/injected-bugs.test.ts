@@ -82,8 +82,9 @@ function httpOutage(cluster: SimulatedCluster, lengthMs: number): void {
 function replacePods(cluster: SimulatedCluster, ...delaysMs: number[]): void {
   cluster.onFault = () => {
     const delayMs = delaysMs.shift();
-    if (delayMs !== undefined)
+    if (delayMs !== undefined) {
       cluster.later(delayMs, () => cluster.addPod(`web-at-${cluster.clock.monotonic()}`));
+    }
   };
 }
 
@@ -329,8 +330,9 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
       };
       cluster.onFault = () => {
         cluster.later(1000, () => cluster.api.patch(Nodes, "cp1", { type: "merge", body }));
-        if (!isBroken)
+        if (!isBroken) {
           cluster.later(4000, () => cluster.api.patch(Nodes, "worker1", { type: "merge", body }));
+        }
       };
     },
     reason: /node eviction rate: 0\/s, and the minimum is 0\.2\/s/,

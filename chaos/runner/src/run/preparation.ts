@@ -84,10 +84,11 @@ export async function preparePods(
       isReady(before) &&
       !(isReady(current()) && containerIds(current()) !== containerIds(before))
     ) {
-      if (clock.monotonic() > deadlineMs)
+      if (clock.monotonic() > deadlineMs) {
         throw new Error(
           `${getPodId(pod)} did not become ready again after it was prepared for the faults`,
         );
+      }
       await sleep(clock, POLL_INTERVAL_MS, signal);
       signal.throwIfAborted();
     }

@@ -254,8 +254,11 @@ export class ProbeRunner {
       record(sample);
 
       if (isFailure(sample)) {
-        if (!outage) announce(`${sample.error}`, sample);
-        else if (outage.failed > 1) delete outage.last.output;
+        if (!outage) {
+          announce(`${sample.error}`, sample);
+        } else if (outage.failed > 1) {
+          delete outage.last.output;
+        }
         outage = { failed: (outage?.failed ?? 0) + 1, last: sample };
       } else if (outage && sample.endMs >= outage.last.endMs + HOLD_MS) {
         announce(`has worked for ${HOLD_MS / 1000} s, after ${outage.failed} failed`, sample);

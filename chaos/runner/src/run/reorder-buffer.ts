@@ -40,10 +40,11 @@ export class ReorderBuffer {
     const ready = this.waiting.splice(0, later < 0 ? this.waiting.length : later);
     for (const { text, atMs } of ready) this.print(text, atMs);
     const [next] = this.waiting;
-    if (next)
+    if (next) {
       this.timer = this.clock.setTimeout(
         () => this.flushUntil(this.clock.monotonic() - WAIT_MS),
         next.atMs - untilMs,
       );
+    }
   }
 }

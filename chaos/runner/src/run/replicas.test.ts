@@ -158,8 +158,9 @@ for (const model of MODELS) {
   test(`${model}: downtime is as long as the server was frozen, whichever operation the client waits for`, async () => {
     const db = new Database(model);
     db.cluster.onFault = () => (db.pausedUntilMs = db.cluster.clock.monotonic() + 4000);
-    for (const seed of [1, 2, 3, 4])
+    for (const seed of [1, 2, 3, 4]) {
       assertNear((await db.run({ clients: 1 }, { seed })).metrics.downtime, 4000);
+    }
   });
 }
 
@@ -258,8 +259,9 @@ test("the steady state isn't restored while a workload fails, although all probe
     db.cluster.clock.monotonic() < brokenUntilMs ? { type: "fail" } : undefined;
 
   const { metrics } = await db.run();
-  for (const name of ["recovery", "downtime", "longestGap"] as const)
+  for (const name of ["recovery", "downtime", "longestGap"] as const) {
     assertNear(metrics[name], 12_000);
+  }
 });
 
 test("downtime between the steady state and the first fault counts", async () => {

@@ -252,8 +252,9 @@ class ExperimentRun {
     );
 
     // That starts a process on every node, which killing and pausing don't need.
-    if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType)))
+    if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType))) {
       await control.prepareFaults();
+    }
   }
 
   async startProbesAndWorkloads(): Promise<void> {
@@ -274,8 +275,9 @@ class ExperimentRun {
     };
 
     this.findings.push(...(await poll(decide, clock, signal)));
-    if (this.findings.length > 0)
+    if (this.findings.length > 0) {
       throw new Error("the steady state was not reached before the fault");
+    }
 
     this.steadyMs = clock.monotonic();
     return this.steadyMs;
@@ -332,8 +334,9 @@ class ExperimentRun {
     this.recovery = await this.waitUntilSteadyAgain(steadyMs, alerted);
 
     this.findings.push(...this.recovery.findings, ...(await alerted).flat());
-    for (const problem of await unheld)
+    for (const problem of await unheld) {
       this.report({ kind: "unavailable", reason: `after the faults, ${problem}` });
+    }
     signal.throwIfAborted();
   }
 

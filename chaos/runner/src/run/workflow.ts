@@ -99,8 +99,9 @@ class WorkflowRun {
   private applyPlan(plan: WorkflowPlan): boolean {
     for (const slot of plan.begin) this.begin(slot);
     for (const step of plan.start) this.start(step);
-    for (const { step, end } of plan.steps)
+    for (const { step, end } of plan.steps) {
       if (plan.stop.includes(step)) this.jobs.get(step.name)?.stop.abort(end);
+    }
     // A step has ended when everything in it has, and its fault is healed. Inner steps come first
     // here.
     const finished = plan.steps.toReversed().filter(({ step, children, end }) => {
@@ -109,8 +110,9 @@ class WorkflowRun {
         step.end ||
         this.jobs.get(step.name)?.needsCleanup ||
         children.some((child) => child.step && !child.step.end)
-      )
+      ) {
         return false;
+      }
       step.end = end;
       return true;
     });
@@ -171,8 +173,9 @@ class WorkflowRun {
   }
 
   private addProofs({ name }: Template, proofs: RunResult["proofs"]): void {
-    if (proofs.length === 0)
+    if (proofs.length === 0) {
       this.deps.report({ kind: "unproven", reason: `step ${name} injected no fault` });
+    }
     this.proofs.push(...proofs);
   }
 

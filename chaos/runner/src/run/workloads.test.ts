@@ -72,11 +72,12 @@ test("a client's pod that a fault deletes is created again, and nothing is left 
   const clients = () =>
     cluster.api.all(Pods).filter(({ metadata }) => metadata.name?.startsWith("flotilla-"));
   cluster.onFault = () => {
-    for (const { metadata } of clients())
+    for (const { metadata } of clients()) {
       void cluster.api.delete(Pods, metadata.name ?? "", {
         namespace: "default",
         gracePeriodSeconds: 0,
       });
+    }
   };
   assert.equal((await run(cluster)).verdict, "passed");
   assert.deepEqual([clients(), cluster.api.all(Secrets)], [[], []]);
@@ -204,8 +205,9 @@ test("only a check that runs and fails is a correctness failure", async () => {
     failed.markdown,
     /^## FAILED: .* 3 accounts \\\| don't add up \\`\\`\\`\n.*\n````\n3 accounts/s,
   );
-  for (const exitCode of [127, 137, undefined])
+  for (const exitCode of [127, 137, undefined]) {
     assert.equal((await runJob(exitCode)).verdict, "inconclusive", `exit code ${exitCode}`);
+  }
 });
 
 test("data that one run has lost outweighs the abort of the next", async () => {

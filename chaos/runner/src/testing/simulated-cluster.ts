@@ -64,8 +64,9 @@ export class SimulatedCluster {
   isFaultLost = false;
 
   constructor() {
-    for (const name of ["cp1", "worker1"])
+    for (const name of ["cp1", "worker1"]) {
       this.seed(Nodes, { metadata: { name }, status: ready("True") });
+    }
     this.addPod("web-1");
     this.api.react("delete", Pods.resource, ({ name }) => {
       if (name!.startsWith("web-")) this.transition("healed");

@@ -67,8 +67,9 @@ export class AlertWatch {
       await sleep(clock, POLL_INTERVAL_MS, signal);
       reading = await this.read();
     }
-    if (reading.state === "inactive") this.findings = this.watch();
-    else {
+    if (reading.state === "inactive") {
+      this.findings = this.watch();
+    } else {
       const why =
         reading.state === "unknown"
           ? reading.why
@@ -136,10 +137,12 @@ export class AlertWatch {
     };
 
     const { error } = await tryOnce(clock, attempt, REQUEST_TIMEOUT_MS, signal);
-    if (error !== undefined)
+    if (error !== undefined) {
       return { state: "unknown", why: `the request to Prometheus failed: ${error}` };
-    if (rules.length === 0)
+    }
+    if (rules.length === 0) {
       return { state: "unknown", why: "Prometheus has no alerting rule with this name" };
+    }
 
     const states = rules
       .flatMap(({ alerts = [] }) => alerts)

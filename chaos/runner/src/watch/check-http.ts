@@ -35,8 +35,9 @@ export async function checkHttp(
       deps,
     );
     const { status, text } = await call(signal);
-    if (!matchesStatus(status, criteria))
+    if (!matchesStatus(status, criteria)) {
       throw new CheckError(`HTTP ${status}, and not ${criteria.statusCode}`, text);
+    }
   };
   const { error: why, output } = await tryOnce(clock, attempt, timeoutSeconds * 1000);
   return why === undefined ? { outcome: "Success" } : { outcome: "Failure", why, output };

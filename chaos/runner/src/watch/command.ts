@@ -55,13 +55,15 @@ export function commandAttempt(
 
       child.once("close", (code, signalName) => {
         signal.removeEventListener("abort", kill);
-        if (code === 0) resolve();
-        else
+        if (code === 0) {
+          resolve();
+        } else {
           reject(
             code === null
               ? new CheckError(withLastLine(`killed by ${signalName}`, output), output)
               : new ExitError(code, output),
           );
+        }
       });
     });
 }

@@ -64,6 +64,7 @@ function checkResponse(response: Buffer, name: string, type: string): void {
   const { answers = [], flags = 0 } = streamDecode(response);
   const code = flags & CODE_MASK;
   if (code !== 0) throw new Error(`${name}: ${CODES[code] ?? `error ${code}`}`);
-  if (!answers.some((answer) => answer.type === type))
+  if (!answers.some((answer) => answer.type === type)) {
     throw new Error(`${name} has no record of type ${type}`);
+  }
 }

@@ -174,8 +174,11 @@ export async function createHttpClient(
         throw error;
       });
 
-      if (idle.length < keptAlive) idle.push(connection);
-      else connection.close();
+      if (idle.length < keptAlive) {
+        idle.push(connection);
+      } else {
+        connection.close();
+      }
 
       if (status !== target.status) throw new CheckError(`HTTP ${status}`, text);
     },

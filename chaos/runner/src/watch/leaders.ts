@@ -74,8 +74,9 @@ export async function nextLeader(
     });
     // A partitioned member may still claim to lead an earlier term.
     const isDeposed = parseTerm(identity) < parseTerm(old);
-    if (identity !== "" && identity !== old && !isDeposed)
+    if (identity !== "" && identity !== old && !isDeposed) {
       found.resolve({ atMs: clock.monotonic(), identity });
+    }
   };
 
   const timer = clock.setInterval(() => void poll(), PERIOD_MS);

@@ -80,8 +80,9 @@ export async function loadClients(
 ): Promise<LoadClient[]> {
   const { api, connectApi } = deps;
   const clients = Array.from({ length: load.clients }, (_, client) => client);
-  if (load.api?.verb === "write")
+  if (load.api?.verb === "write") {
     return Promise.all(clients.map((client) => countingWriter(experiment, load.name, client, api)));
+  }
   if (load.api?.resourceVersion === "0") {
     const labels = { [EXPERIMENT_LABEL]: experiment };
     const objectOf = (client: number) => ({

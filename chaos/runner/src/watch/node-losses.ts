@@ -67,8 +67,9 @@ export class NodeLosses {
     if (!this.targets.has(name)) {
       // After an interrupted watch, only the transition time shows that a node was NotReady
       // meanwhile.
-      if (isReady(old) && (!isReady(node) || getTransitionTime(node) !== getTransitionTime(old)))
+      if (isReady(old) && (!isReady(node) || getTransitionTime(node) !== getTransitionTime(old))) {
         this.bystanders.add(name);
+      }
       return;
     }
 

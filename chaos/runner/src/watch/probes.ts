@@ -124,10 +124,11 @@ function readyAttempt(
         stale.map((pod) => (kind === "Node" ? pod.spec?.nodeName : pod.metadata.uid)),
       );
       for (const { metadata, status } of select<(typeof items)[number]>(items, name, kind)) {
-        if (!isConditionTrue(status?.conditions, "Ready"))
+        if (!isConditionTrue(status?.conditions, "Ready")) {
           missing.push(`${metadata.name} is not ready`);
-        else if (staleIds.has(kind === "Node" ? metadata.name : metadata.uid))
+        } else if (staleIds.has(kind === "Node" ? metadata.name : metadata.uid)) {
           missing.push(`${metadata.name} ${STALE}`);
+        }
       }
     } else {
       const { items } = await api.list(getWorkloadType(kind), {
@@ -173,10 +174,12 @@ type WithConditions = KubeObject & { status?: { conditions?: { type: string; sta
  * that is unknown.
  */
 function findMisleadingPods(resource: string, object: KubeObject, stale: Pod[]): Pod[] {
-  if (resource === "nodes.v1")
+  if (resource === "nodes.v1") {
     return stale.filter((pod) => pod.spec?.nodeName === object.metadata.name);
-  if (resource === "pods.v1")
+  }
+  if (resource === "pods.v1") {
     return stale.filter((pod) => pod.metadata.uid === object.metadata.uid);
+  }
   if (resource !== "deployments.v1.apps") return [];
 
   const { spec, status } = object as Deployment;

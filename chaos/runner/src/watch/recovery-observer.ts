@@ -69,14 +69,15 @@ export class RecoveryObserver {
     const injected = Promise.withResolvers<number | undefined>();
     // If the injection fails, `injected` is never called.
     over.addEventListener("abort", () => injected.resolve(undefined), { once: true });
-    for (const { component, old } of leaders)
+    for (const { component, old } of leaders) {
       this.elections.push(this.election(component, old, injected.promise, ended));
+    }
 
     if (hits.nodes.length + hits.pods.length > 0) {
       const pods = () => view.pods.lister.list();
       this.replacements.expect(pods(), hits);
       const areUnlisted = () => this.replacements.areUnlisted(view.slices.lister.list(), pods());
-      if (!areUnlisted())
+      if (!areUnlisted()) {
         this.unlistings.push(
           this.timeOf(
             "endpoints",
@@ -84,10 +85,12 @@ export class RecoveryObserver {
             view.when(view.slices, areUnlisted, ended),
           ),
         );
-      if (this.replacements.any)
+      }
+      if (this.replacements.any) {
         this.reschedulings.push(
           view.when(view.pods, () => this.replacements.areReady(pods()), over),
         );
+      }
     }
 
     const isLost = (name: string) =>
@@ -158,8 +161,9 @@ export class RecoveryObserver {
     occurrence: Promise<number | "never">,
   ): Promise<EventTime> {
     const atMs = await occurrence;
-    if (atMs === "never")
+    if (atMs === "never") {
       return this.deps.over.aborted ? atMs : this.gaveUp(metric, this.injectedMs);
+    }
     this.deps.progress(what, atMs);
     return atMs;
   }
@@ -168,11 +172,12 @@ export class RecoveryObserver {
    * Records how long an event had been pending when its fault ended, which may exceed its limit.
    */
   private gaveUp(metric: AwaitedMetric, sinceMs: number | undefined): undefined {
-    if (sinceMs !== undefined)
+    if (sinceMs !== undefined) {
       this.waitedMs[metric] = Math.max(
         this.waitedMs[metric] ?? 0,
         this.deps.clock.monotonic() - sinceMs,
       );
+    }
   }
 
   /** Resolves to undefined if the fault ended before a new leader was needed. */
@@ -185,10 +190,11 @@ export class RecoveryObserver {
     const next = await nextLeader(component, old, this.deps, ended);
     const hitMs = await injected;
     if (hitMs === undefined) return undefined;
-    if (next === "never")
+    if (next === "never") {
       return this.deps.over.aborted
         ? { component, hitMs, electedMs: next }
         : this.gaveUp("election", hitMs);
+    }
     this.deps.progress(`${component} is led by ${next.identity.split("_")[0]}`, next.atMs);
     return { component, hitMs, electedMs: next.atMs };
   }

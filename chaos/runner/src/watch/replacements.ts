@@ -56,8 +56,9 @@ export class Replacements {
   podsSpared(pods: readonly Pod[], hits: Hits): void {
     for (const {
       metadata: { uid = "", deletionTimestamp },
-    } of pods)
+    } of pods) {
       if (hits.pods.includes(uid) && !deletionTimestamp) this.lost.delete(uid);
+    }
   }
 
   get any(): boolean {

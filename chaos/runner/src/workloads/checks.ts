@@ -66,12 +66,13 @@ async function runCheck(
       };
     }
 
-    if (!timedOut.signal.aborted)
+    if (!timedOut.signal.aborted) {
       return {
         kind: "unproven",
         reason: `check ${name} could not run: ${errorMessage(error)}`,
         ...output,
       };
+    }
     return {
       kind: "unavailable",
       reason: `check ${name} did not finish within ${timeout}: ${errorMessage(error)}`,
@@ -109,17 +110,19 @@ async function runJob(
       const conditions = (await api.get(Jobs, name, { namespace })).status?.conditions;
       if (isConditionTrue(conditions, "Complete")) return;
       const failed = conditions?.find(({ type, status }) => type === "Failed" && status === "True");
-      if (failed)
+      if (failed) {
         throw (
           (await failedContainer(await pods(), requests)) ??
           new Error(`its Job failed: ${failed.message ?? failed.reason}`)
         );
+      }
     }
     throw new Error((await pods()).map(unreadyPod).join(", ") || "its Job has no pod");
   } finally {
     await api.delete(Jobs, name, { namespace, propagationPolicy: "Background" }).catch((error) => {
-      if (!isNotFound(error))
+      if (!isNotFound(error)) {
         progress(`the Job ${name} could not be deleted: ${errorMessage(error)}`);
+      }
     });
   }
 }

@@ -32,8 +32,9 @@ export function describeInjection(injection: Injection): FaultClause {
   const name = withoutNamespace(id);
   // The id of a fault on a node's process is the node.
   const target = id.includes("/") ? name : what;
-  if (injection.kind === "once")
+  if (injection.kind === "once") {
     return { conjunction: "when", subject: target, predicate: injection.predicate ?? "was killed" };
+  }
 
   const during = (subject: string, predicate: string): FaultClause => ({
     conjunction: "while",
@@ -48,12 +49,14 @@ export function describeInjection(injection: Injection): FaultClause {
   if (shape) return during("the network", `${predicate} ${shape}`);
 
   const { kind } = fault;
-  if (kind?.$case === "power")
+  if (kind?.$case === "power") {
     return { conjunction: "when", subject: enumerate(shortenList(kind.value.nodes)), predicate };
+  }
 
   const others = peers.filter((peer) => peer !== id).map(withoutNamespace);
-  if (action === "partition" && others.length > 0)
+  if (action === "partition" && others.length > 0) {
     return during(name, `${predicate} from ${enumerate(others.sort())}`);
+  }
   return during(kind?.$case === "network" ? name : target, predicate);
 }
 

@@ -64,8 +64,9 @@ export class ClientPods {
     const { experiment, workload, namespace } = this;
     const { api, workloadHost } = this.deps;
     const values = await Promise.all(workload.env.map((variable) => this.valueOf(variable)));
-    for (const [i, variable] of workload.env.entries())
+    for (const [i, variable] of workload.env.entries()) {
       this.variables.set(variable.name, Buffer.from(values[i] ?? "", "base64").toString());
+    }
 
     const data = Object.fromEntries([
       ...values.map((value, i) => [envKey(i), value]),
@@ -138,8 +139,9 @@ export class ClientPods {
     const { name, key } = valueFrom.secretKeyRef;
     const { namespace } = this.workload;
     const found = (await this.deps.api.get(Secrets, name, { namespace })).data?.[key];
-    if (found === undefined)
+    if (found === undefined) {
       throw new Error(`couldn't find key ${key} in Secret ${namespace}/${name}`);
+    }
     return found;
   }
 

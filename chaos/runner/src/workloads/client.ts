@@ -101,8 +101,9 @@ export class WorkloadClient {
     const limitMs =
       options.timeoutMs + GRACE_MS + (isStarting ? (this.startupMs ?? MAX_STARTUP_MS) : 0);
     const completion = await this.completionOf(invocation, session, limitMs, replica);
-    if (this.session)
+    if (this.session) {
       this.startupMs ??= Math.min(MAX_STARTUP_MS, Math.ceil(2 * (clock.monotonic() - invokedMs)));
+    }
     const operation = {
       client: options.name,
       ...invocation,
@@ -163,14 +164,18 @@ export class WorkloadClient {
       events.end();
     };
     const stdout = (text: string) => {
-      if (partial.length > MAX_LINE_LENGTH)
+      if (partial.length > MAX_LINE_LENGTH) {
         return closed(`it printed a line of more than ${MAX_LINE_LENGTH} characters`);
+      }
       const [first = "", ...others] = text.split("\n");
       partial += first;
       for (const next of others) {
         const fields = completionFields(partial);
-        if (fields) events.push({ kind: "completion", fields });
-        else log(`${partial}\n`);
+        if (fields) {
+          events.push({ kind: "completion", fields });
+        } else {
+          log(`${partial}\n`);
+        }
         partial = next;
       }
     };
@@ -192,15 +197,17 @@ export class WorkloadClient {
     };
 
     const next = await raceTimeout(this.clock, limitMs, events.next());
-    if (!next)
+    if (!next) {
       return abandon(
         withLastLine(`the client printed no completion within ${limitMs} ms`, this.log),
       );
+    }
     if (next.done) return abandon("the client was stopped");
     if (next.value.kind === "closed") {
       const { reason } = next.value;
-      if (CRASHED.test(reason))
+      if (CRASHED.test(reason)) {
         this.crash = withLastLine(`${this.name} crashed (${reason})`, this.log);
+      }
       return abandon(withLastLine(`the client is gone (${reason})`, this.log));
     }
 

@@ -51,14 +51,16 @@ export async function readFinalState(
       ...unread,
       ...findDivergence(options.history, options.model).map(({ summary }) => summary),
     ];
-    if (attempt === MIN_ATTEMPTS && problems.length > 0)
+    if (attempt === MIN_ATTEMPTS && problems.length > 0) {
       options.progress(`repeating the final read: ${problems.join("; ")}`);
+    }
     return problems.length === 0;
   });
 
   // A queue's replicas are compared first, because all drained queues look alike.
-  for (const dequeue of invocations.filter(({ f }) => f === "dequeue"))
+  for (const dequeue of invocations.filter(({ f }) => f === "dequeue")) {
     unread.push(...(await drain(dequeue, options)));
+  }
   return unread;
 }
 
@@ -98,8 +100,9 @@ async function readEverywhere(
     clients.map(async (client, index) => {
       if (model !== "queue") await read(client);
       // The clients take turns, since one of them may be on a node that hasn't come back.
-      for (const replica of replicas.filter((_, i) => (i + attempt) % clients.length === index))
+      for (const replica of replicas.filter((_, i) => (i + attempt) % clients.length === index)) {
         await read(client, replica);
+      }
     }),
   );
   return unread.sort();
@@ -152,8 +155,9 @@ async function drain(dequeue: Invocation, options: FinalReadOptions): Promise<st
     // The queue wasn't empty after all. Clients that said so get time to catch up, while messages
     // are left for them.
     active.push(client);
-    for (const behind of finished.splice(0))
+    for (const behind of finished.splice(0)) {
       if (await receive(behind, undelivered.size > 0)) active.push(behind);
+    }
   }
   return [...unread.values(), ...active.map(({ name }) => `${name} never found the queue empty`)];
 }

@@ -55,8 +55,9 @@ export function parseCompletion(
 ): Completion {
   // Without this check, one line too many would attribute every later outcome to the wrong
   // operation.
-  if (fields["index"] !== index)
+  if (fields["index"] !== index) {
     throw new ProtocolError(`expected the index ${index}, but got ${brief(fields)}`);
+  }
   const type = fields["type"] === "ok" ? "ok" : fields["type"] === "fail" ? "fail" : "info";
 
   // A client that ignores `replica` reads the primary each time, and all replicas would seem to

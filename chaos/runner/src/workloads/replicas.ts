@@ -46,8 +46,9 @@ export async function findReplicas(spec: WorkloadSpec, deps: ReplicaDeps): Promi
     replicas?.read === false ||
     (spec.command && !replicas) ||
     (spec.http && spec.model === "queue")
-  )
+  ) {
     return [];
+  }
 
   const pods = deps.pods.filter(
     (pod) => !isPodTerminating(pod) && !["Succeeded", "Failed"].includes(pod.status?.phase ?? ""),
@@ -66,10 +67,11 @@ export async function findReplicas(spec: WorkloadSpec, deps: ReplicaDeps): Promi
   const found = replicas?.labelSelector
     ? findCandidates({ namespace, labelSelector: replicas.labelSelector }, pods)
     : pods.filter((pod) => servers.some((server) => arePeers(server, pod)));
-  if (found.length === 0)
+  if (found.length === 0) {
     throw new Error(
       "no pod was found; select them with replicas.labelSelector, or set replicas.read to false",
     );
+  }
 
   const port =
     replicas?.port ?? routes.find((route) => route.pods.some((pod) => found.includes(pod)))?.port;

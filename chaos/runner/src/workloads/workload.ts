@@ -126,8 +126,9 @@ export class Workload {
   }
 
   private record(operation: ClientOperation): void {
-    if (operation.final && operation.f === "read")
+    if (operation.final && operation.f === "read") {
       this.forgetFinalReads((earlier) => supersedes(operation, earlier));
+    }
     this.history.push(operation);
     this.generator.observe(operation);
   }
@@ -159,8 +160,9 @@ function supersedes(read: ClientOperation, earlier: ClientOperation): boolean {
   if (
     read.key !== earlier.key ||
     (read.replica ?? read.client) !== (earlier.replica ?? earlier.client)
-  )
+  ) {
     return false;
+  }
   if (read.type !== "ok" || earlier.type !== "ok") return earlier.type !== "ok";
 
   // A client's stale read of a register or a counter is an anomaly, even if the next one is right.

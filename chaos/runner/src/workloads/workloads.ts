@@ -90,11 +90,12 @@ export class Workloads {
 
     await Promise.all(
       workloads.map(async (workload) => {
-        if (recovery)
+        if (recovery) {
           await workload.readFinalState(
             recovery.faultsEndedMs + durationToMs(expect.recovery),
             this.listPods,
           );
+        }
         await workload
           .close()
           .catch((error) =>
@@ -140,8 +141,9 @@ export class Workloads {
     for (const { metadata, spec, status } of this.listPods()) {
       this.knownPods.add(metadata.name);
       // The first name is kept, so that an address that is reused never renames a server.
-      if (status?.podIP && metadata.name && !spec?.hostNetwork)
+      if (status?.podIP && metadata.name && !spec?.hostNetwork) {
         this.podNames.set(status.podIP, this.podNames.get(status.podIP) ?? metadata.name);
+      }
     }
   }
 }

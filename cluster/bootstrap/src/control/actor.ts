@@ -50,8 +50,9 @@ export class HostActor {
 
     const found = await this.view.findTarget(target);
     if (found.kind === "unknown") throw new UsageError(found.why);
-    if (found.kind === "node")
+    if (found.kind === "node") {
       throw new UsageError(`${found.name} is a separate host: power it off or on there`);
+    }
 
     const reply = await actOnComponents(this.hosts.all(), found.components, action);
     return { ...reply, atMs };

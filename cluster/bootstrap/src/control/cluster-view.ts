@@ -116,8 +116,9 @@ export class ClusterView {
    * @throws UsageError if there are none, or if multi-host clusters don't support it
    */
   async prepareFault(id: string, fault: Fault): Promise<InjectedFault> {
-    if (!supportsFault(FAULT_CAPABILITIES, fault))
+    if (!supportsFault(FAULT_CAPABILITIES, fault)) {
       throw new UsageError(`multi-host clusters don't support the fault "${labelFault(fault)}"`);
+    }
 
     const { hosts, clock, findTarget } = this;
     await hosts.nodes();

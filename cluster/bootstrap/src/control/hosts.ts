@@ -100,10 +100,11 @@ export class Hosts {
       { command, env: {}, terminal: undefined },
       streams,
     ).exitCode;
-    if (code !== 0)
+    if (code !== 0) {
       throw new Error(
         `${name}: ${command[0]} exited with ${code}: ${Buffer.concat(stderr).toString().trim()}`,
       );
+    }
     return Buffer.concat(stdout).toString();
   }
 

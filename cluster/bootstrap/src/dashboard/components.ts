@@ -111,8 +111,9 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
       }
 
       for (const type of ["node", "process"] as const) {
-        for (const [key] of [...listEntries(live.table, type)])
+        for (const [key] of [...listEntries(live.table, type)]) {
           if (!existing.has(key)) live.delete(key);
+        }
       }
     },
   };

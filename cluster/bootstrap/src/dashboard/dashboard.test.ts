@@ -18,11 +18,12 @@ import { openHostDashboard } from "./dashboard.ts";
 /** Fake hosts that record the calls they get. */
 function fakeActor(done: string[]) {
   const api = new FakeApiClient(systemClock);
-  for (const [at, name] of ["berlin", "madrid"].entries())
+  for (const [at, name] of ["berlin", "madrid"].entries()) {
     api.seed(Nodes, {
       metadata: { name },
       status: { addresses: [{ type: "InternalIP", address: `10.0.0.${at + 1}` }] },
     } as never);
+  }
 
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
   const effect = async () => ({ hits: 3, text: "3 packets lost" });

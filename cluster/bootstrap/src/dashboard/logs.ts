@@ -15,8 +15,9 @@ const SCRIPT = `file=$(ls -t $1 2>/dev/null | head -n 1); [ "$file" ] && exec ta
 export function logFiles(key: string, container = "*"): string {
   const [type, first = "", second = ""] = key.split("/");
   // The names are interpolated into a path in a shell command.
-  if (![first, second, container].every((name) => name === "*" || NAME.test(name)))
+  if (![first, second, container].every((name) => name === "*" || NAME.test(name))) {
     throw new UsageError(`there is no log of ${key}`);
+  }
   if (type === "process" && second === "kubelet") return "/var/log/flotilla/kubelet.log";
   return type === "process"
     ? `/var/log/pods/kube-system_${second}-${first}_*/*/*.log`

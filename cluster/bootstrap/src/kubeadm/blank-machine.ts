@@ -105,9 +105,11 @@ async function reset(deps: CommandDeps, node: KubeadmNode, address: string): Pro
     }
 
     // A recursive delete would descend into a mount, such as one of `extraMounts`.
-    if (mounts.some((point) => isWithin(point, path)))
+    if (mounts.some((point) => isWithin(point, path))) {
       terminal.warn(`[reset] Keeping ${path}, which has mounted files`);
-    else await removeTree(path);
+    } else {
+      await removeTree(path);
+    }
   }
   terminal.print(RESET_HINT);
 }

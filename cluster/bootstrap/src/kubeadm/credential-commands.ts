@@ -63,25 +63,29 @@ function addCertsCommands(program: Command, deps: CredentialDeps): void {
       )
       .action(({ config }: { config?: string }) => {
         const validityMs = config === undefined ? undefined : configuredValidityMs(deps, config);
-        for (const certificate of certificates)
+        for (const certificate of certificates) {
           deps.print(`${renewCertificate(deps, certificate, deps.issueEnv, validityMs)}\n`);
+        }
         deps.print(note);
       });
 
   add("all", "Renew all available certificates", CERTIFICATES, `\n${RESTART_NOTE}\n`);
-  for (const certificate of CERTIFICATES)
+  for (const certificate of CERTIFICATES) {
     add(certificate.name, `Renew the ${certificate.description}`, [certificate]);
+  }
 }
 
 function configuredValidityMs(deps: CredentialDeps, path: string): number | undefined {
   const text = deps.readFile(path);
-  if (text === undefined)
+  if (text === undefined) {
     throw new Error(`unable to read config from "${path}": no such file or directory`);
+  }
   const config = [...parseAllDocuments(text)].find(
     (document) => document.get("kind") === "ClusterConfiguration",
   );
-  if (!config || config.errors.length > 0)
+  if (!config || config.errors.length > 0) {
     throw new Error(`"${path}" has no valid ClusterConfiguration`);
+  }
   if (!config.get("apiVersion")) {
     throw new Error(
       "invalid configuration for GroupVersionKind /, Kind=ClusterConfiguration: kind and apiVersion is mandatory information that must be specified",
@@ -94,8 +98,9 @@ function configuredValidityMs(deps: CredentialDeps, path: string): number | unde
 
 function parsePeriodMs(text: string): number {
   const periodMs = parseDuration(text);
-  if (periodMs === undefined || periodMs <= 0)
+  if (periodMs === undefined || periodMs <= 0) {
     throw new Error(`invalid validity period "${text}": use a duration such as 8760h`);
+  }
   return periodMs;
 }
 
@@ -131,10 +136,11 @@ function addKubeconfigCommands(program: Command, deps: CredentialDeps): void {
         validityPeriod: string;
       }) => {
         const ca = readCa(deps, "ca");
-        if (!ca)
+        if (!ca) {
           throw new Error(
             `couldn't load the private key file ${caFile("ca", "key")}: only control plane nodes have it`,
           );
+        }
 
         const subject = { commonName: clientName, organizations: org };
         const credentials = issue(

@@ -14,8 +14,9 @@ const START_MS = 20_000;
 export async function clusterExists(clock: Clock, addresses: readonly string[]): Promise<boolean> {
   if (addresses.length === 0) return false;
   const probe = async (address: string) => {
-    if (!(await isTcpReachable(address, KUBELET_PORT)))
+    if (!(await isTcpReachable(address, KUBELET_PORT))) {
       throw new Error(`${address} is unreachable`);
+    }
   };
   const any = () => Promise.any(addresses.map(probe));
   return retry(clock, { timeoutMs: START_MS, intervalMs: 1000 }, any).then(

@@ -50,8 +50,9 @@ test("discovers peers through DNS while their pods are created and deleted", asy
       return names.map((pod) => ({ name: `${pod}.nodes.lab.svc.example` }));
     },
     resolve4: async (name: string) => {
-      if (name.startsWith("flotilla-worker-1"))
+      if (name.startsWith("flotilla-worker-1")) {
         throw Object.assign(new Error("no such name"), { code: "ENOTFOUND" });
+      }
       return ["10.1.9.2"];
     },
   };

@@ -50,10 +50,11 @@ export function checkOuterConflicts(
       const ip = parseIp(address);
       return ip !== undefined && rangeIncludes(parsed, ip);
     });
-    if (taken)
+    if (taken) {
       throw new Error(
         `ranges.${name}: ${range} contains ${taken}, an address of the outer cluster. Choose another range`,
       );
+    }
     const [other] =
       all.slice(at + 1).find(([, next]) => rangesOverlap(parsed, parseCidr(next)!)) ?? [];
     if (other) throw new Error(`ranges.${name} and ranges.${other} overlap. Choose other ranges`);

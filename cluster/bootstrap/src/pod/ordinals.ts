@@ -28,7 +28,8 @@ export function parseOrdinal(pod: string): NodeOrdinal | undefined {
 export function getNodeAddress(cidr: string, { role, number }: NodeOrdinal): string {
   const parsed = parseCidr(cidr)!;
   const offset = FIRST[role] + number;
-  if (offset > countAddresses(parsed) - 2n)
+  if (offset > countAddresses(parsed) - 2n) {
     throw new Error(`the range ${cidr} has no address for ${role} ${number}: use a larger one`);
+  }
   return addressAt(parsed, offset);
 }

@@ -52,9 +52,10 @@ export async function findPeers(
  */
 export function namespaceDomain(resolvConf: string): string {
   const domain = /^search\s+(\S+)/m.exec(resolvConf)?.[1];
-  if (!domain)
+  if (!domain) {
     throw new Error(
       "/etc/resolv.conf has no search list: the pod needs the dnsPolicy ClusterFirst",
     );
+  }
   return domain;
 }

@@ -71,8 +71,9 @@ export async function startPodNode(
 ): Promise<Component> {
   const name = hostname();
   const ordinal = parseOrdinal(name);
-  if (!ordinal)
+  if (!ordinal) {
     throw new Error(`"${name}" is not a pod name from a StatefulSet of Flotilla's Helm chart`);
+  }
 
   const layout = hostLayout(name);
   const range = flags["node-cidr"];
@@ -106,7 +107,9 @@ export async function startPodNode(
     // The pod may have a newer image than last time.
     await installNode(layout, deps.dist);
     await supervise();
-  } else await firstStart({ ...deps, supervise }, layout, node);
+  } else {
+    await firstStart({ ...deps, supervise }, layout, node);
+  }
 
   const isFirst = ordinal.role === "control-plane" && ordinal.number === 0;
   const stopSync = isFirst

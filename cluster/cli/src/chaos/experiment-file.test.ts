@@ -10,8 +10,13 @@ test("finds an experiment by path, and built-in ones by name", (t) => {
   t.after(() => rmSync(dir, { recursive: true }));
   const examples = join(dir, "examples");
   mkdirSync(join(examples, "dockercoins"), { recursive: true });
-  for (const file of ["examples/some-leader.yaml", "examples/dockercoins/worker.yaml", "mine.yaml"])
+  for (const file of [
+    "examples/some-leader.yaml",
+    "examples/dockercoins/worker.yaml",
+    "mine.yaml",
+  ]) {
     writeFileSync(join(dir, file), "");
+  }
 
   assert.equal(experimentFile(join(dir, "mine.yaml"), examples), join(dir, "mine.yaml"));
   assert.equal(experimentFile(examples, examples), examples);

@@ -93,8 +93,11 @@ function createClone(
     try {
       const replies = control.replies(ControlService.exportForTemporary, { snapshot, path });
       for await (const { progress, images } of replies) {
-        if (progress) steps.show(progress);
-        else exportedImages = images;
+        if (progress) {
+          steps.show(progress);
+        } else {
+          exportedImages = images;
+        }
       }
     } finally {
       steps.close();

@@ -32,11 +32,13 @@ export function actCommands(program: Command, context: CommandContext): void {
           const target =
             pod === undefined ? arg : `pod/${await resolveNamespace(options.namespace)}/${pod}`;
           const reply = await control.call(ControlService.runAction, { action, target });
-          if (settings.output === "json")
+          if (settings.output === "json") {
             context.print(
               `${JSON.stringify({ action: name, target, components: reply.components }, null, 2)}\n`,
             );
-          else context.print(context.rewriteHints(`${reply.message}\n`));
+          } else {
+            context.print(context.rewriteHints(`${reply.message}\n`));
+          }
         }),
       );
   }

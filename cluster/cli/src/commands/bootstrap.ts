@@ -34,8 +34,9 @@ export function hostCommands(program: Command, context: Context): void {
         process.exitCode = code;
       });
   const { dist } = context.hostEnv;
-  for (const [name, summary] of Object.entries(COMMANDS))
+  for (const [name, summary] of Object.entries(COMMANDS)) {
     add(name, summary, [process.execPath, join(dist, "bootstrap.mjs"), name]);
+  }
   add(HOSTS, "Create simulated hosts to try init and join", [
     "sh",
     join(dist, "../examples/hosts/hosts.sh"),

@@ -66,8 +66,9 @@ interface RunOptions {
 }
 
 function positiveDuration(text: string): string {
-  if ((parseDuration(text) ?? 0) <= 0)
+  if ((parseDuration(text) ?? 0) <= 0) {
     throw new InvalidArgumentError("Use a duration such as 10m or 1h.");
+  }
   return text;
 }
 
@@ -143,10 +144,11 @@ function runCommands(chaos: Command, context: Context): void {
             ({ metadata }) => metadata.name === "webui",
           ),
         );
-        if (!hasApplication)
+        if (!hasApplication) {
           context.printErr(
             "DockerCoins is not running, so its experiments are skipped. See examples/dockercoins/README.md\n",
           );
+        }
         process.exitCode = await runExperiments(
           settings,
           hasApplication ? [onCluster, onApplication] : [onCluster],
@@ -365,8 +367,9 @@ function objectCommands(chaos: Command, context: Context): void {
           return [];
         });
 
-        if (settings.output === "json")
+        if (settings.output === "json") {
           return context.print(`${JSON.stringify({ experiments, faults, objects }, null, 2)}\n`);
+        }
 
         const sections = [
           experiments.length > 0

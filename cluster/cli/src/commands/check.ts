@@ -95,10 +95,12 @@ export function checkCommand(program: Command, context: Context): void {
 }
 
 async function check(context: Context, path: string | undefined, flags: Flags): Promise<number> {
-  if (!path && !flags.namespace)
+  if (!path && !flags.namespace) {
     throw new UsageError("give the path of the manifests, or a namespace of the cluster with -n");
-  if (!path && (flags.values || flags.set))
+  }
+  if (!path && (flags.values || flags.set)) {
     throw new UsageError("--values and --set need the path of a Helm chart");
+  }
   const missing = [flags.config ?? [], flags.loadImage ?? []]
     .flat()
     .find((file) => !existsSync(file));
@@ -225,8 +227,9 @@ function buildOptions(
 /** Keeps signals and a closed output from ending this process before the report and the cleanup. */
 function trapSignals(): AbortSignal {
   const interrupted = new AbortController();
-  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
+  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(name, () => interrupted.abort());
+  }
   process.stdout.removeAllListeners("error");
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
   return interrupted.signal;

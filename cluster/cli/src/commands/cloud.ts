@@ -131,8 +131,9 @@ function instanceCommands(cloud: Command, call: CloudCall): void {
             if (
               !(await client.find("instances", id)) &&
               !(await client.list("instances")).some(({ name }) => name === id)
-            )
+            ) {
               throw new UsageError(`there is no instance "${id}"`);
+            }
             await client.delete("instances", id);
             return {};
           },

@@ -91,8 +91,9 @@ async function down(context: Context, options: any): Promise<void> {
 
   await removeAbandonedClusters(context, settings);
   const ownership = readOwnership(settings.stateDir, CLUSTER_DIRECTORY);
-  if (ownership === "foreign")
+  if (ownership === "foreign") {
     throw new ForeignDirectoryError(settings.stateDir, CLUSTER_DIRECTORY);
+  }
 
   const existed = clusterExists(settings);
   const warnings = await removeContexts(context, settings);

@@ -24,8 +24,9 @@ export function common(command: Command): Command {
  */
 export const count = (min: number, max: number) => (text: string) => {
   const value = Number(text);
-  if (!/^\d+$/.test(text) || value < min || value > max)
+  if (!/^\d+$/.test(text) || value < min || value > max) {
     throw new InvalidArgumentError(`Use an integer from ${min} to ${max}.`);
+  }
   return value;
 };
 

@@ -25,22 +25,25 @@ const flag =
   (component: string) =>
   (text: string, before: FlagChange[] = []): FlagChange[] => {
     const [, name, value] = /^(?:--)?([a-z][-a-z0-9]*?)(?:=(.*)|-)$/s.exec(text) ?? [];
-    if (name === undefined)
+    if (name === undefined) {
       throw new InvalidArgumentError("Use name=value, or name- to unset a flag.");
+    }
     return [...before, { component, name, value: value ?? "", remove: value === undefined }];
   };
 
 const gates = (text: string): string => {
-  if (!/^[A-Za-z0-9]+=(true|false)(,[A-Za-z0-9]+=(true|false))*$/.test(text))
+  if (!/^[A-Za-z0-9]+=(true|false)(,[A-Za-z0-9]+=(true|false))*$/.test(text)) {
     throw new InvalidArgumentError("Use Name=true,Other=false.");
+  }
   return text;
 };
 
 /** Compose passes an empty value if its variable isn't set. */
 function parseProxyMode(text: string): FlagChange[] {
   if (text === "") return [];
-  if (text !== "userspace" && text !== "nftables")
+  if (text !== "userspace" && text !== "nftables") {
     throw new InvalidArgumentError("Use userspace or nftables.");
+  }
   return [{ component: "kube-proxy", name: "proxy-mode", value: text, remove: false }];
 }
 

@@ -13,10 +13,11 @@ import { drillCommands, drillSubcommand, seedOption } from "./drill.ts";
 export function hostDrillCommands(program: Command, context: Context): void {
   const run = <Request extends { action: string }>(command: Request, options: OptionValues) =>
     withControl(context, options, async ({ settings }) => {
-      if (isMultiHost(settings))
+      if (isMultiHost(settings)) {
         throw new UsageError(
           "drills need a cluster created by `flotilla up`: specify one with --name",
         );
+      }
       checkLearnerContext(context, settings, command.action);
       process.exitCode = await spawnRunner(context, "drill-runner", options, {
         command: JSON.stringify(command),

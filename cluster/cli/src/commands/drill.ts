@@ -70,10 +70,11 @@ export function drillCommands(
     .option("--discard", DISCARD_HELP)
     .allowExcessArguments()
     .action((options, { args: [word] }: Command) => {
-      if (word !== undefined)
+      if (word !== undefined) {
         throw new UsageError(
           `unknown command "${word}"; list the commands with: flotilla drill --help`,
         );
+      }
       const { topic, level, seed, exam, cause, force, discard } = options;
       return run(
         { action: "start", topic, level, seed, exam, causes: cause, force, discard },
@@ -99,8 +100,9 @@ export function drillCommands(
     "Name the causes, once your repair has passed",
   ).action((words: string[], options) => {
     const numbers = words.flatMap((word) => word.split(",")).filter((word) => word !== "");
-    if (!numbers.every((number) => /^\d+$/.test(number)))
+    if (!numbers.every((number) => /^\d+$/.test(number))) {
       throw new UsageError("use the numbers of the causes; see them with: flotilla drill status");
+    }
     return run({ action: "answer", choices: numbers.map(Number) }, options);
   });
   add("give-up", "Show the causes and their solutions, for no points");

@@ -23,8 +23,9 @@ export function exportCommands(program: Command, context: Context): void {
     .action(async (requestedDir: string | undefined, options) => {
       const { hostEnv, clock } = context;
       const settings = readSettings(options, hostEnv);
-      if (await targetsHostCluster(options, settings))
+      if (await targetsHostCluster(options, settings)) {
         throw new UsageError("this command is not supported on multi-host clusters yet");
+      }
 
       context.selected.flags = settings.selectionFlags;
       if (!hasClusterFiles(settings.stateDir)) {
@@ -51,12 +52,14 @@ export function exportCommands(program: Command, context: Context): void {
         proxies: Object.values(hostEnv.proxies),
       });
 
-      if (!checkedForSecrets)
+      if (!checkedForSecrets) {
         context.printErr(
           "Warning: without the API, the components' logs and manifests were not searched for the values of Secrets.\n",
         );
-      if (settings.output === "json")
+      }
+      if (settings.output === "json") {
         return context.print(`${JSON.stringify({ dir, files, missing }, null, 2)}\n`);
+      }
 
       for (const line of missing) context.printErr(`Not exported: ${line}\n`);
       context.printErr(`Exported ${files} files of cluster "${settings.name}" to:\n`);
@@ -71,7 +74,8 @@ export function exportCommands(program: Command, context: Context): void {
  */
 function emptyDirectory(path: string): string {
   mkdirSync(path, { recursive: true, mode: 0o700 });
-  if (readdirSync(path).length > 0)
+  if (readdirSync(path).length > 0) {
     throw new UsageError(`${path} is not empty; choose another directory`);
+  }
   return resolve(path);
 }

@@ -15,8 +15,9 @@ import { common } from "./common.ts";
 
 const duration = (text: string): number => {
   const valueMs = parseDuration(text);
-  if (valueMs === undefined || valueMs <= 0)
+  if (valueMs === undefined || valueMs <= 0) {
     throw new InvalidArgumentError("Use a duration such as 30s or 5m.");
+  }
   return valueMs;
 };
 
@@ -28,8 +29,9 @@ function injectCommand(chaos: Command, context: CommandContext): void {
     .summary("Inject a fault for a limited time")
     .description(`Injects a fault for a limited time. Available faults:\n${faults.join("\n")}`)
     .requiredOption("--for <duration>", "duration of the fault, such as 30s or 5m", duration);
-  for (const { flag, help, value } of Object.values(PARAMETERS))
+  for (const { flag, help, value } of Object.values(PARAMETERS)) {
     command.option(value ? `${flag} ${value.placeholder}` : flag, help);
+  }
 
   command.action((action: string, targets: string[], options) => {
     const flags = Object.values(PARAMETERS).flatMap(({ flag, value }) => {
@@ -46,13 +48,15 @@ function injectCommand(chaos: Command, context: CommandContext): void {
         owner: "flotilla chaos inject",
         interactive: true,
       });
-      if (settings.output === "json") context.print(`${JSON.stringify(fault, null, 2)}\n`);
-      else
+      if (settings.output === "json") {
+        context.print(`${JSON.stringify(fault, null, 2)}\n`);
+      } else {
         context.print(
           context.rewriteHints(
             `${fault.effect}; stop it early with: flotilla chaos stop ${fault.id}\n`,
           ),
         );
+      }
     });
   });
 }
@@ -67,8 +71,9 @@ export function faultCommands(chaos: Command, context: CommandContext): void {
       context.withCluster(options, async ({ control }) => {
         const { faults } = await control.call(ControlService.listFaults, {});
         const fault = faults.find((each) => each.id === id);
-        if (!fault)
+        if (!fault) {
           throw new UsageError(`there is no fault "${id}"; list them with: flotilla chaos ls`);
+        }
         context.print(`${JSON.stringify(fault, null, 2)}\n`);
       }),
     );
@@ -81,8 +86,9 @@ export function faultCommands(chaos: Command, context: CommandContext): void {
     .option("--all", "heal all faults, and stop anything that would inject new ones")
     .action((ids: string[], options) =>
       context.withCluster(options, async ({ control }) => {
-        if (options.all ? ids.length > 0 : ids.length === 0)
+        if (options.all ? ids.length > 0 : ids.length === 0) {
           throw new UsageError("specify fault IDs from `flotilla chaos ls`, or use --all");
+        }
         const { faults, causes, problems } = await control.call(ControlService.heal, { ids });
         const lines = [...faults.map(({ id, effect }) => `healed ${id}: ${effect}`), ...causes];
         if (lines.length + problems.length === 0) lines.push("No faults.");

@@ -32,10 +32,11 @@ function federationDir(options: CommonOptions, context: Context): string {
     return spec?.federation;
   });
   if (hasLength(found, 1)) return joinPath(dir, found[0]);
-  if (found.length > 1)
+  if (found.length > 1) {
     throw new UsageError(
       `there are several federations: ${found.join(", ")}; choose one with --name`,
     );
+  }
   throw new UsageError(
     "there is no federation; create one with: flotilla up --name fleet --federation",
   );
@@ -95,10 +96,11 @@ export function federationCommands(program: Command, context: Context): void {
           join(clock, api, { api: member.api, server }, { name, ...location }),
         ),
       );
-      if (problem)
+      if (problem) {
         throw new Error(
           `cluster(${name}) has joined, but the federation can't use it yet: ${problem}`,
         );
+      }
       print(`cluster(${name}) is joined successfully\n`);
     });
 
@@ -109,10 +111,11 @@ export function federationCommands(program: Command, context: Context): void {
     .action(async (name: string, options: MemberOptions) => {
       const dir = federationDir(options, context);
       const isRemoved = await withApi(clock, dir, ({ api }) => unjoin(clock, api, name));
-      if (!isRemoved)
+      if (!isRemoved) {
         throw new Error(
           `cluster(${name}) is leaving, but still has objects of the federation: kubectl get works -n karmada-es-${name}`,
         );
+      }
 
       try {
         await withKubeconfig(

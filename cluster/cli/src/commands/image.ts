@@ -54,8 +54,11 @@ export function imageCommands(program: Command, context: Context): void {
     .action((name: string, options) =>
       withControl(context, options, async ({ control }) => {
         const endpoint = await dockerEndpointOf(control);
-        if (endpoint) process.exitCode = await docker(context.hostEnv, endpoint, "pull", name);
-        else await control.callWithProgress(ControlService.pullImage, { name }, display(context));
+        if (endpoint) {
+          process.exitCode = await docker(context.hostEnv, endpoint, "pull", name);
+        } else {
+          await control.callWithProgress(ControlService.pullImage, { name }, display(context));
+        }
       }),
     );
 
@@ -64,8 +67,11 @@ export function imageCommands(program: Command, context: Context): void {
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
         const { images } = await control.call(ControlService.listImages, {});
-        if (settings.output === "json") context.print(`${JSON.stringify(images, null, 2)}\n`);
-        else context.print(table([["IMAGE", "ID", "SIZE", "ROOT"], ...images.map(row)]));
+        if (settings.output === "json") {
+          context.print(`${JSON.stringify(images, null, 2)}\n`);
+        } else {
+          context.print(table([["IMAGE", "ID", "SIZE", "ROOT"], ...images.map(row)]));
+        }
       }),
     );
 

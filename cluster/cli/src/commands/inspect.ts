@@ -34,8 +34,9 @@ export function inspectCommands(program: Command, context: Context): void {
       withControl(context, options, async ({ control, settings }) => {
         const { url } = await control.call(ControlService.dashboard, { once: false });
         context.print(settings.output === "json" ? `${JSON.stringify({ url })}\n` : `${url}\n`);
-        if (!options.print)
+        if (!options.print) {
           await openBrowser((await control.call(ControlService.dashboard, { once: true })).url);
+        }
       }),
     );
   serviceCommand(program, context);

@@ -61,18 +61,20 @@ export function labCommands(program: Command, context: Context): void {
     const name = command.name();
     if (name === "ls") command.alias("list");
     if (name === "check") command.option("-w, --watch", "keep checking until the lab is done");
-    if (name === "results")
+    if (name === "results") {
       command.option(
         "--file <file>",
         "output file (default: labs-NAME.json in the current directory)",
       );
-    if (name === "test")
+    }
+    if (name === "test") {
       command.option(
         "--timeout <seconds>",
         "timeout for each step after its solution has run",
         count(1, 86_400),
         60,
       );
+    }
 
     command.action(async (...actionArgs) => {
       const options = actionArgs.at(-2);
@@ -92,10 +94,11 @@ export function labCommands(program: Command, context: Context): void {
 
       if (offline) return run();
       return withControl(context, options, ({ settings }) => {
-        if (isMultiHost(settings))
+        if (isMultiHost(settings)) {
           throw new UsageError(
             "labs need a cluster created by `flotilla up`: specify one with --name",
           );
+        }
         checkLearnerContext(context, settings, name);
         return run();
       });

@@ -25,9 +25,11 @@ export function serviceCommand(program: Command, context: CommandContext): void 
           colocated: false,
         });
 
-        if (settings.output === "json") context.print(`${JSON.stringify({ urls })}\n`);
-        else if (options.url) context.print(`${urls.join("\n")}\n`);
-        else {
+        if (settings.output === "json") {
+          context.print(`${JSON.stringify({ urls })}\n`);
+        } else if (options.url) {
+          context.print(`${urls.join("\n")}\n`);
+        } else {
           context.print(
             table([["NAMESPACE", "NAME", "URL"], ...urls.map((url) => [namespace, name, url])]),
           );

@@ -78,10 +78,11 @@ export function snapshotCommands(program: Command, context: Context): void {
           }));
           return context.print(`${JSON.stringify(items, null, 2)}\n`);
         }
-        if (snapshots.length === 0)
+        if (snapshots.length === 0) {
           return context.printErr(
             "No snapshots found. Create one with: flotilla snapshot save NAME\n",
           );
+        }
         const age = (createdMs: number) => humanDuration(context.clock.now() - createdMs);
         const rows = snapshots.map(({ name, nodes, sizeBytes, createdMs, undoes = "" }) => [
           name,

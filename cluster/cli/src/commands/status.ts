@@ -31,16 +31,18 @@ export function statusCommands(program: Command, context: CommandContext): void 
     .action((target: string, options) =>
       context.withCluster(options, async ({ control }) => {
         const tailLines = Number(options.tail);
-        if (!Number.isInteger(tailLines))
+        if (!Number.isInteger(tailLines)) {
           throw new UsageError(`--tail "${options.tail}": use an integer`);
+        }
         const request = {
           target,
           follow: options.follow === true,
           tailLines,
           previous: options.previous === true,
         };
-        for await (const { data } of control.replies(ControlService.logs, request))
+        for await (const { data } of control.replies(ControlService.logs, request)) {
           context.print(data.toString("utf8"));
+        }
       }),
     );
 }

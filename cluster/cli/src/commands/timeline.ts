@@ -31,8 +31,9 @@ export function timelineCommand(program: Command, context: Context): void {
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
         const sinceMs = parseDuration(options.since);
-        if (sinceMs === undefined || sinceMs <= 0)
+        if (sinceMs === undefined || sinceMs <= 0) {
           throw new UsageError(`--since "${options.since}": use a duration such as 30s or 1h`);
+        }
 
         checkUnlocked(settings);
         const { url } = await control.call(ControlService.dashboard, { once: true });
@@ -50,13 +51,15 @@ export function timelineCommand(program: Command, context: Context): void {
         const { events } = JSON.parse(await fetchDashboard(url, `history?from=${from}`)) as {
           events: TimelineEvent[];
         };
-        if (settings.output === "json") context.print(`${JSON.stringify(events, null, 2)}\n`);
-        else
+        if (settings.output === "json") {
+          context.print(`${JSON.stringify(events, null, 2)}\n`);
+        } else {
           context.print(
             events.length > 0
               ? events.map(toLine).join("")
               : `No events in the last ${options.since}.\n`,
           );
+        }
       }),
     );
 }

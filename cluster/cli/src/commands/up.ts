@@ -249,8 +249,11 @@ async function up(
   }
 
   await removeAbandonedClusters(context, readSettings(options, context.hostEnv));
-  if (options.updateBuild) await updateBuild(context, readSettings(options, context.hostEnv));
-  else noteOtherBuild(context, readSettings(options, context.hostEnv));
+  if (options.updateBuild) {
+    await updateBuild(context, readSettings(options, context.hostEnv));
+  } else {
+    noteOtherBuild(context, readSettings(options, context.hostEnv));
+  }
 
   await withControl(
     context,

@@ -72,7 +72,8 @@ export function whyCommand(
 function parseObject(args: readonly string[]): Named | undefined {
   if (args.length === 0) return undefined;
   const [kind, name, ...rest] = hasLength(args, 1) ? args[0].split("/") : args;
-  if (!kind || !name || rest.length > 0)
+  if (!kind || !name || rest.length > 0) {
     throw new UsageError(`"${args.join(" ")}": specify one object, such as pod/web-1`);
+  }
   return { kind, name };
 }

@@ -140,8 +140,9 @@ async function logs(
 
   const { status } = await statusOf(session, id);
   const attempt = status.metadata?.attempt ?? 0;
-  if (previous && attempt === 0)
+  if (previous && attempt === 0) {
     throw new Error(`previous terminated container ${status.metadata?.name} not found`);
+  }
   const path = previous
     ? status.logPath.replace(/\d+\.log$/, `${attempt - 1}.log`)
     : status.logPath;
@@ -286,7 +287,8 @@ export function addContainerCommands(program: Command, session: Session): void {
 
 /** crictl accepts states in any case. */
 function stateName(text: string): string {
-  if (!Object.hasOwn(STATES, text.toLowerCase()))
+  if (!Object.hasOwn(STATES, text.toLowerCase())) {
     throw new Error("--state should be one of created, running, exited or unknown");
+  }
   return text.toLowerCase();
 }

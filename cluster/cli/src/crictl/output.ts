@@ -87,9 +87,13 @@ export function printList(
   { quiet, trunc, output }: ListOptions,
   { ids, response, rows }: List,
 ): void {
-  if (output !== "table") print(formatStructured(response, output));
-  else if (quiet) print(ids.map((id) => `${id}\n`).join(""));
-  else print(columns(rows(trunc ? shortId : (id) => id)));
+  if (output !== "table") {
+    print(formatStructured(response, output));
+  } else if (quiet) {
+    print(ids.map((id) => `${id}\n`).join(""));
+  } else {
+    print(columns(rows(trunc ? shortId : (id) => id)));
+  }
 }
 
 /** Collects the values of --label. */

@@ -113,8 +113,9 @@ export function addPodCommands(program: Command, session: Session): void {
       for (const podSandboxId of ids) {
         const { status } = await call(Runtime.podSandboxStatus, { podSandboxId, verbose: false });
         if (status?.state === STATES.Ready) {
-          if (!force)
+          if (!force) {
             throw new Error(`pod sandbox "${podSandboxId}" is running, please stop it first`);
+          }
           await stop(podSandboxId);
         }
         await call(Runtime.removePodSandbox, { podSandboxId });

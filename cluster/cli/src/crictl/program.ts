@@ -31,8 +31,9 @@ export async function runCrictl(deps: CrictlDeps, argv: readonly string[]): Prom
     ...deps,
     call: (method, request) => deps.call(endpoint(), method, request),
   };
-  for (const add of [addContainerCommands, addPodCommands, addImageCommands, addRuntimeCommands])
+  for (const add of [addContainerCommands, addPodCommands, addImageCommands, addRuntimeCommands]) {
     add(program, session);
+  }
 
   try {
     await program.parseAsync([...argv], { from: "user" });

@@ -40,10 +40,13 @@ export async function streamCommand(
   let status: Status | undefined;
   for await (const message of socket.messages) {
     const data = message.subarray(1);
-    if (message[0] === CHANNEL.stdout) stdout.write(data);
-    else if (message[0] === CHANNEL.stderr) stderr.write(data);
-    else if (message[0] === CHANNEL.status && data.length > 0)
+    if (message[0] === CHANNEL.stdout) {
+      stdout.write(data);
+    } else if (message[0] === CHANNEL.stderr) {
+      stderr.write(data);
+    } else if (message[0] === CHANNEL.status && data.length > 0) {
       status = readJson<Status>(Buffer.from(data).toString());
+    }
   }
 
   if (isRaw) stdin.setRawMode(false);

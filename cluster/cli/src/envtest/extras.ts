@@ -24,8 +24,9 @@ export function requestedExtras(
   env: Readonly<Record<string, string | undefined>>,
 ): Extras | undefined {
   const count = env[NODES_VARIABLE] || "0";
-  if (!/^\d+$/.test(count))
+  if (!/^\d+$/.test(count)) {
     throw new UsageError(`${NODES_VARIABLE} must be a number of nodes, not "${count}"`);
+  }
   const nodes = Number(count);
   const controllers = env[CONTROLLERS_VARIABLE];
   // Nodes need controllers: a new node has the taint not-ready until the node lifecycle controller
@@ -96,8 +97,9 @@ export function planExtras(
   const serverFlags = [`--token-auth-file=${tokenFile}`];
   // envtest only enables RBAC, which grants nodes nothing. A repeated flag adds to the list.
   const modes = (server["authorization-mode"] ?? []).flatMap((value) => value.split(","));
-  if (extras.nodes > 0 && modes.includes("RBAC") && !modes.includes("Node"))
+  if (extras.nodes > 0 && modes.includes("RBAC") && !modes.includes("Node")) {
     serverFlags.push("--authorization-mode=Node");
+  }
   const adminKubeconfig = extras.nodes > 0 ? join(directory, "hollow-nodes.conf") : undefined;
   return { files, serverFlags, components, adminKubeconfig };
 }

@@ -21,9 +21,11 @@ setInterval(() => {
   if (process.ppid !== Number(parent)) process.exit(1);
 }, PARENT_POLL_MS).unref();
 
-if (component === "kube-apiserver")
+if (component === "kube-apiserver") {
   await runApiServer().catch((error: Error) => fail(error.message));
-else await run(flags);
+} else {
+  await run(flags);
+}
 
 /** Loads the component's bundle, and resolves when it has started. */
 function run(args: string[]): Promise<void> {

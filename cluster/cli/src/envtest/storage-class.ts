@@ -31,8 +31,11 @@ export async function createStorageClass(kubeconfig: string): Promise<void> {
     );
 
   try {
-    for (const object of permissions().filter(({ metadata }) => metadata.name === PROVISIONER_ROLE))
+    for (const object of permissions().filter(
+      ({ metadata }) => metadata.name === PROVISIONER_ROLE,
+    )) {
       await create(object.kind === "ClusterRole" ? ClusterRoles : ClusterRoleBindings, object);
+    }
     await create(StorageClasses, standardStorageClass({ image: () => "busybox" }));
   } finally {
     client.close();

@@ -84,8 +84,9 @@ export function addEndpointCommands(program: Command, add: Add): void {
           `{"Endpoint":${JSON.stringify(address)},"HashKV":${json(hash)}}`;
         return print(`[${found.map(item).join(",")}]\n`);
       }
-      if (format === "simple")
+      if (format === "simple") {
         return print(found.map(([address, { hash }]) => `${address}, ${hash}\n`).join(""));
+      }
       print(
         framedTable(
           ["ENDPOINT", "HASH"],
@@ -112,9 +113,11 @@ export function addEndpointCommands(program: Command, add: Add): void {
             (error: Error) => error.message,
           );
         const took = `${(clock.monotonic() - startMs).toFixed(3)}ms`;
-        if (problem === undefined)
+        if (problem === undefined) {
           print(`${address} is healthy: successfully committed proposal: took = ${took}\n`);
-        else printErr(`${address} is unhealthy: failed to commit proposal: ${problem}\n`);
+        } else {
+          printErr(`${address} is unhealthy: failed to commit proposal: ${problem}\n`);
+        }
         return problem === undefined;
       });
       if ((await Promise.all(checks)).includes(false)) throw new CtlError("unhealthy cluster");
@@ -181,10 +184,11 @@ export function addEndpointCommands(program: Command, add: Add): void {
   // etcd only disarms an alarm that the request names.
   add(alarm, "disarm", "Disarms all alarms", async (session) => {
     const action = AlarmRequest_AlarmAction.DEACTIVATE;
-    for (const each of (await listAlarms(session)).alarms)
+    for (const each of (await listAlarms(session)).alarms) {
       session.print(
         alarms(await session.client.call(MaintenanceService.alarm, { ...each, action })),
       );
+    }
   });
 }
 

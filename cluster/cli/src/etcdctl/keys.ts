@@ -42,21 +42,24 @@ export function parseKeyRange(
   command: string,
 ): { key: Buffer; rangeEnd: Buffer } {
   const [first, end] = args;
-  if (first === undefined || args.length > 2)
+  if (first === undefined || args.length > 2) {
     throw new CtlError(
       `${command} command needs one argument as key and an optional argument as range_end`,
       BAD_ARGS,
     );
-  if (prefix && fromKey)
+  }
+  if (prefix && fromKey) {
     throw new CtlError(
       "`--prefix` and `--from-key` cannot be set at the same time, choose one",
       BAD_ARGS,
     );
-  if (end !== undefined && (prefix || fromKey))
+  }
+  if (end !== undefined && (prefix || fromKey)) {
     throw new CtlError(
       `too many arguments, only accept one argument when \`--${prefix ? "prefix" : "from-key"}\` is set`,
       BAD_ARGS,
     );
+  }
 
   const key = Buffer.from(first);
   const allKeys = first === "" && (prefix || fromKey);
@@ -98,12 +101,15 @@ export const keyCommands = {
     request(args: readonly string[], options: OptionValues): RangeRequest {
       const order = options["order"].toUpperCase();
       const target = (options["sortBy"].toUpperCase() || "KEY").replace("MODIFY", "MOD");
-      if (order && !["ASCEND", "DESCEND"].includes(order))
+      if (order && !["ASCEND", "DESCEND"].includes(order)) {
         throw new CtlError(`bad sort order ${options["order"]}`, BAD_FEATURE);
-      if (!(target in RangeRequest_SortTarget))
+      }
+      if (!(target in RangeRequest_SortTarget)) {
         throw new CtlError(`bad sort target ${options["sortBy"]}`, BAD_FEATURE);
-      if (!["l", "s"].includes(options["consistency"]))
+      }
+      if (!["l", "s"].includes(options["consistency"])) {
         throw new CtlError(`unknown consistency flag "${options["consistency"]}"`, BAD_FEATURE);
+      }
       return RangeRequest.create({
         ...parseKeyRange(args, options, "get"),
         limit: Number(options["limit"]),
@@ -211,8 +217,9 @@ export function addKeyCommands(program: Command, add: Add): void {
     "compaction <revision>",
     "Compacts the event history in etcd",
     async ({ client, print }, [text = ""], { physical }) => {
-      if (!/^\d+$/.test(text))
+      if (!/^\d+$/.test(text)) {
         throw new CtlError(`strconv.ParseInt: parsing "${text}": invalid syntax`, BAD_ARGS);
+      }
       await client.call(KVService.compact, { revision: Number(text), physical: physical === true });
       print(`compacted revision ${text}\n`);
     },

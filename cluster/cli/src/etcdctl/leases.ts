@@ -45,8 +45,9 @@ async function keepAlive(
 export function addLeaseCommands(program: Command, add: Add): void {
   const lease = program.command("lease").summary("Lease related commands");
   add(lease, "grant <ttl>", "Creates leases", async ({ client, print }, [ttl = ""]) => {
-    if (!/^\d+$/.test(ttl))
+    if (!/^\d+$/.test(ttl)) {
       throw new CtlError(`bad TTL (strconv.ParseInt: parsing "${ttl}": invalid syntax)`, BAD_ARGS);
+    }
     const { ID, TTL } = await client
       .call(LeaseService.leaseGrant, { TTL: Number(ttl), ID: "0" })
       .catch((error: Error) => {
@@ -148,8 +149,9 @@ async function lock(
     print(pairs(kvs));
 
     const stopped = untilAborted(interrupted).then(() => true);
-    if (!(await Promise.race([stopped, expired.then(() => false)])))
+    if (!(await Promise.race([stopped, expired.then(() => false)]))) {
       throw new CtlError("session expired");
+    }
   } finally {
     await revoke();
   }

@@ -24,8 +24,9 @@ export const leaseHex = (id: string): string => hex(id).padStart(16, "0");
 
 /** @throws CtlError */
 export function idFromHex(text: string, problem: (why: string) => string): string {
-  if (!/^[0-9a-f]{1,16}$/i.test(text))
+  if (!/^[0-9a-f]{1,16}$/i.test(text)) {
     throw new CtlError(problem(`strconv.ParseUint: parsing "${text}": invalid syntax`), BAD_ARGS);
+  }
   return BigInt(`0x${text}`).toString();
 }
 
@@ -58,8 +59,9 @@ export function json(value: unknown, field = ""): string {
   if (Array.isArray(value)) return `[${value.map((item) => json(item, field)).join(",")}]`;
   if (typeof value === "string" && NUMBERS.has(field)) return value;
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  if ("$case" in value && "value" in value)
+  if ("$case" in value && "value" in value) {
     return `{${JSON.stringify(snakeCase(String(value.$case)))}:${json(value.value)}}`;
+  }
   const fields = Object.entries(value)
     .filter(([, item]) => !isZero(item))
     .map(([name, item]) => {

@@ -99,8 +99,9 @@ function tlsOf({ cacert, cert, key }: OptionValues): TlsOptions | undefined {
 
 function timeoutOf(flag: string, text: string): number {
   const ms = parseDuration(text);
-  if (ms === undefined)
+  if (ms === undefined) {
     throw new CtlError(`invalid argument "${text}" for "${flag}" flag`, BAD_ARGS);
+  }
   return ms;
 }
 
@@ -110,8 +111,13 @@ function timeoutOf(flag: string, text: string): number {
  */
 export function commandFirst(program: Command, argv: readonly string[]): string[] {
   let first = 0;
-  for (let arg = argv[0]; arg?.startsWith("-") && !/^(--|--help|-h)$/.test(arg); arg = argv[first])
+  for (
+    let arg = argv[0];
+    arg?.startsWith("-") && !/^(--|--help|-h)$/.test(arg);
+    arg = argv[first]
+  ) {
     first += arg.includes("=") ? 1 : 2;
+  }
   let end = first;
   for (let at: Command | undefined = program; at && end < argv.length; end++) {
     at = at.commands.find((command) => command.name() === argv[end]);
@@ -127,8 +133,9 @@ export async function runEtcdctl(deps: CtlDeps, argv: readonly string[]): Promis
     command,
     ...command.commands.flatMap(allCommands),
   ];
-  for (const command of allCommands(program))
+  for (const command of allCommands(program)) {
     command.exitOverride().configureOutput({ writeOut: deps.print, writeErr: deps.printErr });
+  }
   try {
     await program.parseAsync(commandFirst(program, argv), { from: "user" });
     return 0;

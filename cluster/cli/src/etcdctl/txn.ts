@@ -27,8 +27,9 @@ export function comparison(line: string): Compare {
   const [, target, quoted, operator, other] =
     /^\s*(\w+)\(("(?:[^"\\]|\\.)*"|[^)]*)\)\s*(!=|[=<>])\s*(.*?)\s*$/.exec(line) ?? [];
   const value = other && unquoted(other);
-  if (!target || !quoted || value === undefined)
+  if (!target || !quoted || value === undefined) {
     throw new CtlError(`malformed comparison: ${line}`, BAD_INPUT);
+  }
 
   const result = RESULTS[operator!]!;
   const key = Buffer.from(unquoted(quoted));
@@ -100,14 +101,16 @@ export function operation(line: string): RequestOp {
   const { get, put, del } = keyCommands;
 
   try {
-    if (name === "get")
+    if (name === "get") {
       return {
         request: { $case: "requestRange", value: get.request(parse(get).args, command.opts()) },
       };
-    if (name === "put")
+    }
+    if (name === "put") {
       return {
         request: { $case: "requestPut", value: put.request(parse(put).args, command.opts()) },
       };
+    }
     return {
       request: { $case: "requestDeleteRange", value: del.request(parse(del).args, command.opts()) },
     };
@@ -145,8 +148,9 @@ export function addTxnCommand(program: Command, add: Add): void {
 
       if (format === "json") return print(`${json(response)}\n`);
       print(response.succeeded ? "SUCCESS\n" : "FAILURE\n");
-      for (const each of response.responses)
+      for (const each of response.responses) {
         print(Buffer.concat([Buffer.from("\n"), textOf(each)]));
+      }
     },
   );
 }

@@ -27,16 +27,19 @@ export function addWatchCommand(program: Command, add: Add): void {
           WatchService.watch,
           (response) => {
             const { header, events, compactRevision, canceled, cancelReason } = response;
-            if (canceled)
+            if (canceled) {
               return resolve(
                 cancelReason || "etcdserver: mvcc: required revision has been compacted",
               );
+            }
             if (events.length === 0) return;
-            if (format === "json")
+            if (format === "json") {
               print(
                 `{"Header":${json(header)},"Events":${json(events)},"CompactRevision":${compactRevision},"Canceled":false,"Created":false}\n`,
               );
-            else for (const event of events) print(textOf(event));
+            } else {
+              for (const event of events) print(textOf(event));
+            }
           },
           reject,
         );

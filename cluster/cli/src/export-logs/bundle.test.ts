@@ -101,15 +101,17 @@ test("the bundle of a stopped and damaged cluster has its logs, but no credentia
   );
   const all = names.map((name) => readFileSync(join(out, name), "utf8")).join("\n");
   const keyLines = key.split("\n").filter((line) => /^[^-]/.test(line));
-  for (const secret of [...Object.values(leaked), ...keyLines, "Secret data"])
+  for (const secret of [...Object.values(leaked), ...keyLines, "Secret data"]) {
     assert.ok(!all.includes(secret), secret);
+  }
   for (const kept of [
     "started\n",
     "stopped\n",
     "[earlier lines are omitted]\nold line\n",
     "last line\n",
-  ])
+  ]) {
     assert.ok(all.includes(kept), kept);
+  }
   assert.equal(checkedForSecrets, false);
   assert.match(missing.join("\n"), /flotillad is not running/);
   assert.match(missing.join("\n"), /planted.log: it is a symbolic link/);

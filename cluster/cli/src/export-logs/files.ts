@@ -86,8 +86,9 @@ export function exportedFiles(layout: Layout): string[] {
  */
 export function readTail(path: string): string {
   const real = realpathSync(path);
-  if (real !== path && !/\/[0-9a-f]{64}-json\.log$/.test(real))
+  if (real !== path && !/\/[0-9a-f]{64}-json\.log$/.test(real)) {
     throw new Error("it is a symbolic link");
+  }
   const fd = openSync(real, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   try {
     const stats = fstatSync(fd);

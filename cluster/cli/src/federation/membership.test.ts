@@ -32,8 +32,9 @@ test("join doesn't make an existing service account an administrator, and unjoin
 test("the credentials namespace is deleted with its last service account", async () => {
   const member = new FakeApiClient(new FakeClock());
   member.seed(Namespaces, { metadata: { name: namespace, labels } });
-  for (const name of ["karmada-a", "karmada-b"])
+  for (const name of ["karmada-a", "karmada-b"]) {
     member.seed(ServiceAccounts, { metadata: { name, namespace, labels } });
+  }
   await removeAccess(member, "a");
   assert.equal(member.writes("namespaces").length, 0);
   await removeAccess(member, "b");

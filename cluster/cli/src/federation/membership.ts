@@ -146,10 +146,11 @@ async function addressOf(member: ApiClient, server: string): Promise<string> {
     .get(ConfigMaps, "cluster-info", { namespace: "kube-public" })
     .catch(ignoreNotFound);
   const shared = /server: (\S+)/.exec(info?.data?.["kubeconfig"] ?? "")?.[1];
-  if (!shared)
+  if (!shared) {
     throw new UsageError(
       `${server} only works on this host, and the cluster has no ConfigMap kube-public/cluster-info with another address`,
     );
+  }
   return shared;
 }
 
@@ -173,8 +174,9 @@ export async function join(
   { name, ...location }: JoinOptions,
 ): Promise<string | undefined> {
   const known = await checkFederation(federation);
-  if (await member.api.list(Clusters).catch(ignoreNotFound))
+  if (await member.api.list(Clusters).catch(ignoreNotFound)) {
     throw new UsageError(`"${name}" is a federation itself, and runs no pods`);
+  }
 
   const id = (await member.api.get(Namespaces, "kube-system")).metadata.uid;
   const same = known.find(({ metadata, spec }) => spec.id === id || metadata.name === name);
@@ -183,8 +185,9 @@ export async function join(
   const apiEndpoint = await addressOf(member.api, member.server);
   const secretRef = { namespace: CREDENTIALS_NAMESPACE, name };
   await rejectForeign(federation, Secrets, secretRef);
-  for (const [type, { metadata }] of accessObjects(name))
+  for (const [type, { metadata }] of accessObjects(name)) {
     await rejectForeign(member.api, type, metadata);
+  }
 
   await create(member.api, Namespaces, { metadata: { name: CREDENTIALS_NAMESPACE } });
   for (const [type, object] of accessObjects(name)) await create(member.api, type, object);
@@ -194,10 +197,11 @@ export async function join(
       .catch(ignoreNotFound);
     return secret?.data?.["token"] ? secret.data : undefined;
   });
-  if (!access)
+  if (!access) {
     throw new Error(
       `the cluster created no token for ${CREDENTIALS_NAMESPACE}/${accountOf(name)}; is its controller manager running?`,
     );
+  }
 
   await create(federation, Namespaces, { metadata: { name: CREDENTIALS_NAMESPACE } });
   const data = { token: access["token"]!, caBundle: access["ca.crt"] ?? "" };
@@ -238,8 +242,9 @@ export async function unjoin(clock: Clock, federation: ApiClient, name: string):
 
 /** Removes the account of the federation from a cluster that has left it. */
 export async function removeAccess(member: ApiClient, name: string): Promise<void> {
-  for (const [type, { metadata }] of accessObjects(name).reverse())
+  for (const [type, { metadata }] of accessObjects(name).reverse()) {
     await deleteOwned(member, type, metadata);
+  }
   // Another federation may keep its account in the same namespace.
   const accounts = await member.list(ServiceAccounts, { namespace: CREDENTIALS_NAMESPACE });
   const secrets = await member.list(Secrets, { namespace: CREDENTIALS_NAMESPACE });

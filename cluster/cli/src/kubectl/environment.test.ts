@@ -26,8 +26,9 @@ test("kubectl wait continues after the connection of its watch is cut", async (t
   };
   const server = createServer((request, response) => {
     const url = new URL(request.url!, "http://localhost");
-    if (!url.searchParams.has("watch"))
+    if (!url.searchParams.has("watch")) {
       return response.end(JSON.stringify(responses[url.pathname]));
+    }
 
     pod.status.phase = "Running";
     return response.write('{"type":"MODI', () => response.destroy());

@@ -92,8 +92,9 @@ async function edit(content: string, editor: string): Promise<string> {
     writeFileSync(file, content);
     const child = spawn("sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });
     const code = await new Promise<number | null>((resolve) => child.on("close", resolve));
-    if (code !== 0)
+    if (code !== 0) {
       throw new Error(`there was a problem with the editor ${JSON.stringify(editor)}`);
+    }
     return readFileSync(file, "utf8");
   } finally {
     rmSync(dir, { recursive: true, force: true });

@@ -40,11 +40,13 @@ export function parseTimestamp(text: string, nowMs: number): number {
   const span = /^-(.+)$/.exec(text)?.[1] ?? /^(.+) ago$/.exec(text)?.[1];
   const [, hours, minutes, seconds = "0"] = /^(\d\d?):(\d\d)(?::(\d\d))?$/.exec(text) ?? [];
   let timeMs = named[text] ?? Number.NaN;
-  if (span) timeMs = nowMs - parseSpanMs(span);
-  else if (hours)
+  if (span) {
+    timeMs = nowMs - parseSpanMs(span);
+  } else if (hours) {
     timeMs = new Date(nowMs).setHours(Number(hours), Number(minutes), Number(seconds), 0);
-  else if (/^\d{4}-\d\d-\d\d/.test(text))
+  } else if (/^\d{4}-\d\d-\d\d/.test(text)) {
     timeMs = Date.parse(text.includes(":") ? text : `${text} 00:00`);
+  }
   if (Number.isNaN(timeMs)) throw new Error(`Failed to parse timestamp: ${text}`);
   return timeMs;
 }
@@ -63,8 +65,9 @@ interface Options {
 function lineCount({ lines, follow, pagerEnd, since }: Options): number {
   if (lines === "all") return Number.POSITIVE_INFINITY;
   if (lines === true) return DEFAULT_LINES;
-  if (lines !== undefined && !/^\d+$/.test(lines))
+  if (lines !== undefined && !/^\d+$/.test(lines)) {
     throw new Error(`Failed to parse lines '${lines}'`);
+  }
   if (lines !== undefined) return Number(lines);
   if (pagerEnd) return PAGER_END_LINES;
   return follow && !since ? DEFAULT_LINES : Number.POSITIVE_INFINITY;

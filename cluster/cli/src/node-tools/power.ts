@@ -25,8 +25,9 @@ export function shutdown(deps: NodeToolDeps): Command {
     .option("-P, --poweroff", "Power off the node")
     .argument("[time]", "Only now is supported", "+1")
     .action((time: string, { reboot }: { reboot?: boolean }) => {
-      if (time !== "now" && time !== "+0")
+      if (time !== "now" && time !== "+0") {
         throw new Error("This node can't schedule a shutdown. Use: shutdown now");
+      }
       return deps.power(reboot ? Action.REBOOT : Action.SHUT_DOWN);
     });
 }

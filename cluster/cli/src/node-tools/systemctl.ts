@@ -247,8 +247,9 @@ export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => voi
   return program.allowExcessArguments().action(() => {
     const [verb] = program.args;
     const known = program.commands.map((command) => command.name()).join(", ");
-    if (verb)
+    if (verb) {
       throw new Error(`Unknown command verb '${verb}'. This node's systemctl has: ${known}.`);
+    }
     return listUnits();
   });
 }

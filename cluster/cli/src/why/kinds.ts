@@ -14,8 +14,9 @@ export async function findKind(deps: RestDeps, arg: string): Promise<ResourceTyp
     if (
       verbs.includes("get") &&
       names.some((name) => lowercase === name || lowercase === `${name}.${type.group}`)
-    )
+    ) {
       return type;
+    }
   }
   throw new UsageError(`the server doesn't have a resource type "${arg}"`);
 }

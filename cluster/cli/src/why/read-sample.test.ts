@@ -15,8 +15,9 @@ const pod = (name: string, nodeName: string, ready = "True"): Pod => ({
 async function namesRead(subject?: KubeObject) {
   const api = new FakeApiClient(new FakeClock());
   api.seed(Nodes, { metadata: { name: "worker1" } });
-  for (const n of [1, 2, 3])
+  for (const n of [1, 2, 3]) {
     api.seed(Nodes, { metadata: { name: `hollow-${n}`, labels: { [HOLLOW_LABEL]: "true" } } });
+  }
   api.seed(
     Pods,
     pod("dns-1", "worker1"),
@@ -24,11 +25,12 @@ async function namesRead(subject?: KubeObject) {
     pod("web-2", "hollow-2", "False"),
     pod("db-1", "hollow-1"),
   );
-  for (const app of ["dns", "web", "typo"])
+  for (const app of ["dns", "web", "typo"]) {
     api.seed(Services, {
       metadata: { namespace: "default", name: app },
       spec: { selector: { app } },
     });
+  }
 
   const examples = {
     unhealthyNodes: ["hollow-3"],

@@ -76,8 +76,9 @@ export async function readSample(
   if (
     all(PersistentVolumeClaims).some(isClaimStuck) ||
     all(Events).some(({ reason }) => reason === "FailedCreate")
-  )
+  ) {
     await list(Events, { fieldSelector: NORMAL_EVENTS });
+  }
   if (subject?.kind === Pods.kind) add(Pods, [subject]);
   const withoutEndpoints = (service: Service) =>
     census.servicesWithoutEndpoints.includes(idOf(service));

@@ -87,8 +87,9 @@ export async function readSnapshot(
     api,
     clock,
     missingKinds(new ClusterSnapshot(kinds, clock.now())),
-  ))
+  )) {
     kinds.set(kind, objects);
+  }
   return new ClusterSnapshot(kinds, clock.now(), census !== undefined);
 }
 

@@ -154,10 +154,11 @@ export class FaultLeases {
   private rejectConflicts({ exclusive = [] }: InjectedFault): void {
     for (const { id, owner, injected } of this.entries.values()) {
       const taken = exclusive.find((name) => injected.exclusive?.includes(name));
-      if (taken)
+      if (taken) {
         throw new UsageError(
           `${taken} already has the fault ${id} of ${owner}, and can't have both at once`,
         );
+      }
     }
   }
 
@@ -217,8 +218,9 @@ export class FaultLeases {
 
   private async recentEffect(entry: Entry): Promise<Effect> {
     const nowMs = this.deps.clock.monotonic();
-    if (!entry.cached || nowMs - entry.cached.atMs > EFFECT_CACHE_MS)
+    if (!entry.cached || nowMs - entry.cached.atMs > EFFECT_CACHE_MS) {
       entry.cached = { effect: await entry.injected.effect(), atMs: nowMs };
+    }
     return entry.cached.effect;
   }
 

@@ -25,8 +25,9 @@ export async function actOnComponents(
     const [signaled] = (
       await requireNode(nodes, node).call(NodeAgentService.signal, { action, target })
     ).processes;
-    if (!signaled)
+    if (!signaled) {
       throw new UsageError(`${name} is not running; retry, or see: flotilla logs ${name}`);
+    }
     return { name, node, component, state, restarts, pid: signaled.pid, leader: false };
   };
   const components = await Promise.all(targets.map(act));
@@ -53,8 +54,9 @@ export async function actOnPod(
     target: { $case: "podUid", value: uid },
   });
   if (processes.length === 0) throw new UsageError(`no container of ${name} is running`);
-  if (action === LifecycleAction.RESTART)
+  if (action === LifecycleAction.RESTART) {
     return `stopped the containers of ${name}, which will now restart`;
+  }
   if (action !== LifecycleAction.KILL) return `${PAST_TENSE[action]} ${name}`;
   return `killed ${processes.map((each) => `${each.name} (pid ${each.pid})`).join(", ")} of ${name}`;
 }

@@ -55,10 +55,11 @@ export interface AgentCluster {
 /** @throws UsageError that lists the nodes, if there is no such node */
 export function requireNode<N extends { name: string }>(nodes: readonly N[], name: string): N {
   const found = nodes.find((node) => node.name === name);
-  if (!found)
+  if (!found) {
     throw new UsageError(
       `there is no node "${name}"; there are ${nodes.map((node) => node.name).join(", ")}`,
     );
+  }
   return found;
 }
 
@@ -80,8 +81,9 @@ export async function callAgent<Q, R>(
     return await channel.call(method, request, { timeoutMs });
   } catch (error) {
     if (!(error instanceof RpcError)) throw error;
-    if (error.code === Code.FAILED_PRECONDITION)
+    if (error.code === Code.FAILED_PRECONDITION) {
       throw new UsageError(error.message, { cause: error });
+    }
     throw error.code === Code.UNAVAILABLE || error.code === Code.DEADLINE_EXCEEDED
       ? new UsageError(unreachable, { cause: error })
       : error;

@@ -67,8 +67,9 @@ export class DistributedFault implements InjectedFault {
     if (this.clock.monotonic() - this.appliedMs < this.options.intervalMs) return;
     this.appliedMs = this.clock.monotonic();
     const parts = await this.options.parts();
-    for (const part of parts)
+    for (const part of parts) {
       this.applied.set(part.name, { ...this.applied.get(part.name), ...part });
+    }
     const replies = await allOrFirstError(parts.map(({ host, fault }) => host.apply(fault)));
     this.sinceMs ??= Math.max(0, ...replies.map(({ sinceMs }) => sinceMs)) || undefined;
   }
@@ -94,8 +95,9 @@ export class DistributedFault implements InjectedFault {
       if (
         this.applied.size === 0 ||
         this.clock.monotonic() - this.appliedMs < 2 * NODE_FAULT_LEASE_MS
-      )
+      ) {
         throw error;
+      }
     });
   }
 }

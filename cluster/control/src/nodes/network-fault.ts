@@ -53,21 +53,24 @@ function listByHost(effects: readonly (Effect & { name: string })[]): Effect {
 }
 
 function checkFlows(cluster: AgentCluster, { flows, podFlows }: NetworkFault): void {
-  if (flows.length + podFlows.length === 0)
+  if (flows.length + podFlows.length === 0) {
     throw new UsageError("a network fault needs at least one flow");
+  }
   const loop = flows.find(({ from, to }) => from === to);
-  if (loop)
+  if (loop) {
     throw new UsageError(
       `packets from "${loop.from}" to itself don't pass the network between nodes`,
     );
+  }
   for (const { pod } of podFlows) requireNode(cluster.nodes(), pod?.node ?? "");
   for (const name of flows.flatMap(({ from, to }) => [from, to])) {
     const node = name === "" ? undefined : requireNode(cluster.nodes(), name);
     if (cluster.gateway) continue;
-    if (!node)
+    if (!node) {
       throw new UsageError(
         "a host can't be cut off from everything, which would include its users; name the other host",
       );
+    }
     if (!node.peerAddress) {
       throw new UsageError(
         `${name} is behind a router with NAT, so its packets can't be told apart from those of others there`,

@@ -23,10 +23,12 @@ export function listLoadBalancerFlows(
     links.some((link) => link.from === from && link.to === to);
 
   return links.flatMap((link) => {
-    if (link.to === controlPlanes[0] && controlPlanes.every((name) => has(link.from, name)))
+    if (link.to === controlPlanes[0] && controlPlanes.every((name) => has(link.from, name))) {
       return [{ ...link, to: GATEWAY, toPorts: API_PORTS }];
-    if (link.from === controlPlanes[0] && controlPlanes.every((name) => has(name, link.to)))
+    }
+    if (link.from === controlPlanes[0] && controlPlanes.every((name) => has(name, link.to))) {
       return [{ ...link, from: GATEWAY, fromPorts: API_PORTS }];
+    }
     return [];
   });
 }

@@ -65,10 +65,11 @@ async function onComponents(
 ): Promise<InjectedFault> {
   const target = await preparation.cluster.findTarget(text);
   if (target.kind === "unknown") throw new UsageError(target.why);
-  if (target.kind === "node")
+  if (target.kind === "node") {
     throw new UsageError(
       `${text} is a whole node; name a component on it, such as kubelet@${text}`,
     );
+  }
   const byNode = [...Map.groupBy(target.components, ({ node }) => node)];
   return onNodes(
     preparation,

@@ -15,8 +15,9 @@ export async function tlsFiles(api: Pick<ApiClient, "get">, secret: TlsSecret): 
   });
   const readKey = (key: string) => {
     const value = data[key];
-    if (value === undefined)
+    if (value === undefined) {
       throw new UsageError(`the secret ${namespace}/${name} has no "${key}"`);
+    }
     return Buffer.from(value, "base64").toString("utf8");
   };
   return { cert: readKey(certName), key: readKey(keyName), ca: caName && readKey(caName) };

@@ -21,16 +21,20 @@ export function apiProbe({ clock, live, unknown }: Sources): Collector<AnyCluste
         () => false,
       );
 
-      if (succeeded) unknown.delete("objects");
-      else unknown.add("objects");
+      if (succeeded) {
+        unknown.delete("objects");
+      } else {
+        unknown.add("objects");
+      }
       // A cluster that is being started isn't a failure.
-      if (ok !== undefined && ok !== succeeded)
+      if (ok !== undefined && ok !== succeeded) {
         live.report({
           type: "probe",
           at: succeeded ? clock.now() : startMs,
           probe: "api",
           ok: succeeded,
         });
+      }
       if (succeeded || ok !== undefined) ok = succeeded;
     },
   };

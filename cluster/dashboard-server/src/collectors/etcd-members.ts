@@ -58,8 +58,9 @@ export function members({
     const before = live.get(key);
     live.set(key, entry);
     const { role, term } = entry;
-    if (before && before.role !== role)
+    if (before && before.role !== role) {
       live.report({ type: "role-changed", at: clock.now(), member: key, role, term });
+    }
   };
 
   const pollFlotillaMember = async (node: string, { etcdPeer: member }: Required<MemberAccess>) => {
@@ -73,8 +74,9 @@ export function members({
     live.set(key, { ...entryOf(reply), hasTrace: true });
     traces.report(node, reply);
     const newChanges = reply.changes.filter(({ atMs }) => atMs > (seenMs.get(node) ?? sinceMs));
-    for (const { role, term, atMs: at } of newChanges)
+    for (const { role, term, atMs: at } of newChanges) {
       live.report({ type: "role-changed", at, member: key, role, term });
+    }
     if (newChanges.length > 0) seenMs.set(node, newChanges.at(-1)!.atMs);
   };
 
@@ -91,14 +93,18 @@ export function members({
         error instanceof RpcError &&
         error.code === Code.DEADLINE_EXCEEDED &&
         timeouts.get(node)! <= MAX_TIMEOUTS
-      )
+      ) {
         return;
+      }
       const before = live.get(key);
       if (before) live.set(key, { ...before, role: "unreachable" });
     }
     const all = [...listEntries(live.table, "member")];
-    if (all.some(([, { role }]) => role !== "unreachable")) unknown.delete("etcd");
-    else unknown.add("etcd");
+    if (all.some(([, { role }]) => role !== "unreachable")) {
+      unknown.delete("etcd");
+    } else {
+      unknown.add("etcd");
+    }
   };
 
   return {
@@ -109,8 +115,9 @@ export function members({
       const nodes = listControlPlanes(spec).map(({ name }) => name);
       const { etcdExtensions } = getDistribution(spec).capabilities;
       for (const node of nodes) runner.run(node, () => pollMember(node, etcdExtensions));
-      for (const [key] of [...listEntries(live.table, "member")])
+      for (const [key] of [...listEntries(live.table, "member")]) {
         if (!nodes.includes(key.slice("member/".length))) live.delete(key);
+      }
     },
   };
 }

@@ -27,7 +27,7 @@ export function faultList({
         // A fault that targets a leader keeps its initial target.
         const entry = before ? { ...before, hits: fault.hits } : entryOf(fault, live);
         live.set(key, entry);
-        if (!before)
+        if (!before) {
           live.report({
             type: "fault-started",
             at: entry.since,
@@ -36,6 +36,7 @@ export function faultList({
             label: entry.label,
             targets: entry.targets,
           });
+        }
       }
 
       for (const [key] of [...listEntries(live.table, "fault")]) {

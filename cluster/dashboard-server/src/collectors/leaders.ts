@@ -31,8 +31,9 @@ export function leaders({ clock, live, sinceMs }: Sources): Collector<AnyCluster
         live.set(key, { node, transitions: spec.leaseTransitions ?? 0 });
 
         const at = Date.parse(spec.acquireTime ?? "");
-        if (holders.get(component) !== holder && at > sinceMs)
+        if (holders.get(component) !== holder && at > sinceMs) {
           live.report({ type: "leader-changed", at, component, node });
+        }
         holders.set(component, holder);
       };
 

@@ -23,10 +23,11 @@ test("during a write outage, probes back off, never overlap on one object, and m
     written++;
     assert.ok(!waiting.has(name), `a second write to ${name}`);
     waiting.add(name);
-    if (isDown)
+    if (isDown) {
       await new Promise((_, reject) =>
         signal.addEventListener("abort", () => reject(signal.reason)),
       );
+    }
   };
 
   const deleted: string[] = [];

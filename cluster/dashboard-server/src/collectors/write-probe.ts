@@ -51,8 +51,9 @@ export function writeProbe({
   };
   /** Returns a Lease without a write in flight, or undefined if there is none. */
   const freeLease = () => {
-    for (let n = 1; n <= MAX_PENDING; n++)
+    for (let n = 1; n <= MAX_PENDING; n++) {
       if (!leases.get(`flotilla-dashboard-${n}`)) return `flotilla-dashboard-${n}`;
+    }
     return undefined;
   };
   const intervalMs = () => {
@@ -61,8 +62,9 @@ export function writeProbe({
   };
   const suspend = () => {
     writes.reset();
-    for (const name of leases.keys())
+    for (const name of leases.keys()) {
       client?.delete(Leases, name, { namespace: NAMESPACE }).catch(() => {}); // best-effort cleanup
+    }
     leases.clear();
     client = undefined;
   };

@@ -58,8 +58,9 @@ export function apiServerOver(http: HttpTransport, token?: string): ApiServer {
     apply: (type, object) => {
       const { namespace, name } = object.metadata;
       const path = resourcePath(type, namespace, name);
-      if (!name)
+      if (!name) {
         return call({ method: "POST", path: path + strict("kubectl-create"), body: object });
+      }
       return call({
         method: "PATCH",
         path: path + strict("kubectl"),

@@ -42,8 +42,9 @@ class FakeApi implements ApiServer {
   ];
   get = async () => this.object;
   replace = async (_type: unknown, object: KubeObject) => {
-    if (object.metadata.resourceVersion !== this.object.metadata.resourceVersion)
+    if (object.metadata.resourceVersion !== this.object.metadata.resourceVersion) {
       throw apiError("Conflict", "please try again");
+    }
     this.object = object;
     return object;
   };

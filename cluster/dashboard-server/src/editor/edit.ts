@@ -49,8 +49,9 @@ export async function edit(
     metadata?.namespace,
     metadata?.name,
   ];
-  if (!jsonEqual(identity(before), identity(after)))
+  if (!jsonEqual(identity(before), identity(after))) {
     throw new UsageError("apiVersion, kind, namespace and name of an object can't be changed");
+  }
 
   const type = resolveResourceType(before, await api.kinds());
   const { namespace, name } = before.metadata;
@@ -69,10 +70,11 @@ export async function edit(
       const current = withoutManagers(await api.get(type, before.metadata));
       const merged = applyMergePatch(current, createMergePatch(before, after)) as KubeObject;
       const others = changesOf(before, current);
-      if (others.length > 0 || attempt === ATTEMPTS)
+      if (others.length > 0 || attempt === ATTEMPTS) {
         throw new EditConflictError((error as ApiError).message, others, current, merged, {
           cause: error,
         });
+      }
       desired = merged;
     }
   }
@@ -94,8 +96,9 @@ function changesOf(before: KubeObject, after: KubeObject): { field: string; mess
     Object.entries(patch).flatMap(([key, value]) => {
       const field = path ? `${path}.${key}` : key;
       if (SERVER_MANAGED.test(field)) return [];
-      if (value !== null && typeof value === "object" && !Array.isArray(value))
+      if (value !== null && typeof value === "object" && !Array.isArray(value)) {
         return walk(value, field);
+      }
       return [{ field, message: value === null ? "-" : JSON.stringify(value) }];
     });
   return walk(createMergePatch(before, after), "");

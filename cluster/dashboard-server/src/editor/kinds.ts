@@ -13,8 +13,9 @@ export function listedKinds(served: readonly ServedKind[]): ObjectKind[] {
   const kinds = new Map<string, ObjectKind>();
   for (const type of served) {
     const { kind, group, namespaced, verbs } = type;
-    if (kinds.has(formatResource(type)) || !verbs.includes("list") || !verbs.includes("get"))
+    if (kinds.has(formatResource(type)) || !verbs.includes("list") || !verbs.includes("get")) {
       continue;
+    }
     kinds.set(formatResource(type), { type: nameOf(type), kind, group, namespaced });
   }
   return [...kinds.values()].sort((a, b) => (a.kind < b.kind ? -1 : 1));
@@ -32,8 +33,9 @@ export function typeNamed(text: string): ResourceType<unknown> {
     !version ||
     rest.length > 0 ||
     ![resource, version, group || "core"].every(isName)
-  )
+  ) {
     throw new UsageError(`type=${text}: write it as apps/v1/deployments`);
+  }
   return { group, version, resource, kind: "", namespaced: true };
 }
 

@@ -17,8 +17,9 @@ export function readYaml(text: string): KubeObject[] {
       | (KubeObject & { items?: KubeObject[] })
       | null;
     if (found === null) continue;
-    if (typeof found !== "object" || !found.apiVersion || !found.kind)
+    if (typeof found !== "object" || !found.apiVersion || !found.kind) {
       throw new UsageError("each document needs apiVersion and kind");
+    }
     objects.push(...(found.kind === "List" && Array.isArray(found.items) ? found.items : [found]));
   }
   if (objects.length === 0) throw new UsageError("there is no object in this text");

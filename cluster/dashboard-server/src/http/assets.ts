@@ -53,7 +53,8 @@ export async function sendAsset(
     return true;
   }
 
-  if (name === "index.html")
+  if (name === "index.html") {
     response.writeHead(503, { "content-type": "text/plain; charset=utf-8" }).end(NOT_BUILT);
+  }
   return name === "index.html";
 }

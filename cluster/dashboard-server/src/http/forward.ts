@@ -24,8 +24,9 @@ export function forwardRequest(
   });
 
   upstream.on("error", () => {
-    if (!response.headersSent)
+    if (!response.headersSent) {
       response.writeHead(502).end("The temporary cluster doesn't respond\n");
+    }
   });
   response.on("close", () => upstream.destroy());
   incoming.pipe(upstream);

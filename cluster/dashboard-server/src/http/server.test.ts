@@ -182,8 +182,9 @@ test("serves bundle files compressed, and no other files", async () => {
   });
   assert.deepEqual([small.body, small.headers["content-encoding"]], ["small", "br"]);
   assert.equal((await send(`${access.path}assets/a-1.js`, mine)).body, "plain");
-  for (const name of ["secret", "assets/../secret", "assets/%2e%2e/secret", "assets/none.js"])
+  for (const name of ["secret", "assets/../secret", "assets/%2e%2e/secret", "assets/none.js"]) {
     assert.equal((await send(access.path + name, mine)).code, 404, name);
+  }
 });
 
 test("a handler's error response has a message for the user", async () => {

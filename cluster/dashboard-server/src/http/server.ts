@@ -100,8 +100,9 @@ export class HttpServer {
       );
       response.setHeader("cache-control", "no-store");
       if (typeof found === "string") return text(response, 200, found);
-      if (found instanceof HtmlPage)
+      if (found instanceof HtmlPage) {
         return void response.writeHead(200, found.headers()).end(found.html);
+      }
       response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(found));
       return;
     }

@@ -51,8 +51,11 @@ export function nodes({ live, nodes }: Sources): ObjectView<KubeNode> {
       });
 
       if (isInitial || ready === (before?.ready ?? false)) return;
-      if (pool !== undefined && !ready) lost.add(name);
-      else if (pool !== undefined && !lost.delete(name)) return;
+      if (pool !== undefined && !ready) {
+        lost.add(name);
+      } else if (pool !== undefined && !lost.delete(name)) {
+        return;
+      }
       live.report({
         type: "node-changed",
         at,

@@ -33,8 +33,11 @@ export function pods({ live, unlisted }: Sources): ObjectView<Pod> {
 
   const countListed = ({ owner }: PodEntry, change: 1 | -1) => {
     const count = (listedByOwner.get(owner) ?? 0) + change;
-    if (count > 0) listedByOwner.set(owner, count);
-    else listedByOwner.delete(owner);
+    if (count > 0) {
+      listedByOwner.set(owner, count);
+    } else {
+      listedByOwner.delete(owner);
+    }
   };
 
   const mayList = ({ node, owner }: PodEntry): boolean => {
@@ -55,17 +58,19 @@ export function pods({ live, unlisted }: Sources): ObjectView<Pod> {
       const current = podState(pod, at);
       const { entry } = current;
 
-      if (!before && !mayList(entry))
+      if (!before && !mayList(entry)) {
         return unlisted.set(key, {
           node: entry.node,
           health: podHealth(entry),
           owner: entry.owner,
         });
+      }
 
       // What has changed since an unlisted pod's previous version is unknown.
       const wasUnlisted = unlisted.delete(key);
-      if (!isInitial && !wasUnlisted)
+      if (!isInitial && !wasUnlisted) {
         for (const event of podEvents(key, before, current, at)) live.report(event);
+      }
 
       if (before) countListed(before.entry, -1);
       countListed(entry, 1);
@@ -152,19 +157,24 @@ export function podEvents(
   const events: ClusterEvent[] = [];
   const { node, ready, owner } = after.entry;
   if (!before) events.push({ type: "pod-created", at, pod, ...(owner ? { owner } : {}) });
-  if (node !== "" && node !== before?.entry.node)
+  if (node !== "" && node !== before?.entry.node) {
     events.push({ type: "pod-scheduled", at, pod, node });
+  }
   for (const [container, { run, end, exitCode, reason }] of after.containers) {
     const known = before?.containers.get(container);
     // The last termination often belongs to the previous run, so it is reported first.
-    if (end !== undefined && end !== known?.end && end !== run)
+    if (end !== undefined && end !== known?.end && end !== run) {
       events.push({ type: "container-exited", at, pod, container, exitCode, reason });
-    if (run !== undefined && run !== known?.run)
+    }
+    if (run !== undefined && run !== known?.run) {
       events.push({ type: "container-started", at, pod, container });
-    if (end !== undefined && end !== known?.end && end === run)
+    }
+    if (end !== undefined && end !== known?.end && end === run) {
       events.push({ type: "container-exited", at, pod, container, exitCode, reason });
+    }
   }
-  if (ready !== (before?.entry.ready ?? false))
+  if (ready !== (before?.entry.ready ?? false)) {
     events.push({ type: ready ? "pod-ready" : "pod-not-ready", at, pod });
+  }
   return events;
 }

@@ -37,8 +37,9 @@ function reports(
     set(event, at, isInitial) {
       const { kind = "", namespace, name } = event.involvedObject;
       const object = keyOf(kind, namespace, name);
-      if (!isInitial && !unlisted.has(object as Key<"pod">))
+      if (!isInitial && !unlisted.has(object as Key<"pod">)) {
         live.report(convert(object, event, at));
+      }
     },
     delete() {},
   };

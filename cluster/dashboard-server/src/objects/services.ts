@@ -48,17 +48,20 @@ export function services({
 
     const added = without(entry.endpoints, before);
     const removed = without(before, entry.endpoints);
-    if (!isInitial && added.length + removed.length > 0)
+    if (!isInitial && added.length + removed.length > 0) {
       live.report({ type: "endpoints-changed", at, service: key, added, removed });
+    }
 
-    if (entry.service)
+    if (entry.service) {
       live.set(key, {
         ...entry.service,
         endpoints: entry.endpoints,
         unlistedEndpoints,
         notReady: podsThatAre(false),
       });
-    else live.delete(key);
+    } else {
+      live.delete(key);
+    }
     if (!entry.service && entry.slices.size === 0) known.delete(key);
   };
 

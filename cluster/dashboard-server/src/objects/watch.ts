@@ -45,8 +45,11 @@ export class ViewWatch {
         listed.resolve();
       },
       apply: (type: string, object: KubeObject) => {
-        if (type === "DELETED") this.delete(objectKey(object.metadata), clock.now());
-        else this.set(object, clock.now());
+        if (type === "DELETED") {
+          this.delete(objectKey(object.metadata), clock.now());
+        } else {
+          this.set(object, clock.now());
+        }
       },
     };
 

@@ -20,8 +20,9 @@ export async function getInside(
         let text = "";
         response.setEncoding("utf8").on("data", (chunk: string) => {
           text += chunk;
-          if (text.length > MAX_RESPONSE_BYTES)
+          if (text.length > MAX_RESPONSE_BYTES) {
             request.destroy(new Error("the response is too large"));
+          }
         });
         response.on("end", () =>
           response.statusCode === 200

@@ -17,9 +17,11 @@ const DEAD_POD = "10.244.2.9";
 /** A fake relay. It responds with the address in the CONNECT request. */
 const relay = createServer((client) => {
   client.once("data", (line) => {
-    if (line.includes(DEAD_POD)) client.end("ERROR connection refused\n");
-    else
+    if (line.includes(DEAD_POD)) {
+      client.end("ERROR connection refused\n");
+    } else {
       client.end(`OK\nHTTP/1.1 200 OK\r\nconnection: close\r\n\r\n${String(line).split(" ")[1]}`);
+    }
   });
 });
 before(() => listenUnix(relay, socket));

@@ -49,10 +49,11 @@ export class ServiceForwards {
     const service = await this.client()
       .get(Services, name, { namespace })
       .catch((error) => {
-        if (isNotFound(error))
+        if (isNotFound(error)) {
           throw new ServiceError(`there is no service "${name}" in namespace "${namespace}"`, {
             cause: error,
           });
+        }
         throw error;
       });
     const ports = portsOf(service);

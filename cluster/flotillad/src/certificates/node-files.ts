@@ -109,8 +109,9 @@ function writeControlPlane(input: NodeCredentialsInput): void {
     "sa.pub": cas.serviceAccount.publicPem,
     "sa.key": cas.serviceAccount.privatePem,
   };
-  for (const [name, text] of Object.entries(shared))
+  for (const [name, text] of Object.entries(shared)) {
     ensureFile(input, pki(name), () => text, name.endsWith(".key") ? SECRET_MODE : PUBLIC_MODE);
+  }
   for (const base of CONTROL_PLANE_KEY_PAIRS) ensureKeyPair(input, pki(base), () => certs()[base]);
 
   ensureConf(input, "scheduler.conf", "system:kube-scheduler", () => certs().scheduler);
@@ -149,8 +150,11 @@ function ensureFile(
 function ensureKubeletClient(input: NodeCredentialsInput, getPair: () => KeyPair): void {
   const link = join(input.layout.kubelet, CURRENT);
   const file = join(dirname(link), INITIAL);
-  if (isMissing(input, link)) symlinkSync(INITIAL, link);
-  else if (!isMissing(input, file)) return;
+  if (isMissing(input, link)) {
+    symlinkSync(INITIAL, link);
+  } else if (!isMissing(input, file)) {
+    return;
+  }
 
   // This also syncs the link's directory.
   const { cert, key } = getPair();
@@ -158,8 +162,9 @@ function ensureKubeletClient(input: NodeCredentialsInput, getPair: () => KeyPair
 }
 
 function ensureKeyPair(input: NodeCredentialsInput, base: string, getPair: () => KeyPair): void {
-  if (isMissing(input, `${base}.crt`) || isMissing(input, `${base}.key`))
+  if (isMissing(input, `${base}.crt`) || isMissing(input, `${base}.key`)) {
     writeKeyPair(base, getPair());
+  }
 }
 
 /** Returns the subject alternative names for a control plane node's serving certificates. */

@@ -13,8 +13,9 @@ export async function cloudAccess({
   layout,
   tunnels,
 }: Cluster): Promise<{ socket: string; token: string }> {
-  if (!spec.cloud)
+  if (!spec.cloud) {
     throw new UsageError("the cluster has no cloud provider; create one with: flotilla up --cloud");
+  }
   return {
     socket: await tunnels.open(cloudAddress(spec)),
     token: readFileSync(join(layout.cloud, "token"), "utf8"),

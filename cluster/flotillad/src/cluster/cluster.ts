@@ -230,8 +230,9 @@ export class Cluster {
   private addHandle(name: string): void {
     const node = this.provisioner.create(name);
     node.onNewAgent = () => {
-      if (!this.prepared.has(name) || this.adopting.has(name) || this.state.desired !== "running")
+      if (!this.prepared.has(name) || this.adopting.has(name) || this.state.desired !== "running") {
         return;
+      }
       this.adopting.add(name);
       this.adopt(node)
         .catch((error) =>
@@ -467,8 +468,9 @@ export class Cluster {
 
   private async startNodes(): Promise<void> {
     const start = async (node: NodeHandle) => {
-      if (node.container === "absent" && !(await node.agent.waitUntilPresent(CONTAINER_WAIT_MS)))
+      if (node.container === "absent" && !(await node.agent.waitUntilPresent(CONTAINER_WAIT_MS))) {
         this.setDown(node.name, true);
+      }
       if (node.container === "responsive") await node.start();
     };
     await Promise.all(
@@ -502,8 +504,9 @@ export class Cluster {
       !node ||
       !isRouteIntact ||
       this.listEntryNodes().find((each) => !this.state.down.includes(each.name))?.name !== name
-    )
+    ) {
       return;
+    }
 
     const check = () => this.checkProxy(node);
     await retry(clock, { timeoutMs: PROXY_WAIT_MS, intervalMs: 250 }, check).catch((error) =>
@@ -636,8 +639,9 @@ export class Cluster {
     if (
       this.spec.runtime !== "docker" ||
       !currentContainerId(readFileSync("/proc/self/mountinfo", "utf8"))
-    )
+    ) {
       return;
+    }
     await this.removeContainers();
     await unmountAll(this.layout.state, this.deps.log);
   }
@@ -657,8 +661,9 @@ export class Cluster {
   }
 
   private async removeContainers(): Promise<void> {
-    if (await this.deps.docker.ping())
+    if (await this.deps.docker.ping()) {
       await removeContainers(this.deps, clusterLabels(this.spec.name, this.layout));
+    }
   }
 
   /**
@@ -685,8 +690,9 @@ export class Cluster {
     const before = this.spec;
     this.state.spec = spec;
     this.hollow.specChanged(before);
-    for (const name of this.nodes.keys())
+    for (const name of this.nodes.keys()) {
       if (!listNodes(spec).some((node) => node.name === name)) this.dropHandle(name);
+    }
     for (const { name } of listNodes(spec)) if (!this.nodes.has(name)) this.addHandle(name);
     this.save();
   }

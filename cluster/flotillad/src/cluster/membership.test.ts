@@ -45,10 +45,11 @@ test("the first control plane node's CAs are adopted, and a second cluster's are
 
 test("a cluster is kept while its control plane is off or damaged", () => {
   const damaged = { ...controlPlane(OURS), "pki/ca.crt": "garbage" };
-  for (const files of [undefined, damaged])
+  for (const files of [undefined, damaged]) {
     assert.deepEqual(plan(["control-plane", files], ["blank", controlPlane(OTHER)]), {
       memberships: ["control-plane", "other-cluster"],
     });
+  }
 });
 
 test("after a reset and a new init, the old workers belong to another cluster", () => {

@@ -50,8 +50,9 @@ export async function removeSharedImages(
   );
   if (others.length > 0) return;
   try {
-    if (readOwnership(layout.imageStore, IMAGE_STORE) === "owned")
+    if (readOwnership(layout.imageStore, IMAGE_STORE) === "owned") {
       await removeOwnedDirectory(layout.imageStore, IMAGE_STORE);
+    }
   } catch (error) {
     log.warn("could not remove the image store", { error });
   }

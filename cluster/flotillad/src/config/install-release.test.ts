@@ -26,8 +26,13 @@ function setUp(t: TestContext, outputs: Record<string, string> = {}) {
   const usual = Object.fromEntries(
     DISTRIBUTED_COMPONENTS.map((name) => [name, "Kubernetes v1.34.3"]),
   );
-  for (const [name, text] of Object.entries({ ...usual, etcd: "etcd Version: 3.6.5", ...outputs }))
+  for (const [name, text] of Object.entries({
+    ...usual,
+    etcd: "etcd Version: 3.6.5",
+    ...outputs,
+  })) {
     if (text) writeFileSync(join(source, name), `#!/bin/sh\necho '${text}'\n`);
+  }
 
   const deps = { clock: systemClock, registries: { dockerConfig: "", proxies: readProxies({}) } };
   const steps = new Steps(systemClock, () => {});

@@ -51,10 +51,11 @@ export async function installRelease(
   deps: InstallDeps,
   { source, steps, withNodePrograms, check }: InstallOptions,
 ): Promise<Release> {
-  if (withNodePrograms && !isAbsolute(source))
+  if (withNodePrograms && !isAbsolute(source)) {
     throw new SpecError(
       "these nodes need kubeadm and the kubelet, which no image has; use a directory of binaries",
     );
+  }
 
   const files = isAbsolute(source)
     ? findInDirectory(source, [
@@ -74,14 +75,18 @@ export async function installRelease(
     }
 
     const release = await inspectRelease(staging, withNodePrograms);
-    if (!isAbsolute(source) && release.version !== source)
+    if (!isAbsolute(source) && release.version !== source) {
       throw new SpecError(`the images of Kubernetes ${source} contain version ${release.version}`);
+    }
     await check(release);
 
     const directory = join(layout.releases, `${release.version}-etcd-${release.etcdVersion}`);
     mkdirSync(layout.releases, { recursive: true });
-    if (existsSync(directory)) await addMissingPrograms(staging, directory, release);
-    else renameSync(staging, directory);
+    if (existsSync(directory)) {
+      await addMissingPrograms(staging, directory, release);
+    } else {
+      renameSync(staging, directory);
+    }
     return { ...release, directory, restoreTool: await findRestoreTool(directory) };
   } finally {
     await removeTree(staging);
@@ -105,9 +110,11 @@ async function addMissingPrograms(from: string, to: string, release: Release): P
     );
   }
 
-  for (const name of ETCD_TOOLS)
-    if (isFile(join(from, name)) && !isFile(join(to, name)))
+  for (const name of ETCD_TOOLS) {
+    if (isFile(join(from, name)) && !isFile(join(to, name))) {
       renameSync(join(from, name), join(to, name));
+    }
+  }
 }
 
 const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
@@ -118,8 +125,9 @@ export const hasNodePrograms = (source: string): boolean =>
 
 /** Returns the paths of the programs by name. */
 function findInDirectory(directory: string, required: readonly string[]): Map<string, string> {
-  if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory())
+  if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) {
     throw new SpecError(`${directory} is neither a directory nor a version such as 1.34.3`);
+  }
 
   const exists = (name: string) => isFile(join(directory, name));
   const missing = required.filter((name) => !exists(name));
@@ -165,16 +173,18 @@ async function findInImages(
 
 async function inspectRelease(directory: string, withNodePrograms = false): Promise<Release> {
   const versions = new Map<string, string>();
-  for (const name of [...DISTRIBUTED_COMPONENTS, ...(withNodePrograms ? ["kubelet"] : [])])
+  for (const name of [...DISTRIBUTED_COMPONENTS, ...(withNodePrograms ? ["kubelet"] : [])]) {
     versions.set(name, await readVersion(directory, name));
+  }
 
   const version = versions.get("kube-apiserver") ?? "";
   const etcdVersion = versions.get("etcd") ?? "";
   requireSupportedVersion(version);
   requireSupportedEtcd(etcdVersion);
   for (const [name, other] of versions) {
-    if (name !== "etcd" && other !== version)
+    if (name !== "etcd" && other !== version) {
       throw new SpecError(`${name} has version ${other}, but kube-apiserver has ${version}`);
+    }
   }
 
   return {

@@ -116,8 +116,9 @@ export function readState(file: string): ClusterState | undefined {
     const { format, ...state } = decodeShape<ClusterState & { format?: number }>(saved, {
       "spec!": {},
     });
-    if (format !== FORMAT)
+    if (format !== FORMAT) {
       throw new Error("another version of Flotilla has created it, whose nodes have other files");
+    }
     return decodeShape({ ...state, spec: readSpec(state.spec) }, STATE);
   } catch (error) {
     throw new DamagedFileError(file, error as Error);

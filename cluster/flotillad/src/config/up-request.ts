@@ -74,8 +74,9 @@ export async function parseUpRequest(config: ClusterConfig): Promise<ChangeReque
     isolation: parseIsolation(config.isolated, config.allowedEgress),
     nodeResources: config.nodeResources,
     flags: config.flags.map(({ component, name, value, remove }) => {
-      if (!COMPONENT_NAMES.includes(component as ComponentName))
+      if (!COMPONENT_NAMES.includes(component as ComponentName)) {
         throw new SpecError(`there is no component "${component}"`);
+      }
       return { component: component as ComponentName, name, value: remove ? undefined : value };
     }),
   };
@@ -83,8 +84,9 @@ export async function parseUpRequest(config: ClusterConfig): Promise<ChangeReque
 
 function grpcTransportOf(name: string): ChangeRequest["grpcTransport"] {
   if (name === "builtin" || name === "grpc-js") return name;
-  if (name !== "")
+  if (name !== "") {
     throw new SpecError(`--grpc-transport must be builtin or grpc-js, not "${name}"`);
+  }
   return undefined;
 }
 
@@ -100,8 +102,9 @@ export function initialSpec(
   taken: readonly string[] = [],
 ): ClusterSpec {
   const { file } = requested;
-  if (file?.nodes && requested.controlPlanes !== undefined)
+  if (file?.nodes && requested.controlPlanes !== undefined) {
     throw new SpecError("--control-planes: the number is set by the nodes in the cluster file");
+  }
 
   const initial = file?.nodes ?? defaultNodes(...countsOf(requested));
   const sized =
@@ -183,10 +186,11 @@ export async function checkFlags(
   await Promise.all(
     changed.map(async ({ where, component, flags }) => {
       const problem = await flagProblem(component, flags, check);
-      if (problem)
+      if (problem) {
         throw new SpecError(
           `${where} rejected these flags (--${COMPONENTS[component].option}): ${problem}`,
         );
+      }
     }),
   );
 }

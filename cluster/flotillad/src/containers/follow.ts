@@ -54,10 +54,11 @@ export function followContainers(
   const loop = async (step: (cluster: Cluster) => Promise<void>) => {
     while (!closed.signal.aborted) {
       const cluster = daemon.running();
-      if (cluster)
+      if (cluster) {
         await step(cluster).catch((error) =>
           deps.log.warn("could not follow the nodes' containers", { error }),
         );
+      }
       await sleep(deps.clock, POLL_INTERVAL_MS, closed.signal);
     }
   };
@@ -123,8 +124,9 @@ class Follower {
       if (
         followed.removedMs === undefined ||
         clock.monotonic() - followed.removedMs < REMOVAL_DELAY_MS
-      )
+      ) {
         continue;
+      }
 
       log.info("removing the node of a removed container", { node: name });
       if (!awaitsInit(cluster.spec)) await removeNode(cluster.apiClient(), name);

@@ -43,8 +43,9 @@ export class Readiness {
     };
     const running = cluster.all().filter(({ state }) => state === "running");
     const keep = (names: readonly string[]) => {
-      for (const name of this.ready)
+      for (const name of this.ready) {
         if (!names.includes(name)) rmSync(fileOf(name), { force: true });
+      }
       this.ready = new Set(names);
     };
     keep(running.map(({ name }) => name).filter((name) => this.ready.has(name)));

@@ -53,8 +53,9 @@ async function serviceUrls(
   cluster: Cluster,
   { namespace, name, colocated }: ServiceUrlRequest,
 ): Promise<string[]> {
-  if (cluster.serviceProxy.isPublished && !colocated)
+  if (cluster.serviceProxy.isPublished && !colocated) {
     return cluster.serviceProxy.urls(namespace, name);
+  }
   const urls = await cluster.forwards.urls(namespace, name);
   cluster.state.forwards = cluster.forwards.list();
   cluster.save();
@@ -79,16 +80,18 @@ async function logFile(daemon: Daemon, targetName: string, previous: boolean): P
   const leaders = /-leader$/.test(targetName) ? await cluster.leaders() : {};
   const target = resolveTarget(targetName, names, components, leaders);
   if (target.kind === "unknown") throw new UsageError(target.why);
-  if (target.kind !== "components")
+  if (target.kind !== "components") {
     throw new UsageError(`${target.name} is a node; specify a component: kubelet@${target.name}`);
+  }
 
   const { component, node: name } = target.components[0]!;
   const node = cluster.node(name);
   if (previous) {
-    if (node?.isService(component))
+    if (node?.isService(component)) {
       throw new UsageError(
         `${targetName} does not run in a container, and its log includes all previous runs; omit --previous`,
       );
+    }
     const earlier = previousContainerLog(cluster.layout.node(name).podLogs, component);
     if (!earlier) throw new UsageError(`previous terminated container of ${targetName} not found`);
     return earlier;

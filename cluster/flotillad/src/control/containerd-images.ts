@@ -42,12 +42,13 @@ export class ContainerdImages {
         { image, verbose: false },
         { timeoutMs: CALL_TIMEOUT_MS },
       );
-      if (found.image)
+      if (found.image) {
         await channel.call(
           ImageServiceService.removeImage,
           { image },
           { timeoutMs: CALL_TIMEOUT_MS },
         );
+      }
       return found.image !== undefined;
     });
     return removed.includes(true);

@@ -64,8 +64,9 @@ test("a temporary cluster gets the user's images, and its archives change none o
     saveImage(home, ["loaded:1", "replaced:1"], "user"),
     process.arch,
   );
-  for (const name of ["pulled:1", "unused:1"])
+  for (const name of ["pulled:1", "unused:1"]) {
     userStore.save({ ...loaded!, name, repoDigest: "x@sha256:1" });
+  }
   for (const name of ["added:1", "replaced:1"]) {
     const rootfs = await createUnpackDir(user.images, name);
     mkdirSync(join(rootfs, "bin"));

@@ -67,8 +67,9 @@ export async function copyImages(
   if (!save) return;
   const archive = join(layout.state, "image.tar");
   for (const name of new Set(names)) {
-    if (loadedIds.has(store.find(name)?.id ?? "") || (await findImage(layout.images, name)))
+    if (loadedIds.has(store.find(name)?.id ?? "") || (await findImage(layout.images, name))) {
       continue;
+    }
     if (!(await save(name, archive))) continue;
     await steps.step("copy", `Copying the image ${name}`, () =>
       loadArchive(store, archive, process.arch, name),

@@ -36,8 +36,9 @@ export function imageHandlers(daemon: Daemon): Handlers<typeof ControlService> {
       const steps = new Steps(clock, send);
       const image = await steps.step("pull", `Pulling ${name}`, (report) =>
         images().pull(name, ({ doneBytes, totalBytes }) => {
-          if (totalBytes > 0)
+          if (totalBytes > 0) {
             report(`Pulling ${name}: ${megabytes(doneBytes)} of ${megabytes(totalBytes)} MB`);
+          }
         }),
       );
       steps.info(image.digest);

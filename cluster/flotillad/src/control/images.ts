@@ -47,8 +47,9 @@ export class Images {
   async add({ image, path }: AddImageRequest): Promise<Image> {
     const dir = this.layout.images;
     if (!image?.name) throw new UsageError("give the image a name, such as web:1");
-    if (!path.startsWith("/") || !existsSync(path))
+    if (!path.startsWith("/") || !existsSync(path)) {
       throw new UsageError(`--path ${path}: there is no such directory or archive`);
+    }
     const stored = await addImage(dir, {
       name: image.name,
       rootfs: statSync(path).isDirectory()
@@ -90,8 +91,9 @@ export class Images {
   /** @throws UsageError if there is no such image */
   async remove(name: string): Promise<void> {
     if (await removeImage(this.layout.images, name)) return;
-    if (!(await (this.containerd?.remove(name) ?? this.store.removeNamed(name))))
+    if (!(await (this.containerd?.remove(name) ?? this.store.removeNamed(name)))) {
       throw new UsageError(`there is no image "${name}"; \`flotilla image ls\` lists them`);
+    }
   }
 
   async pull(name: string, onProgress: (progress: PullProgress) => void): Promise<Image> {
@@ -100,8 +102,9 @@ export class Images {
   }
 
   async load(path: string): Promise<Image[]> {
-    if (!path.startsWith("/") || !existsSync(path))
+    if (!path.startsWith("/") || !existsSync(path)) {
       throw new UsageError(`${path}: there is no such file`);
+    }
     if (this.containerd) return this.containerd.load(path);
     return (await loadArchive(this.store, path, process.arch)).map(fromStore);
   }

@@ -51,8 +51,9 @@ const STOP = [...STOP_FAULTS, "save stopped", "stop watchdog", "stop nodes", "ex
 function setUp(t: TestContext, saved?: Partial<ClusterState>) {
   const layout = clusterLayout(mkdtempSync(join(tmpdir(), "flotilla-daemon-")));
   t.after(() => rmSync(layout.state, { recursive: true }));
-  if (saved)
+  if (saved) {
     writeState(layout.clusterFile, { spec, desired: "running", down: [], forwards: [], ...saved });
+  }
 
   const events: string[] = [];
   const failures = new Map<string, Error>();

@@ -132,10 +132,13 @@ export class Daemon {
     // directory.
     this.rangeClaims = new RangeClaims(deps.isRoot ? "host" : dirname(layout.state));
     const state = readState(layout.clusterFile);
-    if (state) this.current = this.newCluster(state);
+    if (state) {
+      this.current = this.newCluster(state);
+    }
     // A new cluster must not be created on top of the certificates and the etcd data of an old one.
-    else if (existsSync(join(layout.state, "nodes")))
+    else if (existsSync(join(layout.state, "nodes"))) {
       throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
+    }
     this.faults = host.createFaults(layout, () => this.cluster(), deps);
     this.nftablesHolds = new NftablesHolds({
       ...deps,
@@ -204,8 +207,9 @@ export class Daemon {
         const spec = this.running()?.spec;
         if (spec?.nodeStorage?.kind === "disk") limitDisksToHost(this.layout, spec.nodes);
       } catch (error) {
-        if (errorMessage(error) !== lastProblem)
+        if (errorMessage(error) !== lastProblem) {
           log.warn("could not limit the nodes' disks to the host's free space", { error });
+        }
         lastProblem = errorMessage(error);
       }
       await sleep(clock, DISK_LIMIT_INTERVAL_MS, this.released.signal);
@@ -224,8 +228,9 @@ export class Daemon {
         if (
           nodes.some(({ hasFailedDisk }) => hasFailedDisk) &&
           freeSpaceBytes(this.layout.state) >= DISK_FULL_BYTES
-        )
+        ) {
           await this.resume();
+        }
       } catch (error) {
         log.warn("could not check the nodes' disks", { error });
       }
@@ -246,8 +251,9 @@ export class Daemon {
 
   /** @throws UsageError if there is no cluster yet */
   cluster(): Cluster {
-    if (!this.current)
+    if (!this.current) {
       throw new UsageError("there is no cluster yet; create one with: flotilla up");
+    }
     return this.current;
   }
 
@@ -266,9 +272,13 @@ export class Daemon {
         const request = { config, requested: await parseUpRequest(config) };
         for (const note of request.requested.file?.notes ?? []) steps.info(note);
 
-        if (this.current) await this.update(request, source, command);
-        else if (source) await this.clone(request, source, command);
-        else await this.create(request, command);
+        if (this.current) {
+          await this.update(request, source, command);
+        } else if (source) {
+          await this.clone(request, source, command);
+        } else {
+          await this.create(request, command);
+        }
       } finally {
         // This flotillad was started for a cluster that couldn't be created, for example because of
         // an invalid flag.
@@ -407,8 +417,9 @@ export class Daemon {
   removeNode(name: string): Promise<void> {
     return this.runDiscarding(async (command) => {
       const { role } = this.node(name).context.node;
-      if (role === "control-plane")
+      if (role === "control-plane") {
         throw new UsageError(`${name} is a control plane and can't be removed`);
+      }
       await removeNodes(this.context(), [name], command);
     });
   }
@@ -448,11 +459,13 @@ export class Daemon {
 
   private async requireSavable(): Promise<Cluster> {
     const cluster = this.cluster();
-    if (!this.running() || isRestoring(cluster.state))
+    if (!this.running() || isRestoring(cluster.state)) {
       throw new UsageError("the cluster is not running; start it with: flotilla start");
+    }
     requireInit(cluster.spec);
-    if (!getDistribution(cluster.spec).capabilities.ownManifests)
+    if (!getDistribution(cluster.spec).capabilities.ownManifests) {
       throw new UsageError("snapshots can't read etcd in the format of upstream's kubeadm");
+    }
     // Some faults change a node's files, and nothing would heal them after a restore.
     await this.requireNoFaults();
     return cluster;
@@ -504,8 +517,9 @@ export class Daemon {
           `snapshot "${name}" is only partly restored; repeat that restore, or restore another one`,
         );
       }
-      if (pending && pending.kind !== "remove-nodes" && pending.snapshot === name)
+      if (pending && pending.kind !== "remove-nodes" && pending.snapshot === name) {
         throw new UsageError(`snapshot "${name}" is being restored; finish with: flotilla start`);
+      }
       await this.snapshots.store.remove(name);
     });
   }
@@ -535,8 +549,9 @@ export class Daemon {
 
   enter(name: string): NodeShellReply {
     const node = this.node(name);
-    if (node.state === "dead")
+    if (node.state === "dead") {
       throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
+    }
     if (node.container === "silent") throw new UsageError(`the container of ${name} is paused`);
     return nodeShell(node.context);
   }
@@ -641,8 +656,9 @@ export class Daemon {
   }
 
   private async requireNoFaults(): Promise<void> {
-    if ((await this.faults.leases.list()).length > 0)
+    if ((await this.faults.leases.list()).length > 0) {
       throw new UsageError("faults are active; heal them with: flotilla chaos stop --all");
+    }
   }
 
   /** Call it before waiting for the mutex, so that a `stop` also cancels queued starts. */
@@ -671,14 +687,16 @@ export class Daemon {
 const silentSteps = (deps: DaemonDeps): Steps => new Steps(deps.clock, () => {});
 
 function requireInit(spec: ClusterSpec): void {
-  if (awaitsInit(spec))
+  if (awaitsInit(spec)) {
     throw new UsageError("the nodes have no cluster yet; run kubeadm init on one of them");
+  }
 }
 
 /** `flotilla up --from` may be repeated, but it never replaces a cluster's data. */
 function requireSameSource(cluster: Cluster, name: string, source: CloneSource): void {
-  if (source.path !== cluster.state.clonedFrom)
+  if (source.path !== cluster.state.clonedFrom) {
     throw new SpecError(`cluster "${name}" exists; give the clone another --name`);
+  }
   if (source.allowHostAccess && cluster.spec.deniesHostAccess) {
     throw new SpecError(
       `cluster "${name}" was cloned without --allow-host-access; remove it first, or use another --name`,

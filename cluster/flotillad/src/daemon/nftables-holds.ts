@@ -37,8 +37,9 @@ export class NftablesHolds {
    */
   async acquire(closed: AbortSignal): Promise<number> {
     closed.throwIfAborted();
-    if (!this.deps.getCluster())
+    if (!this.deps.getCluster()) {
       throw new UsageError("the cluster is not running; start it with: flotilla start");
+    }
 
     const id = ++this.lastId;
     const abandon = () => {

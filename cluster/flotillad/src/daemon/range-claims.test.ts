@@ -26,6 +26,7 @@ for (const ipFamily of ["ipv4", "dual", "ipv6"] as const) {
 }
 
 test("a CIDR that the user has chosen is kept", async (t) => {
-  for (const { podSubnet } of await chooseConcurrently(t, { podSubnet: "10.7.0.0/16" }))
+  for (const { podSubnet } of await chooseConcurrently(t, { podSubnet: "10.7.0.0/16" })) {
     assert.equal(podSubnet, "10.7.0.0/16");
+  }
 });

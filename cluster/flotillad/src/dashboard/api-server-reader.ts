@@ -43,8 +43,9 @@ export class ApiServerReader {
           let text = "";
           response.setEncoding("utf8").on("data", (chunk: string) => {
             text += chunk;
-            if (text.length > MAX_RESPONSE_BYTES)
+            if (text.length > MAX_RESPONSE_BYTES) {
               request.destroy(new Error(`${path}: response too large`));
+            }
           });
           response.on("end", () =>
             response.statusCode === 200

@@ -46,10 +46,11 @@ export function createDashboard(
     const node = daemon.cluster().node(nodeName);
     // The recording has the pod even if all API servers are down.
     const pod = (await recording.object(key, atMs)) as KubeObject | undefined;
-    if (!node || !pod)
+    if (!node || !pod) {
       throw new UsageError(
         `there is no pod "${key.slice("pod/".length)}" on any node; see: kubectl get pods -A`,
       );
+    }
     return { components: [], message: await actOnPod(node, pod.metadata.uid!, key, action), atMs };
   };
 

@@ -69,15 +69,17 @@ const USE_COMPOSE =
  */
 export function dockerProblem(facts: DockerFacts, isRoot: boolean): Verdict | undefined {
   const at = `Docker at ${facts.endpoint}`;
-  if (facts.state === "remote")
+  if (facts.state === "remote") {
     return error(
       `${at} is remote, but pods need an engine on this host`,
       SELECT_LOCAL,
       USE_COMPOSE,
     );
+  }
   if (facts.state === "unreachable") {
-    if (facts.code === "EACCES")
+    if (facts.code === "EACCES") {
       return error(`this user may not access ${at}`, "Run flotilla as root.");
+    }
     const isDown = facts.code === "ENOENT" || facts.code === "ECONNREFUSED";
     return error(
       `Docker is not reachable at ${facts.endpoint}${isDown ? "" : `: ${facts.error}`}`,
@@ -101,18 +103,21 @@ export function dockerProblem(facts: DockerFacts, isRoot: boolean): Verdict | un
     );
   }
 
-  if (!sharesKernel)
+  if (!sharesKernel) {
     return error(`${at} runs in a virtual machine (${operatingSystem})`, SELECT_LOCAL, USE_COMPOSE);
-  if (isRootless)
+  }
+  if (isRootless) {
     return error(
       `${at} is rootless, so nodes can't connect its containers to their networks`,
       SELECT_LOCAL,
     );
-  if (!isRoot)
+  }
+  if (!isRoot) {
     return error(
       "only root can connect Docker's containers to a node's network",
       "Run flotilla as root.",
     );
+  }
 
   return undefined;
 }

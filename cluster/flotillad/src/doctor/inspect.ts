@@ -141,8 +141,9 @@ const CGROUP_ROOT = "/sys/fs/cgroup";
 
 function inspectCgroups(): CgroupFacts {
   const unified = read(join(CGROUP_ROOT, "cgroup.controllers"));
-  if (unified !== undefined)
+  if (unified !== undefined) {
     return { version: 2, controllers: unified.split(" "), isWritable: isWritable(CGROUP_ROOT) };
+  }
   const controllers = ["cpu", "memory"].filter((name) => existsSync(join(CGROUP_ROOT, name)));
   return {
     version: 1,
@@ -215,7 +216,10 @@ function bindError({ port, address, protocol }: Port): Promise<string | undefine
     const finish = (error?: NodeJS.ErrnoException) =>
       socket.close(() => resolve(error && (error.code ?? error.message)));
     socket.once("error", finish).once("listening", finish);
-    if ("bind" in socket) socket.bind(port, address);
-    else socket.listen(port, address);
+    if ("bind" in socket) {
+      socket.bind(port, address);
+    } else {
+      socket.listen(port, address);
+    }
   });
 }

@@ -10,8 +10,9 @@ const AS_ROOT = "Or run flotilla as root, or use Docker Compose (docs/guides/doc
 
 export function tools({ binaries }: HostFacts): Verdict {
   const missing = REQUIRED.filter((name) => !binaries.has(name));
-  if (missing.length > 0)
+  if (missing.length > 0) {
     return error(`this host has no ${missing.join(", ")}`, installCommand(binaries, missing));
+  }
   return ok(REQUIRED.join(", "));
 }
 
@@ -41,8 +42,9 @@ const RESTRICTIONS: readonly { sysctl: Sysctl; denies: string; allows: string; m
 
 export function namespaces({ namespaces, isRoot, sysctls, binaries }: HostFacts): Verdict {
   if (!binaries.has("unshare")) return skipped("needs unshare");
-  if (namespaces.state === "created")
+  if (namespaces.state === "created") {
     return ok(isRoot ? "running as root" : "running rootless, in a user namespace");
+  }
   if (isRoot) {
     return error(
       `root can't create network and mount namespaces here (${namespaces.error})`,
@@ -88,14 +90,16 @@ function loadModules({ kernel }: HostFacts, modules: readonly string[]): string[
 }
 
 export function networkModules(facts: HostFacts): Verdict {
-  if (facts.namespaces.state !== "created" || !facts.binaries.has("ip"))
+  if (facts.namespaces.state !== "created" || !facts.binaries.has("ip")) {
     return skipped("needs namespaces and ip");
+  }
   const missing = facts.namespaces.missingModules.filter((name) => name !== "nf_tables");
-  if (missing.length > 0)
+  if (missing.length > 0) {
     return error(
       `the kernel can't create ${missing.join(" and ")} interfaces`,
       ...loadModules(facts, missing),
     );
+  }
   return ok("veth, bridge");
 }
 
@@ -103,16 +107,18 @@ export function nftables(facts: HostFacts): Verdict {
   const { binaries, namespaces } = facts;
   const effect =
     "NetworkPolicies aren't enforced, network faults fail, and pods may have no egress";
-  if (!binaries.has("nft"))
+  if (!binaries.has("nft")) {
     return warning(
       `nft is not installed, so ${effect}`,
       installCommand(binaries, ["nft", "iptables"]),
     );
-  if (!binaries.has("iptables"))
+  }
+  if (!binaries.has("iptables")) {
     return warning(
       "iptables is not installed, so pods with a hostPort fail",
       installCommand(binaries, ["iptables"]),
     );
+  }
   if (namespaces.state !== "created") return skipped("needs namespaces");
   if (!namespaces.missingModules.includes("nf_tables")) return ok("NAT rules can be loaded");
   return warning(
@@ -175,13 +181,15 @@ export function cgroups({ cgroups, delegation, spec }: HostFacts): Verdict {
     );
   }
   if (isWritable) return ok(`v${version}, CPU and memory limits are enforced`);
-  if (delegation === "available")
+  if (delegation === "available") {
     return ok("v2, delegated by systemd, CPU and memory limits are enforced");
-  if (!delegation)
+  }
+  if (!delegation) {
     return warning(
       `${effect}, because /sys/fs/cgroup is read-only`,
       "sudo mount -o remount,rw /sys/fs/cgroup",
     );
+  }
   return warning(
     `${effect}, because ${DELEGATION_PROBLEMS[delegation]}`,
     DELEGATION_REMEDIES[delegation],

@@ -39,17 +39,20 @@ export const formatFinding = ({ name, message, remedy }: Finding): string =>
 export function formatReport(findings: readonly Finding[], format: "text" | "json"): string {
   const errors = findings.filter(({ status }) => status === "error").length;
   const warnings = findings.filter(({ status }) => status === "warning").length;
-  if (format === "json")
+  if (format === "json") {
     return `${JSON.stringify({ errors, warnings, checks: findings }, null, 2)}\n`;
+  }
   const lines = findings.map((finding) => ` ${MARKS[finding.status]} ${formatFinding(finding)}\n`);
   return `${lines.join("")}\n${summary(errors, warnings)}\n`;
 }
 
 function summary(errors: number, warnings: number): string {
   const count = (n: number, what: string) => `${n} ${what}${n === 1 ? "" : "s"}`;
-  if (errors > 0)
+  if (errors > 0) {
     return `${count(errors, "error")} and ${count(warnings, "warning")}. The cluster can't run on this host yet.`;
-  if (warnings > 0)
+  }
+  if (warnings > 0) {
     return `${count(warnings, "warning")}. The cluster can run on this host, with these limitations.`;
+  }
   return "No problems found.";
 }

@@ -23,8 +23,9 @@ export function subnets({ spec: { network }, routes }: HostFacts): Verdict {
 export function ports({ ports, isRunning }: HostFacts): Verdict {
   if (isRunning) return skipped("the cluster is running");
   const fatal = ports.filter(({ error, hasFallback }) => error && !hasFallback);
-  if (fatal.length > 0)
+  if (fatal.length > 0) {
     return error(fatal.map(describeFailure).join("; "), ...new Set(fatal.flatMap(portRemedy)));
+  }
   const describe = (each: PortFacts) =>
     each.error
       ? `${nameOf(each)} is taken, so the next free port is used`
@@ -39,11 +40,12 @@ const describeFailure = (facts: PortFacts): string =>
 
 function portRemedy({ port, protocol, error, setting }: PortFacts): string[] {
   const change = `Change ${setting}.`;
-  if (error === "EACCES")
+  if (error === "EACCES") {
     return [
       change,
       `Or let all users bind it: sudo sysctl -w net.ipv4.ip_unprivileged_port_start=${port}`,
     ];
+  }
   if (error !== "EADDRINUSE") return [change];
   return [
     change,

@@ -20,8 +20,9 @@ export function crun({ binaries }: HostFacts): Verdict {
 
 export function docker({ docker, spec, isRoot }: HostFacts): Verdict {
   const problem = docker && dockerProblem(docker, isRoot);
-  if (!docker || spec.runtime !== "docker")
+  if (!docker || spec.runtime !== "docker") {
     return skipped(`the runtime is ${spec.runtime}${problem ? `; ${problem.message}` : ""}`);
+  }
   if (problem) return error(problem.message, ...problem.remedy, USE_PROCESS);
   const { endpoint } = docker;
   if (docker.state !== "running") return ok(endpoint);
@@ -35,11 +36,12 @@ export function containerd({ spec, isRoot, binaries }: HostFacts): Verdict {
   if (spec.runtime !== "containerd") return skipped(`the runtime is ${spec.runtime}`);
   if (!isRoot) return error("containerd needs root", "Run flotilla as root.", USE_PROCESS);
   const missing = CONTAINERD.filter((name) => !binaries.has(name));
-  if (missing.length > 0)
+  if (missing.length > 0) {
     return error(
       `this host has no ${missing.join(", ")}`,
       installCommand(binaries, missing),
       USE_PROCESS,
     );
+  }
   return ok(CONTAINERD.join(", "));
 }

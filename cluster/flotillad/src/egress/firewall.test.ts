@@ -71,8 +71,9 @@ describe("the host's firewall", { skip }, () => {
       list,
     ];
     const [was, open, after] = inNamespace(script.join("\n")).split("===\n");
-    for (const source of [six.nodeSubnet, six.podSubnet])
+    for (const source of [six.nodeSubnet, six.podSubnet]) {
       assert.ok(open!.includes(`ip6 saddr ${source} oifname != "flt-0a1b2c3d" masquerade`));
+    }
     assert.match(open!, /-A FORWARD -i flt-0a1b2c3d -j ACCEPT/);
     assert.equal(after, was);
   });
@@ -115,8 +116,9 @@ LC_ALL=C nsenter --net=/run/netns/${LINK.name} timeout 30 bash -c ': >/dev/tcp/$
   test("iptables alone is enough", () => {
     const dir = mkdtempSync(join(tmpdir(), "flotilla-tools-"));
     try {
-      for (const tool of TOOLS)
+      for (const tool of TOOLS) {
         symlinkSync(inNamespace(`command -v ${tool}`).trim(), join(dir, tool));
+      }
       const script = [
         `PATH=${dir}`,
         DOCKER,

@@ -136,14 +136,18 @@ function queryServer(clock: Clock, server: string, query: Buffer): Promise<Buffe
     const done = (result: Error | Buffer) => {
       timer.cancel();
       udp.close();
-      if (result instanceof Error) reject(result);
-      else resolve(result);
+      if (result instanceof Error) {
+        reject(result);
+      } else {
+        resolve(result);
+      }
     };
     udp.once("error", done);
     udp.on("message", (response) => {
       // Ignore responses with another ID: they are late responses to earlier queries, or spoofed.
-      if (response.length >= 2 && response.readUInt16BE(0) === query.readUInt16BE(0))
+      if (response.length >= 2 && response.readUInt16BE(0) === query.readUInt16BE(0)) {
         done(response);
+      }
     });
     udp.connect(DNS_PORT, server, () => udp.send(query));
   });

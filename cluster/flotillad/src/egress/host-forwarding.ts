@@ -42,8 +42,11 @@ async function withLock<T>(clock: Clock, action: () => Promise<T>): Promise<T> {
 export function acquireForwarding(clock: Clock): Promise<boolean> {
   return withLock(clock, async () => {
     const changes = listForwardingChanges("ipv4");
-    if (changes.length > 0) replaceFile(getRecordFile(), JSON.stringify(recordSysctls(changes)));
-    else if (!readOptionalJson(getRecordFile())) return false;
+    if (changes.length > 0) {
+      replaceFile(getRecordFile(), JSON.stringify(recordSysctls(changes)));
+    } else if (!readOptionalJson(getRecordFile())) {
+      return false;
+    }
 
     await run(["sh", "-eu"], { stdin: INSTALL_GUARD });
     writeFileSync(FORWARDING, "1");

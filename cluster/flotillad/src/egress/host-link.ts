@@ -85,10 +85,11 @@ ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.nam
         stdin: openFirewall({ name: this.name, nodeSubnet: network.nodeSubnet }),
       });
       changes.push("firewall rules for this interface");
-      if (await acquireForwarding(this.clock))
+      if (await acquireForwarding(this.clock)) {
         changes.push(
           "IP forwarding, with a rule against routing between the host's other networks",
         );
+      }
     } catch (error) {
       this.log.warn("could not set up the firewall", { error });
       messages.push(`Pods reach this host but nothing beyond it: ${reasonOf(error as Error)}`);
@@ -141,8 +142,9 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
       await run(["nsenter", `--net=${this.outer}`, "ip", "-6", "route", ...route.split(" ")]);
     } catch (error) {
       this.log.warn("could not set up the firewall for IPv6", { error });
-      if (forwards)
+      if (forwards) {
         return `Pods reach nothing beyond this host by IPv6: ${reasonOf(error as Error)}`;
+      }
     }
     return undefined;
   }

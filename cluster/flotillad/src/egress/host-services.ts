@@ -53,8 +53,9 @@ export class HostServices {
     try {
       this.running.push(await serveHostDns(layout.dnsSocket, hostAddress, resolve));
       await this.serveImages(network);
-      if (runtime === "containerd")
+      if (runtime === "containerd") {
         this.running.push(await openMirror(layout, deps.registries, deps.random));
+      }
     } catch (error) {
       this.close();
       throw error;

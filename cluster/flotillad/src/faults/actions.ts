@@ -17,12 +17,13 @@ export async function act(
   action: LifecycleAction,
   text: string,
 ): Promise<RunActionReply> {
-  if (cluster.hollow.has(text))
+  if (cluster.hollow.has(text)) {
     return {
       atMs: clock.now(),
       components: [],
       message: await actOnHollowNode(cluster.hollow, text, action),
     };
+  }
   const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   const atMs = clock.now();
@@ -47,10 +48,11 @@ async function actOnNode(
       return `killed ${node.name} by a power failure${limit ? `, but ${limit}` : ""}; start it with: flotilla start ${node.name}`;
     }
     case LifecycleAction.PAUSE:
-      if (node.state === "dead")
+      if (node.state === "dead") {
         throw new UsageError(
           `${node.name} is not running; start it with: flotilla start ${node.name}`,
         );
+      }
       await node.power(PowerRequest_Action.PAUSE);
       return `paused ${node.name}; resume it with: flotilla resume ${node.name}`;
     case LifecycleAction.RESUME:
@@ -81,8 +83,9 @@ async function actOnHollowNode(
       await hollow.setPower([name], "dead");
       return `killed ${name} by a power failure; start it with: flotilla start ${name}`;
     case LifecycleAction.PAUSE:
-      if (isDead)
+      if (isDead) {
         throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
+      }
       await hollow.setPower([name], "paused");
       return `paused ${name}; resume it with: flotilla resume ${name}`;
     case LifecycleAction.RESUME:

@@ -76,13 +76,17 @@ export class EtcdMemberFault implements InjectedFault {
     const reply = await this.channel
       .call(FaultsService.getFaults, {}, { timeoutMs: TIMEOUT_MS })
       .catch(() => undefined);
-    if (reply) this.count(reply.hits);
-    else await this.hasExited();
+    if (reply) {
+      this.count(reply.hits);
+    } else {
+      await this.hasExited();
+    }
     const details = [...this.hits].map(([counter, count]) => `${counter} ${count} times`);
     const { offsetMs = 0, driftPpm = 0 } = (this.faults.clock && reply?.faults?.clock) ?? {};
     const skewed = offsetMs !== 0 || driftPpm !== 0;
-    if (skewed)
+    if (skewed) {
       details.push(`clock off by ${offsetMs} ms${driftPpm ? `, drifting by ${driftPpm} ppm` : ""}`);
+    }
     const hits = [...this.hits.values()].reduce((sum, count) => sum + count, skewed ? 1 : 0);
     return { hits, text: details.join(", ") || "nothing yet" };
   }
@@ -136,8 +140,9 @@ export class EtcdMemberFault implements InjectedFault {
    */
   private countExit(): void {
     const isFatal = this.faults.disk?.full || this.faults.disk?.syncFailurePermille;
-    if (isFatal && !this.isDown)
+    if (isFatal && !this.isDown) {
       this.hits.set("member-exited", (this.hits.get("member-exited") ?? 0) + 1);
+    }
   }
 
   private async isApplied(): Promise<boolean> {

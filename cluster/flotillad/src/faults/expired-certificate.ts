@@ -51,10 +51,11 @@ export class ExpiredCertificate implements InjectedFault {
     const found = listControlPlanes(spec).find(({ name }) => name === node);
     const server = SERVERS[component];
     if (!found) throw new UsageError(`"${node}" is not a control plane node`);
-    if (!server)
+    if (!server) {
       throw new UsageError(
         `the certificate of "${component}" can't expire; that of ${Object.keys(SERVERS).join(" and ")} can`,
       );
+    }
     this.layout = layout;
     this.spec = spec;
     this.node = found;
@@ -73,8 +74,9 @@ export class ExpiredCertificate implements InjectedFault {
     );
     for (const path of this.paths()) {
       // The node may lose power before the fault is healed, so the backups are synced.
-      if (!existsSync(path + BACKUP_SUFFIX))
+      if (!existsSync(path + BACKUP_SUFFIX)) {
         replaceFile(path + BACKUP_SUFFIX, readFileSync(path), statSync(path).mode & 0o777);
+      }
     }
     for (const file of this.server.files) writeKeyPair(this.path(file), certificates[file]);
   }

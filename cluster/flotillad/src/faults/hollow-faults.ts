@@ -96,8 +96,9 @@ function splitNetworkFault(
 
   const names = [...peers].flatMap(([name, cut]) => {
     const reachable = cut.has("") ? [] : controlPlanes.filter((other) => !cut.has(other));
-    if (reachable.length > 0 && reachable.length < controlPlanes.length)
+    if (reachable.length > 0 && reachable.length < controlPlanes.length) {
       throw partialCutError(name, controlPlanes);
+    }
     return reachable.length === 0 ? [name] : [];
   });
   if (names.length === 0 && !real) throw partialCutError([...peers.keys()][0]!, controlPlanes);
@@ -148,8 +149,9 @@ class HollowPowerFault implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    if (this.hit.size === 0)
+    if (this.hit.size === 0) {
       return { hits: 0, text: `${describeNodes(this.names)} was not running` };
+    }
     return {
       hits: this.hit.size,
       text: `${this.power === "paused" ? "paused" : "powered off"} ${describeNodes([...this.hit])}`,

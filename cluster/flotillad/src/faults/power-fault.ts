@@ -22,8 +22,9 @@ export class NodePowerFault implements InjectedFault {
   async apply(): Promise<void> {
     this.wasPaused ??= this.node.state === "paused";
     if (this.node.state !== "running") return;
-    if (this.state === ProcessFault_State.PAUSED) await this.node.power(PowerRequest_Action.PAUSE);
-    else {
+    if (this.state === ProcessFault_State.PAUSED) {
+      await this.node.power(PowerRequest_Action.PAUSE);
+    } else {
       this.cluster.setDown(this.node.name, true, "fault");
       await this.node.power(PowerRequest_Action.CUT);
     }
@@ -43,10 +44,12 @@ export class NodePowerFault implements InjectedFault {
     if (
       findDownByUser(this.cluster.state).has(this.node.name) ||
       (this.wasPaused && this.hits === 0)
-    )
+    ) {
       return;
-    if (this.state === ProcessFault_State.PAUSED)
+    }
+    if (this.state === ProcessFault_State.PAUSED) {
       return this.node.power(PowerRequest_Action.RESUME);
+    }
     this.cluster.setDown(this.node.name, false);
     await this.node.start();
   }

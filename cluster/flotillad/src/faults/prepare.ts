@@ -55,10 +55,11 @@ async function prepareRealFault(
   if (!getDistribution(cluster.spec).capabilities.ownKubelet) refuseKubeletFaults(fault);
 
   const wholeNode = kind?.$case === "process" && cluster.node(kind.value.target);
-  if (wholeNode)
+  if (wholeNode) {
     return exclusively(new NodePowerFault(cluster, wholeNode, kind.value.state), [
       `the node ${wholeNode.name}`,
     ]);
+  }
 
   switch (kind?.$case) {
     case "power": {
@@ -75,10 +76,11 @@ async function prepareRealFault(
     }
     case "staleReads": {
       const node = listControlPlanes(cluster.spec).find(({ name }) => name === kind.value.node);
-      if (!node)
+      if (!node) {
         throw new UsageError(
           `no API server runs on "${kind.value.node}"; use a control plane node`,
         );
+      }
 
       const watchStall = await onNode(preparation, node.name, {
         $case: "etcdWatch",
@@ -110,10 +112,12 @@ async function prepareRealFault(
 
 /** Upstream's kubelet would ignore the requests for these. */
 function refuseKubeletFaults({ kind }: Fault): void {
-  if (kind?.$case === "restart")
+  if (kind?.$case === "restart") {
     throw new UsageError("upstream's kubelet always backs off, so remove restartBackOff: none");
-  if (kind?.$case === "volume" && kind.value.kind?.$case !== "damage")
+  }
+  if (kind?.$case === "volume" && kind.value.kind?.$case !== "damage") {
     throw new UsageError("this disk fault needs Flotilla's kubelet, and the nodes run upstream's");
+  }
 }
 
 const agentsOf = (cluster: Cluster, { clock, gateway }: FaultDeps): AgentCluster => ({
@@ -145,8 +149,9 @@ async function etcdFault(
 ): Promise<InjectedFault> {
   const { clock, etcdPeer } = deps;
   const members = listControlPlanes(cluster.spec).map(({ name }) => name);
-  if (!members.includes(node))
+  if (!members.includes(node)) {
     throw new UsageError(`no etcd member runs on "${node}"; they run on ${members.join(", ")}`);
+  }
   if (!faults) throw new UsageError("an etcd fault needs at least one of disk, network and clock");
 
   const { etcdExtensions } = getDistribution(cluster.spec).capabilities;
@@ -166,10 +171,11 @@ async function etcdFault(
     const kind = { $case: "etcdSyncDelayMs", value: disk.syncDelayMs } as const;
     return exclusively(await onNode(preparation, node, kind), [`the disk of etcd@${node}`]);
   }
-  if (!etcdExtensions)
+  if (!etcdExtensions) {
     throw new UsageError(
       "only Flotilla's etcd can have a full or failing disk or clock drift, and this cluster runs upstream's",
     );
+  }
 
   const runs = async () =>
     (await cluster.requireNode(node).components()).some(

@@ -36,18 +36,20 @@ export class StaleReads implements InjectedFault {
       // In this order, a write between the two requests can't make a healthy server look stale.
       const stored = await this.revisions.stored();
       const served = await this.revisions.served();
-      if (served < stored)
+      if (served < stored) {
         this.last = {
           hits: stored - served,
           text: `serving revision ${served}, and etcd is at ${stored}`,
         };
+      }
     } catch (error) {
       // The API server or etcd is unavailable. The last observation still counts.
-      if (this.last.hits === 0)
+      if (this.last.hits === 0) {
         return {
           hits: 0,
           text: `${this.last.text}; the revisions can't be read: ${errorMessage(error)}`,
         };
+      }
     }
     return this.last;
   }

@@ -131,8 +131,13 @@ export class AgentClient {
 
   private async watch(fast: boolean, signal: AbortSignal): Promise<void> {
     try {
-      for await (const status of this.channel.replies(NodeAgentService.watch, { fast }, { signal }))
+      for await (const status of this.channel.replies(
+        NodeAgentService.watch,
+        { fast },
+        { signal },
+      )) {
         this.accept(status);
+      }
     } catch (error) {
       if (!signal.aborted) this.deps.log.info("lost the connection to the node's agent", { error });
     }

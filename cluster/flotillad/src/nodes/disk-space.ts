@@ -25,6 +25,7 @@ export function limitDisksToHost(layout: Layout, nodes: readonly NodeSpec[]): vo
     0,
   );
   const freeBytes = freeSpaceBytes(layout.state) - promisedBytes;
-  for (const { role, directory, image } of disks)
+  for (const { role, directory, image } of disks) {
     limitAvailableSpace(directory, image, Math.max(0, freeBytes - HOST_RESERVE_BYTES[role]));
+  }
 }

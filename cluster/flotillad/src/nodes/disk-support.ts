@@ -68,10 +68,12 @@ function deviceProblem(range: LoopRange | undefined): string | undefined {
 }
 
 function hostProblem(layout: Layout, spec: ClusterSpec): string | undefined {
-  if (freeSpaceBytes(layout.state) < MIN_FREE_BYTES)
+  if (freeSpaceBytes(layout.state) < MIN_FREE_BYTES) {
     return `${dirname(layout.state)} had less than ${MIN_FREE_BYTES / GIB} GiB free`;
-  if (spec.runtime === "docker" && !dockerSeesMounts(spec.dockerEndpoint))
+  }
+  if (spec.runtime === "docker" && !dockerSeesMounts(spec.dockerEndpoint)) {
     return "the Docker daemon doesn't see this host's mounts";
+  }
   return undefined;
 }
 
@@ -113,9 +115,11 @@ async function mountProblem(layout: Layout, log: Logger): Promise<string | undef
  * everything.
  */
 export function powerFailureLimit({ nodeStorage, cloud }: ClusterSpec): string | undefined {
-  if (nodeStorage?.kind === "disk")
+  if (nodeStorage?.kind === "disk") {
     return cloud && "unsynced writes to cloud volumes were not lost";
-  if (nodeStorage?.kind === "volumes")
+  }
+  if (nodeStorage?.kind === "volumes") {
     return "unsynced writes were only lost in the claims of the default StorageClass";
+  }
   return `unsynced writes were not lost, because the node has no disk of its own${nodeStorage ? ` (${nodeStorage.reason})` : ""}`;
 }

@@ -141,8 +141,11 @@ export class HollowNodes {
 
   /** Disconnects nodes from the API servers until it is called for the same fault without nodes. */
   partition(fault: string, names: readonly string[]): Promise<void> {
-    if (names.length > 0) this.partitions.set(fault, names);
-    else this.partitions.delete(fault);
+    if (names.length > 0) {
+      this.partitions.set(fault, names);
+    } else {
+      this.partitions.delete(fault);
+    }
     return this.sync();
   }
 

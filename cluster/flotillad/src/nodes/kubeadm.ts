@@ -26,14 +26,19 @@ export function writeKubeadmFiles(context: NodeContext): void {
     writeIfChanged(join(layout.nodeTools(node.name), basename(onNode)), text, mode);
 
   const { releases, capabilities } = getDistribution(spec);
-  if (capabilities.ownKubelet) write(KUBEADM_NODE_FILE, JSON.stringify(describeNode(context)));
-  else write(KUBELET_WRAPPER, START_KUBELET, 0o755);
+  if (capabilities.ownKubelet) {
+    write(KUBEADM_NODE_FILE, JSON.stringify(describeNode(context)));
+  } else {
+    write(KUBELET_WRAPPER, START_KUBELET, 0o755);
+  }
 
-  if (!capabilities.ownManifests)
+  if (!capabilities.ownManifests) {
     write(KUBEADM_CONFIG_FILE, formatInitConfiguration(context, releases[0]!));
+  }
 
-  if (spec.disableDefaultCNI)
+  if (spec.disableDefaultCNI) {
     write(POD_NETWORK_MANIFEST, formatPodNetwork(createAddonConfig(spec)));
+  }
 }
 
 function describeNode(context: NodeContext): KubeadmNode {

@@ -47,8 +47,11 @@ export function splitKubeletSettings(settings: readonly string[]): {
   for (const setting of settings) {
     const equals = setting.indexOf("=");
     const toFields = FIELDS[setting.slice("--".length, equals)];
-    if (toFields) Object.assign(config, toFields(setting.slice(equals + 1)));
-    else flags.push(setting);
+    if (toFields) {
+      Object.assign(config, toFields(setting.slice(equals + 1)));
+    } else {
+      flags.push(setting);
+    }
   }
   return { config: stringify(config, { lineWidth: 0, sortMapEntries: true }), flags };
 }

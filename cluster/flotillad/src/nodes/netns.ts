@@ -91,8 +91,9 @@ export class NetnsDriver implements Driver {
       'jobs="$jobs $!"',
     ]);
     const script = [...outer, "jobs=", ...each, "for job in $jobs; do wait $job; done"];
-    if (outer.length + missing.length > 0)
+    if (outer.length + missing.length > 0) {
       await run([...this.privileged(), "sh", "-eu"], { stdin: script.join("\n") });
+    }
   }
 
   limits(): string[] {
@@ -181,8 +182,9 @@ export class NetnsDriver implements Driver {
     const files = [this.file(name, "net"), this.file(name, "uts")];
     const pinned = await this.pinned();
     // The kernel deletes the namespace with its eth0, and then the veth peer on the bridge.
-    for (const file of files)
+    for (const file of files) {
       if (pinned.has(file)) await run([...this.privileged(), "umount", file]);
+    }
     for (const file of [...files, this.file(name, "making")]) rmSync(file, { force: true });
   }
 
@@ -197,15 +199,17 @@ export class NetnsDriver implements Driver {
     this.scopeError = undefined;
     if (!existsSync(this.dir)) return;
     const holder = readRecord(this.holderFile);
-    for (const name of readdirSync(this.dir))
+    for (const name of readdirSync(this.dir)) {
       if (name.endsWith(".net")) this.processNamespaces.remove(name.slice(0, -".net".length));
+    }
     if (!this.isRoot) {
       signal(holder, "SIGKILL");
     } else {
       // The kernel deletes the bridge and all interfaces once their namespaces are no longer
       // mounted anywhere.
-      for (const file of await this.pinned())
+      for (const file of await this.pinned()) {
         await run(["umount", file]).catch((error) => this.log.warn("could not unmount", { error }));
+      }
     }
     rmSync(this.dir, { recursive: true, force: true });
   }
@@ -310,8 +314,9 @@ export class NetnsDriver implements Driver {
 
   private holder(): ProcessId {
     const holder = readRecord(this.holderFile);
-    if (!holder || !isAlive(holder))
+    if (!holder || !isAlive(holder)) {
       throw new Error("the cluster's user namespace is gone; run `flotilla start`");
+    }
     return holder;
   }
 

@@ -111,8 +111,11 @@ export class NodeHandle implements AgentNode {
 
     const events = {
       onStatus: (status: NodeStatus) => {
-        if (status.configured) this.status = status;
-        else this.onNewAgent();
+        if (status.configured) {
+          this.status = status;
+        } else {
+          this.onNewAgent();
+        }
       },
       onDisconnect: () => {
         if (!this.process) this.markDead();
@@ -208,8 +211,9 @@ export class NodeHandle implements AgentNode {
   ): Promise<void> {
     const unreachable = await this.reachAgent();
     try {
-      for await (const reply of this.agent.channel.replies(method, request, { signal }))
+      for await (const reply of this.agent.channel.replies(method, request, { signal })) {
         onReply?.(reply);
+      }
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof RpcError)) throw error;
@@ -231,10 +235,11 @@ export class NodeHandle implements AgentNode {
       const advice = adviseStartingContainer(name, nodes);
       throw new UsageError(`the container of ${name} is not running; ${advice}`);
     }
-    if (container === "silent")
+    if (container === "silent") {
       throw new UsageError(
         `the container of ${name} is paused; resume it with: docker compose unpause`,
       );
+    }
     if (this.process?.isRestarting) await this.agent.waitUntilPresent(AGENT_START_MS);
     return `the agent of ${name} is not responding${this.process ? `; see ${this.process.spec.logFile}` : ""}`;
   }
@@ -295,11 +300,13 @@ export class NodeHandle implements AgentNode {
     for (const { name, disabled } of services.filter(
       ({ state }) => state === NodeService_State.STOPPED,
     )) {
-      if (disabled)
+      if (disabled) {
         messages.push(
           `${this.name}: ${name} is disabled; start it with: flotilla ssh ${this.name} systemctl enable --now ${name}`,
         );
-      else await this.call(Agent.services, { action: NodeServiceRequest_Action.START, name });
+      } else {
+        await this.call(Agent.services, { action: NodeServiceRequest_Action.START, name });
+      }
     }
     return messages;
   }

@@ -77,12 +77,13 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   replaceFile(auditPolicyFile(layout), AUDIT_POLICY);
   const tracing = nodeTracing(spec);
   if (tracing) replaceFile(tracingFile(layout), tracingConfiguration(tracing));
-  if (spec.cloud)
+  if (spec.cloud) {
     replaceFile(
       cloudConfigFile(layout),
       `${JSON.stringify({ url: `http://${cloudAddress(spec)}`, token: options.cloudToken })}\n`,
       0o600,
     );
+  }
 
   const writer = manifestWriter(layout);
   for (const pod of controlPlanePods(spec, node, NODE_PATHS)) {

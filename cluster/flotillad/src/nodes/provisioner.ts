@@ -161,8 +161,9 @@ export class NodeProvisioner {
 
   /** Removes the Docker containers of a node's pods. */
   async removeContainers(name: string): Promise<void> {
-    if (this.spec().runtime === "docker")
+    if (this.spec().runtime === "docker") {
       await removeContainers(this.deps, nodeContainerLabels(this.context(name)));
+    }
   }
 
   private env() {
@@ -176,10 +177,11 @@ export class NodeProvisioner {
   find(name: string): NodeSpec {
     const all = listNodes(this.spec());
     const found = all.find((node) => node.name === name);
-    if (!found)
+    if (!found) {
       throw new Error(
         `there is no node "${name}"; the cluster has ${all.map((node) => node.name).join(", ")}`,
       );
+    }
     return found;
   }
 

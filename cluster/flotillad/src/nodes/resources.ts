@@ -134,8 +134,9 @@ function enforcementProblem(
       ? undefined
       : unenforceable(spec.nodeStorage?.reason ?? "the nodes have no disks of their own");
   }
-  if (name === "cpu" && quantityMilliValue(amount) > host.cpus * 1000)
+  if (name === "cpu" && quantityMilliValue(amount) > host.cpus * 1000) {
     return `the host has only ${host.cpus} CPUs`;
+  }
   if (name === "memory" && quantityValue(amount) > host.memoryBytes) {
     return `the host has only ${Math.floor(host.memoryBytes / 2 ** 20)}Mi of memory`;
   }

@@ -93,8 +93,9 @@ export function describeRoot(context: NodeContext): RootFileSystem {
 
 /** Creates the directories of the cluster that a node mounts. */
 export function createMountSources(context: NodeContext): void {
-  for (const { source, target } of getOwnDirectories(context))
+  for (const { source, target } of getOwnDirectories(context)) {
     mkdirSync(source, { recursive: true, mode: target === FLOTILLA_PATHS.starts ? 0o700 : 0o755 });
+  }
 }
 
 const mountReadOnly = (source: string, target = source): NodeMount => ({

@@ -60,8 +60,9 @@ export function writeShellTools(context: NodeContext, kubeconfig: () => string):
   // An upgrade replaces these two in /usr/bin, so they must not come earlier in the PATH.
   const isNodeProgram = (name: string) => NODE_PROGRAMS.some((each) => each === name);
   const locate = (name: string) => join(isNodeProgram(name) ? "libexec" : "bin", name);
-  for (const [name, script] of Object.entries(scripts))
+  for (const [name, script] of Object.entries(scripts)) {
     writeIfChanged(join(directory, locate(name)), script, 0o755);
+  }
 
   const locations = {
     ...SYSTEM_TOOLS,
@@ -76,8 +77,9 @@ export function writeShellTools(context: NodeContext, kubeconfig: () => string):
     mkdirSync(inLayer, { recursive: true });
     unlessErrorCode(["EEXIST"], () => symlinkSync(target, join(inLayer, name)));
   };
-  for (const [location, names] of Object.entries(locations).filter(([path]) => existsSync(path)))
+  for (const [location, names] of Object.entries(locations).filter(([path]) => existsSync(path))) {
     for (const name of names) link(location, name, join(FLOTILLA_PATHS.nodeTools, locate(name)));
+  }
 
   // Upstream's kubeadm starts kube-proxy by the path that it has in the official image.
   const { capabilities, findBinary: findInRelease } = getDistribution(context.spec);
@@ -86,9 +88,11 @@ export function writeShellTools(context: NodeContext, kubeconfig: () => string):
 
   // `docker compose exec` always has this file in KUBECONFIG. On a blank node, users provide one.
   const file = join(directory, ADMIN_KUBECONFIG);
-  if (context.spec.blank)
+  if (context.spec.blank) {
     unlessErrorCode(["EEXIST"], () => symlinkSync("/root/.kube/config", file));
-  else if (!existsSync(file)) writeIfChanged(file, kubeconfig(), 0o600);
+  } else if (!existsSync(file)) {
+    writeIfChanged(file, kubeconfig(), 0o600);
+  }
 }
 
 /** Returns how to start a shell on a node. */

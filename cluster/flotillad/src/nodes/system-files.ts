@@ -47,10 +47,12 @@ export function writeSystemFiles(context: NodeContext, random: Random): void {
       ? `nameserver ${spec.loadBalancer}\n`
       : nodeResolvConf(spec.loadBalancer),
   };
-  for (const path of [...DIRECTORIES, ...Object.keys(files).map(dirname)])
+  for (const path of [...DIRECTORIES, ...Object.keys(files).map(dirname)]) {
     makeNodeDirectory(root, root + path);
-  for (const [path, text] of Object.entries(files))
+  }
+  for (const [path, text] of Object.entries(files)) {
     if (!lstatSync(root + path, { throwIfNoEntry: false })) writeIfChanged(root + path, text);
+  }
   unlessErrorCode(["EEXIST"], () =>
     symlinkSync(relative(dirname(CRI_SOCKET), socket), root + CRI_SOCKET),
   );

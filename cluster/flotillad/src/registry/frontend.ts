@@ -46,8 +46,9 @@ export function createFrontend(socketPath: string): Server {
       });
 
       upstream.on("error", () => {
-        if (!response.headersSent)
+        if (!response.headersSent) {
           sendError(response, 503, "UNAVAILABLE", "the registry is not running");
+        }
       });
       response.on("close", () => upstream.destroy());
       incoming.pipe(upstream);

@@ -104,8 +104,9 @@ export class LocalRegistry {
 
     this.process.start();
     await retry(this.deps.clock, { timeoutMs: START_TIMEOUT_MS, intervalMs: 50 }, async () => {
-      if (!(await acceptsConnections(this.socket)))
+      if (!(await acceptsConnections(this.socket))) {
         throw new Error(`the registry did not start; see ${this.process.spec.logFile}`);
+      }
     });
   }
 

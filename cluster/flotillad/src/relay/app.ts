@@ -88,8 +88,9 @@ export async function createRelay(deps: BaseDeps, config: RelayConfig): Promise<
   }
   if (config.listenFd !== undefined) await balance({ fd: config.listenFd }, settings);
   for (const address of config.listen) await balance(parseBackend(address), settings);
-  if (config.grpcListen)
+  if (config.grpcListen) {
     await balance(parseBackend(config.grpcListen), { ...settings, port: API_GRPC_PORT });
+  }
   const probes = apiServers.map((server) => new Probe(server, apiServers, settings, deps));
   for (const probe of probes) probe.start();
 
@@ -98,10 +99,11 @@ export async function createRelay(deps: BaseDeps, config: RelayConfig): Promise<
     await listen({ path: config.forwardSocket }, (socket) => handleForward(socket, clock));
   }
   const { registries } = config;
-  if (registries)
+  if (registries) {
     await listen(parseBackend(registries.listen), async (socket) =>
       splice(socket, connect(registries.socket)),
     );
+  }
   const dnsForwarder =
     config.dns &&
     (await serveDnsForwarder(clock, log, parseBackend(config.dns.listen), config.dns.socket));

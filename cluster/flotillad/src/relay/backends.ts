@@ -26,7 +26,8 @@ export const createApiServer = (address: string, settings: BalancerSettings): Ap
 export function parseBackend(text: string): Backend {
   const at = text.lastIndexOf(":");
   const port = Number(text.slice(at + 1));
-  if (at < 1 || !Number.isInteger(port) || port < 1 || port > 65535)
+  if (at < 1 || !Number.isInteger(port) || port < 1 || port > 65535) {
     throw new Error(`"${text}" is not host:port`);
+  }
   return { host: text.slice(0, at).replace(/^\[|\]$/g, ""), port };
 }

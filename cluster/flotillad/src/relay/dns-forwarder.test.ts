@@ -16,7 +16,8 @@ test("a datagram from port 0 is dropped, because replying to it would throw", as
   const firstReply = new Promise((resolve) => {
     dnsForwarder.send = (_reply: unknown, port: unknown) => resolve(port);
   });
-  for (const port of [0, 5353])
+  for (const port of [0, 5353]) {
     dnsForwarder.emit("message", Buffer.alloc(12), { address: "127.0.0.1", port });
+  }
   assert.equal(await firstReply, 5353);
 });

@@ -57,8 +57,9 @@ function exchange(clock: Clock, path: string, query: Buffer): Promise<Buffer> {
       if (
         received.length < HEADER_BYTES ||
         received.length < HEADER_BYTES + received.readUInt16BE(0)
-      )
+      ) {
         return;
+      }
       resolve(received.subarray(HEADER_BYTES, HEADER_BYTES + received.readUInt16BE(0)));
       socket.destroy();
     });

@@ -53,8 +53,9 @@ export class Probe {
       if (this.stopped) return;
 
       const { host, port, health, sessions } = this.server;
-      if (health.record(result === "ready"))
+      if (health.record(result === "ready")) {
         this.log.info("API server health changed", { host, port, health: result });
+      }
 
       const nowMs = this.clock.monotonic();
       this.withoutEtcdSinceMs =
@@ -63,8 +64,9 @@ export class Probe {
         result === "timeout" || nowMs - (this.withoutEtcdSinceMs ?? nowMs) >= MAX_WITHOUT_ETCD_MS;
 
       const hasOtherReady = this.servers.some((other) => other.health.isPassing);
-      if (result === "unreachable" || (isStuck && hasOtherReady))
+      if (result === "unreachable" || (isStuck && hasOtherReady)) {
         for (const session of sessions) session.destroy();
+      }
 
       const periodMs = health.state === "new" ? STARTUP_INTERVAL_MS : this.settings.interMs;
       this.timer = this.clock.setTimeout(() => this.start(), periodMs);

@@ -50,8 +50,9 @@ test("while no backend is ready, connections reach one that listens", async (t) 
     await relay.stop();
     live.server.close();
   });
-  for (let i = 0; i < 4; i++)
+  for (let i = 0; i < 4; i++) {
     assert.equal(await roundTrip({ host: "127.0.0.1", port }, "hello"), "live\nhello");
+  }
 });
 
 test("CONNECT reaches any address, and reports failures", async (t) => {

@@ -26,8 +26,9 @@ export function initiatingSite({
     !origin &&
     mode === "navigate" &&
     destination === "document"
-  )
+  ) {
     return undefined;
+  }
   const from = origin ?? referer;
   if (from === undefined) return headers["sec-fetch-site"] === "cross-site" ? "" : undefined;
   // local files and sandboxed frames have the origin "null"

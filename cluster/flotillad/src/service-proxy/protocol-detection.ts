@@ -27,8 +27,9 @@ export function detectProtocol(
   let received = Buffer.alloc(0);
   const onTimeout = () => socket.destroy();
   const onReadable = () => {
-    for (let chunk: Buffer | null = socket.read(); chunk; chunk = socket.read())
+    for (let chunk: Buffer | null = socket.read(); chunk; chunk = socket.read()) {
       received = Buffer.concat([received, chunk]);
+    }
     if (received.length === 0) return;
     const isTls = received[0] === HANDSHAKE; // no HTTP method starts with this byte
     if (isTls && received.length < recordBytes(received)) return;

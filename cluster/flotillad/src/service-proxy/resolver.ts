@@ -64,12 +64,13 @@ export class Resolver {
     const port = named ?? mainPort(ports, secure);
     const names =
       all.map(({ name, port }) => (name ? `${port} (${name})` : port)).join(", ") || "none";
-    if (!port)
+    if (!port) {
       throw new ProxyError(
         404,
         `Service "${ref.name}" has no such TCP port. It has these: ${names}.`,
         [describe(service)],
       );
+    }
     if (named || ref.portOrPod === undefined) return this.serviceBackend(service, port);
     const pods = await this.endpoints(service, port, ref.portOrPod);
     if (pods.length > 0) return this.serviceBackend(service, port, ref.portOrPod);

@@ -24,12 +24,13 @@ export function errorResponse(
   request: Pick<IncomingMessage, "headers">,
 ): LocalResponse {
   const retry: Record<string, string> = isTransient ? { "retry-after": String(RETRY_SECONDS) } : {};
-  if (!wantsHtml(request))
+  if (!wantsHtml(request)) {
     return plain(
       code,
       [message, ...suggestions.map((command) => `  ${command}`)].join("\n"),
       retry,
     );
+  }
   const commands =
     suggestions.length > 0
       ? `<p>Next steps:</p><pre>${suggestions.map(escapeHtml).join("\n")}</pre>`

@@ -70,8 +70,9 @@ export async function proxyRequest(
   const headers = withoutHopByHop(headersOf(incoming)).filter(
     ([name]) => name.toLowerCase() !== "expect",
   );
-  if (encoding !== undefined && length === undefined)
+  if (encoding !== undefined && length === undefined) {
     headers.push(["Transfer-Encoding", "chunked"]);
+  }
 
   const upstream = sendRequest(incoming, headers, target);
   outgoing.once("close", () => upstream.destroy());

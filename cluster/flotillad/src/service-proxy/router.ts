@@ -36,10 +36,12 @@ export class Router {
     const renamed = renamedHost(host);
     const real = renamed ?? host;
     const route = await this.resolver.route(real);
-    if (route && renamed && secure)
+    if (route && renamed && secure) {
       throw new ProxyError(404, `This host only has http. Its certificate is for "${real}".`);
-    if (route && (route.host !== "" || isLocal(host)))
+    }
+    if (route && (route.host !== "" || isLocal(host))) {
       return this.resolver.routeBackend(route, { host: real, secure, isRenamed: real !== host });
+    }
     if (host === "localhost" || isIP(host)) return undefined;
     if (!isLocal(host)) {
       throw new ProxyError(
@@ -67,8 +69,9 @@ export class Router {
     const service = clusterService(host);
     if (service) return this.resolver.service({ ...service, port }, secure);
     const route = await this.resolver.route(host);
-    if (route && (route.host !== "" || isLocal(host)))
+    if (route && (route.host !== "" || isLocal(host))) {
       return this.resolver.routeBackend(route, { host, secure });
+    }
     const short = shortService(host);
     if (short) return this.resolver.service({ ...short, port }, secure);
     throw outside(host);
@@ -80,8 +83,9 @@ export class Router {
    * only if their DNS records or the user's settings say so.
    */
   async isTrustedSite(site: string, host: string): Promise<boolean> {
-    if (isIP(site))
+    if (isIP(site)) {
       return site === "::1" || (getIpFamily(site) === "IPv4" && site.startsWith("127."));
+    }
     if (isLocal(site) || clusterService(site)) return true;
 
     const hasRoute = async (name: string) =>

@@ -92,8 +92,9 @@ const proxy = new ServiceProxy({
 let port: number;
 before(async () => {
   const [web, safe, db] = await Promise.all([app, secure, database].map(portOf));
-  for (const address of ["10.96.0.7:80", "10.96.0.7:9100", "10.244.1.5:8080", "172.30.0.200:80"])
+  for (const address of ["10.96.0.7:80", "10.96.0.7:9100", "10.244.1.5:8080", "172.30.0.200:80"]) {
     inside[address] = web!;
+  }
   for (const address of ["172.30.0.200:443", "10.96.0.8:443"]) inside[address] = safe!;
   inside["10.96.0.9:5432"] = db!;
   await listenUnix(relay, forwardSocket);
@@ -326,8 +327,9 @@ test("a website doesn't get every Service because an Ingress has its name", asyn
     "web.default.svc.localhost",
     "api.example.com.ingress.localhost",
     "127.0.0.1",
-  ])
+  ]) {
     assert.equal((await send(host, "/", script)).code, 403, host);
+  }
 });
 
 test("error pages give the reason and suggested commands", async () => {

@@ -150,8 +150,9 @@ export class ServiceProxy {
     // Pods can reach this port if flotillad runs in a container. Reject them, because they would
     // bypass NetworkPolicies.
     const { remoteAddress = "", localAddress } = socket;
-    if (remoteAddress !== localAddress && this.router.isClusterAddress(remoteAddress))
+    if (remoteAddress !== localAddress && this.router.isClusterAddress(remoteAddress)) {
       return void socket.destroy();
+    }
     detectProtocol(socket, ({ isTls, name }) => {
       if (!isTls) return void this.http.emit("connection", socket);
       this.passThroughTls(socket, name).catch((error) =>
@@ -190,12 +191,14 @@ export class ServiceProxy {
     response: ServerResponse,
   ): Promise<LocalResponse | undefined> {
     const { backend, path } = await this.route(request);
-    if (!backend)
+    if (!backend) {
       return indexResponse(this.options.spec().name, await this.resolver.hosts(), request);
+    }
     const target = { ...backend, path, socket: await plainSocket(backend) };
     await proxyRequest(request, response, target).catch((error) => {
-      if (error instanceof NoResponseError && !response.destroyed)
+      if (error instanceof NoResponseError && !response.destroyed) {
         return backend.noResponseError().then(fail);
+      }
       response.destroy(); // one side disconnected mid-response
     });
     return undefined;
@@ -240,11 +243,12 @@ export class ServiceProxy {
     }
     const [, host, port = "80", path] =
       /^http:\/\/([^/:]+|\[[^\]]+\])(?::(\d+))?(.*)$/i.exec(url) ?? [];
-    if (host)
+    if (host) {
       return {
         backend: await this.router.routeForward(normalizeHost(host), Number(port)),
         path: path || "/",
       };
+    }
     return {
       backend: await this.router.routeByHost(normalizeHost(headers.host), false),
       path: url,

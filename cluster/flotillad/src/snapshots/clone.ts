@@ -70,8 +70,9 @@ export async function importSnapshot(
   { requested, plan, steps }: ImportOptions,
 ): Promise<Snapshot> {
   const { layout, store, clock, random } = deps;
-  if (!path.startsWith("/") || !statSync(path, { throwIfNoEntry: false })?.isFile())
+  if (!path.startsWith("/") || !statSync(path, { throwIfNoEntry: false })?.isFile()) {
     throw new SpecError(`--from ${path}: there is no such file`);
+  }
   // No snapshot can have this name, so it counts as garbage if flotillad is killed.
   const unpacked = snapshotPaths(join(layout.snapshots, ".import"));
   const invalid = (error: unknown): never => {
@@ -106,14 +107,16 @@ export async function importSnapshot(
     const hasHostAccess = allowHostAccess && !exported.deniesHostAccess;
     const spec = hasHostAccess ? planned : denyHostAccess(planned);
     const chaos = hasHostAccess && exported.chaos && !spec.isolation;
-    if (!allowHostAccess)
+    if (!allowHostAccess) {
       steps.info(
         "Without --allow-host-access, pods can't access this host, and claims have no size limit",
       );
-    if (exported.chaos && !chaos)
+    }
+    if (exported.chaos && !chaos) {
       steps.info(
         "Warning: the snapshot's Chaos Mesh controller stays off, because it would run on this host",
       );
+    }
 
     const storage = spec.nodeStorage?.kind;
     const hasDisks = hasHostAccess && (storage === "disk" || storage === "volumes");
@@ -178,8 +181,9 @@ async function unpack(
   (await import("./validate-objects.ts")).validateObjects(keys);
 
   const reserved = exported.images.find(({ name }) => isComponentImage(name));
-  if (reserved)
+  if (reserved) {
     throw new Error(`its image ${reserved.name} would replace a component of the cluster`);
+  }
   const missing = exported.images.find((_, index) => !existsSync(paths.image(index)));
   if (missing) throw new Error(`it lacks the image ${missing.name}`);
 
@@ -206,8 +210,9 @@ async function unpack(
 
 function denyHostAccess(spec: ClusterSpec): ClusterSpec {
   const denied: ClusterSpec = { ...spec, deniesHostAccess: true };
-  if (spec.nodeStorage?.kind === "volumes")
+  if (spec.nodeStorage?.kind === "volumes") {
     denied.nodeStorage = { kind: "directory", reason: "it was cloned without --allow-host-access" };
+  }
   return denied;
 }
 
@@ -292,7 +297,8 @@ function relocateConfigFiles(root: string, relocate: (text: string) => string): 
     join(kubelet, "kubeadm-flags.env"),
   ]) {
     const stats = lstatSync(file, { throwIfNoEntry: false });
-    if (stats?.isFile() && stats.size <= MAX_CONFIG_FILE_BYTES)
+    if (stats?.isFile() && stats.size <= MAX_CONFIG_FILE_BYTES) {
       writeFileSync(file, relocate(readFileSync(file, "utf8")));
+    }
   }
 }

@@ -59,8 +59,9 @@ export async function readKeys(
   signal: AbortSignal,
 ): Promise<KeyLine[]> {
   const options = { timeoutMs: REQUEST_TIMEOUT_MS, signal };
-  if ((await member.call(AuthService.authStatus, {}, options)).enabled)
+  if ((await member.call(AuthService.authStatus, {}, options)).enabled) {
     throw new UsageError("snapshots don't support etcd's authentication");
+  }
 
   const all: KeyValue[] = [];
   let sizeBytes = 0;
@@ -72,10 +73,11 @@ export async function readKeys(
     );
     all.push(...page.kvs);
     for (const each of page.kvs) sizeBytes += each.key.length + each.value.length;
-    if (sizeBytes > MAX_ETCD_BYTES)
+    if (sizeBytes > MAX_ETCD_BYTES) {
       throw new UsageError(
         `etcd has more than ${siBytes(MAX_ETCD_BYTES)}, which is the limit for snapshots`,
       );
+    }
 
     revision ||= page.header?.revision ?? 0;
     key = Buffer.concat([page.kvs.at(-1)?.key ?? key, NUL]);
@@ -85,7 +87,7 @@ export async function readKeys(
   const ttls = new Map([["0", 0]]);
   for (const { lease: ID } of all) {
     // A lease that has just expired has the TTL -1.
-    if (!ttls.has(ID))
+    if (!ttls.has(ID)) {
       ttls.set(
         ID,
         Math.max(
@@ -93,6 +95,7 @@ export async function readKeys(
           (await member.call(LeaseService.leaseTimeToLive, { ID, keys: false }, options)).TTL,
         ),
       );
+    }
   }
 
   return all.map((each) => ({ ...each, ttlSeconds: ttls.get(each.lease) ?? 0 }));
@@ -108,8 +111,9 @@ export async function writeKeys(
 ): Promise<void> {
   const options = { timeoutMs: REQUEST_TIMEOUT_MS };
   const writeAll = async <T>(all: readonly T[], write: (item: T) => Promise<unknown>) => {
-    for (let start = 0; start < all.length; start += CONCURRENT_WRITES)
+    for (let start = 0; start < all.length; start += CONCURRENT_WRITES) {
       await Promise.all(all.slice(start, start + CONCURRENT_WRITES).map(write));
+    }
   };
 
   await writeAll(deletes, (key) =>

@@ -82,14 +82,16 @@ export async function exportSavedCluster(
 function requireClonable(spec: ClusterSpec, isRoot: boolean, file: string): void {
   const problem = snapshotProblem(spec, isRoot) ?? findCloneProblem(spec);
   if (problem) throw new UsageError(`this cluster can't be cloned: ${problem}`);
-  if (!isAbsolute(file) || !existsSync(dirname(file)) || existsSync(file))
+  if (!isAbsolute(file) || !existsSync(dirname(file)) || existsSync(file)) {
     throw new UsageError(`${file} must be the absolute path of a new file`);
+  }
 }
 
 function findCloneProblem(spec: ClusterSpec): string | undefined {
   if (spec.blank) return "kubeadm has set up its nodes, so a clone couldn't get its own keys";
-  if (!getDistribution(spec).capabilities.exports)
+  if (!getDistribution(spec).capabilities.exports) {
     return "it has upstream's components. Create a cluster without --upstream";
+  }
   if (getHollowCount(spec) > 0) return "it has hollow nodes. Create a cluster without them";
   return undefined;
 }
@@ -109,10 +111,11 @@ async function exportFiles(
     );
   }
 
-  for (const directory of listWritableMounts(spec))
+  for (const directory of listWritableMounts(spec)) {
     target.steps.info(
       `Warning: ${directory} is read-only on the clone's nodes, without its sockets, named pipes and devices`,
     );
+  }
 
   const { deniesHostAccess } = spec;
   const contents = {

@@ -43,16 +43,20 @@ export async function exportSnapshot(
       "Docker has this cluster's images, so an export would be incomplete. Create a cluster with --runtime process",
     );
   }
-  if (!getDistribution(spec).capabilities.exports)
+  if (!getDistribution(spec).capabilities.exports) {
     throw new UsageError("only snapshots of Flotilla's own components can be exported");
-  if (spec.blank)
+  }
+  if (spec.blank) {
     throw new UsageError("kubeadm has set up these nodes, so a clone couldn't get its own keys");
-  if (getHollowCount(spec) > 0)
+  }
+  if (getHollowCount(spec) > 0) {
     throw new UsageError(
       "a snapshot with hollow nodes can't be exported. Remove them, and save another one",
     );
-  if (!file.startsWith("/") || !existsSync(dirname(file)))
+  }
+  if (!file.startsWith("/") || !existsSync(dirname(file))) {
     throw new UsageError(`${dirname(file)}: there is no such directory`);
+  }
   if (isWithin(realpathSync(dirname(file)), layout.state)) {
     throw new UsageError(`${file} would be deleted with the cluster; choose another directory`);
   }
@@ -72,13 +76,15 @@ export async function exportSnapshot(
     })),
   ];
   for (const { image, layers } of sources) {
-    if (layers.includes("/"))
+    if (layers.includes("/")) {
       throw new UsageError(`the image ${image.name} is the whole host, which can't be exported`);
+    }
     const missing = layers.find((layer) => !existsSync(layer));
-    if (missing)
+    if (missing) {
       throw new UsageError(
         `the image ${image.name} can't be exported, because ${missing} was deleted`,
       );
+    }
   }
 
   const contents = { name, createdMs, spec, chaos, paths, sources };
@@ -141,8 +147,9 @@ export async function writeArchive(
     })),
   ];
   for (const directory of new Set(trees.flatMap(({ volumes }) => volumes ?? []))) {
-    if (PERSONAL_FILES.some((each) => isWithin(directory, each)))
+    if (PERSONAL_FILES.some((each) => isWithin(directory, each))) {
       steps.info(`Warning: the data of the PersistentVolume in /${directory} is left out`);
+    }
   }
 
   const output = join(dirname(file), `.${basename(file)}.flotilla.new`);
@@ -157,10 +164,11 @@ export async function writeArchive(
     const { omitted } = await steps.step("export", `Writing ${file}`, () =>
       withDiskSpaceGuard(clock, dirname(file), canceled, (signal) => runPack(install, job, signal)),
     );
-    if (omitted.length > 0)
+    if (omitted.length > 0) {
       steps.info(
         `Warning: ${omitted.length} item(s) were left out, such as ${JSON.stringify(omitted[0])}`,
       );
+    }
     renameSync(output, file);
   } finally {
     rmSync(output, { force: true });

@@ -72,8 +72,9 @@ export async function findChangedImage(
   { clock, layout, docker }: ImageDeps,
   { registered, pulled, docker: dockerIds }: SnapshotImages,
 ): Promise<string | undefined> {
-  for (const [name, id] of Object.entries(dockerIds))
+  for (const [name, id] of Object.entries(dockerIds)) {
     if ((await docker?.imageId(name)) !== id) return name;
+  }
 
   const current = await listImages(layout.images);
   const store = new ImageStore(layout.imageStore, clock);
@@ -99,11 +100,13 @@ export async function restoreImages(
       const rootfs = await createUnpackDir(layout.images, image.name);
       await linkTree(paths.image(index), rootfs);
       await addImage(layout.images, { ...image, rootfs });
-    } else if (existsSync(image.rootfs)) await addImage(layout.images, image);
-    else
+    } else if (existsSync(image.rootfs)) {
+      await addImage(layout.images, image);
+    } else {
       messages.push(
         `Warning: the image ${image.name} is missing, because its directory ${image.rootfs} was deleted`,
       );
+    }
   }
 
   const store = new ImageStore(layout.imageStore, clock);
@@ -111,15 +114,18 @@ export async function restoreImages(
     const current = store.find(image.name);
     if (current?.id === image.id) continue;
 
-    if (!store.isComplete(image))
+    if (!store.isComplete(image)) {
       messages.push(
         `Warning: the layers of the image ${image.name} were deleted from ${store.dir}`,
       );
-    else store.save(image);
-    if (current)
+    } else {
+      store.save(image);
+    }
+    if (current) {
       messages.push(
         `The image ${image.name} had changed. All clusters in ${dirname(layout.state)} now have the saved one`,
       );
+    }
   }
 
   for (const [name, id] of Object.entries(images.docker)) {

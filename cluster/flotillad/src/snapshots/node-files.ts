@@ -76,9 +76,10 @@ export function etcdDataDirectory(root: string): string {
       ? resolve("/", hostPath, relative(mount.mountPath, inContainer))
       : inContainer;
 
-  if (!onNode.startsWith("/var/lib/"))
+  if (!onNode.startsWith("/var/lib/")) {
     throw new UsageError(
       `snapshots need etcd's data directory to be in /var/lib, but it is ${onNode}`,
     );
+  }
   return onNode.slice(1);
 }

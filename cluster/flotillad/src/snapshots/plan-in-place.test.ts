@@ -147,6 +147,7 @@ test("what can't be restored in place is named", () => {
     ["typo", {}, /the snapshot has no such namespace/],
     ["kube-system", {}, /components need it/],
   ];
-  for (const [namespace, changes, reason] of cases)
+  for (const [namespace, changes, reason] of cases) {
     assert.throws(() => plan(changes, namespace), reason);
+  }
 });

@@ -78,8 +78,11 @@ export function planInPlace(input: PlanInput): InPlacePlan {
   const live = indexEntries(input.live, saved);
   const isRestored = (entry: Entry) => chooseTreatment(entry, input) === "restore";
 
-  if (namespace) requireUnclaimed(saved, live, namespace);
-  else requireSameSystem(saved, live, input);
+  if (namespace) {
+    requireUnclaimed(saved, live, namespace);
+  } else {
+    requireSameSystem(saved, live, input);
+  }
 
   const before = [...live.values()].filter(isRestored);
   const after = [...saved.values()].filter(isRestored);
@@ -132,8 +135,9 @@ function planWrites(before: readonly Entry[], after: readonly Entry[], nowMs: nu
 function markEndpointsNotReady({ metadata, endpoints }: EndpointSlice): void {
   const manager = metadata.labels?.["endpointslice.kubernetes.io/managed-by"];
   if (manager !== "endpointslice-controller.k8s.io") return;
-  for (const endpoint of endpoints ?? [])
+  for (const endpoint of endpoints ?? []) {
     endpoint.conditions = { ...endpoint.conditions, ready: false, serving: false };
+  }
 }
 
 /** The node doesn't reboot, so only its labels, taints and the like go back. */
@@ -168,8 +172,9 @@ function requireSameSystem(saved: Entries, live: Entries, input: PlanInput): voi
         !isDeepStrictEqual(getIntent(a), getIntent(b));
     if (isChanged) throw new NotInPlaceError(`${describePath(path)} has changed`);
 
-    if (path.startsWith("persistentvolumes/") && SYSTEM_NAMESPACES.includes(owner))
+    if (path.startsWith("persistentvolumes/") && SYSTEM_NAMESPACES.includes(owner)) {
       throw new NotInPlaceError(`${owner} has a PersistentVolume`);
+    }
   }
 
   // The agents know better whether static pods run.
@@ -193,18 +198,21 @@ function getIntent(entry: Entry | undefined): unknown {
 
 /** Another namespace may have got a Service's address or port, or a volume, in the meantime. */
 function requireUnclaimed(saved: Entries, live: Entries, namespace: string): void {
-  if (SYSTEM_NAMESPACES.includes(namespace))
+  if (SYSTEM_NAMESPACES.includes(namespace)) {
     throw new NotInPlaceError("the cluster's own components need it");
-  if (![...saved.values()].some(({ path }) => path === `namespaces/${namespace}`))
+  }
+  if (![...saved.values()].some(({ path }) => path === `namespaces/${namespace}`)) {
     throw new NotInPlaceError("the snapshot has no such namespace");
+  }
 
   for (const [id, { path, owner }] of saved) {
     const current = live.get(id)?.owner ?? owner;
     // A Service of the namespace may give up an address that was another's, but a volume has data.
     const isMoved =
       owner === namespace || (current === namespace && path.startsWith("persistentvolumes/"));
-    if (isMoved && current !== owner)
+    if (isMoved && current !== owner) {
       throw new NotInPlaceError(`${path} now belongs to ${current || "no namespace"}`);
+    }
   }
 
   const own = [...saved.values(), ...live.values()].filter(({ owner }) => owner === namespace);
@@ -213,18 +221,21 @@ function requireUnclaimed(saved: Entries, live: Entries, namespace: string): voi
     const shared = listClaims(entry).find((claim) =>
       claims.some((other) => overlaps(claim, other)),
     );
-    if (shared && entry.owner !== namespace)
+    if (shared && entry.owner !== namespace) {
       throw new NotInPlaceError(`${describePath(entry.path)} also uses ${shared}`);
+    }
   }
 }
 
 /** Returns the directories, addresses and ports that only one object may use. */
 function listClaims({ path, object }: Entry): string[] {
-  if (path.startsWith("persistentvolumes/") && object)
+  if (path.startsWith("persistentvolumes/") && object) {
     return [getVolumePath(object as PersistentVolume) ?? []].flat();
+  }
   // It is about to delete the directory.
-  if (path.startsWith(DELETION_POD))
+  if (path.startsWith(DELETION_POD)) {
     return (object as Pod).spec?.containers[0]?.command?.slice(-1) ?? [];
+  }
   if (!path.startsWith("services/specs/") || !object) return [];
 
   const { spec, status } = object as Service;
@@ -261,21 +272,24 @@ function requireReplaceable(pod: Pod, namespace: string): void {
   if (spec?.resourceClaims?.length) refuse("has a ResourceClaim");
   if (spec?.volumes?.some(({ csi }) => csi)) refuse("has a CSI volume");
   // The restore of a cluster compares the nodes' files.
-  if (namespace && spec?.volumes?.some(({ hostPath, nfs }) => hostPath || nfs))
+  if (namespace && spec?.volumes?.some(({ hostPath, nfs }) => hostPath || nfs)) {
     refuse("has a volume that other namespaces may share");
+  }
 }
 
 /** Returns the directory of a volume of the default StorageClass, relative to its node's. */
 function locateVolume(volume: PersistentVolume, namespace: string): string[] {
   const { metadata, spec } = volume;
   const path = getVolumePath(volume);
-  if (path && metadata.annotations?.[PROVISIONED_BY] && PROVISIONED_PATH.test(path))
+  if (path && metadata.annotations?.[PROVISIONED_BY] && PROVISIONED_PATH.test(path)) {
     return [path.slice(1)];
+  }
 
-  if (spec?.claimRef && (namespace || spec.csi))
+  if (spec?.claimRef && (namespace || spec.csi)) {
     throw new NotInPlaceError(
       `the PersistentVolume ${metadata.name} is not of the default StorageClass`,
     );
+  }
   return [];
 }
 

@@ -118,8 +118,9 @@ export class InPlaceRestore {
 
     if (!namespace) {
       if (down.length > 0) throw new NotInPlaceError(`${down[0]} was down`);
-      if (!isSameJson(restoredSpec(cluster.spec, spec, false), cluster.spec))
+      if (!isSameJson(restoredSpec(cluster.spec, spec, false), cluster.spec)) {
         throw new NotInPlaceError("the cluster's nodes or settings have changed");
+      }
     }
     const image = await findChangedImage(imageDeps(deps, cluster), images);
     if (image) throw new NotInPlaceError(`the image ${image} has changed`);
@@ -229,8 +230,9 @@ export class InPlaceRestore {
     permit.require(getScopeLoss(this.namespace));
     let plan = first;
     for (let round = 0; plan.deletes.length + plan.puts.length > 0; round++) {
-      if (round === MAX_WRITE_ROUNDS)
+      if (round === MAX_WRITE_ROUNDS) {
         throw new Error(`a client keeps changing ${plan.deletes[0] ?? plan.puts[0]?.key} in etcd`);
+      }
       await writeKeys(etcd, plan);
       plan = this.plan(await readKeys(etcd, NEVER));
     }

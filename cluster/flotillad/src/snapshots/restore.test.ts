@@ -158,8 +158,9 @@ test("snapshots with a damaged snapshot.json don't hide the others, and only the
   const { store } = await setUp(t);
   const locate = (name: string) => join(store.paths(name).directory, "snapshot.json");
   const names = ["edited", "empty", "missing"];
-  for (const name of names)
+  for (const name of names) {
     fs.cpSync(store.paths("base").directory, store.paths(name).directory, { recursive: true });
+  }
   fs.writeFileSync(locate("edited"), fs.readFileSync(locate("base"), "utf8").replace("cp1", "cp2"));
   fs.writeFileSync(locate("empty"), "");
   fs.rmSync(locate("missing"));

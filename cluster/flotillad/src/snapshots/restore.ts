@@ -321,8 +321,9 @@ export class Restore {
   private async restoreNodes(permit: Permit): Promise<void> {
     const { cluster, snapshot } = this;
     const spec = restoredSpec(cluster.spec, structuredClone(snapshot.spec), this.hasFixedNodes);
-    for (const node of cluster.spec.nodes)
+    for (const node of cluster.spec.nodes) {
       if (!isSameNode(cluster.spec, spec, node)) await cluster.remove(node.name, permit);
+    }
     const hasNewNodes = spec.nodes.length > cluster.spec.nodes.length;
     cluster.change(spec);
     if (hasNewNodes) await cluster.provision();
@@ -352,7 +353,7 @@ export class Restore {
           { source, volumes: volumeImages(this.keys, snapshot.spec, node), files: undefined },
           signal,
         );
-        if (getRole(snapshot.spec, node) === "control-plane")
+        if (getRole(snapshot.spec, node) === "control-plane") {
           await writeMember(
             install,
             snapshot.spec,
@@ -360,6 +361,7 @@ export class Restore {
             restore,
             join(layout.node(node.name).root, STAGING),
           );
+        }
       });
 
       for (const { name } of nodes) this.staged.add(name);

@@ -114,13 +114,21 @@ function createTree(root: string, tree: readonly Entry[]): void {
       continue;
     }
 
-    if (entry.type === "directory") fs.mkdirSync(path);
-    else if (entry.type === "symlink") fs.symlinkSync(entry.target, path);
-    else if (entry.type === "fifo") createFifo(path);
-    else createFile(path, entry.extents);
+    if (entry.type === "directory") {
+      fs.mkdirSync(path);
+    } else if (entry.type === "symlink") {
+      fs.symlinkSync(entry.target, path);
+    } else if (entry.type === "fifo") {
+      createFifo(path);
+    } else {
+      createFile(path, entry.extents);
+    }
 
-    if (entry.type !== "directory") files.push(path);
-    else if (path.length < MAX_PARENT_BYTES) directories.push(path);
+    if (entry.type !== "directory") {
+      files.push(path);
+    } else if (path.length < MAX_PARENT_BYTES) {
+      directories.push(path);
+    }
     created.set(path, entry);
   }
 
@@ -129,8 +137,9 @@ function createTree(root: string, tree: readonly Entry[]): void {
     if (
       xattr &&
       (type === "directory" || (type === "file" && xattr[0] !== "system.posix_acl_default"))
-    )
+    ) {
       setXattr(path, xattr[0], xattr[1]);
+    }
     if (type !== "symlink") fs.chmodSync(path, mode);
     setTimes(path, mtimeNs);
     assert.equal(fs.lstatSync(path, { bigint: true }).mtimeNs, mtimeNs);

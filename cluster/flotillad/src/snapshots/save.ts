@@ -36,12 +36,15 @@ export function snapshotProblem(spec: ClusterSpec, isRoot: boolean): string | un
   if (federation) return "a federation's workloads are in its member clusters";
   // During an upgrade, a restore only uses the release that the cluster has started from.
   const [release] = getDistribution(spec).releases;
-  if (release && !release.restoreTool)
+  if (release && !release.restoreTool) {
     return "upstream's binaries must include etcdutl 3.5.10 or later";
-  if (runtime === "containerd")
+  }
+  if (runtime === "containerd") {
     return "containerd's images can't be saved. Create a cluster with --runtime process or docker";
-  if (runtime === "docker" && !isRoot)
+  }
+  if (runtime === "docker" && !isRoot) {
     return "only root can read what Docker's containers write. Create a cluster with --runtime process";
+  }
   return undefined;
 }
 

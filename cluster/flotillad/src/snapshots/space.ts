@@ -21,10 +21,11 @@ export function usableSpaceBytes(path: string): number {
 /** @throws UsageError */
 export function requireSpace(path: string, sizeBytes: number): void {
   const missingBytes = sizeBytes - usableSpaceBytes(path);
-  if (missingBytes > 0)
+  if (missingBytes > 0) {
     throw new UsageError(
       `the disk with ${path} is too full: free up ${siBytes(Math.ceil(missingBytes))}`,
     );
+  }
 }
 
 /** Runs `task` with a signal that also aborts when the disk with `path` is about to be full. */

@@ -128,10 +128,11 @@ export class SnapshotStore {
     const file = join(this.requireDirectory(name), SUMMARY);
     try {
       const { checksum, ...snapshot } = JSON.parse(readFileSync(file, "utf8"));
-      if (checksum === undefined)
+      if (checksum === undefined) {
         throw new Error(
           "no checksum; if an earlier version of Flotilla saved it, that version can restore it",
         );
+      }
       if (checksum !== checksumSummary(snapshot)) throw new Error("wrong checksum");
       // The directory may be a copy of another snapshot's.
       return { ...upgradeFields(snapshot), name };
@@ -180,10 +181,11 @@ export class SnapshotStore {
   ): Promise<Snapshot> {
     const paths = this.paths(name);
     const { directory } = paths;
-    if (this.has(name))
+    if (this.has(name)) {
       throw new UsageError(
         `snapshot "${name}" exists; remove it with: flotilla snapshot rm ${name}`,
       );
+    }
 
     await removeTree(directory);
     try {
@@ -252,8 +254,9 @@ export class SnapshotStore {
 
   /** Deletes what a killed flotillad has left. No snapshot may be being added. */
   async removeGarbage(): Promise<void> {
-    for (const name of this.directories())
+    for (const name of this.directories()) {
       if (!this.isComplete(name)) await removeTree(join(this.directory, name));
+    }
   }
 
   private requireDirectory(name: string): string {

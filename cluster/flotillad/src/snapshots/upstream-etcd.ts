@@ -102,7 +102,8 @@ async function putKeys(channel: Channel, keys: readonly KeyLine[]): Promise<void
     const TTL = Math.max(group[0]?.ttlSeconds ?? 0, TIMEOUT_MS / 1000);
     if (ID !== "0") await channel.call(LeaseService.leaseGrant, { ID, TTL }, options);
 
-    for (const { key, value } of group)
+    for (const { key, value } of group) {
       await channel.call(KVService.put, PutRequest.create({ key, value, lease: ID }), options);
+    }
   }
 }

@@ -75,12 +75,14 @@ function validateObject(
     errors,
   );
   if (!UUID.test(uid)) errors.invalid("metadata.uid", uid, "must be a UUID");
-  if (line.key.toString() !== resourcePrefix(resource, namespace) + name)
+  if (line.key.toString() !== resourcePrefix(resource, namespace) + name) {
     errors.invalid("metadata.name", name, "must match the key");
+  }
   if (definition) validateFields(definition, object, errors);
 
-  if (!errors.empty)
+  if (!errors.empty) {
     throw invalidError(definition?.group ?? "", object.kind ?? resource, name, errors);
+  }
 }
 
 function validateFields(
@@ -93,13 +95,16 @@ function validateFields(
   // The rules for updates assume that the old object is valid.
   if (!errors.empty) return;
 
-  if (VALIDATED_AS_UPDATES.includes(resource))
+  if (VALIDATED_AS_UPDATES.includes(resource)) {
     strategy.validateUpdate?.(object, object, errors, CONTEXT);
-  else strategy.validateCreate?.(object, errors);
+  } else {
+    strategy.validateCreate?.(object, errors);
+  }
 
   // kube-proxy writes the addresses in a pod's status into firewall rules.
-  if (resource === "pods")
+  if (resource === "pods") {
     subresources
       .find(({ name }) => name === "status")
       ?.strategy?.validateUpdate?.(object, object, errors, CONTEXT);
+  }
 }

@@ -34,8 +34,9 @@ async function watch(
   const backoff = new Backoff(RETRY, random);
   let child: ChildProcess | undefined;
   while (!signal.aborted) {
-    if (await waitForExit(config.name, signal)) backoff.reset("");
-    else if (!signal.aborted && (child === undefined || hasExited(child))) {
+    if (await waitForExit(config.name, signal)) {
+      backoff.reset("");
+    } else if (!signal.aborted && (child === undefined || hasExited(child))) {
       try {
         child = start(config);
         child.on("error", (error) => log.error("could not start flotillad", { error }));

@@ -143,10 +143,11 @@ export async function planDamage(
     if (!volume) throw new UsageError(`container ${name} has not started on ${node.config.name}`);
     if (volume.isReadOnly) throw new UsageError(`${volumePath} is mounted read-only`);
     const directory = resolveOnNode(node, volume.directory);
-    if (!directory)
+    if (!directory) {
       throw new UsageError(
         `${volumePath} is a directory of the host, and its files are never damaged`,
       );
+    }
     return { $case: "damage", value: { directory, volumePath, damage } };
   };
   return { identity: "", task };
@@ -175,10 +176,11 @@ async function containersOf(
   const found = pod
     ? await podContainers(node.runtime, pod.uid, containers)
     : await namedComponents(node, components);
-  if (found.length === 0)
+  if (found.length === 0) {
     throw new UsageError(
       pod ? `no container of the pod runs on ${pod.node}` : `${target} doesn't run`,
     );
+  }
   return found;
 }
 

@@ -18,10 +18,11 @@ export function readLimits(name: string, pid: number): StressedContainer {
   const cgroups = [...cgroupsOf(pid)].flatMap(([hierarchy, path]) =>
     path === "/" || selfCgroups.get(hierarchy) === path ? [] : [join(ROOT, hierarchy, path)],
   );
-  if (cgroups.length === 0)
+  if (cgroups.length === 0) {
     throw new UsageError(
       `${name} has no cgroup of its own, because cgroups can't be written here; for a remedy, run: flotilla doctor`,
     );
+  }
   const find = (...files: string[]) => {
     const texts = cgroups.flatMap((dir) =>
       files.flatMap((file) => readOptional(join(dir, file)) ?? []),

@@ -92,8 +92,9 @@ export class FaultAgent {
     const onExit = (why: string) => {
       if (this.process !== agent) return;
       this.process = undefined;
-      for (const [id, fault] of this.faults)
+      for (const [id, fault] of this.faults) {
         this.finish(id, fault, new Error(`the fault agent exited with ${why}`));
+      }
     };
     agent.once("error", (error) => onExit(error.message));
     agent.once("close", (code, signal) => onExit(String(code ?? signal)));
@@ -105,8 +106,11 @@ export class FaultAgent {
     if (!fault) return;
     if (report.problem) return this.finish(report.id, fault, new UsageError(report.problem));
     fault.report = report;
-    if (report.ended) this.finish(report.id, fault, new Error("the fault was reverted"));
-    else fault.started.resolve();
+    if (report.ended) {
+      this.finish(report.id, fault, new Error("the fault was reverted"));
+    } else {
+      fault.started.resolve();
+    }
   }
 
   private finish(id: string, fault: TrackedFault, why: Error): void {

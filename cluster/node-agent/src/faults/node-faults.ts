@@ -124,8 +124,9 @@ async function containerFault(
   let last = await listProcesses();
   let listedMs = clock.monotonic();
   // Another fault may already keep the containers stopped, and this one may overlap with it.
-  if (last.length === 0 && !fault.keepStopped)
+  if (last.length === 0 && !fault.keepStopped) {
     throw new UsageError(`no container of the pod runs on ${fault.node}`);
+  }
 
   const recent = async () => {
     if (clock.monotonic() - listedMs > CONTAINER_CACHE_MS) {
@@ -143,7 +144,8 @@ async function containerFault(
   }
 
   if (!fault.keepStopped) return signaling;
-  if (last.length === 0 && !(await hasSandbox(node.runtime, podUid)))
+  if (last.length === 0 && !(await hasSandbox(node.runtime, podUid))) {
     throw new UsageError(`the pod does not run on ${fault.node}`);
+  }
   return new StoppedContainers(id, fault, node.paths.kubelet, signaling, clock);
 }

@@ -37,11 +37,13 @@ export class ProcessesFault implements InjectedFault {
     // Neither signal can be caught, so sending it is the proof. On a busy host, a process may not
     // get the CPU to act on it for seconds.
     const name = this.state === ProcessFault_State.PAUSED ? "SIGSTOP" : "SIGKILL";
-    for (const target of targets)
+    for (const target of targets) {
       if (signal(target.id, name)) this.signaled.set(target.id.pid, target);
+    }
     const deadlineMs = this.clock.monotonic() + SIGNAL_MS;
-    while (!targets.every(({ id }) => this.tookEffect(id)) && this.clock.monotonic() < deadlineMs)
+    while (!targets.every(({ id }) => this.tookEffect(id)) && this.clock.monotonic() < deadlineMs) {
       await sleep(this.clock, 1);
+    }
     if (this.signaled.size > 0) this.sinceMs ??= this.clock.now();
   }
 
@@ -66,8 +68,9 @@ export class ProcessesFault implements InjectedFault {
     const found = (await this.processes()).map(({ id }) => id).filter(isAlive);
     for (const id of found) signal(id, "SIGCONT");
     // A container runtime that has just started may not have reported its containers yet.
-    if (!this.wasApplied && found.length === 0)
+    if (!this.wasApplied && found.length === 0) {
       throw new Error("no process of the target is known yet");
+    }
   }
 
   private tookEffect(id: ProcessId): boolean {

@@ -34,8 +34,9 @@ export class StoppedContainers implements InjectedFault {
     killFault: InjectedFault,
     clock: Clock,
   ) {
-    if (!/^[\w-]+$/.test(fault.podUid))
+    if (!/^[\w-]+$/.test(fault.podUid)) {
       throw new UsageError(`"${fault.podUid}" is not the UID of a pod`);
+    }
     this.file = join(kubelet, `keep-stopped.${fault.podUid}.${id}`);
     this.fault = fault;
     this.killFault = killFault;

@@ -56,8 +56,9 @@ export class FaultFsFault implements InjectedFault {
 
   async apply(): Promise<void> {
     const { fault } = this;
-    if (this.sinceMs === undefined)
+    if (this.sinceMs === undefined) {
       await Promise.all(fault.containers.map((name) => this.check(name)));
+    }
     this.renewRequest();
     await Promise.all(fault.containers.map((name) => this.applyTo(name)));
     this.sinceMs ??= this.clock.now();
@@ -70,8 +71,9 @@ export class FaultFsFault implements InjectedFault {
       restarted.size > 0
         ? `restarted container ${[...restarted].join(", ")} to prepare the volume`
         : undefined;
-    if (!rule)
+    if (!rule) {
       return { hits: restarted.size, text: restart ?? "the volume is prepared for disk faults" };
+    }
     const hits = [...this.injected.values()].reduce(
       (sum, each) => sum + each.hits,
       this.hitsBefore,
@@ -92,10 +94,12 @@ export class FaultFsFault implements InjectedFault {
   private async check(name: string): Promise<void> {
     const { node, fault } = this;
     const volume = await findVolume(node, fault, name);
-    if (!volume && this.rule)
+    if (!volume && this.rule) {
       throw new UsageError(`container ${name} has not started on ${node.config.name}`);
-    if (volume?.isRunning && !statSync(viewOnNode(node, volume.directory)).isDirectory())
+    }
+    if (volume?.isRunning && !statSync(viewOnNode(node, volume.directory)).isDirectory()) {
       throw new UsageError(`${fault.volumePath} is not a directory`);
+    }
   }
 
   private renewRequest(): void {
@@ -115,8 +119,9 @@ export class FaultFsFault implements InjectedFault {
     // A container that isn't running gets faultfs when it starts. Only the injection of a rule has
     // to wait for that.
     const mustWait = this.rule !== undefined && this.sinceMs === undefined;
-    if (volume && !volume.faultfs && (volume.isRunning || mustWait))
+    if (volume && !volume.faultfs && (volume.isRunning || mustWait)) {
       volume = await this.restart(name, volume);
+    }
     if (!this.rule || !volume?.faultfs || !(volume.isRunning || mustWait)) return;
     this.injected.set(name, await FaultFsRule.inject(volume.faultfs, this.rule, this.clock));
     this.hitsBefore += before?.hits ?? 0;
@@ -153,8 +158,9 @@ export class FaultFsFault implements InjectedFault {
         await this.noBackoff.apply();
         const volume = await findVolume(node, this.fault, name);
         if (volume?.faultfs) return volume;
-        if (volume && volume.containerId !== containerId)
+        if (volume && volume.containerId !== containerId) {
           throw notPrepared("the kubelet has started it without faultfs");
+        }
       }
       throw notPrepared(
         `it has not restarted within ${RESTART.timeoutMs / 1000} s; see the pod's events`,

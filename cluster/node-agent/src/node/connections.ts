@@ -18,8 +18,9 @@ export async function watchConnections(
     send({ events: [], readMs: clock.now(), overflowed: false });
     for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
       const { events, hasOverflowed } = queue.read(MAX_EVENTS_PER_POLL);
-      if (events.length > 0 || hasOverflowed)
+      if (events.length > 0 || hasOverflowed) {
         send({ events, readMs: clock.now(), overflowed: hasOverflowed });
+      }
     }
   } finally {
     queue.close();

@@ -36,10 +36,13 @@ export function serveExec(stream: Stream, runningNode: () => Node, clock: Clock)
   let session: Session | undefined;
   stream.onRequest = ({ kind }) => {
     try {
-      if (kind?.$case === "start")
+      if (kind?.$case === "start") {
         session ??= new Session(stream, runningNode(), kind.value, clock);
-      else if (kind?.$case === "stdin") session?.write(kind.value);
-      else if (kind?.$case === "resize") session?.resize(kind.value);
+      } else if (kind?.$case === "stdin") {
+        session?.write(kind.value);
+      } else if (kind?.$case === "resize") {
+        session?.resize(kind.value);
+      }
     } catch (error) {
       stream.fail(error);
     }
@@ -114,12 +117,14 @@ class Session {
   }
 
   write(data: Buffer): void {
-    if (data.length === 0) this.stdin.end();
-    else
+    if (data.length === 0) {
+      this.stdin.end();
+    } else {
       this.stdin.write(
         data,
         (error) => error || this.stream.send({ kind: { $case: "stdinRead", value: {} } }),
       );
+    }
   }
 
   resize(size: TerminalSize): void {
@@ -131,8 +136,9 @@ class Session {
   /** The call is over. A command that is still running gets SIGHUP, as from sshd. */
   hangUp(): void {
     const { pid } = this.child;
-    if (pid && this.exitCode === undefined)
+    if (pid && this.exitCode === undefined) {
       unlessErrorCode(["ESRCH", "EPERM"], () => process.kill(-pid, "SIGHUP"));
+    }
     this.closePipes();
   }
 

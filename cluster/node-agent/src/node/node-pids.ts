@@ -34,8 +34,9 @@ export class NodePids {
   /** Returns 0 if the process has exited. */
   toAgent(pidOnNode: number): number {
     if (!this.sandbox.hasPidNamespace || pidOnNode === 0) return pidOnNode;
-    if (!isAlive(this.known.get(pidOnNode)))
+    if (!isAlive(this.known.get(pidOnNode))) {
       this.known = new Map(this.list().map((id) => [this.toNode(id.pid), id]));
+    }
     return this.known.get(pidOnNode)?.pid ?? 0;
   }
 }

@@ -57,10 +57,11 @@ export async function findVolume(
   const mount = status?.mounts.find(
     ({ containerPath }) => posix.resolve("/", containerPath) === fault.volumePath,
   );
-  if (!mount?.hostPath)
+  if (!mount?.hostPath) {
     throw new UsageError(
       `container ${name} has no volume with files of its node at ${fault.volumePath}`,
     );
+  }
 
   const isPrepared = /^pods\/[^/]+\/faultfs\/[^/]+\/\d+\/mount$/.test(
     relative(paths.kubelet, join(paths.root, mount.hostPath)),

@@ -107,8 +107,9 @@ export class Power {
   /** node.proto describes the actions. */
   async perform(action: Action): Promise<void> {
     const { sandbox, config } = this.node;
-    if (!sandbox.isDedicated && action !== Action.ON)
+    if (!sandbox.isDedicated && action !== Action.ON) {
       throw new UsageError(`${config.name} is a separate host: power it off or on there`);
+    }
 
     const actions: Record<Action, () => Promise<void>> = {
       [Action.ON]: () => this.powerOn(),
@@ -135,8 +136,9 @@ export class Power {
   /** Restarts the node if its process 1 has exited, as it does after reboot(2) or `reboot -f`. */
   async restartIfCrashed(): Promise<void> {
     const { sandbox } = this.node;
-    if (!this.hasBooted || this.phase !== "on" || !sandbox.hasPidNamespace || sandbox.init())
+    if (!this.hasBooted || this.phase !== "on" || !sandbox.hasPidNamespace || sandbox.init()) {
       return;
+    }
     this.deps.log.warn("the node's process 1 has exited; restarting the node");
     await this.restart(() => this.cutPower(true));
   }
@@ -181,8 +183,9 @@ export class Power {
   get hasFailedDisk(): boolean {
     const nowMs = this.deps.clock.monotonic();
     if (!this.isPowered) return false;
-    if (nowMs - this.diskCheck.atMs > DISK_CHECK_MS)
+    if (nowMs - this.diskCheck.atMs > DISK_CHECK_MS) {
       this.diskCheck = { atMs: nowMs, hasFailed: this.disk?.state === "failed" };
+    }
     return this.diskCheck.hasFailed;
   }
 
@@ -359,8 +362,9 @@ export class Power {
     await this.eachContainer((docker, id) => docker.unpause(id));
     // Resume children first: nsenter(1), the parent of many containers, stops itself again if its
     // child is still stopped.
-    for (const id of this.allProcesses().sort((a, b) => b.pid - a.pid))
+    for (const id of this.allProcesses().sort((a, b) => b.pid - a.pid)) {
       this.kernel.signal(id, "SIGCONT");
+    }
   }
 
   private get disk(): NodeDisk | undefined {
@@ -398,8 +402,9 @@ export class Power {
 
   private async eachContainer(act: (docker: Docker, id: string) => Promise<void>): Promise<void> {
     const { docker, deps, node } = this;
-    if (docker && node.config.docker)
+    if (docker && node.config.docker) {
       await eachContainer({ ...deps, docker }, node.config.docker.labels, (id) => act(docker, id));
+    }
   }
 }
 

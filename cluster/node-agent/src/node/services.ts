@@ -60,8 +60,9 @@ export class Services {
     this.units.clear();
     for (const service of this.all) {
       const name = service.spec.component;
-      if ((!this.isDisabled(name) && this.meetsConditions(name)) || service.adoptable())
+      if ((!this.isDisabled(name) && this.meetsConditions(name)) || service.adoptable()) {
         service.start();
+      }
     }
   }
 
@@ -70,16 +71,21 @@ export class Services {
    * @throws UsageError if there is no such one
    */
   async control({ action, name }: NodeServiceRequest): Promise<NodeService[]> {
-    if (action === Action.RELOAD_UNITS) this.units.clear();
-    else if (action !== Action.LIST) {
+    if (action === Action.RELOAD_UNITS) {
+      this.units.clear();
+    } else if (action !== Action.LIST) {
       const service = this.find(name);
       if (!service) throw new UsageError(`there is no service "${name}"`);
-      if (action === Action.ENABLE || action === Action.DISABLE)
+      if (action === Action.ENABLE || action === Action.DISABLE) {
         this.setDisabled(name, action === Action.DISABLE);
-      else if (action === Action.STOP || (action === Action.RESTART && !this.meetsConditions(name)))
+      } else if (
+        action === Action.STOP ||
+        (action === Action.RESTART && !this.meetsConditions(name))
+      ) {
         await service.stop(STOP_GRACE_MS);
-      else if (action === Action.RESTART || (!service.process && this.meetsConditions(name)))
+      } else if (action === Action.RESTART || (!service.process && this.meetsConditions(name))) {
         await service.restart(STOP_GRACE_MS);
+      }
     }
     return this.all.map(({ spec, process, isRestarting }) => ({
       name: spec.component,
@@ -110,8 +116,11 @@ export class Services {
     const { disabledFile } = this.configOf(name);
     if (!disabledFile) throw new UsageError(`"${name}" always starts with this node`);
     makeNodeDirectory(this.node.paths.root, dirname(disabledFile));
-    if (disabled) replaceFile(disabledFile, "");
-    else rmSync(disabledFile, { force: true });
+    if (disabled) {
+      replaceFile(disabledFile, "");
+    } else {
+      rmSync(disabledFile, { force: true });
+    }
   }
 
   private configOf(name: string): ServiceConfig {

@@ -30,8 +30,9 @@ export async function signalTarget(
         return;
       case LifecycleAction.PAUSE:
       case LifecycleAction.RESUME:
-        for (const id of all())
+        for (const id of all()) {
           signal(id, action === LifecycleAction.PAUSE ? "SIGSTOP" : "SIGCONT");
+        }
         return;
       case LifecycleAction.RESTART: {
         const service = isPod ? undefined : node.services.find(container.name);

@@ -31,12 +31,13 @@ test("a drop-in replaces the command, whose variables come from the unit and its
   assert.deepEqual(load().getArgv(), common);
   assert.deepEqual(load().unit.problems, []);
 
-  for (const text of [`EXTRA_ARGS="--a=1 '--b=2 3'"`, "EXTRA_ARGS=x\nEXTRA_ARGS=--a=1 '--b=2 3'"])
+  for (const text of [`EXTRA_ARGS="--a=1 '--b=2 3'"`, "EXTRA_ARGS=x\nEXTRA_ARGS=--a=1 '--b=2 3'"]) {
     assert.deepEqual(load({ "/etc/default/kubelet": text }).getArgv(), [
       ...common,
       "--a=1",
       "--b=2 3",
     ]);
+  }
 });
 
 test("drop-ins apply in the order of their names, and those in /etc hide those in /usr", () => {

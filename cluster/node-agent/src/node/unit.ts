@@ -53,10 +53,13 @@ export function loadUnit(name: string, { read, list }: UnitFiles): Unit {
     conditionPaths: [],
     problems: [],
   };
-  for (const { path, text } of files)
-    for (const line of readLines(text).filter((each) => !each.startsWith("[")))
-      if (!applySetting(unit, line) && !IMPLIED.test(line))
+  for (const { path, text } of files) {
+    for (const line of readLines(text).filter((each) => !each.startsWith("["))) {
+      if (!applySetting(unit, line) && !IMPLIED.test(line)) {
         unit.problems.push(`${path}: this node doesn't support ${line}, ignoring.`);
+      }
+    }
+  }
   return unit;
 }
 
@@ -99,8 +102,9 @@ export function resolveCommand(
   const env = { ...unit.environment };
   for (const file of unit.environmentFiles) {
     const text = read(file.replace(/^-/, ""));
-    if (text === undefined && !file.startsWith("-"))
+    if (text === undefined && !file.startsWith("-")) {
       throw new Error(`Failed to load environment files: ${file}: No such file or directory`);
+    }
     Object.assign(env, parseEnvironmentFile(text ?? ""));
   }
 

@@ -94,8 +94,9 @@ export class ContainerLink {
           link && down.defaultRoute.includes(` dev ${link.device} `)
             ? `route replace ${down.defaultRoute}`
             : "";
-        if (link)
+        if (link) {
           await run(["ip", "-batch", "-"], { stdin: `link set ${link.device} up\n${route}\n` });
+        }
         this.down = undefined;
         this.configured = undefined;
         await this.reconcile();
@@ -125,8 +126,11 @@ export class ContainerLink {
       .filter((line) => /^[\d./]+ via /.test(line))
       .map((line) => `route replace ${line.replace(" linkdown", "")}`);
     // The engine takes an interface down before it deletes it, which deletes its routes.
-    if (commands.length > 0) this.routes = { table, commands };
-    else this.routes.table = table;
+    if (commands.length > 0) {
+      this.routes = { table, commands };
+    } else {
+      this.routes.table = table;
+    }
   }
 }
 

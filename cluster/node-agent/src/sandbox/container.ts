@@ -36,8 +36,9 @@ export class Container implements Sandbox {
     deps: { clock: Clock; log: Logger; containerPid?: number | undefined },
   ) {
     const { containerPid } = deps;
-    if (!containerPid || readNamespaceId(containerPid, "mnt") === readNamespaceId("self", "mnt"))
+    if (!containerPid || readNamespaceId(containerPid, "mnt") === readNamespaceId("self", "mnt")) {
       throw new Error("--container-pid must name a process in another mount namespace");
+    }
 
     this.initPid = containerPid;
     this.getRoot = getRoot;

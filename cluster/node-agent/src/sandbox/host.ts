@@ -16,8 +16,9 @@ export class Host implements Sandbox {
   async setUp(): Promise<void> {
     const tables =
       (await run(["nft", "list", "tables"])).match(/^table inet flotilla-fault-\S+$/gm) ?? [];
-    if (tables.length > 0)
+    if (tables.length > 0) {
       await run(["nft", "-f", "-"], { stdin: tables.map((table) => `delete ${table}\n`).join("") });
+    }
   }
 
   link(): undefined {

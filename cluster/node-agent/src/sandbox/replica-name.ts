@@ -28,8 +28,9 @@ export function lookUpReplicaNumber(clock: Clock): Promise<string> {
       `${address.split(".").toReversed().join(".")}.in-addr.arpa`,
     );
     const number = names.map(replicaNumber).find((each) => each !== undefined);
-    if (!number)
+    if (!number) {
       throw new Error(`the name of this container (${names.join(", ")}) doesn't end with a number`);
+    }
     return number;
   });
 }

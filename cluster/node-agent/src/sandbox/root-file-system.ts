@@ -156,11 +156,12 @@ function cloneBase(trees: Trees, root: string, base: BaseDirectory, log: Logger)
     const tools = layers.filter((layer) => layer !== path).flatMap(listEntries);
     // On an older kernel, the node could write to the host's mounts below the directory.
     const canSplit = CLONES_READ_ONLY && tools.every((entry) => entry.isDirectory());
-    if (tools.length > 0 && !canSplit)
+    if (tools.length > 0 && !canSplit) {
       throw new Error(
         `could not mount an overlay with the node's tools at ${path} (${reason}). Without root, that needs Linux 5.11, and nothing may be mounted below ${path}`,
         { cause: error },
       );
+    }
     log.warn("a directory is read-only, because it can't be an overlay", { path, reason });
 
     const parts = tools.length > 0 ? listSubdirectories(base) : [];
@@ -223,10 +224,12 @@ function createSkeleton({ links }: RootFileSystem): void {
   const isMissing = (path: string) => !lstatSync(path, { throwIfNoEntry: false });
   const umask = process.umask(0);
   try {
-    for (const [path, mode] of Object.entries(DIRECTORIES))
+    for (const [path, mode] of Object.entries(DIRECTORIES)) {
       if (isMissing(path)) mkdirSync(path, { mode });
-    for (const [path, target] of Object.entries(links))
+    }
+    for (const [path, target] of Object.entries(links)) {
       if (isMissing(path)) symlinkSync(target, path);
+    }
   } finally {
     process.umask(umask);
   }

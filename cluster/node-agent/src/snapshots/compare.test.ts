@@ -53,9 +53,10 @@ test("contents, modes, links and missing or added files do", (t) => {
       },
     ],
   ];
-  for (const [path, change] of changes)
+  for (const [path, change] of changes) {
     assert.equal(
       compareAfter(t, (at) => change(at(path))),
       path,
     );
+  }
 });

@@ -32,10 +32,12 @@ export function findChangedFile(
     if (paths.size > MAX_FILES || readBytes > MAX_READ_BYTES) return path;
 
     if (stats.isSymbolicLink() && readLink(file) !== readLink(other)) return path;
-    if (stats.isFile() && !readStart(file, stats.size).equals(readStart(other, stats.size)))
+    if (stats.isFile() && !readStart(file, stats.size).equals(readStart(other, stats.size))) {
       return path;
-    if (stats.isDirectory())
+    }
+    if (stats.isDirectory()) {
       for (const name of [file, other].flatMap(readNames)) paths.add(join(path, name));
+    }
   }
   return undefined;
 }

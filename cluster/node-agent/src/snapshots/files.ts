@@ -159,11 +159,12 @@ export class NodeFiles {
       const { config, paths, power } = this.node;
       await this.checkStaged(onlyDelete);
       if (power.state !== NodeStatus_Power.OFF) await power.perform(PowerRequest_Action.CUT);
-      if (config.docker)
+      if (config.docker) {
         await removeContainers(
           { ...deps, docker: createDocker(config.docker.endpoint) },
           config.docker.labels,
         );
+      }
       await Promise.all([unmountForRemoval(root, deps.log), run(["sh", "-c", RESET_POD_NETWORK])]);
       if (config.cgroup) await removeCgroups(deps.clock, config.cgroup.name);
       await replaceWithStaged(root, paths.staging, files);
@@ -198,15 +199,18 @@ export class NodeFiles {
 
   private async checkStaged(onlyDelete: boolean): Promise<void> {
     const { config, paths } = this.node;
-    if (onlyDelete) await removeTree(paths.staging);
-    else if (!existsSync(paths.staging))
+    if (onlyDelete) {
+      await removeTree(paths.staging);
+    } else if (!existsSync(paths.staging)) {
       throw new UsageError(`the files that were staged on ${config.name} are gone`);
+    }
   }
 
   private exclusively<T>(action: (root: string) => Promise<T>): Promise<T> {
     const { sandbox, config, paths } = this.node;
-    if (!sandbox.isDedicated)
+    if (!sandbox.isDedicated) {
       throw new UsageError(`${config.name} is a separate host, whose files a snapshot can't have`);
+    }
     return this.mutex.runExclusive(() => action(paths.root));
   }
 }
@@ -244,8 +248,9 @@ async function copyPaths(
 ): Promise<void> {
   mkdirSync(target, { recursive: true });
   const paths = selectPaths(root, selection);
-  if (paths.length > 0)
+  if (paths.length > 0) {
     await runScript(COPY_PATHS, [root, target], signal, encodePath(paths.join("\0")));
+  }
 }
 
 /** @throws Error with the first line that the script has printed */
@@ -271,8 +276,11 @@ function moveEntries(source: string, target: string): void {
   for (const name of readNames(source)) {
     const from = join(source, name);
     const to = join(target, name);
-    if (isDirectory(from) && isDirectory(to)) moveEntries(from, to);
-    else renameSync(encodePath(from), encodePath(to));
+    if (isDirectory(from) && isDirectory(to)) {
+      moveEntries(from, to);
+    } else {
+      renameSync(encodePath(from), encodePath(to));
+    }
   }
   rmdirSync(encodePath(source));
 }

@@ -130,8 +130,9 @@ export class Freezer {
     const { clock } = this.deps;
     const startMs = clock.monotonic();
     for (let pending = all; ; await sleep(clock, POLL_INTERVAL_MS)) {
-      if (clock.monotonic() > deadlineMs)
+      if (clock.monotonic() > deadlineMs) {
         throw new Error(`the node's processes did not stop within ${TIMEOUT_MS / 1000} s`);
+      }
       pending = pending.filter((id) => !isDone(id, clock.monotonic() - startMs));
       if (pending.length === 0) return;
     }
@@ -147,8 +148,9 @@ function generations(all: readonly ProcessId[]): ProcessId[][] {
   const parents = new Map(all.map(({ pid }) => [pid, readStat(pid)?.ppid ?? 0]));
   const depthOf = (pid: number): number => {
     let depth = 0;
-    for (let at = parents.get(pid); at !== undefined && depth <= all.length; at = parents.get(at))
+    for (let at = parents.get(pid); at !== undefined && depth <= all.length; at = parents.get(at)) {
       depth++;
+    }
     return depth;
   };
   return [...Map.groupBy(all, ({ pid }) => depthOf(pid))]

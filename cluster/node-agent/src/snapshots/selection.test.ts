@@ -8,8 +8,9 @@ import { selectPaths } from "./selection.ts";
 test("the longest pattern decides, and symlinks aren't followed", (t) => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-selection-"));
   t.after(() => rmSync(root, { recursive: true }));
-  for (const path of ["etc/a/b", "run/a", "var/pods/1/data/x", "var/pods/1/secret", "var/other"])
+  for (const path of ["etc/a/b", "run/a", "var/pods/1/data/x", "var/pods/1/secret", "var/other"]) {
     mkdirSync(join(root, path), { recursive: true });
+  }
   symlinkSync("1", join(root, "var/pods/2"));
   const select = (exclude: string[], include: string[]) =>
     selectPaths(root, { exclude, include }).sort();

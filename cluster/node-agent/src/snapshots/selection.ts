@@ -25,8 +25,9 @@ export function selectPaths(root: string, { exclude, include }: FileSelection): 
       // Of two patterns with the same length, the one that excludes comes first.
       const isSelected =
         matching.find(({ names }) => names.length === path.length)?.selects ?? inherited;
-      if (entry.isDirectory() && matching.some(({ names }) => names.length > path.length))
+      if (entry.isDirectory() && matching.some(({ names }) => names.length > path.length)) {
         return visit(path, isSelected);
+      }
       return isSelected ? [path.join("/")] : [];
     });
   return visit([], true);

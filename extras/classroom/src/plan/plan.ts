@@ -72,8 +72,9 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
 
     const isCurrent =
       set?.metadata.annotations?.[SPEC_HASH] === objects.hash && set.spec?.replicas === replicas;
-    if (!isCurrent)
+    if (!isCurrent) {
       write.push({ ...objects, replicas, ...eventOf(classroom, student, set, replicas) });
+    }
     clusters.push({
       student,
       cluster: objects.name,
@@ -121,8 +122,9 @@ function eventOf(
 ): Pick<ClusterWrite, "event"> {
   if (!set) return { event: { reason: "Created", message: `Created the cluster of ${student}` } };
   if (set.spec?.replicas === replicas) return {};
-  if (replicas === 1)
+  if (replicas === 1) {
     return { event: { reason: "Woken", message: `Resumed the cluster of ${student}` } };
+  }
   const why = classroom.spec.paused
     ? "the classroom is paused"
     : `unused for ${classroom.spec.idleTimeout}`;
@@ -135,13 +137,14 @@ function readiness(conflicts: readonly string[], changes: number): StatusConditi
     const message = `There are other StatefulSets with these names: ${conflicts.join(", ")}. Rename the classroom or the students`;
     return { type: "Ready", status: "False", reason: "NameTaken", message };
   }
-  if (changes > 0)
+  if (changes > 0) {
     return {
       type: "Ready",
       status: "False",
       reason: "Changing",
       message: "Clusters are being written",
     };
+  }
   return {
     type: "Ready",
     status: "True",

@@ -60,8 +60,9 @@ export function clusterRenderer(
     );
     const objects = rendered.map((object) => prepare(object, classroom, labels, version));
     const hash = createHash("sha256").update(JSON.stringify(objects)).digest("hex").slice(0, 16);
-    for (const { kind, metadata } of objects)
+    for (const { kind, metadata } of objects) {
       if (kind === "StatefulSet") metadata.annotations = { [SPEC_HASH]: hash };
+    }
     return { name, objects, hash };
   };
 }
@@ -86,8 +87,9 @@ function prepare(
   if (prepared.kind === "StatefulSet") {
     const pod = prepared.spec.template.metadata;
     pod.labels = { ...pod.labels, ...labels };
-    if (linkVersion !== 0)
+    if (linkVersion !== 0) {
       pod.annotations = { ...pod.annotations, [LINK_VERSION]: String(linkVersion) };
+    }
   }
   return prepared;
 }

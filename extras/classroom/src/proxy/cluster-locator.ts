@@ -35,8 +35,9 @@ export class ClusterLocator {
    */
   serverOf(cluster: string): string | undefined {
     const pod = this.pods().lister.get(`${cluster}-0`, this.namespace);
-    if (!pod?.status?.podIP || pod.metadata.deletionTimestamp || isPodTerminal(pod))
+    if (!pod?.status?.podIP || pod.metadata.deletionTimestamp || isPodTerminal(pod)) {
       return undefined;
+    }
     // By default the dashboard listens on IPv4 only, also in a dual-stack pod whose primary address
     // is IPv6.
     const ipv4 = pod.status.podIPs?.find(({ ip }) => getIpFamily(ip) === "IPv4")?.ip;

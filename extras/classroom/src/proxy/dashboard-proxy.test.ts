@@ -96,15 +96,17 @@ test("only user activity counts as use", async () => {
     ["/", HTML],
     ["/secret/table", COOKIE],
     ["/secret/act", {}, "POST"],
-  ] as const)
+  ] as const) {
     await send(path, headers, method);
+  }
   assert.deepEqual(used, []);
   for (const [path, headers, method] of [
     ["/?token=x", HTML],
     ["/secret/", { ...HTML, ...COOKIE }],
     ["/secret/act", COOKIE, "POST"],
-  ] as const)
+  ] as const) {
     await send(path, headers, method);
+  }
   assert.equal(used.length, 3);
 });
 
@@ -157,8 +159,9 @@ test("requests are proxied to pods with an IPv6 address", async (t) => {
     !Object.values(networkInterfaces()).some((list) =>
       list?.some(({ family }) => family === "IPv6"),
     )
-  )
+  ) {
     return t.skip("no IPv6");
+  }
   address = "[::ffff:127.0.0.1]";
   assert.equal((await send("/secret/table", COOKIE)).code, 201);
 });

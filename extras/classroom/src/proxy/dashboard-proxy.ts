@@ -70,18 +70,24 @@ export class DashboardProxy {
   ): { code: number; message: string } | undefined {
     const cluster = clusterOf(request);
     const token = this.locator.tokenOf(cluster);
-    if (token === undefined)
+    if (token === undefined) {
       return { code: 404, message: "There is no student's cluster at this address\n" };
-    if (!isAuthenticated(request, token))
+    }
+    if (!isAuthenticated(request, token)) {
       return { code: 401, message: "Open the current link that you got from your teacher\n" };
+    }
     const open = this.connections.get(cluster) ?? 0;
-    if (open >= MAX_CONNECTIONS_PER_CLUSTER)
+    if (open >= MAX_CONNECTIONS_PER_CLUSTER) {
       return { code: 429, message: "Too many connections to this cluster\n" };
+    }
     this.connections.set(cluster, open + 1);
     client.once("close", () => {
       const left = (this.connections.get(cluster) ?? 1) - 1;
-      if (left > 0) this.connections.set(cluster, left);
-      else this.connections.delete(cluster);
+      if (left > 0) {
+        this.connections.set(cluster, left);
+      } else {
+        this.connections.delete(cluster);
+      }
     });
     return undefined;
   }
@@ -105,8 +111,11 @@ export class DashboardProxy {
     } catch (error) {
       // The student controls the pod, so no error from it may affect more than this request.
       this.log.debug("could not proxy a request", { cluster, error });
-      if (response.headersSent) response.destroy();
-      else unavailable(request, response);
+      if (response.headersSent) {
+        response.destroy();
+      } else {
+        unavailable(request, response);
+      }
     }
   }
 
@@ -154,11 +163,13 @@ function rejectUpgrade(socket: Duplex, code: number): void {
 
 function unavailable(request: IncomingMessage, response: ServerResponse): void {
   const headers = { "cache-control": "no-store", "retry-after": "3" };
-  if (isNavigation(request))
+  if (isNavigation(request)) {
     response
       .writeHead(503, { ...headers, "content-type": "text/html; charset=utf-8" })
       .end(WAITING_PAGE);
-  else response.writeHead(503, { ...headers, ...TEXT }).end("The cluster is paused or starting\n");
+  } else {
+    response.writeHead(503, { ...headers, ...TEXT }).end("The cluster is paused or starting\n");
+  }
 }
 
 /** The headers to forward, without hop-by-hop headers. */

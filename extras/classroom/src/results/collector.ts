@@ -55,8 +55,9 @@ export class ResultsCollector {
         const server = set.metadata.labels?.[STUDENT] && locator.serverOf(set.metadata.name);
         return server ? [{ set, server }] : [];
       });
-      for (const server of this.lastResponseMs.keys())
+      for (const server of this.lastResponseMs.keys()) {
         if (!running.some((one) => one.server === server)) this.lastResponseMs.delete(server);
+      }
       const isDue = (server: string) =>
         clock.now() - (this.lastResponseMs.get(server) ?? Number.NEGATIVE_INFINITY) >= PERIOD_MS;
       await Promise.all(

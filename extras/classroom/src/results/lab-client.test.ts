@@ -41,8 +41,9 @@ test("malformed messages from a student's pod only fail that collection", async 
     [results("{}")],
     [CLASSROOM, results(1)],
   ];
-  for (const messages of cases)
+  for (const messages of cases) {
     await assert.rejects(collect(messages), /malformed/, messages.join());
+  }
 });
 
 test("a message that no ConfigMap could hold is not buffered", async () => {

@@ -49,8 +49,9 @@ async function connect(server: string, token: string, signal: AbortSignal): Prom
   const cookie = headers["set-cookie"]?.[0]?.split(";")[0];
   const path = headers.location ?? "";
   // Anything but a path could redirect the request to another host.
-  if (!cookie || !/^\/[\w-]+\/$/.test(path))
+  if (!cookie || !/^\/[\w-]+\/$/.test(path)) {
     throw new Error(`the dashboard at ${server} responded with ${statusCode} without a session`);
+  }
   signal.throwIfAborted();
   const socket = new WebSocket(`ws://${server}${path}labs?language=en`, {
     headers: { cookie, host: HOST, origin: `http://${HOST}` },
@@ -96,12 +97,14 @@ function exchangeMessages(socket: WebSocket, student: string): Promise<LabResult
     const message = JSON.parse(text);
     if ("classroom" in message) {
       const labs: LabRow[] = message.classroom?.labs;
-      if (!Array.isArray(labs) || !labs.every(isLabRow))
+      if (!Array.isArray(labs) || !labs.every(isLabRow)) {
         throw new Error("the list of labs is invalid");
+      }
       if (!classroom) {
         // A student who has already started a lab keeps the name chosen there.
-        if (!message.classroom.lab && labs.every(({ done }) => done === 0))
+        if (!message.classroom.lab && labs.every(({ done }) => done === 0)) {
           send({ action: "student", name: student });
+        }
         send({ action: "results" });
       }
       classroom = message.classroom;

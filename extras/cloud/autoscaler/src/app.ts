@@ -117,8 +117,9 @@ class Autoscaler {
       pods: pods.length,
     });
     const change = `{${group.id} ${group.target}->${group.target + delta} (max: ${group.max})}`;
-    for (const pod of pods)
+    for (const pod of pods) {
       this.recorder.event(pod, "Normal", "TriggeredScaleUp", `pod triggered scale-up: [${change}]`);
+    }
   }
 
   /** Taints one node that has been unneeded for long enough. Later rounds drain and delete it. */
@@ -135,8 +136,9 @@ class Autoscaler {
     if (
       nowMs - this.lastScaleUpMs < this.config.scaleDownDelayAfterAddMs ||
       view.nodes.some(isMarkedForDeletion)
-    )
+    ) {
       return;
+    }
     const due = found.find(
       ({ node }) =>
         nowMs - (this.unneeded.get(node.metadata.uid) ?? nowMs) >=

@@ -60,8 +60,9 @@ export function unneededNodes(view: View, threshold: number): { node: Node; grou
   return usable.flatMap((info) => {
     const { node } = info;
     const group = findGroup(node, view.groups);
-    if (!group || group.target <= group.min || node.metadata.annotations?.[DISABLED] === "true")
+    if (!group || group.target <= group.min || node.metadata.annotations?.[DISABLED] === "true") {
       return [];
+    }
     const pods = [...info.pods.values()].map(({ pod }) => pod);
     if (utilization(node, pods) >= threshold) return [];
     const moving = pods.filter((pod) => !staysWithNode(pod));

@@ -29,8 +29,9 @@ function simulate(random: Random) {
       if (
         one.state !== "running" ||
         c.api.all(Nodes).some(({ metadata }) => metadata.name === one.name)
-      )
+      ) {
         continue;
+      }
       const taints = [{ key: UNINITIALIZED, value: "true", effect: "NoSchedule" }];
       c.api.seed(Nodes, {
         metadata: { name: one.name },
@@ -44,8 +45,11 @@ function simulate(random: Random) {
       );
       const status = isAlive ? "True" : "Unknown";
       const others = (node.status?.conditions ?? []).filter(({ type }) => type !== "Ready");
-      if (node.status?.conditions?.some((each) => each.type === "Ready" && each.status === status))
+      if (
+        node.status?.conditions?.some((each) => each.type === "Ready" && each.status === status)
+      ) {
         continue;
+      }
       await c.api.updateStatus(Nodes, {
         ...node,
         status: { ...node.status, conditions: [...others, { type: "Ready", status }] },
@@ -112,14 +116,16 @@ for (let seed = 1; seed <= 10; seed++) {
         matching.state === "stopped" ? ["node.cloudprovider.kubernetes.io/shutdown"] : [],
       );
     }
-    for (const { name, state } of w.instances())
+    for (const { name, state } of w.instances()) {
       if (state === "running") assert.ok(nodes.some(({ metadata }) => metadata.name === name));
+    }
     assert.deepEqual(w.cloud.objects.routes.map((route) => route.instance).sort(), ids(nodes));
 
     const services: Service[] = w.api.all(Services);
     assert.equal(w.cloud.objects["load-balancers"].length, services.length);
-    for (const balancer of w.cloud.objects["load-balancers"])
+    for (const balancer of w.cloud.objects["load-balancers"]) {
       assert.deepEqual(balancer.instances, ids(nodes));
+    }
     for (const { status } of services) assert.equal(status?.loadBalancer?.ingress?.length, 1);
     w.stop.abort();
   });

@@ -50,8 +50,11 @@ export async function createDiskDriver(
       pluginRegistered: boolean;
       error: string;
     }) => {
-      if (pluginRegistered) log.info("registered with the kubelet");
-      else log.error("the kubelet rejected the driver", { error });
+      if (pluginRegistered) {
+        log.info("registered with the kubelet");
+      } else {
+        log.error("the kubelet rejected the driver", { error });
+      }
       return {};
     },
   };

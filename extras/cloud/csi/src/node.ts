@@ -44,8 +44,9 @@ export function nodeHandlers(
       ],
     }),
     async nodePublishVolume({ volumeId, targetPath, readonly, volumeCapability }) {
-      if (volumeCapability?.accessType?.$case === "block")
+      if (volumeCapability?.accessType?.$case === "block") {
         throw new RpcError(Code.INVALID_ARGUMENT, "block volumes are not supported");
+      }
       if (readonly) {
         throw new RpcError(
           Code.INVALID_ARGUMENT,
@@ -54,8 +55,9 @@ export function nodeHandlers(
       }
 
       const dir = await readlink(join(nodeRoot, devicePath(volumeId))).catch(undefinedIfMissing);
-      if (!dir)
+      if (!dir) {
         throw new RpcError(Code.NOT_FOUND, `the volume ${volumeId} is not attached to ${nodeName}`);
+      }
 
       await mkdir(targetPath, { recursive: true });
       await mounter.mount(dir, targetPath);

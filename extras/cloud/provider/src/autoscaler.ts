@@ -55,14 +55,16 @@ export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): S
     refresh: async () => ({}),
     nodeGroupTargetSize: async ({ id }: { id: string }) => ({ targetSize: groups.find(id).target }),
     nodeGroupIncreaseSize: async ({ id, delta }: { id: string; delta: number }) => {
-      if (delta <= 0)
+      if (delta <= 0) {
         throw new CloudError("BadRequest", `delta must be greater than 0, and not ${delta}`);
+      }
       await groups.setTarget(id, groups.find(id).target + delta);
       return {};
     },
     nodeGroupDecreaseTargetSize: async ({ id, delta }: { id: string; delta: number }) => {
-      if (delta >= 0)
+      if (delta >= 0) {
         throw new CloudError("BadRequest", `delta must be less than 0, and not ${delta}`);
+      }
       await groups.setTarget(id, groups.find(id).target + delta);
       return {};
     },

@@ -18,10 +18,12 @@ export class Faults {
 
   put(id: string, fault: FaultDescription): CloudFault {
     const { kind } = fault;
-    if (kind === "throttled" && !(fault.requestsPerMinute >= 0))
+    if (kind === "throttled" && !(fault.requestsPerMinute >= 0)) {
       throw new CloudError("BadRequest", "requestsPerMinute must be 0 or more");
-    if (kind !== "throttled" && kind !== "stuck-detach")
+    }
+    if (kind !== "throttled" && kind !== "stuck-detach") {
       throw new CloudError("BadRequest", `there is no fault "${kind}"`);
+    }
     const stored = { ...fault, id, hits: this.faults.get(id)?.hits ?? 0 };
     this.faults.set(id, stored);
     return stored;

@@ -36,19 +36,21 @@ export function serveApi(
     };
 
     const respond = async () => {
-      if (!isAllowed(request, token))
+      if (!isAllowed(request, token)) {
         throw new CloudError(
           "Unauthorized",
           "the token in the header Authorization is missing or wrong",
         );
+      }
 
       const path = new URL(request.url ?? "/", "http://cloud").pathname
         .split("/")
         .slice(1)
         .map(decodeURIComponent);
       const limit = path[1] === "faults" ? undefined : throttle();
-      if (limit !== undefined)
+      if (limit !== undefined) {
         throw new CloudError("Throttled", `Rate exceeded: the limit is ${limit} per minute`);
+      }
 
       const body = await handle(resources, request.method ?? "GET", path, () => readBody(request));
       reply(body ? 200 : 204, body);
@@ -59,8 +61,9 @@ export function serveApi(
         error instanceof CloudError
           ? error
           : { code: "Internal" as const, message: (error as Error).message };
-      if (code === "Internal")
+      if (code === "Internal") {
         log.error("a request failed", { method: request.method, url: request.url, error });
+      }
       const body: ErrorBody = { error: { code, message } };
       reply(ERROR_STATUS[code], body, code === "Throttled" ? { "retry-after": "5" } : {});
     });
@@ -86,8 +89,9 @@ export async function handle(
   read: () => Promise<object>,
 ): Promise<object | undefined> {
   const resource = version === "v1" && Object.hasOwn(resources, name) ? resources[name] : undefined;
-  if (!resource || more.length > 0)
+  if (!resource || more.length > 0) {
     throw new CloudError("NotFound", `there is no such path; there are ${paths(resources)}`);
+  }
   const rejectRequest = () => new CloudError("BadRequest", `${method} isn't possible here`);
   if (id === undefined) {
     if (method === "GET") return { items: await resource.list() };
@@ -98,8 +102,9 @@ export async function handle(
     const act = Object.hasOwn(resource.actions ?? {}, action)
       ? resource.actions?.[action]
       : undefined;
-    if (method !== "POST" || !act)
+    if (method !== "POST" || !act) {
       throw new CloudError("NotFound", `${name} have no action "${action}"`);
+    }
     return act(id, await read());
   }
   if (method === "PUT" && resource.put) return resource.put(id, await read());

@@ -60,7 +60,8 @@ export function connectHypervisor(socket: string, clock: Clock): Hypervisor {
       for await (const _ of channel.replies(ControlService.start, {
         node: name,
         timeoutMs: START_TIMEOUT_MS,
-      }));
+      })) {
+      }
     },
     async stop(name) {
       await channel.call(

@@ -53,11 +53,12 @@ export class Instances {
   async create({ name, zone, type = "host" }: NewInstance, group = ""): Promise<Instance> {
     const { hypervisor, store, random } = this.deps;
     const capacity = INSTANCE_TYPES[type];
-    if (!capacity)
+    if (!capacity) {
       throw new CloudError(
         "BadRequest",
         `there is no type "${type}"; there are ${Object.keys(INSTANCE_TYPES).join(", ")}`,
       );
+    }
     if (zone !== undefined && !this.zones.some(({ id }) => id === zone)) {
       throw new CloudError(
         "BadRequest",
@@ -67,13 +68,15 @@ export class Instances {
 
     const others = await this.list();
     const chosen = name ?? `${group || "node"}-${randomName(random, 4)}`;
-    if (!NAME.test(chosen))
+    if (!NAME.test(chosen)) {
       throw new CloudError(
         "BadRequest",
         `"${chosen}" can't be the name of an instance: it must match ${NAME.source}`,
       );
-    if (others.some((other) => other.name === chosen))
+    }
+    if (others.some((other) => other.name === chosen)) {
       throw new CloudError("Conflict", `there is already an instance "${chosen}"`);
+    }
 
     const groupMembers = Object.values(store.records.instances).filter(
       (other) => other.group === group,

@@ -95,13 +95,15 @@ export function chooseAddresses(
     pool.filter(({ first }) => getIpFamily(formatIp(first)) === family),
   );
 
-  if (ranges.length === 0)
+  if (ranges.length === 0) {
     throw new CloudError(
       "BadRequest",
       `load balancers have no ${ipFamilies.join(" or ")} addresses`,
     );
-  if (requested && taken.has(requested))
+  }
+  if (requested && taken.has(requested)) {
     throw new CloudError("Conflict", `the address ${requested} belongs to another load balancer`);
+  }
   if (requested && !ranges.some((range) => inAddressRange(range, requested))) {
     const text = ranges
       .map(({ first, last }) => `${formatIp(first)} to ${formatIp(last)}`)
@@ -117,11 +119,12 @@ export function chooseAddresses(
     const found =
       preferred.find((one) => inAddressRange(range, one) && !taken.has(one)) ??
       firstFreeAddress(range, taken);
-    if (!found)
+    if (!found) {
       throw new CloudError(
         "Conflict",
         `all addresses from ${formatIp(range.first)} to ${formatIp(range.last)} are in use`,
       );
+    }
     return found;
   });
 }

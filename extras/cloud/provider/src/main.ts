@@ -72,8 +72,9 @@ await runMain(
       "control-socket",
       "services-socket",
       "load-balancer-addresses",
-    ] as const)
+    ] as const) {
       if (!flags[name]) throw new FlagError(`--${name} is missing`);
+    }
     if (flags.zones.length === 0) throw new FlagError("--zones needs at least one name");
 
     mkdirSync(join(flags["data-dir"], "volumes"), { recursive: true });

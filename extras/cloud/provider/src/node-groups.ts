@@ -15,10 +15,11 @@ export function parseGroup(text: string): GroupConfig {
   const match = /^([a-z][a-z0-9]{0,5})=(\d+):(\d+)(?::([a-z]+))?$/.exec(text);
   const min = Number(match?.[2]);
   const max = Number(match?.[3]);
-  if (!match?.[1] || min > max)
+  if (!match?.[1] || min > max) {
     throw new Error(
       `"${text}" is not a node group such as pool=0:5:small, with a name of up to 6 letters and digits`,
     );
+  }
   return { id: match[1], min, max, type: match[4] ?? "small" };
 }
 
@@ -78,12 +79,14 @@ export class NodeGroups {
     const members = await this.members(id);
     const toDelete = instances.map((one) => {
       const member = members.find((each) => each.id === one);
-      if (!member)
+      if (!member) {
         throw new CloudError("BadRequest", `"${one}" is not an instance of the node group ${id}`);
+      }
       return member;
     });
-    if (target - toDelete.length < min)
+    if (target - toDelete.length < min) {
       throw new CloudError("Conflict", `the node group ${id} needs at least ${min} instances`);
+    }
     for (const member of toDelete) {
       this.save(id, this.find(id).target - 1);
       await this.deps.instances.remove(member.id);
@@ -125,8 +128,11 @@ export class NodeGroups {
           log.warn("failed to create an instance for a node group", { group: id, error });
         }
       }
-      if (failed) await sleep(clock, RETRY_MS, this.stopped.signal);
-      else if (missing === 0) return;
+      if (failed) {
+        await sleep(clock, RETRY_MS, this.stopped.signal);
+      } else if (missing === 0) {
+        return;
+      }
     }
   }
 }

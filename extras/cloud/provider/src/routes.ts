@@ -21,14 +21,16 @@ export class Routes {
   list = (): Route[] => Object.values(this.deps.store.records.routes);
 
   async create({ instance, destination }: Pick<Route, "instance" | "destination">): Promise<Route> {
-    if (!parseCidr(destination ?? ""))
+    if (!parseCidr(destination ?? "")) {
       throw new CloudError("BadRequest", `"${destination}" is not a valid CIDR`);
+    }
     const { id: owner } = await this.deps.instances.find(instance);
     const other = this.list().find(
       (route) => route.destination === destination && route.instance !== owner,
     );
-    if (other)
+    if (other) {
       throw new CloudError("Conflict", `${destination} is already routed to ${other.instance}`);
+    }
     const id = `${owner}-${destination.replace(/[/:]/g, "-")}`;
     const route = { id, instance: owner, destination };
     this.deps.store.records.routes[id] = route;
@@ -38,8 +40,9 @@ export class Routes {
   }
 
   async remove(id: string): Promise<void> {
-    if (!this.deps.store.records.routes[id])
+    if (!this.deps.store.records.routes[id]) {
       throw new CloudError("NotFound", `there is no route "${id}"`);
+    }
     delete this.deps.store.records.routes[id];
     this.deps.store.save();
     await this.apply();

@@ -68,8 +68,9 @@ export class Volumes {
 
   async remove(id: string): Promise<void> {
     const volume = this.find(id);
-    if (volume.state !== "available")
+    if (volume.state !== "available") {
       throw new CloudError("Conflict", `the volume ${id} is ${volume.state} (${volume.instance})`);
+    }
     delete this.deps.store.records.volumes[id];
     this.deps.store.save();
     await this.deps.disks.remove(id);
@@ -114,8 +115,9 @@ export class Volumes {
     for (const volume of this.list()) {
       if (volume.state === "available") continue;
       const owner = instances.find(({ id }) => id === volume.instance);
-      if (owner && (volume.state === "attached" || this.deps.faults.detachIsStuck(volume.id)))
+      if (owner && (volume.state === "attached" || this.deps.faults.detachIsStuck(volume.id))) {
         continue;
+      }
       if (owner) await this.deps.disks.unplug(volume.id, owner.name);
       this.save({ ...volume, state: "available", instance: "" });
     }

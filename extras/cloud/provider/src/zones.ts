@@ -29,8 +29,9 @@ export function adopt(
   const next: Record<string, InstanceRecord> = {};
   for (const { name } of vms) if (known[name]) next[name] = known[name];
   const fresh = vms.filter(({ name }) => !known[name]);
-  if (fresh.length === 0 && Object.keys(next).length === Object.keys(known).length)
+  if (fresh.length === 0 && Object.keys(next).length === Object.keys(known).length) {
     return undefined;
+  }
   for (const { name, isControlPlane, labels } of fresh) {
     const sameRole = vms.flatMap((other) =>
       other.isControlPlane === isControlPlane ? (next[other.name] ?? []) : [],

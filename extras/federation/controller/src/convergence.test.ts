@@ -33,9 +33,11 @@ function simulate(random: Random) {
     async () => {
       const old = web();
       const replicas = randomInt(random, 12);
-      if (!old) await f.api.create(Deployments, deployment(replicas));
-      else
+      if (!old) {
+        await f.api.create(Deployments, deployment(replicas));
+      } else {
         await f.api.update(Deployments, { ...old, spec: { ...old.spec!, replicas } } as Deployment);
+      }
     },
     () => f.api.delete(Deployments, "web", { namespace: "default" }),
     () => f.api.create(ConfigMaps, configMap(`c${randomInt(random, 3)}`)),
@@ -81,12 +83,13 @@ for (let seed = 1; seed <= 12; seed++) {
     const targets = w.binding()?.spec.clusters ?? [];
     const joined = w.members.filter(({ name }) => w.cluster(name));
     const has = (name: string) => targets.find((target) => target.name === name);
-    for (const member of joined)
+    for (const member of joined) {
       assert.equal(
         member.replicas(),
         has(member.name) && (has(member.name)!.replicas ?? 0),
         member.name,
       );
+    }
 
     const isDivided = w.binding()?.spec.placement?.replicaScheduling !== undefined;
     if (w.binding() && joined.length > 0 && isDivided) {
@@ -101,7 +104,7 @@ for (let seed = 1; seed <= 12; seed++) {
             .map(({ metadata }) => metadata.name)
             .sort()
         : [];
-    for (const { name, client } of joined)
+    for (const { name, client } of joined) {
       assert.deepEqual(
         client
           .all(ConfigMaps)
@@ -110,6 +113,7 @@ for (let seed = 1; seed <= 12; seed++) {
         desired,
         name,
       );
+    }
     for (const work of w.api.all(Works)) assert.equal(work.status?.conditions?.[0]?.status, "True");
     await w.end();
   });

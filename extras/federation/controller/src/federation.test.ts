@@ -241,12 +241,13 @@ test("a namespace that is deleted and recreated while a cluster is down exists t
   madrid.power(false);
   await f.api.delete(Namespaces, "shop");
   const [terminating] = f.api.all(Namespaces).filter(({ metadata }) => metadata.name === "shop");
-  if (terminating)
+  if (terminating) {
     await f.api.update(
       Namespaces,
       { ...terminating, spec: { finalizers: [] } },
       { subresource: "finalize" },
     );
+  }
   await f.run(5);
   await f.api.create(Namespaces, { metadata: { name: "shop", labels: { round: "2" } } });
   await f.run(5);

@@ -28,12 +28,13 @@ function withMember() {
   const deleteNamespace = async (name: string) => {
     await f.api.delete(Namespaces, name);
     const terminating = f.api.all(Namespaces).find(({ metadata }) => metadata.name === name);
-    if (terminating)
+    if (terminating) {
       await f.api.update(
         Namespaces,
         { ...terminating, spec: { finalizers: [] } },
         { subresource: "finalize" },
       );
+    }
   };
   return { ...f, madrid, namespace, deleteNamespace };
 }

@@ -47,8 +47,9 @@ export class Templates {
       informer = this.informers.informer(type);
       this.watched.set(name, informer);
       const onEvent = ({ metadata }: KubeObject) => {
-        for (const listener of this.listeners)
+        for (const listener of this.listeners) {
           listener(templateKey({ apiVersion: getApiVersion(type), kind: type.kind }, metadata));
+        }
       };
       informer.subscribe({ add: onEvent, update: onEvent, delete: onEvent });
     }

@@ -27,10 +27,11 @@ export function buildFacts(key: Key, table: Table, texts: Texts): Fact[] {
 function formatValue(value: unknown, texts: Texts): string {
   if (typeof value === "boolean") return value ? texts.facts.yes : texts.facts.no;
   if (typeof value === "number") return value.toLocaleString(texts.locale);
-  if (Array.isArray(value))
+  if (Array.isArray(value)) {
     return value.length > 0
       ? texts.list(value.map((key) => getInnerName(String(key), texts)))
       : texts.facts.none;
+  }
   return String(value);
 }
 

@@ -6,10 +6,11 @@ export function isAbout(event: ClusterEvent, selected: Selected): boolean {
   const [type, name, other] = selected.split("/");
   if (event.type === "raft-traced") return false;
   if (event.type === "request") return selected === getSubject(event);
-  if (type === "link")
+  if (type === "link") {
     return (
       "targets" in event && [name, other].every((node) => event.targets.includes(`node/${node}`))
     );
+  }
   const keys: unknown[] =
     type === "member"
       ? [selected, `process/${name}/etcd`]

@@ -23,8 +23,9 @@ export function ObjectText({ of }: { of: Key }) {
       import("yaml"),
     ]);
     // Hollow nodes aren't recorded.
-    if (found === undefined && selectedTime === undefined && getEntryType(of) === "node")
+    if (found === undefined && selectedTime === undefined && getEntryType(of) === "node") {
       return dashboard.requests.yaml(object, false);
+    }
     return stringify(found);
   };
 

@@ -95,10 +95,11 @@ function Member(props: {
     ? election.timer(milliseconds(timer.elapsedMs), milliseconds(timer.timeoutMs))
     : "";
   const hasExpired = timer !== undefined && timer.elapsedMs >= timer.timeoutMs;
-  if (votes.length > 0 && !hasExpired)
+  if (votes.length > 0 && !hasExpired) {
     detail = (role === "candidate" ? election.votes : election.preVotes)(votes.length, voters);
-  else if (role === "follower" && state?.vote && state.leader === "")
+  } else if (role === "follower" && state?.vote && state.leader === "") {
     detail = election.votedFor(state.vote);
+  }
   const labelY = at.y < SIZE.height / 2 ? -RING_RADIUS - 26 : RING_RADIUS + 19;
 
   return (

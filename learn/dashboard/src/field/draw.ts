@@ -79,10 +79,12 @@ function drawCell(
     }
   };
 
-  for (const pod of node.pods)
+  for (const pod of node.pods) {
     drawDots(isPodSelected(pod, selected) ? colors.select : colors[podState(pod)], 1);
-  for (const [health, count] of Object.entries(node.unlisted ?? {}))
+  }
+  for (const [health, count] of Object.entries(node.unlisted ?? {})) {
     drawDots(colors[health as PodHealth], count);
+  }
 }
 
 /** A node as a square in the color of its own state, or else of its pods' state. */
@@ -94,11 +96,15 @@ function drawTile(
 ): void {
   const has = (health: PodHealth) =>
     node.unlisted?.[health] !== undefined || node.pods.some((pod) => podState(pod) === health);
-  if (isMarked || node.pods.some((pod) => isPodSelected(pod, selected)))
+  if (isMarked || node.pods.some((pod) => isPodSelected(pod, selected))) {
     context.fillStyle = colors.select;
-  else if (!isHealthy(node)) context.fillStyle = colors.broken;
-  else if (has("waiting") || has("broken")) context.fillStyle = colors.waiting;
-  else context.fillStyle = countPods(node) > 0 ? colors.ready : colors.leaving;
+  } else if (!isHealthy(node)) {
+    context.fillStyle = colors.broken;
+  } else if (has("waiting") || has("broken")) {
+    context.fillStyle = colors.waiting;
+  } else {
+    context.fillStyle = countPods(node) > 0 ? colors.ready : colors.leaving;
+  }
   context.fillRect(x, y, layout.widthPx, layout.heightPx);
   // Red and green alone look the same to many people.
   if (!isHealthy(node)) context.clearRect(x + 1, y + 1, layout.widthPx - 2, layout.heightPx - 2);

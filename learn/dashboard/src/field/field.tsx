@@ -121,8 +121,11 @@ function ZoneGrid({
       title={tooltip}
       onPointerMove={(event) => {
         const { node, pod } = find(event);
-        if (node && pod) setTooltip(`${node.name} · ${splitKey(pod.key)[1]}: ${pod.entry.status}`);
-        else setTooltip(node ? describe(node) : "");
+        if (node && pod) {
+          setTooltip(`${node.name} · ${splitKey(pod.key)[1]}: ${pod.entry.status}`);
+        } else {
+          setTooltip(node ? describe(node) : "");
+        }
       }}
       onClick={(event) => {
         const { node, pod } = find(event);
@@ -133,8 +136,9 @@ function ZoneGrid({
         if (step !== undefined) {
           event.preventDefault();
           setCursor(Math.min(nodes.length - 1, Math.max(0, cursor + step)));
-        } else if (event.key === "Enter" && nodes[cursor])
+        } else if (event.key === "Enter" && nodes[cursor]) {
           dashboard.selected.value = nodes[cursor].key;
+        }
       }}
     />
   );

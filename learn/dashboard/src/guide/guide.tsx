@@ -86,12 +86,13 @@ function After({ guide: { at, goTo } }: { guide: GuideState }) {
     if (document.activeElement === document.body) next.current?.focus({ preventScroll: true });
   }, []);
 
-  if (at + 1 < STEPS.length)
+  if (at + 1 < STEPS.length) {
     return (
       <button type="button" class="advance" ref={next} onClick={() => goTo(at + 1)}>
         {strings.next}
       </button>
     );
+  }
 
   return (
     <>

@@ -20,13 +20,14 @@ function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut
       role: name === leader ? "leader" : "follower",
     } as Entry);
   }
-  if (cut)
+  if (cut) {
     table.set("fault/1", {
       action: "partition",
       targets: [`node/${cut}`],
       since: 0,
       hits: 1,
     } as unknown as Entry);
+  }
   return buildFleet(table as Table);
 }
 

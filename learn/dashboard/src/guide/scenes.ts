@@ -120,11 +120,13 @@ export async function runStep(
     await requests.act({ action: isRunning(node) ? "stop" : "start", target: node.name });
   }
   if (!cut) return;
-  for (const name of names)
-    if (name !== cut)
+  for (const name of names) {
+    if (name !== cut) {
       await requests.inject({
         action: "partition",
         targets: [cut, name],
         durationMs: PARTITION_MS,
       });
+    }
+  }
 }

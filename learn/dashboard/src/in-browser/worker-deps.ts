@@ -66,7 +66,9 @@ export function workerDeps(options: WorkerOptions): Pick<
     } else if (data.kind === "closed") {
       sockets.get(data.id)?.onclose?.();
       sockets.delete(data.id);
-    } else options.onWindowRequest?.(data);
+    } else {
+      options.onWindowRequest?.(data);
+    }
   };
 
   post({ kind: "begin", ...begin });
@@ -97,8 +99,9 @@ export function workerDeps(options: WorkerOptions): Pick<
       const socket = new WorkerSocket(++id, post);
       sockets.set(id, socket);
       post({ kind: "open", id, path });
-      if (first && path === "stream")
+      if (first && path === "stream") {
         queueMicrotask(() => socket.onmessage?.({ data: JSON.stringify(first) }));
+      }
       // The dashboard uses no other members of WebSocket.
       return socket as unknown as WebSocket;
     },

@@ -114,8 +114,9 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         if (!mergeNodeStop(incidents, event)) begin(event.at, "off", [event.node]);
         break;
       case "process-started":
-        if (open && open.backMs === undefined && open.targets.includes(event.process))
+        if (open && open.backMs === undefined && open.targets.includes(event.process)) {
           open.backMs = event.at - open.at;
+        }
         break;
       case "role-changed": {
         if (event.role !== "leader") break;
@@ -165,8 +166,9 @@ function mergePartition(
     !cutsLinks(last.action) ||
     !cutsLinks(action) ||
     at - last.at > SAME_CAUSE_MS
-  )
+  ) {
     return false;
+  }
   const shared = targets.filter((target) =>
     last.isolated ? target === last.isolated : last.targets.includes(target),
   );
@@ -183,8 +185,9 @@ function mergeSameFault(
   { at, action, label, targets, fault }: FaultStarted,
 ): boolean {
   const isSame = last?.cause === "fault" && last.action === action && last.label === label;
-  if (!isSame || cutsLinks(action) || !last.faults?.length || at - last.at > SAME_CAUSE_MS)
+  if (!isSame || cutsLinks(action) || !last.faults?.length || at - last.at > SAME_CAUSE_MS) {
     return false;
+  }
   last.targets = [...new Set([...last.targets, ...targets])];
   last.faults.push(fault);
   return true;

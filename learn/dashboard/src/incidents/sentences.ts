@@ -21,27 +21,31 @@ export function incidentSentences(incident: Incident, texts: Texts): string[] {
         ),
   ];
 
-  if (election)
+  if (election) {
     sentences.push(
       (election.same ? incidents.ledAgain : incidents.led)(
         election.node,
         duration(election.afterMs),
       ),
     );
-  else if (incident.hitLeader && cause !== "fault") sentences.push(incidents.waiting);
+  } else if (incident.hitLeader && cause !== "fault") {
+    sentences.push(incidents.waiting);
+  }
   for (const { component, node, afterMs } of takeovers.slice(0, 2)) {
     sentences.push(incidents.component(node, componentName(component, texts), duration(afterMs)));
   }
 
-  if (writes)
+  if (writes) {
     sentences.push(
       writes.until === undefined
         ? incidents.writesUnavailable
         : incidents.writes(duration(writes.until - writes.from)),
     );
+  }
   if (lastedMs !== undefined) sentences.push(incidents.lasted(duration(lastedMs)));
-  if (backMs !== undefined && sentences.length === 1)
+  if (backMs !== undefined && sentences.length === 1) {
     sentences.push(incidents.back(duration(backMs)));
+  }
 
   return sentences;
 }
@@ -53,7 +57,8 @@ function faultSentence(
   const { incidents } = texts;
   const names = (keys: readonly Key[]) => texts.list(keys.map((key) => getInnerName(key, texts)));
   const one = isolated ?? targets[0];
-  if (!cutsLinks(action) || targets.length < 2 || !one)
+  if (!cutsLinks(action) || targets.length < 2 || !one) {
     return incidents.fault(label, names(targets));
+  }
   return incidents.cutOff(names([one]), names(targets.filter((key) => key !== one)));
 }

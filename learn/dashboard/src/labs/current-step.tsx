@@ -49,8 +49,9 @@ function Questions({ questions }: { questions: readonly QuestionView[] }) {
     event.preventDefault();
     for (const { name, answer } of questions) {
       const value = typed[name]?.trim();
-      if (value && value !== answer)
+      if (value && value !== answer) {
         dashboard.labs.send({ action: "answer", question: name, value });
+      }
     }
   };
 

@@ -21,8 +21,9 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
   const before = useRef(done.length);
   // Scroll to the result of the last step, which is followed by the next step.
   useEffect(() => {
-    if (done.length > before.current)
+    if (done.length > before.current) {
       latest.current?.scrollIntoView({ block: "start", behavior: "smooth" });
+    }
     before.current = done.length;
   }, [done.length]);
 

@@ -22,8 +22,11 @@ export function StudentResults({ student, hint, resultsHint, send }: StudentResu
           maxLength={100}
           onChange={({ currentTarget: field }) => {
             const name = field.value.trim();
-            if (name) send({ action: "student", name });
-            else field.value = student;
+            if (name) {
+              send({ action: "student", name });
+            } else {
+              field.value = student;
+            }
           }}
         />
         <small>{hint}</small>

@@ -52,12 +52,13 @@ const Line = ({ of }: { of: Inline[] }) =>
   of.map((part, i) => {
     if (typeof part === "string") return part;
     if (part.kind === "code") return <code key={i}>{part.text}</code>;
-    if (part.kind === "link")
+    if (part.kind === "link") {
       return (
         <a key={i} href={part.to} target="_blank" rel="noreferrer">
           {part.text}
         </a>
       );
+    }
     const inner = <Line of={part.parts} />;
     return part.kind === "strong" ? <strong key={i}>{inner}</strong> : <em key={i}>{inner}</em>;
   });

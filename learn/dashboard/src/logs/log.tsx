@@ -28,12 +28,16 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
         (found) => isCurrent && setLines(found),
         () => {},
       );
-      if (isCurrent && selectedTime === undefined)
+      if (isCurrent && selectedTime === undefined) {
         cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
+      }
     };
 
-    if (selectedTime === undefined) void poll();
-    else cancel = dashboard.deps.after(DEBOUNCE_MS, poll);
+    if (selectedTime === undefined) {
+      void poll();
+    } else {
+      cancel = dashboard.deps.after(DEBOUNCE_MS, poll);
+    }
     return () => {
       isCurrent = false;
       cancel();
@@ -45,8 +49,9 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
     !list.current ||
     list.current.scrollTop + list.current.clientHeight > list.current.scrollHeight - 30;
   useEffect(() => {
-    if (list.current && (isAtEnd || selectedTime !== undefined))
+    if (list.current && (isAtEnd || selectedTime !== undefined)) {
       list.current.scrollTop = list.current.scrollHeight;
+    }
   }, [lines]);
 
   const name = getDisplayName(of, texts);

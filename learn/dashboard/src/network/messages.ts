@@ -30,8 +30,9 @@ export function useMessages(
     before.current = { last, ...(leader !== undefined && { leader }) };
 
     const container = strip.current;
-    if (!grown || !leader || !container || matchMedia("(prefers-reduced-motion: reduce)").matches)
+    if (!grown || !leader || !container || matchMedia("(prefers-reduced-motion: reduce)").matches) {
       return;
+    }
     const positions = new Map(anchors.map(({ name, x }) => [name, x]));
     const widest = Math.max(...positions.values()) - Math.min(...positions.values());
 
@@ -44,8 +45,9 @@ export function useMessages(
         start === undefined ||
         end === undefined ||
         container.querySelectorAll(".message").length >= LIMIT
-      )
+      ) {
         return;
+      }
 
       const dot = document.createElement("i");
       dot.className = `message ${kind}`;
@@ -65,8 +67,9 @@ export function useMessages(
     for (const { name, member, traffic } of fleet.controlPlanes) {
       if (name === leader) continue;
       if (traffic && traffic.writes > 0) send("request", name, leader, 0);
-      if (member?.role === "follower" || member?.role === "learner")
+      if (member?.role === "follower" || member?.role === "learner") {
         send("entry", leader, name, TRAVEL_MS / 2);
+      }
     }
   }, [fleet.last, fleet.leader]);
 }

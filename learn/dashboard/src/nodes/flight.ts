@@ -10,8 +10,9 @@ const ANIMATION_MS = 650;
 export function usePodAnimation(container: RefObject<HTMLElement | null>, positions: string): void {
   const before = useRef({ positions, rects: new Map<string | undefined, DOMRect>() });
   // The DOM still has the old positions during render, and the new ones when the effect runs.
-  if (before.current.positions !== positions)
+  if (before.current.positions !== positions) {
     before.current = { positions, rects: rectsIn(container.current) };
+  }
   useLayoutEffect(() => {
     const { rects } = before.current;
     if (rects.size === 0 || matchMedia("(prefers-reduced-motion: reduce)").matches) return;

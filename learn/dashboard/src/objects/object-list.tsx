@@ -34,8 +34,9 @@ function useObjects(type: string, namespace: string): Loaded {
           dashboard.requests.list(type, namespace || undefined),
           dashboard.requests.list(NAMESPACES),
         ]);
-        if (isMounted)
+        if (isMounted) {
           setLoaded({ kinds, namespaces: namespaceList.rows.map(({ name }) => name), list });
+        }
       } catch (error) {
         if (isMounted) setLoaded((last) => ({ ...last, problem: (error as Error).message }));
       }

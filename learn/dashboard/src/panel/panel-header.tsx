@@ -26,8 +26,11 @@ export function PanelHeader({
   }, [title]);
 
   const onClose = () => {
-    if (close) close();
-    else dashboard.panel.value = undefined;
+    if (close) {
+      close();
+    } else {
+      dashboard.panel.value = undefined;
+    }
     if (before.current instanceof HTMLElement) before.current.focus();
   };
 

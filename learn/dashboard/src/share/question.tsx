@@ -5,12 +5,13 @@ export function Question() {
   const { scenario } = useDashboard().deps;
   const { playground } = useTexts();
   const { question, problem } = scenario?.info.value ?? {};
-  if (problem)
+  if (problem) {
     return (
       <p class="scenario-question" role="alert" data-ok={false}>
         {playground.cannot} {problem}
       </p>
     );
+  }
   if (!question) return null;
   return (
     <p class="scenario-question">

@@ -141,8 +141,11 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
   const show = (frame: Frame) => {
     latest.value = applyFrame(latest.value, frame);
     if (frame.full) {
-      if (isLocked.peek()) past.forget();
-      else past.connected(frame.at);
+      if (isLocked.peek()) {
+        past.forget();
+      } else {
+        past.connected(frame.at);
+      }
     }
     events.add(frame.events);
     if (frame.events.length > 0) eventsVersion.value++;
@@ -214,8 +217,9 @@ function showDrills(dashboard: Dashboard): void {
   };
   effect(() => {
     if (!isLocked.value) return;
-    for (const each of [dashboard.selectedTime, dashboard.comparedTime, dashboard.event])
+    for (const each of [dashboard.selectedTime, dashboard.comparedTime, dashboard.event]) {
       each.value = undefined;
+    }
     if (view.peek() === "election") view.value = "nodes";
     untracked(open);
   });

@@ -63,10 +63,13 @@ export function createDrills(deps: DashboardDeps): Drills {
     const update = JSON.parse(text) as DrillUpdate;
     isPending.value = false;
     if ("drills" in update && (update.drills.drill || update.drills.working)) hasBegun.value = true;
-    if ("drills" in update) state.value = { ...update.drills, receivedMs: deps.now() };
-    else if ("results" in update) deps.saveFile(update.results.name, update.results.text);
-    else if ("notice" in update) notices.value = [...notices.peek(), update.notice];
-    else {
+    if ("drills" in update) {
+      state.value = { ...update.drills, receivedMs: deps.now() };
+    } else if ("results" in update) {
+      deps.saveFile(update.results.name, update.results.text);
+    } else if ("notice" in update) {
+      notices.value = [...notices.peek(), update.notice];
+    } else {
       const retry = update.needs &&
         sent && { consent: update.needs, command: { ...sent, [update.needs]: true } };
       problem.value = { message: update.problem, ...(retry && { retry }) };

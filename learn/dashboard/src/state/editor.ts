@@ -99,8 +99,11 @@ export function createEditor(
       try {
         const { before, text } = sent;
         notify(await (of === "new" ? requests.apply(text) : requests.edit({ before, text })));
-        if (of === "new") keep(of, { ...EMPTY, before: text, text });
-        else await load(of, of.type === SECRETS);
+        if (of === "new") {
+          keep(of, { ...EMPTY, before: text, text });
+        } else {
+          await load(of, of.type === SECRETS);
+        }
       } catch (error) {
         keep(of, { ...sent, problem: problemOf(error) });
       } finally {

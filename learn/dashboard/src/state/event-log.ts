@@ -39,8 +39,11 @@ export class EventLog {
     let high = this.events.length;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (this.events[middle]!.at < at) low = middle + 1;
-      else high = middle;
+      if (this.events[middle]!.at < at) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
     }
     return low;
   }

@@ -95,11 +95,13 @@ export function buildFleet(table: Table): Fleet {
       continue;
     }
     const [type, first = "", second = ""] = key.split("/");
-    if (type === "cluster") isStarting = (entry as EntryTypes["cluster"]).state === "starting";
-    else if (type === "leader") nodes.get((entry as EntryTypes["leader"]).node)?.leads.push(first);
-    else if (type === "fault")
+    if (type === "cluster") {
+      isStarting = (entry as EntryTypes["cluster"]).state === "starting";
+    } else if (type === "leader") {
+      nodes.get((entry as EntryTypes["leader"]).node)?.leads.push(first);
+    } else if (type === "fault") {
       for (const name of affectedNodes(entry)) nodes.get(name)?.faults.push(key as Key<"fault">);
-    else if (type === "process") {
+    } else if (type === "process") {
       nodes.get(first)?.processes.push({
         key: key as Key<"process">,
         component: second,

@@ -107,8 +107,11 @@ export function createHistory(options: {
       };
 
       effect(() => {
-        if (selectedTime.value === undefined) table.value = undefined;
-        else void fetchLatest();
+        if (selectedTime.value === undefined) {
+          table.value = undefined;
+        } else {
+          void fetchLatest();
+        }
       });
       return table;
     },

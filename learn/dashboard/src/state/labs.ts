@@ -45,14 +45,18 @@ export function createLabs(deps: DashboardDeps, notify: (reply: Reply) => void):
 
       const show = (text: string) => {
         const update = JSON.parse(text) as ClassroomUpdate;
-        if ("classroom" in update) classroom.value = update.classroom;
-        else if ("results" in update) deps.saveFile(update.results.name, update.results.text);
-        else if ("problem" in update) notify({ ok: false, message: update.problem });
-        else
+        if ("classroom" in update) {
+          classroom.value = update.classroom;
+        } else if ("results" in update) {
+          deps.saveFile(update.results.name, update.results.text);
+        } else if ("problem" in update) {
+          notify({ ok: false, message: update.problem });
+        } else {
           notify({
             ok: true,
             reply: { command: update.command, message: strings.did[update.done] },
           });
+        }
       };
 
       socket = keepConnected(deps, `labs?language=${locale}`, show, () => {}, {

@@ -35,8 +35,11 @@ function faultsOf(
         if (source === target) continue;
         const [a, b] = [source, target].sort() as [string, string];
         const known = links.get(`${a} ${b}`);
-        if (!known) links.set(`${a} ${b}`, { a, b, fault, action, label, onlyFrom: source });
-        else if (known.onlyFrom !== source) delete known.onlyFrom;
+        if (!known) {
+          links.set(`${a} ${b}`, { a, b, fault, action, label, onlyFrom: source });
+        } else if (known.onlyFrom !== source) {
+          delete known.onlyFrom;
+        }
       }
     }
   }

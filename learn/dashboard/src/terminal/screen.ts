@@ -68,8 +68,11 @@ export const openScreen: OpenScreen = (element, connect, strings) => {
       terminal.focus();
     },
     type(text) {
-      if (ready) terminal.paste(text);
-      else waiting.push(text);
+      if (ready) {
+        terminal.paste(text);
+      } else {
+        waiting.push(text);
+      }
       terminal.focus();
     },
     press(key) {

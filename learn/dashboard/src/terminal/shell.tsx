@@ -50,8 +50,11 @@ export function Shell({ target, visible }: { target: TerminalTarget; visible: bo
   const typed = dashboard.typed.value;
   useEffect(() => {
     if (loading || typed?.terminal !== target.id) return;
-    if (typed.isKey) screen.current?.press(typed.text);
-    else screen.current?.type(typed.text);
+    if (typed.isKey) {
+      screen.current?.press(typed.text);
+    } else {
+      screen.current?.type(typed.text);
+    }
     dashboard.typed.value = undefined;
   }, [typed, loading]);
 

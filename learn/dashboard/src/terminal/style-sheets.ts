@@ -10,8 +10,11 @@ export function allowStyles(document: Document): void {
       ? createSheet(document)
       : Document.prototype.createElement.call(document, name, options);
   HTMLSpanElement.prototype.setAttribute = function (name: string, value: string) {
-    if (name === "style") this.style.cssText = value;
-    else Element.prototype.setAttribute.call(this, name, value);
+    if (name === "style") {
+      this.style.cssText = value;
+    } else {
+      Element.prototype.setAttribute.call(this, name, value);
+    }
   };
 }
 

@@ -130,11 +130,16 @@ export class FakeCluster {
         ? `process/${node}/${component}`
         : `node/${component}`;
     if (!this.world.get(key)) return false;
-    if (action !== "stop" && action !== "start")
+    if (action !== "stop" && action !== "start") {
       this.world.emit({ type: "acted", action, targets: [key] });
-    if (key.startsWith("pod/")) this.pods.restart(key as Key<"pod">);
-    else if (node) this.actOnProcess(node, component, action);
-    else this.actOnNode(component, action);
+    }
+    if (key.startsWith("pod/")) {
+      this.pods.restart(key as Key<"pod">);
+    } else if (node) {
+      this.actOnProcess(node, component, action);
+    } else {
+      this.actOnNode(component, action);
+    }
     return true;
   }
 
@@ -170,9 +175,11 @@ export class FakeCluster {
     const hollow = world.all("node").filter(([, { pool }]) => pool !== undefined);
     const targets = hollow.flatMap(([key, node]) => (node.zone === zone ? [key] : []));
     for (const key of targets) world.change(key, { state: "dead", ready: false });
-    for (const [key] of hollow)
-      if (world.below(40) === 0)
+    for (const [key] of hollow) {
+      if (world.below(40) === 0) {
         world.change<"unlisted">(`unlisted/${key.slice("node/".length)}`, { waiting: 1 });
+      }
+    }
     const fault: Key<"fault"> = `fault/f${++this.faults}`;
     world.set(fault, { kind: "power", targets, action: "zone-outage", since: world.now, hits: 1 });
     world.emit({ type: "fault-started", fault, action: "zone-outage", targets });
@@ -236,8 +243,9 @@ export class FakeCluster {
         key === `member/${leader}`
           ? before + appended
           : Math.max(member.last, before + world.below(appended + 1));
-      if (last > member.last || member.committed < before)
+      if (last > member.last || member.committed < before) {
         world.change(key, { last, committed: before, applied: before, revision: before - 233 });
+      }
     }
 
     for (const [key, { watches }] of world.all("traffic")) {
@@ -262,13 +270,17 @@ export class FakeCluster {
       if (component === "etcd") this.world.change(`member/${node}`, { role: "follower" });
       return;
     }
-    if (action === "pause") this.world.change(key, { state: "paused" });
-    else {
+    if (action === "pause") {
+      this.world.change(key, { state: "paused" });
+    } else {
       this.exit(key);
       this.world.later(900 + this.world.below(400), () => this.start(key));
     }
-    if (component === "etcd") this.loseMember(node);
-    else this.failOver(component, node);
+    if (component === "etcd") {
+      this.loseMember(node);
+    } else {
+      this.failOver(component, node);
+    }
   }
   private exit(process: Key<"process">): void {
     const { pid } = this.world.get(process)!;
@@ -287,8 +299,9 @@ export class FakeCluster {
       restarts: restarts + 1,
     });
     this.world.emit({ type: "process-started", process, pid });
-    if (component === "etcd")
+    if (component === "etcd") {
       this.world.later(120, () => this.world.change(`member/${node}`, { role: "follower" }));
+    }
   }
 
   /** Without a leader, writes fail until the others have elected one. */

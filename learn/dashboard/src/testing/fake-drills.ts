@@ -69,10 +69,15 @@ export class FakeDrills {
       });
     socket.on("message", (text) => {
       const { action } = JSON.parse(String(text)) as DrillCommand;
-      if (action === "start") this.start();
-      else if (action === "give-up") this.giveUp();
-      else if (action === "stop") this.set(undefined);
-      else return send({ problem: `the fake server has no command "${action}"` });
+      if (action === "start") {
+        this.start();
+      } else if (action === "give-up") {
+        this.giveUp();
+      } else if (action === "stop") {
+        this.set(undefined);
+      } else {
+        return send({ problem: `the fake server has no command "${action}"` });
+      }
       show();
     });
     show();

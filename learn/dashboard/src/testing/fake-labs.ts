@@ -66,24 +66,28 @@ export class FakeLabs {
   }
 
   private execute(command: LabCommand): void {
-    if (command.action === "answer")
+    if (command.action === "answer") {
       this.entries.push({
         atMs: this.atMs,
         type: "answered",
         question: command.question,
         value: command.value,
       });
-    else if (command.action === "hint") {
+    } else if (command.action === "hint") {
       const step = LAB.spec.steps[replay(LAB, this.entries).step]!;
       this.entries.push({ atMs: this.atMs, type: "hinted", step: step.name });
-    } else if (command.action === "student") this.student = command.name;
-    else if (command.action === "results")
+    } else if (command.action === "student") {
+      this.student = command.name;
+    } else if (command.action === "results") {
       this.broadcast({
         results: { name: `labs-${this.student}.json`, text: JSON.stringify(this.entries) },
       });
-    else {
-      if (command.action === "stop") this.stop();
-      else this.start();
+    } else {
+      if (command.action === "stop") {
+        this.stop();
+      } else {
+        this.start();
+      }
       this.broadcast({ done: command.action, command: `flotilla lab ${command.action}` });
     }
     this.poll();
@@ -101,8 +105,9 @@ export class FakeLabs {
   }
 
   private show(): void {
-    for (const [socket, language] of this.viewers)
+    for (const [socket, language] of this.viewers) {
       this.send(socket, { classroom: this.classroom(language) });
+    }
   }
 
   private broadcast(update: ClassroomUpdate): void {

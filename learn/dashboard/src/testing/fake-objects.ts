@@ -46,8 +46,9 @@ export class FakeObjects {
   }
 
   yaml(type: string, name: string, values: boolean): string {
-    if (type === "v1/secrets")
+    if (type === "v1/secrets") {
       return yamlOf(type, name, 7, `data:\n  password: ${values ? "aGVsbG8=" : "5 bytes"}\n`);
+    }
     return yamlOf(
       type,
       name,
@@ -68,13 +69,14 @@ export class FakeObjects {
       field: "spec.replicas",
       message: `Invalid value: ${replicas}: must be greater than or equal to 0`,
     };
-    if (replicas < 0)
+    if (replicas < 0) {
       return {
         problem: {
           message: `Deployment.apps "web" is invalid: ${invalid.field}: ${invalid.message}`,
           causes: [invalid],
         },
       };
+    }
 
     if (!before.includes(`"${this.version}"`)) {
       const latest = this.yaml("apps/v1/deployments", "web", true);
@@ -98,12 +100,13 @@ export class FakeObjects {
   }
 
   apply(text: string): Outcome<ActionReply> {
-    if (/^ +kind:/m.test(text))
+    if (/^ +kind:/m.test(text)) {
       return {
         problem: {
           message: "Nested mappings are not allowed in compact mappings at line 1, column 7",
         },
       };
+    }
     const names = [...text.matchAll(/name: (.*)/g)].map(([, name]) => `configmap/${name} applied`);
     return { done: { command: "kubectl apply --server-side -f FILE", message: names.join(", ") } };
   }

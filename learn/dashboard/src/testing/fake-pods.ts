@@ -185,8 +185,9 @@ export class FakePods {
       { at: world.now - 7, what: "received", subject, node: "cp1" },
       { at: world.now - 3, what: "written", subject, node: leader },
     ];
-    if (round % 2 === 1) steps.push(...this.start(this.create(name, "")));
-    else {
+    if (round % 2 === 1) {
+      steps.push(...this.start(this.create(name, "")));
+    } else {
       const [pod] = world.all("pod").findLast(([key]) => appOf(key) === name) ?? [];
       if (pod) this.remove(pod);
     }

@@ -82,8 +82,9 @@ export async function serveFake(
 
   const server = createServer(async (request, response) => {
     const url = new URL(request.url!, "http://localhost");
-    if (url.pathname === "/" || url.pathname.startsWith("/assets/"))
+    if (url.pathname === "/" || url.pathname.startsWith("/assets/")) {
       return sendFile(dir, url.pathname, response);
+    }
     const found = await handleRequest(world, request, url);
     response.statusCode = !found ? 404 : 200;
     response.end(
@@ -96,8 +97,9 @@ export async function serveFake(
   server.on("upgrade", (request, socket, head) =>
     sockets.handleUpgrade(request, socket, head, (client) => {
       if (request.url!.startsWith("/terminal")) return runShell(client);
-      if (request.url!.startsWith("/labs"))
+      if (request.url!.startsWith("/labs")) {
         return labs.connect(client, request.url!.endsWith("=es") ? "es" : "en");
+      }
       if (request.url?.startsWith("/drills")) return drills.connect(client);
       world.follow(client);
     }),

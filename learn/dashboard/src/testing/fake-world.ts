@@ -48,8 +48,11 @@ export class FakeWorld {
   }
   set(key: Key, entry: Entry | null): void {
     this.changes[key] = entry;
-    if (entry) this.entries.set(key, entry);
-    else this.entries.delete(key);
+    if (entry) {
+      this.entries.set(key, entry);
+    } else {
+      this.entries.delete(key);
+    }
   }
   change<T extends EntryType>(key: Key<T>, change: Partial<EntryTypes[T]>): void {
     const entry = this.get(key);

@@ -45,10 +45,12 @@ const steps: Record<RecordStepKind, Explain> = {
     `${step.record.member} sends RequestVote for term ${step.record.term} to ${formats.list(getRecipients(step))}, with the index and term of its last log entry.${lost(step, formats)}`,
   // Paper §5.2, §5.4.1
   "vote-reply": ({ record: { member, peer, message, term, vote } }) => {
-    if (!message?.rejected)
+    if (!message?.rejected) {
       return `${member} moves to term ${term}, writes its vote to disk, and grants it to ${peer}. A member has one vote per term.`;
-    if (vote && vote !== peer)
+    }
+    if (vote && vote !== peer) {
       return `${member} rejects ${peer}'s request: it has already voted for ${vote === member ? "itself" : vote} in term ${term}.`;
+    }
     return `${member} rejects ${peer}'s request, because its own log or term is more recent, or the term already has a leader.`;
   },
   // Paper §5.4.2, §8

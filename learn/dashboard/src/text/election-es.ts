@@ -67,10 +67,12 @@ export const electionEs: typeof electionEn = {
     vote: (step, _, { list }) =>
       `${step.record.member} envía RequestVote para el mandato ${step.record.term} a ${list(getRecipients(step))}, con el índice y el mandato de su última entrada.${lost(step, list)}`,
     "vote-reply": ({ record: { member, peer, message, term, vote } }) => {
-      if (!message?.rejected)
+      if (!message?.rejected) {
         return `${member} pasa al mandato ${term}, guarda su voto en disco y se lo concede a ${peer}. Cada miembro tiene un voto por mandato.`;
-      if (vote && vote !== peer)
+      }
+      if (vote && vote !== peer) {
         return `${member} rechaza la petición de ${peer}: ya votó ${vote === member ? "por sí mismo" : `a ${vote}`} en el mandato ${term}.`;
+      }
       return `${member} rechaza la petición de ${peer}, porque su propio log o mandato es más reciente, o el mandato ya tiene líder.`;
     },
     elected: ({ record: { member, term, last }, votes }, voters) =>

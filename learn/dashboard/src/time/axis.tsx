@@ -255,9 +255,11 @@ function Canvas({ canvas, timeline, zoom }: CanvasProps) {
         onPointerLeave={() => setTip(undefined)}
         onWheel={(event) => {
           event.preventDefault();
-          if (Math.abs(event.deltaX) > Math.abs(event.deltaY))
+          if (Math.abs(event.deltaX) > Math.abs(event.deltaY)) {
             goTo(view().at + (event.deltaX / widthPx) * spanMs);
-          else zoom(1.0015 ** event.deltaY);
+          } else {
+            zoom(1.0015 ** event.deltaY);
+          }
         }}
       />
       {tip && <Tip {...tip} />}

@@ -32,8 +32,9 @@ export function drawAxis(canvas: HTMLCanvasElement, scene: AxisScene): void {
   const height = RULER_PX + ROWS.length * rowPx;
   const widthPx = Math.round(view.widthPx * devicePixelRatio);
   const heightPx = Math.round(height * devicePixelRatio);
-  if (canvas.width !== widthPx || canvas.height !== heightPx)
+  if (canvas.width !== widthPx || canvas.height !== heightPx) {
     Object.assign(canvas, { width: widthPx, height: heightPx });
+  }
   context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
   context.clearRect(0, 0, view.widthPx, height);
   const style = getComputedStyle(canvas);
@@ -52,8 +53,9 @@ export function drawAxis(canvas: HTMLCanvasElement, scene: AxisScene): void {
       bad: colors.fault,
       lead: colors.flag,
     }[tone];
-    for (const mark of marks)
+    for (const mark of marks) {
       if (mark.tone === tone) drawMark(context, mark, scene, colors, labelEnds);
+    }
   }
   if (scene.trace) drawTrace(context, scene.trace, scene, colors);
   const line = (x: number, fill: string, width: number) => {
@@ -72,8 +74,9 @@ function drawGrid(
   height: number,
 ): void {
   context.fillStyle = colors.faint;
-  for (const at of ROWS.keys())
+  for (const at of ROWS.keys()) {
     context.fillRect(0, RULER_PX + (at + 1) * rowPx - 1, view.widthPx, 1);
+  }
   for (const tick of getTicks(view)) {
     const x = Math.round(toX(view, tick));
     context.fillStyle = colors.faint;
@@ -81,8 +84,9 @@ function drawGrid(
     context.fillStyle = colors.soft;
     const label =
       tick % 1000 === 0 ? shortTime(tick, texts.locale) : clockTime(tick, texts.locale).slice(3);
-    if (x + 4 + label.length * CHAR_WIDTH_PX <= view.widthPx)
+    if (x + 4 + label.length * CHAR_WIDTH_PX <= view.widthPx) {
       context.fillText(label, x + 4, RULER_PX / 2);
+    }
   }
 }
 

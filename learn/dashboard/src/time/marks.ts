@@ -55,8 +55,9 @@ export function buildMarks(events: readonly ClusterEvent[]): Mark[] {
 
     if (event.type === "node-changed") {
       // A node that is off is a fault for as long as it stays off, whatever stopped it.
-      if (event.state === "running") closeBar(event.node, event.at);
-      else if ((event.state === "dead" || event.state === "stopped") && !open.has(event.node)) {
+      if (event.state === "running") {
+        closeBar(event.node, event.at);
+      } else if ((event.state === "dead" || event.state === "stopped") && !open.has(event.node)) {
         const bar: Mark = {
           ...mark,
           row: "faults",
@@ -66,13 +67,16 @@ export function buildMarks(events: readonly ClusterEvent[]): Mark[] {
         open.set(event.node, bar);
         marks.push(bar);
       }
-    } else if (event.type === "fault-started")
+    } else if (event.type === "fault-started") {
       open.set(event.fault, Object.assign(mark, { until: Number.POSITIVE_INFINITY }));
-    else if (event.type === "probe" && !event.ok) {
+    } else if (event.type === "probe" && !event.ok) {
       if (open.has(event.probe)) continue;
       open.set(event.probe, Object.assign(mark, { until: Number.POSITIVE_INFINITY }));
-    } else if (event.type === "fault-ended" && closeBar(event.fault, event.at)) continue;
-    else if (event.type === "probe" && closeBar(event.probe, event.at)) continue;
+    } else if (event.type === "fault-ended" && closeBar(event.fault, event.at)) {
+      continue;
+    } else if (event.type === "probe" && closeBar(event.probe, event.at)) {
+      continue;
+    }
     marks.push(mark);
   }
 
@@ -140,8 +144,9 @@ export function markNear(
   };
   let best: Mark | undefined;
   for (const mark of marks) {
-    if (mark.row === row && distance(mark) < (best ? distance(best) : Number.POSITIVE_INFINITY))
+    if (mark.row === row && distance(mark) < (best ? distance(best) : Number.POSITIVE_INFINITY)) {
       best = mark;
+    }
   }
   return best;
 }

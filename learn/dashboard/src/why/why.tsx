@@ -13,8 +13,9 @@ export function Why({ of }: { of?: ObjectRef }) {
     dashboard.selectedTime.value !== undefined ||
     dashboard.end !== undefined ||
     dashboard.isLocked.value
-  )
+  ) {
     return null;
+  }
   return (
     <Loaded
       title={of ? why.title : why.cluster}

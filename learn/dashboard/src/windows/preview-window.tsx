@@ -35,8 +35,9 @@ function show(frame: HTMLIFrameElement, body: string, isHtml: boolean): void {
   }
   target.adoptedStyleSheets = [sheet];
   target.documentElement.replaceWith(page.documentElement);
-  for (const element of target.querySelectorAll<HTMLElement>("[style]"))
+  for (const element of target.querySelectorAll<HTMLElement>("[style]")) {
     element.style.cssText = element.getAttribute("style") ?? "";
+  }
 }
 
 export function PreviewWindow({ url: first, fetch, after, onClose }: PreviewProps) {

@@ -38,7 +38,7 @@ export class Windows {
   handle(request: WindowRequest): void {
     const { fetch, after, loadEditor, worker } = this.deps;
     if (request.kind === "close-editor") return this.close(request.id);
-    if (request.kind === "preview")
+    if (request.kind === "preview") {
       return this.open(
         "preview",
         <PreviewWindow
@@ -48,6 +48,7 @@ export class Windows {
           onClose={() => this.close("preview")}
         />,
       );
+    }
     const { id, path, text } = request;
     const onClose = (edited: string | undefined) => {
       this.close(id);

@@ -90,8 +90,9 @@ export function buildApps(table: Table): App[] {
   }
 
   const connections = new Map<string, Record<string, number>>();
-  for (const [key, { perSecond }] of listEntries(table, "connections"))
+  for (const [key, { perSecond }] of listEntries(table, "connections")) {
     connections.set(splitKey(key).join("/"), perSecond);
+  }
   for (const [key, entry] of listEntries(table, "service")) {
     if (key === API_SERVICE) continue;
     const rates = connections.get(splitKey(key).join("/")) ?? {};
@@ -101,8 +102,9 @@ export function buildApps(table: Table): App[] {
       const found = pods.get(endpoint);
       if (!found) continue;
       selected.add(found.app);
-      if (found.pod.endpoint !== "ready")
+      if (found.pod.endpoint !== "ready") {
         found.pod.endpoint = ready.has(endpoint) ? "ready" : "not-ready";
+      }
       for (const address of found.pod.entry.addresses ?? []) found.pod.rate += rates[address] ?? 0;
     }
     const service = { key, entry, rate: Object.values(rates).reduce((sum, rate) => sum + rate, 0) };
@@ -117,8 +119,9 @@ export function buildApps(table: Table): App[] {
     );
     // A Deployment keeps its old ReplicaSets for rollbacks. They matter only while they have pods.
     app.groups = app.groups.filter((group, i) => i === 0 || group.pods.length > 0);
-    for (const group of app.groups)
+    for (const group of app.groups) {
       group.pods.sort((a, b) => a.entry.createdAt - b.entry.createdAt || (a.key < b.key ? -1 : 1));
+    }
   }
   const order = ({ id, namespace }: App) => `${namespace} ${splitKey(id).at(-1)} ${id}`;
   return [...apps.values()].sort((a, b) => (order(a) < order(b) ? -1 : 1));
@@ -147,8 +150,9 @@ function addCalls(table: Table, apps: readonly App[]): void {
     for (const { key } of listPods(app)) {
       const { destinations = {} } = calls.get(`calls/${splitKey(key).join("/")}`) ?? {};
       for (const [address, state] of Object.entries(destinations)) {
-        for (const other of owners.get(address) ?? [])
+        for (const other of owners.get(address) ?? []) {
           if (other !== app) called.set(other, called.get(other) || state === "failing");
+        }
       }
     }
 

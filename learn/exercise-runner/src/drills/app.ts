@@ -59,8 +59,9 @@ export async function createDrillRunner(
     // Every command can be interrupted: the active drill always has what it takes to reset or stop
     // it.
     async stop() {
-      if (env.active()?.phase === "preparing")
+      if (env.active()?.phase === "preparing") {
         printError(env, new DrillError((messages) => messages.incomplete), terminal);
+      }
       exit(1);
     },
   };
@@ -107,8 +108,10 @@ async function test(
   const skipped = await prove(env, options, report, (localize) =>
     printErr(`${localize(MESSAGES[env.lab.language])}\n`),
   );
-  if (json) print(`${JSON.stringify({ results, skipped }, null, 2)}\n`);
-  else if (skipped.length > 0)
+  if (json) {
+    print(`${JSON.stringify({ results, skipped }, null, 2)}\n`);
+  } else if (skipped.length > 0) {
     print(`Skipped, because they need a larger cluster: ${skipped.join(", ")}\n`);
+  }
   return results.length > 0 && results.every(({ problem }) => problem === undefined) ? 0 : 1;
 }

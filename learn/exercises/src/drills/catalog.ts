@@ -38,15 +38,17 @@ export function readCatalog(files: DrillFiles): Catalog {
   const causes: Cause[] = [];
   for (const [path, text] of entries) {
     const manifest = MANIFEST_PATH.exec(path)?.[1];
-    if (manifest) manifests[manifest] = readManifest(path, text, application);
-    else if (CAUSE_PATH.test(path))
+    if (manifest) {
+      manifests[manifest] = readManifest(path, text, application);
+    } else if (CAUSE_PATH.test(path)) {
       causes.push(readCause(path, text, { application, symptoms, causes }));
-    else if (TASK_PATH.test(path)) {
+    } else if (TASK_PATH.test(path)) {
       const { task, symptom } = readTask(path, text, { application, symptoms, causes });
       causes.push(task);
       symptoms.push(symptom);
-    } else if (LIBRARY_PATH.test(path)) library.push(text);
-    else if (path !== APPLICATION_PATH && !SYMPTOM_PATH.test(path)) {
+    } else if (LIBRARY_PATH.test(path)) {
+      library.push(text);
+    } else if (path !== APPLICATION_PATH && !SYMPTOM_PATH.test(path)) {
       const errors = new FieldErrors();
       errors.invalidOmitValue(
         "(the path)",
@@ -62,8 +64,9 @@ function readApplication(text: string): Application {
   const application = readFixture(APPLICATION_PATH, text, APPLICATION);
   const errors = new FieldErrors();
   validateVariables(application, [], errors);
-  if (!namesIn(application).includes("namespace"))
+  if (!namesIn(application).includes("namespace")) {
     errors.invalidOmitValue("spec.values", 'must define the variable "namespace"');
+  }
   throwIfAny(APPLICATION_PATH, errors);
   return application;
 }
@@ -71,8 +74,9 @@ function readApplication(text: string): Application {
 function readManifest(path: string, text: string, application: Application): string {
   const errors = new FieldErrors();
   const defined = new Set<string>([...CLUSTER_VARIABLES, ...namesIn(application)]);
-  for (const [reference, name = ""] of text.matchAll(/\$\{?(\w+)\}?/g))
+  for (const [reference, name = ""] of text.matchAll(/\$\{?(\w+)\}?/g)) {
     if (!defined.has(name)) errors.invalid("(the text)", reference, "there is no such variable");
+  }
   throwIfAny(path, errors);
   return text;
 }
@@ -94,13 +98,17 @@ function readCause(path: string, text: string, known: Known): Cause {
   const errors = new FieldErrors();
 
   const symptom = known.symptoms.find(({ name }) => name === cause.symptom);
-  if (symptom) validateVariables(cause, [known.application, symptom], errors);
-  else errors.invalid("spec.symptom", cause.symptom, "there is no such file in symptoms/");
+  if (symptom) {
+    validateVariables(cause, [known.application, symptom], errors);
+  } else {
+    errors.invalid("spec.symptom", cause.symptom, "there is no such file in symptoms/");
+  }
 
   const english = [...cause.en.hints, cause.en.explanation].join("\n");
   for (const [i, { says }] of cause.claims.entries()) {
-    if (!english.includes(says))
+    if (!english.includes(says)) {
       errors.invalid(`spec.claims[${i}].says`, says, "must occur in spec.en.hints or explanation");
+    }
   }
 
   const [, topic = ""] = CAUSE_PATH.exec(path) ?? [];
@@ -134,22 +142,26 @@ function readTask(path: string, text: string, known: Known): { task: Cause; symp
  */
 function completeCause(path: string, cause: Cause, known: Known, errors: FieldErrors): Cause {
   validateName(cause, path, errors);
-  if (known.causes.some(({ name }) => name === cause.name))
+  if (known.causes.some(({ name }) => name === cause.name)) {
     errors.duplicate("metadata.name", cause.name);
+  }
   for (const language of ["en", "es"] as const) {
     const { title } = cause[language];
-    if (known.causes.some((other) => other[language].title === title))
+    if (known.causes.some((other) => other[language].title === title)) {
       errors.duplicate(`spec.${language}.title`, title);
+    }
   }
-  if (cause.en.hints.length !== cause.es.hints.length)
+  if (cause.en.hints.length !== cause.es.hints.length) {
     errors.invalidOmitValue("spec.es.hints", "must have as many items as spec.en.hints");
+  }
 
   const needs = { ...cause.needs, snapshots: cause.layer !== "workload" && cause.cleanUp === "" };
-  if (needs.snapshots && !needs.realNodes)
+  if (needs.snapshots && !needs.realNodes) {
     errors.invalidOmitValue(
       "spec.cleanUp",
       "is required outside the layer workload, because the playground has no snapshots",
     );
+  }
 
   throwIfAny(path, errors);
   return { ...cause, needs };
@@ -169,8 +181,9 @@ function throwIfAny(path: string, errors: FieldErrors): void {
 }
 
 function validateName({ name }: Fixture, path: string, errors: FieldErrors): void {
-  if (!path.endsWith(`/${name}.yaml`))
+  if (!path.endsWith(`/${name}.yaml`)) {
     errors.invalid("metadata.name", name, "must be the name of the file");
+  }
 }
 
 /** Returns the names of the variables that a fixture defines. */
@@ -186,19 +199,22 @@ const namesIn = ({ values }: Fixture): string[] =>
 function validateVariables(fixture: Fixture, outer: readonly Fixture[], errors: FieldErrors): void {
   for (const [name, choices] of Object.entries(fixture.values)) {
     const sets = choices.map((choice) => variablesOfChoice(name, choice));
-    if (new Set(sets.map((set) => Object.keys(set).sort().join())).size > 1)
+    if (new Set(sets.map((set) => Object.keys(set).sort().join())).size > 1) {
       errors.invalidOmitValue(`spec.values.${name}`, "all choices must set the same variables");
+    }
   }
   const defined = new Set<string>([...CLUSTER_VARIABLES, ...outer.flatMap(namesIn)]);
   for (const name of namesIn(fixture)) {
-    if (!VARIABLE_NAME.test(name))
+    if (!VARIABLE_NAME.test(name)) {
       errors.invalid("spec.values", name, "a variable's name must be in camelCase");
+    }
     if (defined.has(name)) errors.duplicate("spec.values", name);
     defined.add(name);
   }
   for (const [path, text] of textsIn(fixture, "spec", false)) {
-    for (const name of placeholdersIn(text))
+    for (const name of placeholdersIn(text)) {
       if (!defined.has(name)) errors.invalid(path, `{{${name}}}`, "there is no such variable");
+    }
   }
 }
 

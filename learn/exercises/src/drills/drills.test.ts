@@ -184,17 +184,19 @@ describe("the generator", () => {
     const larger = catalogOf(31);
     for (const seed of SEEDS) {
       const after = namesOf(pickCauses(larger, { seed, level: 3 }));
-      if (!after.includes("c30"))
+      if (!after.includes("c30")) {
         assert.deepEqual(after, namesOf(pickCauses(CATALOG, { seed, level: 3 })));
+      }
     }
   });
 
   test("the true cause hides at any position among others with its symptom", () => {
     const drills = SEEDS.map((seed) => generate({ seed, level: 1 }));
-    for (const { choices, causes } of drills)
+    for (const { choices, causes } of drills) {
       assert.ok(
         choices.length === 8 && choices.every(({ symptom }) => symptom === causes[0]?.symptom),
       );
+    }
     const positions = drills.map(({ choices, causes }) =>
       choices.findIndex(({ name }) => name === causes[0]?.name),
     );

@@ -90,8 +90,9 @@ export function planExam(
     // A domain has few tasks, and may have none left at this level.
     const levels = topic === "tasks" ? [level, ...TOPIC_LEVELS] : [level];
     let draw: Draw | undefined;
-    for (const each of levels)
+    for (const each of levels) {
       draw ??= findDraw(catalog, { seed, level: each, ...(topic && { topic }) }, isAcceptable);
+    }
 
     const causes = draw ? pickCauses(catalog, draw) : [];
     if (!draw || !causes[0]) return undefined;

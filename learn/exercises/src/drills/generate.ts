@@ -89,8 +89,9 @@ export function pickCauses({ causes }: Catalog, { seed, level, topic }: Draw): C
 
   const addWhile = (isIncomplete: () => boolean, from: readonly Cause[]) => {
     for (const cause of from) {
-      if (isIncomplete() && picked.every((other) => areCompatible(cause, other)))
+      if (isIncomplete() && picked.every((other) => areCompatible(cause, other))) {
         picked.push(cause);
+      }
     }
   };
 

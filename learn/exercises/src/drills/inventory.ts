@@ -116,8 +116,9 @@ export function buildInventory(lists: ReadonlyMap<string, readonly KubeObject[]>
       const key = keyOf(resource, name, namespace);
       const isManagedPod =
         resource === Pods.resource && (ownerReferences.length > 0 || HELPER_POD.test(key));
-      if (!isManagedPod && !deletionTimestamp && !terminating.includes(namespace))
+      if (!isManagedPod && !deletionTimestamp && !terminating.includes(namespace)) {
         objects.set(key, object);
+      }
     }
   }
 

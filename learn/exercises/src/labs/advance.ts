@@ -25,8 +25,9 @@ export function advance(lab: Lab, run: Run, observation: Observation): Entry[] {
     next.at[name] = (atMs - run.startedMs) / 1000;
     entries.push({ atMs, type: "recorded", name, value: found });
   }
-  if (missingIn(step, next, observation).length === 0)
+  if (missingIn(step, next, observation).length === 0) {
     entries.push({ atMs, type: "done", step: step.name });
+  }
   return entries;
 }
 
@@ -43,16 +44,19 @@ export function missingIn(
   for (const question of [...predict, ...ask]) {
     const answer = run.answers.get(question.name)?.value;
     const actual = ask.includes(question) ? getCorrectAnswer(question, run) : answer;
-    if (answer === undefined) missing.push({ kind: "answer", question: question.name });
-    else if (actual !== undefined && !isCorrect(answer, actual, question))
+    if (answer === undefined) {
+      missing.push({ kind: "answer", question: question.name });
+    } else if (actual !== undefined && !isCorrect(answer, actual, question)) {
       missing.push({ kind: "wrong-answer", question: question.name });
+    }
   }
   // An answer can be graded only once the correct value has been recorded.
   const isGraded = ask.every((question) => getCorrectAnswer(question, run) !== undefined);
   const isSatisfied =
     isGraded && (done === undefined || done.evaluate(variablesOf(run, observation)) === true);
-  if (!isSatisfied || record.some(({ name }) => !(name in run.recorded)))
+  if (!isSatisfied || record.some(({ name }) => !(name in run.recorded))) {
     missing.push({ kind: "state" });
+  }
   return missing;
 }
 

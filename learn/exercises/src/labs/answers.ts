@@ -84,10 +84,12 @@ export function isCorrect(
 ): boolean {
   if (Array.isArray(actual)) return actual.some((each) => isCorrect(answer, each, question));
   const text = normalized(answer);
-  if (typeof actual === "boolean")
+  if (typeof actual === "boolean") {
     return (actual ? YES : NO).includes(withoutLabel(text).replace(/, .*/, ""));
-  if (typeof actual !== "number")
+  }
+  if (typeof actual !== "number") {
     return namesIn(text).includes(termFor(normalized(String(actual))));
+  }
   const number = numberIn(withoutLabel(text), question.unit);
   return number !== undefined && Math.abs(number - actual) <= (question.within ?? 0) + 1e-9;
 }

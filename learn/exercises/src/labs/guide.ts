@@ -58,10 +58,11 @@ function readSection(source: string, language: Language): Section {
   const unknown = subsections.find(
     (text) => ![hints, explanation].some((heading) => text.startsWith(`${heading}\n`)),
   );
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new Error(
       `"${title}" has an unknown section "${unknown.split("\n")[0]}"; use "${hints}" and "${explanation}"`,
     );
+  }
 
   return {
     title,
@@ -117,10 +118,12 @@ export function fill(
 
 export function formatValue(value: unknown, language: Language): string {
   if (value === undefined) return "?";
-  if (typeof value === "number")
+  if (typeof value === "number") {
     return value.toLocaleString(language, { maximumFractionDigits: 2, useGrouping: false });
-  if (typeof value === "boolean")
+  }
+  if (typeof value === "boolean") {
     return { en: value ? "yes" : "no", es: value ? "sí" : "no" }[language];
+  }
   return Array.isArray(value)
     ? value.map((item) => formatValue(item, language)).join(", ")
     : String(value);

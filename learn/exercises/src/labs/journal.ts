@@ -48,8 +48,9 @@ export const getMinutes = ({ startedMs, endedMs }: Run): number =>
  */
 export function replay(lab: Lab, entries: readonly Entry[]): Run {
   const [first, ...rest] = entries;
-  if (first?.type !== "started")
+  if (first?.type !== "started") {
     throw new Error("the lab journal has no start entry; restart the lab with: flotilla lab reset");
+  }
   const { atMs: startedMs, student, values, failoverShortcuts = [] } = first;
   const run: Run = {
     student,
@@ -74,19 +75,21 @@ function apply(lab: Lab, run: Run, entry: Entry): void {
   switch (entry.type) {
     case "answered": {
       const known = [...step.predict, ...step.ask].some(({ name }) => name === entry.question);
-      if (known)
+      if (known) {
         run.answers.set(entry.question, {
           value: entry.value,
           tries: (run.answers.get(entry.question)?.tries ?? 0) + 1,
         });
+      }
       return;
     }
     case "hinted":
       if (entry.step === step.name) run.hints.set(step.name, (run.hints.get(step.name) ?? 0) + 1);
       return;
     case "recorded":
-      if (entry.name in run.recorded || !step.record.some(({ name }) => name === entry.name))
+      if (entry.name in run.recorded || !step.record.some(({ name }) => name === entry.name)) {
         return;
+      }
       run.recorded[entry.name] = entry.value;
       run.at[entry.name] = (entry.atMs - run.startedMs) / 1000;
       return;

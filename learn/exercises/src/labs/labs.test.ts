@@ -216,8 +216,9 @@ test("a question that ends with alternatives in parentheses has choices", () => 
     "How many? (0 means never)",
     "How long? (one second or more)",
     "Is it (a or b) here?",
-  ])
+  ]) {
     assert.deepEqual(parseChoices(text), { text, choices: [] });
+  }
 });
 
 test("a text only explains the failover that the cluster has", () => {

@@ -76,9 +76,11 @@ function joined(parts: readonly Inline[]): Inline[] {
   const result: Inline[] = [];
   for (const part of parts) {
     const before = result.at(-1);
-    if (typeof part === "string" && typeof before === "string")
+    if (typeof part === "string" && typeof before === "string") {
       result[result.length - 1] = before + part;
-    else result.push(part);
+    } else {
+      result.push(part);
+    }
   }
   return result;
 }

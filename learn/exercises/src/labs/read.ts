@@ -57,7 +57,8 @@ function validateUniqueNames(steps: readonly StepSpec[], errors: FieldErrors): v
     steps.flatMap((step) => [...step.predict, ...step.ask].map((question) => question.name)),
     steps.flatMap((step) => step.record.map((fact) => fact.name)),
   ]) {
-    for (const [i, name] of names.entries())
+    for (const [i, name] of names.entries()) {
       if (names.indexOf(name) < i) errors.duplicate("spec.steps", name);
+    }
   }
 }

@@ -72,8 +72,9 @@ class CheckedServers extends ServerPool {
   }
 
   override ready(): ReturnType<ServerPool["ready"]> {
-    for (let tried = 1; tried < this.size && !this.isUsable(this.index); tried++)
+    for (let tried = 1; tried < this.size && !this.isUsable(this.index); tried++) {
       this.failed(this.index, "it has no etcd quorum");
+    }
     return super.ready();
   }
 }

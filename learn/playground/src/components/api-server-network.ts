@@ -50,8 +50,9 @@ export function apiServerNetwork(
         body,
       });
 
-      if (result instanceof NetworkError)
+      if (result instanceof NetworkError) {
         throw apiError("ServiceUnavailable", `error trying to reach service: ${result.message}`);
+      }
       response.writeHead(result.status, { ...result.headers }).end(result.body);
     },
     async healthz(url) {

@@ -49,8 +49,9 @@ export class SimulatedKubeletClient extends KubeletClient {
           message.statusCode = status;
           resolve(message as unknown as IncomingMessage); // the API server only uses these members
         });
-        for await (const chunk of body)
+        for await (const chunk of body) {
           wire.toClient(() => message.chunks.push(Buffer.from(chunk)));
+        }
         kubelet.process.exited.removeEventListener("abort", lost);
         wire.toClient(() => message.end());
       });

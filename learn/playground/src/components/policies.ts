@@ -46,8 +46,9 @@ export class PolicyEnforcer {
         });
         return known;
       };
-      for (const informer of [pods, namespaces])
+      for (const informer of [pods, namespaces]) {
         informer.subscribe({ add: changed, update: changed, delete: changed });
+      }
       factory.start(new AbortController().signal);
     };
 

@@ -52,8 +52,9 @@ export class ServiceNetwork implements ServiceRoutes {
     const factory = createInformerFactory({ clock, random, log, client });
     const informers = clusterInformers(factory);
     const changed = () => this.rules.clear();
-    for (const informer of [informers.services, informers.slices])
+    for (const informer of [informers.services, informers.slices]) {
       informer.subscribe({ add: changed, update: changed, delete: changed });
+    }
     this.read = () => [informers.services.lister.list(), informers.slices.lister.list()];
     this.choose = (endpoints) => randomItem(random, endpoints);
     this.clusterState = createClusterState(informers);

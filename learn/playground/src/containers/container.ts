@@ -158,8 +158,9 @@ export class Container {
     if (image.isBare) return undefined;
     const known = PROGRAMS.find(({ names }) => names.includes(plain));
     const script = name.includes("/") ? name : `/bin/${name}`;
-    if (known || !script.startsWith("/") || !(this.system.files.find(script) instanceof File))
+    if (known || !script.startsWith("/") || !(this.system.files.find(script) instanceof File)) {
       return known;
+    }
     const shell = PROGRAMS.find(({ names }) => names.includes("sh"));
     return (
       shell && {
@@ -185,15 +186,18 @@ export class Container {
       "/var",
       "/www",
       ...(image.directories ?? []),
-    ])
+    ]) {
       tree.mkdirAll(path);
-    for (const [path, text] of Object.entries({ ...image.files, ...files }))
+    }
+    for (const [path, text] of Object.entries({ ...image.files, ...files })) {
       tree.put(path, new File(text));
+    }
     const names = image.isBare
       ? []
       : [...PROGRAMS, ...CONTAINER_PROGRAMS].flatMap((program) => program.names);
-    for (const name of [...names, ...(image.programs ?? []).flatMap((program) => program.names)])
+    for (const name of [...names, ...(image.programs ?? []).flatMap((program) => program.names)]) {
       if (!tree.find(`/bin/${name}`)) tree.put(`/bin/${name}`, new File("", true));
+    }
     tree.mount(volumes, { readOnlyRoot: this.options.hasReadOnlyRoot });
     return tree;
   }

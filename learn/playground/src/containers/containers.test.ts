@@ -172,12 +172,13 @@ test("the containers of a pod share a volume, and a ConfigMap becomes files", as
     "cp /v/f /fixed/f",
     "mkdir /fixed/deep/x",
     "rm /fixed/f",
-  ])
+  ]) {
     assert.match(
       await run(`kubectl exec pair -c a -- ${command}`),
       /Read-only file system/,
       command,
     );
+  }
   assert.equal(
     await run("kubectl exec pair -c a -- find /fixed"),
     "/fixed\n/fixed/f\n/fixed/deep\n",
@@ -316,13 +317,14 @@ test("kubectl top shows the resource usage of simulated processes", async () => 
 });
 
 test("a container whose command doesn't exist fails with StartError, with or without a TTY", async () => {
-  for (const flags of ["-i", "-it"])
+  for (const flags of ["-i", "-it"]) {
     assert.match(
       await run(
         `kubectl run nosuch${flags} --image=busybox --rm ${flags} --restart=Never -- nosuch`,
       ),
       /terminated \(StartError\)\n.*exec: "nosuch": executable file not found in \$PATH\n\(128\)$/,
     );
+  }
 });
 
 test("the control plane's pods have their components' logs, ports, restarts and readiness", async () => {

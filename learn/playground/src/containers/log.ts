@@ -81,8 +81,9 @@ export class ContainerLog implements LogSource {
 
   /** Flushes incomplete lines and notifies the listeners that the log is closed. */
   end(): void {
-    for (const stream of ["stdout", "stderr"] as const)
+    for (const stream of ["stdout", "stderr"] as const) {
       if (this.partial[stream] !== "") this.add(stream, "P", this.partial[stream]);
+    }
     this.partial.stdout = this.partial.stderr = "";
     this.notifyReaders();
     for (const listener of this.listeners) listener.ended();
@@ -98,8 +99,9 @@ export class ContainerLog implements LogSource {
   }
 
   changed(file: LogFile, position: number, signal: AbortSignal): Promise<void> {
-    if (file !== this.file || this.file.length > position || signal.aborted)
+    if (file !== this.file || this.file.length > position || signal.aborted) {
       return Promise.resolve();
+    }
     return new Promise((resolve) => {
       const done = () => {
         this.readers.delete(done);

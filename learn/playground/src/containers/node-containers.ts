@@ -67,8 +67,11 @@ export class NodeContainers implements ContainerBackend {
 
   /** Connects or disconnects the node's own address. */
   setPower(isOn: boolean): void {
-    if (isOn) this.endpointOf(this.deps.address);
-    else this.released(this.deps.address);
+    if (isOn) {
+      this.endpointOf(this.deps.address);
+    } else {
+      this.released(this.deps.address);
+    }
   }
 
   pause(): void {
@@ -153,11 +156,12 @@ export class NodeContainers implements ContainerBackend {
     return new Map(
       sorted.map(({ containerPath, hostPath, readonly }) => {
         const entry = this.disk.find(hostPath);
-        if (!entry)
+        if (!entry) {
           throw new RpcError(
             Code.UNKNOWN,
             `failed to stat "${hostPath}": no such file or directory`,
           );
+        }
         return [containerPath, { entry, readOnly: readonly }];
       }),
     );
@@ -169,8 +173,9 @@ export class NodeContainers implements ContainerBackend {
     timeoutSeconds: number,
   ): Promise<ExecSyncResponse> {
     const startErrorText = container.startError(command[0]);
-    if (startErrorText)
+    if (startErrorText) {
       throw new RpcError(Code.UNKNOWN, `failed to exec in container: ${startErrorText}`);
+    }
     let text = "";
     let process: Process | undefined;
     const output = { write: (more: string) => void (text += more) };

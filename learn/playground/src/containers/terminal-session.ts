@@ -29,7 +29,7 @@ export function inTerminal(
   { words, show, typed, started }: TerminalSession,
 ): Promise<number> {
   const output: Output = { write: (text) => show(text.replace(/\r?\n/g, "\r\n")) };
-  if (hasLength(words, 1) && SHELLS.test(words[0]))
+  if (hasLength(words, 1) && SHELLS.test(words[0])) {
     return container.open(words, { input: Input.of(""), output, errors: output }, (process) => {
       started(process);
       return new Promise((resolve) => {
@@ -44,6 +44,7 @@ export function inTerminal(
         typed((text) => interactive.type(text));
       });
     });
+  }
 
   let running: Process | undefined;
   const input = new LineInput(show, () => running?.send("INT"));

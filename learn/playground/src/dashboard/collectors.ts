@@ -55,10 +55,12 @@ function processes({ clock, live, nodes, sinceMs }: Sources): Collector<Playgrou
         const before = known.get(key);
         const startedAt = before?.pid === pid ? before.startedAt : now;
 
-        if (before && before.state !== "exited" && (state === "exited" || before.pid !== pid))
+        if (before && before.state !== "exited" && (state === "exited" || before.pid !== pid)) {
           live.report({ type: "process-exited", at: now, process: key, pid: before.pid });
-        if (before && before.pid !== pid)
+        }
+        if (before && before.pid !== pid) {
           live.report({ type: "process-started", at: now, process: key, pid });
+        }
         known.set(key, { pid, state, startedAt });
         live.set(key, {
           state,
@@ -74,8 +76,9 @@ function processes({ clock, live, nodes, sinceMs }: Sources): Collector<Playgrou
         const entry: NodeEntry = { role: facts.role, address: facts.address, state, ...node };
         const before = live.get(key);
         live.set(key, entry);
-        if (before && before.state !== state)
+        if (before && before.state !== state) {
           live.report({ type: "node-changed", at: now, node: key, state });
+        }
       }
     },
   };
@@ -114,13 +117,16 @@ function members({ clock, live, unknown, sinceMs }: Sources): Collector<Playgrou
           dbBytes: 0,
           hasTrace: true,
         });
-        if (before && before.role !== role)
+        if (before && before.role !== role) {
           live.report({ type: "role-changed", at: clock.now(), member: key, role, term });
+        }
       }
 
-      if ([...cluster.members.values()].some(({ running, isPaused }) => running && !isPaused))
+      if ([...cluster.members.values()].some(({ running, isPaused }) => running && !isPaused)) {
         unknown.delete("etcd");
-      else unknown.add("etcd");
+      } else {
+        unknown.add("etcd");
+      }
     },
   };
 }

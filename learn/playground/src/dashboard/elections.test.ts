@@ -35,8 +35,9 @@ async function startMembers(seed: number, fastFailover = false) {
   const pass = async (durationMs: number) => {
     for (let passedMs = 0; passedMs < durationMs; passedMs += POLL_INTERVAL_MS) {
       await simulator.run(POLL_INTERVAL_MS, () => {});
-      for (const { name, running } of members)
+      for (const { name, running } of members) {
         if (running) traces.report(name, running.replica.traceAfter(traces.position(name)));
+      }
       events.push(...(live.take(0)?.events ?? []));
     }
   };
@@ -89,8 +90,9 @@ test("a failover is replayed from the old leader's last message to the commit of
     const order =
       "^contact fault timeout .*pre-vote .*pre-vote-reply .*candidate .*vote .*vote-reply .*elected .*append .*append-reply committed learned$";
     assert.match(kindsOf(steps), new RegExp(order), context);
-    for (const { to, isLost } of steps.slice(1).flatMap(({ messages }) => messages))
+    for (const { to, isLost } of steps.slice(1).flatMap(({ messages }) => messages)) {
       assert.equal(isLost, to === old.name, context);
+    }
 
     const [contact, , timeout] = steps;
     assert.ok(contact && timeout?.kind === "timeout", context);
@@ -98,8 +100,9 @@ test("a failover is replayed from the old leader's last message to the commit of
     assert.ok(Math.abs(timeout.at - contact.at - timeout.record.expiredMs) <= 110, context);
     const survivors = steps.at(-1)?.members.filter(({ role }) => role !== "down") ?? [];
     assert.deepEqual(survivors.map(({ role }) => role).sort(), ["follower", "leader"], context);
-    for (const { state } of survivors)
+    for (const { state } of survivors) {
       assert.equal(state?.logTerms.at(-1), election.won?.term, context);
+    }
   }
 });
 

@@ -85,8 +85,9 @@ export function routeHandlers(
 function linesOf({ simulator, cluster }: Playground, query: URLSearchParams): LogLine[] {
   const key = query.get("key") ?? "";
   const [type, node, component] = key.split("/");
-  if (node === undefined || component === undefined)
+  if (node === undefined || component === undefined) {
     throw new NotFoundError(`there is no log for "${key}"`);
+  }
   if (type !== "process") {
     const lines = podLines(cluster, node, component, query.get("container") ?? "");
     if (!lines) throw new NotFoundError(`${component} has not written a log yet`);

@@ -38,14 +38,15 @@ export function serve(
 
   return (message) => {
     const { id } = message as { id: number };
-    if (message.kind === "request")
+    if (message.kind === "request") {
       void handleRequest(message, handlers).then((handler) =>
         post({ kind: "answer", id, ...handler }),
       );
-    else if (message.kind === "typed" || message.kind === "text")
+    } else if (message.kind === "typed" || message.kind === "text") {
       emit(id, message.kind, message.text);
-    else if (message.kind === "read") emit(id, "read");
-    else if (message.kind === "close") {
+    } else if (message.kind === "read") {
+      emit(id, "read");
+    } else if (message.kind === "close") {
       emit(id, "close");
       open.delete(id);
     } else if (message.kind === "open") {
@@ -80,10 +81,12 @@ async function handleRequest(
       decodeURIComponent(rest.join("/")),
     );
 
-    if (typeof found === "string")
+    if (typeof found === "string") {
       return { status: 200, headers: contentType("text/plain"), text: found };
-    if (found instanceof HtmlPage)
+    }
+    if (found instanceof HtmlPage) {
       return { status: 200, headers: found.headers(), text: found.html };
+    }
     return { status: 200, headers: contentType("application/json"), text: JSON.stringify(found) };
   } catch (error) {
     const status =

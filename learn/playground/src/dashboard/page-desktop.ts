@@ -46,8 +46,9 @@ export class PageDesktop implements Desktop {
 
   readonly jq: Desktop["jq"] = async (request, signal) => {
     const worker = this.startJq?.();
-    if (!worker)
+    if (!worker) {
       throw new Error("a saved cluster doesn't include jq. Use kubectl's -o jsonpath instead");
+    }
     const finished = new Promise<JqResult | undefined>((resolve) => {
       worker.onmessage = ({ data }) => resolve(data);
       worker.onerror = () => resolve(undefined);

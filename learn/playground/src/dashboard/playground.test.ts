@@ -28,8 +28,11 @@ function setUp() {
       openTerminal(playground, new PageDesktop(() => {}, undefined), socket, query),
   };
   const receive = serve({ handlers: routeHandlers(playground, () => 1), sockets }, (message) => {
-    if (message.kind === "answer") handlers.get(message.id)!(message);
-    else if (message.kind === "text" && message.id === TERMINAL) screen += message.text;
+    if (message.kind === "answer") {
+      handlers.get(message.id)!(message);
+    } else if (message.kind === "text" && message.id === TERMINAL) {
+      screen += message.text;
+    }
   });
 
   /** Types into a terminal, and waits until it shows something. */
@@ -130,12 +133,13 @@ test("the dashboard creates a Deployment, and its pods run", async () => {
 test("while a control plane node is partitioned, requests go to another one, and the dashboard sees their effects", async () => {
   const { until, request, entries, ready } = setUp();
   await ready();
-  for (const other of ["cp2", "cp3"])
+  for (const other of ["cp2", "cp3"]) {
     await request("POST", "faults", {
       action: "partition",
       targets: ["cp1", other],
       durationMs: 600_000,
     });
+  }
   const { body } = await request("POST", "apply", { text: DEPLOYMENT });
   assert.ok(body.done, JSON.stringify(body));
   await until("the page shows the Deployment", () => entries("workload").length === 1, 10_000);

@@ -177,10 +177,11 @@ export class Playground implements AnyCluster {
       (sources) => collectors(sources, this),
       () => this,
     );
-    if (this.saved)
+    if (this.saved) {
       void restoreFaults(this.faults.leases, this.saved, (problem) =>
         this.simulator.note("page", problem),
       );
+    }
   }
 
   /**
@@ -198,8 +199,9 @@ export class Playground implements AnyCluster {
         const reply = await server.handle(call);
         code = "code" in reply ? reply.code : 200;
         // The URL of a create request doesn't name the object.
-        if (call.info.verb === "create" && reply.type === "object")
+        if (call.info.verb === "create" && reply.type === "object") {
           name ||= (reply.object as Partial<KubeObject>).metadata?.name ?? "";
+        }
         return reply;
       } catch (error) {
         code = (error as { status?: { code?: number } }).status?.code ?? code;

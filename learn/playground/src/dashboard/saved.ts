@@ -44,8 +44,9 @@ const NOT_RESTORED = /^(fault|traffic)\//;
 
 /** Shows the saved state until the collectors have polled again. */
 export function showSaved(live: LiveTable, { entries }: SavedCluster): void {
-  for (const [key, entry] of Object.entries(entries) as [Key, Entry][])
+  for (const [key, entry] of Object.entries(entries) as [Key, Entry][]) {
     if (!NOT_RESTORED.test(key)) live.set(key, entry);
+  }
 }
 
 /** Injects the saved faults again, for their remaining duration. */
@@ -54,6 +55,7 @@ export async function restoreFaults(
   { faults }: SavedCluster,
   note: (problem: string) => void,
 ): Promise<void> {
-  for (const { fault, owner, leftMs } of faults)
+  for (const { fault, owner, leftMs } of faults) {
     await leases.inject(fault, owner, leftMs).catch((error: Error) => note(error.message));
+  }
 }

@@ -32,11 +32,12 @@ const failure = (status: number, text: string): HttpResponse => ({
 export function startServiceProxy({ pods, nodes }: BrowserCluster, api: ApiClient): void {
   const forward = async (request: HttpRequest): Promise<HttpResponse> => {
     const target = localService(normalizeHost(request.headers["host"]));
-    if (!target)
+    if (!target) {
       return failure(
         404,
         `The playground has no Ingress controller. Services are at http://NAME.NAMESPACE.svc.localhost:${SERVICES_PORT}/`,
       );
+    }
 
     const { namespace, name, portOrPod } = target;
     const service = await api.get(Services, name, { namespace });
@@ -44,8 +45,9 @@ export function startServiceProxy({ pods, nodes }: BrowserCluster, api: ApiClien
     const port = (portOrPod === undefined ? mainPort(ports, false) : findPort(ports, portOrPod))
       ?.port;
     const address = service.spec?.clusterIP;
-    if (!port || !address || address === "None")
+    if (!port || !address || address === "None") {
       return failure(502, `Service ${namespace}/${name} has no cluster IP or no such TCP port`);
+    }
 
     const node = nodes.findLast(({ state }) => state === "running")?.facts;
     if (!node) return failure(502, "No node is running");
@@ -63,11 +65,12 @@ export function startServiceProxy({ pods, nodes }: BrowserCluster, api: ApiClien
   pods.listen(OUTSIDE, SERVICES_PORT, {
     http: (request) =>
       forward(request).catch((error: unknown) => {
-        if (error instanceof NetworkError)
+        if (error instanceof NetworkError) {
           return failure(
             502,
             `Can't reach the Service: ${error.message}. Does it have ready endpoints?`,
           );
+        }
         if (isProgrammingError(error) || !(error instanceof Error)) throw error;
         return failure(isNotFound(error) ? 404 : 502, error.message);
       }),

@@ -35,8 +35,11 @@ export function streamTo(
   };
   socket.on("read", () => markRead());
   const unsubscribe = observation.subscribe((frame) => {
-    if (pending) extendFrame(pending, frame);
-    else pending = { ...frame, entries: { ...frame.entries }, events: [...frame.events] };
+    if (pending) {
+      extendFrame(pending, frame);
+    } else {
+      pending = { ...frame, entries: { ...frame.entries }, events: [...frame.events] };
+    }
     void send();
   });
   socket.on("close", unsubscribe);

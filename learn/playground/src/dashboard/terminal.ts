@@ -16,10 +16,11 @@ export function openTerminal(
 ): void {
   const { live } = playground.observation;
   const show = (text: string) => socket.send(text);
-  if (query.has("node") || query.has("pod"))
+  if (query.has("node") || query.has("pod")) {
     show(
       "This node is simulated, so you can't log in. On your own computer, `npm start` starts real nodes.\r\n\r\n",
     );
+  }
 
   let columns = Number(query.get("columns"));
   const isBarePod = (name: string) =>

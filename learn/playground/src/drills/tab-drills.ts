@@ -114,8 +114,9 @@ export class TabDrills implements TerminalDrills {
     if (
       drill.phase === "preparing" ||
       (drill === stored?.drill && userActions === stored.userActions)
-    )
+    ) {
       return;
+    }
     this.stored = { drill, userActions };
     await saved.write(linkOf(drill), { drill, cluster: await savePlayground(playground, 1) });
     onLink(linkOf(drill));

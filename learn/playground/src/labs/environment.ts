@@ -79,8 +79,9 @@ export class BrowserLabEnvironment implements LabEnvironment {
 
   async useNamespaces(byKubeconfig: Readonly<Record<string, string>>): Promise<void> {
     const { home } = this.classroom.playground;
-    for (const [path, namespace] of Object.entries(byKubeconfig))
+    for (const [path, namespace] of Object.entries(byKubeconfig)) {
       home.write(path, kubeconfigFor(home, namespace));
+    }
   }
 
   load(dir: string, language = this.language): FoundLab {

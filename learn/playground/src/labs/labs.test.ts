@@ -40,8 +40,9 @@ test("each lab has a topic, a summary and claims, and both translations have the
         dir,
       );
       const conditions = [...text.matchAll(/\{\{[#^]([\w-]+)/g)].map(([, name = ""]) => name);
-      for (const name of conditions)
+      for (const name of conditions) {
         assert.ok(names.includes(name), `${dir}: "${name}" is no failover shortcut`);
+      }
       const questions = guide.sections.flatMap((section) => Object.values(section.questions));
       return {
         conditions,

@@ -25,7 +25,7 @@ export function apiServerBridge(
       };
       const head = { status: response.status, headers: joinedHeaders(response.headers) };
 
-      if (response.status === 200 && STREAMING.test(path))
+      if (response.status === 200 && STREAMING.test(path)) {
         return {
           ...head,
           body: "",
@@ -34,6 +34,7 @@ export function apiServerBridge(
             return read(write);
           },
         };
+      }
 
       let text = "";
       await read((more) => (text += more));

@@ -90,8 +90,9 @@ export class PodNetwork {
 
   leave({ address }: PodEndpoint): void {
     this.endpoints.delete(address);
-    for (const key of this.servers.keys())
+    for (const key of this.servers.keys()) {
       if (key.startsWith(`${address}:`)) this.servers.delete(key);
+    }
   }
 
   /**

@@ -58,9 +58,13 @@ export async function act(
 
   note(components.map(({ node, component }): Key => `process/${node}/${component}`));
   for (const process of processes) {
-    if (action === LifecycleAction.PAUSE) process.pause();
-    else if (action === LifecycleAction.RESUME) process.resume();
-    else process.kill();
+    if (action === LifecycleAction.PAUSE) {
+      process.pause();
+    } else if (action === LifecycleAction.RESUME) {
+      process.resume();
+    } else {
+      process.kill();
+    }
   }
 
   const listed = components.map(({ name, pid }) => `${name} (pid ${pid})`).join(", ");
@@ -79,8 +83,9 @@ function actOnNode(node: SimulatedNode, action: LifecycleAction): string {
     return `killed ${name} and all of its processes; start it with: flotilla start ${name}`;
   }
   if (action === LifecycleAction.PAUSE) {
-    if (node.state === "dead")
+    if (node.state === "dead") {
       throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
+    }
     node.pause();
     return `paused ${name}; resume it with: flotilla resume ${name}`;
   }
@@ -101,10 +106,12 @@ async function actOnPod(
   const uid = await uidOf(pod);
   const runtime = cluster.node(live.get(pod)?.node ?? "")?.runtime;
   const name = pod.slice("pod/".length);
-  if (!uid || !runtime)
+  if (!uid || !runtime) {
     throw new UsageError(`there is no pod "${name}" on any node; see: kubectl get pods -A`);
-  if (action === LifecycleAction.PAUSE || action === LifecycleAction.RESUME)
+  }
+  if (action === LifecycleAction.PAUSE || action === LifecycleAction.RESUME) {
     throw needsRealCluster("Pausing a pod");
+  }
   const killed = runtime.killPod(uid);
   if (killed.length === 0) throw new UsageError(`no container of ${name} is running`);
   return `killed ${killed.join(", ")} of ${name}`;

@@ -179,8 +179,9 @@ export class BrowserCluster {
     const controlPlaneNodes = this.nodes.filter(({ facts: { role } }) => role === "control-plane");
     this.addEtcd(controlPlaneNodes);
     for (const [at, node] of controlPlaneNodes.entries()) this.addControlPlane(node, at, serving);
-    for (const [at, node] of this.nodes.entries())
+    for (const [at, node] of this.nodes.entries()) {
       this.addKubelet(node, at, restApiOf(node.facts.name));
+    }
   }
 
   node(name: string): SimulatedNode | undefined {
@@ -203,26 +204,34 @@ export class BrowserCluster {
     const { off = [], paused = [], nodeDisks = {} } = this.saved ?? {};
     for (const node of this.nodes) {
       const { name } = node.facts;
-      for (const [path, entry] of loadDirectory(nodeDisks[name] ?? {}).entries)
+      for (const [path, entry] of loadDirectory(nodeDisks[name] ?? {}).entries) {
         node.disk.put(path, entry);
-      if (off.includes(name)) node.powerOff();
-      else for (const process of node.components) this.powerOn(process);
+      }
+      if (off.includes(name)) {
+        node.powerOff();
+      } else {
+        for (const process of node.components) this.powerOn(process);
+      }
       if (paused.includes(name)) node.pause();
-      for (const process of node.components)
-        if (paused.includes(name) || paused.includes(`${process.component}-${name}`))
+      for (const process of node.components) {
+        if (paused.includes(name) || paused.includes(`${process.component}-${name}`)) {
           this.pauseAgain(process);
+        }
+      }
     }
   }
 
   private powerOn(process: NodeComponent): void {
     const isFirst = process.component === "kubelet" || process.node === this.nodes[0]?.facts.name;
     if (process.component === "etcd") return; // it starts by itself
-    if (isFirst) process.powerOn();
-    else
+    if (isFirst) {
+      process.powerOn();
+    } else {
       this.simulator.after(
         OTHERS_MS,
         () => this.node(process.node)?.state !== "dead" && process.powerOn(),
       );
+    }
   }
 
   private pauseAgain(process: NodeComponent): void {

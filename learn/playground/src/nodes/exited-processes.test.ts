@@ -27,11 +27,12 @@ test("exited processes leak no memory", async () => {
   }
 
   // One at a time, so that each has been connected to processes that exited before it.
-  for (const node of cluster.nodes)
+  for (const node of cluster.nodes) {
     for (const process of node.components) {
       process.kill();
       await simulator.run(1000, () => {});
     }
+  }
   await simulator.run(CLEANUP_MS, () => {});
 
   collectGarbage();

@@ -53,16 +53,22 @@ function nodeFault(cluster: BrowserCluster, names: string[], isPause: boolean): 
     async apply() {
       for (const [name, node] of nodes) {
         if (node.state !== "running") continue;
-        if (isPause) node.pause();
-        else node.powerOff();
+        if (isPause) {
+          node.pause();
+        } else {
+          node.powerOff();
+        }
         hits.add(name);
       }
     },
     effect: async () => effectOf(hits, isPause ? "paused" : "powered off"),
     async heal() {
       for (const node of nodes.values()) {
-        if (isPause) node.resume();
-        else node.powerOn();
+        if (isPause) {
+          node.resume();
+        } else {
+          node.powerOn();
+        }
       }
     },
   };
@@ -88,8 +94,11 @@ function processFault(
       for (const process of processes) {
         if (process.state !== "running") continue;
         hits.add(`${process.component}-${process.node} (start ${process.starts})`);
-        if (isPause) process.pause();
-        else process.kill();
+        if (isPause) {
+          process.pause();
+        } else {
+          process.kill();
+        }
       }
     },
     effect: async () => effectOf(hits, isPause ? "paused" : "killed"),
@@ -113,8 +122,9 @@ function partition(cluster: BrowserCluster, { flows }: NetworkFault): InjectedFa
   const text = flows.map(({ from, to }) => `${from} to ${to}`).join(", ");
   return {
     async apply() {
-      for (const [from, to] of pairs)
+      for (const [from, to] of pairs) {
         if (!cluster.network.isCut(from, to)) cluster.network.cut(from, to);
+      }
     },
     effect: async () => ({ hits: 1, text: `dropping all packets from ${text}` }),
     async heal() {

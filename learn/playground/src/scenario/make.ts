@@ -69,10 +69,11 @@ function isUserCreated({ kind, metadata }: KubeObject): boolean {
     deletionTimestamp,
   } = metadata;
   if (ownerReferences.length > 0 || deletionTimestamp) return false;
-  if (managedFields.length > 0)
+  if (managedFields.length > 0) {
     return managedFields.some(
       ({ manager = "", subresource }) => !subresource && !SYSTEM.test(manager),
     );
+  }
   // An object that only has a name has no managedFields.
   return (
     (kind === "Namespace" || namespace !== undefined) &&

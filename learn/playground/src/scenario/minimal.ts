@@ -63,8 +63,9 @@ function withoutAssigned(object: KubeObject): void {
   for (const container of [spec["containers"], spec["initContainers"]].flat() as (
     | Fields
     | undefined
-  )[])
+  )[]) {
     if (container) container["volumeMounts"] = others(container["volumeMounts"]);
+  }
 }
 
 /** Removes each field that defaulting would restore. */
@@ -86,8 +87,9 @@ function withoutDefaults(object: KubeObject, defaults: (object: KubeObject) => v
       if (isObject(value) || Array.isArray(value)) visit(value);
     }
   };
-  for (const [key, value] of Object.entries(object))
+  for (const [key, value] of Object.entries(object)) {
     if (!["apiVersion", "kind", "metadata"].includes(key) && isObject(value)) visit(value);
+  }
 }
 
 /**

@@ -89,8 +89,9 @@ test("a fault that is invalid, or that a browser can't inject, is refused at onc
     "isolate cp1",
     "zone-outage a",
     "stale-reads cp1",
-  ])
+  ]) {
     assert.throws(() => readStep(step), /needs a cluster with real nodes/);
+  }
 });
 
 test("an object is reduced to what its user has written", () => {

@@ -48,8 +48,9 @@ export function readStep(text: string): Step {
   const [, after, verb = "", targets = "", durationSeconds] = STEP.exec(text.trim()) ?? [];
   const afterMs = Number(after ?? 0) * 1000;
   const action = ACTIONS.find((one) => one === verb);
-  if (action && durationSeconds === undefined)
+  if (action && durationSeconds === undefined) {
     return { afterMs, path: "act", request: { action, target: targets } };
+  }
 
   if (!findFaultName(verb, COMMAND_NAMES)) {
     const verbs = [...new Set([...ACTIONS, ...COMMAND_NAMES.filter(isSimulated)])].join(", ");
@@ -60,8 +61,9 @@ export function readStep(text: string): Step {
 
   try {
     const spec = parseFault([verb, ...targets.split(/[ ,]+/)]);
-    if (!supportsFault(FAULT_CAPABILITIES, encodeFault(spec)))
+    if (!supportsFault(FAULT_CAPABILITIES, encodeFault(spec))) {
       throw needsRealCluster(`The step "${text}"`);
+    }
 
     const durationMs = Number(durationSeconds ?? FOREVER_SECONDS) * 1000;
     return { afterMs, path: "faults", request: { ...spec, durationMs } };

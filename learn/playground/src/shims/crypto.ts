@@ -43,8 +43,9 @@ export const timingSafeEqual = (one: Uint8Array, other: Uint8Array): boolean =>
 const MAX_RANDOM_BYTES = 65_536;
 
 export function randomFillSync<T extends Uint8Array>(bytes: T): T {
-  for (let at = 0; at < bytes.length; at += MAX_RANDOM_BYTES)
+  for (let at = 0; at < bytes.length; at += MAX_RANDOM_BYTES) {
     crypto.getRandomValues(bytes.subarray(at, at + MAX_RANDOM_BYTES));
+  }
   return bytes;
 }
 

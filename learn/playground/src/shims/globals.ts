@@ -51,14 +51,16 @@ class Bytes extends Uint8Array {
 
   static override from(value: unknown, encoding?: unknown, length?: number): Bytes {
     if (typeof value === "string") {
-      if (encoding === undefined || encoding === "utf8" || encoding === "utf-8")
+      if (encoding === undefined || encoding === "utf8" || encoding === "utf-8") {
         return over(encoder.encode(value));
+      }
       return over(
         Library.from(value, (encoding === "base64url" ? "base64" : encoding) as BufferEncoding),
       );
     }
-    if (value instanceof ArrayBuffer)
+    if (value instanceof ArrayBuffer) {
       return new Bytes(value, encoding as number | undefined, length);
+    }
     return new Bytes(value as ArrayLike<number>);
   }
 
@@ -78,12 +80,13 @@ class Bytes extends Uint8Array {
 
   latin1Slice(from = 0, to = this.length): string {
     let text = "";
-    for (let at = from; at < to; at += MAX_CHARS)
+    for (let at = from; at < to; at += MAX_CHARS) {
       text += String.fromCharCode.apply(
         null,
         // It only needs a length and numbers.
         this.subarray(at, Math.min(to, at + MAX_CHARS)) as unknown as number[],
       );
+    }
     return text;
   }
 
@@ -94,8 +97,9 @@ class Bytes extends Uint8Array {
   override toString(encoding = "utf8", from = 0, to = this.length): string {
     if (encoding === "utf8" || encoding === "utf-8") return this.utf8Slice(from, to);
     if (encoding === "latin1" || encoding === "binary") return this.latin1Slice(from, to);
-    if (encoding === "base64url")
+    if (encoding === "base64url") {
       return toUrl(Library.prototype.toString.call(this, "base64", from, to));
+    }
     return Library.prototype.toString.call(this, encoding as BufferEncoding, from, to);
   }
 
@@ -109,8 +113,9 @@ const over = ({ buffer, byteOffset, byteLength }: Uint8Array): Bytes =>
   new Bytes(buffer as ArrayBuffer, byteOffset, byteLength);
 
 // The rest is the library's: numbers of all sizes, comparing, searching, copying.
-for (const [name, method] of Object.entries(Object.getOwnPropertyDescriptors(Library.prototype)))
+for (const [name, method] of Object.entries(Object.getOwnPropertyDescriptors(Library.prototype))) {
   if (!Object.hasOwn(Bytes.prototype, name)) Object.defineProperty(Bytes.prototype, name, method);
+}
 
 export { Bytes as Buffer };
 

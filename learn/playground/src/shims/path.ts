@@ -12,8 +12,11 @@ export function normalize(path: string): string {
   for (const part of path.split("/")) {
     if (part === "" || part === ".") continue;
     const hasParent = parts.length > 0 ? parts.at(-1) !== ".." : root !== "";
-    if (part === ".." && hasParent) parts.pop();
-    else parts.push(part);
+    if (part === ".." && hasParent) {
+      parts.pop();
+    } else {
+      parts.push(part);
+    }
   }
   const end = path.endsWith("/") ? "/" : "";
   return parts.length > 0 ? root + parts.join("/") + end : root || `.${end}`;

@@ -96,15 +96,28 @@ test("hashes and checksums are the same", () => {
 });
 
 test("IP addresses and paths are parsed as in Node", () => {
-  for (const text of ["10.0.0.1", "::1", "fd00::1", "10.0.0", "x", ""])
+  for (const text of ["10.0.0.1", "::1", "fd00::1", "10.0.0", "x", ""]) {
     assert.equal(isIP(text), net.isIP(text));
+  }
   for (const parts of [
     ["/cp1", "wal"],
     ["/cp1/", "/wal", "0.log"],
     ["a", "", "b"],
-  ])
+  ]) {
     assert.equal(join(...parts), posix.join(...parts));
-  for (const path of ["", "/", "./", "a/", "/a//b/./c/", "../a/../../b", "/../a", "a/..", "/a/.."])
+  }
+  for (const path of [
+    "",
+    "/",
+    "./",
+    "a/",
+    "/a//b/./c/",
+    "../a/../../b",
+    "/../a",
+    "a/..",
+    "/a/..",
+  ]) {
     assert.equal(normalize(path), posix.normalize(path), path);
+  }
   for (const path of ["/cp1/wal/0.log", "/cp1"]) assert.equal(dirname(path), posix.dirname(path));
 });

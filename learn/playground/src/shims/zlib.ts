@@ -7,7 +7,8 @@ const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
 
 export function crc32(data: Uint8Array, start = 0): number {
   let value = ~start;
-  for (let at = 0; at < data.length; at++)
+  for (let at = 0; at < data.length; at++) {
     value = (value >>> 8) ^ TABLE[(value ^ data[at]!) & 255]!;
+  }
   return ~value >>> 0;
 }

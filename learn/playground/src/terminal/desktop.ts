@@ -19,13 +19,15 @@ const editor = (desktop: Desktop): Program => ({
   names: ["vi", "vim", "nano", "editor"],
   async run(process) {
     const [name, ...others] = process.args;
-    if (name === undefined || name.startsWith("-") || others.length > 0)
+    if (name === undefined || name.startsWith("-") || others.length > 0) {
       throw new UsageError(`usage: ${process.words[0]} FILE`);
+    }
     const { files } = process.system;
     const path = process.path(name);
     // Checked first, so that nobody types a text that can't be saved.
-    if (!(files.find(dirname(path)) instanceof Directory))
+    if (!(files.find(dirname(path)) instanceof Directory)) {
       throw new FileError(name, "No such file or directory");
+    }
     const text = await desktop.edit(
       path,
       files.find(path) ? process.read(name) : "",

@@ -143,11 +143,12 @@ test(`no command shows a JavaScript error or loses the prompt (seed ${SEED})`, a
   const kubectl = kubectlCommands();
   const programs = [...PROGRAMS.flatMap(({ names }) => names), ...OTHER_PROGRAMS];
   const commandLine = (): string[] => {
-    if (random.next() < 0.5)
+    if (random.next() < 0.5) {
       return [
         pick(programs),
         ...some(() => pick([value, value, value, () => pick(OPTIONS), () => pick(SYNTAX)])(), 4),
       ];
+    }
     const { name, flags } = pick(kubectl);
     const target = pick([
       "web",
@@ -175,8 +176,9 @@ test(`no command shows a JavaScript error or loses the prompt (seed ${SEED})`, a
   const run = async (line: string, limitMs: number) => {
     const typist = new Typist(playground, jq);
     const waitForPrompt = async (maxMs: number) => {
-      for (let waitedMs = 0; !typist.isAtPrompt && waitedMs < maxMs; waitedMs += STEP_MS)
+      for (let waitedMs = 0; !typist.isAtPrompt && waitedMs < maxMs; waitedMs += STEP_MS) {
         await simulator.run(STEP_MS, () => {});
+      }
     };
     typist.clear();
     typist.type(`${line}\n`);

@@ -74,8 +74,9 @@ export function hintFor(
 ): string | undefined {
   const line = words.join(" ");
   const deployment = /^k(?:ubectl)? (?!create).*\bdeploy(?:ments?)?[ /]([\w.-]+)/.exec(line)?.[1];
-  if (deployment !== undefined && isBarePod(deployment))
+  if (deployment !== undefined && isBarePod(deployment)) {
     return `${deployment} is a pod: since kubectl 1.18, \`run\` creates no Deployment. Type: kubectl create deployment ${deployment} --image=IMAGE -- COMMAND`;
+  }
   return HINTS.find(([command]) => command.test(line))?.[1];
 }
 

@@ -31,11 +31,15 @@ export const jqProgram = (run: RunJq): Program => ({
     const operands: string[] = [];
     let hasInput = true;
     for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
-      if (UNSUPPORTED.test(arg))
+      if (UNSUPPORTED.test(arg)) {
         throw new UsageError(`the playground doesn't support the option ${arg}`);
+      }
       if (WITHOUT_INPUT.test(arg)) hasInput = false;
-      if (/^--?[a-zA-Z]/.test(arg)) flags.push(arg, ...args.splice(0, VALUE_COUNTS.get(arg) ?? 0));
-      else operands.push(arg);
+      if (/^--?[a-zA-Z]/.test(arg)) {
+        flags.push(arg, ...args.splice(0, VALUE_COUNTS.get(arg) ?? 0));
+      } else {
+        operands.push(arg);
+      }
     }
     const [filter = ".", ...files] = operands;
     let input = files.map((name) => process.read(name)).join("");

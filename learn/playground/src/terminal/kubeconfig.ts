@@ -17,7 +17,10 @@ export const getNamespace = (files: FileTree): string => contextIn(read(files))?
 export function kubeconfigFor(files: FileTree, namespace: string): string {
   const config = read(files);
   const context = contextIn(config);
-  if (context && namespace) context.namespace = namespace;
-  else delete context?.namespace;
+  if (context && namespace) {
+    context.namespace = namespace;
+  } else {
+    delete context?.namespace;
+  }
   return stringify(config);
 }

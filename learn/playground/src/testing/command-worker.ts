@@ -8,7 +8,8 @@ let cluster: { readonly namespace: string; readonly started: Promise<CommandClus
 
 respondWith(async (message) => {
   const request = JSON.parse(message) as CommandRequest;
-  if (cluster?.namespace !== request.namespace)
+  if (cluster?.namespace !== request.namespace) {
     cluster = { namespace: request.namespace, started: CommandCluster.start() };
+  }
   return JSON.stringify(await (await cluster.started).run(request));
 });

@@ -34,8 +34,9 @@ export class LabCluster {
    */
   labs(numbers: readonly string[]): string[] {
     const { env } = this;
-    if (numbers.length === 0)
+    if (numbers.length === 0) {
       return env.dirs.filter((dir) => !env.load(dir).lab.spec.needs.realNodes);
+    }
     return numbers.map((number) => findLabDir(env.dirs, number)!);
   }
 

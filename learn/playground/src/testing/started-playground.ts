@@ -41,8 +41,9 @@ export class StartedPlayground {
     let isSettled = false;
     const settled = () => (isSettled = true);
     promise.then(settled, settled);
-    for (let passedMs = 0; !isSettled && passedMs < limitMs; passedMs += STEP_MS)
+    for (let passedMs = 0; !isSettled && passedMs < limitMs; passedMs += STEP_MS) {
       await this.simulator.run(STEP_MS, () => {});
+    }
     return isSettled ? promise : undefined;
   }
 }

@@ -32,8 +32,9 @@ export async function openWorkerTab(
 ): Promise<WorkerTab> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-worker-tab-"));
   buildForBrowser(entryPoint, join(dir, "worker.js"));
-  for (const [name, text] of Object.entries({ ...files, "index.html": PAGE }))
+  for (const [name, text] of Object.entries({ ...files, "index.html": PAGE })) {
     writeFileSync(join(dir, name), text);
+  }
   const server = await serveDirectory(dir);
   const tab = await openTab(browser);
   await tab.open(server.address);

@@ -59,8 +59,11 @@ export class SimProcess {
     const connection = network.dial(url, target, { ...events, onShutdown: ended }, this.enter);
     // A promise chain that was in flight when the process was killed may still get here. Its
     // connection would leak.
-    if (this.kind === "ended") connection.close();
-    else this.connections.add(connection);
+    if (this.kind === "ended") {
+      connection.close();
+    } else {
+      this.connections.add(connection);
+    }
     return connection;
   };
 

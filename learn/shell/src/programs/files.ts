@@ -55,8 +55,9 @@ const ls: Program = {
       if (!found) throw missing(name);
       if (!(found instanceof Directory) || given.has("d")) return show(name, found);
       if (names.length > 1) process.output.write(`${name}:\n`);
-      for (const [entry, content] of [...found.entries].sort(([a], [b]) => (a < b ? -1 : 1)))
+      for (const [entry, content] of [...found.entries].sort(([a], [b]) => (a < b ? -1 : 1))) {
         if (given.has("a") || given.has("A") || !entry.startsWith(".")) show(entry, content);
+      }
     });
   },
 };
@@ -84,8 +85,9 @@ const rm: Program = {
       const found = files.find(path);
       if (!found && given.has("f")) return;
       if (found instanceof Directory && !isRecursive) throw new FileError(name, "Is a directory");
-      if (found instanceof Directory && process.words[0] === "rmdir" && found.entries.size > 0)
+      if (found instanceof Directory && process.words[0] === "rmdir" && found.entries.size > 0) {
         throw new FileError(name, "Directory not empty");
+      }
       files.remove(path);
     });
   },
@@ -117,13 +119,19 @@ const cp: Program = {
     return each(process, rest.slice(0, -1), (name, path) => {
       const found = files.find(path);
       if (!found) throw missing(name);
-      if (found instanceof Directory && !isMove && !["r", "R", "a"].some((flag) => given.has(flag)))
+      if (
+        found instanceof Directory &&
+        !isMove &&
+        !["r", "R", "a"].some((flag) => given.has(flag))
+      ) {
         throw new FileError(name, "omitting directory");
+      }
       const to = process.path(target);
       const destination =
         files.find(to) instanceof Directory ? `${to}/${path.split("/").at(-1)}` : to;
-      if (destination === path || destination.startsWith(`${path}/`))
+      if (destination === path || destination.startsWith(`${path}/`)) {
         throw new FileError(name, "can't be put into itself");
+      }
       files.replace(destination, isMove ? found : copyOf(found));
       if (isMove) files.remove(path);
     });
@@ -151,9 +159,11 @@ const find: Program = {
       const isType =
         (tests.get("-type") ?? (isDirectory ? "d" : "f")) === (isDirectory ? "d" : "f");
       if (isType && name.test(afterLast(shown, "/"))) process.output.write(`${shown}\n`);
-      if (isDirectory)
-        for (const [name, inner] of entry.entries)
+      if (isDirectory) {
+        for (const [name, inner] of entry.entries) {
           walk(`${shown.replace(/\/$/, "")}/${name}`, inner);
+        }
+      }
     };
 
     return each(process, names.length === 0 ? ["."] : names, (name, path) => {

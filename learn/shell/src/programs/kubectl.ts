@@ -49,8 +49,9 @@ export function kubectlProgram({
         input: () => input.all(),
         stdin: keysOf(process),
         print: (text) => {
-          if (!signal.aborted)
+          if (!signal.aborted) {
             output.write(typeof text === "string" ? text : decoder.decode(text, { stream: true }));
+          }
         },
         printErr: (text) => {
           if (!signal.aborted) errors.write(text);
@@ -71,8 +72,9 @@ async function edited(process: Process, text: string): Promise<string> {
   system.files.put(path, new File(text));
   try {
     const code = await process.runChild(process.child(["sh", "-c", `${editor} "$1"`, "sh", path]));
-    if (code !== 0)
+    if (code !== 0) {
       throw new Error(`there was a problem with the editor ${JSON.stringify(editor)}`);
+    }
     return system.files.read(path);
   } finally {
     if (system.files.find(path)) system.files.remove(path);
@@ -80,8 +82,9 @@ async function edited(process: Process, text: string): Promise<string> {
 }
 
 async function* keysOf({ input }: Process): AsyncGenerator<Uint8Array> {
-  for (let text = await input.read(); text !== undefined; text = await input.read())
+  for (let text = await input.read(); text !== undefined; text = await input.read()) {
     yield new TextEncoder().encode(text);
+  }
 }
 
 function filesOf(process: Process): Files {

@@ -16,11 +16,12 @@ const CLASSES: Record<string, string> = {
  */
 export function parsePattern(text: string, extended: boolean, flags = ""): RegExp {
   const source = text.replace(/\[\^?\]?(?:\[:\w+:\]|[^\]])*\]|\\[\s\S]|[(){}+?|]/g, (token) => {
-    if (token.startsWith("["))
+    if (token.startsWith("[")) {
       return token
         .replace(/\[:(\w+):\]/g, (_, name: string) => CLASSES[name] ?? "")
         .replace(/^(\[\^?)\]/, "$1\\]")
         .replace(/\\(?![\]\\tns])/g, "\\\\");
+    }
     if (extended) return token;
     if (token.length === 1) return `\\${token}`;
     return /[(){}+?|]/.test(token.charAt(1)) ? token.charAt(1) : token;

@@ -46,8 +46,9 @@ function editsOf(script: string, extended: boolean): Edit[] {
     const to = take(/^,/) ? address() : undefined;
     const isInverted = take(/^\s*!/) !== undefined;
     const [, kind] = take(/^\s*([sdpq])/) ?? [];
-    if (kind !== "s" && kind !== "d" && kind !== "p" && kind !== "q")
+    if (kind !== "s" && kind !== "d" && kind !== "p" && kind !== "q") {
       throw new UsageError(`unsupported command ${rest[0]}`);
+    }
 
     const edit = { from, to, isInverted };
     if (kind !== "s") {
@@ -61,8 +62,9 @@ function editsOf(script: string, extended: boolean): Edit[] {
     const part = `((?:\\\\[\\s\\S]|[^\\\\${escaped}])*)${escaped}`;
     const [, pattern, replacement, flags] =
       take(new RegExp(`^${escaped}${part}${part}([gpI]*)`)) ?? [];
-    if (pattern === undefined || replacement === undefined || flags === undefined)
+    if (pattern === undefined || replacement === undefined || flags === undefined) {
       throw new UsageError("unmatched '/'");
+    }
 
     const options = `${flags.includes("g") ? "g" : ""}${flags.includes("I") ? "i" : ""}`;
     const plain = pattern.replaceAll(`\\${delimiter}`, () => delimiter);
@@ -107,9 +109,11 @@ function edited(text: string, edits: readonly Edit[], isQuiet: boolean): string 
       if (to !== undefined && applies) {
         if (
           inside.has(edit) ? isAt(to, line, at + 1, isEnd) : typeof to === "number" && to <= at + 1
-        )
+        ) {
           inside.delete(edit);
-        else inside.add(edit);
+        } else {
+          inside.add(edit);
+        }
       }
       if (edit.isInverted) applies = !applies;
       if (!applies) continue;
@@ -140,21 +144,30 @@ export const sed: Program = {
     const names: string[] = [];
     const args = [...process.args];
     for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
-      if (arg === "-e") scripts.push(args.shift() ?? "");
-      else if (/^-[nEri]+$/.test(arg)) for (const letter of arg.slice(1)) flags.add(letter);
-      else if (scripts.length === 0) scripts.push(arg);
-      else names.push(arg);
+      if (arg === "-e") {
+        scripts.push(args.shift() ?? "");
+      } else if (/^-[nEri]+$/.test(arg)) {
+        for (const letter of arg.slice(1)) flags.add(letter);
+      } else if (scripts.length === 0) {
+        scripts.push(arg);
+      } else {
+        names.push(arg);
+      }
     }
     if (scripts.length === 0) throw new UsageError("usage: sed [-nEi] SCRIPT [FILE]...");
     const edits = editsOf(scripts.join("\n"), flags.has("E") || flags.has("r"));
     const { files } = process.system;
     const change = (text: string) => edited(text, edits, flags.has("n"));
-    if (names.length === 0)
+    if (names.length === 0) {
       process.output.write(change(await process.unlessKilled(process.input.all())));
+    }
     for (const name of names) {
       const text = change(process.read(name));
-      if (flags.has("i")) files.write(process.path(name), text);
-      else process.output.write(text);
+      if (flags.has("i")) {
+        files.write(process.path(name), text);
+      } else {
+        process.output.write(text);
+      }
     }
     return 0;
   },

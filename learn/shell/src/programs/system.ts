@@ -8,8 +8,9 @@ function durationOf(text: string): number {
   const [, number, unit = ""] = /^(\d*\.?\d+)([smhd]?)$/.exec(text) ?? [];
   if (text === "infinity" || text === "inf") return Number.POSITIVE_INFINITY;
   const unitMs = UNITS[unit];
-  if (number === undefined || unitMs === undefined)
+  if (number === undefined || unitMs === undefined) {
     throw new UsageError(`invalid number '${text}'`);
+  }
   return Number(number) * unitMs;
 }
 
@@ -24,8 +25,9 @@ const sleep: Program = {
       let leftMs = process.args.reduce((sum, text) => sum + durationOf(text), 0);
       leftMs > 0;
       leftMs -= MAX_TIMER_MS
-    )
+    ) {
       await process.sleep(Math.min(leftMs, MAX_TIMER_MS));
+    }
     return 0;
   },
 };
@@ -52,8 +54,9 @@ const env: Program = {
     }
     const first = args.findIndex((arg) => !arg.includes("="));
     const changed = new Map(variables);
-    for (const arg of first < 0 ? args : args.slice(0, first))
+    for (const arg of first < 0 ? args : args.slice(0, first)) {
       changed.set(beforeFirst(arg, "="), arg.slice(arg.indexOf("=") + 1));
+    }
     if (first < 0) {
       for (const [name, value] of changed) output.write(`${name}=${value}\n`);
       return 0;
@@ -126,8 +129,9 @@ const ps: Program = {
   names: ["ps"],
   run({ system, output }) {
     output.write("PID   USER     TIME  COMMAND\n");
-    for (const [number, { words }] of system.processes)
+    for (const [number, { words }] of system.processes) {
       output.write(`${String(number).padStart(5)} root      0:00 ${words.join(" ")}\n`);
+    }
     return 0;
   },
 };

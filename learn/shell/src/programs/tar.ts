@@ -19,14 +19,16 @@ export const tar: Program = {
       "cxtf:C:mpv",
     );
     const dir = process.path(given.get("C") ?? ".");
-    if (!(process.system.files.find(dir) instanceof Directory))
+    if (!(process.system.files.find(dir) instanceof Directory)) {
       throw new UsageError(
         `can't change directory to '${given.get("C")}': No such file or directory`,
       );
+    }
     const name = given.get("f") ?? "-";
     if (given.has("c")) return pack(process, dir, rest, name);
-    if (!given.has("x") && !given.has("t"))
+    if (!given.has("x") && !given.has("t")) {
       throw new UsageError("usage: tar c|x|t [-mpv] [-f FILE] [-C DIR] [FILE]...");
+    }
     const archive =
       name === "-" ? await process.unlessKilled(process.input.all()) : process.read(name);
     for (const entry of await readTar(Buffer.from(archive))) {
@@ -44,8 +46,9 @@ async function pack(
   target: string,
 ): Promise<number> {
   const { files } = process.system;
-  if (names.some((name) => name.startsWith("/")))
+  if (names.some((name) => name.startsWith("/"))) {
     process.errors.write("tar: removing leading '/' from member names\n");
+  }
   let code = 0;
   const entries = names.flatMap((name) => {
     const path = name.startsWith("/") ? name : `${dir}/${name}`;
@@ -56,8 +59,11 @@ async function pack(
     return [];
   });
   const archive = Buffer.from(await writeTar(entries)).toString();
-  if (target === "-") process.output.write(archive);
-  else files.write(process.path(target), archive);
+  if (target === "-") {
+    process.output.write(archive);
+  } else {
+    files.write(process.path(target), archive);
+  }
   return code;
 }
 
@@ -70,8 +76,9 @@ function* entriesOf(entry: File | Directory, name: string): Generator<TarEntry> 
     mode: isDirectory || entry.isProgram ? 0o755 : 0o644,
     content,
   };
-  if (isDirectory)
+  if (isDirectory) {
     for (const [inner, each] of entry.entries) yield* entriesOf(each, `${name}/${inner}`);
+  }
 }
 
 function unpack(
@@ -81,7 +88,11 @@ function unpack(
 ): void {
   const path = `${dir}/${name}`;
   if (name.split("/").includes("..")) throw new FileError(name, "Name contains '..'");
-  if (type === "directory") files.mkdirAll(path);
-  else if (type === "symlink") throw new FileError(name, "Links aren't possible here");
-  else files.put(path, new File(Buffer.from(content).toString()));
+  if (type === "directory") {
+    files.mkdirAll(path);
+  } else if (type === "symlink") {
+    throw new FileError(name, "Links aren't possible here");
+  } else {
+    files.put(path, new File(Buffer.from(content).toString()));
+  }
 }

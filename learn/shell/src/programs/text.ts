@@ -9,8 +9,9 @@ import { parsePattern } from "./pattern.ts";
  */
 async function textOf(process: Process, names: readonly string[]): Promise<string> {
   let text = "";
-  for (const name of names.length === 0 ? ["-"] : names)
+  for (const name of names.length === 0 ? ["-"] : names) {
     text += name === "-" ? await process.unlessKilled(process.input.all()) : process.read(name);
+  }
   return text;
 }
 
@@ -36,13 +37,15 @@ const cat: Program = {
   names: ["cat"],
   async run(process) {
     const { rest } = parseOptions(process, "u");
-    if (rest.length > 0) process.output.write(await textOf(process, rest));
-    else
+    if (rest.length > 0) {
+      process.output.write(await textOf(process, rest));
+    } else {
       for (;;) {
         const text = await process.unlessKilled(process.input.read());
         if (text === undefined) break;
         process.output.write(text);
       }
+    }
     return 0;
   },
 };
@@ -244,7 +247,9 @@ async function search(
     } else if (more > 0) {
       more--;
       show(line);
-    } else if (before > 0 && recent.push(line) > before) recent.shift();
+    } else if (before > 0 && recent.push(line) > before) {
+      recent.shift();
+    }
   }
 
   if (given.has("c")) process.output.write(`${prefix}${count}\n`);
@@ -298,8 +303,11 @@ const uniq = filter("uniq", "cdu", (lines, options) => {
   const groups: { line: string; count: number }[] = [];
   for (const line of lines) {
     const last = groups.at(-1);
-    if (last?.line === line) last.count++;
-    else groups.push({ line, count: 1 });
+    if (last?.line === line) {
+      last.count++;
+    } else {
+      groups.push({ line, count: 1 });
+    }
   }
   const isShown = ({ count }: { count: number }) =>
     options.has("d") ? count > 1 : options.has("u") ? count === 1 : true;
@@ -386,16 +394,19 @@ const seq: Program = {
           ? [numbers[0], 1, numbers[1]]
           : [1, 1, numbers[0]];
     if (first === undefined || last === undefined) return 0;
-    if (step === 0 || !numbers.every(Number.isFinite))
+    if (step === 0 || !numbers.every(Number.isFinite)) {
       throw new UsageError(`invalid number in '${args.join(" ")}'`);
-    if ((last - first) / step > MAX_SEQUENCE)
+    }
+    if ((last - first) / step > MAX_SEQUENCE) {
       throw new UsageError(`can't print more than ${MAX_SEQUENCE} numbers`);
+    }
     for (
       let at = first, left = MAX_SEQUENCE;
       left-- >= 0 && (step > 0 ? at <= last : at >= last);
       at += step
-    )
+    ) {
       output.write(`${at}\n`);
+    }
     return 0;
   },
 };
@@ -405,14 +416,15 @@ const base64: Program = {
   async run(process) {
     const { given, rest } = parseOptions(process, "dDw:");
     const text = await textOf(process, rest);
-    if (given.has("d") || given.has("D"))
+    if (given.has("d") || given.has("D")) {
       process.output.write(Buffer.from(text, "base64").toString());
-    else
+    } else {
       process.output.write(
         `${Buffer.from(text)
           .toString("base64")
           .replace(/.{76}(?=.)/g, given.get("w") === "0" ? "$&" : "$&\n")}\n`,
       );
+    }
     return 0;
   },
 };

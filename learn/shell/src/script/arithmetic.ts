@@ -63,8 +63,9 @@ export function compute(text: string, value: (name: string) => string | undefine
     ) {
       at++;
       const right = parseBinary(depth + 1);
-      if (right === 0 && (operator === "/" || operator === "%"))
+      if (right === 0 && (operator === "/" || operator === "%")) {
         throw new ScriptError("divide by zero");
+      }
       left = Number(OPERATIONS[operator]!(left, right));
     }
     return left;

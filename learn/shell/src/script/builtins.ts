@@ -54,8 +54,9 @@ export const BUILTINS: Readonly<Record<string, Builtin>> = {
     return 0;
   },
   local(session, args) {
-    for (const arg of args)
+    for (const arg of args) {
       session.set(beforeFirst(arg, "="), arg.includes("=") ? arg.slice(arg.indexOf("=") + 1) : "");
+    }
     return 0;
   },
   unset({ variables, exported }, args) {
@@ -67,13 +68,17 @@ export const BUILTINS: Readonly<Record<string, Builtin>> = {
   },
   set(session, args, { output }) {
     const { options, variables } = session;
-    if (args.length === 0)
-      for (const [name, value] of [...variables].sort())
+    if (args.length === 0) {
+      for (const [name, value] of [...variables].sort()) {
         output.write(`${name}=${shellQuote(value)}\n`);
-    else if (args.length === 1 && args[0] === "-o")
-      for (const option of OPTIONS)
+      }
+    } else if (args.length === 1 && args[0] === "-o") {
+      for (const option of OPTIONS) {
         output.write(`${option.padEnd(15)} ${options.has(option) ? "on" : "off"}\n`);
-    else session.args = takeOptions(options, args).rest ?? session.args;
+      }
+    } else {
+      session.args = takeOptions(options, args).rest ?? session.args;
+    }
     return 0;
   },
   shift(session, [count = "1"]) {
@@ -85,18 +90,22 @@ export const BUILTINS: Readonly<Record<string, Builtin>> = {
     const line = await session.process.unlessKilled(input.line());
     const words = (line ?? "").replace(/\n$/, "").trim();
     const parts = names.length <= 1 ? [words] : words.split(/\s+/);
-    for (const [at, name] of (names.length === 0 ? ["REPLY"] : names).entries())
+    for (const [at, name] of (names.length === 0 ? ["REPLY"] : names).entries()) {
       session.set(name, at === names.length - 1 ? parts.slice(at).join(" ") : (parts[at] ?? ""));
+    }
     return line === undefined ? 1 : 0;
   },
   trap(session, args, { output }) {
     const [command, ...signals] = args;
-    if (command === undefined)
-      for (const [signal, text] of session.traps.commands)
+    if (command === undefined) {
+      for (const [signal, text] of session.traps.commands) {
         output.write(`trap -- '${text}' ${signal}\n`);
-    else
-      for (const signal of signals)
+      }
+    } else {
+      for (const signal of signals) {
         session.traps.set(signalOf(signal), command === "-" ? undefined : command);
+      }
+    }
     return 0;
   },
   async wait(session, [number]) {

@@ -26,9 +26,11 @@ type Piece =
 /** Expands words to a command's arguments, with field splitting and globbing. */
 export async function expandAll(words: readonly Word[], values: Values): Promise<string[]> {
   const result: string[] = [];
-  for (const word of words)
-    for (const field of fieldsOf(await piecesOf(word, values)))
+  for (const word of words) {
+    for (const field of fieldsOf(await piecesOf(word, values))) {
       result.push(...expandGlob(field, values));
+    }
+  }
   return result;
 }
 
@@ -52,10 +54,11 @@ export function compileGlob(pattern: string, anchored = true): RegExp {
     if (literal !== undefined) return literal.replace(/\W/g, "\\$&");
     if (token === "*") return "[\\s\\S]*";
     if (token === "?") return "[\\s\\S]";
-    if (token.length > 1)
+    if (token.length > 1) {
       return token.startsWith("[!")
         ? `[^${classOf(token.slice(2, -1))}]`
         : `[${classOf(token.slice(1, -1))}]`;
+    }
     return token.replace(/[^\w\s]/g, "\\$&");
   });
   return new RegExp(anchored ? `^${source}$` : source);
@@ -89,21 +92,25 @@ async function piecesOfPart(part: Part, values: Values): Promise<Piece[]> {
   const { quoted } = part;
   const value = (text: string): Piece[] => [{ text, quoted, splits: !quoted }];
   if (part.kind === "text") return [{ text: part.text, quoted, splits: false }];
-  if (part.kind === "output")
+  if (part.kind === "output") {
     return value((await values.outputOf(part.script)).replace(/\n+$/, ""));
-  if (part.kind === "sum")
+  }
+  if (part.kind === "sum") {
     return value(String(compute(await expandOne(part.text, values), (name) => values.get(name))));
-  if (part.name === "@" && quoted && part.operator === "")
+  }
+  if (part.name === "@" && quoted && part.operator === "") {
     return values.args.flatMap((text, at): Piece[] => [
       ...(at > 0 ? (["break"] as const) : []),
       { text, quoted, splits: false },
     ]);
+  }
 
   const known = values.get(part.name);
   const { operator, other } = part;
   if (operator === "length") return value(String((known ?? "").length));
-  if (/^[#%]/.test(operator))
+  if (/^[#%]/.test(operator)) {
     return value(trimmed(known ?? "", await expandPattern(other, values), operator));
+  }
 
   const isSet = known !== undefined && (!operator.startsWith(":") || known !== "");
   const kind = operator.at(-1);
@@ -112,10 +119,11 @@ async function piecesOfPart(part: Part, values: Values): Promise<Piece[]> {
   if (kind === "+") return isSet ? piecesOf(alternative, values) : [];
   if (isSet || kind === undefined) return known === undefined ? [] : value(known);
 
-  if (kind === "?")
+  if (kind === "?") {
     throw new ScriptError(
       `${part.name}: ${(await expandOne(other, values)) || "parameter not set"}`,
     );
+  }
   if (kind === "=") values.set(part.name, await expandOne(other, values));
   return piecesOf(alternative, values);
 }
@@ -149,13 +157,19 @@ function fieldsOf(pieces: readonly Piece[]): Field[] {
     current.hasPattern ||= !quoted && /[*?[]/.test(text);
   };
   for (const piece of pieces) {
-    if (piece === "break") current = undefined;
-    else if (!piece.splits) add(piece.text, piece.quoted);
-    else
+    if (piece === "break") {
+      current = undefined;
+    } else if (!piece.splits) {
+      add(piece.text, piece.quoted);
+    } else {
       for (const token of piece.text.match(/\s+|\S+/g) ?? []) {
-        if (/\s/.test(token)) current = undefined;
-        else add(token, false);
+        if (/\s/.test(token)) {
+          current = undefined;
+        } else {
+          add(token, false);
+        }
       }
+    }
   }
   return fields;
 }

@@ -46,8 +46,11 @@ export function takeOptions(
       const text = letter === "o" ? `o ${args[at++] ?? ""}` : letter;
       const option = OPTIONS.find((one) => text === `o ${one}` || text === LETTERS[one]);
       if (!option) throw new ScriptError(`illegal option ${sign}${text}`);
-      if (sign === "-") options.add(option);
-      else options.delete(option);
+      if (sign === "-") {
+        options.add(option);
+      } else {
+        options.delete(option);
+      }
     }
   }
 

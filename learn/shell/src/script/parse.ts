@@ -61,8 +61,9 @@ class Parser {
 
   /** @throws ScriptError if a here-document is missing */
   finish(): void {
-    if (this.pendingHereDocuments.length > 0)
+    if (this.pendingHereDocuments.length > 0) {
       throw new ScriptError("syntax error: the here-document isn't complete", true);
+    }
   }
 
   unexpected(): ScriptError {
@@ -90,8 +91,9 @@ class Parser {
         const line = reader.match(/[^\n]*\n?/y) ?? "";
         const text = withoutTabs ? line.replace(/^\t+/, "") : line;
         if (text.replace("\n", "") === end) break;
-        if (reader.at >= reader.text.length)
+        if (reader.at >= reader.text.length) {
           throw new ScriptError("syntax error: the here-document isn't complete", true);
+        }
         body += text;
       }
       redirect.target = literal
@@ -158,8 +160,9 @@ class Parser {
   private compound(): Command | undefined {
     const { reader } = this;
     const redirects: Redirect[] = [];
-    if (this.takeWord("{"))
+    if (this.takeWord("{")) {
       return { kind: "group", subshell: false, body: this.bodyUntil("}"), redirects };
+    }
     if (this.takeWord("if")) return this.condition();
 
     const loop = (["while", "until"] as const).find((word) => this.takeWord(word));
@@ -262,8 +265,11 @@ class Parser {
       const word = this.reader.word();
       if (!word) break;
       const assignment = words.length === 0 ? assignmentOf(word) : undefined;
-      if (assignment) assignments.push(assignment);
-      else words.push(word);
+      if (assignment) {
+        assignments.push(assignment);
+      } else {
+        words.push(word);
+      }
     }
     if (assignments.length + words.length + redirects.length === 0) throw this.unexpected();
     return { kind: "simple", assignments, words, redirects };
@@ -297,7 +303,9 @@ class Parser {
         { from: 1, kind: operator === "&>>" ? ">>" : ">", target },
         { from: 2, kind: "&", target: [output] },
       );
-    } else redirects.push({ from, kind: operator.endsWith("&") ? "&" : (operator as ">"), target });
+    } else {
+      redirects.push({ from, kind: operator.endsWith("&") ? "&" : (operator as ">"), target });
+    }
     return true;
   }
 }

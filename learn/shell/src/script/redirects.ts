@@ -21,13 +21,16 @@ export async function applyRedirects(
   const outputs: Outputs = { 1: streams.output, 2: streams.errors };
   for (const { from, kind, target } of redirects) {
     const text = await expandOne(target, shell);
-    if (kind === "<<") input = Input.of(text);
-    else if (kind === "&")
+    if (kind === "<<") {
+      input = Input.of(text);
+    } else if (kind === "&") {
       outputs[from] = text === "-" ? DISCARD : (outputs[Number(text)] ?? DISCARD);
-    else if (kind === "<")
+    } else if (kind === "<") {
       input =
         text === "/dev/null" ? Input.of("") : Input.of(shell.files.read(absolute(text, shell.dir)));
-    else outputs[from] = outputTo(shell, text, kind === ">>", outputs);
+    } else {
+      outputs[from] = outputTo(shell, text, kind === ">>", outputs);
+    }
   }
   return { input, output: outputs[1], errors: outputs[2] };
 }
@@ -45,7 +48,10 @@ function outputTo(
   const [, number, stream] = /^\/proc\/(\d+)\/fd\/([12])$/.exec(path) ?? [];
   const other = number === undefined ? undefined : process.system.processes.get(Number(number));
   if (other) return stream === "1" ? other.output : other.errors;
-  if (isAppend) files.append(path, "");
-  else files.write(path, "");
+  if (isAppend) {
+    files.append(path, "");
+  } else {
+    files.write(path, "");
+  }
   return { write: (text) => files.append(path, text) };
 }

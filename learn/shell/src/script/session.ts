@@ -73,7 +73,8 @@ export function getParameter(
   if (name === "-") return formatOptionLetters(options);
   if (name === "@" || name === "*") return args.join(" ");
   const value = variables.get(name);
-  if (value === undefined && options.has("nounset"))
+  if (value === undefined && options.has("nounset")) {
     throw new ScriptError(`${name}: parameter not set`);
+  }
   return value;
 }

@@ -79,9 +79,13 @@ export class Shell implements Session, Values {
     try {
       code = await this.runText(text, this.process);
     } catch (error) {
-      if (error instanceof ExitError) code = error.code;
-      else if (error instanceof JumpError) code = error.kind === "return" ? error.levels : 0;
-      else throw error;
+      if (error instanceof ExitError) {
+        code = error.code;
+      } else if (error instanceof JumpError) {
+        code = error.kind === "return" ? error.levels : 0;
+      } else {
+        throw error;
+      }
     }
     const exitTrap = this.traps.commands.get("EXIT");
     this.traps.commands.delete("EXIT");
@@ -141,8 +145,11 @@ export class Shell implements Session, Values {
    */
   async run(script: Script, streams: Streams, isTested = false): Promise<number> {
     for (const statement of script) {
-      if (statement.background) this.start(statement, streams);
-      else await this.runStatement(statement, streams, isTested);
+      if (statement.background) {
+        this.start(statement, streams);
+      } else {
+        await this.runStatement(statement, streams, isTested);
+      }
       if (this.interruption.signal.aborted) throw new InterruptedError();
       for (
         let trap = this.traps.pending.shift();
@@ -181,9 +188,11 @@ export class Shell implements Session, Values {
         streams,
         isTested || !isLast || pipeline.negated,
       );
-      if (pipeline.negated) this.status = this.status === 0 ? 1 : 0;
-      else if (this.status !== 0 && isLast && !isTested && this.options.has("errexit"))
+      if (pipeline.negated) {
+        this.status = this.status === 0 ? 1 : 0;
+      } else if (this.status !== 0 && isLast && !isTested && this.options.has("errexit")) {
         throw new ExitError(this.status);
+      }
     }
   }
 
@@ -276,8 +285,9 @@ export class Shell implements Session, Values {
 
   private async runCommand(command: Command, streams: Streams, isTested: boolean): Promise<number> {
     if (this.depth >= MAX_DEPTH) throw new ScriptError("maximum recursion depth reached");
-    if (this.process.system.processes.size > MAX_PROCESSES)
+    if (this.process.system.processes.size > MAX_PROCESSES) {
       throw new ScriptError("can't fork: Resource temporarily unavailable");
+    }
     this.depth++;
     try {
       const stageStreams =
@@ -301,16 +311,19 @@ export class Shell implements Session, Values {
       case "simple":
         return this.runSimple(command, streams, isTested);
       case "group":
-        if (command.subshell)
+        if (command.subshell) {
           return this.fork(streams, (shell) => shell.run(command.body, streams, isTested));
+        }
         return this.run(command.body, streams, isTested);
       case "function":
         this.functions.set(command.name, command.body);
         return 0;
       case "if":
-        for (const { test, body } of command.cases)
-          if ((await this.run(test, streams, true)) === 0)
+        for (const { test, body } of command.cases) {
+          if ((await this.run(test, streams, true)) === 0) {
             return this.body(body, streams, isTested);
+          }
+        }
         return this.body(command.otherwise, streams, isTested);
       case "while": {
         const next = async () =>
@@ -328,10 +341,13 @@ export class Shell implements Session, Values {
       }
       case "case": {
         const word = await expandOne(command.word, this);
-        for (const { patterns, body } of command.cases)
-          for (const pattern of patterns)
-            if (compileGlob(await expandPattern(pattern, this)).test(word))
+        for (const { patterns, body } of command.cases) {
+          for (const pattern of patterns) {
+            if (compileGlob(await expandPattern(pattern, this)).test(word)) {
               return this.body(body, streams, isTested);
+            }
+          }
+        }
         return 0;
       }
     }
@@ -371,8 +387,9 @@ export class Shell implements Session, Values {
     this.substitutionStatus = 0;
     const words = await expandAll(command.words, this);
     const assigned = new Map<string, string>();
-    for (const [name, value] of command.assignments)
+    for (const [name, value] of command.assignments) {
       assigned.set(name, await expandOne(value, this));
+    }
     const [name, ...args] = words;
     if (name === undefined) {
       for (const [variable, value] of assigned) this.set(variable, value);

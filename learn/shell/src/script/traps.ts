@@ -14,16 +14,21 @@ export class Traps {
 
   /** @param command undefined removes the trap */
   set(signal: string, command: string | undefined): void {
-    if (command === undefined) this.commands.delete(signal);
-    else this.commands.set(signal, command);
+    if (command === undefined) {
+      this.commands.delete(signal);
+    } else {
+      this.commands.set(signal, command);
+    }
     if (signal === "EXIT") return;
     const { traps } = this.process;
-    if (command === undefined) traps.delete(signal as Signal);
-    else
+    if (command === undefined) {
+      traps.delete(signal as Signal);
+    } else {
       traps.set(signal as Signal, () => {
         this.pending.push(command);
         this.interruptWait();
       });
+    }
   }
 
   /** Waits for a background job. A trapped signal interrupts the wait. */

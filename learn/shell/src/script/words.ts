@@ -47,13 +47,19 @@ export class WordReader {
       char !== undefined && !ends(char);
       char = this.text[this.at]
     ) {
-      if (this.take("'")) parts.push({ kind: "text", quoted: true, text: this.until("'") });
-      else if (this.take('"')) parts.push(...this.quoted('"'));
-      else if (this.take("\\")) {
-        if (!this.take("\n"))
+      if (this.take("'")) {
+        parts.push({ kind: "text", quoted: true, text: this.until("'") });
+      } else if (this.take('"')) {
+        parts.push(...this.quoted('"'));
+      } else if (this.take("\\")) {
+        if (!this.take("\n")) {
           parts.push({ kind: "text", quoted: true, text: this.text[this.at++] ?? "" });
-      } else if (char === "$" || char === "`") parts.push(this.expansion(false));
-      else parts.push({ kind: "text", quoted: false, text: this.text.charAt(this.at++) });
+        }
+      } else if (char === "$" || char === "`") {
+        parts.push(this.expansion(false));
+      } else {
+        parts.push({ kind: "text", quoted: false, text: this.text.charAt(this.at++) });
+      }
     }
     return joined(parts);
   }
@@ -87,11 +93,13 @@ export class WordReader {
         /[$`"\\\n]/.test(this.text[this.at + 1] ?? "") &&
         (end !== undefined || this.text[this.at + 1] !== '"')
       ) {
-        if (this.text[this.at + 1] !== "\n")
+        if (this.text[this.at + 1] !== "\n") {
           parts.push({ kind: "text", quoted: true, text: this.text.charAt(this.at + 1) });
+        }
         this.at += 2;
-      } else if (char === "$" || char === "`") parts.push(this.expansion(true));
-      else {
+      } else if (char === "$" || char === "`") {
+        parts.push(this.expansion(true));
+      } else {
         parts.push({ kind: "text", quoted: true, text: char });
         this.at++;
       }
@@ -128,8 +136,9 @@ export class WordReader {
     const operator = isLength ? "length" : (this.match(OPERATOR) ?? "");
     const other = this.parts((char) => char === "}");
     if (!this.take("}")) throw new ScriptError('syntax error: missing "}"', true);
-    if (operator === "" && other.length > 0)
+    if (operator === "" && other.length > 0) {
       throw new ScriptError("syntax error: bad substitution");
+    }
     return { kind: "variable", quoted, name, operator, other };
   }
 
@@ -160,7 +169,9 @@ function joined(parts: readonly Part[]): Part[] {
     const last = result.at(-1);
     if (part.kind === "text" && last?.kind === "text" && last.quoted === part.quoted) {
       result[result.length - 1] = { ...last, text: last.text + part.text };
-    } else result.push(part);
+    } else {
+      result.push(part);
+    }
   }
   return result;
 }

@@ -39,18 +39,27 @@ export class LineEditor {
       if (this.history.length > MAX_HISTORY) this.history.shift();
       return line;
     }
-    if (key === "\x7f" || key === "\b")
+    if (key === "\x7f" || key === "\b") {
       this.replace(line.slice(0, Math.max(0, at - 1)) + line.slice(at), Math.max(0, at - 1));
-    else if (key === "\x1b[3~") this.replace(line.slice(0, at) + line.slice(at + 1), at);
-    else if (key === "\x1b[D") this.replace(line, Math.max(0, at - 1));
-    else if (key === "\x1b[C") this.replace(line, Math.min(line.length, at + 1));
-    else if (key === "\x1b[A") this.recall(1);
-    else if (key === "\x1b[B") this.recall(-1);
-    else if (key === "\x01" || key === "\x1b[H") this.replace(line, 0);
-    else if (key === "\x05" || key === "\x1b[F") this.replace(line);
-    else if (key === "\x15") this.replace(line.slice(at), 0);
-    else if (key >= " " && !key.startsWith("\x1b"))
+    } else if (key === "\x1b[3~") {
+      this.replace(line.slice(0, at) + line.slice(at + 1), at);
+    } else if (key === "\x1b[D") {
+      this.replace(line, Math.max(0, at - 1));
+    } else if (key === "\x1b[C") {
+      this.replace(line, Math.min(line.length, at + 1));
+    } else if (key === "\x1b[A") {
+      this.recall(1);
+    } else if (key === "\x1b[B") {
+      this.recall(-1);
+    } else if (key === "\x01" || key === "\x1b[H") {
+      this.replace(line, 0);
+    } else if (key === "\x05" || key === "\x1b[F") {
+      this.replace(line);
+    } else if (key === "\x15") {
+      this.replace(line.slice(at), 0);
+    } else if (key >= " " && !key.startsWith("\x1b")) {
       this.replace(line.slice(0, at) + key + line.slice(at), at + key.length);
+    }
     return undefined;
   }
 

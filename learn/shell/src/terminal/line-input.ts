@@ -42,8 +42,11 @@ export class LineInput implements AsyncIterator<string> {
       this.line = "";
       this.interrupt();
     } else if (key === "\x04") {
-      if (this.line === "") this.texts.end();
-      else this.texts.push(this.line);
+      if (this.line === "") {
+        this.texts.end();
+      } else {
+        this.texts.push(this.line);
+      }
       this.line = "";
     } else if (key === "\x7f" || key === "\b") {
       if (this.line !== "") this.echo("\b \b");
@@ -59,8 +62,11 @@ export class LineInput implements AsyncIterator<string> {
   }
 
   private echo(text: string): void {
-    if (this.pendingEcho === undefined) this.show(text);
-    else this.pendingEcho += text;
+    if (this.pendingEcho === undefined) {
+      this.show(text);
+    } else {
+      this.pendingEcho += text;
+    }
   }
 
   /** Returns the unread input. */

@@ -153,8 +153,9 @@ async function pruned(versions: KindVersions, draft: Draft, pause: Pause): Promi
   const shape = last && versions.find(last.apiVersion)?.shape;
   if (!last || !shape) return merged;
   // Most applies drop no fields, so the webhook call can be skipped.
-  if (last.apiVersion === id.apiVersion && isEmptySet(difference(last.fieldsV1, given)))
+  if (last.apiVersion === id.apiVersion && isEmptySet(difference(last.fieldsV1, given))) {
     return merged;
+  }
   const full = await wrapError(
     "failed to convert merged object to last applied version",
     convert(versions, merged, last.apiVersion),

@@ -359,8 +359,9 @@ test("field sets are serialized in sorted order, since Go clients compare them a
         .sort()
         .map((key) => [key, sorted(value[key])]),
     );
-  for (const { fieldsV1 } of again.metadata.managedFields)
+  for (const { fieldsV1 } of again.metadata.managedFields) {
     assert.equal(JSON.stringify(fieldsV1), JSON.stringify(sorted(fieldsV1)));
+  }
 });
 
 test("apply fails on an object without managed fields that has a list item without a key", () => {

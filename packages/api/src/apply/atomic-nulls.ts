@@ -38,10 +38,12 @@ function withAllNulls(shape: Shape, value: unknown): unknown {
  * argument.
  */
 export function withAtomicNulls(shape: Shape, value: unknown): unknown {
-  if (shape.kind === "list-map" && Array.isArray(value))
+  if (shape.kind === "list-map" && Array.isArray(value)) {
     return value.map((item) => withAtomicNulls(shape.item, item));
-  if (shape.kind === "list" && Array.isArray(value))
+  }
+  if (shape.kind === "list" && Array.isArray(value)) {
     return value.map((item) => withAllNulls(shape.item, item));
+  }
   if (!isObject(value)) return value;
   if (shape.kind === "struct" && shape.atomic) return withAllNulls(shape, value);
   if (shape.kind !== "struct" || !isAffected(shape.type)) return value;

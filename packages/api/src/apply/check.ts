@@ -40,8 +40,9 @@ class Check {
         return;
       case "list":
         if (!Array.isArray(value)) return this.add(path, `expected list, got ${goValue(value)}`);
-        for (const [index, item] of value.entries())
+        for (const [index, item] of value.entries()) {
           this.value(shape.item, item, `${path}[${index}]`);
+        }
         return;
       case "set":
       case "list-map":
@@ -72,8 +73,9 @@ class Check {
       if (wrong !== undefined) return this.add(path, `element ${index}: ${wrong}`);
       const element = itemElement(shape, item);
       const text = elementText(element);
-      if (seen.has(element) && !this.allowsDuplicates)
+      if (seen.has(element) && !this.allowsDuplicates) {
         this.add(path, `duplicate entries for key ${text}`);
+      }
       seen.add(element);
       this.value(shape.item, item, path + text);
     }
@@ -111,12 +113,15 @@ function setItemError(item: unknown): string | undefined {
 
 function scalarProblem(type: string, value: unknown): string[] {
   const composite = typeof value === "object";
-  if (type === "numeric" && typeof value !== "number" && typeof value !== "bigint")
+  if (type === "numeric" && typeof value !== "number" && typeof value !== "bigint") {
     return [`expected numeric (int or float), got ${goType(value)}`];
-  if (type === "string" && typeof value !== "string")
+  }
+  if (type === "string" && typeof value !== "string") {
     return [`expected string, got &value.valueUnstructured{Value:${goSyntax(value)}}`];
-  if (type === "boolean" && typeof value !== "boolean")
+  }
+  if (type === "boolean" && typeof value !== "boolean") {
     return [`expected boolean, got ${goValue(value)}`];
+  }
   return type === "untyped" && composite ? [`expected any scalar, got ${goValue(value)}`] : [];
 }
 

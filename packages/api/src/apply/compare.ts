@@ -55,8 +55,9 @@ export function withoutUnsetNulls(shape: Shape, set: FieldSet, value: unknown): 
 
 function differ(shape: Shape, before: unknown, after: unknown): Difference {
   if (before === after) return undefined;
-  if (before !== undefined && after !== undefined && changesObjectKind(shape, before, after))
+  if (before !== undefined && after !== undefined && changesObjectKind(shape, before, after)) {
     return differInKind(shape, before, after);
+  }
 
   const atomic = isAtomic(shape, before ?? after) || isAtomic(shape, after ?? before);
   // Empty lists and objects have no children to compare. But an added or removed object still has
@@ -142,8 +143,9 @@ function differInMembers(
   };
 
   if (isObject(after)) for (const name of Object.keys(after)) visit(name);
-  for (const name of sentNullBytes(after) ?? [])
+  for (const name of sentNullBytes(after) ?? []) {
     if (isObject(before) && before[name] === "") children.add(`f:${name}`, { modified: {} });
+  }
 
   const unused = isObject(after) ? sentDisabledFields(after) : undefined;
   const isSent = (name: string) =>
@@ -152,18 +154,20 @@ function differInMembers(
   if (unused) {
     for (const [name, value] of Object.entries(unused)) {
       const member = memberShape(shape, name);
-      if (member)
+      if (member) {
         children.add(
           `f:${name}`,
           differ(member, isObject(before) ? before[name] : undefined, value),
         );
+      }
     }
   }
 
   // If only one of the objects exists, the fields that are null in it differ, too.
   const only = isObject(before) ? (isObject(after) ? undefined : before) : after;
-  if (isObject(only))
+  if (isObject(only)) {
     for (const name of unsetNulls(shape)) if (only[name] === undefined) visit(name);
+  }
   return children.found;
 }
 
@@ -179,13 +183,15 @@ function differInItems(
     const [left = [], right = []] = [old.get(element), now.get(element)];
     // An item without its key can't be owned. It always counts as changed, which clears the
     // object's managedFields.
-    if (element === "k:{}") children.add(element, { modified: {} });
-    else if (left.length <= 1 && right.length <= 1)
+    if (element === "k:{}") {
+      children.add(element, { modified: {} });
+    } else if (left.length <= 1 && right.length <= 1) {
       children.add(element, differ(itemShape(shape), left[0], right[0]));
+    }
     // Items with duplicate keys are indistinguishable, so together they count as a single value.
-    else if (left.length > 1 && right.length > 1)
+    else if (left.length > 1 && right.length > 1) {
       children.add(element, jsonEqual(left, right) ? undefined : { modified: {} });
-    else if (left.length > 1) {
+    } else if (left.length > 1) {
       const { added } = differ(itemShape(shape), undefined, right[0]) ?? {};
       children.add(element, { removed: {}, ...(added ? { added } : {}) });
     } else {
@@ -202,8 +208,11 @@ function byElement(shape: Shape, items: unknown): Map<string, unknown[]> {
   for (const item of items) {
     const element = itemElement(shape, item);
     const same = found.get(element);
-    if (same) same.push(item);
-    else found.set(element, [item]);
+    if (same) {
+      same.push(item);
+    } else {
+      found.set(element, [item]);
+    }
   }
   return found;
 }

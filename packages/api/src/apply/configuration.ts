@@ -32,10 +32,11 @@ export function mergeConfiguration(
   const problems = findProblems(shape, given);
   if (problems.length > 0) throw reject(problemText(problems));
   const atomic = atomicPaths(shape, given, "");
-  if (atomic.length > 0)
+  if (atomic.length > 0) {
     throw new Error(
       `invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${atomic.join(", ")}`,
     );
+  }
   return decodeTree(def, cloneJson(mergeApplied(shape, live, given)), undefined, { reject }).object;
 }
 

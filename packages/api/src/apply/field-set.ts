@@ -54,8 +54,11 @@ function combine(
     }
     const below = combine(inA, inB, keeps);
     const isInA = isMember(inA);
-    if ((isInA || keepsB) && keeps(isInA, isMember(inB))) result[element] = memberWith(below);
-    else if (!isEmptySet(below)) result[element] = below;
+    if ((isInA || keepsB) && keeps(isInA, isMember(inB))) {
+      result[element] = memberWith(below);
+    } else if (!isEmptySet(below)) {
+      result[element] = below;
+    }
   }
   if (!keepsB) return result;
   for (const element in b) {

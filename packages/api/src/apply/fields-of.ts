@@ -23,8 +23,9 @@ function childFields(shape: Shape, value: unknown, isMember: boolean): FieldSet 
   };
 
   if (Array.isArray(value)) {
-    for (const item of value)
+    for (const item of value) {
       add(itemElement(shape, item), childFields(itemShape(shape), item, true));
+    }
   } else if (isObject(value)) {
     for (const name of Object.keys(value)) {
       const member = memberShape(shape, name);

@@ -267,8 +267,9 @@ export function* trackInSteps(
   yield;
 
   const fields = difference(union(changes.added, changes.modified), UNOWNED);
-  if (hasItemWithoutKey(all.added) || hasItemWithoutKey(all.modified))
+  if (hasItemWithoutKey(all.added) || hasItemWithoutKey(all.modified)) {
     return writeManagers(obj, []);
+  }
   if (isEmptySet(fields)) return writeManagers(obj, entries);
   yield;
 
@@ -332,8 +333,9 @@ function inEachVersion<T>(
   const ownVersion = groupVersion(def.group, def.version);
   const managersIn = (apiVersion: string) =>
     entries.filter((entry) => entry.apiVersion === apiVersion);
-  if (otherVersions === undefined)
+  if (otherVersions === undefined) {
     return process(def.versions ? entries : managersIn(ownVersion), changes);
+  }
   const all = [[ownVersion, changes] as const, ...otherVersions];
   return all.flatMap(([apiVersion, changed]) => process(managersIn(apiVersion), changed));
 }

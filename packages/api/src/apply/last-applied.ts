@@ -31,8 +31,9 @@ export function lastAppliedFields(def: ResourceDefinition, live: KubeObject): Fi
   if (
     !isObject(configuration) ||
     configuration["apiVersion"] !== groupVersion(def.group, def.version)
-  )
+  ) {
     return {};
+  }
   if (findProblems(shape, configuration).length > 0) return {};
   const { added, modified, removed } = compare(shape, configuration, live);
   return difference(

@@ -27,10 +27,11 @@ export type ManagerId = Pick<ManagerEntry, "manager" | "operation" | "apiVersion
  */
 export function listManagers(obj: KubeObject | undefined): ManagerEntry[] {
   const entries = (obj?.metadata.managedFields ?? []) as ManagerEntry[];
-  if (entries.length <= MAX_PAIRWISE)
+  if (entries.length <= MAX_PAIRWISE) {
     return entries.filter(
       (entry, index) => !entries.some((other, at) => at > index && isSame(entry, other)),
     );
+  }
   const last = new Set(new Map(entries.map((entry) => [identityOf(entry), entry])).values());
   return entries.filter((entry) => last.has(entry));
 }
@@ -56,12 +57,14 @@ function entryProblem(
   { operation, apiVersion, fieldsType, fieldsV1 }: Partial<ManagerEntry>,
   index: number,
 ): string | undefined {
-  if (operation !== "Apply" && operation !== "Update")
+  if (operation !== "Apply" && operation !== "Update") {
     return "operation must be `Apply` or `Update`";
+  }
   if (!apiVersion) return "apiVersion must not be empty";
   if (!fieldsType) return `missing fieldsType in managed fields entry ${index}`;
-  if (fieldsType !== "FieldsV1")
+  if (fieldsType !== "FieldsV1") {
     return `invalid fieldsType ${JSON.stringify(fieldsType)} in managed fields entry ${index}`;
+  }
   return isFieldSet(fieldsV1 ?? {})
     ? undefined
     : `error decoding set in managed fields entry ${index}`;
@@ -125,7 +128,9 @@ export function capUpdaters(entries: readonly ManagerEntry[]): ManagerEntry[] {
     if (bucket) {
       bucket.push(entry);
       count--;
-    } else buckets.set(entry.apiVersion, [entry]);
+    } else {
+      buckets.set(entry.apiVersion, [entry]);
+    }
   }
   return [...kept, ...[...buckets.values()].map(mergeEntries)];
 }
@@ -155,11 +160,13 @@ export function fieldsOfAll(entries: readonly ManagerEntry[]): FieldSet {
 
 /** Sets the object's managedFields, sorted by operation (Apply first), time and manager name. */
 export function writeManagers(obj: KubeObject, entries: ManagerEntry[]): void {
-  if (entries.length === 0) delete obj.metadata.managedFields;
-  else
+  if (entries.length === 0) {
+    delete obj.metadata.managedFields;
+  } else {
     obj.metadata.managedFields = [...entries].sort(
       byAge,
     ) as KubeObject["metadata"]["managedFields"];
+  }
 }
 
 function byAge(a: ManagerEntry, b: ManagerEntry): number {

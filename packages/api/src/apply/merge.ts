@@ -18,15 +18,18 @@ export function mergeApplied(shape: Shape, live: unknown, applied: unknown): unk
     isAtomic(shape, applied) ||
     isAtomic(shape, live) ||
     (isEmpty(live) && isEmpty(applied))
-  )
+  ) {
     return applied;
-  if (Array.isArray(live) || Array.isArray(applied))
+  }
+  if (Array.isArray(live) || Array.isArray(applied)) {
     return mergeItems(shape, asList(live), asList(applied));
+  }
   const merged: Record<string, unknown> = isObject(live) ? { ...live } : {};
   for (const [name, value] of Object.entries(isObject(applied) ? applied : {})) {
     const member = memberShape(shape, name);
-    if (member)
+    if (member) {
       setMember(merged, name, mergeApplied(member, isObject(live) ? live[name] : undefined, value));
+    }
   }
   return merged;
 }
@@ -50,8 +53,11 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
   const first = new Map<string, unknown>();
   const duplicated = new Set<string>();
   for (const [index, element] of liveElements.entries()) {
-    if (first.has(element)) duplicated.add(element);
-    else first.set(element, live[index]);
+    if (first.has(element)) {
+      duplicated.add(element);
+    } else {
+      first.set(element, live[index]);
+    }
   }
 
   const requested = new Set(elements);

@@ -61,8 +61,11 @@ class Model {
     }
     for (const [name, value] of Object.entries(expected)) {
       const field = this.values.get(name);
-      if (field?.value === value) field.owners.add(manager);
-      else this.values.set(name, { value, owners: new Set([manager]) });
+      if (field?.value === value) {
+        field.owners.add(manager);
+      } else {
+        this.values.set(name, { value, owners: new Set([manager]) });
+      }
     }
   }
 

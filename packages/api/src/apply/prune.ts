@@ -125,8 +125,9 @@ export function without(shape: Shape, value: unknown, fields: FieldSet): unknown
     return [is === "out" || !inner || !below ? part : without(inner, part, below)];
   };
   if (isAtomic(shape, value)) return value;
-  if (Array.isArray(value))
+  if (Array.isArray(value)) {
     return value.flatMap((item) => part(itemShape(shape), itemElement(shape, item), item));
+  }
   if (!isObject(value)) return value;
   const members = Object.entries(value).flatMap(([name, inner]) =>
     part(memberShape(shape, name), `f:${name}`, inner).map((left): [string, unknown] => [

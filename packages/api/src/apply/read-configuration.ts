@@ -31,14 +31,16 @@ export function readConfiguration(
     isObject(metadata) &&
     metadata["managedFields"] !== undefined &&
     metadata["managedFields"] !== null
-  )
+  ) {
     throw apiError("BadRequest", "metadata.managedFields must be nil");
+  }
 
   const problems = findProblems(kindShape(def), tree);
-  if (problems.length > 0)
+  if (problems.length > 0) {
     throw errorWithoutReason(
       `failed to create typed patch object (${nameOf(def, tree)}): ${problemText(problems)}`,
     );
+  }
 
   if (live !== undefined) {
     const { namespace = "", name = "" } = live.metadata;

@@ -36,8 +36,9 @@ function asAtomicOwner(versions: KindVersions, entry: Entry): Entry {
  * it may be malformed.
  */
 function collapseAtomic(shape: Shape, set: FieldSet): FieldSet {
-  if (!isObject(set) || isEmptySet(set) || shape.kind === "scalar" || shape.kind === "any")
+  if (!isObject(set) || isEmptySet(set) || shape.kind === "scalar" || shape.kind === "any") {
     return set;
+  }
   if (shape.kind === "list" || ("atomic" in shape && shape.atomic)) return {};
   const hasItems = shape.kind === "set" || shape.kind === "list-map";
   let changed: FieldSet | undefined;

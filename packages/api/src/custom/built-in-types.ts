@@ -40,13 +40,15 @@ export function mapMembers(
   replace: (member: JsonSchema) => JsonSchema,
 ): JsonSchema {
   const result = { ...schema };
-  for (const key of ["items", "additionalProperties"])
+  for (const key of ["items", "additionalProperties"]) {
     if (isObject(schema[key])) result[key] = replace(schema[key]);
+  }
   const properties: Record<string, JsonSchema> | undefined = schema["properties"];
-  if (properties)
+  if (properties) {
     result["properties"] = Object.fromEntries(
       Object.entries(properties).map(([name, member]) => [name, replace(member)]),
     );
+  }
   return result;
 }
 

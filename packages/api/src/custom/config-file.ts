@@ -44,8 +44,9 @@ export function readConfigFile<T>(text: string, schema: JsonSchema, what: string
 function parseObject(text: string, errors: FieldErrors): Record<string, unknown> | undefined {
   try {
     const document = parseYaml(text, KUBERNETES_YAML);
-    if (typeof document === "object" && document !== null && !Array.isArray(document))
+    if (typeof document === "object" && document !== null && !Array.isArray(document)) {
       return document as Record<string, unknown>;
+    }
     errors.invalidOmitValue("(the whole file)", "it holds no object");
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;

@@ -53,11 +53,13 @@ function validateDefault(
     validateResource(wrap(defaultValue), "", found);
     const texts = found.list.map(({ field, message }) => `${field}: ${message}`);
     const summary = texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`;
-    if (!found.empty)
+    if (!found.empty) {
       errors.invalid(path, defaultValue, `must result in valid metadata: ${summary}`);
+    }
   } else {
-    if (pruneValue(schema, structuredClone(defaultValue)).unknown.length > 0)
+    if (pruneValue(schema, structuredClone(defaultValue)).unknown.length > 0) {
       errors.invalid(path, defaultValue, "must not have unknown fields");
+    }
     validateEmbedded(schema, defaultValue, path, found);
     errors.append(found.list);
   }

@@ -244,8 +244,9 @@ function validateStatus(
   ctx: ValidationContext,
 ): void {
   const status = lazy.schema.properties.get("status");
-  if (status && obj["status"] !== undefined)
+  if (status && obj["status"] !== undefined) {
     validatePart(status.source, obj["status"], "status", errors, { old: old["status"] });
+  }
   if (lazy.scale) validateScaleStatus(lazy.scale, obj, errors);
   validateListsAndRules(lazy, obj, old, errors, ctx);
 }
@@ -259,9 +260,11 @@ function validateListsAndRules(
 ): void {
   errors.append(duplicateItems(schema, obj, old));
   if (!rules) return;
-  if (errors.list.some(({ type }) => BLOCKS_RULES.has(type)))
+  if (errors.list.some(({ type }) => BLOCKS_RULES.has(type))) {
     errors.invalid("<nil>", undefined, RULES_SKIPPED);
-  else rules(obj, old, errors, ctx?.warn);
+  } else {
+    rules(obj, old, errors, ctx?.warn);
+  }
 }
 
 /** Returns errors for duplicate list items, unless the old object already had such errors. */

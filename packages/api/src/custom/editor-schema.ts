@@ -19,8 +19,9 @@ function convert(source: JsonSchema): JsonSchema {
   );
   if (source["x-kubernetes-int-or-string"]) schema["type"] = ["integer", "string"];
   if (nullable && schema["type"]) schema["type"] = [schema["type"], "null"].flat();
-  if (schema["type"] === "object" && !source["x-kubernetes-preserve-unknown-fields"])
+  if (schema["type"] === "object" && !source["x-kubernetes-preserve-unknown-fields"]) {
     schema["additionalProperties"] ??= false;
+  }
   // Defaults are filled in before a file is validated.
   const withoutDefault = required.filter(
     (name: string) => schema["properties"]?.[name]?.default === undefined,

@@ -19,9 +19,11 @@ export function validateEmbedded(
   errors: FieldErrors,
 ): void {
   if (Array.isArray(value)) {
-    if (schema.items)
-      for (const [index, item] of value.entries())
+    if (schema.items) {
+      for (const [index, item] of value.entries()) {
         validateEmbedded(schema.items, item, `${path}[${index}]`, errors);
+      }
+    }
   } else if (isObject(value)) {
     if (schema.embedded) validateResource(value, path, errors);
     for (const name of Object.keys(value)) {
@@ -38,22 +40,25 @@ export function validateResource(
 ): void {
   const prefix = at === "" ? "" : `${at}.`;
   const { apiVersion, kind, metadata } = value;
-  for (const name of ["apiVersion", "kind"])
+  for (const name of ["apiVersion", "kind"]) {
     if (!(name in value)) errors.required(`${prefix}${name}`);
-  if (isString(apiVersion, `${prefix}apiVersion`, errors) && apiVersion.split("/").length > 2)
+  }
+  if (isString(apiVersion, `${prefix}apiVersion`, errors) && apiVersion.split("/").length > 2) {
     errors.invalid(
       `${prefix}apiVersion`,
       apiVersion,
       `unexpected GroupVersion string: ${apiVersion}`,
     );
+  }
   if (isString(kind, `${prefix}kind`, errors)) {
     const problems = dns1035LabelErrors(kind.toLowerCase());
-    if (problems.length > 0)
+    if (problems.length > 0) {
       errors.invalid(
         `${prefix}kind`,
         kind,
         `may have mixed case, but should otherwise match: ${problems.join(",")}`,
       );
+    }
   }
   const decoded = decodeMetadata(metadata ?? {}, `${prefix}metadata`, errors);
   if (decoded) validateMetadata(decoded, prefix, errors);
@@ -70,10 +75,11 @@ function decodeMetadata(
 ): ObjectMeta | undefined {
   try {
     const copy = cloneJson(metadata);
-    if (!isObject(copy))
+    if (!isObject(copy)) {
       throw new DecodeError(
         `json: cannot unmarshal ${goKind(copy)} into Go value of type v1.ObjectMeta`,
       );
+    }
     conform(getStruct("meta/v1.ObjectMeta"), copy);
     return copy as ObjectMeta;
   } catch (error) {
@@ -85,8 +91,11 @@ function decodeMetadata(
 
 function isString(value: unknown, field: string, errors: FieldErrors): value is string {
   if (value === undefined) return false;
-  if (typeof value !== "string") errors.invalid(field, value, "must be a string");
-  else if (value === "") errors.invalid(field, value, "must not be empty");
+  if (typeof value !== "string") {
+    errors.invalid(field, value, "must be a string");
+  } else if (value === "") {
+    errors.invalid(field, value, "must not be empty");
+  }
   return typeof value === "string" && value !== "";
 }
 

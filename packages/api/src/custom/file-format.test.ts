@@ -23,6 +23,7 @@ test("errors have the field's path, also in unions and embedded schemas", () => 
     ["path: a", /path in body should match '\^\/'$/],
     ["size: true", /size: Invalid value: true: must be a string or a number$/],
     ["job: {parallelism: many}", /job\.parallelism in body must be of type integer/],
-  ] as const)
+  ] as const) {
     assert.throws(() => parse(source), { name: "ConfigFileError", message });
+  }
 });

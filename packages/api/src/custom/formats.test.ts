@@ -88,15 +88,17 @@ const FORMATS: Record<string, { yes: string[]; no: string[] }> = {
 
 for (const [format, { yes, no }] of Object.entries(FORMATS)) {
   test(`format: ${format}`, () => {
-    for (const text of yes)
+    for (const text of yes) {
       assert.equal(hasFormat(format, text), true, `${JSON.stringify(text)} is valid`);
-    for (const text of no)
+    }
+    for (const text of no) {
       assert.equal(hasFormat(format, text), false, `${JSON.stringify(text)} is invalid`);
+    }
   });
 }
 
 test("long strings are validated quickly", () => {
-  for (const format of Object.keys(FORMATS))
+  for (const format of Object.keys(FORMATS)) {
     for (const part of [
       "a",
       "1",
@@ -112,6 +114,8 @@ test("long strings are validated quickly", () => {
       "=",
       "[",
       "@",
-    ])
+    ]) {
       hasFormat(format, part.repeat(50_000));
+    }
+  }
 });

@@ -17,8 +17,9 @@ export type JsonPath = (root: unknown) => unknown[];
 export function parseJsonPath(text: string): JsonPath {
   // Each of these steps visits everything below each value, so several of them would multiply the
   // work.
-  if (text.indexOf("..") !== text.lastIndexOf(".."))
+  if (text.indexOf("..") !== text.lastIndexOf("..")) {
     throw new Error(`invalid multiple recursive descent in ${text}`);
+  }
   const parts = parseTemplate(`{${text}}`);
   return (root) => {
     try {
@@ -38,7 +39,8 @@ export const simplePath = (text: string): string[] => text.replace(/^\./, "").sp
 
 export function readPath(root: unknown, path: readonly string[]): unknown {
   let value = root;
-  for (const name of path)
+  for (const name of path) {
     value = isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
+  }
   return value;
 }

@@ -48,29 +48,33 @@ export function validateKeywords(
   } = schema;
 
   supported(schema, path, context, errors);
-  if (schema["uniqueItems"])
+  if (schema["uniqueItems"]) {
     errors.forbidden(
       `${path}.uniqueItems`,
       "uniqueItems cannot be set to true since the runtime complexity becomes quadratic",
     );
+  }
   if (
     Object.keys(properties).length > 0 &&
     additionalProperties !== undefined &&
     additionalProperties !== true
-  )
+  ) {
     errors.forbidden(
       `${path}.additionalProperties`,
       "additionalProperties and properties are mutual exclusive",
     );
+  }
 
-  for (const [inner, name, where] of subschemas(schema, context))
+  for (const [inner, name, where] of subschemas(schema, context)) {
     validateKeywords(inner, `${path}.${name}`, where, errors);
-  if (preserve === false)
+  }
+  if (preserve === false) {
     errors.invalid(
       `${path}.x-kubernetes-preserve-unknown-fields`,
       false,
       "must be true or undefined",
     );
+  }
 
   validateListTypes(schema, path, errors);
   validateRules(schema, path, errors);
@@ -84,21 +88,26 @@ function supported(
 ): void {
   const { type, items } = schema;
   if (type && !TYPES.includes(type)) errors.notSupported(`${path}.type`, type, TYPES);
-  if (schema["default"] !== undefined && noDefault !== undefined)
+  if (schema["default"] !== undefined && noDefault !== undefined) {
     errors.forbidden(`${path}.default`, `must not be set ${noDefault}`);
+  }
   for (const [key, mayBeEmpty] of UNSUPPORTED) {
     const value = schema[key];
     const isEmpty = value === "" || (isObject(value) && Object.keys(value).length === 0);
     const isSet = value !== undefined || hasSentEmpty(schema, key);
-    if (isSet && !(mayBeEmpty && (isEmpty || value === undefined)))
+    if (isSet && !(mayBeEmpty && (isEmpty || value === undefined))) {
       errors.forbidden(`${path}.${key}`, `${key} is not supported`);
+    }
   }
-  if (type === "null")
+  if (type === "null") {
     errors.forbidden(`${path}.type`, "type cannot be set to null, use nullable as an alternative");
-  if (Array.isArray(items))
+  }
+  if (Array.isArray(items)) {
     errors.forbidden(`${path}.items`, "items must be a schema object and not an array");
-  if (inMetadata && schema[EMBEDDED])
+  }
+  if (inMetadata && schema[EMBEDDED]) {
     errors.forbidden(`${path}.${EMBEDDED}`, "must not be used inside of resource meta");
+  }
 }
 
 /** Yields a schema's subschemas with their names, in the order of upstream's errors. */
@@ -133,12 +142,18 @@ function* subschemas(
   }
 
   if (isObject(schema["not"])) yield [schema["not"], "not", nested];
-  for (const key of ["allOf", "oneOf", "anyOf"])
+  for (const key of ["allOf", "oneOf", "anyOf"]) {
     for (const [index, part] of entries(key)) yield [part, `${key}[${index}]`, nested];
-  for (const [name, definition] of entries("definitions"))
+  }
+  for (const [name, definition] of entries("definitions")) {
     yield [definition, `definitions[${name}]`, nested];
-  if (isObject(items)) yield [items, "items", nested];
-  else for (const [index, item] of entries("items")) yield [item, `items[${index}]`, nested];
-  for (const [name, dependency] of entries("dependencies"))
+  }
+  if (isObject(items)) {
+    yield [items, "items", nested];
+  } else {
+    for (const [index, item] of entries("items")) yield [item, `items[${index}]`, nested];
+  }
+  for (const [name, dependency] of entries("dependencies")) {
     if (!Array.isArray(dependency)) yield [dependency, `dependencies[${name}]`, nested];
+  }
 }

@@ -11,9 +11,11 @@ export function validateLists(
 ): void {
   if (Array.isArray(value)) {
     uniqueItems(schema, value, path, errors);
-    if (schema.items)
-      for (const [index, item] of value.entries())
+    if (schema.items) {
+      for (const [index, item] of value.entries()) {
         validateLists(schema.items, item, `${path}[${index}]`, errors);
+      }
+    }
   } else if (isObject(value)) {
     for (const name of Object.keys(value)) {
       const member = getMember(schema, name);
@@ -31,12 +33,13 @@ function uniqueItems(
   if (listType !== "set" && listType !== "map") return;
   const nonObject =
     listType === "map" ? items.findIndex((item) => item !== null && !isObject(item)) : -1;
-  if (nonObject >= 0)
+  if (nonObject >= 0) {
     return errors.invalid(
       `${path}[${nonObject}]`,
       items[nonObject],
       "must be an object for an array of list-type map",
     );
+  }
   const seen = new Set<string>();
   const reported = new Set<string>();
   for (const [index, item] of items.entries()) {

@@ -31,16 +31,20 @@ const KIND_TEXT =
 function withoutInternals(schema: JsonSchema): JsonSchema {
   const result: JsonSchema = {};
   for (const [key, value] of Object.entries(schema)) {
-    if (key === "x-kubernetes-int-or-string" && value) Object.assign(result, { [key]: true });
-    else if (key === "properties" && isObject(value)) result[key] = mapSchemas(value);
-    else if (
+    if (key === "x-kubernetes-int-or-string" && value) {
+      Object.assign(result, { [key]: true });
+    } else if (key === "properties" && isObject(value)) {
+      result[key] = mapSchemas(value);
+    } else if (
       (key === "items" || key === "additionalProperties" || key === "not") &&
       isObject(value)
-    )
+    ) {
       result[key] = withoutInternals(value);
-    else if ((key === "allOf" || key === "anyOf" || key === "oneOf") && Array.isArray(value))
+    } else if ((key === "allOf" || key === "anyOf" || key === "oneOf") && Array.isArray(value)) {
       result[key] = value.map(withoutInternals);
-    else result[key] = value;
+    } else {
+      result[key] = value;
+    }
   }
   return schema["x-kubernetes-embedded-resource"] === true ? asResource(result) : result;
 }

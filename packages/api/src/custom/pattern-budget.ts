@@ -17,10 +17,11 @@ export function checkPatternBudget(schemas: readonly JsonSchema[]): void {
   let instructions = 0;
   for (const pattern of patterns) {
     instructions += compiledSize(pattern);
-    if (instructions > MAX_PATTERN_INSTRUCTIONS)
+    if (instructions > MAX_PATTERN_INSTRUCTIONS) {
       throw tooLarge(
         `limit is ${MAX_PATTERN_INSTRUCTIONS} instructions for all regular expressions of the schemas together`,
       );
+    }
   }
 }
 

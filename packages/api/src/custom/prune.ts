@@ -61,19 +61,24 @@ class Pruner implements ConformResult {
   /** Prunes the object itself, or a resource that is embedded in it. */
   resource(schema: Structural, tree: Record<string, unknown>, preserved: boolean): void {
     const { metadata } = tree;
-    if (metadata === null && this.path.length > 0 && !this.keepsNulls) tree["metadata"] = {};
-    else if (metadata === null) delete tree["metadata"];
-    else if (metadata !== undefined) {
-      if (!isObject(metadata))
+    if (metadata === null && this.path.length > 0 && !this.keepsNulls) {
+      tree["metadata"] = {};
+    } else if (metadata === null) {
+      delete tree["metadata"];
+    } else if (metadata !== undefined) {
+      if (!isObject(metadata)) {
         throw new DecodeError(
           `json: cannot unmarshal ${goKind(metadata)} into Go struct field .metadata of type v1.ObjectMeta`,
         );
+      }
       const { unknown, keys } = conform(getStruct("meta/v1.ObjectMeta"), metadata);
       this.keys += keys;
       const group = this.path.length === 0 ? 0 : 2;
-      for (const field of unknown)
-        if (this.found[group].length < MAX_PROBLEMS)
+      for (const field of unknown) {
+        if (this.found[group].length < MAX_PROBLEMS) {
           this.record([...this.path, "metadata", field], group);
+        }
+      }
     }
     this.object(schema, tree, preserved, true);
   }
@@ -103,10 +108,11 @@ class Pruner implements ConformResult {
         member &&
         !member.nullable &&
         member.defaultValue === undefined
-      )
+      ) {
         delete tree[name];
-      else if (member || schema?.additional !== undefined) this.value(member, tree[name], false);
-      else {
+      } else if (member || schema?.additional !== undefined) {
+        this.value(member, tree[name], false);
+      } else {
         this.count(tree[name]);
         if (!keeps) {
           this.record(this.path);
@@ -119,16 +125,20 @@ class Pruner implements ConformResult {
 
   value(schema: Structural | undefined, value: unknown, preserved: boolean): void {
     const keeps = preserved || schema?.preserve === true;
-    if (!schema && keeps) this.count(value);
-    else if (Array.isArray(value)) {
+    if (!schema && keeps) {
+      this.count(value);
+    } else if (Array.isArray(value)) {
       for (const [index, item] of value.entries()) {
         this.path.push(index);
         this.value(schema?.items, item, keeps);
         this.path.pop();
       }
     } else if (isObject(value)) {
-      if (schema?.embedded && this.prunesMetadata) this.resource(schema, value, keeps);
-      else this.object(schema, value, keeps, schema?.embedded === true);
+      if (schema?.embedded && this.prunesMetadata) {
+        this.resource(schema, value, keeps);
+      } else {
+        this.object(schema, value, keeps, schema?.embedded === true);
+      }
     }
   }
 
@@ -138,8 +148,9 @@ class Pruner implements ConformResult {
 
   private count(value: unknown, depth = this.path.length): void {
     if (depth > MAX_DEPTH) throw new DecodeError("exceeded max depth");
-    if (Array.isArray(value)) for (const item of value) this.count(item, depth + 1);
-    else if (isObject(value)) {
+    if (Array.isArray(value)) {
+      for (const item of value) this.count(item, depth + 1);
+    } else if (isObject(value)) {
       for (const name in value) {
         this.keys++;
         this.count(value[name], depth + 1);
@@ -157,22 +168,25 @@ export function defaultObject(schema: Structural, value: unknown): void {
   if (Array.isArray(value)) {
     if (!schema.items) return;
     for (const [index, item] of value.entries()) {
-      if (item === null && !schema.items.nullable && schema.items.defaultValue !== undefined)
+      if (item === null && !schema.items.nullable && schema.items.defaultValue !== undefined) {
         value[index] = cloneJson(schema.items.defaultValue);
+      }
       defaultObject(schema.items, value[index]);
     }
   } else if (isObject(value)) {
     for (const [name, member] of schema.properties) {
       if (member.defaultValue === undefined) continue;
       const current = Object.hasOwn(value, name) ? value[name] : undefined;
-      if (current === undefined || (current === null && !member.nullable))
+      if (current === undefined || (current === null && !member.nullable)) {
         setMember(value, name, cloneJson(member.defaultValue));
+      }
     }
     for (const name of Object.keys(value)) {
       const member = getMember(schema, name);
       if (!member) continue;
-      if (value[name] === null && !member.nullable && member.defaultValue !== undefined)
+      if (value[name] === null && !member.nullable && member.defaultValue !== undefined) {
         value[name] = cloneJson(member.defaultValue);
+      }
       defaultObject(member, value[name]);
     }
   }

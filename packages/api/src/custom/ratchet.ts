@@ -51,8 +51,9 @@ export function isUnchanged(schema: JsonSchema | undefined, value: unknown, old:
       isUnchanged(memberSchema(schema, name), value[name], getOwn(old, name));
     return names.length === Object.keys(old).length && names.every(isSame);
   }
-  if (schema["x-kubernetes-list-type"] !== "map" || !Array.isArray(value) || !Array.isArray(old))
+  if (schema["x-kubernetes-list-type"] !== "map" || !Array.isArray(value) || !Array.isArray(old)) {
     return jsonEqual(value, old);
+  }
   const oldItem = oldItems(schema, old);
   return (
     value.length === old.length &&

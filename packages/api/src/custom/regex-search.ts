@@ -70,7 +70,7 @@ export function findFrom(
     const seen = new Uint8Array(program.numInst());
     const current: Thread[] = [];
     for (const thread of threads) addThreads(program, thread, at, runes, lastGroup, seen, current);
-    if (!best)
+    if (!best) {
       addThreads(
         program,
         { pc: program.start, start: at, captures: [] },
@@ -80,6 +80,7 @@ export function findFrom(
         seen,
         current,
       );
+    }
 
     if (current.length === 0) {
       if (best) return best;
@@ -96,8 +97,9 @@ export function findFrom(
         break; // the remaining threads have a lower priority
       }
       const rune = runes[at];
-      if (rune !== undefined && matchesRune(instruction, rune))
+      if (rune !== undefined && matchesRune(instruction, rune)) {
         threads.push({ pc: instruction.out, start, captures });
+      }
     }
     if (best && threads.length === 0) return best;
   }
@@ -159,8 +161,9 @@ function addThreads(
         stack.push({ pc: instruction.out, start, captures });
         break;
       case EMPTY_WIDTH:
-        if ((instruction.arg & ~conditions(runes, at)) === 0)
+        if ((instruction.arg & ~conditions(runes, at)) === 0) {
           stack.push({ pc: instruction.out, start, captures });
+        }
         break;
       case FAIL:
         break;

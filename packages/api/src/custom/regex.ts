@@ -182,10 +182,11 @@ const LAST_CASED_CHARACTER = 0x1e943;
 function parsingCost(pattern: string): number {
   let cost = 20 * (pattern.match(/\\p/gi)?.length ?? 0);
   if (!/\(\?[a-zA-Z]*i/.test(pattern)) return cost;
-  for (const [, hex, char = ""] of pattern.matchAll(RANGE_ENDS))
+  for (const [, hex, char = ""] of pattern.matchAll(RANGE_ENDS)) {
     cost +=
       Math.min(hex ? Number.parseInt(hex, 16) : (char.codePointAt(0) ?? 0), LAST_CASED_CHARACTER) >>
       4;
+  }
   return cost;
 }
 

@@ -68,10 +68,13 @@ export function validateScale(paths: ScalePaths, obj: KubeObject, errors: FieldE
 function validateReplicas(path: string, obj: KubeObject, errors: FieldErrors): void {
   const replicas = numberAt(obj, simplePath(path));
   const problem = accessProblem(obj, simplePath(path), "int64");
-  if (problem !== undefined) errors.invalid(path, 0, problem);
-  else if (replicas < 0) errors.invalid(path, replicas, "should be a non-negative integer");
-  else if (replicas > MAX_REPLICAS)
+  if (problem !== undefined) {
+    errors.invalid(path, 0, problem);
+  } else if (replicas < 0) {
+    errors.invalid(path, replicas, "should be a non-negative integer");
+  } else if (replicas > MAX_REPLICAS) {
     errors.invalid(path, replicas, `should be less than or equal to ${MAX_REPLICAS}`);
+  }
 }
 
 export function validateScaleStatus(paths: ScalePaths, obj: KubeObject, errors: FieldErrors): void {

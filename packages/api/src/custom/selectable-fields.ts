@@ -44,8 +44,9 @@ export function validateSelectableFields(
       errors.invalid(at, jsonPath, `is an invalid path: ${resolved}`);
       continue;
     }
-    if (resolved.names[0] === "metadata")
+    if (resolved.names[0] === "metadata") {
       errors.invalid(at, jsonPath, "must not point to fields in metadata");
+    }
     if (!TYPES.has(resolved.found.type)) {
       const message =
         "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.";

@@ -21,8 +21,9 @@ export function customShape(schema: Structural, root = true): Shape {
   if (schema.type !== "object") return scalarShape(schema);
   const { properties, additional } = schema;
   const atomic = schema.mapType === "atomic";
-  if (properties.size === 0 && typeof additional === "object")
+  if (properties.size === 0 && typeof additional === "object") {
     return { kind: "map", item: customShape(additional, false), atomic };
+  }
   const members = new Map<string, Shape | undefined>();
   return {
     kind: "custom",

@@ -87,15 +87,19 @@ function definitions(schema: JsonSchema, level: Level, path: string, errors: Fie
   const { type = "", items, additionalProperties } = schema;
   const properties: Record<string, JsonSchema> = schema["properties"] ?? {};
 
-  if (type === "array" && items === undefined)
+  if (type === "array" && items === undefined) {
     errors.required(`${path}.items`, "must be specified");
+  }
   if (isObject(items)) definitions(items, "item", `${path}.items`, errors);
-  for (const [name, property] of Object.entries(properties))
+  for (const [name, property] of Object.entries(properties)) {
     definitions(property, "field", `${path}.properties[${name}]`, errors);
-  if (additionalProperties !== undefined && level === "root")
+  }
+  if (additionalProperties !== undefined && level === "root") {
     errors.forbidden(`${path}.additionalProperties`, "must not be used at the root");
-  if (isObject(additionalProperties))
+  }
+  if (isObject(additionalProperties)) {
     definitions(additionalProperties, "field", `${path}.additionalProperties`, errors);
+  }
 
   values(
     schema,
@@ -105,37 +109,48 @@ function definitions(schema: JsonSchema, level: Level, path: string, errors: Fie
     errors,
   );
 
-  if (level === "root" && type !== "" && type !== "object")
+  if (level === "root" && type !== "" && type !== "object") {
     errors.invalid(`${path}.type`, type, "must be object at the root");
-  if (schema[EMBEDDED]) embedded(schema, path, errors);
-  else if (type === "" && !schema[INT_OR_STRING] && !schema[PRESERVE])
+  }
+  if (schema[EMBEDDED]) {
+    embedded(schema, path, errors);
+  } else if (type === "" && !schema[INT_OR_STRING] && !schema[PRESERVE]) {
     errors.required(`${path}.type`, WITHOUT_TYPE[level]);
+  }
   if (schema[INT_OR_STRING]) {
-    for (const key of [PRESERVE, EMBEDDED])
-      if (schema[key])
+    for (const key of [PRESERVE, EMBEDDED]) {
+      if (schema[key]) {
         errors.invalid(`${path}.${key}`, true, `must be false if ${INT_OR_STRING} is true`);
+      }
+    }
   }
   if (level === "root" || schema[EMBEDDED]) typeAndMetadata(properties, path, errors);
-  if (level === "root" && properties["metadata"] && !isPlainMetadata(properties["metadata"]))
+  if (level === "root" && properties["metadata"] && !isPlainMetadata(properties["metadata"])) {
     errors.forbidden(
       `${path}.properties[metadata]`,
       "must not specify anything other than name and generateName, but metadata is implicitly specified",
     );
+  }
 }
 
 /** Validates the schema of an embedded resource. */
 function embedded(schema: JsonSchema, path: string, errors: FieldErrors): void {
   const { type = "", additionalProperties, properties = {} } = schema;
   const why = `must be object if ${EMBEDDED} is true`;
-  if (type === "") errors.required(`${path}.type`, why);
-  else if (type !== "object") errors.invalid(`${path}.type`, type, why);
-  if (additionalProperties !== undefined)
+  if (type === "") {
+    errors.required(`${path}.type`, why);
+  } else if (type !== "object") {
+    errors.invalid(`${path}.type`, type, why);
+  }
+  if (additionalProperties !== undefined) {
     errors.forbidden(`${path}.additionalProperties`, `must not be used if ${EMBEDDED} is set`);
-  if (!schema[PRESERVE] && Object.keys(properties).length === 0)
+  }
+  if (!schema[PRESERVE] && Object.keys(properties).length === 0) {
     errors.required(
       `${path}.properties`,
       `must not be empty if ${EMBEDDED} is true without ${PRESERVE}`,
     );
+  }
 }
 
 function typeAndMetadata(
@@ -149,12 +164,13 @@ function typeAndMetadata(
     metadata: "object",
   })) {
     const property = properties[name];
-    if (property && property["type"] !== expected)
+    if (property && property["type"] !== expected) {
       errors.invalid(
         `${path}.properties[${name}].type`,
         property["type"] ?? "",
         `must be ${expected}`,
       );
+    }
   }
 }
 
@@ -183,13 +199,14 @@ function values(
 ): void {
   for (const key of JUNCTORS) {
     if (key === "anyOf" && skipsAnyOf) continue;
-    for (const [index, subschema] of ((schema[key] ?? []) as JsonSchema[]).entries())
+    for (const [index, subschema] of ((schema[key] ?? []) as JsonSchema[]).entries()) {
       onlyValues(
         subschema,
         skipsFirst && key === "allOf" && index === 0,
         `${path}.${key}[${index}]`,
         errors,
       );
+    }
   }
   if (isObject(schema["not"])) onlyValues(schema["not"], false, `${path}.not`, errors);
   const { pattern } = schema;
@@ -216,15 +233,20 @@ function onlyValues(
   const properties: Record<string, JsonSchema> = subschema["properties"] ?? {};
   values(subschema, skipsAnyOf, false, path, errors);
   if (isObject(items)) onlyValues(items, false, `${path}.items`, errors);
-  for (const [name, property] of Object.entries(properties))
+  for (const [name, property] of Object.entries(properties)) {
     onlyValues(property, false, `${path}.properties[${name}]`, errors);
-  if (additionalProperties !== undefined && additionalProperties !== false)
+  }
+  if (additionalProperties !== undefined && additionalProperties !== false) {
     errors.forbidden(`${path}.additionalProperties`, "must be undefined to be structural");
-  for (const [key, instead] of Object.entries(FORBIDDEN_IN_JUNCTORS))
-    if (usesKeyword(subschema, key))
+  }
+  for (const [key, instead] of Object.entries(FORBIDDEN_IN_JUNCTORS)) {
+    if (usesKeyword(subschema, key)) {
       errors.forbidden(`${path}.${key}`, `must be ${instead} to be structural`);
-  if (properties["metadata"])
+    }
+  }
+  if (properties["metadata"]) {
     errors.forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context");
+  }
 }
 
 /**
@@ -240,15 +262,18 @@ function hasDefinitions(
   at: string,
   errors: FieldErrors,
 ): void {
-  for (const [inner, junctor] of junctorSchemas(subschema))
+  for (const [inner, junctor] of junctorSchemas(subschema)) {
     isDefined(inner, schema, path, `${at}.${junctor}`, errors);
+  }
 }
 
 function* junctorSchemas(subschema: JsonSchema): Generator<[JsonSchema, string]> {
   if (isObject(subschema["not"])) yield [subschema["not"], "not"];
-  for (const key of JUNCTORS)
-    for (const [index, inner] of ((subschema[key] ?? []) as JsonSchema[]).entries())
+  for (const key of JUNCTORS) {
+    for (const [index, inner] of ((subschema[key] ?? []) as JsonSchema[]).entries()) {
       yield [inner, `${key}[${index}]`];
+    }
+  }
 }
 
 function isDefined(
@@ -295,8 +320,9 @@ export function unsupportedSchemaError(schema: JsonSchema): string | undefined {
     key === "additionalItems" ? schema[key] !== undefined : !isBlank(schema[key]),
   );
   if (keyword) return `OpenAPIV3Schema '${keyword.replace("$s", "s")}' is not supported`;
-  if (Array.isArray(schema["items"]))
+  if (Array.isArray(schema["items"])) {
     return "OpenAPIV3Schema 'items' must be a schema, but is an array";
+  }
   if (schema[PRESERVE] === false) return `internal error: '${PRESERVE}' must be true or undefined`;
   for (const inner of innerSchemas(schema)) {
     const problem = unsupportedSchemaError(inner);

@@ -102,8 +102,9 @@ export function memberPath(schema: Structural, path: string, name: string): stri
 
 /** Yields a schema's direct subschemas. */
 export function* innerSchemas(schema: JsonSchema): Generator<JsonSchema> {
-  for (const key of ["items", "additionalProperties", "not"])
+  for (const key of ["items", "additionalProperties", "not"]) {
     if (isObject(schema[key])) yield schema[key];
+  }
   for (const key of ["allOf", "anyOf", "oneOf"]) yield* (schema[key] ?? []) as JsonSchema[];
   yield* Object.values((schema["properties"] ?? {}) as Record<string, JsonSchema>);
 }

@@ -19,16 +19,18 @@ export function reportUnknownFields(
   errors: FieldErrors,
 ): void {
   if (Array.isArray(value) && schema.items) {
-    for (const [index, item] of value.entries())
+    for (const [index, item] of value.entries()) {
       reportUnknownFields(schema.items, item, `${path}[${index}]`, errors);
+    }
   }
   // Validation reports an object where another type belongs.
   if (!isObject(value) || !["object", ""].includes(schema.type)) return;
   for (const [name, inner] of Object.entries(value)) {
     if (errors.list.length >= MAX_PROBLEMS) return;
     const member = getMember(schema, name);
-    if (member) reportUnknownFields(member, inner, memberPath(schema, path, name), errors);
-    else if (!schema.preserve && !schema.additional && !(path === "" && IMPLIED.has(name))) {
+    if (member) {
+      reportUnknownFields(member, inner, memberPath(schema, path, name), errors);
+    } else if (!schema.preserve && !schema.additional && !(path === "" && IMPLIED.has(name))) {
       errors.forbidden(
         path === "" ? name : `${path}.${name}`,
         unknownField(name, [...schema.properties.keys()]),

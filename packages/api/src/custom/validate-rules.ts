@@ -20,18 +20,22 @@ export function validateRules(schema: JsonSchema, path: string, errors: FieldErr
     const at = `${path}.x-kubernetes-validations[${index}]`;
     validateRuleStrings(rule, at, errors);
     const { reason, fieldPath = "" } = rule;
-    if (reason !== undefined && !REASONS.includes(reason))
+    if (reason !== undefined && !REASONS.includes(reason)) {
       errors.notSupported(`${at}.reason`, reason, REASONS);
+    }
     if (fieldPath === "") continue;
-    if (fieldPath.trim() === "")
+    if (fieldPath.trim() === "") {
       errors.invalid(`${at}.fieldPath`, fieldPath, "must be non-empty if specified");
-    if (LINE_BREAK.test(fieldPath))
+    }
+    if (LINE_BREAK.test(fieldPath)) {
       errors.invalid(`${at}.fieldPath`, fieldPath, "must not contain line breaks");
+    }
     if (
       unsupportedSchemaError(schema) === undefined &&
       ruleFieldPath(structural, fieldPath) === undefined
-    )
+    ) {
       errors.invalid(`${at}.fieldPath`, fieldPath, "must be a valid path");
+    }
   }
 }
 
@@ -42,13 +46,16 @@ function validateRuleStrings(
 ): void {
   const expression = rule?.trim() ?? "";
   const text = message.trim();
-  if (expression === "") errors.required(`${at}.rule`, "rule is not specified");
-  else if (message !== "" && text === "")
+  if (expression === "") {
+    errors.required(`${at}.rule`, "rule is not specified");
+  } else if (message !== "" && text === "") {
     errors.invalid(`${at}.message`, message, "must be non-empty if specified");
-  else if (LINE_BREAK.test(text))
+  } else if (LINE_BREAK.test(text)) {
     errors.invalid(`${at}.message`, message, "must not contain line breaks");
-  else if (LINE_BREAK.test(expression) && text === "")
+  } else if (LINE_BREAK.test(expression) && text === "") {
     errors.required(`${at}.message`, "message must be specified if rule contains line breaks");
-  if (messageExpression !== "" && messageExpression.trim() === "")
+  }
+  if (messageExpression !== "" && messageExpression.trim() === "") {
     errors.required(`${at}.messageExpression`, "messageExpression must be non-empty if specified");
+  }
 }

@@ -85,17 +85,19 @@ export function validateParts({ at, parts, hasStatus }: CheckedPart, errors: Fie
       errors,
     );
     const selector = scale.labelSelectorPath;
-    if (selector)
+    if (selector) {
       replicasPath(
         selector,
         `${at}.subresources.scale.labelSelectorPath`,
         [".spec", ".status"],
         errors,
       );
+    }
   }
 
-  for (const [index, column] of additionalPrinterColumns.entries())
+  for (const [index, column] of additionalPrinterColumns.entries()) {
     validateColumn(column, `${at}.additionalPrinterColumns[${index}]`, errors);
+  }
   if (selectableFields.length === 0) return;
 
   const field = `${at}.selectableFields`;
@@ -103,16 +105,17 @@ export function validateParts({ at, parts, hasStatus }: CheckedPart, errors: Fie
   if (problem) errors.invalid(`${at}.schema.openAPIV3Schema`, "", problem);
   // Upstream expects the schema at the same level as the selectable fields, so versions that share
   // one must share the other.
-  if (root || (at === "spec" && schema))
+  if (root || (at === "spec" && schema)) {
     validateSelectableFields({ selectableFields }, buildStructural(root ?? {}), field, errors);
-  else if (at === "spec")
+  } else if (at === "spec") {
     errors.invalid(field, "", "may only be set when validations.schema is included");
-  else
+  } else {
     errors.invalid(
       field,
       "",
       "may only be set when `version.schema.openAPIV3Schema` is not included",
     );
+  }
 }
 
 type PrinterColumn = NonNullable<CrdVersion["additionalPrinterColumns"]>[number];
@@ -123,13 +126,19 @@ function validateColumn(
   errors: FieldErrors,
 ): void {
   if (!name) errors.required(`${at}.name`);
-  if (!type) errors.required(`${at}.type`, `must be one of ${COLUMN_TYPES.join(",")}`);
-  else if (!COLUMN_TYPES.includes(type))
+  if (!type) {
+    errors.required(`${at}.type`, `must be one of ${COLUMN_TYPES.join(",")}`);
+  } else if (!COLUMN_TYPES.includes(type)) {
     errors.invalid(`${at}.type`, type, `must be one of ${COLUMN_TYPES.join(",")}`);
-  if (format && !COLUMN_FORMATS.includes(format))
+  }
+  if (format && !COLUMN_FORMATS.includes(format)) {
     errors.invalid(`${at}.format`, format, `must be one of ${COLUMN_FORMATS.join(",")}`);
-  if (!jsonPath) errors.required(`${at}.JSONPath`);
-  else if (!jsonPath.startsWith(".")) errors.invalid(`${at}.JSONPath`, jsonPath, SIMPLE_PATH);
+  }
+  if (!jsonPath) {
+    errors.required(`${at}.JSONPath`);
+  } else if (!jsonPath.startsWith(".")) {
+    errors.invalid(`${at}.JSONPath`, jsonPath, SIMPLE_PATH);
+  }
 }
 
 function replicasPath(
@@ -138,14 +147,17 @@ function replicasPath(
   parents: readonly string[],
   errors: FieldErrors,
 ): void {
-  if (!path) errors.required(field);
-  else if (!path.startsWith(".")) errors.invalid(field, path, SIMPLE_PATH);
-  else if (!parents.some((parent) => path.startsWith(`${parent}.`)))
+  if (!path) {
+    errors.required(field);
+  } else if (!path.startsWith(".")) {
+    errors.invalid(field, path, SIMPLE_PATH);
+  } else if (!parents.some((parent) => path.startsWith(`${parent}.`))) {
     errors.invalid(
       field,
       path,
       `should be a json path under ${parents.length > 1 ? "either " : ""}${parents.join(" or ")}`,
     );
+  }
 }
 
 function validateRoot(
@@ -156,8 +168,9 @@ function validateRoot(
 ): void {
   const before = errors.list.length;
   if (hasStatus) validateRootWithStatus(schema, path, errors);
-  if (schema["nullable"])
+  if (schema["nullable"]) {
     errors.forbidden(`${path}.nullable`, "nullable cannot be true at the root");
+  }
   const problem = unsupportedSchemaError(schema);
   if (!problem) errors.append(structuralErrors(schema, path).list);
   validateKeywords(schema, path, ROOT, errors);

@@ -68,8 +68,9 @@ export function validateValue(
   let run = attempt(schema, value, undefined, path, options.isDefault);
   // Correlating old values is expensive and most values are valid, so it is only done after a
   // failure.
-  if (!run.errors.empty && options.old !== undefined)
+  if (!run.errors.empty && options.old !== undefined) {
     run = attempt(schema, value, options.old, path, options.isDefault);
+  }
   for (const error of run.errors.list) errors.list.push(error);
 }
 
@@ -86,12 +87,13 @@ export function validatePart(
 ): void {
   const found = new FieldErrors();
   validateValue(schema, value, "", found, options);
-  for (const { message, type, field } of found.list)
+  for (const { message, type, field } of found.list) {
     errors.list.push({
       type,
       message,
       field: field === "" || field === "<nil>" ? path : `${path}.${field}`,
     });
+  }
 }
 
 function attempt(
@@ -131,27 +133,33 @@ function validateNode(
     schema["format"] && (run.isDefault || isKnownFormat(type, schema["format"]))
       ? schema["format"]
       : "";
-  if (!run.isDefault || !schema["x-kubernetes-int-or-string"])
+  if (!run.isDefault || !schema["x-kubernetes-int-or-string"]) {
     validateType(schema, format, value, path, errors);
+  }
   run.score += SCORES[typeOf(value)]!;
   if (type || format) run.score += errors.list.length === errorsBefore ? 2 : 1;
   if (format && typeof value === "string") run.score++;
   if (value !== null) validateLogic(schema, value, path, run);
-  if (typeof value === "string") validateString(schema, format, value, path, errors);
-  else if (typeof value === "number" || typeof value === "bigint")
+  if (typeof value === "string") {
+    validateString(schema, format, value, path, errors);
+  } else if (typeof value === "number" || typeof value === "bigint") {
     validateNumber(schema, value, path, errors);
-  else if (Array.isArray(value)) validateList(schema, value, old, path, run);
+  } else if (Array.isArray(value)) {
+    validateList(schema, value, old, path, run);
+  }
   validateEnum(schema, value, path, errors);
   if (isObject(value)) validateMembers(schema, value, old, path, run);
-  if (errors.list.length > errorsBefore && isUnchanged(schema, value, old))
+  if (errors.list.length > errorsBefore && isUnchanged(schema, value, old)) {
     errors.list.length = errorsBefore;
+  }
 }
 
 function typeOf(value: unknown): string {
   if (value === null) return "null";
   if (Array.isArray(value)) return "array";
-  if (typeof value === "number")
+  if (typeof value === "number") {
     return isInRange("integer", undefined, value) ? "integer" : "number";
+  }
   if (typeof value === "bigint") return "integer";
   return typeof value;
 }
@@ -189,12 +197,16 @@ function validateType(
     allowedTypes.includes(type) || (type === "integer" && allowedTypes.includes("number"));
   if (isValidType || (allowedTypes.length === 0 && format === "")) return;
   const isString = type === "string" || type === "array";
-  if (format === "") reject(allowedTypes.join(), type);
+  if (format === "") {
+    reject(allowedTypes.join(), type);
+  }
   // With a format, upstream reports the format instead of the type. It accepts strings and lists,
   // unless a number is expected.
-  else if (!isString && format !== GO_FORMATS[type]) reject(format, GO_FORMATS[type] ?? "");
-  else if (!isString || allowedTypes.includes("number") || allowedTypes.includes("integer"))
+  else if (!isString && format !== GO_FORMATS[type]) {
+    reject(format, GO_FORMATS[type] ?? "");
+  } else if (!isString || allowedTypes.includes("number") || allowedTypes.includes("integer")) {
     reject(allowedTypes.join(), type);
+  }
 }
 
 function validateEnum(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors): void {
@@ -216,17 +228,20 @@ function validateString(
 ): void {
   const { maxLength, minLength, pattern } = schema;
   const length = maxLength === undefined && minLength === undefined ? 0 : [...value].length;
-  if (maxLength !== undefined && length > maxLength) errors.tooLong(path, maxLength);
-  else if (minLength !== undefined && length < minLength)
+  if (maxLength !== undefined && length > maxLength) {
+    errors.tooLong(path, maxLength);
+  } else if (minLength !== undefined && length < minLength) {
     errors.invalid(path, value, `${path} in body should be at least ${minLength} chars long`);
-  else if (pattern && !matchesPattern(pattern, value))
+  } else if (pattern && !matchesPattern(pattern, value)) {
     errors.invalid(path, value, `${path} in body should match '${pattern}'`);
-  if (format && !hasFormat(format, value))
+  }
+  if (format && !hasFormat(format, value)) {
     errors.typeInvalid(
       path,
       value,
       `${path} in body must be of type ${format}: ${JSON.stringify(value)}`,
     );
+  }
 }
 
 function validateNumber(schema: JsonSchema, value: Int64, path: string, errors: FieldErrors): void {
@@ -272,14 +287,15 @@ function validateMultiple(
   path: string,
   errors: FieldErrors,
 ): void {
-  if (multipleOf <= 0)
+  if (multipleOf <= 0) {
     errors.invalid(
       path,
       multipleOf,
       `factor MultipleOf declared for ${path} must be positive: ${multipleOf}`,
     );
-  else if (!isMultiple(value, multipleOf))
+  } else if (!isMultiple(value, multipleOf)) {
     errors.invalid(path, value, `${path} in body should be a multiple of ${multipleOf}`);
+  }
 }
 
 /**
@@ -293,8 +309,9 @@ function limitOf(limit: Int64, value: Int64): Int64 {
 }
 
 function isMultiple(value: Int64, of: Int64): boolean {
-  if ([value, of].every((one) => typeof one === "bigint" || Number.isInteger(one)))
+  if ([value, of].every((one) => typeof one === "bigint" || Number.isInteger(one))) {
     return BigInt(value) % BigInt(of) === 0n;
+  }
   const quotient = Number(value) / Number(of);
   const integer = Math.round(quotient);
   return quotient === integer || Math.abs(quotient - integer) < 1e-9 * Math.abs(integer);
@@ -310,13 +327,17 @@ function validateList(
   const { maxItems, minItems, uniqueItems, items } = schema;
   const { errors } = run;
   const oldItem = oldItems(schema, old);
-  if (isObject(items))
-    for (const [index, item] of value.entries())
+  if (isObject(items)) {
+    for (const [index, item] of value.entries()) {
       validateNode(items, item, oldItem(item), `${path}[${index}]`, run);
-  if (minItems !== undefined && value.length < minItems)
+    }
+  }
+  if (minItems !== undefined && value.length < minItems) {
     errors.invalid(path, value.length, `${path} in body should have at least ${minItems} items`);
-  if (maxItems !== undefined && value.length > maxItems)
+  }
+  if (maxItems !== undefined && value.length > maxItems) {
     errors.tooMany(path, value.length, maxItems);
+  }
   if (
     uniqueItems &&
     value.some((item, index) => value.findIndex((other) => jsonEqual(item, other)) < index)
@@ -337,22 +358,27 @@ function validateMembers(
   const { maxProperties, minProperties, required = [], additionalProperties } = schema;
   const { errors } = run;
   const names = Object.keys(value);
-  if (minProperties !== undefined && names.length < minProperties)
+  if (minProperties !== undefined && names.length < minProperties) {
     errors.invalid(
       path,
       names.length,
       `${path} in body should have at least ${minProperties} properties`,
     );
-  if (maxProperties !== undefined && names.length > maxProperties)
+  }
+  if (maxProperties !== undefined && names.length > maxProperties) {
     errors.tooMany(path, names.length, maxProperties);
+  }
   for (const name of names) {
     const member = memberSchema(schema, name);
-    if (member) validateNode(member, value[name], getOwn(old, name), child(path, name), run);
-    else if (additionalProperties === false)
+    if (member) {
+      validateNode(member, value[name], getOwn(old, name), child(path, name), run);
+    } else if (additionalProperties === false) {
       errors.invalid(path, name, `${path}.${name} in body is a forbidden property`);
+    }
   }
-  for (const name of required as string[])
+  for (const name of required as string[]) {
     if (getOwn(value, name) === undefined) errors.required(child(path, name));
+  }
 }
 
 /**
@@ -392,8 +418,9 @@ function validateLogic(
       all.take(result);
     }
     run.take(all);
-    if (!isValid(all))
+    if (!isValid(all)) {
       reject(`validate all the schemas (allOf)${isAnyValid ? "" : ". None validated"}`);
+    }
   }
 
   if (not && isValid(tryPart(not))) reject("not validate the schema (not)");

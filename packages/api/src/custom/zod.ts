@@ -22,13 +22,18 @@ function reportIssue(issue: z.core.$ZodIssue, errors: FieldErrors): void {
   const field = formatPath(issue.path);
 
   if (issue.code === "unrecognized_keys") {
-    for (const key of issue.keys.slice(0, MAX_PROBLEMS))
+    for (const key of issue.keys.slice(0, MAX_PROBLEMS)) {
       errors.forbidden(formatPath([...issue.path, key]), "unknown field");
-  } else if (input === undefined) errors.required(field);
-  else if (issue.code === "invalid_value")
+    }
+  } else if (input === undefined) {
+    errors.required(field);
+  } else if (issue.code === "invalid_value") {
     errors.notSupported(field, input, issue.values.map(String));
-  else if (typeof input === "object") errors.invalidOmitValue(field, message);
-  else errors.invalid(field, input, message);
+  } else if (typeof input === "object") {
+    errors.invalidOmitValue(field, message);
+  } else {
+    errors.invalid(field, input, message);
+  }
 }
 
 function formatPath(path: readonly PropertyKey[]): string {

@@ -35,14 +35,18 @@ export function checkLimits(text: string, budget: ValueBudget): void {
   let values = 1;
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);
-    if (code === 0x22) at = stringEnd(text, at);
-    else if (code === 0x2c || code === 0x3a) values++;
-    else if (code === 0x7b || code === 0x5b) {
+    if (code === 0x22) {
+      at = stringEnd(text, at);
+    } else if (code === 0x2c || code === 0x3a) {
+      values++;
+    } else if (code === 0x7b || code === 0x5b) {
       if (++depth > MAX_DEPTH) throw new DecodeError("exceeded max depth");
       // The first member has no comma before it. The closing bracket is two codes after the opening
       // one.
       if (text.charCodeAt(at + 1) !== code + 2) values++;
-    } else if (code === 0x7d || code === 0x5d) depth--;
+    } else if (code === 0x7d || code === 0x5d) {
+      depth--;
+    }
   }
   budget.charge(values);
 }
@@ -61,8 +65,9 @@ function syntaxMessage(text: string, error: SyntaxError): string {
     /end of JSON input|Unterminated/.test(error.message) ||
     Number(at) < 0 ||
     Number(at) >= text.length
-  )
+  ) {
     return "unexpected end of JSON input";
+  }
   const char = text.charAt(Number(at));
   const quoted = char === "'" ? `'\\''` : char === '"' ? `'"'` : `'${char}'`;
   return `invalid character ${quoted} looking for beginning of value`;
@@ -77,8 +82,11 @@ export function countMembers(text: string): number {
   let count = 0;
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);
-    if (code === 0x22) at = stringEnd(text, at);
-    else if (code === 0x3a) count++;
+    if (code === 0x22) {
+      at = stringEnd(text, at);
+    } else if (code === 0x3a) {
+      count++;
+    }
   }
   return count;
 }

@@ -76,8 +76,9 @@ function countingDepthLimit(): number {
   let nodes = 0;
   const limit = {
     valueOf() {
-      if (++nodes > MAX_YAML_NODES)
+      if (++nodes > MAX_YAML_NODES) {
         throw tooLarge(`limit is ${MAX_YAML_NODES} nodes of YAML; JSON may have more`);
+      }
       return MAX_YAML_DEPTH;
     },
   };
@@ -97,7 +98,8 @@ function checkLines(text: string): void {
 
 function deepestIndentation(text: string): number {
   let deepest = 0;
-  for (const [indentation] of text.matchAll(/^[ -]{1,400}/gm))
+  for (const [indentation] of text.matchAll(/^[ -]{1,400}/gm)) {
     deepest = Math.max(deepest, indentation.length);
+  }
   return deepest;
 }

@@ -75,7 +75,8 @@ const UTF8 = new TextDecoder();
 
 function binary(text: string): string {
   const base64 = text.replace(/\s+/g, "");
-  if (base64.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(base64))
+  if (base64.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(base64)) {
     throw new DecodeError("!!binary value contains invalid base64 data");
+  }
   return UTF8.decode(fromBase64(base64));
 }

@@ -21,8 +21,9 @@ export interface YamlText {
  */
 export function readYaml(text: string, strict: boolean): YamlText {
   const json = readAsJson(text);
-  if (json !== undefined && !(strict && duplicateMembers(text).length > 0))
+  if (json !== undefined && !(strict && duplicateMembers(text).length > 0)) {
     return { tree: json, duplicates: [] };
+  }
   try {
     return readMaps(text, strict);
   } catch (error) {

@@ -68,8 +68,9 @@ export class YamlTree {
     // Taking only the first of several objects would look like success.
     const hasContent = (event: Event) =>
       event.type === EVENT_ID.MAPPING || event.type === EVENT_ID.SEQUENCE;
-    if (this.events.slice(this.next).some(hasContent))
+    if (this.events.slice(this.next).some(hasContent)) {
       throw new DecodeError("the body contains multiple documents");
+    }
     return tree;
   }
 
@@ -102,8 +103,9 @@ export class YamlTree {
     if (event.type === EVENT_ID.MAPPING) return this.mapping(depth + 1);
     if (event.type === EVENT_ID.SEQUENCE) return this.sequence(depth + 1);
     const text = getScalarValue(this.source, event);
-    if (event.tagStart !== ABSENT)
+    if (event.tagStart !== ABSENT) {
       return taggedScalar(this.source.slice(event.tagStart, event.tagEnd), text);
+    }
     return event.style === SCALAR_STYLE.PLAIN ? plainScalar(text) : text;
   }
 
@@ -117,8 +119,9 @@ export class YamlTree {
     const values = this.total.values + anchored.values;
     const isMostlyAliases =
       values > SMALL_DOCUMENT_VALUES && this.aliased.values > MAX_ALIAS_RATIO * values;
-    if (isMostlyAliases || this.aliased.chars > MAX_ALIASED_CHARS)
+    if (isMostlyAliases || this.aliased.chars > MAX_ALIASED_CHARS) {
       throw new DecodeError("document contains excessive aliasing");
+    }
     this.grow(anchored.values, anchored.chars, depth + anchored.height);
     return cloneJson(anchored.value);
   }
@@ -155,15 +158,17 @@ export class YamlTree {
         merged.push(value);
         continue;
       }
-      if (typeof key === "object" && key !== null)
+      if (typeof key === "object" && key !== null) {
         throw new DecodeError("invalid map key: it is a map or a list");
+      }
 
       const name = String(key ?? "");
-      if (Object.hasOwn(map, name) && this.duplicates.length < MAX_PROBLEMS)
+      if (Object.hasOwn(map, name) && this.duplicates.length < MAX_PROBLEMS) {
         this.duplicates.push({
           key,
           position: Math.max(positionOf(valueEvent), positionOf(keyEvent)),
         });
+      }
       setMember(map, name, value);
     }
 
@@ -176,8 +181,9 @@ export class YamlTree {
    * them at each level.
    */
   private merge(map: Record<string, unknown>, source: unknown): void {
-    if (!isObject(source))
+    if (!isObject(source)) {
       throw new DecodeError("map merge requires map or sequence of maps as the value");
+    }
     const names = Object.keys(source);
     this.budget.charge(2 * names.length);
     for (const name of names) if (!Object.hasOwn(map, name)) setMember(map, name, source[name]);
@@ -193,8 +199,9 @@ export class YamlTree {
 
 function positionOf(event: Event): number {
   // The value of a block scalar begins on the line after its header.
-  if (event.type === EVENT_ID.SCALAR)
+  if (event.type === EVENT_ID.SCALAR) {
     return event.style >= SCALAR_STYLE.LITERAL_BLOCK ? event.valueStart - 1 : event.valueStart;
+  }
   if (event.type === EVENT_ID.ALIAS) return event.anchorStart;
   return "start" in event ? event.start : ABSENT;
 }

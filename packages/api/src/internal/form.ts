@@ -50,12 +50,14 @@ function struct(type: StructType, value: Record<string, unknown>): Record<string
   const result: Record<string, unknown> = {};
   for (const { name, field, pointer } of layout) {
     const member = value[field.json] ?? asSent(value, field.json);
-    if (name === undefined)
+    if (name === undefined) {
       Object.assign(
         result,
         struct(getStruct(field.ref!), (member ?? {}) as Record<string, unknown>),
       );
-    else result[name] = memberOf(type, field, pointer, member, value);
+    } else {
+      result[name] = memberOf(type, field, pointer, member, value);
+    }
   }
   return result;
 }
@@ -67,10 +69,12 @@ function memberOf(
   member: unknown,
   parent: Record<string, unknown>,
 ): unknown {
-  if (type.name === "core/v1.PodSpec" && field.json === "securityContext")
+  if (type.name === "core/v1.PodSpec" && field.json === "securityContext") {
     return podSecurityContext(parent);
-  if (field.container === "list" && Array.isArray(member))
+  }
+  if (field.container === "list" && Array.isArray(member)) {
     return member.map((item) => element(field, item));
+  }
   if (field.container !== "one" && isObject(member)) {
     const names = Object.keys(member).sort();
     return Object.fromEntries(names.map((name) => [name, element(field, member[name])]));
@@ -85,8 +89,9 @@ function element(field: Field, value: unknown): unknown {
   // In the schema of a custom resource, these hold another schema or something else. Internally,
   // each has a member of its own.
   if (field.scalar === "schemaOrArray") return internalItems(value);
-  if (field.scalar === "schemaOrStrings")
+  if (field.scalar === "schemaOrStrings") {
     return { Schema: schemaIn(value), Property: Array.isArray(value) ? value : null };
+  }
   if (field.scalar === "schemaOrBool") return { Allows: value !== false, Schema: schemaIn(value) };
   return value;
 }
@@ -137,8 +142,9 @@ function layoutOf(type: StructType): readonly Member[] | undefined {
 }
 
 function memberIn(type: StructType, text: string): Member {
-  if (text === METADATA)
+  if (text === METADATA) {
     return { name: undefined, field: type.fields.get("metadata")!, pointer: false };
+  }
   const [marked = "", renamed] = text.split("=");
   const name = marked.replace("*", "");
   const requested = (renamed ?? name).toLowerCase();

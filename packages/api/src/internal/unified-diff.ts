@@ -65,13 +65,17 @@ function matches(a: readonly string[], b: readonly string[]): Match[] {
   const positions = new Map<string, number[]>();
   for (const [index, line] of b.entries()) {
     const known = positions.get(line);
-    if (known) known.push(index);
-    else positions.set(line, [index]);
+    if (known) {
+      known.push(index);
+    } else {
+      positions.set(line, [index]);
+    }
   }
 
   const popularThreshold = Math.floor(b.length / 100) + 1;
-  if (b.length >= LONG_LINES)
+  if (b.length >= LONG_LINES) {
     for (const [line, all] of positions) if (all.length > popularThreshold) positions.delete(line);
+  }
 
   const found: Match[] = [];
   const candidates = a.map((line) => positions.get(line));
@@ -125,8 +129,9 @@ function longest(
     lengths = next;
   }
   // Lines that are too frequent to begin a match may still belong to it.
-  while (at > aStart && to > bStart && a[at - 1] === b[to - 1])
+  while (at > aStart && to > bStart && a[at - 1] === b[to - 1]) {
     [at, to, size] = [at - 1, to - 1, size + 1];
+  }
   while (at + size < aEnd && to + size < bEnd && a[at + size] === b[to + size]) size++;
   return { at, to, size };
 }
@@ -139,9 +144,11 @@ function ranges(found: readonly Match[], aLength: number, bLength: number): Rang
     if (aAt < at || bAt < to) all.push({ equal: false, a: [aAt, at], b: [bAt, to] });
     const last = all.at(-1);
     // Merge adjacent matches.
-    if (size > 0 && last?.equal)
+    if (size > 0 && last?.equal) {
       all[all.length - 1] = { equal: true, a: [last.a[0], at + size], b: [last.b[0], to + size] };
-    else if (size > 0) all.push({ equal: true, a: [at, at + size], b: [to, to + size] });
+    } else if (size > 0) {
+      all.push({ equal: true, a: [at, at + size], b: [to, to + size] });
+    }
     [aAt, bAt] = [Math.min(at + size, aLength), Math.min(to + size, bLength)];
   }
   return all;
@@ -169,14 +176,20 @@ function hunks(all: readonly Range[]): Range[][] {
       b: [Math.max(b[0], b[1] - CONTEXT), b[1]],
     };
 
-    if (!equal) hunk.push(range);
-    else if (isFirst && isLast) return [];
-    else if (isFirst) hunk.push(tail);
-    else if (isLast) hunk.push(head);
-    else if (size > 2 * CONTEXT) {
+    if (!equal) {
+      hunk.push(range);
+    } else if (isFirst && isLast) {
+      return [];
+    } else if (isFirst) {
+      hunk.push(tail);
+    } else if (isLast) {
+      hunk.push(head);
+    } else if (size > 2 * CONTEXT) {
       found.push([...hunk, head]);
       hunk = [tail];
-    } else hunk.push(range);
+    } else {
+      hunk.push(range);
+    }
   }
 
   return hunk.some(({ equal }) => !equal) ? [...found, hunk] : found;

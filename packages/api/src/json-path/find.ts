@@ -90,10 +90,12 @@ function slice(
         ? to + value.length
         : to;
   if (start === end) return [];
-  if (start >= value.length || start < 0)
+  if (start >= value.length || start < 0) {
     throw new Error(`array index out of bounds: index ${start}, length ${value.length}`);
-  if (end > value.length || end < 0)
+  }
+  if (end > value.length || end < 0) {
     throw new Error(`array index out of bounds: index ${end - 1}, length ${value.length}`);
+  }
   if (start > end) throw new Error(`starting index ${start} is greater than ending index ${end}`);
   if (by <= 0) throw new Error("step must be > 0");
   return value.slice(start, end).filter((_, at) => at % by === 0);
@@ -104,17 +106,20 @@ function filter(
   value: unknown,
   options: FindOptions,
 ): unknown[] {
-  if (!Array.isArray(value))
+  if (!Array.isArray(value)) {
     throw new Error(`${JSON.stringify(value)} is not array or slice and cannot be filtered`);
+  }
   return value.filter((item) => {
     const lefts = evaluate(left, [item], operator === "exists" ? {} : options);
     if (operator === "exists" || lefts.length === 0) return lefts.length > 0;
     const rights = evaluate(right, [item], options);
-    if (lefts.length > 1 || rights.length > 1)
+    if (lefts.length > 1 || rights.length > 1) {
       throw new Error("can only compare one element at a time");
+    }
     if (rights.length === 0) return false;
-    if (comparedAs(lefts[0], left) !== comparedAs(rights[0], right))
+    if (comparedAs(lefts[0], left) !== comparedAs(rights[0], right)) {
       throw new Error("incompatible types for comparison");
+    }
     return compare(operator, lefts[0], rights[0]);
   });
 }

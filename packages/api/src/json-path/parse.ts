@@ -51,8 +51,9 @@ function withRanges(paths: readonly Path[]): Part[] {
   let current = root;
   for (const path of paths) {
     const [first, ...rest] = path;
-    if (first?.type !== "word") current.push({ type: "print", path });
-    else if (first.name === "range") {
+    if (first?.type !== "word") {
+      current.push({ type: "print", path });
+    } else if (first.name === "range") {
       const parts: Part[] = [];
       current.push({ type: "range", path: rest, parts });
       outer.push(current);
@@ -61,7 +62,9 @@ function withRanges(paths: readonly Path[]): Part[] {
       const parent = outer.pop();
       if (!parent) throw new Error("not in range, nothing to end");
       current = parent;
-    } else throw new Error(`unrecognized identifier ${first.name}`);
+    } else {
+      throw new Error(`unrecognized identifier ${first.name}`);
+    }
   }
   return root;
 }
@@ -90,8 +93,11 @@ class ActionReader {
         this.at++;
         return nodes;
       }
-      if (char === " " || char === "@" || char === "$") this.at++;
-      else nodes.push(...this.next(char));
+      if (char === " " || char === "@" || char === "$") {
+        this.at++;
+      } else {
+        nodes.push(...this.next(char));
+      }
     }
   }
 
@@ -118,8 +124,9 @@ class ActionReader {
 
   private until(ends: RegExp): string {
     const start = this.at;
-    while (this.at < this.text.length && !ends.test(this.text.charAt(this.at)))
+    while (this.at < this.text.length && !ends.test(this.text.charAt(this.at))) {
       this.at += this.text[this.at] === "\\" ? 2 : 1;
+    }
     return this.text.slice(start, this.at);
   }
 
@@ -138,8 +145,9 @@ class ActionReader {
   private number(): Node {
     const [digits] = /^[-+]?[\d.]+|^[-+]/.exec(this.text.slice(this.at)) ?? [""];
     this.at += digits.length;
-    if (digits === "" || Number.isNaN(Number(digits)))
+    if (digits === "" || Number.isNaN(Number(digits))) {
       throw new Error(`cannot parse number ${digits}`);
+    }
     if (digits.includes(".")) return { type: "value", value: Number(digits), decimal: true };
     return {
       type: "value",
@@ -150,8 +158,9 @@ class ActionReader {
   private quote(delimiter: string): Node {
     const start = ++this.at;
     while (this.text[this.at] !== delimiter) {
-      if (this.at >= this.text.length || this.text[this.at] === "\n")
+      if (this.at >= this.text.length || this.text[this.at] === "\n") {
         throw new Error("unterminated quoted string");
+      }
       this.at += this.text[this.at] === "\\" ? 2 : 1;
     }
     return { type: "text", text: unescaped(this.text.slice(start, this.at++)) };
@@ -159,8 +168,9 @@ class ActionReader {
 
   private brackets(): Node[] {
     const end = this.text.indexOf("]", this.at);
-    if (end < 0 || this.text.slice(this.at, end).includes("\n"))
+    if (end < 0 || this.text.slice(this.at, end).includes("\n")) {
       throw new Error("unterminated array");
+    }
     const inside = this.text.slice(this.at + 1, end);
     this.at = end + 1;
     const parts = inside.split(",");
@@ -175,8 +185,11 @@ class ActionReader {
     for (; quote !== undefined || this.text[this.at] !== ")"; this.at++) {
       const char = this.text[this.at];
       if (char === undefined || char === "\n") throw new Error("unterminated filter");
-      if (quote === undefined && (char === '"' || char === "'")) quote = char;
-      else if (char === quote && this.text[this.at - 1] !== "\\") quote = undefined;
+      if (quote === undefined && (char === '"' || char === "'")) {
+        quote = char;
+      } else if (char === quote && this.text[this.at - 1] !== "\\") {
+        quote = undefined;
+      }
     }
     const inside = this.text.slice(start, this.at++);
     if (this.text[this.at++] !== "]") throw new Error("unclosed array expect ]");
@@ -190,10 +203,11 @@ const parsePath = (text: string): Path => new ActionReader(`${text}}`, 0).read()
 function element(text: string): Node[] {
   const [, key] = KEY.exec(text) ?? [];
   // `['a.b']` is only another way to write `.a.b`, so a dot in a name needs a backslash here, too.
-  if (key !== undefined)
+  if (key !== undefined) {
     return key
       .split(/(?<!\\)\./)
       .map((name) => ({ type: "field", name: name.replaceAll("\\", "") }));
+  }
   const [match, from = "", to, step] = SLICE.exec(text === "*" ? ":" : text) ?? [];
   if (match === undefined) throw new Error(`invalid array index ${text}`);
   const number = (part: string | undefined) =>

@@ -72,13 +72,14 @@ function memberOf(field: Field, depth: number): fc.Arbitrary<unknown> {
     })
     .map((entries) => {
       const map: Record<string, unknown> = {};
-      for (const [name, value] of entries)
+      for (const [name, value] of entries) {
         Object.defineProperty(map, name, {
           value,
           writable: true,
           enumerable: true,
           configurable: true,
         });
+      }
       return map;
     });
 }
@@ -116,12 +117,13 @@ for (const def of definitions.all()) {
 }
 
 test("every kind makes a table row for an object that only has metadata, like a watch's bookmark", () => {
-  for (const def of definitions.all())
+  for (const def of definitions.all()) {
     assert.equal(
       def.row({ metadata: { resourceVersion: "1" } }, 0).length,
       def.columns.length,
       def.kind,
     );
+  }
 });
 
 function checkInvariants(def: ResourceDefinition, raw: Record<string, unknown>): void {

@@ -19,12 +19,14 @@ import { eventsV1 } from "./events/event.ts";
 
 /** Returns the definition with its `versions`, if its kind has two. */
 export function withVersions(def: ResourceDefinition): ResourceDefinition {
-  if (AUTOSCALERS.includes(def))
+  if (AUTOSCALERS.includes(def)) {
     return { ...def, versions: { find: finderOf(AUTOSCALERS), convert: convertAutoscaler } };
+  }
   // Upstream doesn't convert between groups here. So a write through one group of events removes
   // the managers of the other.
-  if (def === events || def === eventsV1)
+  if (def === events || def === eventsV1) {
     return { ...def, versions: { find: finderOf([def]), convert: (obj) => obj } };
+  }
   return def;
 }
 
@@ -43,8 +45,9 @@ function finderOf(definitions: readonly ResourceDefinition[]): KindVersions["fin
 }
 
 function convertAutoscaler(obj: KubeObject, apiVersion: string): KubeObject {
-  if (apiVersion === "autoscaling/v1")
+  if (apiVersion === "autoscaling/v1") {
     return fromV2(decoded(horizontalPodAutoscalers, obj) as HorizontalPodAutoscaler) as KubeObject;
+  }
   const converted = toV2(decoded(horizontalPodAutoscalersV1, obj) as HorizontalPodAutoscalerV1);
   // Of all defaults, only the metric belongs to the conversion, because in v1 no target means the
   // default target.

@@ -57,11 +57,13 @@ export function toKubeletFlags(configuration: object): {
     if (flag) {
       const isSignificant = NULLABLE.includes(field) && value !== null && value !== undefined;
       const isSet = !isEmpty(value) || isSignificant;
-      if (field === "tracing" && value !== null && !isObject(value))
+      if (field === "tracing" && value !== null && !isObject(value)) {
         problems.push("tracing: must be an object");
-      else if (isSet && !canFormat(field, value))
+      } else if (isSet && !canFormat(field, value)) {
         problems.push(`${field}: its value has the wrong type`);
-      else if (isSet) flags.set(flag, (FORMATTERS[field] ?? plain)(value));
+      } else if (isSet) {
+        flags.set(flag, (FORMATTERS[field] ?? plain)(value));
+      }
     } else if (Object.hasOwn(ONLY, field) && ONLY[field]) {
       if (isEmpty(value) || ONLY[field].some((allowed) => jsonEqual(allowed, value))) return;
       const known = ONLY[field].map((allowed) => JSON.stringify(allowed)).join(" or ");
@@ -73,7 +75,9 @@ export function toKubeletFlags(configuration: object): {
       [...Object.keys(FLAG_OF), ...Object.keys(ONLY)].some((known) => known.startsWith(`${field}.`))
     ) {
       for (const [name, child] of Object.entries(value)) visit(child, `${field}.${name}`);
-    } else problems.push(`unknown field "${field}"`);
+    } else {
+      problems.push(`unknown field "${field}"`);
+    }
   };
 
   for (const [name, value] of Object.entries(configuration)) visit(value, name);
@@ -92,8 +96,9 @@ function canFormat(field: string, value: unknown): boolean {
 
 /** Whether upstream defaults a field with this value. */
 function isEmpty(value: unknown): boolean {
-  if (value === null || value === undefined || value === "" || value === 0 || value === "0s")
+  if (value === null || value === undefined || value === "" || value === 0 || value === "0s") {
     return true;
+  }
   return typeof value === "object" && Object.values(value).every(isEmpty);
 }
 

@@ -12,8 +12,11 @@ export function dropAnnotations(
   const annotations = metadata?.annotations;
   if (!annotations || !keys.some((key) => annotations[key] !== undefined)) return;
   const kept = Object.entries(annotations).filter(([key]) => !keys.includes(key));
-  if (kept.length > 0) metadata.annotations = Object.fromEntries(kept);
-  else delete metadata.annotations;
+  if (kept.length > 0) {
+    metadata.annotations = Object.fromEntries(kept);
+  } else {
+    delete metadata.annotations;
+  }
 }
 
 /**
@@ -31,8 +34,9 @@ export function annotatedNumber(text: string, kind: string, context = ""): bigin
   };
   if (!/^[+-]?\d+$/.test(text)) throw reject("invalid syntax");
   // The first test avoids parsing a huge number as a bigint.
-  if (Math.abs(Number(text)) > 2 ** 63 || BigInt.asIntN(64, BigInt(text)) !== BigInt(text))
+  if (Math.abs(Number(text)) > 2 ** 63 || BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) {
     throw reject("value out of range");
+  }
   return BigInt(text);
 }
 
@@ -55,10 +59,11 @@ export const annotatedObject = <T>(
 export function annotatedList<T>(text: string, name: string, reject: (why: string) => void): T[] {
   const read = () => {
     const list = parseJson(text) ?? [];
-    if (!Array.isArray(list))
+    if (!Array.isArray(list)) {
       throw new DecodeError(
         `json: cannot unmarshal ${goKind(list)} into Go value of type []v1.${name}`,
       );
+    }
     return list.map((item) => structFrom(getStruct(`core/v1.${name}`), item) as T);
   };
   const internal = (why: string) =>

@@ -52,7 +52,10 @@ export function setTraceparent(
     if (!areTooLarge(annotations)) metadata.annotations = annotations;
   } else if (metadata.annotations?.[TRACED_AT] !== undefined) {
     const { [TRACEPARENT]: _, [TRACED_AT]: __, ...others } = metadata.annotations;
-    if (Object.keys(others).length > 0) metadata.annotations = others;
-    else delete metadata.annotations;
+    if (Object.keys(others).length > 0) {
+      metadata.annotations = others;
+    } else {
+      delete metadata.annotations;
+    }
   }
 }

@@ -29,23 +29,30 @@ export const subdomainName = (name: string, prefix: boolean): string[] =>
 
 export function validateMeta(rules: MetaRules, meta: ObjectMeta, errors: FieldErrors): void {
   const nameErrors = rules.strategy.nameErrors ?? subdomainName;
-  if (meta.generateName)
+  if (meta.generateName) {
     errors.invalidEach(
       "metadata.generateName",
       meta.generateName,
       nameErrors(meta.generateName, true),
     );
-  if (!meta.name) errors.required("metadata.name", "name or generateName is required");
-  else errors.invalidEach("metadata.name", meta.name, nameErrors(meta.name, false));
+  }
+  if (!meta.name) {
+    errors.required("metadata.name", "name or generateName is required");
+  } else {
+    errors.invalidEach("metadata.name", meta.name, nameErrors(meta.name, false));
+  }
   if (rules.namespaced) {
-    if (!meta.namespace) errors.required("metadata.namespace");
-    else
+    if (!meta.namespace) {
+      errors.required("metadata.namespace");
+    } else {
       errors.invalidEach("metadata.namespace", meta.namespace, dns1123LabelErrors(meta.namespace));
+    }
   } else if (meta.namespace) {
     errors.forbidden("metadata.namespace", "not allowed on this type");
   }
-  if ((meta.generation ?? 0) < 0)
+  if ((meta.generation ?? 0) < 0) {
     errors.invalid("metadata.generation", meta.generation, "must be greater than or equal to 0");
+  }
   validateLabels(meta.labels, "metadata.labels", errors);
   validateAnnotations(meta.annotations, "metadata.annotations", errors);
   validateOwners(meta.ownerReferences ?? [], errors);
@@ -69,15 +76,17 @@ export function validateAnnotations(
   errors: FieldErrors,
 ): void {
   if (!annotations) return;
-  for (const key of Object.keys(annotations))
+  for (const key of Object.keys(annotations)) {
     errors.invalidEach(field, key, qualifiedNameErrors(key.toLowerCase()));
+  }
   if (areTooLarge(annotations)) errors.tooLong(field, MAX_ANNOTATIONS_BYTES);
 }
 
 export function areTooLarge(annotations: Record<string, string>): boolean {
   let sizeBytes = 0;
-  for (const [key, value] of Object.entries(annotations))
+  for (const [key, value] of Object.entries(annotations)) {
     sizeBytes += byteLength(key) + byteLength(value);
+  }
   return sizeBytes > MAX_ANNOTATIONS_BYTES;
 }
 
@@ -87,12 +96,15 @@ function validateOwners(owners: readonly OwnerReference[], errors: FieldErrors):
   const field = "metadata.ownerReferences";
   owners.forEach((owner) => {
     const parts = (owner.apiVersion ?? "").split("/");
-    if (parts.length > 2 || !parts.at(-1))
+    if (parts.length > 2 || !parts.at(-1)) {
       errors.invalid(`${field}.apiVersion`, owner.apiVersion ?? "", "version must not be empty");
-    for (const name of ["kind", "name", "uid"] as const)
+    }
+    for (const name of ["kind", "name", "uid"] as const) {
       if (!owner[name]) errors.invalid(`${field}.${name}`, "", "must not be empty");
-    if (owner.apiVersion === "v1" && owner.kind === "Event")
+    }
+    if (owner.apiVersion === "v1" && owner.kind === "Event") {
       errors.invalid(field, inOrder(owner), "v1, Kind=Event is disallowed from being an owner");
+    }
     if (owner.controller !== true) return;
     const name = `${owner.kind}/${owner.name}`;
     if (controller !== "") {
@@ -159,8 +171,9 @@ const LENIENT_GROUPS = new Set([
 
 function validateFinalizers(finalizers: readonly string[], errors: FieldErrors): void {
   const field = "metadata.finalizers";
-  for (const finalizer of finalizers)
+  for (const finalizer of finalizers) {
     errors.invalidEach(field, finalizer, qualifiedNameErrors(finalizer));
+  }
   if (finalizers.includes(ORPHAN_FINALIZER) && finalizers.includes(FOREGROUND_FINALIZER)) {
     errors.invalid(
       "metadata.finalizers",
@@ -177,8 +190,9 @@ export function validateFinalizerDomains(
   errors: FieldErrors,
 ): void {
   if (def.custom || def.strategy.checksMetadata === "last" || LENIENT_GROUPS.has(def.group)) return;
-  for (const [index, finalizer] of finalizers.entries())
+  for (const [index, finalizer] of finalizers.entries()) {
     requireStandard(finalizer, `metadata.finalizers[${index}]`, errors);
+  }
 }
 
 /**
@@ -228,7 +242,8 @@ export function validateMetaUpdate(obj: KubeObject, old: KubeObject, errors: Fie
     }
   }
   for (const field of IMMUTABLE_FIELDS) {
-    if (!jsonEqual(metadata[field], old.metadata[field]))
+    if (!jsonEqual(metadata[field], old.metadata[field])) {
       errors.invalid(`metadata.${field}`, metadata[field], IMMUTABLE);
+    }
   }
 }

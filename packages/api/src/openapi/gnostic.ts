@@ -29,12 +29,14 @@ export function encodeSwagger(document: SwaggerDocument): Uint8Array {
     writeText(writer, 2, document.info.version);
   });
   message(writer, 8, () => {
-    for (const [path, item] of Object.entries(document.paths))
+    for (const [path, item] of Object.entries(document.paths)) {
       named(writer, 2, path, () => pathItem(writer, item));
+    }
   });
   message(writer, 9, () => {
-    for (const [name, schema] of Object.entries(document.definitions))
+    for (const [name, schema] of Object.entries(document.definitions)) {
       named(writer, 1, name, () => writeSchema(writer, schema));
+    }
   });
   return writer.finish();
 }
@@ -65,10 +67,12 @@ const METHODS: [name: string, field: number][] = [
 ];
 
 function pathItem(writer: Writer, item: Json): void {
-  for (const [name, field] of METHODS)
+  for (const [name, field] of METHODS) {
     if (item[name]) message(writer, field, () => operation(writer, item[name]));
-  for (const parameter of item["parameters"] ?? [])
+  }
+  for (const parameter of item["parameters"] ?? []) {
     message(writer, 9, () => parametersItem(writer, parameter));
+  }
 }
 
 function operation(
@@ -96,10 +100,11 @@ function operation(
       named(writer, 1, code, () =>
         message(writer, 1, () => {
           writeText(writer, 1, response["description"] ?? "");
-          if (response["schema"])
+          if (response["schema"]) {
             message(writer, 2, () =>
               message(writer, 1, () => writeSchema(writer, response["schema"])),
             );
+          }
         }),
       );
     }
@@ -118,13 +123,15 @@ const texts = (writer: Writer, field: number, values: readonly string[]): void =
  */
 function parametersItem(writer: Writer, parameter: Json): void {
   message(writer, 1, () => {
-    if (parameter["in"] === "body") message(writer, 1, () => bodyParameter(writer, parameter));
-    else
+    if (parameter["in"] === "body") {
+      message(writer, 1, () => bodyParameter(writer, parameter));
+    } else {
       message(writer, 2, () =>
         parameter["in"] === "query"
           ? queryParameter(writer, parameter)
           : pathParameter(writer, parameter),
       );
+    }
   });
 }
 
@@ -175,11 +182,17 @@ const FLAGS: Record<string, number> = {
 
 function writeSchema(writer: Writer, schema: Json): void {
   for (const [key, value] of Object.entries(schema)) {
-    if (TEXTS[key] !== undefined) writeText(writer, TEXTS[key], value);
-    else if (DOUBLES[key] !== undefined) writeDouble(writer, DOUBLES[key], value);
-    else if (INTEGERS[key] !== undefined) writeInt(writer, INTEGERS[key], value);
-    else if (FLAGS[key] !== undefined) writeInt(writer, FLAGS[key], value ? 1 : 0);
-    else writeCompound(writer, key, value);
+    if (TEXTS[key] !== undefined) {
+      writeText(writer, TEXTS[key], value);
+    } else if (DOUBLES[key] !== undefined) {
+      writeDouble(writer, DOUBLES[key], value);
+    } else if (INTEGERS[key] !== undefined) {
+      writeInt(writer, INTEGERS[key], value);
+    } else if (FLAGS[key] !== undefined) {
+      writeInt(writer, FLAGS[key], value ? 1 : 0);
+    } else {
+      writeCompound(writer, key, value);
+    }
   }
   extensions(writer, 31, schema);
 }
@@ -194,8 +207,11 @@ function writeCompound(writer: Writer, key: string, value: any): void {
       return;
     case "additionalProperties":
       return message(writer, 21, () => {
-        if (typeof value === "boolean") writeInt(writer, 2, value ? 1 : 0);
-        else message(writer, 1, () => writeSchema(writer, value));
+        if (typeof value === "boolean") {
+          writeInt(writer, 2, value ? 1 : 0);
+        } else {
+          message(writer, 1, () => writeSchema(writer, value));
+        }
       });
     case "type":
       return message(writer, 22, () => writeText(writer, 1, value));
@@ -203,8 +219,9 @@ function writeCompound(writer: Writer, key: string, value: any): void {
       return message(writer, 23, () => message(writer, 1, () => writeSchema(writer, value)));
     case "properties":
       return message(writer, 25, () => {
-        for (const [name, property] of Object.entries<Json>(value))
+        for (const [name, property] of Object.entries<Json>(value)) {
           named(writer, 1, name, () => writeSchema(writer, property));
+        }
       });
   }
 }

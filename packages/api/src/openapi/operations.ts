@@ -171,11 +171,13 @@ export function listOperations(def: ResourceDefinition): Operation[] {
     add(ON_COLLECTION.includes(verb) ? collection : `${collection}/{name}`, shape, {
       collection: verb === "deletecollection",
     });
-    if (verb === "list" && def.namespaced)
+    if (verb === "list" && def.namespaced) {
       add(`${root}/${def.resource}`, shape, { suffix: "ForAllNamespaces" });
+    }
   }
-  for (const sub of def.subresources)
+  for (const sub of def.subresources) {
     addSubresource(def, sub, `${collection}/{name}/${sub.name}`, add);
+  }
   return operations;
 }
 
@@ -194,8 +196,9 @@ function addSubresource(
     const shape = SHAPES[verb];
     if (!shape) continue;
     const { body, reply, ...bare } = shape;
-    if (sub.style === "connect") add(path, { ...bare, action: "connect" }, rest);
-    else
+    if (sub.style === "connect") {
+      add(path, { ...bare, action: "connect" }, rest);
+    } else {
       add(
         path,
         {
@@ -205,6 +208,7 @@ function addSubresource(
         },
         rest,
       );
+    }
   }
 }
 

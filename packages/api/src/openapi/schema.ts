@@ -76,8 +76,9 @@ export function addSchema(
     const text = describe(full, field.json);
     const isRedundant = field.ref !== undefined && text === describe(field.ref);
     properties[field.json] = fieldSchema(field, prefix, isRedundant ? undefined : text);
-    if (!field.optional && field.json !== "metadata" && field.json !== "status")
+    if (!field.optional && field.json !== "metadata" && field.json !== "status") {
       required.push(field.json);
+    }
 
     if (field.ref !== undefined) addSchema(field.ref, prefix, schemas, describe);
     const named = field.scalar && NAMED[field.scalar];
@@ -94,10 +95,12 @@ function fieldSchema(field: Field, prefix: string, description: string | undefin
   const shape = contained(field, element);
   if (description) shape["description"] = description;
   if (field.defaultValue !== undefined) shape["default"] = field.defaultValue;
-  if (field.patchStrategies.length > 0)
+  if (field.patchStrategies.length > 0) {
     shape["x-kubernetes-patch-strategy"] = field.patchStrategies.join(",");
-  if (field.patchMergeKey !== undefined)
+  }
+  if (field.patchMergeKey !== undefined) {
     shape["x-kubernetes-patch-merge-key"] = field.patchMergeKey;
+  }
   if (field.listType !== undefined) shape["x-kubernetes-list-type"] = field.listType;
   if (field.listMapKeys.length > 0) shape["x-kubernetes-list-map-keys"] = field.listMapKeys;
   if (field.structType !== undefined) shape["x-kubernetes-map-type"] = field.structType;
@@ -107,8 +110,9 @@ function fieldSchema(field: Field, prefix: string, description: string | undefin
 function contained(field: Field, element: Schema): Schema {
   if (field.container === "list") return { type: "array", items: element };
   if (field.container === "map") return { type: "object", additionalProperties: element };
-  if (field.container === "map-of-lists")
+  if (field.container === "map-of-lists") {
     return { type: "object", additionalProperties: { type: "array", items: element } };
+  }
   // In OpenAPI 3.0 a reference must be alone in its schema, so further keywords need an allOf
   // around it.
   return element["$ref"] === undefined ? element : { allOf: [element] };

@@ -49,8 +49,9 @@ test("parts of a custom resource's schema that v2 can't express are left out", (
     ],
   ];
 
-  for (const [what, schema, v2] of table)
+  for (const [what, schema, v2] of table) {
     assert.deepEqual(rootForV2(schema as Record<string, unknown>), v2, what);
+  }
 });
 
 test("the schema of an object that may have any field lists no properties", () => {

@@ -37,8 +37,11 @@ function forV2(schema: Json): Json {
   if (preserving && result["type"] === "object") delete result["type"];
   if (result["type"] === "array" && result["items"] === undefined) delete result["type"];
   const required = requiredForV2(result);
-  if (required.length > 0) result["required"] = required;
-  else delete result["required"];
+  if (required.length > 0) {
+    result["required"] = required;
+  } else {
+    delete result["required"];
+  }
   return withChildren(result);
 }
 

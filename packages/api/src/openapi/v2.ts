@@ -120,12 +120,15 @@ export function schemaToV2(schema: Json): Json {
     if (UNKNOWN_TO_V2.has(key)) continue;
     if (key === "allOf" && Array.isArray(value)) {
       if (value.length === 1 && value[0].$ref) result["$ref"] = toV2Reference(value[0].$ref);
-    } else if (key === "$ref") result[key] = toV2Reference(value as string);
-    else if (key === "properties")
+    } else if (key === "$ref") {
+      result[key] = toV2Reference(value as string);
+    } else if (key === "properties") {
       result[key] = mapValues(value as Record<string, Json>, schemaToV2);
-    else if ((key === "items" || key === "additionalProperties") && typeof value === "object")
+    } else if ((key === "items" || key === "additionalProperties") && typeof value === "object") {
       result[key] = schemaToV2(value as Json);
-    else result[key] = value;
+    } else {
+      result[key] = value;
+    }
   }
   return result;
 }

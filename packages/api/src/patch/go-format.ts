@@ -67,8 +67,9 @@ export function asConverterError(problem: string): string {
   if (source === undefined) return problem;
   if (requested.startsWith("[]")) return `cannot restore slice from ${source}`;
   // ResourceList is a named map type.
-  if (requested.startsWith("map[") || requested.endsWith("ResourceList"))
+  if (requested.startsWith("map[") || requested.endsWith("ResourceList")) {
     return `cannot restore map from ${source}`;
+  }
   if (requested.includes(".")) return `cannot restore struct from: ${source}`;
   return CONVERTIBLE[source]?.test(requested)
     ? `cannot convert ${source} to ${requested}`

@@ -20,17 +20,22 @@ export function inGoOrder(
   const ordered: Record<string, unknown> = {};
   for (const field of type.fields.values()) {
     const { json } = field;
-    if (value[json] !== undefined) ordered[json] = member(field, value[json]);
-    else if (nulls.includes(json)) ordered[json] = null;
+    if (value[json] !== undefined) {
+      ordered[json] = member(field, value[json]);
+    } else if (nulls.includes(json)) {
+      ordered[json] = null;
+    }
   }
   return ordered;
 }
 
 function member(field: Field, value: unknown): unknown {
-  if (field.container === "map" && isObject(value))
+  if (field.container === "map" && isObject(value)) {
     return sorted(value, (inner) => element(field, inner));
-  if (field.container === "list" && Array.isArray(value))
+  }
+  if (field.container === "list" && Array.isArray(value)) {
     return value.map((item) => element(field, item));
+  }
   return element(field, value);
 }
 
@@ -86,8 +91,9 @@ export function sortedByOperations(result: unknown, operations: readonly unknown
       let at = reached;
       for (const part of String(pointer ?? "")
         .split("/")
-        .slice(1, -1))
+        .slice(1, -1)) {
         at = at[unescapePart(part)] ??= emptyTree();
+      }
     }
   }
   return sortedOn(result, reached);

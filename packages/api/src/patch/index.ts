@@ -56,13 +56,16 @@ export function applyPatch(
   orderRaw(def, result, (object) => asMerged(object, patch.type, parsed));
   if (!def.custom && isObject(result) && !result["apiVersion"]) {
     const unknown = Object.keys(result).filter((name) => name !== "kind" && name !== "apiVersion");
-    if (patch.fieldValidation === "Warn")
-      for (const name of unknown.sort().slice(0, MAX_PROBLEMS))
+    if (patch.fieldValidation === "Warn") {
+      for (const name of unknown.sort().slice(0, MAX_PROBLEMS)) {
         patch.warn?.(`unknown field ${JSON.stringify(name)}`);
+      }
+    }
     throw missingNameError(live);
   }
-  if (def.custom && isObject(result))
+  if (def.custom && isObject(result)) {
     checkCustomType(def, result, () => shownInError(def, live, patch.type, text));
+  }
   return decodeTree(def, result, patch.fieldValidation, {
     sorted: patch.type === "merge",
     problems:
@@ -163,11 +166,12 @@ function patched(
     if (!def.custom) addNulls(getStruct(def.schema), live as Record<string, unknown>);
     return jsonPatched(live, parsed);
   }
-  if (!isObject(parsed))
+  if (!isObject(parsed)) {
     throw decodeError(
       type,
       `json: cannot unmarshal ${goKind(parsed)} into Go value of type map[string]interface {}`,
     );
+  }
   if (type === "merge") return applyMergePatch(live, parsed);
   // The URL decides which kind it is, so a patch of /scale may name the kind of the scaled object.
   const { apiVersion, kind } = live;

@@ -90,7 +90,10 @@ const POINTERS: [operation: object, expected: unknown[] | undefined][] = [
 ];
 for (const [operation, expected] of POINTERS) {
   test(`JSON patch ${JSON.stringify(operation)}`, () => {
-    if (expected) assert.deepEqual(applyJsonPatch({ l: [1, 2] }, [operation]), { l: expected });
-    else assert.throws(() => applyJsonPatch({ l: [1, 2] }, [operation]), JsonPatchError);
+    if (expected) {
+      assert.deepEqual(applyJsonPatch({ l: [1, 2] }, [operation]), { l: expected });
+    } else {
+      assert.throws(() => applyJsonPatch({ l: [1, 2] }, [operation]), JsonPatchError);
+    }
   });
 }

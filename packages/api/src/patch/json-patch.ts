@@ -55,9 +55,11 @@ export function applyJsonPatch(document: unknown, patch: unknown): unknown {
       `The allowed maximum operations in a JSON patch is ${MAX_OPERATIONS}, got ${patch.length}`,
     );
   }
-  for (const operation of patch)
-    if (operation !== null && !isObject(operation))
+  for (const operation of patch) {
+    if (operation !== null && !isObject(operation)) {
       throw notDecoded(operation, "handlers.jsonPatchOp");
+    }
+  }
   const cost: Cost = { copiedBytes: 0, copiedValues: new ValueBudget(), shiftedItems: 0 };
   for (const operation of patch) apply(document, (operation ?? {}) as Operation, cost);
   return document;
@@ -86,8 +88,9 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
       const target =
         find(doc, path) ??
         raise(missing(`replace operation does not apply: doc is missing path: ${path}`));
-      if (Array.isArray(target.parent) && indexOf(target) === undefined)
+      if (Array.isArray(target.parent) && indexOf(target) === undefined) {
         throw missing(`replace operation does not apply: doc is missing key: ${path}`);
+      }
       return set(target, value);
     }
     case "remove": {
@@ -101,8 +104,9 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
         path === ""
           ? doc
           : (get(testTarget(doc, path), `error in test for path: '${path}'`) ?? null);
-      if (!jsonEqual(found, value))
+      if (!jsonEqual(found, value)) {
         throw new JsonPatchError(`testing value ${path} failed: test failed`, true);
+      }
       return;
     }
     case "copy":
@@ -111,8 +115,11 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
         find(doc, from) ??
         raise(missing(`${op} operation does not apply: doc is missing from path: ${from}`));
       let taken: unknown = get(target, `error in ${op} for path: '${from}'`) ?? null;
-      if (op === "copy") taken = copyOf(taken, cost);
-      else remove(target, cost, `error in move for path: '${target.key}'`);
+      if (op === "copy") {
+        taken = copyOf(taken, cost);
+      } else {
+        remove(target, cost, `error in move for path: '${target.key}'`);
+      }
 
       const missingPathMessage = `${op} operation does not apply: doc is missing destination path: ${path}`;
       return add(
@@ -154,8 +161,9 @@ function copyOf(value: unknown, cost: Cost): unknown {
 
 function countShift(cost: Cost, items: number): void {
   cost.shiftedItems += items;
-  if (cost.shiftedItems > MAX_SHIFTED_ITEMS)
+  if (cost.shiftedItems > MAX_SHIFTED_ITEMS) {
     throw tooLarge(`a JSON patch may shift at most ${MAX_SHIFTED_ITEMS} list items`);
+  }
 }
 
 /**
@@ -218,14 +226,18 @@ function valueAt(target: PointerTarget): unknown {
  * @throws JsonPatchError if an array has no such index
  */
 function get(target: PointerTarget, context: string): unknown {
-  if (Array.isArray(target.parent) && indexOf(target) === undefined)
+  if (Array.isArray(target.parent) && indexOf(target) === undefined) {
     throw noSuchIndex(context, target.key);
+  }
   return valueAt(target);
 }
 
 function set(target: PointerTarget, value: unknown): void {
-  if (Array.isArray(target.parent)) target.parent[indexOf(target)!] = value;
-  else setMember(target.parent, target.key, value);
+  if (Array.isArray(target.parent)) {
+    target.parent[indexOf(target)!] = value;
+  } else {
+    setMember(target.parent, target.key, value);
+  }
 }
 
 function add(
@@ -251,8 +263,11 @@ function remove(target: PointerTarget, cost: Cost, context: string): void {
     const index = indexOf(target) ?? raise(noSuchIndex(context, key));
     countShift(cost, parent.length - index);
     parent.splice(index, 1);
-  } else if (Object.hasOwn(parent, key)) delete parent[key];
-  else throw missing(`${context}: Unable to remove nonexistent key: ${key}`);
+  } else if (Object.hasOwn(parent, key)) {
+    delete parent[key];
+  } else {
+    throw missing(`${context}: Unable to remove nonexistent key: ${key}`);
+  }
 }
 
 const missing = (problem: string): JsonPatchError =>

@@ -6,13 +6,17 @@ import { isObject } from "../schema/conform.ts";
  * values are replaced. Objects in lists lose their nulls, too.
  */
 export function applyMergePatch(target: unknown, patch: unknown): unknown {
-  if (Array.isArray(patch))
+  if (Array.isArray(patch)) {
     return patch.map((item) => (item === null ? null : applyMergePatch(undefined, item)));
+  }
   if (!isObject(patch)) return patch;
   const result: Record<string, unknown> = isObject(target) ? { ...target } : {};
   for (const [key, value] of Object.entries(patch)) {
-    if (value === null) delete result[key];
-    else setMember(result, key, applyMergePatch(result[key], value));
+    if (value === null) {
+      delete result[key];
+    } else {
+      setMember(result, key, applyMergePatch(result[key], value));
+    }
   }
   return result;
 }
@@ -28,12 +32,13 @@ export function createMergePatch(before: object, after: object): Record<string, 
   for (const key of old.keys()) if (!fresh.has(key)) setMember(patch, key, null);
   for (const [key, value] of fresh) {
     const was = old.get(key);
-    if (!jsonEqual(was, value))
+    if (!jsonEqual(was, value)) {
       setMember(
         patch,
         key,
         isObject(was) && isObject(value) ? createMergePatch(was, value) : value,
       );
+    }
   }
   return patch;
 }

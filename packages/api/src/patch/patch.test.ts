@@ -156,8 +156,9 @@ test("RFC 7386: a merge patch is idempotent, and no nulls remain", () => {
     fc.property(json.object, json.object, (target, patch) => {
       const once = applyMergePatch(target, patch);
       assert.deepEqual(applyMergePatch(once, patch), once);
-      for (const [key, value] of Object.entries(patch as object))
+      for (const [key, value] of Object.entries(patch as object)) {
         if (value === null) assert.ok(!Object.hasOwn(once as object, key));
+      }
     }),
   );
 });

@@ -35,11 +35,19 @@ function takeRaw(type: StructType, tree: unknown, ordered: unknown): void {
   for (const { json, scalar, ref, container } of type.fields.values()) {
     const value = tree[json];
     if (scalar === "raw" && value !== undefined) tree[json] = ordered[json];
-    if (ref === undefined || typeof value !== "object" || value === null || !hasRaw(getStruct(ref)))
+    if (
+      ref === undefined ||
+      typeof value !== "object" ||
+      value === null ||
+      !hasRaw(getStruct(ref))
+    ) {
       continue;
+    }
     const same = ordered[json] as Record<string, unknown>;
-    if (container === "one") takeRaw(getStruct(ref), value, same);
-    else
+    if (container === "one") {
+      takeRaw(getStruct(ref), value, same);
+    } else {
       for (const [key, inner] of Object.entries(value)) takeRaw(getStruct(ref), inner, same[key]);
+    }
   }
 }

@@ -47,9 +47,11 @@ function mergeObject(type: StructType | undefined, live: Obj, patch: Obj, cost: 
   retainKeys(result, patch);
   for (const [key, value] of Object.entries(patch)) {
     if (key === RETAIN || key.startsWith(ORDER)) continue;
-    if (key.startsWith(DELETE_PRIMITIVES))
+    if (key.startsWith(DELETE_PRIMITIVES)) {
       deletePrimitives(result, key.slice(DELETE_PRIMITIVES.length), value);
-    else mergeMember(type, result, key, value, patch[ORDER + key], cost);
+    } else {
+      mergeMember(type, result, key, value, patch[ORDER + key], cost);
+    }
   }
 
   for (const key of Object.keys(patch)) {
@@ -84,18 +86,24 @@ function mergeMember(
   if (isObject(value)) {
     if (field?.scalar === "raw" && isObject(live)) return mergeRaw(result, key, live, value);
     // What replaces a value isn't read as a patch: a null in it is a value, too.
-    if (isObject(live) && field?.patchStrategies.includes("replace"))
+    if (isObject(live) && field?.patchStrategies.includes("replace")) {
       return setMember(result, key, value);
+    }
     const inner =
       field?.container === "one" && field.ref !== undefined ? findStruct(field.ref) : undefined;
     const merged = mergeObject(inner, isObject(live) ? live : {}, value, cost);
-    if (value[DIRECTIVE] === "delete") delete result[key];
-    else setMember(result, key, merged);
+    if (value[DIRECTIVE] === "delete") {
+      delete result[key];
+    } else {
+      setMember(result, key, merged);
+    }
   } else if (Array.isArray(value) && Array.isArray(live)) {
     result[key] = field?.patchStrategies.includes("merge")
       ? mergeList(field, live, value, order, cost)
       : value;
-  } else setMember(result, key, plainValue(value));
+  } else {
+    setMember(result, key, plainValue(value));
+  }
 }
 
 /**
@@ -108,10 +116,11 @@ function mergeRaw(result: Obj, key: string, live: Obj, patch: Obj): void {
       (isObject(patch[name]) && isObject(live[name])) ||
       (Array.isArray(patch[name]) && Array.isArray(live[name])),
   );
-  if (inner !== undefined)
+  if (inner !== undefined) {
     throw errorWithoutReason(
       `unable to find api field in struct RawExtension for the json field ${JSON.stringify(inner)}`,
     );
+  }
   result[key] = applyStrategicPatch(undefined, live, patch);
 }
 
@@ -149,10 +158,11 @@ function mergeList(
   order: unknown,
   cost: Cost,
 ): unknown[] {
-  if (new Set([...live, ...patch].map(goTypeOf)).size > 1)
+  if (new Set([...live, ...patch].map(goTypeOf)).size > 1) {
     throw errorWithoutReason(
       `list element types are not identical: ${goFormat([live.map((item) => asShown(field, item)), patch])}`,
     );
+  }
 
   const mergeKey = field.patchMergeKey;
   if (mergeKey === undefined || field.ref === undefined) {
@@ -169,8 +179,9 @@ function mergeList(
   const type = findStruct(field.ref);
   for (const item of items) {
     if (item[mergeKey] === undefined) throw withoutKey(item, mergeKey);
-    if (item[DIRECTIVE] === "merge")
+    if (item[DIRECTIVE] === "merge") {
       throw errorWithoutReason("merging lists cannot yet be specified in the patch");
+    }
   }
 
   // Items are deleted first, wherever the patch names them.
@@ -187,8 +198,9 @@ function mergeList(
     const at = indexes.get(id) ?? result.length;
     indexes.set(id, at);
     if (merged.has(at)) cost.remergedChars += JSON.stringify(result[at]).length;
-    if (cost.remergedChars > MAX_REMERGED_CHARS)
+    if (cost.remergedChars > MAX_REMERGED_CHARS) {
       throw tooLarge("the patch names the same list items too often");
+    }
     merged.add(at);
     result[at] = mergeObject(type, result[at] ?? {}, item, cost);
   }
@@ -302,8 +314,9 @@ function retainKeys(result: Obj, patch: Obj): void {
   const setsOthers = Object.keys(patch).some(
     (key) => !key.startsWith("$") && patch[key] !== null && !kept.has(key),
   );
-  if (!Array.isArray(keep) || setsOthers)
+  if (!Array.isArray(keep) || setsOthers) {
     throw apiError("BadRequest", "invalid patch format of retainKeys");
+  }
   for (const key of Object.keys(result)) if (!kept.has(key)) delete result[key];
 }
 

@@ -30,8 +30,11 @@ export function decodeMessage(
   const tree: Tree = {};
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     const field = byNumber.get(tag >>> 3);
-    if (!field) reader.skip(tag);
-    else readField(tree, field, reader, tag & 7, budget, depth);
+    if (!field) {
+      reader.skip(tag);
+    } else {
+      readField(tree, field, reader, tag & 7, budget, depth);
+    }
   }
   return tree;
 }
@@ -64,13 +67,18 @@ function readField(
     Object.assign(tree, decodeMessage(getStruct(field.ref), reader.bytes(), budget, depth + 1));
   } else if (field.container === "one") {
     const value = readElement(field, reader, wire, budget, depth);
-    if (value !== undefined && !(isZero(value) && field.omitEmpty && !field.pointer))
+    if (value !== undefined && !(isZero(value) && field.omitEmpty && !field.pointer)) {
       tree[field.json] = value;
+    }
   } else if (field.container === "list") {
     const list = (tree[field.json] ??= []) as unknown[];
-    if (field.listMessage) for (const item of readItems(reader.bytes(), budget)) list.push(item);
-    else if (wire === 2 && isVarint(field)) readPacked(list, field, reader.bytes(), budget, depth);
-    else list.push(readElement(field, reader, wire, budget, depth));
+    if (field.listMessage) {
+      for (const item of readItems(reader.bytes(), budget)) list.push(item);
+    } else if (wire === 2 && isVarint(field)) {
+      readPacked(list, field, reader.bytes(), budget, depth);
+    } else {
+      list.push(readElement(field, reader, wire, budget, depth));
+    }
   } else {
     const map = (tree[field.json] ??= {}) as Tree;
     budget.charge(1);
@@ -98,8 +106,11 @@ function readItems(bytes: Uint8Array, budget: ValueBudget): string[] {
   const items: string[] = [];
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     budget.charge(1);
-    if (tag === 0x0a) items.push(reader.text());
-    else reader.skip(tag);
+    if (tag === 0x0a) {
+      items.push(reader.text());
+    } else {
+      reader.skip(tag);
+    }
   }
   return items;
 }
@@ -115,13 +126,16 @@ function readEntry(
   let key = "";
   let value: unknown;
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
-    if (tag === 0x0a) key = reader.text();
-    else if (tag >>> 3 === 2)
+    if (tag === 0x0a) {
+      key = reader.text();
+    } else if (tag >>> 3 === 2) {
       value =
         field.container === "map-of-lists"
           ? readItems(reader.bytes(), budget)
           : readElement(field, reader, tag & 7, budget, depth);
-    else reader.skip(tag);
+    } else {
+      reader.skip(tag);
+    }
   }
   value ??= field.ref !== undefined ? {} : field.container === "map-of-lists" ? [] : "";
   // "__proto__" can be a key
@@ -136,8 +150,9 @@ function readElement(
   depth: number,
 ): unknown {
   budget.charge(1);
-  if (field.ref !== undefined)
+  if (field.ref !== undefined) {
     return decodeMessage(getStruct(field.ref), reader.bytes(), budget, depth + 1);
+  }
 
   switch (field.scalar) {
     case "string":
@@ -181,8 +196,11 @@ function firstText(bytes: Uint8Array): string {
   const reader = new Reader(bytes);
   let text = "";
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
-    if (tag === 0x0a) text = reader.text();
-    else reader.skip(tag);
+    if (tag === 0x0a) {
+      text = reader.text();
+    } else {
+      reader.skip(tag);
+    }
   }
   return text;
 }
@@ -196,8 +214,11 @@ function readNumbers(bytes: Uint8Array): Map<number, number> {
   const reader = new Reader(bytes);
   const numbers = new Map<number, number>();
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
-    if ((tag & 7) === 0) numbers.set(tag >>> 3, reader.int());
-    else reader.skip(tag);
+    if ((tag & 7) === 0) {
+      numbers.set(tag >>> 3, reader.int());
+    } else {
+      reader.skip(tag);
+    }
   }
   return numbers;
 }
@@ -218,10 +239,15 @@ function readIntOrString(bytes: Uint8Array): number | string {
   let number = 0;
   let text = "";
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
-    if (tag === 0x08) isText = reader.int() === 1;
-    else if (tag === 0x10) number = reader.int();
-    else if (tag === 0x1a) text = reader.text();
-    else reader.skip(tag);
+    if (tag === 0x08) {
+      isText = reader.int() === 1;
+    } else if (tag === 0x10) {
+      number = reader.int();
+    } else if (tag === 0x1a) {
+      text = reader.text();
+    } else {
+      reader.skip(tag);
+    }
   }
   return isText ? text : number;
 }

@@ -49,8 +49,11 @@ function writeField(writer: Writer, field: Field, value: unknown): void {
       for (const [key, item] of Object.entries(value as Tree)) {
         const start = beginMessage(writer, field.proto);
         writeText(writer, 1, key);
-        if (field.container === "map-of-lists") writeItems(writer, 2, item as string[]);
-        else writeElement(writer, 2, field, item);
+        if (field.container === "map-of-lists") {
+          writeItems(writer, 2, item as string[]);
+        } else {
+          writeElement(writer, 2, field, item);
+        }
         writer.end(start);
       }
   }
@@ -63,8 +66,9 @@ function writeItems(writer: Writer, number: number, items: readonly string[]): v
 }
 
 function writeElement(writer: Writer, number: number, field: Field, value: unknown): void {
-  if (field.ref !== undefined)
+  if (field.ref !== undefined) {
     return writeMessage(writer, number, getStruct(field.ref), value as Tree);
+  }
   switch (field.scalar) {
     case "string":
       return writeText(writer, number, value as string);
@@ -79,8 +83,11 @@ function writeElement(writer: Writer, number: number, field: Field, value: unkno
       return writeBytes(writer, number, fromBase64(value as string));
     default: {
       const start = beginMessage(writer, number);
-      if (isSchemaUnion(field.scalar)) writeSchemaUnion(writer, field.scalar, value, writeMessage);
-      else writeWellKnown(writer, field, value);
+      if (isSchemaUnion(field.scalar)) {
+        writeSchemaUnion(writer, field.scalar, value, writeMessage);
+      } else {
+        writeWellKnown(writer, field, value);
+      }
       writer.end(start);
     }
   }

@@ -31,9 +31,13 @@ export function decodeEnvelope(type: StructType, body: Uint8Array, budget?: Valu
   const envelope: Envelope = { apiVersion: "", kind: "", tree: {} };
   let raw: Uint8Array | undefined;
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
-    if (tag === 0x0a) readTypeMeta(envelope, reader.bytes());
-    else if (tag === 0x12) raw = reader.bytes();
-    else reader.skip(tag);
+    if (tag === 0x0a) {
+      readTypeMeta(envelope, reader.bytes());
+    } else if (tag === 0x12) {
+      raw = reader.bytes();
+    } else {
+      reader.skip(tag);
+    }
   }
   if (raw) envelope.tree = decodeMessage(type, raw, budget);
   return envelope;
@@ -42,9 +46,13 @@ export function decodeEnvelope(type: StructType, body: Uint8Array, budget?: Valu
 function readTypeMeta(envelope: Envelope, bytes: Uint8Array): void {
   const reader = new Reader(bytes);
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
-    if (tag === 0x0a) envelope.apiVersion = reader.text();
-    else if (tag === 0x12) envelope.kind = reader.text();
-    else reader.skip(tag);
+    if (tag === 0x0a) {
+      envelope.apiVersion = reader.text();
+    } else if (tag === 0x12) {
+      envelope.kind = reader.text();
+    } else {
+      reader.skip(tag);
+    }
   }
 }
 
@@ -77,8 +85,9 @@ export function getProtobufSchema(obj: { apiVersion?: string; kind?: string }): 
     ? split(obj.apiVersion, "/")
     : ["", obj.apiVersion ?? ""];
   if (group === "meta.k8s.io") return found(`meta/v1.${obj.kind}`);
-  if (group === "")
+  if (group === "") {
     return found(`core/${version}.${obj.kind}`) ?? found(`meta/${version}.${obj.kind}`);
+  }
   // The name of a package is the first label of the group: rbac.authorization.k8s.io is called
   // rbac.
   return group.endsWith(".k8s.io") || !group.includes(".")

@@ -24,9 +24,13 @@ export function writeSchemaUnion(
     // If there is a schema, additional properties are allowed.
     writeInt(writer, 1, value === false ? 0 : 1);
     if (typeof value !== "boolean") schema(2, value);
-  } else if (!Array.isArray(value)) schema(1, value);
-  else if (union === "schemaOrArray") for (const item of value) schema(2, item);
-  else for (const item of value) writeText(writer, 2, item as string);
+  } else if (!Array.isArray(value)) {
+    schema(1, value);
+  } else if (union === "schemaOrArray") {
+    for (const item of value) schema(2, item);
+  } else {
+    for (const item of value) writeText(writer, 2, item as string);
+  }
 }
 
 export function decodeSchemaUnion(
@@ -40,15 +44,22 @@ export function decodeSchemaUnion(
   const list: unknown[] = [];
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (union === "schemaOrBool") {
-      if (tag === 0x08) allows = reader.bool();
-      else if (tag === 0x12) schema = decode(getStruct(JSON_SCHEMA), reader.bytes());
-      else reader.skip(tag);
-    } else if (tag === 0x0a) schema = decode(getStruct(JSON_SCHEMA), reader.bytes());
-    else if (tag === 0x12)
+      if (tag === 0x08) {
+        allows = reader.bool();
+      } else if (tag === 0x12) {
+        schema = decode(getStruct(JSON_SCHEMA), reader.bytes());
+      } else {
+        reader.skip(tag);
+      }
+    } else if (tag === 0x0a) {
+      schema = decode(getStruct(JSON_SCHEMA), reader.bytes());
+    } else if (tag === 0x12) {
       list.push(
         union === "schemaOrArray" ? decode(getStruct(JSON_SCHEMA), reader.bytes()) : reader.text(),
       );
-    else reader.skip(tag);
+    } else {
+      reader.skip(tag);
+    }
   }
   if (schema) return schema;
   return union === "schemaOrBool" ? allows : list;

@@ -132,11 +132,13 @@ export function chargeQuota(
 /** Adds `delta` to the used amounts, whatever the limits are. */
 export function overdrawQuota(used: ResourceList, delta: ResourceList): ResourceList {
   const after = { ...used };
-  for (const [resource, amount] of Object.entries(delta))
-    if (after[resource] !== undefined)
+  for (const [resource, amount] of Object.entries(delta)) {
+    if (after[resource] !== undefined) {
       after[resource] = formatQuantity(
         addQuantity(parseQuantity(after[resource]), parseQuantity(amount)),
       );
+    }
+  }
   return after;
 }
 

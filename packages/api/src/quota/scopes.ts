@@ -32,8 +32,9 @@ export function inQuotaScopes(
   const requirements = scopeRequirements(quota);
   if (requirements.length === 0) return true;
   if (target.group !== "") return false;
-  if (target.resource === "persistentvolumeclaims")
+  if (target.resource === "persistentvolumeclaims") {
     return requirements.every((one) => claimInScope(one, object as PersistentVolumeClaim));
+  }
   return target.resource === "pods" && requirements.every((one) => podInScope(one, object as Pod));
 }
 

@@ -59,8 +59,9 @@ export function quotaUsage(
   devices: DeviceObjects,
 ): ResourceList {
   const usage: ResourceList = { [countName(target)]: "1" };
-  if (isDeviceClaim(target))
+  if (isDeviceClaim(target)) {
     return { ...usage, ...deviceClaimUsage(object as ResourceClaim, nowMs, devices) };
+  }
   if (target.group !== "") return usage;
   if (PLAIN_COUNTS.has(target.resource)) usage[target.resource] = "1";
   switch (target.resource) {
@@ -78,11 +79,12 @@ export function quotaUsage(
 /** Returns whether objects of this kind can use the quota's resource `name` at all. */
 export function usesQuotaResource(target: QuotaTarget, name: string): boolean {
   if (name === countName(target)) return true;
-  if (isDeviceClaim(target))
+  if (isDeviceClaim(target)) {
     return (
       isDeviceQuota(name) ||
       (name.startsWith("requests.") && isDeviceResource(name.slice("requests.".length)))
     );
+  }
   if (target.group !== "") return false;
   switch (target.resource) {
     case "pods":
@@ -135,11 +137,13 @@ export function resourcesUsage(requests: ResourceList, limits: ResourceList): Re
   const usage: ResourceList = {};
   for (const [name, amount] of Object.entries(requests)) {
     if (PLAIN_REQUESTS.has(name) || name.startsWith("hugepages-")) usage[name] = amount;
-    if (PLAIN_REQUESTS.has(name) || name.startsWith("hugepages-") || isDeviceResource(name))
+    if (PLAIN_REQUESTS.has(name) || name.startsWith("hugepages-") || isDeviceResource(name)) {
       usage[`requests.${name}`] = amount;
+    }
   }
-  for (const [name, amount] of Object.entries(limits))
+  for (const [name, amount] of Object.entries(limits)) {
     if (LIMITED.has(name)) usage[`limits.${name}`] = amount;
+  }
   return usage;
 }
 
@@ -209,10 +213,11 @@ function roundUpToBytes(text: string): string {
  */
 export function sumUsage(hard: readonly string[], usages: Iterable<ResourceList>): ResourceList {
   let sum: ResourceList = Object.fromEntries(hard.map((name) => [name, "0"]));
-  for (const usage of usages)
+  for (const usage of usages) {
     sum = addResourceLists(
       sum,
       Object.fromEntries(Object.entries(usage).filter(([name]) => name in sum)),
     );
+  }
   return sum;
 }

@@ -13,8 +13,9 @@ interface ClaimName {
 export function listClaimNames(pod: Pod): ClaimName[] {
   return (pod.spec?.volumes ?? []).flatMap(
     ({ name, persistentVolumeClaim, ephemeral }): ClaimName[] => {
-      if (persistentVolumeClaim)
+      if (persistentVolumeClaim) {
         return [{ name: persistentVolumeClaim.claimName, ephemeral: false }];
+      }
       return ephemeral ? [{ name: `${pod.metadata.name}-${name}`, ephemeral: true }] : [];
     },
   );
@@ -53,10 +54,13 @@ export function findClaims(pod: Pod, catalog: VolumeCatalog): PodClaims | string
       return `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`;
     }
 
-    if (isBound(claim)) claims.bound.push(claim);
-    else if (!claim.spec?.volumeName && waitsForFirstConsumer(claim, catalog))
+    if (isBound(claim)) {
+      claims.bound.push(claim);
+    } else if (!claim.spec?.volumeName && waitsForFirstConsumer(claim, catalog)) {
       claims.waiting.push(claim);
-    else immediate = true;
+    } else {
+      immediate = true;
+    }
   }
 
   return immediate ? "pod has unbound immediate PersistentVolumeClaims" : claims;

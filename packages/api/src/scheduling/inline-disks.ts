@@ -23,10 +23,11 @@ export function listInlineDisks(pod: Pod): InlineDisk[] {
       if (iscsi) return disk(iscsi.readOnly, "iscsi", iscsi.iqn);
       // One common monitor shows that two volumes are in the same Ceph cluster, so the image is
       // listed once for each.
-      if (rbd)
+      if (rbd) {
         return rbd.monitors.map((monitor) =>
           disk(rbd.readOnly, "rbd", monitor, rbd.pool, rbd.image),
         );
+      }
       return [];
     },
   );

@@ -14,8 +14,9 @@ export function filterResources(
   let rejection = node.freePods > 0 ? undefined : reject("Too many pods");
   for (const { name, amount } of requested) {
     const total = node.allocatable(name);
-    if (amount <= 0 || amount <= total - node.requested(name) || (total === 0 && isDevice(name)))
+    if (amount <= 0 || amount <= total - node.requested(name) || (total === 0 && isDevice(name))) {
       continue;
+    }
     rejection ??= { reasons: [], unresolvable: false };
     rejection.reasons.push(`Insufficient ${name}`);
     rejection.unresolvable ||= amount > total;

@@ -25,8 +25,9 @@ const UNREQUESTED_MEMORY_BYTES = 200 * 1024 * 1024;
 
 export function getAmounts(list: ResourceList | undefined): Amounts {
   const amounts: Amounts = new Map();
-  for (const [name, text] of Object.entries(list ?? {}))
+  for (const [name, text] of Object.entries(list ?? {})) {
     amounts.set(name, name === "cpu" ? quantityMilliValue(text) : quantityValue(text));
+  }
   return amounts;
 }
 

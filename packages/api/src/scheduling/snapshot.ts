@@ -67,8 +67,9 @@ export class ClusterIndex {
     const podClass = { pod, counts: new Map() };
     this.classes.set(key, podClass);
     if (hasPodAffinity(pod)) this.classesWithAffinity.add(podClass);
-    for (const label of labelsOf(pod))
+    for (const label of labelsOf(pod)) {
       getOrInsert(this.classesByLabel, label, () => new Set()).add(podClass);
+    }
     return podClass;
   }
 
@@ -88,8 +89,11 @@ const labelsOf = ({ metadata }: Pod): string[] =>
 function addTo<K>(counts: Map<K, number>, key: K, amount: number): void {
   const count = (counts.get(key) ?? 0) + amount;
   assert(count >= 0, "only what has been added to the index is removed");
-  if (count === 0) counts.delete(key);
-  else counts.set(key, count);
+  if (count === 0) {
+    counts.delete(key);
+  } else {
+    counts.set(key, count);
+  }
 }
 
 /**
@@ -184,8 +188,9 @@ export class Snapshot {
     if (this.originals.size === 0) return indexed;
     const selected = indexed.map((podClass) => this.withoutReplaced(podClass));
     for (const copy of this.originals.keys()) {
-      for (const { pod } of copy.pods.values())
+      for (const { pod } of copy.pods.values()) {
         if (matches(pod)) selected.push({ pod, counts: new Map([[copy, 1]]) });
+      }
     }
     return selected;
   }

@@ -7,8 +7,11 @@ const empty = new WeakMap<object, Record<string, unknown>>();
 
 export function recordEmpty(owner: object, name: string, value: unknown): void {
   const known = empty.get(owner);
-  if (known) known[name] = value;
-  else empty.set(owner, { [name]: value });
+  if (known) {
+    known[name] = value;
+  } else {
+    empty.set(owner, { [name]: value });
+  }
 }
 
 /** Returns whether the client sent an empty list or map that was dropped from the object. */

@@ -50,10 +50,11 @@ type Tree = Record<string, unknown>;
  */
 export function conform(type: StructType, value: unknown, converted = false): ConformResult {
   const walk = new Walk(converted);
-  if (!isObject(value))
+  if (!isObject(value)) {
     throw new DecodeError(
       `json: cannot unmarshal ${jsonType(value, type.bare)} into Go value of type v1.${type.bare}`,
     );
+  }
   walk.struct(type, value);
   if (walk.mismatched) throw walk.mismatched;
   return walk;
@@ -97,10 +98,15 @@ class Walk implements ConformResult {
         this.fields.length = depth;
 
         if (value === undefined || field.featureDisabled) {
-          if (value !== undefined) recordDisabledField(tree, key, value);
-          else if (isSentEmpty(field, tree[key])) recordEmpty(tree, key, tree[key]);
+          if (value !== undefined) {
+            recordDisabledField(tree, key, value);
+          } else if (isSentEmpty(field, tree[key])) {
+            recordEmpty(tree, key, tree[key]);
+          }
           delete tree[key];
-        } else tree[key] = value;
+        } else {
+          tree[key] = value;
+        }
       }
 
       this.path.pop();
@@ -132,8 +138,9 @@ class Walk implements ConformResult {
   }
 
   private list(type: StructType, field: Field, value: unknown): unknown {
-    if (!Array.isArray(value))
+    if (!Array.isArray(value)) {
       return this.recordError(() => this.mismatch(type, value, goTypeName(field)));
+    }
     // An empty metadata.managedFields of the object itself stays, because clients reset the
     // managers with it (apply/index.ts).
     // Its path is longer in templates, and shorter in custom resources, for which upstream drops
@@ -141,8 +148,9 @@ class Walk implements ConformResult {
     const resets = field.json === "managedFields" && this.path.length === 2;
     if (value.length === 0 && field.omitEmpty && !field.pointer && !resets) return undefined;
     if (field.ref !== undefined) this.listItems += value.length;
-    if (this.listItems > MAX_LIST_ITEMS)
+    if (this.listItems > MAX_LIST_ITEMS) {
       throw tooLarge(`limit is ${MAX_LIST_ITEMS} objects in lists`);
+    }
     for (let index = 0; index < value.length; index++) {
       this.path.push(index);
       value[index] =
@@ -153,8 +161,9 @@ class Walk implements ConformResult {
   }
 
   private map(type: StructType, field: Field, value: unknown): unknown {
-    if (!isObject(value))
+    if (!isObject(value)) {
       return this.recordError(() => this.mismatch(type, value, goTypeName(field)));
+    }
     const rounds = field.scalar === "quantity" && type.name.startsWith("core/v1.");
     const keys = Object.keys(value);
     if (keys.length === 0 && field.omitEmpty && !field.pointer) return undefined;
@@ -164,12 +173,14 @@ class Walk implements ConformResult {
       const entry = value[key];
       if (entry === null && field.scalar === "bytes") recordNullBytes(value, key);
       if (entry === null && field.scalar === "quantity") recordUnsetQuantity(value);
-      if (field.container === "map-of-lists")
+      if (field.container === "map-of-lists") {
         value[key] =
           entry === null
             ? []
             : this.list(type, { ...field, container: "list", omitEmpty: false }, entry);
-      else value[key] = entry === null ? emptyElement(field) : this.element(type, field, entry);
+      } else {
+        value[key] = entry === null ? emptyElement(field) : this.element(type, field, entry);
+      }
       if (rounds) value[key] = roundedToMilli(value[key] as string);
       this.path.pop();
     }
@@ -178,8 +189,9 @@ class Walk implements ConformResult {
 
   private element(type: StructType, field: Field, value: unknown): unknown {
     if (field.ref !== undefined) {
-      if (!isObject(value))
+      if (!isObject(value)) {
         return this.recordError(() => this.mismatch(type, value, goTypeName(field, true)));
+      }
       this.struct(getStruct(field.ref), value);
       return value;
     }
@@ -187,8 +199,9 @@ class Walk implements ConformResult {
     // An error in a bytes field doesn't replace an earlier one, so skip the check.
     if (field.scalar === "bytes" && this.mismatched) return undefined;
     if (field.scalar === "bytes" && Array.isArray(value)) return this.bytes(type, value);
-    if (field.scalar === "raw" || field.scalar === "json" || field.scalar === "fields")
+    if (field.scalar === "raw" || field.scalar === "json" || field.scalar === "fields") {
       this.countKeys(value);
+    }
 
     try {
       const truncate =
@@ -201,8 +214,9 @@ class Walk implements ConformResult {
       );
 
       if (checked === MISMATCH) {
-        if (field.scalar === "schemaOrBool")
+        if (field.scalar === "schemaOrBool") {
           throw new DecodeError("boolean or JSON schema expected");
+        }
         const error = () =>
           this.mismatch(
             type,
@@ -259,11 +273,13 @@ class Walk implements ConformResult {
     for (const [index, sent] of Array.isArray(value) ? value.entries() : []) {
       const item = sent ?? (holdsNames ? "" : {});
       const fits = holdsNames ? typeof item === "string" : isObject(item);
-      if (!fits)
+      if (!fits) {
         this.recordError(() =>
           this.mismatch(type, item, holdsNames ? "string" : "v1.JSONSchemaProps"),
         );
-      else if (isObject(item)) this.struct(schema, item);
+      } else if (isObject(item)) {
+        this.struct(schema, item);
+      }
       (value as unknown[])[index] = item;
     }
     // A union has a custom unmarshaler, so a type error in it aborts decoding immediately.
@@ -276,8 +292,9 @@ class Walk implements ConformResult {
   private countKeys(value: unknown, depth = this.path.length): void {
     // A JSON patch can nest values more deeply than its own text.
     if (depth > MAX_DEPTH) throw new DecodeError("exceeded max depth");
-    if (Array.isArray(value)) for (const item of value) this.countKeys(item, depth + 1);
-    else if (isObject(value)) {
+    if (Array.isArray(value)) {
+      for (const item of value) this.countKeys(item, depth + 1);
+    } else if (isObject(value)) {
       for (const key in value) {
         this.keys++;
         this.countKeys(value[key], depth + 1);
@@ -350,8 +367,9 @@ export function isObject(value: unknown): value is Tree {
 /** Returns the type of a JSON value as Go's UnmarshalTypeError names it. */
 function jsonType(value: unknown, requested: string): string {
   if (Array.isArray(value)) return "array";
-  if (typeof value === "number" || typeof value === "bigint")
+  if (typeof value === "number" || typeof value === "bigint") {
     return /^u?int/.test(requested) ? `number ${value}` : "number";
+  }
   if (typeof value === "boolean") return "bool";
   return value === null ? "null" : typeof value;
 }

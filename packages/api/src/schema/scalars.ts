@@ -98,7 +98,8 @@ function checkTime(value: unknown, micro: boolean): unknown {
 
 function checkDuration(value: unknown): unknown {
   if (typeof value !== "string") return MISMATCH;
-  if (parseDuration(value) === undefined)
+  if (parseDuration(value) === undefined) {
     throw new ScalarError(`time: invalid duration ${JSON.stringify(value)}`);
+  }
   return value;
 }

@@ -213,11 +213,13 @@ function toField([json, type, proto, extra = {}]: Raw): Field {
 function build(name: string, bare: string, declaredFields: Field[], atomic: boolean): StructType {
   const fields = new Map<string, Field>();
   for (const field of declaredFields) {
-    if (!field.inline || field.ref === undefined) fields.set(field.json, field);
-    else {
+    if (!field.inline || field.ref === undefined) {
+      fields.set(field.json, field);
+    } else {
       const { bare, fields: inlined } = getStruct(field.ref);
-      for (const inner of inlined.values())
+      for (const inner of inlined.values()) {
         fields.set(inner.json, { ...inner, within: [bare, ...inner.within] });
+      }
     }
   }
   const always = [...fields.values()].filter(isAlwaysWritten);
@@ -260,8 +262,9 @@ export function goTypeName(field: Field, inner = false): string {
   if (inner || field.container === "one") return element;
   // For strings, the alias is the type of the items. Otherwise it is that of the whole list or map.
   if (field.alias !== undefined && field.scalar !== "string") return shortName(field.alias);
-  if (field.container === "list")
+  if (field.container === "list") {
     return field.listMessage && field.alias !== undefined ? shortName(field.alias) : `[]${element}`;
+  }
   return `map[${QUALIFIED_KEYS.has(field.ref) ? "v1.QualifiedName" : "string"}]${element}`;
 }
 

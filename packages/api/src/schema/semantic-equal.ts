@@ -33,11 +33,13 @@ function sameMembers(
 }
 
 function sameField(field: Field | undefined, a: unknown, b: unknown): boolean {
-  if (field === undefined || (field.ref === undefined && field.scalar !== "quantity"))
+  if (field === undefined || (field.ref === undefined && field.scalar !== "quantity")) {
     return jsonEqual(a, b);
+  }
   if (field.container === "one") return sameElement(field, a, b);
-  if (!Array.isArray(a) || !Array.isArray(b))
+  if (!Array.isArray(a) || !Array.isArray(b)) {
     return sameMembers(a, b, (one, other) => sameElement(field, one, other));
+  }
   return a.length === b.length && a.every((item, index) => sameElement(field, item, b[index]));
 }
 

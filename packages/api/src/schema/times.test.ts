@@ -39,12 +39,13 @@ const TIMES: [text: string, plain: string | undefined, micro: string | undefined
 for (const [text, plain, micro] of TIMES) {
   test(`time ${text}`, () => {
     for (const [expected, isMicro] of [[plain, false] as const, [micro, true] as const]) {
-      if (expected === undefined || /^\d/.test(expected))
+      if (expected === undefined || /^\d/.test(expected)) {
         assert.equal(canonicalTime(text, isMicro), expected);
-      else
+      } else {
         assert.throws(() => canonicalTime(text, isMicro), {
           message: `parsing time ${JSON.stringify(text)}${expected.startsWith(":") ? "" : " "}${expected}`,
         });
+      }
     }
   });
 }

@@ -77,8 +77,9 @@ function partsOf(text: string, layout: readonly Part[]): string[] {
     rest = rest.slice(before.length);
     const [part] = match.exec(rest) ?? [];
     if (part === undefined) throw cannotParse(rest, name);
-    if (range && (Number(part) < range[1] || Number(part) > range[2]))
+    if (range && (Number(part) < range[1] || Number(part) > range[2])) {
       throw outOfRange(text, range[0]);
+    }
     rest = rest.slice(part.length);
     return part;
   });

@@ -55,13 +55,15 @@ export function addNulls(type: StructType, tree: Record<string, unknown>, emptyT
     const value = tree[json];
     if (typeof value !== "object" || value === null || ref === undefined) continue;
     const struct = getStruct(ref);
-    for (const one of container === "one" ? [value] : Object.values(value))
+    for (const one of container === "one" ? [value] : Object.values(value)) {
       if (isObject(one)) addNulls(struct, one, emptyToo);
+    }
   }
   for (const name of names) {
     const value = tree[name];
-    if (value === undefined || (emptyToo && Array.isArray(value) && value.length === 0))
+    if (value === undefined || (emptyToo && Array.isArray(value) && value.length === 0)) {
       tree[name] = null;
+    }
   }
 }
 
@@ -77,12 +79,13 @@ export function dropUnset(type: StructType, tree: Record<string, unknown>): void
     if (
       value === null ||
       (field.container === "list" && Array.isArray(value) && value.length === 0)
-    )
+    ) {
       delete tree[name];
-    else if (field.ref !== undefined && typeof value === "object") {
+    } else if (field.ref !== undefined && typeof value === "object") {
       const inner = getStruct(field.ref);
-      for (const one of field.container === "one" ? [value] : Object.values(value))
+      for (const one of field.container === "one" ? [value] : Object.values(value)) {
         if (isObject(one)) dropUnset(inner, one);
+      }
     }
   }
 }

@@ -24,8 +24,11 @@ export function oneOf(
   supported: readonly string[],
   errors: FieldErrors,
 ): void {
-  if (!value) errors.required(field);
-  else if (!supported.includes(value)) errors.notSupported(field, value, supported);
+  if (!value) {
+    errors.required(field);
+  } else if (!supported.includes(value)) {
+    errors.notSupported(field, value, supported);
+  }
 }
 
 /**
@@ -38,8 +41,9 @@ export function optionalOneOf(
   supported: readonly string[],
   errors: FieldErrors,
 ): void {
-  if (value !== undefined && !supported.includes(value))
+  if (value !== undefined && !supported.includes(value)) {
     errors.notSupported(field, value, supported);
+  }
 }
 
 export function immutable(field: string, value: unknown, old: unknown, errors: FieldErrors): void {
@@ -62,8 +66,9 @@ export function immutableStruct(
   // lists.
   const copy = cloneJson(value);
   if (copy) dropUnset(getStruct(type), copy as Record<string, unknown>);
-  if (!semanticEqual(type, copy, old))
+  if (!semanticEqual(type, copy, old)) {
     errors.invalid(field, internalForm(type, value), FIELD_IMMUTABLE);
+  }
 }
 
 const OPERATORS = ["In", "NotIn", "Exists", "DoesNotExist"];
@@ -80,16 +85,18 @@ export function validateLabelSelector(
     const at = `${field}.matchExpressions[${index}]`;
     const values = expression.values ?? [];
     const operator = expression.operator ?? "";
-    if (!OPERATORS.includes(operator))
+    if (!OPERATORS.includes(operator)) {
       errors.invalid(`${at}.operator`, operator, "not a valid selector operator");
-    else if (operator.endsWith("In")) {
-      if (values.length === 0)
+    } else if (operator.endsWith("In")) {
+      if (values.length === 0) {
         errors.required(`${at}.values`, "must be specified when `operator` is 'In' or 'NotIn'");
-    } else if (values.length > 0)
+      }
+    } else if (values.length > 0) {
       errors.forbidden(
         `${at}.values`,
         "may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
       );
+    }
 
     errors.invalidEach(
       `${at}.key`,

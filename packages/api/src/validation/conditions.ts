@@ -44,16 +44,20 @@ export function validateConditions(
     errors.invalidEach(`${at}.type`, type, qualifiedNameErrors(type));
 
     if (!STATUSES.includes(status)) errors.notSupported(`${at}.status`, status, STATUSES);
-    if (observedGeneration < 0)
+    if (observedGeneration < 0) {
       errors.invalid(
         `${at}.observedGeneration`,
         observedGeneration,
         "must be greater than or equal to zero",
       );
+    }
     if (lastTransitionTime === undefined) errors.required(`${at}.lastTransitionTime`);
 
-    if (reason === "") errors.required(`${at}.reason`);
-    else if (!REASON.test(reason)) errors.invalid(`${at}.reason`, reason, REASON_RULE);
+    if (reason === "") {
+      errors.required(`${at}.reason`);
+    } else if (!REASON.test(reason)) {
+      errors.invalid(`${at}.reason`, reason, REASON_RULE);
+    }
     if (byteLength(reason) > MAX_REASON_BYTES) errors.tooLong(`${at}.reason`, MAX_REASON_BYTES);
     if (byteLength(message) > MAX_MESSAGE_BYTES) errors.tooLong(`${at}.message`, MAX_MESSAGE_BYTES);
   }

@@ -8,8 +8,9 @@ export function atMostHundredPercent(
   amount: number,
   errors: FieldErrors,
 ): void {
-  if (amount > 100 && isPercent(value))
+  if (amount > 100 && isPercent(value)) {
     errors.invalid(field, value, "must not be greater than 100%");
+  }
 }
 
 /**

@@ -19,8 +19,9 @@ export function ipWarnings(text: string, field: string): string[] {
   if (normalized === undefined || normalized === text) return [];
   const given = JSON.stringify(text);
   const canonical = JSON.stringify(normalized);
-  if (ipErrors(text).length > 0)
+  if (ipErrors(text).length > 0) {
     return [`${field}: non-standard IP address ${given} is invalid: use ${canonical}`];
+  }
   return [`${field}: IPv6 address ${given} should be in RFC 5952 canonical format (${canonical})`];
 }
 
@@ -49,8 +50,9 @@ export function cidrWarnings(text: string, field: string): string[] {
       `${field}: CIDR value ${given} is ambiguous in this context (should be ${canonical} or ${single}?)`,
     );
   }
-  if (cidrErrors(text).some((problem) => !problem.includes("bits set")))
+  if (cidrErrors(text).some((problem) => !problem.includes("bits set"))) {
     warnings.push(`${field}: non-standard CIDR value ${given} is invalid: use ${canonical}`);
+  }
   if (warnings.length > 0 || canonical === given) return warnings;
   return [
     `${field}: IPv6 CIDR value ${given} should be in RFC 5952 canonical format (${canonical})`,

@@ -29,5 +29,6 @@ const REJECTED: [check: (text: string) => string[], text: string, ...problems: s
   [cidrErrors, "::ffff:10.0.0.0/104", "must not have an IPv4-mapped IPv6 address"],
   [cidrErrors, "10.0.0.0/33", "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"],
 ];
-for (const [check, text, ...problems] of REJECTED)
+for (const [check, text, ...problems] of REJECTED) {
   test(`${check.name} ${text}`, () => assert.deepEqual(check(text), problems));
+}

@@ -25,8 +25,9 @@ const isMapped = (text: string): boolean =>
  * errors with FieldErrors.invalidIfNew, so that objects with such IPs can still be updated.
  */
 export function ipErrors(text: string): string[] {
-  if (!parseIp(text))
+  if (!parseIp(text)) {
     return [parseIp(withoutZeros(text)) ? "must not have leading 0s" : INVALID_IP];
+  }
   return isMapped(text) ? ["must not be an IPv4-mapped IPv6 address"] : [];
 }
 
@@ -49,8 +50,9 @@ export function cidrErrors(text: string): string[] {
 /** Validates a network interface address: an IP followed by its subnet's prefix length. */
 export function interfaceAddressErrors(text: string): string[] {
   const ip = parseIp(beforeFirst(text, "/"));
-  if (!ip || !parseCidr(text))
+  if (!ip || !parseCidr(text)) {
     return ["must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)"];
+  }
   const canonical = `${formatIp(ip)}/${Number(text.split("/")[1])}`;
   return text === canonical ? [] : [`must be in canonical form (${JSON.stringify(canonical)})`];
 }

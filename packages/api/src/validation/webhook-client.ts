@@ -23,23 +23,30 @@ export function validateWebhookClient(
   errors: FieldErrors,
 ): void {
   const { url, service } = client ?? {};
-  if ((url === undefined) === (service === undefined))
+  if ((url === undefined) === (service === undefined)) {
     errors.required(field, "exactly one of url or service is required");
-  else if (url !== undefined) validateUrl(url, `${field}.url`, errors);
-  else if (service) validateService(service, `${field}.service`, errors);
+  } else if (url !== undefined) {
+    validateUrl(url, `${field}.url`, errors);
+  } else if (service) {
+    validateService(service, `${field}.service`, errors);
+  }
 }
 
 function validateUrl(text: string, field: string, errors: FieldErrors): void {
   const parts = splitUrl(text);
-  if (parts.scheme !== "https")
+  if (parts.scheme !== "https") {
     errors.invalid(field, parts.scheme, `'https' is the only allowed URL scheme${URL_FORM}`);
+  }
   if (parts.host === "") errors.invalid(field, parts.host, `host must be specified${URL_FORM}`);
-  if (parts.user !== undefined)
+  if (parts.user !== undefined) {
     errors.invalid(field, parts.user, "user information is not permitted in the URL");
-  if (parts.fragment)
+  }
+  if (parts.fragment) {
     errors.invalid(field, parts.fragment, "fragments are not permitted in the URL");
-  if (parts.query)
+  }
+  if (parts.query) {
     errors.invalid(field, parts.query, "query parameters are not permitted in the URL");
+  }
 }
 
 /**
@@ -89,9 +96,12 @@ function validatePath(path: string, field: string, errors: FieldErrors): void {
   if (!path.startsWith("/")) errors.invalid(field, path, "must start with a '/'");
   const inner = path.slice(1).replace(/\/$/, "");
   for (const [index, segment] of inner.split("/").entries()) {
-    if (segment === "") errors.invalid(field, path, `segment[${index}] may not be empty`);
-    else
-      for (const problem of dns1123SubdomainErrors(segment))
+    if (segment === "") {
+      errors.invalid(field, path, `segment[${index}] may not be empty`);
+    } else {
+      for (const problem of dns1123SubdomainErrors(segment)) {
         errors.invalid(field, path, `segment[${index}]: ${problem}`);
+      }
+    }
   }
 }

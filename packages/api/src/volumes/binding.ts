@@ -36,8 +36,9 @@ export const findDefaultStorageClass = (
  */
 export function isReservedFor(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   const ref = volume.spec?.claimRef;
-  if (!ref || ref.name !== claim.metadata.name || ref.namespace !== claim.metadata.namespace)
+  if (!ref || ref.name !== claim.metadata.name || ref.namespace !== claim.metadata.namespace) {
     return false;
+  }
   return !ref.uid || ref.uid === claim.metadata.uid;
 }
 
@@ -103,13 +104,16 @@ export function volumeMismatch(
   volume: PersistentVolume,
   claim: PersistentVolumeClaim,
 ): string | undefined {
-  if (volume.metadata.deletionTimestamp)
+  if (volume.metadata.deletionTimestamp) {
     return `the volume is marked for deletion "${volume.metadata.name}"`;
+  }
   if (!isLargeEnough(volume, claim)) return "requested PV is too small";
-  if ((getStorageClass(volume) ?? "") !== (getStorageClass(claim) ?? ""))
+  if ((getStorageClass(volume) ?? "") !== (getStorageClass(claim) ?? "")) {
     return "storageClassName does not match";
-  if (attributesClassOf(volume) !== attributesClassOf(claim))
+  }
+  if (attributesClassOf(volume) !== attributesClassOf(claim)) {
     return "volumeAttributesClassName does not match";
+  }
   if (!sameVolumeMode(volume, claim)) return "incompatible volumeMode";
   return offersAccess(volume, claim) ? undefined : "incompatible accessMode";
 }

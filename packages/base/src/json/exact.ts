@@ -43,8 +43,9 @@ export class ExactReader {
     if (first === '"') return this.string();
     const word = this.word();
     const value = LITERALS.has(word) ? LITERALS.get(word) : Number(word);
-    if (typeof value !== "number" || Number.isSafeInteger(value) || !INTEGER.test(word))
+    if (typeof value !== "number" || Number.isSafeInteger(value) || !INTEGER.test(word)) {
       return value;
+    }
     const integer = BigInt(word);
     return isInt64(integer) ? normalizeInt64(integer) : value;
   }
@@ -55,14 +56,16 @@ export class ExactReader {
       const key = this.string();
       this.nextChar();
       const value = this.value();
-      if (key === "__proto__")
+      if (key === "__proto__") {
         Object.defineProperty(object, key, {
           value,
           writable: true,
           enumerable: true,
           configurable: true,
         });
-      else object[key] = value;
+      } else {
+        object[key] = value;
+      }
     }
     return object;
   }

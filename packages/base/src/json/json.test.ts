@@ -46,8 +46,9 @@ test("only texts with long numbers are read by the exact reader", () => {
     `[${digits}.5]`,
     `[0.${digits}]`,
     `[${digits.slice(1)}]`,
-  ])
+  ]) {
     assert.equal(hasLongNumber(text), false, text);
+  }
   for (let indent = 0; indent < 20; indent++) {
     assert.ok(hasLongNumber(`${" ".repeat(indent)}[${digits}]`));
     assert.ok(hasLongNumber(`["${"7".repeat(indent)}",-${digits}]`));

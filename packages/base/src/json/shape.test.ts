@@ -25,5 +25,6 @@ const INVALID: [value: unknown, message: string][] = [
   [{ name: "a", labels: { constructor: 1 } }, "labels.constructor must be a string, not a number"],
 ];
 
-for (const [value, message] of INVALID)
+for (const [value, message] of INVALID) {
   test(message, () => assert.throws(() => decodeShape(value, SHAPE), { message }));
+}

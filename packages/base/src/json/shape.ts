@@ -34,13 +34,15 @@ function decode(value: unknown, shape: Shape, path: string, onUnknown?: OnUnknow
   if (shape === "any") return value;
 
   const expected = typeof shape === "string" ? `a ${shape}` : describeType(shape);
-  if (describeType(value) !== expected)
+  if (describeType(value) !== expected) {
     throw new ShapeError(
       `${path || "the content"} must be ${expected}, not ${describeType(value)}`,
     );
+  }
   if (typeof shape === "string") return value;
-  if (!Array.isArray(shape))
+  if (!Array.isArray(shape)) {
     return decodeObject(value as object, shape as ObjectShape, path, onUnknown);
+  }
 
   const items = (value as unknown[]).map((item, index) =>
     item === null ? null : decode(item, shape[0], `${path}[${index}]`, onUnknown),

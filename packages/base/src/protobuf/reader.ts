@@ -179,8 +179,9 @@ export class Reader<B extends Uint8Array = Uint8Array> {
     for (let i = 0; i < MAX_VARINT_BYTES; i++) {
       const byte = this.byte();
       parts[i >> 2]! |= (byte & 127) << (7 * (i & 3));
-      if (byte < 128)
+      if (byte < 128) {
         return BigInt(parts[0]) | (BigInt(parts[1]) << 28n) | (BigInt(parts[2]) << 56n);
+      }
     }
     throw new WireError("proto: integer overflow");
   }

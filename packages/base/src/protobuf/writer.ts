@@ -148,8 +148,9 @@ export class Writer<B extends Uint8Array = Uint8Array> {
     const start = ++this.at;
     const { length } = value;
     this.grow(length * MAX_UNIT_BYTES);
-    if (length > MAX_SHORT_UNITS || !this.ascii(value))
+    if (length > MAX_SHORT_UNITS || !this.ascii(value)) {
       this.at = start + ENCODER.encodeInto(value, this.buffer.subarray(start)).written;
+    }
     return this.end(start);
   }
 
@@ -178,8 +179,9 @@ export class Writer<B extends Uint8Array = Uint8Array> {
   /** Writes a non-negative varint. The caller must have reserved the capacity. */
   private put(value: number): this {
     let rest = value;
-    for (; rest > MAX_UINT31; rest = Math.floor(rest / 128))
+    for (; rest > MAX_UINT31; rest = Math.floor(rest / 128)) {
       this.buffer[this.at++] = (rest % 128) | 128;
+    }
     for (; rest > 127; rest >>>= 7) this.buffer[this.at++] = (rest & 127) | 128;
     this.buffer[this.at++] = rest;
     return this;

@@ -39,10 +39,12 @@ export function estimateCall(
   const args = [...receiver, ...node.args].map((arg) => estimator.estimate(arg));
   const argsCost = args.reduce((sum, arg) => plus(sum, arg.cost), 0);
   const [left, right] = args;
-  if (node.name === "dyn" && left)
+  if (node.name === "dyn" && left) {
     return estimator.newValue(node, plus(argsCost, 1), left.size, left.entries);
-  if ((node.name === "_==_" || node.name === "_!=_") && left && right)
+  }
+  if ((node.name === "_==_" || node.name === "_!=_") && left && right) {
     return estimator.newValue(node, plus(argsCost, equalityCost(left, right)));
+  }
   if (!resolved) return estimator.newValue(node, argsCost);
   // If only the values decide about the overload, the most expensive one counts.
   let [cost, size]: [number, Size | undefined] = [0, undefined];

@@ -109,8 +109,9 @@ const COSTS: readonly (readonly [expression: string, cost: number, why: string])
 ];
 
 test("the greatest possible cost of an expression is estimated", () => {
-  for (const [expression, expected, why] of COSTS)
+  for (const [expression, expected, why] of COSTS) {
     assert.equal(cost(expression), expected, `${expression}: ${why}`);
+  }
 });
 
 test("evaluating the largest object that the types allow costs at most about as much as estimated", () => {

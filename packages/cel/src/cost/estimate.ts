@@ -87,8 +87,9 @@ export class Estimator {
 
   /** Calls `body` with additional variables. */
   within<T>(names: Record<string, Local>, body: () => T): T {
-    for (const [name, local] of Object.entries(names))
+    for (const [name, local] of Object.entries(names)) {
       this.locals.set(name, [...(this.locals.get(name) ?? []), local]);
+    }
     try {
       return body();
     } finally {
@@ -204,8 +205,9 @@ export class Estimator {
     const cost = plus(plus(operand.cost, index.cost), 1);
     if (node.optional) return this.newValue(node, cost);
     const { declared, entries } = operand;
-    if (declared !== undefined)
+    if (declared !== undefined) {
       return this.reached(node, cost, declared && inner(declared), entries?.value);
+    }
     // As in `select`, unless the elements' sizes are known. Rules such as
     // self.split('/')[0].split('.') depend on this.
     const element = this.reached(node, cost, this.checked.root);

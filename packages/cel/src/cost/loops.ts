@@ -75,8 +75,9 @@ function variablesOf(
   range: Estimate,
 ): Record<string, Local> {
   const isList = range.type.kind === "list";
-  if (second === undefined)
+  if (second === undefined) {
     return { [first]: isList ? element(estimator, range) : key(estimator, range) };
+  }
   return { [first]: isList ? index() : key(estimator, range), [second]: element(estimator, range) };
 }
 

@@ -90,10 +90,11 @@ function checkClause(
 ): asserts verb is VerbName {
   if (index >= count) throw new EvaluationError(`index ${index} out of range`);
   if (verb === undefined) throw new EvaluationError("unexpected end of string");
-  if (!Object.hasOwn(VERBS, verb))
+  if (!Object.hasOwn(VERBS, verb)) {
     throw new EvaluationError(
       `could not parse formatting clause: unrecognized formatting clause "${verb}"`,
     );
+  }
 }
 
 /**
@@ -199,8 +200,9 @@ function textOf(value: Value): string {
     typeof value === "string" ||
     typeof value === "boolean" ||
     typeof value === "bigint"
-  )
+  ) {
     return String(value);
+  }
   if (typeof value === "number") return doubleText(value);
   if (value instanceof Uint) return String(value.value);
   if (value instanceof Uint8Array) return new TextDecoder().decode(value);
@@ -208,10 +210,11 @@ function textOf(value: Value): string {
   if (value instanceof Duration) return formatDuration(value);
   if (value instanceof TypeValue) return value.type;
   if (value instanceof ListValue) return `[${Array.from(value, elementText).join(", ")}]`;
-  if (!(value instanceof MapValue))
+  if (!(value instanceof MapValue)) {
     throw new EvaluationError(
       `error during formatting: no formatting function for ${getTypeName(value)}`,
     );
+  }
   const entries = value
     .pairs()
     .map(([key, item]) => [elementText(key), elementText(item)] as const);

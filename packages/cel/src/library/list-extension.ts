@@ -56,8 +56,11 @@ function flatten(
   // what it cost to build.
   evaluation.workOnItems(list.size);
   for (const item of list) {
-    if (item instanceof ListValue && depth > 0n) flatten(item, depth - 1n, evaluation, flat);
-    else flat.push(item);
+    if (item instanceof ListValue && depth > 0n) {
+      flatten(item, depth - 1n, evaluation, flat);
+    } else {
+      flat.push(item);
+    }
   }
   return flat;
 }
@@ -80,10 +83,12 @@ export function sortedBy(
 ): ListValue {
   chargeComparisons(evaluation, keys);
   const [first] = keys;
-  if (first !== undefined && compare(first, first) === undefined)
+  if (first !== undefined && compare(first, first) === undefined) {
     throw new EvaluationError("list elements must be comparable");
-  if (first !== undefined && keys.some((key) => getTypeName(key) !== getTypeName(first)))
+  }
+  if (first !== undefined && keys.some((key) => getTypeName(key) !== getTypeName(first))) {
     throw new EvaluationError("list elements must have the same type");
+  }
   const sorted = zip(keys, items).sort(([a], [b]) => compare(a, b)!);
   return new ArrayList(sorted.map(([, item]) => item));
 }

@@ -47,8 +47,9 @@ function extreme(list: ListValue, name: string, better: (order: number) => boole
 }
 
 function isSorted(list: ListValue): boolean {
-  for (let index = 1; index < list.size; index++)
+  for (let index = 1; index < list.size; index++) {
     if (order(list.at(index - 1), list.at(index)) > 0) return false;
+  }
   return true;
 }
 

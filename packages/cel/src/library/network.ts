@@ -78,14 +78,17 @@ function parseCidr(text: string): CidrValue | undefined {
 function ip(text: string): IpValue {
   const address = parseAddress(text);
   const quoted = JSON.stringify(text);
-  if (!address && parseIp(text))
+  if (!address && parseIp(text)) {
     throw new EvaluationError(`IPv4-mapped IPv6 address ${quoted} is not allowed`);
-  if (!address && parseIp(beforeFirst(text, "%"))?.bits === 128)
+  }
+  if (!address && parseIp(beforeFirst(text, "%"))?.bits === 128) {
     throw new EvaluationError(`IP address ${quoted} with zone value is not allowed`);
-  if (!address)
+  }
+  if (!address) {
     throw new EvaluationError(
       `IP Address ${quoted} parse error during conversion from string: ParseAddr(${quoted}): unable to parse IP`,
     );
+  }
   return new IpValue(address);
 }
 

@@ -120,8 +120,11 @@ const PAIRS = [
 const comparisons: Overload[] = Object.entries(COMPARISONS).flatMap(([name, holds]) =>
   PAIRS.map((pair) =>
     fn(name, `${pair} -> bool`, ([a, b], evaluation) => {
-      if (typeof a === "string") evaluation.chargeText(Math.min(a.length, b.length));
-      else if (a instanceof Uint8Array) evaluation.work(Math.min(a.length, b.length));
+      if (typeof a === "string") {
+        evaluation.chargeText(Math.min(a.length, b.length));
+      } else if (a instanceof Uint8Array) {
+        evaluation.work(Math.min(a.length, b.length));
+      }
       return holds(compare(a, b)!);
     }),
   ),

@@ -31,8 +31,9 @@ function parse(text: string): Quantity | QuantityError {
   try {
     return parseQuantity(text);
   } catch (error) {
-    if (error instanceof QuantitySizeError)
+    if (error instanceof QuantitySizeError) {
       throw new WorkLimitError("a quantity has too many digits", { cause: error });
+    }
     if (error instanceof QuantityError) return error;
     throw error;
   }

@@ -34,23 +34,28 @@ const invalid = (message: string): EvaluationError => new EvaluationError(messag
 const quoted = (text: string): string => JSON.stringify(text);
 
 function numberOf(text: string, part: string): bigint {
-  if (!/^\d+$/.test(text))
+  if (!/^\d+$/.test(text)) {
     throw invalid(`Invalid character(s) found in ${part.toLowerCase()} number ${quoted(text)}`);
-  if (/^0\d/.test(text))
+  }
+  if (/^0\d/.test(text)) {
     throw invalid(`${part} number must not contain leading zeroes ${quoted(text)}`);
+  }
   const value = BigInt(text);
-  if (value > MAX_UINT64)
+  if (value > MAX_UINT64) {
     throw invalid(`strconv.ParseUint: parsing ${quoted(text)}: value out of range`);
+  }
   return value;
 }
 
 function identifier(text: string): string | bigint {
   if (text === "") throw invalid("Prerelease is empty");
-  if (!/^[0-9A-Za-z-]+$/.test(text))
+  if (!/^[0-9A-Za-z-]+$/.test(text)) {
     throw invalid(`Invalid character(s) found in prerelease ${quoted(text)}`);
+  }
   if (!/^\d+$/.test(text)) return text;
-  if (/^0\d/.test(text))
+  if (/^0\d/.test(text)) {
     throw invalid(`Numeric PreRelease version must not contain leading zeroes ${quoted(text)}`);
+  }
   return BigInt(text);
 }
 
@@ -58,14 +63,16 @@ function identifier(text: string): string | bigint {
 function parse(text: string): Version {
   if (text === "") throw invalid("Version string empty");
   const [major, minor, ...rest] = split(text, ".");
-  if (minor === undefined || rest.length === 0)
+  if (minor === undefined || rest.length === 0) {
     throw invalid("No Major.Minor.Patch elements found");
+  }
   const [, patch = "", pre, build] = /^([^+-]*)(?:-([^+]*))?(?:\+(.*))?$/s.exec(rest.join("."))!;
   const numbers = zip([major, minor, patch], PARTS).map(([part, name]) => numberOf(part, name));
   for (const part of build?.split(".") ?? []) {
     if (part === "") throw invalid("Build meta data is empty");
-    if (!/^[0-9A-Za-z-]+$/.test(part))
+    if (!/^[0-9A-Za-z-]+$/.test(part)) {
       throw invalid(`Invalid character(s) found in build meta data ${quoted(part)}`);
+    }
   }
   return { numbers, pre: pre?.split(".").map(identifier) ?? [] };
 }
@@ -78,8 +85,9 @@ function normalized(text: string): string {
     ...(minor === undefined ? [] : [minor]),
     ...(rest.length === 0 ? [] : [rest.join(".")]),
   ];
-  if (parts.length < 3 && /[+-]/.test(minor ?? major))
+  if (parts.length < 3 && /[+-]/.test(minor ?? major)) {
     throw invalid("short version cannot contain PreRelease/Build meta data");
+  }
   while (parts.length < 3) parts.push("0");
   return parts.map((part) => part.replace(/^0+(?=\d)/, "")).join(".");
 }

@@ -186,8 +186,9 @@ export const STRINGS: Library = [
       evaluation.chargeText(length);
       const result = overload.run(args, evaluation);
       // If the result is longer than the text, the additional characters are charged, too.
-      if (typeof result === "string" && result.length > length)
+      if (typeof result === "string" && result.length > length) {
         evaluation.chargeText(result.length - length);
+      }
       return result;
     },
   })),

@@ -17,8 +17,9 @@ function localDate(time: Timestamp, zone: string): Date {
 function offsetMs(zone: string, utcMs: number): number {
   if (zone === "" || zone === "UTC") return 0;
   const fixed = /^([+-]?)(\d\d):(\d\d)$/.exec(zone);
-  if (fixed)
+  if (fixed) {
     return (fixed[1] === "-" ? -1 : 1) * (Number(fixed[2]) * 60 + Number(fixed[3])) * 60_000;
+  }
   try {
     const parts = new Intl.DateTimeFormat("en-US", {
       timeZone: zone,

@@ -64,10 +64,11 @@ function queryOf(query: string): EntryMap {
 export const URLS: Library = [
   fn("url", `string -> ${NAME}`, ([text]) => {
     const url = parsed(text);
-    if (!url)
+    if (!url) {
       throw new EvaluationError(
         `URL parse error during conversion from string: parse ${JSON.stringify(text)}: invalid URI for request`,
       );
+    }
     return url;
   }),
   fn("isURL", "string -> bool", ([text]) => isUrl(text)),

@@ -29,9 +29,11 @@ function checkWrites(
   const byRevisionAndKey = new Map(history.map((e) => [`${e.mod} ${e.key}`, e]));
 
   const requested = new Set<string>();
-  for (const { input } of operations)
-    for (const step of stepsOf(input))
+  for (const { input } of operations) {
+    for (const step of stepsOf(input)) {
       if (step.kind === "put") requested.add(`${step.key}=${step.value}`);
+    }
+  }
 
   const seen = new Map<string, number>();
   for (const { type, key, value, mod } of history) {
@@ -49,8 +51,9 @@ function checkWrites(
       if (step.kind !== "put") continue;
       const event = byRevisionAndKey.get(`${output.revision} ${step.key}`);
       const lost = event?.type !== "put" || event.value !== step.value;
-      if (lost)
+      if (lost) {
         return `client ${client}'s ${step.key}=${step.value} was acknowledged at ${output.revision} and is not there`;
+      }
     }
   }
 
@@ -96,9 +99,11 @@ export function resolveIndeterminate(
   );
 
   const found = (steps: readonly KvStep[]) => {
-    for (const s of steps)
-      if (s.kind === "put" && revisionOf.has(`${s.key}=${s.value}`))
+    for (const s of steps) {
+      if (s.kind === "put" && revisionOf.has(`${s.key}=${s.value}`)) {
         return revisionOf.get(`${s.key}=${s.value}`);
+      }
+    }
     return undefined;
   };
   const mayHide = (steps: readonly KvStep[]) =>

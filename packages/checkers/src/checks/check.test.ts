@@ -260,8 +260,9 @@ function generate(seed: number, count: number, clients: number, indeterminateRat
     };
 
     const isDropped = p.lost && random.next() < 0.5;
-    if (roll < 0.5) done({ kind: "get", key: "k" }, { kind: "get", value, mod, revision });
-    else if (roll < 0.8) {
+    if (roll < 0.5) {
+      done({ kind: "get", key: "k" }, { kind: "get", value, mod, revision });
+    } else if (roll < 0.8) {
       const input: KvInput = { kind: "put", key: "k", value: `v${p.id}` };
       if (!isDropped) [value, mod, revision] = [input.value, revision + 1, revision + 1];
       done(input, { kind: "put", revision });
@@ -269,8 +270,9 @@ function generate(seed: number, count: number, clients: number, indeterminateRat
       const operand = random.next() < 0.8 ? (value ?? "none") : `v${randomInt(random, count)}`;
       const success = [{ kind: "put" as const, key: "k", value: `v${p.id}` }];
       const succeeded = operand === value;
-      if (succeeded && !isDropped)
+      if (succeeded && !isDropped) {
         [value, mod, revision] = [`v${p.id}`, revision + 1, revision + 1];
+      }
       const input: KvInput = {
         kind: "txn",
         compare: [{ key: "k", target: "value", operand }],

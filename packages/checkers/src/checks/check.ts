@@ -27,8 +27,9 @@ export function checkLinearizable<S, I, O>(
   let undecided: Verdict<I, O> | undefined;
   for (const [key, group] of partition(model, operations)) {
     const result = search(model, group, maxSteps);
-    if (result.verdict === "undecided")
+    if (result.verdict === "undecided") {
       undecided = { verdict: "undecided", message: `${key}: gave up after ${maxSteps} steps` };
+    }
     if (result.verdict !== "violation") continue;
     const line = (o: Operation<I, O>) =>
       `  client ${o.client} [${o.call}, ${o.return}] ${model.describe(o.input, o.output)}`;
@@ -55,8 +56,9 @@ export function partition<S, I, O>(
   const parent = new Map<string, string>();
   const rootOf = (key: string): string => {
     let root = key;
-    for (let up = parent.get(root); up !== undefined && up !== root; up = parent.get(root))
+    for (let up = parent.get(root); up !== undefined && up !== root; up = parent.get(root)) {
       root = up;
+    }
     parent.set(key, root);
     return root;
   };
@@ -69,8 +71,11 @@ export function partition<S, I, O>(
   for (const operation of operations) {
     const root = rootOf(model.keys(operation.input)[0] ?? "");
     const group = groups.get(root);
-    if (group) group.push(operation);
-    else groups.set(root, [operation]);
+    if (group) {
+      group.push(operation);
+    } else {
+      groups.set(root, [operation]);
+    }
   }
   return groups;
 }

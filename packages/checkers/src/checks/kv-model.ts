@@ -141,8 +141,11 @@ function apply(
 
   const set = (key: string, entry: Entry | undefined) => {
     const copy = new Map(entries);
-    if (entry) copy.set(key, entry);
-    else copy.delete(key);
+    if (entry) {
+      copy.set(key, entry);
+    } else {
+      copy.delete(key);
+    }
     entries = copy;
   };
 
@@ -163,8 +166,9 @@ function apply(
       });
     } else if (step.kind === "delete") {
       const deleted = entry ? 1 : 0;
-      if (output?.kind === "delete" && output.deleted !== undefined && output.deleted !== deleted)
+      if (output?.kind === "delete" && output.deleted !== undefined && output.deleted !== deleted) {
         return [];
+      }
       if (!entry) continue;
       wrote = true;
       set(step.key, undefined);
@@ -197,8 +201,9 @@ function observe(entry: Entry | undefined, observed: ObservedValue): Entry | und
   if (
     observed.value !== entry.value ||
     (observed.version !== undefined && observed.version !== entry.version)
-  )
+  ) {
     return false;
+  }
   let { mod, create } = entry;
   if (observed.mod !== undefined) {
     if (mod === undefined ? observed.mod <= entry.above : mod !== observed.mod) return false;

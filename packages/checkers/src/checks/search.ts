@@ -90,9 +90,11 @@ class Search<S, I, O> {
       const candidate = this.candidate(at);
       if (candidate) {
         if (++steps > maxSteps) return { verdict: "undecided" };
-        if (this.tryTo(candidate.op, candidate.unknown))
+        if (this.tryTo(candidate.op, candidate.unknown)) {
           at = { unknown: false, node: this.list.first };
-        else at = candidate.next;
+        } else {
+          at = candidate.next;
+        }
         continue;
       }
 
@@ -125,8 +127,9 @@ class Search<S, I, O> {
       if (
         !hasLength(states, 1) ||
         (states[0] !== this.state && this.model.key(states[0]) !== stateKey)
-      )
+      ) {
         continue;
+      }
       this.doneKnown.add(op);
       this.stack.push({ op, unknown: false, before: this.state, others: [], final: true });
       this.list.lift(op);
@@ -139,20 +142,22 @@ class Search<S, I, O> {
   /** Returns the next candidate, starting at `at`. Completed operations come first. */
   private candidate(at: Cursor): { op: number; unknown: boolean; next: Cursor } | undefined {
     if (!at.unknown) {
-      if (this.list.isCall(at.node))
+      if (this.list.isCall(at.node)) {
         return {
           op: at.node >> 1,
           unknown: false,
           next: { unknown: false, node: this.list.after(at.node) },
         };
+      }
       return this.candidate({ unknown: true, index: 0 });
     }
     // An operation that was called after the earliest pending return must be ordered after that
     // operation.
     const before = this.operation(this.list.firstReturn(), false).return;
     for (let i = at.index; i < this.unknown.length && this.operation(i, true).call <= before; i++) {
-      if (!this.doneUnknown.has(i))
+      if (!this.doneUnknown.has(i)) {
         return { op: i, unknown: true, next: { unknown: true, index: i + 1 } };
+      }
     }
     return undefined;
   }
@@ -208,8 +213,9 @@ class Search<S, I, O> {
       this.left++;
     } while (frame.final);
     const { op, unknown, before, others } = frame;
-    if (others.length > 0 && this.enter(op, unknown, before, others))
+    if (others.length > 0 && this.enter(op, unknown, before, others)) {
       return { unknown: false, node: this.list.first };
+    }
     return unknown
       ? { unknown: true, index: op + 1 }
       : { unknown: false, node: this.list.after(op * 2) };

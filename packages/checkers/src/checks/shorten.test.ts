@@ -101,8 +101,9 @@ test("leaving out operations on which no other relies never makes a correct hist
     // Counts of earlier writes are left out, as `shorten` does it.
     const operations = linearizableHistory(random, 60, 0.05).map((operation): Op => {
       const plain = (output: KvOutput): KvOutput => {
-        if (output.kind === "get")
+        if (output.kind === "get") {
           return { kind: "get", value: output.value, ...(output.mod ? { mod: output.mod } : {}) };
+        }
         if (output.kind === "delete") return { kind: "delete" };
         return output.kind === "txn"
           ? { ...output, responses: output.responses!.map(plain) }

@@ -51,11 +51,17 @@ function drop(operations: readonly KvOperation[], writes: boolean): readonly KvO
       if (rest.length < remaining.length && isViolation(rest)) {
         remaining = rest;
         dropped = true;
-      } else at += size;
+      } else {
+        at += size;
+      }
     }
-    if (size > 1) size = Math.ceil(size / 2);
-    else if (dropped) dropped = false;
-    else break;
+    if (size > 1) {
+      size = Math.ceil(size / 2);
+    } else if (dropped) {
+      dropped = false;
+    } else {
+      break;
+    }
   }
   return remaining;
 }
@@ -81,8 +87,11 @@ function firstViolation(operations: readonly KvOperation[]): readonly KvOperatio
   let high = ends.length - 1;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (isViolation(until(ends[middle]!))) high = middle;
-    else low = middle + 1;
+    if (isViolation(until(ends[middle]!))) {
+      high = middle;
+    } else {
+      low = middle + 1;
+    }
   }
   const first = until(ends[low] ?? Number.POSITIVE_INFINITY);
   return isViolation(first) ? first : operations;
@@ -117,8 +126,9 @@ export function without(
     changed = false;
     const rest = operations.filter((operation) => !removed.has(operation));
     for (const operation of removed) {
-      if (rest.some((other) => dependsOn(other, operation)))
+      if (rest.some((other) => dependsOn(other, operation))) {
         changed = removed.delete(operation) || changed;
+      }
     }
   }
   return operations.filter((operation) => !removed.has(operation));
@@ -173,8 +183,9 @@ function observationsOf({ input, output }: KvOperation): Observation[] {
   const compared = input.compare.flatMap(
     ({ key, target, result = "equal", operand }): Observation[] => {
       // A failed comparison adds no information if the transaction has read the key.
-      if (!output.succeeded)
+      if (!output.succeeded) {
         return read.some((observation) => observation.key === key) ? [] : [{ key, kind: "other" }];
+      }
       if (result !== "equal") return [{ key, kind: "other" }];
       if (target === "value") return [{ key, value: String(operand), kind: "present" }];
       if (operand === 0) return [{ key, kind: "absent" }];

@@ -122,8 +122,11 @@ const CASES: { name: string; watch: WatchStream; wrong: RegExp | undefined }[] =
 for (const { name, watch, wrong } of CASES) {
   test(`watch: ${name}`, () => {
     const found = checkWatch(watch, HISTORY);
-    if (wrong) assert.match(found ?? "nothing found", wrong);
-    else assert.equal(found, undefined);
+    if (wrong) {
+      assert.match(found ?? "nothing found", wrong);
+    } else {
+      assert.equal(found, undefined);
+    }
   });
 }
 

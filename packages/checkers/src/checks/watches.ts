@@ -65,8 +65,9 @@ export function checkWatch(
     const { events } = response;
     const first = events[0]?.mod;
     const again = expected[at]?.mod !== split && split !== undefined;
-    if (first !== undefined && first === split && !again)
+    if (first !== undefined && first === split && !again) {
       return fail(`revision ${split} was split across two responses`);
+    }
 
     const last = events.at(-1)?.mod;
     for (const event of inOrder(events)) {
@@ -74,10 +75,12 @@ export function checkWatch(
       if (!want || !same(want, event)) return fail(difference(want, event, expected.slice(0, at)));
       at++;
     }
-    if (!ascending(events))
+    if (!ascending(events)) {
       return fail(`a response is out of order: ${events.map((e) => e.mod).join(", ")}`);
-    if (last !== undefined && last > response.revision)
+    }
+    if (last !== undefined && last > response.revision) {
       return fail(`an event of ${last} came with header revision ${response.revision}`);
+    }
 
     split = response.fragment ? undefined : last;
     const missing = expected[at];
@@ -87,8 +90,9 @@ export function checkWatch(
   }
 
   const missing = expected[at];
-  if (missing && stream.until !== undefined && missing.mod <= stream.until)
+  if (missing && stream.until !== undefined && missing.mod <= stream.until) {
     return fail(`${show(missing)} was never delivered`);
+  }
   return undefined;
 }
 
@@ -107,8 +111,9 @@ export function mergeHistory(streams: readonly WatchStream[]): {
       for (const event of events) {
         const at = `${event.mod} ${event.key}`;
         const known = all.get(at);
-        if (known && !same(known, event))
+        if (known && !same(known, event)) {
           conflict ??= `watch ${stream.name} shows ${show(event)}, another stream ${show(known)}`;
+        }
         all.set(at, known?.prev === undefined ? event : known);
       }
     }
@@ -143,11 +148,13 @@ function difference(
   got: WatchedEvent,
   before: readonly WatchedEvent[],
 ): string {
-  if (before.some((e) => e.mod === got.mod && e.key === got.key))
+  if (before.some((e) => e.mod === got.mod && e.key === got.key)) {
     return `${show(got)} was delivered twice`;
+  }
   if (!want) return `${show(got)} was delivered but never written`;
-  if (want.mod === got.mod && want.key === got.key)
+  if (want.mod === got.mod && want.key === got.key) {
     return `${show(got)} was delivered instead of ${show(want)}`;
+  }
   return `${show(want)} is missing: ${show(got)} was delivered instead`;
 }
 

@@ -57,10 +57,12 @@ export async function execute(
       const reply = TxnResponse.decode(await callKv("Txn", TxnRequest.encode(request).finish()));
 
       const responses = reply.responses.map(({ response }): KvOutput => {
-        if (response?.$case === "responseRange")
+        if (response?.$case === "responseRange") {
           return withoutRevision(toGetOutput(response.value));
-        if (response?.$case === "responseDeleteRange")
+        }
+        if (response?.$case === "responseDeleteRange") {
           return { kind: "delete", deleted: response.value.deleted };
+        }
         return { kind: "put" };
       });
       return {
@@ -156,12 +158,13 @@ export async function watch(
   const onMessage = (message: Buffer) => {
     const r = rpc.WatchResponse.decode(message);
     if (r.canceled) return call.cancel();
-    if (!r.created)
+    if (!r.created) {
       onResponse({
         revision: headerRevision(r),
         events: r.events.map(eventOf),
         fragment: r.fragment,
       });
+    }
   };
 
   const call = client.connection.call(

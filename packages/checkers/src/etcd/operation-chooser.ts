@@ -75,14 +75,17 @@ export class OperationChooser {
       if (o.kind === "get") this.lastKnown.set(key, { value: o.value, mod: o.mod ?? 0 });
     };
     if (input.kind === "get") recordRead(input.key, output);
-    if (input.kind === "put")
+    if (input.kind === "put") {
       this.lastKnown.set(input.key, { value: input.value, mod: output.revision! });
+    }
     if (input.kind !== "txn" || output.kind !== "txn") return;
     const steps = output.succeeded ? input.success : input.failure;
     for (const [i, step] of steps.entries()) {
-      if (step.kind === "put")
+      if (step.kind === "put") {
         this.lastKnown.set(step.key, { value: step.value, mod: output.revision! });
-      else if (step.kind === "get") recordRead(step.key, output.responses![i]!);
+      } else if (step.kind === "get") {
+        recordRead(step.key, output.responses![i]!);
+      }
     }
   }
 

@@ -68,8 +68,9 @@ export class EtcdWatcher {
    */
   async waitForRevision(revision: number, limitMs: number): Promise<void> {
     const endMs = this.clock.monotonic() + limitMs;
-    while (this.shown < revision && this.clock.monotonic() < endMs)
+    while (this.shown < revision && this.clock.monotonic() < endMs) {
       await sleep(this.clock, POLL_INTERVAL_MS);
+    }
     this.stop();
     Object.assign(this.streams.at(-1) ?? {}, { until: revision } satisfies Partial<WatchStream>);
   }

@@ -220,8 +220,9 @@ function apply(
   const list = lists.get(key) ?? [];
   lists.set(key, list);
   if (f === "dequeue") return list.shift() ?? null;
-  if (f === "read")
+  if (f === "read") {
     return model === "set" ? [...list] : model === "counter" ? list.length : (list.at(-1) ?? null);
+  }
   if (Array.isArray(value) && value[0] !== list.at(-1)) return "mismatch";
   list.push(Array.isArray(value) ? value[1] : value);
   return value;
@@ -280,8 +281,11 @@ function simulate(
       if (isWrite && active === "applies writes twice") apply(lists, model, invocation);
       const isOnReplica = active === (isWrite ? "loses writes" : "reads from a stale replica");
       const result = apply(isOnReplica ? replica : lists, model, invocation);
-      if (result === "mismatch") record(invocation, "fail");
-      else record(invocation, "ok", result);
+      if (result === "mismatch") {
+        record(invocation, "fail");
+      } else {
+        record(invocation, "ok", result);
+      }
     }
   }
 

@@ -101,15 +101,17 @@ function longestOutage(history: History, sinceMs: number): Period | undefined {
 
   for (const operation of history.filter(({ final }) => !final)) {
     waitingSinceMs = Math.min(waitingSinceMs, Math.max(acknowledgedMs, operation.invokedMs));
-    if (operation.completedMs - waitingSinceMs > (longest ? longest.toMs - longest.fromMs : 0))
+    if (operation.completedMs - waitingSinceMs > (longest ? longest.toMs - longest.fromMs : 0)) {
       longest = { fromMs: waitingSinceMs, toMs: operation.completedMs };
+    }
 
     // A compare-and-swap that fails without an error has only found another value.
     const isMismatch =
       operation.f === "cas" && operation.type === "fail" && operation.error === undefined;
     if (isWrite(operation) && !isMismatch) hasWriteFailed = !isOk(operation);
-    if (isWrite(operation) && isOk(operation))
+    if (isWrite(operation) && isOk(operation)) {
       acknowledgedMs = Math.max(sinceMs, operation.completedMs);
+    }
     if ((isOk(operation) || isMismatch) && !hasWriteFailed) waitingSinceMs = Infinity;
   }
   return longest;

@@ -141,8 +141,11 @@ export function partitionPoint<T>(sorted: readonly T[], isBefore: (item: T) => b
   while (low < high) {
     const middle = (low + high) >>> 1;
     const item = sorted[middle];
-    if (item !== undefined && isBefore(item)) low = middle + 1;
-    else high = middle;
+    if (item !== undefined && isBefore(item)) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
   }
   return low;
 }

@@ -51,10 +51,11 @@ export function checkRegister(history: History, maxSteps = MAX_STEPS): CheckResu
   }
 
   const suspects = keys.filter(mayBeRolledBack).length;
-  if (suspects > 0)
+  if (suspects > 0) {
     unproven.push(
       `${countUnknown(suspects, "write")} either took effect late, or acknowledged writes that followed were lost`,
     );
+  }
   return {
     anomalies: [],
     unproven: isUndecided

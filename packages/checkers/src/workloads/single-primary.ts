@@ -30,17 +30,19 @@ export function checkSinglePrimary(history: History): CheckResult {
     .sort((a, b) => a.invokedMs - b.invokedMs);
 
   const unproven: string[] = [];
-  if (writes.length < acknowledged.length)
+  if (writes.length < acknowledged.length) {
     unproven.push(
       "not every acknowledged write names its node, so there may have been two primaries",
     );
+  }
 
   const terms = groupBy(writes, ({ node, term }) => JSON.stringify([node, term]));
-  if (terms.size > MAX_TERMS)
+  if (terms.size > MAX_TERMS) {
     return {
       anomalies: [],
       unproven: [`the writes name more than ${MAX_TERMS} different nodes and terms`],
     };
+  }
 
   for (const own of terms.values()) {
     const overlap = findOverlap(own, writes);

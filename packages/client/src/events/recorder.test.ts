@@ -87,11 +87,12 @@ test("two processes choose the same name for an event, and neither event is lost
 
 test("an event with details has the fields of events.k8s.io, and a message of at most 1024 bytes", async () => {
   const { recorder, pod, api } = setup();
-  for (let i = 0; i < 2; i++)
+  for (let i = 0; i < 2; i++) {
     recorder.event(pod, "Normal", "Preempted", "€".repeat(500), {
       action: "Preempting",
       related: pod,
     });
+  }
   await recorder.flush();
   const { action, related, reportingInstance, eventTime, message, count } = api.all(Events)[0]!;
   assert.deepEqual(
@@ -109,8 +110,9 @@ test("events about different objects are written concurrently, and those about o
     attempts.push("create");
     throw apiError("ServiceUnavailable", "down");
   });
-  for (const name of ["b", "c"])
+  for (const name of ["b", "c"]) {
     recorder.event({ ...pod, metadata: { ...pod.metadata, name } }, "Normal", "Scheduled", "x");
+  }
   for (const reason of ["First", "Second"]) recorder.event(pod, "Normal", reason, "x");
   await clock.advanceAsync(0);
   assert.equal(attempts.length, 3);

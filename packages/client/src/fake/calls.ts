@@ -37,8 +37,9 @@ export class Calls {
       if (
         (verb !== "*" && verb !== action.verb) ||
         (resource !== "*" && resource !== action.resource)
-      )
+      ) {
         continue;
+      }
       const response = fn(action);
       if (response !== undefined) return { response };
     }

@@ -41,8 +41,9 @@ test("a request for a namespaced object must name its namespace, as on the real 
   const nowhere = { metadata: { name: "a" }, spec: { containers } };
   assert.equal(await reason(api.create(Pods, nowhere)), "MethodNotAllowed");
   api.seed(Pods, pod("a"));
-  for (const call of [api.get(Pods, "a"), api.update(Pods, nowhere), api.delete(Pods, "a")])
+  for (const call of [api.get(Pods, "a"), api.update(Pods, nowhere), api.delete(Pods, "a")]) {
     assert.equal(await reason(call), "NotFound");
+  }
   assert.throws(() => api.seed(Pods, nowhere), /Pod a needs a namespace/);
 });
 
@@ -104,8 +105,9 @@ test("deletion waits for finalizers and for a kubelet", async () => {
     pod("run", { spec: { containers, nodeName: "n" } }),
     pod("free"),
   );
-  for (const name of ["held", "run", "free"])
+  for (const name of ["held", "run", "free"]) {
     await api.delete(Pods, name, { namespace: "default" });
+  }
   const left = api.all(Pods).map((p) => [p.metadata.name, p.metadata.deletionGracePeriodSeconds]);
   assert.deepEqual(left, [
     ["held", 0],

@@ -71,8 +71,9 @@ export class FakeApiClient implements ApiClient {
     return objects.map((object) => {
       const def = getDefinition(type);
       const copy = decodeReceived(def, object);
-      if (type.namespaced && !copy.metadata.namespace)
+      if (type.namespaced && !copy.metadata.namespace) {
         throw new Error(`${type.kind} ${copy.metadata.name} needs a namespace`);
+      }
       const stored = applySeed(def, copy, this.context(copy.metadata.namespace));
       return structuredClone(this.add(type, stored)) as Stored<T>;
     });
@@ -160,9 +161,11 @@ export class FakeApiClient implements ApiClient {
     const matches = createMatcher(type, options);
 
     const events = this.collection(type).hub.watch(from, options.signal);
-    if (fresh)
-      for (const object of this.select(type, options))
+    if (fresh) {
+      for (const object of this.select(type, options)) {
         yield { type: "ADDED", object: object as Stored<T> };
+      }
+    }
 
     for await (const event of events) {
       if (event.type === "BOOKMARK") continue;
@@ -187,11 +190,12 @@ export class FakeApiClient implements ApiClient {
     const def = getDefinition(type);
     const copy = decodeReceived(def, object);
     if (type.namespaced) copy.metadata.namespace = options.namespace ?? copy.metadata.namespace;
-    if (type.namespaced && !copy.metadata.namespace)
+    if (type.namespaced && !copy.metadata.namespace) {
       throw apiError(
         "MethodNotAllowed",
         "the server does not allow this method on the requested resource",
       );
+    }
     const { namespace, name } = copy.metadata;
     const { response } = this.calls.record({
       verb: "create",
@@ -279,15 +283,17 @@ export class FakeApiClient implements ApiClient {
       const problem = bindingProblem(pod);
       if (problem) throw apiError("Conflict", problem);
       this.collection(type).put(boundPod(pod, binding, binding.target.name, this.clock.now()));
-    } else if (subresource === "eviction")
+    } else if (subresource === "eviction") {
       this.remove(
         type,
         old,
         (body as { deleteOptions?: DeleteOptions } | undefined)?.deleteOptions ?? {},
       );
-    else if (subresource === "token")
+    } else if (subresource === "token") {
       return { status: { token: `token-of-${namespace}-${name}` } } as R;
-    else throw apiError("NotFound", `${type.resource}/${subresource} not found`);
+    } else {
+      throw apiError("NotFound", `${type.resource}/${subresource} not found`);
+    }
 
     return body as R;
   }
@@ -356,10 +362,11 @@ export class FakeApiClient implements ApiClient {
     const old = this.mustFind(type, name ?? "", namespace);
     const def = getDefinition(type);
     const context = this.context(namespace);
-    if (subresource !== "scale")
+    if (subresource !== "scale") {
       return structuredClone(
         this.write(type, applyUpdate(def, decodeReceived(def, body), old, context, subresource)),
       );
+    }
     const next = structuredClone(old);
     scaleViewOf(type).set(next, body);
     return scaleViewOf(type).get(this.write(type, applyUpdate(def, next, old, context, undefined)));
@@ -393,8 +400,11 @@ export class FakeApiClient implements ApiClient {
       options,
       this.context(old.metadata.namespace),
     );
-    if (action === "remove") this.collection(type).remove(object);
-    else if (action === "mark") this.collection(type).put(object);
+    if (action === "remove") {
+      this.collection(type).remove(object);
+    } else if (action === "mark") {
+      this.collection(type).put(object);
+    }
   }
 
   private select(type: ResourceType<unknown>, options: ListOptions): KubeObject[] {
@@ -409,19 +419,21 @@ export class FakeApiClient implements ApiClient {
     name: string,
     namespace?: string,
   ): KubeObject | undefined {
-    if (type.namespaced && !namespace)
+    if (type.namespaced && !namespace) {
       throw apiError("NotFound", "the server could not find the requested resource");
+    }
     return this.collection(type).get(type.namespaced ? namespace : undefined, name);
   }
 
   private mustFind(type: ResourceType<unknown>, name: string, namespace?: string): KubeObject {
     const found = this.find(type, name, namespace);
-    if (!found)
+    if (!found) {
       throw apiError("NotFound", `${type.resource} "${name}" not found`, {
         name,
         kind: type.resource,
         group: type.group,
       });
+    }
     return found;
   }
 

@@ -47,8 +47,9 @@ export class WatchHub {
 
   // biome-ignore lint/suspicious/noExplicitAny: holds values of different kinds; unknown would break the variance
   async *watch(from: number, signal?: AbortSignal): AsyncGenerator<WatchEvent<any>> {
-    if (from < this.compacted)
+    if (from < this.compacted) {
       throw apiError("Expired", `too old resource version: ${from} (${this.compacted})`);
+    }
     const epoch = this.epoch;
     let position = this.history.findIndex((e) => e.version > from);
     if (position < 0) position = this.history.length;
@@ -57,7 +58,9 @@ export class WatchHub {
       if (next) {
         position++;
         yield structuredClone(next.event);
-      } else await this.changed(signal);
+      } else {
+        await this.changed(signal);
+      }
     }
   }
 

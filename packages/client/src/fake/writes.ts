@@ -81,8 +81,9 @@ export function applyUpdate(
   applyDefaults(def, object);
   beforeUpdate(def, subresource, object, before, context);
   object.metadata.resourceVersion = old.metadata.resourceVersion;
-  if (old.metadata.deletionTimestamp && finishesDeletion(def, object))
+  if (old.metadata.deletionTimestamp && finishesDeletion(def, object)) {
     return { kind: "removed", object };
+  }
   return jsonEqual(object, old) ? { kind: "unchanged", object: old } : { kind: "stored", object };
 }
 

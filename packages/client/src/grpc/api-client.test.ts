@@ -26,8 +26,9 @@ async function serve(t: TestContext, respond: (verb: string, request: any) => un
       if (object !== undefined) done(null, { object: encode(object), warnings: [] });
     } catch (error) {
       const metadata = new Metadata();
-      if ((error as any).status)
+      if ((error as any).status) {
         metadata.set("kubernetes-status-bin", encode((error as any).status));
+      }
       done({ code: (error as any).grpc ?? status.INTERNAL, details: "x", metadata });
     }
   };
@@ -89,8 +90,9 @@ const pod = { metadata: { name: "a", namespace: "ns", resourceVersion: "5" } } a
 
 test("calls, typed lists, watches and their errors work", async (t) => {
   const a = await serve(t, (verb, request) => {
-    if (verb === "get")
+    if (verb === "get") {
       throw { status: apiError("NotFound", 'pods "a" not found').status, grpc: status.NOT_FOUND };
+    }
     return { ...pod, got: JSON.parse((request.object ?? "{}").toString()) };
   });
   const client = connect(t, [a.address]);
@@ -146,8 +148,9 @@ test("the client fails over if a server cannot reach etcd, but not if the reques
     };
   });
   const b = await serve(t, (verb) => {
-    if (verb === "delete")
+    if (verb === "delete") {
       throw { status: apiError("Forbidden", "no").status, grpc: status.PERMISSION_DENIED };
+    }
     return pod;
   });
   const client = connect(t, [withoutEtcd.address, b.address]);
@@ -160,8 +163,9 @@ test("metrics report each attempt as the equivalent REST request, and each call'
   const dead = await serve(t, () => ({}));
   dead.server.forceShutdown();
   const live = await serve(t, (verb) => {
-    if (verb === "get")
+    if (verb === "get") {
       throw Object.assign(apiError("NotFound", "no such pod"), { grpc: status.NOT_FOUND });
+    }
     return {};
   });
 

@@ -96,8 +96,9 @@ async function sendUnary<Q, R>(
       }
 
       // The next server is tried at once. Only after a full round over all servers do we wait.
-      if (attempt % servers.size === 0 && attempt < attempts)
+      if (attempt % servers.size === 0 && attempt < attempts) {
         await sleep(clock, backoff.next("call"), signal);
+      }
     }
 
     throw new ConnectionError(`no API server is available: ${last}`);

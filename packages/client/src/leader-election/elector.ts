@@ -67,8 +67,9 @@ export class LeaderElector {
   private writeInDoubt = false;
 
   constructor(deps: ElectionDeps, config: ElectionConfig) {
-    if (config.leaseDurationMs <= config.renewDeadlineMs)
+    if (config.leaseDurationMs <= config.renewDeadlineMs) {
       throw new Error("leaseDuration must be greater than renewDeadline");
+    }
     if (config.renewDeadlineMs <= config.retryPeriodMs * RETRY_JITTER) {
       throw new Error("renewDeadline must be greater than retryPeriod*JitterFactor");
     }
@@ -132,8 +133,11 @@ export class LeaderElector {
     signal.addEventListener("abort", stop, { once: true });
     const finished = Promise.resolve(lead(term.signal)).then(() => true);
 
-    if (followsClientGo) await this.renewLikeClientGo(signal);
-    else await this.renewLoop(signal);
+    if (followsClientGo) {
+      await this.renewLikeClientGo(signal);
+    } else {
+      await this.renewLoop(signal);
+    }
 
     this.leading = false;
     signal.removeEventListener("abort", stop);
@@ -189,8 +193,9 @@ export class LeaderElector {
       if (
         !(await this.tryAcquireOrRenew(leftMs(), signal)) &&
         this.observed?.holder !== this.config.identity
-      )
+      ) {
         return;
+      }
     }
   }
 
@@ -285,9 +290,11 @@ export class LeaderElector {
   private failed(error: unknown): false {
     this.lease = undefined; // forces a read before the next write
     const expected = isConflict(error) || isAlreadyExists(error);
-    if (expected) this.deps.log.debug("lease was updated by another candidate");
-    else
+    if (expected) {
+      this.deps.log.debug("lease was updated by another candidate");
+    } else {
       this.deps.log.warn("failed to acquire or renew the lease", { why: (error as Error).message });
+    }
     return false;
   }
 
@@ -299,8 +306,9 @@ export class LeaderElector {
     const { namespace, name, identity } = this.config;
     const write = async () => {
       const lease = this.writeInDoubt ? await client.get(Leases, name, { namespace }) : this.lease;
-      if (lease?.spec?.holderIdentity === identity)
+      if (lease?.spec?.holderIdentity === identity) {
         await client.update(Leases, releasedLease(lease, clock.now()));
+      }
     };
     const written = write().catch((error) => {
       log.warn("could not release the lease", { why: (error as Error).message });

@@ -17,8 +17,9 @@ export async function* lines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<
     if (rest.length === 0) continue;
     pending.push(rest);
     pendingBytes += rest.length;
-    if (pendingBytes > LINE_LIMIT_BYTES)
+    if (pendingBytes > LINE_LIMIT_BYTES) {
       throw new Error(`line longer than ${LINE_LIMIT_BYTES} bytes`);
+    }
   }
   if (pendingBytes > 0) yield Buffer.concat(pending);
 }

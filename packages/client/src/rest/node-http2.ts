@@ -17,8 +17,9 @@ const MAX_STREAMS = 100;
  */
 export function createNodeHttp2(server: string, tls: TlsConfig, clock: Clock): HttpTransport {
   const base = new URL(server);
-  if (base.protocol !== "https:")
+  if (base.protocol !== "https:") {
     throw new Error(`the API server must use HTTPS, but its address is ${server}`);
+  }
 
   const options = {
     secureContext: createSecureContext({ ca: tls.ca, cert: tls.cert, key: tls.key }),
@@ -29,9 +30,11 @@ export function createNodeHttp2(server: string, tls: TlsConfig, clock: Clock): H
   const connections = new Set<{ session: ClientHttp2Session; streams: number }>();
 
   const available = () => {
-    for (const each of connections)
-      if (each.streams < MAX_STREAMS && !each.session.closed && !each.session.destroyed)
+    for (const each of connections) {
+      if (each.streams < MAX_STREAMS && !each.session.closed && !each.session.destroyed) {
         return each;
+      }
+    }
     const added = { session: connect(base.origin, options), streams: 0 };
     // The streams report the connection's error.
     added.session.on("error", () => {}).on("close", () => connections.delete(added));

@@ -20,8 +20,9 @@ function setup() {
   owner.react("create", "serviceaccounts", ({ subresource, name, namespace }) => {
     if (subresource !== "token") return undefined;
     if (server.down) throw apiError("ServiceUnavailable", "no API server is available");
-    if (!owner.all(ServiceAccounts, namespace).some(({ metadata }) => metadata.name === name))
+    if (!owner.all(ServiceAccounts, namespace).some(({ metadata }) => metadata.name === name)) {
       throw apiError("NotFound", "no account");
+    }
     const expirationTimestamp = new Date(clock.now() + 3_600_000).toISOString();
     return { status: { token: `${name}-${++issued}`, expirationTimestamp } };
   });

@@ -36,8 +36,9 @@ export class RenewedToken implements TokenSource {
 
   current(): string | Promise<string> {
     const { token } = this;
-    if (token && token.ageMs() < Math.min(token.lifetimeMs * REFRESH_FRACTION, MAX_REFRESH_MS))
+    if (token && token.ageMs() < Math.min(token.lifetimeMs * REFRESH_FRACTION, MAX_REFRESH_MS)) {
       return token.text;
+    }
     this.renewal ??= this.renew().finally(() => {
       this.renewal = undefined;
     });

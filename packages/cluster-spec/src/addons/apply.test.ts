@@ -103,8 +103,9 @@ test("local-registry-hosting follows the registry, but a user's own is never del
     ];
   };
 
-  for (const port of [5001, 5002])
+  for (const port of [5001, 5002]) {
     assert.equal(await applyAndRead(port), `host: "localhost:${port}"\n`);
+  }
   assert.equal(await applyAndRead(), undefined);
 
   api.seed(ConfigMaps, { metadata, data: { "localRegistryHosting.v1": "host: mine" } });

@@ -232,8 +232,11 @@ async function applyGroups(
     const key = keyOf(object);
     const last = written[key] === undefined ? undefined : (readJson(written[key]) as KubeObject);
     const how = await put(client, clock, type, object, last);
-    if (how) kept.push(`${object.kind} ${object.metadata.name} was ${how} and is left unchanged`);
-    else written[key] = JSON.stringify(object);
+    if (how) {
+      kept.push(`${object.kind} ${object.metadata.name} was ${how} and is left unchanged`);
+    } else {
+      written[key] = JSON.stringify(object);
+    }
   };
   for (const group of groups) await Promise.all(group.map(write));
 
@@ -265,17 +268,19 @@ async function put(
   if (isDefinition && live && !last) return undefined;
   const plan = planAddon(last, live, object);
   if (plan.kind === "user-modified") return plan.how;
-  if (plan.kind === "create")
+  if (plan.kind === "create") {
     await (isDefinition
       ? applyForKubectl(client, type, object)
       : create(client, clock, type, object));
-  if (plan.kind === "patch")
+  }
+  if (plan.kind === "patch") {
     await client.patch(
       type,
       name!,
       { type: "merge", body: plan.body },
       { namespace, fieldManager: "flotilla" },
     );
+  }
   return undefined;
 }
 

@@ -23,8 +23,9 @@ export async function removeRegistryDescription(client: ApiClient): Promise<void
   try {
     const { metadata, data } = await client.get(ConfigMaps, NAME, { namespace: NAMESPACE });
     const written = metadata.annotations?.[WRITTEN];
-    if (written !== undefined && written === data?.[KEY])
+    if (written !== undefined && written === data?.[KEY]) {
       await client.delete(ConfigMaps, NAME, { namespace: NAMESPACE });
+    }
   } catch (error) {
     if (!isNotFound(error)) throw error;
   }

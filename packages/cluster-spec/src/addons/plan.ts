@@ -33,8 +33,9 @@ export function planAddon(
   if (!last) return { kind: "patch", body: desired };
   const body = difference(plain(last), plain(desired));
   if (body === undefined) return { kind: "leave" };
-  if (!untouched(live as JsonObject, plain(last), body as JsonObject))
+  if (!untouched(live as JsonObject, plain(last), body as JsonObject)) {
     return { kind: "user-modified", how: "changed" };
+  }
   return { kind: "patch", body };
 }
 
@@ -64,8 +65,9 @@ function difference(from: Json, to: Json): Json | undefined {
 function untouched(live: JsonObject, last: JsonObject, patch: JsonObject): boolean {
   return Object.entries(patch).every(([key, child]) => {
     const before = last[key];
-    if (isJsonObject(child) && isJsonObject(before) && isJsonObject(live[key]))
+    if (isJsonObject(child) && isJsonObject(before) && isJsonObject(live[key])) {
       return untouched(live[key], before, child);
+    }
     return matchesApplied(live[key], before);
   });
 }
@@ -75,16 +77,18 @@ function untouched(live: JsonObject, last: JsonObject, patch: JsonObject): boole
  * defaults.
  */
 function matchesApplied(live: Json, applied: Json): boolean {
-  if (isJsonObject(applied))
+  if (isJsonObject(applied)) {
     return (
       isJsonObject(live) &&
       Object.entries(applied).every(([key, value]) => matchesApplied(live[key], value))
     );
-  if (Array.isArray(applied))
+  }
+  if (Array.isArray(applied)) {
     return (
       Array.isArray(live) &&
       live.length === applied.length &&
       applied.every((item, i) => matchesApplied(live[i], item))
     );
+  }
   return isDeepStrictEqual(live, applied);
 }

@@ -20,10 +20,11 @@ export const caFile = (name: CaName, extension: "crt" | "key"): string =>
  */
 export function readCa({ readFile }: CertificateFiles, name: CaName): KeyPair | undefined {
   const cert = readFile(caFile(name, "crt"));
-  if (cert === undefined)
+  if (cert === undefined) {
     throw new Error(
       `couldn't load the certificate file ${caFile(name, "crt")}: no such file or directory`,
     );
+  }
   const key = readFile(caFile(name, "key"));
   return key === undefined ? undefined : { cert, key };
 }

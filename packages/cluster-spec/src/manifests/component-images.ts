@@ -106,8 +106,9 @@ export const getCommandsDir = (imageDir: string): string => join(dirname(imageDi
  */
 function writeCommands(dir: string, onNode: string, install: Install): void {
   const write = (name: string, script: string) => {
-    if (unlessErrorCode(["ENOENT"], () => readFileSync(join(dir, name), "utf8")) !== script)
+    if (unlessErrorCode(["ENOENT"], () => readFileSync(join(dir, name), "utf8")) !== script) {
       replaceFile(join(dir, name), script, 0o755);
+    }
   };
   mkdirSync(join(dir, "names"), { recursive: true });
 

@@ -70,8 +70,9 @@ test("with IPv6 only, etcd uses IPv4 and the API server's address is IPv6", () =
     "--advertise-address=fd00:172:30::12",
     "--bind-address=::",
     "--service-cluster-ip-range=fd00:10:96::/112",
-  ])
+  ]) {
     assert.ok(args("kube-apiserver").includes(arg), arg);
+  }
   assert.ok(
     args("kube-controller-manager").includes(
       "--load-balancer-addresses=fd00:172:30::200-fd00:172:30::250",
@@ -126,11 +127,12 @@ test("every file that a component's flags name is in one of its volumes", () => 
     const mounts: { mountPath: string }[] = spec.containers[0].volumeMounts;
     const paths = pod.args.flatMap((arg) => /^--[^=]+=(\/.*)/.exec(arg)?.[1] ?? []);
     assert.notDeepEqual(paths, []);
-    for (const path of paths)
+    for (const path of paths) {
       assert.ok(
         mounts.some(({ mountPath }) => isWithin(path, mountPath)),
         `${pod.component}: ${path}`,
       );
+    }
   }
 });
 

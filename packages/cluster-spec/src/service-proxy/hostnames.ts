@@ -72,8 +72,9 @@ function serviceIn(text: string): ServiceRef | undefined {
   if (
     labels.length > 3 ||
     !labels.every((label) => /^[a-z0-9_]([-a-z0-9_]*[a-z0-9])?$/.test(label))
-  )
+  ) {
     return undefined;
+  }
   if (labels.length === 1) return { namespace: "default", name: labels[0]! };
   const [namespace, name, portOrPod] = labels.reverse() as [string, string, string?];
   return { namespace, name, ...(portOrPod && { portOrPod }) };

@@ -66,6 +66,7 @@ function rejectUnsupported(
     additionalGids?.length && "additional groups",
     special && `mounts of the type ${special.type}`,
   ].filter(Boolean);
-  if (needs.length > 0)
+  if (needs.length > 0) {
     throw criErrors.unsupported(`the devices ${names.join(", ")} need ${needs.join(" and ")}`);
+  }
 }

@@ -43,11 +43,12 @@ export async function editsFor(
       edits.add(device.containerEdits);
     }
   }
-  if (missing.size > 0)
+  if (missing.size > 0) {
     throw criErrors.failed(
       "CDI device injection",
       `unresolvable CDI devices ${[...missing].join(", ")}`,
     );
+  }
   return [...edits];
 }
 

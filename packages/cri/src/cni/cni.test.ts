@@ -149,8 +149,9 @@ test("the candidates include each address of a subnet once, starting after the l
   assert.deepEqual(from("10.244.3.78"), ["74", "75", "76", "77", "78"]);
   assert.deepEqual([...candidates(parseSubnet("fd00::/126"), undefined)], ["fd00::2", "fd00::3"]);
   assert.equal(candidates(parseSubnet("fd00:1::/64"), undefined).next().value, "fd00:1::2");
-  for (const wrong of ["10.0.0.0", "10.0.0.0/31", "256.0.0.0/8", "::/129"])
+  for (const wrong of ["10.0.0.0", "10.0.0.0/31", "256.0.0.0/8", "::/129"]) {
     assert.throws(() => parseSubnet(wrong), /invalid subnet/);
+  }
 });
 
 test("host-local never allocates an address twice, reuses released ones, and fails if the range is exhausted", () => {

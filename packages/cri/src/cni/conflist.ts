@@ -34,7 +34,8 @@ export function parseNetwork(value: any): NetworkList {
   const cniVersion = value.cniVersion ?? "0.2.0";
   const plugins = Array.isArray(value.plugins) ? value.plugins : [value];
   if (plugins.length === 0) throw new Error("it lists no plugins");
-  for (const plugin of plugins)
+  for (const plugin of plugins) {
     if (typeof plugin?.type !== "string") throw new Error("a plugin has no type");
+  }
   return { cniVersion, name: value.name, plugins };
 }

@@ -32,10 +32,11 @@ export function executableRunner(path: string, binDirs: string[]): PluginRunner 
       input: JSON.stringify(conf),
       timeoutMs: PLUGIN_TIMEOUT_MS,
     });
-    if (output.code !== 0)
+    if (output.code !== 0) {
       throw new Error(
         `plugin type="${conf.type}" failed (${command.toLowerCase()}): ${failure(output.stdout, output.stderr)}`,
       );
+    }
 
     const text = output.stdout.toString().trim();
     return text === "" ? undefined : (JSON.parse(text) as CniResult);

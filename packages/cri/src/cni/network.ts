@@ -61,11 +61,12 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
     previous: CniResult | undefined,
   ) => {
     const run = runner(plugin);
-    if (!run)
+    if (!run) {
       throw criErrors.failed(
         "CNI",
         `failed to find plugin "${plugin.type}" in path [${options.binDirs.join(" ")}]`,
       );
+    }
     const conf = options.toHostPath ? withLeasesAt(options.toHostPath, plugin) : plugin;
     return run(command, pluginInput(list, conf, attachment, previous), attachment);
   };
@@ -74,8 +75,9 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
     async problem() {
       const list = await loadNetwork(options.confDir).catch((error: Error) => error);
       if (list instanceof Error) return list.message;
-      if (!list)
+      if (!list) {
         return `cni plugin not initialized: no network configuration in ${options.confDir}`;
+      }
       const missing = list.plugins.find((plugin) => !runner(plugin));
       return (
         missing &&
@@ -101,15 +103,17 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
 
   async function attach(attachment: Attachment): Promise<CniResult> {
     const list = await loadNetwork(options.confDir);
-    if (!list)
+    if (!list) {
       throw criErrors.failed(
         "failed to set up sandbox network",
         `cni plugin not initialized: no configuration in ${options.confDir}`,
       );
+    }
     let result: CniResult | undefined;
     try {
-      for (const plugin of list.plugins)
+      for (const plugin of list.plugins) {
         result = await call("ADD", list, plugin, attachment, result);
+      }
     } catch (error) {
       // The CNI spec requires a DEL after a failed ADD. It often fails for the same reason, which
       // is reported below.
@@ -120,8 +124,9 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
   }
 
   async function removeAll(list: NetworkList, attachment: Attachment): Promise<void> {
-    for (const plugin of list.plugins.toReversed())
+    for (const plugin of list.plugins.toReversed()) {
       await call("DEL", list, plugin, attachment, undefined);
+    }
   }
 }
 

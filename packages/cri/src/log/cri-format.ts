@@ -49,7 +49,9 @@ export function toCriLines(
     } else if (final) {
       parts.push(partial, raw.subarray(at), newline);
       at = raw.length;
-    } else break;
+    } else {
+      break;
+    }
   }
 
   return { text: Buffer.concat(parts), consumed: at };
@@ -59,8 +61,9 @@ export function toCriLines(
 function endOfShortLines(raw: Buffer): number {
   let at = 0;
   // Scans byte by byte, because calling indexOf for each short line is ten times slower.
-  for (let i = 0; i < raw.length && i - at <= MAX_LINE_BYTES; i++)
+  for (let i = 0; i < raw.length && i - at <= MAX_LINE_BYTES; i++) {
     if (raw[i] === NEWLINE) at = i + 1;
+  }
   return at;
 }
 

@@ -86,7 +86,9 @@ export async function streamFrom(
         await file.close();
         file = rotated;
         position = 0;
-      } else if ((await file.stat()).size < position) position = 0; // the file was truncated
+      } else if ((await file.stat()).size < position) {
+        position = 0; // the file was truncated
+      }
     }
 
     await output.end();
@@ -117,8 +119,9 @@ async function copy(
 /** Returns the size of the file without an unfinished last line. */
 async function endOfLines(file: LogFile): Promise<number> {
   const { size } = await file.stat();
-  for await (const { start, line } of linesBackwards(file, size))
+  for await (const { start, line } of linesBackwards(file, size)) {
     return line.at(-1) === NEWLINE ? size : start;
+  }
   return size;
 }
 
@@ -201,8 +204,9 @@ class Output {
   private line(line: Buffer, parts: Buffer[]): void {
     const parsed = parseLogLine(line);
     if (!parsed || (this.options.stream && parsed.stream !== this.options.stream)) return;
-    if (this.options.sinceMs !== undefined && Date.parse(parsed.time) < this.options.sinceMs)
+    if (this.options.sinceMs !== undefined && Date.parse(parsed.time) < this.options.sinceMs) {
       return;
+    }
     if (this.options.timestamps && this.atLineStart) parts.push(Buffer.from(`${parsed.time} `));
     parts.push(parsed.text);
     this.atLineStart = parsed.text.at(-1) === NEWLINE;

@@ -37,8 +37,11 @@ export class OutputWatch {
 
   remove(id: string): void {
     const state = this.states.get(id);
-    if (state?.kind === "busy") state.timer.cancel();
-    else state?.watcher.close();
+    if (state?.kind === "busy") {
+      state.timer.cancel();
+    } else {
+      state?.watcher.close();
+    }
     this.states.delete(id);
   }
 

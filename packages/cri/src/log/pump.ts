@@ -95,8 +95,9 @@ export class LogPump {
     for (const [index, stream] of STREAMS) {
       const fd = this.open(index, stream);
       const end = fd === undefined ? 0 : fstatSync(fd).size;
-      if (fd !== undefined && end - this.offsets[index] > MAX_BACKLOG_BYTES)
+      if (fd !== undefined && end - this.offsets[index] > MAX_BACKLOG_BYTES) {
         this.skipTo(index, fd, end - MAX_BACKLOG_BYTES);
+      }
       for (let chunks = 0; this.offsets[index] < end && (final || chunks < MAX_CHUNKS); chunks++) {
         if (!this.pumpOnce(index, stream, final)) break;
         moved = true;
@@ -163,8 +164,9 @@ export class LogPump {
   }
 
   private open(index: 0 | 1, stream: string): number | undefined {
-    if (this.raw[index] === undefined && existsSync(`${this.rawDir}/${stream}`))
+    if (this.raw[index] === undefined && existsSync(`${this.rawDir}/${stream}`)) {
       this.raw[index] = openSync(`${this.rawDir}/${stream}`, "r");
+    }
     return this.raw[index];
   }
 

@@ -35,14 +35,18 @@ export function streamEvents(
 
   const send = async (event: ContainerEvent, atMs: number) => {
     if (closed) return;
-    if (replies.call.writable) replies.send(await describe(runtime, event, atMs));
-    else fail(new Error("the client reads the events too slowly"));
+    if (replies.call.writable) {
+      replies.send(await describe(runtime, event, atMs));
+    } else {
+      fail(new Error("the client reads the events too slowly"));
+    }
   };
 
   const unsubscribe = runtime.watch({
     onEvent(event) {
-      if (sending.pending >= MAX_QUEUED)
+      if (sending.pending >= MAX_QUEUED) {
         return fail(new Error("there are more events than can be sent"));
+      }
       const atMs = clock.now();
       void sending.runExclusive(() => send(event, atMs).catch(fail));
     },

@@ -118,8 +118,9 @@ export function multiplex(backends: Backend[], defaultHandler: string): Runtime 
       return ((await findInOtherHandlers(image))?.backend ?? main).pullImage(image, auth, signal);
     },
     removeImage: async (image) => {
-      for (const backend of ordered)
+      for (const backend of ordered) {
         if (await backend.imageStatus(image)) await backend.removeImage(image);
+      }
     },
     imageFsInfo: () => each((b) => b.imageFsInfo()),
     close: async () => {

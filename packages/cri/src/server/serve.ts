@@ -33,8 +33,9 @@ export async function serveCri(
   backends: Backend[],
 ): Promise<{ stop(): Promise<void> }> {
   const path = config.listen.replace(/^unix:(\/\/)?/, "");
-  if (!path.startsWith("/"))
+  if (!path.startsWith("/")) {
     throw criErrors.invalid(`--listen takes unix:///path, not ${JSON.stringify(config.listen)}`);
+  }
   const runtime = multiplex(backends, config.defaultHandler);
   const streaming = await createStreamingServer(deps, config.streamingAddress);
   mkdirSync(dirname(path), { recursive: true });

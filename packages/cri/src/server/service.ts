@@ -209,8 +209,9 @@ function requireCommand(command: string[]): string[] {
 }
 
 function streams(r: { tty: boolean; stdin: boolean; stdout: boolean; stderr: boolean }) {
-  if (!r.stdin && !r.stdout && !r.stderr)
+  if (!r.stdin && !r.stdout && !r.stderr) {
     throw criErrors.invalid("one of stdin, stdout and stderr must be set");
+  }
   if (r.tty && r.stderr) throw criErrors.invalid("tty and stderr cannot both be set");
   return { tty: r.tty, stdin: r.stdin, stdout: r.stdout, stderr: r.stderr };
 }

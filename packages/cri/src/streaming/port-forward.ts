@@ -32,8 +32,9 @@ export async function servePortForward(
 ): Promise<void> {
   const upgrade = (request.headers.upgrade ?? "").toLowerCase();
   if (upgrade === "spdy/3.1") return forwardSpdyPorts(request, socket, head, target);
-  if (upgrade !== "websocket")
+  if (upgrade !== "websocket") {
     throw new UpgradeError(400, `unable to upgrade: ${upgrade || "no protocol"} is not supported`);
+  }
   await forwardByChannels(await accept(request, socket, head), target);
 }
 
@@ -55,8 +56,9 @@ async function forwardByChannels(channels: Channels, target: PortForwardTarget):
   });
 
   const open = async (port: number, index: number): Promise<void> => {
-    for (const channel of [2 * index, 2 * index + 1])
+    for (const channel of [2 * index, 2 * index + 1]) {
       channels.send(channel, Buffer.of(port & 0xff, port >> 8));
+    }
     const connection = await target.dial(port).catch((error: Error) => {
       channels.send(2 * index + 1, Buffer.from(forwardingError(target, port, error.message)));
     });
@@ -72,8 +74,9 @@ async function forwardByChannels(channels: Channels, target: PortForwardTarget):
     const channel = first === CLOSE ? data[0] : first;
     const connection = channel === undefined ? undefined : connections.get(channel);
     if (!connection || connection.writableEnded || connection.destroyed) return;
-    if (first === CLOSE) connection.end();
-    else if (!connection.write(data)) {
+    if (first === CLOSE) {
+      connection.end();
+    } else if (!connection.write(data)) {
       channels.pause();
       for (const event of ["drain", "close"]) connection.once(event, () => channels.resume());
     }

@@ -80,8 +80,9 @@ export async function createStreamingServer(
   return {
     register(streamRequest) {
       const now = deps.clock.monotonic();
-      for (const [token, entry] of requestCache)
+      for (const [token, entry] of requestCache) {
         if (entry.expiresMs <= now || requestCache.size >= MAX_TOKENS) requestCache.delete(token);
+      }
       const token = Buffer.from(deps.random.bytes(TOKEN_BYTES)).toString("hex");
       requestCache.set(token, { streamRequest, expiresMs: now + TOKEN_TTL_MS });
       return `http://${host}:${bound}/${streamRequest.kind}/${token}`;
@@ -100,8 +101,9 @@ async function serve(
   socket: Duplex,
   head: Buffer,
 ): Promise<void> {
-  if (streamRequest.kind === "portforward")
+  if (streamRequest.kind === "portforward") {
     return servePortForward(request, socket, head, streamRequest.target);
+  }
   await serveSession(
     await acceptCommand(clock, request, socket, head, streamRequest.streams),
     streamRequest.open,

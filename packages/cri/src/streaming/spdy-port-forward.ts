@@ -35,8 +35,9 @@ export function forwardSpdyPorts(
     }
     const error = errors.get(id);
     errors.delete(id);
-    if (error) void forward(connection, target, stream, error);
-    else {
+    if (error) {
+      void forward(connection, target, stream, error);
+    } else {
       stream.end();
       connection.forget(stream);
     }
@@ -57,8 +58,9 @@ async function forward(
     }
   };
   const port = Number(stream.headers.get("port"));
-  if (!Number.isInteger(port) || port < 1 || port > 65_535)
+  if (!Number.isInteger(port) || port < 1 || port > 65_535) {
     return finish(`invalid port ${stream.headers.get("port")}`);
+  }
   let pod: Duplex;
   try {
     pod = await target.dial(port);

@@ -14,8 +14,9 @@ test("the next test removes the cgroups of one that was killed, and no others", 
   const leaked = `cpu/${CGROUP_PREFIX}${exitedPid}`;
   const mine = `cpu/${CGROUP_PREFIX}${process.pid}`;
   const other = `cpu/flotilla-${exitedPid}`;
-  for (const group of [leaked, `memory/${CGROUP_PREFIX}copy-${exitedPid}`, mine, other])
+  for (const group of [leaked, `memory/${CGROUP_PREFIX}copy-${exitedPid}`, mine, other]) {
     mkdirSync(join(root, group, "pod/container"), { recursive: true });
+  }
   removeLeakedCgroups(root);
   assert.deepEqual(
     [leaked, `memory/${CGROUP_PREFIX}copy-${exitedPid}`, mine, other].map((group) =>

@@ -180,8 +180,9 @@ export async function startRuntime(
       await start();
     },
     async stop() {
-      for (const { id } of (await call("listPodSandbox", {})).items)
+      for (const { id } of (await call("listPodSandbox", {})).items) {
         await call("removePodSandbox", { podSandboxId: id });
+      }
       await kill("SIGTERM");
       runtime.close();
       images.close();

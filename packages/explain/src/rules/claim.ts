@@ -15,8 +15,9 @@ export function missingClass(
   snapshot: ClusterSnapshot,
 ): Text | undefined {
   const name = spec?.storageClassName;
-  if (!name || !snapshot.all(StorageClasses) || snapshot.one(StorageClasses, name))
+  if (!name || !snapshot.all(StorageClasses) || snapshot.one(StorageClasses, name)) {
     return undefined;
+  }
   const other = alternative(snapshot, StorageClasses, name);
   return {
     en: `because the StorageClass ${name} doesn't exist.${other.en}`,

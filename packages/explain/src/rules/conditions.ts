@@ -31,8 +31,9 @@ const EXPLAINED = [Pods, Nodes, Deployments, ReplicaSets, StatefulSets, DaemonSe
 export const conditions: Rule<KubeObject & { status?: { conditions?: Condition[] } }> = {
   reads: [],
   explain(object) {
-    if (EXPLAINED.includes(object.kind ?? "") || !Array.isArray(object.status?.conditions))
+    if (EXPLAINED.includes(object.kind ?? "") || !Array.isArray(object.status?.conditions)) {
       return [];
+    }
     return object.status.conditions
       .filter(({ type, status }) => GOOD.includes(type) && status === "False")
       .map(({ type }) => ({

@@ -39,8 +39,9 @@ export const endpoints: Rule<Service> = {
     const selected = pods.filter(
       (pod) => isPodActive(pod) && matchesLabels(selector, pod.metadata.labels),
     );
-    if (selected.length === 0)
+    if (selected.length === 0) {
       return [noMatchingPods(service, selector, pods, snapshot), ...address(service)];
+    }
 
     const ready = selected.filter(isPodReady);
     const readyNames = ready.flatMap(({ metadata }) => metadata.name ?? []);
@@ -120,8 +121,9 @@ function address(service: Service): Finding[] {
   if (
     service.spec?.type !== "LoadBalancer" ||
     (service.status?.loadBalancer?.ingress?.length ?? 0) > 0
-  )
+  ) {
     return [];
+  }
   const text = {
     en: "It is waiting for an address from a load balancer.",
     es: "Espera a que un balanceador de carga le dé una dirección.",

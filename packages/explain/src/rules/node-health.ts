@@ -66,8 +66,9 @@ export const nodeHealth: Rule<Node> = {
     }
 
     for (const [type, text] of Object.entries(PRESSURES)) {
-      if (findCondition(node.status?.conditions, type)?.status === "True")
+      if (findCondition(node.status?.conditions, type)?.status === "True") {
         findings.push({ severity: "problem", text, evidence: citeCondition(node, type) });
+      }
     }
 
     if (node.spec?.unschedulable) {

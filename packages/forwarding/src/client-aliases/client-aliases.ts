@@ -90,12 +90,13 @@ export class ClientAliases implements SourceAddresses {
       const waiting = this.waiting.splice(0);
       if (this.aliases.size >= MAX_CLIENTS) this.aliases.clear();
       const next = new Map(this.aliases);
-      for (const { client } of waiting)
+      for (const { client } of waiting) {
         if (!next.has(client)) next.set(client, this.choose(client, next));
+      }
       await this.apply(next);
-      if (this.state === "works")
+      if (this.state === "works") {
         for (const [client, alias] of next) this.aliases.set(client, alias);
-      else {
+      } else {
         waiting.push(...this.waiting.splice(0));
         this.dirty = false; // a retry would fail, too
       }
@@ -122,14 +123,16 @@ export class ClientAliases implements SourceAddresses {
         clients,
         exceptions: this.config.exceptions?.() ?? { IPv4: [], IPv6: [] },
       };
-      if (families.size > 0)
+      if (families.size > 0) {
         await nft([...families].map((family) => buildTableScript(family, translation)).join(""));
+      }
       this.state = "works";
     } catch (error) {
-      if (this.state !== "fails")
+      if (this.state !== "fails") {
         log.warn("cannot preserve client IPs, endpoints will see the node's address", {
           error: (error as Error).message,
         });
+      }
       this.state = "fails";
     }
   }

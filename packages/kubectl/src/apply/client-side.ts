@@ -58,8 +58,9 @@ export async function applyObject(
         outcome: "configured",
       };
     } catch (error) {
-      if (!isConflict(error) || tries > MAX_TRIES)
+      if (!isConflict(error) || tries > MAX_TRIES) {
         throw withSource(error, "patching", found.source);
+      }
       if (tries > 1) await sleep(call.env.clock, RETRY_MS, call.env.signal);
       live = await readOne(call.server, found);
     }

@@ -68,17 +68,20 @@ type PruneCall = Pick<Call, "kinds" | "server" | "env" | "printErr"> & {
 
 /** @throws CommandError if the flags conflict */
 export function checkPrune({ all, selector, prune, "server-side": serverSide }: PruneFlags): void {
-  if (all && selector !== "")
+  if (all && selector !== "") {
     throw new CommandError("cannot set --all and --selector at the same time");
+  }
   if (!prune) return;
-  if (!all && selector === "")
+  if (!all && selector === "") {
     throw new CommandError(
       "all resources selected for prune without explicitly passing --all. To prune all resources, pass the --all flag. If you did not mean to prune all resources, specify a label selector",
     );
-  if (serverSide)
+  }
+  if (serverSide) {
     throw new CommandError(
       "--prune is in alpha and doesn't currently work on objects created by server-side apply",
     );
+  }
 }
 
 /**
@@ -90,19 +93,21 @@ export async function prunedKinds({ kinds, flags }: PruneCall): Promise<Kind[]> 
   const found: Kind[] = [];
   for (const name of given.length > 0 ? given : DEFAULT_KINDS) {
     const parts = name.split("/");
-    if (parts.length !== 3)
+    if (parts.length !== 3) {
       throw new CommandError(
         `invalid GroupVersionKind format: ${name}, please follow <group/version/kind>`,
       );
+    }
     const [group, version, kind] = parts as [string, string, string];
     const known = await kinds.ofObject(
       group === "core" || group === "" ? version : `${group}/${version}`,
       kind,
     );
-    if (!known)
+    if (!known) {
       throw new CommandError(
         `no matches for kind ${JSON.stringify(kind)} in version ${JSON.stringify(`${group === "core" ? "" : `${group}/`}${version}`)}`,
       );
+    }
     found.push(known);
   }
   return found;
@@ -121,8 +126,9 @@ export async function prune(
   report: (object: KubeObject, operation: string) => void,
 ): Promise<void> {
   const { flags, server } = call;
-  if (flags["prune-allowlist"].length === 0)
+  if (flags["prune-allowlist"].length === 0) {
     call.printErr(`${logHeader(call)} prune.go:71] ${DEPRECATED}\n`);
+  }
 
   const kept = new Set(applied.map(({ metadata: { uid } }) => uid));
   const namespacedTargets = kinds
@@ -161,8 +167,9 @@ async function pruneOne(
   found: ResourceInfo,
   report: (object: KubeObject, operation: string) => void,
 ): Promise<void> {
-  if (flags["dry-run"] !== "client")
+  if (flags["dry-run"] !== "client") {
     await deleteObject(server, found, { ...flags, graceSeconds: flags["grace-period"] });
+  }
   report(found.object, "pruned");
 }
 

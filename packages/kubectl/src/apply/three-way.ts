@@ -20,8 +20,9 @@ export function threeWayPatch(
   live: Obj,
 ): Obj {
   const patch: Obj = {};
-  for (const [key, value] of Object.entries(modified))
+  for (const [key, value] of Object.entries(modified)) {
     compareField(patch, schema?.fields.get(key), key, [last[key], value, live[key]]);
+  }
   for (const key of Object.keys(last)) if (!(key in modified)) patch[key] = null;
   return patch;
 }
@@ -47,7 +48,9 @@ function compareField(
     field?.patchStrategies.includes("merge")
   ) {
     compareLists(patch, field, key, [Array.isArray(last) ? last : [], modified, live]);
-  } else if (live === undefined || !jsonEqual(modified, live)) patch[key] = modified;
+  } else if (live === undefined || !jsonEqual(modified, live)) {
+    patch[key] = modified;
+  }
 }
 
 /**
@@ -96,8 +99,9 @@ function compareLists(
     modified.length === live.length &&
     modified.every((item, at) => jsonEqual(idOf(item), idOf(live[at])));
   if (items.length > 0) patch[key] = items;
-  if ((items.length > 0 || !sameOrder) && live.length > 0)
+  if ((items.length > 0 || !sameOrder) && live.length > 0) {
     patch[`$setElementOrder/${key}`] = modified.map((item) => ({ [patchMergeKey]: idOf(item) }));
+  }
 }
 
 function compareScalars(patch: Obj, key: string, [last, modified, live]: Three<unknown[]>): void {
@@ -107,6 +111,7 @@ function compareScalars(patch: Obj, key: string, [last, modified, live]: Three<u
   const removed = last.filter((item) => !has(modified, item));
   if (added.length > 0) patch[key] = added;
   if (removed.length > 0) patch[`$deleteFromPrimitiveList/${key}`] = removed;
-  if (removed.length > 0 || (live.length > 0 && !jsonEqual(modified, live)))
+  if (removed.length > 0 || (live.length > 0 && !jsonEqual(modified, live))) {
     patch[`$setElementOrder/${key}`] = modified;
+  }
 }

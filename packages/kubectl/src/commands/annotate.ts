@@ -40,13 +40,17 @@ function parseAnnotations(specs: readonly string[]): Pairs {
   const remove: string[] = [];
   for (const spec of specs) {
     const equals = spec.indexOf("=");
-    if (equals < 0) remove.push(spec.slice(0, -1));
-    else set[spec.slice(0, equals)] = spec.slice(equals + 1);
+    if (equals < 0) {
+      remove.push(spec.slice(0, -1));
+    } else {
+      set[spec.slice(0, equals)] = spec.slice(equals + 1);
+    }
   }
   const both = remove.filter((key) => key in set);
-  if (both.length > 0)
+  if (both.length > 0) {
     throw new CommandError(
       `can not both modify and remove the following annotation(s) in the same command: ${both.join(", ")}`,
     );
+  }
   return { set, remove };
 }

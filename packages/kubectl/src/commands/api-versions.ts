@@ -12,9 +12,11 @@ export const apiVersions = command({
     const names: string[] = [];
     for (const root of ["/api", "/apis"]) {
       const { items } = await server.request<GroupDiscoveryList>(root, { accept: ALL_GROUPS });
-      for (const { metadata, versions } of items)
-        for (const { version } of versions)
+      for (const { metadata, versions } of items) {
+        for (const { version } of versions) {
           names.push(metadata.name ? `${metadata.name}/${version}` : version);
+        }
+      }
     }
     for (const name of names.sort()) print(`${name}\n`);
   },

@@ -38,10 +38,11 @@ export const attach = command({
     const found = await namedObject(call, args.join("/"));
     const [pod] = await findPods(call, found, flags["pod-running-timeout"], "attach to");
     const { metadata, status, spec } = pod;
-    if (status?.phase === "Succeeded" || status?.phase === "Failed")
+    if (status?.phase === "Succeeded" || status?.phase === "Failed") {
       throw new CommandError(
         `cannot attach a container in a completed pod; current phase is ${status.phase}`,
       );
+    }
 
     const name = containerNamed(() =>
       resolveContainer(pod, flags.container, flags.quiet ? () => {} : printErr),
@@ -55,11 +56,13 @@ export const attach = command({
     ];
     const hasTerminal = all.find((container) => container.name === name)?.tty ?? false;
 
-    if (flags.tty && !hasTerminal && !flags.quiet)
+    if (flags.tty && !hasTerminal && !flags.quiet) {
       printErr(`error: Unable to use a TTY - container ${name} did not allocate one\n`);
+    }
     const useTty = flags.stdin && hasTerminal && env.terminal !== undefined;
-    if (flags.stdin && hasTerminal && !useTty && !flags.quiet)
+    if (flags.stdin && hasTerminal && !useTty && !flags.quiet) {
       printErr("Unable to use a TTY - input is not a terminal or the right kind of file\n");
+    }
     if (!flags.quiet) printErr(WARNING);
 
     await runRemote(call, {
@@ -84,12 +87,14 @@ export const attach = command({
 /** @throws CommandError */
 function check({ args, flags }: Call<typeof FLAGS>): void {
   if (args.length === 0) throw new CommandError("at least 1 argument is required for attach");
-  if (args.length > 2)
+  if (args.length > 2) {
     throw new CommandError(
       `expected POD, TYPE/NAME, or TYPE NAME, (at most 2 arguments) saw ${args.length}: [${args.join(" ")}]`,
     );
-  if (flags["pod-running-timeout"] <= 0)
+  }
+  if (flags["pod-running-timeout"] <= 0) {
     throw new CommandError("--pod-running-timeout must be higher than zero");
+  }
 }
 
 function containerNamed(find: () => string): string {

@@ -48,8 +48,9 @@ export const autoscale = command({
     const metrics = metricsOf(call);
     const report = await resultPrinter(call, "given");
     const targets = await findTargets(call, call.args);
-    if (targets.found.length + targets.errors.length === 0)
+    if (targets.found.length + targets.errors.length === 0) {
       throw new CommandError("no objects passed to autoscale");
+    }
 
     await forEach(targets, async (found) => {
       const { kind } = found;
@@ -79,14 +80,17 @@ export const autoscale = command({
 function metricsOf({ flags }: AutoscaleCall): object[] {
   const { min, max, cpu, memory } = flags;
   const percent = flags["cpu-percent"];
-  if (max < 1)
+  if (max < 1) {
     throw new CommandError(`--max=MAXPODS is required and must be at least 1, max: ${max}`);
-  if (max < min)
+  }
+  if (max < min) {
     throw new CommandError(
       `--max=MAXPODS must be larger or equal to --min=MINPODS, max: ${max}, min: ${min}`,
     );
-  if (percent > 0 && cpu !== "")
+  }
+  if (percent > 0 && cpu !== "") {
     throw new CommandError("--cpu-percent and --cpu are mutually exclusive");
+  }
   const metric = (name: string, target: object) => ({
     type: "Resource",
     resource: { name, target },

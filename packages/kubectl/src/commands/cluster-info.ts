@@ -15,18 +15,20 @@ export const clusterInfo = command({
       query: { labelSelector: CLUSTER_SERVICE_SELECTOR },
     });
     print(`Kubernetes control plane is running at ${context.server}\n`);
-    for (const service of items)
+    for (const service of items) {
       print(
         `${service.metadata.labels?.["kubernetes.io/name"] || service.metadata.name} is running at ${addressOf(service, context.server)}\n`,
       );
+    }
   },
 });
 
 function addressOf({ metadata, spec, status }: Service, server: string): string {
   const ports = spec?.ports ?? [];
   const [balancer] = status?.loadBalancer?.ingress ?? [];
-  if (balancer)
+  if (balancer) {
     return ports.map(({ port }) => `http://${balancer.ip || balancer.hostname}:${port} `).join("");
+  }
   const [first] = ports;
   const isSecure = first?.name === "https" || first?.port === 443;
   const name = [

@@ -31,8 +31,9 @@ export const cp = command({
     if (!hasLength(call.args, 2)) throw new CommandError("source and destination are required");
     const from = parseFileSpec(call.args[0]);
     const to = parseFileSpec(call.args[1]);
-    if (from.pod && to.pod)
+    if (from.pod && to.pod) {
       throw new CommandError("one of src or dest must be a local file specification");
+    }
     if (from.path === "" || to.path === "") throw new CommandError("filepath can not be empty");
     if (from.pod) return copyFrom(call, from as Remote, to.path);
     if (to.pod) return copyTo(call, from.path, to as Remote);
@@ -54,8 +55,9 @@ async function copyFrom(call: CopyCall, from: Remote, to: string): Promise<void>
 
 async function copyTo(call: CopyCall, from: string, to: Remote): Promise<void> {
   const { files } = call.env;
-  if (!(await files.list(from)) && !(await files.read(from)))
+  if (!(await files.list(from)) && !(await files.read(from))) {
     throw new CommandError(`${from} doesn't exist in local filesystem`);
+  }
   const isDirectory = await runIn(call, to, ["test", "-d", to.path], {
     print() {},
     printErr() {},
@@ -98,10 +100,11 @@ async function runIn(
   const path = `/api/v1/namespaces/${namespace}/pods/${name}`;
   const pod = await server.request<Pod>(path);
   const { phase } = pod.status ?? {};
-  if (phase === "Succeeded" || phase === "Failed")
+  if (phase === "Succeeded" || phase === "Failed") {
     throw new CommandError(
       `cannot exec into a container in a completed pod; current phase is ${phase}`,
     );
+  }
 
   const container = resolveContainer(pod, flags.container, streams.printErr);
   const encoder = new TextEncoder();

@@ -66,8 +66,9 @@ export const remove = command({
         });
         call.print(messageOf(call, each, graceSeconds));
       } catch (error) {
-        if (!(ignoresMissing(call) && isNotFound(error)))
+        if (!(ignoresMissing(call) && isNotFound(error))) {
           errors.push(withSource(error, "deleting", each.source));
+        }
       }
     }
     throwAll(errors);
@@ -88,26 +89,32 @@ function ignoresMissing(call: DeleteCall): boolean {
 }
 
 function graceOf({ flags, printErr }: DeleteCall): number {
-  if (flags.output !== "" && flags.output !== "name")
+  if (flags.output !== "" && flags.output !== "name") {
     throw new CommandError(`unexpected -o output mode: ${flags.output}. We only support '-o name'`);
-  if (flags.now && flags["grace-period"] !== -1)
+  }
+  if (flags.now && flags["grace-period"] !== -1) {
     throw new CommandError("--now and --grace-period cannot be specified together");
-  if (flags.all && flags.selector !== "")
+  }
+  if (flags.all && flags.selector !== "") {
     throw new CommandError("cannot set --all and --selector at the same time");
-  if (flags.all && flags["field-selector"] !== "")
+  }
+  if (flags.all && flags["field-selector"] !== "") {
     throw new CommandError("cannot set --all and --field-selector at the same time");
+  }
   let graceSeconds = flags.now ? 1 : flags["grace-period"];
   // For safety, a grace period of 0 without --force becomes one second.
   if (graceSeconds === 0 && !flags.force) graceSeconds = 1;
   if (flags.force && graceSeconds < 0) graceSeconds = 0;
-  if (flags.force && graceSeconds > 0)
+  if (flags.force && graceSeconds > 0) {
     throw new CommandError(
       "--force and --grace-period greater than 0 cannot be specified together",
     );
-  if (flags.force)
+  }
+  if (flags.force) {
     printErr(
       "Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.\n",
     );
+  }
   return graceSeconds;
 }
 

@@ -30,10 +30,11 @@ export const describe = command({
   flags: FLAGS,
   async run(call) {
     const { args, flags, namespace } = call;
-    if (args.length === 0 && !hasFileArguments(flags))
+    if (args.length === 0 && !hasFileArguments(flags)) {
       throw new CommandError(
         'You must specify the type of resource to describe. Use "kubectl api-resources" for a complete list of supported resources.',
       );
+    }
 
     const options = {
       allNamespaces: flags["all-namespaces"],
@@ -95,8 +96,9 @@ async function byPrefix(call: DescribeCall, { errors }: Targets): Promise<void> 
   const all = await readAll(server, requested);
   const found = all.found.filter(({ name }) => name.startsWith(prefix));
   if (found.length === 0) return throwAll(errors);
-  for (const each of found)
+  for (const each of found) {
     call.print(
       `${await describeObject(call, each, call.given("show-events") && flags["show-events"])}\n`,
     );
+  }
 }

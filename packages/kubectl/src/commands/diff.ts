@@ -71,11 +71,12 @@ function applied(
   live: KubeObject | undefined,
 ): Promise<KubeObject> {
   const query = { dryRun: "All", fieldManager: flags["field-manager"] };
-  if (flags["server-side"])
+  if (flags["server-side"]) {
     return patchObject(server, found, "apply", found.object, {
       ...query,
       force: flags["force-conflicts"],
     });
+  }
   if (!live) return createObject(server, found, query);
   const { metadata } = found.object;
   // The last-applied configuration always has `annotations`, even if empty, so the patch must not

@@ -59,8 +59,9 @@ async function editUntilValid(call: EditCall, found: ResourceInfo): Promise<void
   for (let reasons = ""; ; ) {
     const before = edited;
     edited = withoutComments(await env.edit(HEADER + reasons + before));
-    if (reasons !== "" && edited === before)
+    if (reasons !== "" && edited === before) {
       throw await abortEdit(call, edited, "Edit cancelled, no valid changes were saved.");
+    }
     if (edited === original) return printErr("Edit cancelled, no changes made.\n");
     if (edited.trim() === "") return printErr("Edit cancelled, saved file was empty.\n");
     const errorComments = await save(
@@ -93,8 +94,9 @@ async function save(
 
   const identity = ({ apiVersion, kind, metadata }: KubeObject) =>
     [apiVersion, kind, metadata?.name].join();
-  if (identity(desired) !== identity(object))
+  if (identity(desired) !== identity(object)) {
     throw await abortEdit(call, edited, "At least one of apiVersion, kind and name was changed");
+  }
 
   const report = await resultPrinter(call);
   try {

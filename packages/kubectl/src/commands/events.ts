@@ -38,8 +38,9 @@ export const events = command({
     const allNamespaces = flags["all-namespaces"];
     const selection = { fieldSelector: await fieldsOf(call) };
     const types = flags.types.map((type) => type.toLowerCase());
-    if (types.some((type) => type !== "normal" && type !== "warning"))
+    if (types.some((type) => type !== "normal" && type !== "warning")) {
       throw new CommandError("valid --types are Normal or Warning");
+    }
 
     const isSelected = ({ type = "" }: Event) =>
       types.length === 0 || types.includes(type.toLowerCase());
@@ -52,8 +53,9 @@ export const events = command({
     const show = await printerFor(call);
 
     if (flags.watch) {
-      for await (const { type, object } of watch<Event>(server, requested, {}))
+      for await (const { type, object } of watch<Event>(server, requested, {})) {
         if (type !== "DELETED" && isSelected(object)) print(show([object], object));
+      }
       return;
     }
 
@@ -62,14 +64,16 @@ export const events = command({
       server,
       requested,
       { chunk: flags["chunk-size"] },
-    ))
+    )) {
       found.push(...(items ?? []));
+    }
     const shown = found.filter(isSelected).toSorted((a, b) => timeOf(a) - timeOf(b));
 
-    if (shown.length === 0)
+    if (shown.length === 0) {
       return printErr(
         allNamespaces ? "No events found.\n" : `No events found in ${namespace} namespace.\n`,
       );
+    }
     print(
       show(shown, {
         kind: "EventList",
@@ -91,8 +95,9 @@ async function fieldsOf({ flags, kinds }: EventsCall): Promise<string> {
   if (flags.for === "") return "";
   const [type = "", name, ...more] = flags.for.split("/");
   if (name === undefined) throw new CommandError("--for must be in resource/name form");
-  if (more.length > 0)
+  if (more.length > 0) {
     throw new CommandError("arguments in resource/name form may not have more than one slash");
+  }
   const kind = await kinds.named(type);
   return `involvedObject.kind=${kind.kind},involvedObject.apiVersion=${getApiVersion(kind)},involvedObject.name=${name}`;
 }

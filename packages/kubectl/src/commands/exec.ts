@@ -22,25 +22,29 @@ export const exec = command({
   },
   async run(call) {
     const { args, dash, flags, path } = call;
-    if (dash < 0 && args.length > 1)
+    if (dash < 0 && args.length > 1) {
       throw usageError(
         path,
         "exec [POD] [COMMAND] is not supported anymore. Use exec [POD] -- [COMMAND] instead",
       );
+    }
     const argv = dash < 0 ? [] : args.slice(dash);
     const [name] = args;
-    if (name === undefined || dash === 0)
+    if (name === undefined || dash === 0) {
       throw new CommandError("pod, type/name or --filename must be specified");
-    if (argv.length === 0)
+    }
+    if (argv.length === 0) {
       throw new CommandError("you must specify at least one command for the container");
+    }
 
     const found = await namedObject(call, name);
     const [pod] = await findPods(call, found, flags["pod-running-timeout"], "attach to");
     const { metadata, status } = pod;
-    if (status?.phase === "Succeeded" || status?.phase === "Failed")
+    if (status?.phase === "Succeeded" || status?.phase === "Failed") {
       throw new CommandError(
         `cannot exec into a container in a completed pod; current phase is ${status.phase}`,
       );
+    }
 
     const container = resolveContainer(
       pod,

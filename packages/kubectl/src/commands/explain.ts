@@ -32,8 +32,9 @@ export const explain = command({
   },
   async run({ args, flags, kinds, server, print }) {
     const [resource] = args;
-    if (resource === undefined)
+    if (resource === undefined) {
       throw new CommandError(`You must specify the type of resource to explain. ${SEE}\n`);
+    }
     if (args.length > 1) throw new CommandError("We accept only this format: explain RESOURCE\n");
 
     const { kind, path } = await find(kinds, resource).catch((error) => {
@@ -50,8 +51,9 @@ export const explain = command({
           ? new CommandError(`couldn't find resource for ${JSON.stringify(what)}`)
           : error;
       });
-    if (!FORMATS.includes(flags.output))
+    if (!FORMATS.includes(flags.output)) {
       throw new CommandError(`unrecognized format: ${flags.output}`);
+    }
 
     const schema = Object.values(document.components?.schemas ?? {}).find((each) =>
       each["x-kubernetes-group-version-kind"]?.some(

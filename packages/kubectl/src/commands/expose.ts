@@ -121,17 +121,19 @@ function equalityLabels({
   matchLabels = {},
   matchExpressions = [],
 }: LabelSelector): Record<string, string> {
-  if (matchExpressions.length > 0)
+  if (matchExpressions.length > 0) {
     throw new CommandError(
       "couldn't retrieve selectors via --selector flag or introspection: couldn't convert expressions - \"[]\" to map-based selector format",
     );
+  }
   return matchLabels;
 }
 
 function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObject {
   const exposable = EXPOSABLE[kind.kind];
-  if (!exposable)
+  if (!exposable) {
     throw new CommandError(`cannot expose a ${kind.kind}${kind.group && `.${kind.group}`}`);
+  }
 
   const selector = flags.selector === "" ? exposable.selector(object) : parseLabels(flags.selector);
   const declared = (exposable.containers(object["spec"]) ?? []).flatMap(
@@ -141,8 +143,9 @@ function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObj
     flags.port === ""
       ? [...new Set(declared.map(({ containerPort }) => String(containerPort)))]
       : flags.port.split(",");
-  if (numbers.length === 0 && flags["cluster-ip"] !== "None")
+  if (numbers.length === 0 && flags["cluster-ip"] !== "None") {
     throw new CommandError("couldn't find port via --port flag or introspection");
+  }
 
   const labels = flags.labels === "" ? object.metadata.labels : parseLabels(flags.labels);
   const spec = {
@@ -180,8 +183,9 @@ function portsOf(
   declared: readonly DeclaredPort[],
   flags: Flags,
 ): object[] {
-  if (!/^-?\d+$/.test(number))
+  if (!/^-?\d+$/.test(number)) {
     throw new CommandError(`strconv.Atoi: parsing ${JSON.stringify(number)}: invalid syntax`);
+  }
   const port = Number(number);
   const target = flags["target-port"];
   const targetPort = target === "" ? port : /^\d+$/.test(target) ? Number(target) : target;
@@ -189,10 +193,11 @@ function portsOf(
     .filter(({ containerPort }) => containerPort === port)
     .map(({ protocol }) => protocol || "TCP");
   const protocols = flags.protocol === "" ? [...new Set(known)] : [flags.protocol];
-  if (protocols.length <= 1)
+  if (protocols.length <= 1) {
     return [
       { ...(name === "" ? {} : { name }), protocol: protocols[0] ?? "TCP", port, targetPort },
     ];
+  }
   return protocols.map((protocol) => ({
     name: `${name || "port-1"}-${protocol.toLowerCase()}`,
     protocol,
@@ -214,8 +219,9 @@ export function parseLabels(text: string): Record<string, string> {
   return Object.fromEntries(
     text.split(",").map((spec) => {
       const [key = "", value, ...more] = spec.split("=");
-      if (value === undefined || more.length > 0)
+      if (value === undefined || more.length > 0) {
         throw new CommandError(`unexpected label spec: ${spec}`);
+      }
       if (key === "") throw new CommandError("unexpected empty label key");
       return [key, value];
     }),

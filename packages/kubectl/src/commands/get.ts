@@ -53,12 +53,14 @@ function check(call: GetCall): void {
   const { flags, args, path } = call;
   const watching = flags.watch || flags["watch-only"];
   if (flags.raw !== "") {
-    if (args.length > 0)
+    if (args.length > 0) {
       throw new CommandError("arguments may not be passed when --raw is specified");
-    if (watching || flags.selector !== "")
+    }
+    if (watching || flags.selector !== "") {
       throw new CommandError(
         "--raw may not be specified with other flags that filter the server request or alter the output",
       );
+    }
     if (flags.output !== "") throw new CommandError("--raw and --output are mutually exclusive");
     return;
   }
@@ -73,10 +75,12 @@ function check(call: GetCall): void {
     );
   }
 
-  if (flags["show-labels"] && flags.output !== "" && flags.output !== "wide")
+  if (flags["show-labels"] && flags.output !== "" && flags.output !== "wide") {
     throw new CommandError(`--show-labels option cannot be used with ${flags.output} printer`);
-  if (flags["output-watch-events"] && !watching)
+  }
+  if (flags["output-watch-events"] && !watching) {
     throw new CommandError(
       "--output-watch-events option can only be used with --watch or --watch-only",
     );
+  }
 }

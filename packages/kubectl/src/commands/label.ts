@@ -45,16 +45,20 @@ export function parseLabels(specs: readonly string[]): Pairs {
   const remove: string[] = [];
   for (const spec of specs) {
     const [key = "", value, ...more] = spec.split("=");
-    if (value === undefined) remove.push(spec.slice(0, -1));
-    else if (more.length > 0) throw new CommandError(`invalid label spec: ${spec}`);
-    else {
+    if (value === undefined) {
+      remove.push(spec.slice(0, -1));
+    } else if (more.length > 0) {
+      throw new CommandError(`invalid label spec: ${spec}`);
+    } else {
       const problems = labelValueErrors(value);
-      if (problems.length > 0)
+      if (problems.length > 0) {
         throw new CommandError(`invalid label value: ${quote(spec)}: ${problems.join(";")}`);
+      }
       set[key] = value;
     }
   }
-  if (remove.some((key) => key in set))
+  if (remove.some((key) => key in set)) {
     throw new CommandError("can not both modify and remove a label in the same command");
+  }
   return { set, remove };
 }

@@ -50,10 +50,11 @@ export const logs = command({
     const sources = pods.flatMap((pod) =>
       containersOf(call, pod).map((container) => ({ pod, container })),
     );
-    if (flags.follow && sources.length > flags["max-log-requests"])
+    if (flags.follow && sources.length > flags["max-log-requests"]) {
       throw new CommandError(
         `you are attempting to follow ${sources.length} log streams, but maximum allowed concurrency is ${flags["max-log-requests"]}, use --max-log-requests to increase the limit`,
       );
+    }
     const show = ({ pod, container }: (typeof sources)[number]) =>
       printLog(call, pod, container, query);
     if (flags.follow) return void (await Promise.all(sources.map(show)));
@@ -63,13 +64,16 @@ export const logs = command({
 
 async function podsFor(call: LogsCall): Promise<readonly Pod[]> {
   const { args, flags, path, given, kinds, namespace, server } = call;
-  if (args.length > 2 || (args.length === 0 && flags.selector === ""))
+  if (args.length > 2 || (args.length === 0 && flags.selector === "")) {
     throw usageError(path, USAGE);
-  if (args.length === 1 && flags.selector !== "")
+  }
+  if (args.length === 1 && flags.selector !== "") {
     throw usageError(path, "only a selector (-l) or a POD name is allowed");
+  }
   check(call);
-  if (args.length === 2 && given("container"))
+  if (args.length === 2 && given("container")) {
     throw new CommandError("only one of -c or an inline [CONTAINER] arg is allowed");
+  }
 
   const [name] = args;
   if (flags.selector !== "" || name === undefined) {
@@ -88,19 +92,22 @@ async function podsFor(call: LogsCall): Promise<readonly Pod[]> {
   );
   const pods = await findPods(call, object, flags["pod-running-timeout"], "get the logs from");
   if (flags["all-pods"]) return pods;
-  if (hasAtLeast(pods, 2))
+  if (hasAtLeast(pods, 2)) {
     call.printErr(`Found ${pods.length} pods, using pod/${pods[0].metadata.name}\n`);
+  }
   return pods.slice(0, 1);
 }
 
 function check({ flags, args }: LogsCall): void {
-  if (flags["since-time"] !== "" && flags.since !== 0)
+  if (flags["since-time"] !== "" && flags.since !== 0) {
     throw new CommandError("at most one of `sinceTime` or `sinceSeconds` may be specified");
+  }
   const container = flags.container || args[1] || "";
-  if (flags["all-containers"] && container !== "")
+  if (flags["all-containers"] && container !== "") {
     throw new CommandError(
       `--all-containers=true should not be specified with container name ${container}`,
     );
+  }
   if (flags["limit-bytes"] < 0) throw new CommandError("--limit-bytes must be greater than 0");
   if (flags.since < 0) throw new CommandError("--since must be greater than 0");
   if (flags.tail < -1) throw new CommandError("--tail must be greater than or equal to -1");
@@ -121,8 +128,9 @@ function queryOf({ flags, given }: LogsCall): Query {
 
 function containersOf({ flags, args, printErr }: LogsCall, pod: Pod): string[] {
   const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec;
-  if (flags["all-containers"])
+  if (flags["all-containers"]) {
     return [...initContainers, ...containers, ...ephemeralContainers].map(({ name }) => name);
+  }
   return [
     resolveContainer(
       pod,
@@ -143,8 +151,11 @@ async function printLog(
   try {
     const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log`;
     const { body } = await server.open(path, { query: { ...query, container }, accept: "*/*" });
-    if (prefix === "") for await (const chunk of body) env.print(chunk);
-    else await printLines(body, (line) => env.print(prefix + line));
+    if (prefix === "") {
+      for await (const chunk of body) env.print(chunk);
+    } else {
+      await printLines(body, (line) => env.print(prefix + line));
+    }
   } catch (error) {
     if (!flags["ignore-errors"]) throw error;
     printErr(`error: ${(error as Error).message}\n`);

@@ -72,27 +72,33 @@ export const patch = command({
 });
 
 function check({ flags, args }: PatchCall): void {
-  if (flags.patch !== "" && flags["patch-file"] !== "")
+  if (flags.patch !== "" && flags["patch-file"] !== "") {
     throw new CommandError("cannot specify --patch and --patch-file together");
-  if (flags.patch === "" && flags["patch-file"] === "")
+  }
+  if (flags.patch === "" && flags["patch-file"] === "") {
     throw new CommandError(
       "must specify --patch or --patch-file containing the contents of the patch",
     );
-  if (flags.local && args.length > 0)
+  }
+  if (flags.local && args.length > 0) {
     throw new CommandError("cannot specify --local and server resources");
-  if (flags.local && flags["dry-run"] === "server")
+  }
+  if (flags.local && flags["dry-run"] === "server") {
     throw new CommandError(
       "cannot specify --local and --dry-run=server - did you mean --dry-run=client?",
     );
-  if (!TYPES.includes(flags.type.toLowerCase()))
+  }
+  if (!TYPES.includes(flags.type.toLowerCase())) {
     throw new CommandError(`--type must be one of [${TYPES.join(" ")}], not ${quote(flags.type)}`);
+  }
 }
 
 async function patchFile({ env, flags }: PatchCall): Promise<string> {
   const path = flags["patch-file"];
   const bytes = await env.files.read(path);
-  if (!bytes)
+  if (!bytes) {
     throw new CommandError(`unable to read patch file: open ${path}: no such file or directory`);
+  }
   return new TextDecoder().decode(bytes);
 }
 
@@ -101,10 +107,11 @@ function patched({ kind, object }: ResourceInfo, type: PatchType, change: unknow
   if (type === "merge") return applyMergePatch(object, change) as KubeObject;
   const schema = findStruct(getSchemaName(kind));
   const name = `${getApiVersion(kind)}, Kind=${kind.kind}`;
-  if (!schema)
+  if (!schema) {
     throw new CommandError(
       `strategic merge patch is not supported for ${name} locally, try --type merge`,
     );
+  }
   // It works on objects of any kind.
   return applyStrategicPatch(schema, object as never, change as never) as never;
 }

@@ -23,8 +23,9 @@ export const portForward = command({
   async run(call) {
     const { args, env, flags, path } = call;
     const [name = "", ...requested] = args;
-    if (requested.length === 0)
+    if (requested.length === 0) {
       throw usageError(path, "TYPE/NAME and list of ports are required for port-forward");
+    }
     const found = await namedObject(call, name);
     const [pod] = await findPods(call, found, flags["pod-running-timeout"], "attach to");
     const ports =
@@ -32,10 +33,11 @@ export const portForward = command({
         ? portsOfService(requested, found.object as Service, pod)
         : portsOfPod(requested, pod);
     const phase = pod.status?.phase;
-    if (phase !== "Running")
+    if (phase !== "Running") {
       throw new CommandError(
         `unable to forward port because pod is not running. Current status=${phase}`,
       );
+    }
     if (!env.forward) throw new CommandError("this kubectl can't open ports on your computer");
     await forward(call, env.forward.bind(env), pod, ports);
   },
@@ -65,8 +67,9 @@ async function forward(
           onLost: lost,
         });
         open.push(forwarding);
-        for (const address of ["127.0.0.1", "[::1]"])
+        for (const address of ["127.0.0.1", "[::1]"]) {
           print(`Forwarding from ${address}:${forwarding.port} -> ${remote}\n`);
+        }
       } catch (error) {
         printErr(`Unable to listen on port ${local}: ${(error as Error).message}\n`);
       }
@@ -78,8 +81,9 @@ async function forward(
 
   try {
     const shown = ports.map(({ local, remote }) => `{${local} ${remote}}`).join(" ");
-    if (open.length === 0)
+    if (open.length === 0) {
       throw new CommandError(`unable to listen on any of the requested ports: [${shown}]`);
+    }
     await finished;
   } finally {
     for (const forwarding of open) forwarding.close();

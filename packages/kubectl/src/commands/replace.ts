@@ -51,10 +51,13 @@ export const replace = command({
     for (const each of found) {
       const object = flags["save-config"] ? lastApplied(each.object) : each.object;
       try {
-        if (flags["dry-run"] === "client") report(object, "replaced");
-        else if (flags.force)
+        if (flags["dry-run"] === "client") {
+          report(object, "replaced");
+        } else if (flags.force) {
           report(await createObject(server, { ...each, object }, writeQuery(call)), "replaced");
-        else report(await replaceOne(call, { ...each, object }), "replaced");
+        } else {
+          report(await replaceOne(call, { ...each, object }), "replaced");
+        }
       } catch (error) {
         errors.push(flags.force ? error : withSource(error, "replacing", each.source));
       }
@@ -66,12 +69,15 @@ export const replace = command({
 
 function check({ flags }: ReplaceCall): void {
   if (!hasFileArguments(flags)) throw new CommandError("must specify one of -f and -k");
-  if (flags["grace-period"] >= 0 && !flags.force)
+  if (flags["grace-period"] >= 0 && !flags.force) {
     throw new CommandError("--grace-period must have --force specified");
-  if (flags.timeout !== 0 && !flags.force)
+  }
+  if (flags.timeout !== 0 && !flags.force) {
     throw new CommandError("--timeout must have --force specified");
-  if (flags.force && flags["dry-run"] !== "none")
+  }
+  if (flags.force && flags["dry-run"] !== "none") {
     throw new CommandError("--dry-run can not be used when --force is set");
+  }
 }
 
 /** Deletes the manifests' objects as `kubectl delete` does, ignoring those that don't exist. */

@@ -59,8 +59,9 @@ export const run = command({
     const { flags } = call;
     const attach = call.given("attach") ? flags.attach : flags.stdin;
     const [name] = call.args;
-    if (name === undefined || call.dash === 0)
+    if (name === undefined || call.dash === 0) {
       throw usageError(call.path, "NAME is required for run");
+    }
     check(call, attach);
     const report = await resultPrinter(call, "given");
     const pod = await send(call, "pods", overridden(podOf(call, name), flags.overrides));
@@ -76,25 +77,32 @@ export const run = command({
 
 /** @throws CommandError if the flags conflict */
 function check({ flags, path }: RunCall, attach: boolean): void {
-  if (!IMAGE.test(flags.image))
+  if (!IMAGE.test(flags.image)) {
     throw new CommandError(
       `Invalid image name ${JSON.stringify(flags.image)}: invalid reference format`,
     );
-  if (flags.tty && !flags.stdin)
+  }
+  if (flags.tty && !flags.stdin) {
     throw usageError(path, "-i/--stdin is required for containers with -t/--tty=true");
-  if (flags.expose && flags.port === "")
+  }
+  if (flags.expose && flags.port === "") {
     throw usageError(path, "--port must be set when exposing a service");
-  if (!POLICIES.includes(flags.restart))
+  }
+  if (!POLICIES.includes(flags.restart)) {
     throw usageError(path, `invalid restart policy: ${flags.restart}`);
-  if (!attach && flags.rm)
+  }
+  if (!attach && flags.rm) {
     throw usageError(path, "--rm should only be used for attached containers");
-  if (attach && flags["dry-run"] !== "none")
+  }
+  if (attach && flags["dry-run"] !== "none") {
     throw usageError(
       path,
       "--dry-run=[server|client] can't be used with attached containers options (--attach, --stdin, or --tty)",
     );
-  if (!PULL_POLICIES.includes(flags["image-pull-policy"]))
+  }
+  if (!PULL_POLICIES.includes(flags["image-pull-policy"])) {
     throw usageError(path, `invalid image pull policy: ${flags["image-pull-policy"]}`);
+  }
 }
 
 function podOf({ args, flags }: RunCall, name: string): KubeObject {
@@ -125,8 +133,9 @@ function podOf({ args, flags }: RunCall, name: string): KubeObject {
 function variable(text: string): { name: string; value: string } {
   const equals = text.indexOf("=");
   const name = text.slice(0, equals);
-  if (equals <= 0 || envVarNameErrors(name).length > 0)
+  if (equals <= 0 || envVarNameErrors(name).length > 0) {
     throw new CommandError(`invalid env: ${text}`);
+  }
   return { name, value: text.slice(equals + 1) };
 }
 
@@ -184,12 +193,14 @@ async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promis
   });
   if (!started) throw new CommandError("timed out waiting for the condition");
 
-  if (started !== "Running")
-    for await (const chunk of (await server.open(`${path}/log`, { accept: "*/*" })).body)
+  if (started !== "Running") {
+    for await (const chunk of (await server.open(`${path}/log`, { accept: "*/*" })).body) {
       env.print(chunk);
-  else {
-    if (!flags.quiet && flags.stdin)
+    }
+  } else {
+    if (!flags.quiet && flags.stdin) {
       call.printErr("If you don't see a command prompt, try pressing enter.\n");
+    }
     const query = { container: metadata.name, tty: flags.tty || undefined };
     await runRemote(call, { path: `${path}/attach`, query, command: [], stdin: flags.stdin });
   }
@@ -208,11 +219,12 @@ async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promis
     reason = "",
     message = "",
   } = terminated.status?.containerStatuses?.[0]?.state?.terminated ?? {};
-  if (exitCode !== 0)
+  if (exitCode !== 0) {
     throw new PlainError(
       `pod ${namespace}/${metadata.name} terminated (${reason})\n${message}`,
       exitCode,
     );
+  }
 }
 
 async function remove({ args, flags, server, namespace, print }: RunCall): Promise<void> {

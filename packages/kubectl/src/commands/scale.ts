@@ -51,19 +51,22 @@ export const scale = command({
   required: ["replicas"],
   async run(call) {
     const { flags } = call;
-    if (flags.replicas < 0)
+    if (flags.replicas < 0) {
       throw new CommandError(
         "The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0",
       );
-    if (flags["current-replicas"] < -1)
+    }
+    if (flags["current-replicas"] < -1) {
       throw new CommandError("The --current-replicas must specify an integer of -1 or greater");
+    }
 
     const { found, errors } = await findTargets(call, call.args, {
       selectAllByDefault: flags.all,
       selector: flags.selector,
     });
-    if (flags["resource-version"] !== "" && found.length > 1)
+    if (flags["resource-version"] !== "" && found.length > 1) {
       throw new CommandError("cannot use --resource-version with multiple resources");
+    }
     if (found.length === 0) {
       throwAll(errors);
       throw new CommandError("no objects passed to scale");
@@ -118,13 +121,15 @@ async function scaleOne(call: ScaleCall, found: ResourceInfo): Promise<number> {
 async function checkedScale({ flags, server }: ScaleCall, path: string): Promise<Scale> {
   const now = await server.request<Scale>(path);
   const replicas = now.spec?.replicas ?? 0;
-  if (flags["current-replicas"] !== -1 && replicas !== flags["current-replicas"])
+  if (flags["current-replicas"] !== -1 && replicas !== flags["current-replicas"]) {
     throw new CommandError(`Expected replicas to be ${flags["current-replicas"]}, was ${replicas}`);
+  }
   const { resourceVersion } = now.metadata;
-  if (flags["resource-version"] !== "" && flags["resource-version"] !== resourceVersion)
+  if (flags["resource-version"] !== "" && flags["resource-version"] !== resourceVersion) {
     throw new CommandError(
       `Expected resource version to be ${flags["resource-version"]}, was ${resourceVersion}`,
     );
+  }
   return { ...now, spec: { ...now.spec, replicas: flags.replicas } };
 }
 
@@ -132,8 +137,9 @@ async function waitForReplicas({ flags, server, env }: ScaleCall, path: string):
   const leftMs = deadline(env, flags.timeout);
   for (;;) {
     const { spec, status } = await server.request<Scale>(path);
-    if ((spec?.replicas ?? 0) !== flags.replicas || (status?.replicas ?? 0) === flags.replicas)
+    if ((spec?.replicas ?? 0) !== flags.replicas || (status?.replicas ?? 0) === flags.replicas) {
       return;
+    }
     if (leftMs() < 0) throw new CommandError("timed out waiting for the condition");
     await sleep(env.clock, POLL_MS, env.signal);
   }

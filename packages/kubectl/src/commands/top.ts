@@ -42,10 +42,12 @@ type TopCall = Call<typeof FLAGS>;
 
 function check({ args, flags, path }: TopCall, usage: string): void {
   if (args.length > 1) throw usageError(path, usage);
-  if (!["", "cpu", "memory"].includes(flags["sort-by"]))
+  if (!["", "cpu", "memory"].includes(flags["sort-by"])) {
     throw new CommandError("--sort-by accepts only cpu or memory");
-  if (args.length > 0 && flags.selector !== "")
+  }
+  if (args.length > 0 && flags.selector !== "") {
     throw new CommandError("only one of NAME or --selector can be provided");
+  }
 }
 
 function printRows(
@@ -152,8 +154,9 @@ const pod = command({
 
     const lines = metrics.flatMap(({ metadata, containers }): Row[] => {
       const names = [...(allNamespaces ? [metadata.namespace!] : []), metadata.name];
-      if (flags.containers)
+      if (flags.containers) {
         return containers.map(({ name, usage }) => ({ names: [...names, name], usage }));
+      }
       return [{ names, usage: sumOf(containers.map(({ usage }) => usage)) }];
     });
     const head = [
@@ -187,10 +190,11 @@ function checkAge(pods: readonly Stored<Pod>[], nowMs: number): void {
   if (pods.length === 0) return;
   for (const { metadata } of pods) {
     const ageMs = nowMs - Date.parse(metadata.creationTimestamp);
-    if (ageMs > METRICS_DELAY_MS)
+    if (ageMs > METRICS_DELAY_MS) {
       throw new CommandError(
         `Metrics not available for pod ${metadata.namespace}/${metadata.name}, age: ${Math.floor(ageMs / 1000)}s`,
       );
+    }
   }
   throw new CommandError("metrics not available yet");
 }

@@ -29,18 +29,23 @@ export const version = command({
   },
   async run({ args, flags, server, print, printErr }) {
     if (args.length > 0) throw new CommandError(`extra arguments: [${args.join(" ")}]`);
-    if (!["", "json", "yaml"].includes(flags.output))
+    if (!["", "json", "yaml"].includes(flags.output)) {
       throw new CommandError("--output must be 'yaml' or 'json'");
+    }
     const other = flags.client ? undefined : await server.request<Version>("/version");
     const all = { clientVersion: CLIENT, ...(other && { serverVersion: other }) };
-    if (flags.output === "json") print(`${indentJson(jsonText(all))}\n`);
-    else if (flags.output === "yaml") print(`${yamlText(all)}\n`);
-    else
+    if (flags.output === "json") {
+      print(`${indentJson(jsonText(all))}\n`);
+    } else if (flags.output === "yaml") {
+      print(`${yamlText(all)}\n`);
+    } else {
       print(
         `Client Version: ${CLIENT.gitVersion}\n${other ? `Server Version: ${other.gitVersion}\n` : ""}`,
       );
-    if (!other || Math.abs(Number.parseInt(other.minor, 10) - Number(CLIENT.minor)) <= MAX_SKEW)
+    }
+    if (!other || Math.abs(Number.parseInt(other.minor, 10) - Number(CLIENT.minor)) <= MAX_SKEW) {
       return;
+    }
     const difference = `client (${CLIENT.major}.${CLIENT.minor}) and server (${other.major}.${other.minor})`;
     printErr(
       `Warning: version difference between ${difference} exceeds the supported minor version skew of +/-${MAX_SKEW}\n`,

@@ -61,7 +61,7 @@ export const wait = command({
     const otherErrors = requested.includes("delete")
       ? errors.filter((error) => !isNotFound(error))
       : errors;
-    for (const each of found)
+    for (const each of found) {
       for (const condition of requested) {
         const object =
           condition === "create"
@@ -71,10 +71,12 @@ export const wait = command({
               : await waitForCondition(call, each, condition as Test, leftMs); // only tests are left
         report(object, "condition met");
       }
+    }
 
     throwAll(otherErrors);
-    if (found.length === 0 && !requested.includes("delete"))
+    if (found.length === 0 && !requested.includes("delete")) {
       throw new CommandError("no matching resources found");
+    }
   },
 });
 
@@ -115,8 +117,9 @@ async function waitForDeletion(
     if (object) throw unmet(found);
     return found.object;
   }
-  if (!(await until(call, found, leftMs(), (object) => (object ? undefined : true))))
+  if (!(await until(call, found, leftMs(), (object) => (object ? undefined : true)))) {
     throw timeoutError(found);
+  }
   return found.object;
 }
 
@@ -135,11 +138,12 @@ async function waitForCondition(
     if (!now) return "gone";
     return test(now) ? now : undefined;
   });
-  if (object === "gone")
+  if (object === "gone") {
     throw await readOne(call.server, found).then(
       () => timeoutError(found),
       (error) => error,
     );
+  }
   if (!object) throw timeoutError(found);
   return { apiVersion: found.object.apiVersion, kind: found.object.kind, ...object };
 }

@@ -18,16 +18,18 @@ export async function* packFiles(
   const entries: TarEntry[] = [];
   for await (const entry of entriesOf(files, path, name)) entries.push(entry);
   const archive = await writeTar(entries);
-  for (let at = 0; at < archive.length; at += CHUNK_BYTES)
+  for (let at = 0; at < archive.length; at += CHUNK_BYTES) {
     yield archive.subarray(at, at + CHUNK_BYTES);
+  }
 }
 
 async function* entriesOf(files: Files, path: string, name: string): AsyncGenerator<TarEntry> {
   const names = await files.list(path);
   if (names) {
     // Non-empty directories are created implicitly.
-    if (names.length === 0)
+    if (names.length === 0) {
       yield { name, type: "directory", mode: DIRECTORY_MODE, content: new Uint8Array() };
+    }
     for (const inner of names) yield* entriesOf(files, `${path}/${inner}`, `${name}/${inner}`);
     return;
   }

@@ -57,13 +57,15 @@ export async function readTar(archive: Uint8Array): Promise<TarEntry[]> {
       if (type === "directory") return { name, type, mode, content: data };
       if (type === "symlink") return { name, type, mode, content: data, target: linkname };
       const content = type === "link" ? contents.get(linkname) : data;
-      if (!content)
+      if (!content) {
         throw new CommandError(
           `hard link ${JSON.stringify(name)} refers to a file that is not in the archive`,
         );
+      }
       if (type === "link") linkedBytes += content.length;
-      if (linkedBytes > MAX_LINKED_BYTES)
+      if (linkedBytes > MAX_LINKED_BYTES) {
         throw new CommandError("the hard links in the archive expand to more than 4 GiB");
+      }
       contents.set(name, content);
       return { name, type: "file", mode, content };
     },

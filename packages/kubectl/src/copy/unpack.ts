@@ -33,15 +33,19 @@ export async function unpack(
     }
     const slash = path.lastIndexOf("/");
     if (slash > 0) await files.mkdirAll(path.slice(0, slash));
-    if (type === "directory") await files.mkdirAll(path);
-    else if (type === "symlink") {
+    if (type === "directory") {
+      await files.mkdirAll(path);
+    } else if (type === "symlink") {
       const hint = hasLink ? "" : ` (consider using "${instead}")`;
       hasLink = true;
       printErr(
         `warning: skipping symlink: ${JSON.stringify(path)} -> ${JSON.stringify(target)}${hint}\n`,
       );
-    } else if (await files.list(path)) throw new CommandError(`open ${path}: is a directory`);
-    else await files.write(path, content);
+    } else if (await files.list(path)) {
+      throw new CommandError(`open ${path}: is a directory`);
+    } else {
+      await files.write(path, content);
+    }
   }
 }
 
@@ -49,8 +53,11 @@ export async function unpack(
 function partsOf(path: string): string[] {
   const parts: string[] = [];
   for (const part of path.split("/")) {
-    if (part === "..") parts.pop();
-    else if (part !== "" && part !== ".") parts.push(part);
+    if (part === "..") {
+      parts.pop();
+    } else if (part !== "" && part !== ".") {
+      parts.push(part);
+    }
   }
   return parts;
 }

@@ -25,13 +25,15 @@ export const job = describer<Job>({
     out.maybe(0, "Backoff Limit:", spec?.backoffLimit);
     out.maybe(0, "TTL Seconds After Finished:", spec?.ttlSecondsAfterFinished);
     times(out, object);
-    if (spec?.activeDeadlineSeconds !== undefined)
+    if (spec?.activeDeadlineSeconds !== undefined) {
       out.line(0, "Active Deadline Seconds:", `${spec.activeDeadlineSeconds}s`);
+    }
     const { active = 0, ready, succeeded = 0, failed = 0 } = status ?? {};
     const shown = `${active} Active${ready === undefined ? "" : ` (${ready} Ready)`}`;
     out.line(0, "Pods Statuses:", `${shown} / ${succeeded} Succeeded / ${failed} Failed`);
-    if (spec?.completionMode === "Indexed")
+    if (spec?.completionMode === "Indexed") {
       out.line(0, "Completed Indexes:", indexes(status?.completedIndexes));
+    }
     describePodTemplate(out, spec?.template);
   },
 });
@@ -40,8 +42,9 @@ function times(out: Description, { status }: Job): void {
   const { startTime, completionTime } = status ?? {};
   if (startTime) out.line(0, "Start Time:", longTime(startTime));
   if (completionTime) out.line(0, "Completed At:", longTime(completionTime));
-  if (startTime && completionTime)
+  if (startTime && completionTime) {
     out.line(0, "Duration:", humanDuration(Date.parse(completionTime) - Date.parse(startTime)));
+  }
 }
 
 function indexes(text = ""): string {
@@ -74,8 +77,9 @@ export const cronJob = describer<CronJob>({
     out.line(0, "Selector:", template?.selector ? selectorText(template.selector) : "<unset>");
     out.line(0, "Parallelism:", orUnset(template?.parallelism));
     out.line(0, "Completions:", orUnset(template?.completions));
-    if (template?.activeDeadlineSeconds !== undefined)
+    if (template?.activeDeadlineSeconds !== undefined) {
       out.line(0, "Active Deadline Seconds:", `${template.activeDeadlineSeconds}s`);
+    }
     describePodTemplate(out, template?.template);
 
     out.line(

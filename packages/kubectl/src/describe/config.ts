@@ -26,11 +26,13 @@ export const configMap = describer<ConfigMap>({
   describe(object, out) {
     head(out, object);
     for (const line of ["", "Data", "===="]) out.line(0, line);
-    for (const [key, value] of sorted(object.data))
+    for (const [key, value] of sorted(object.data)) {
       for (const line of [`${key}:`, "----", value, ""]) out.line(0, line);
+    }
     for (const line of ["", "BinaryData", "===="]) out.line(0, line);
-    for (const [key, value] of sorted(object.binaryData))
+    for (const [key, value] of sorted(object.binaryData)) {
       out.line(0, `${key}: ${fromBase64(value).length} bytes`);
+    }
     out.line(0, "");
   },
 });
@@ -57,8 +59,9 @@ export const serviceAccount = describer<ServiceAccount>({
     head(out, object);
     const title = "Image pull secrets:";
     const secrets = (object.imagePullSecrets ?? []).map(({ name }) => name);
-    for (const [at, name] of (secrets.length === 0 ? ["<none>"] : secrets).entries())
+    for (const [at, name] of (secrets.length === 0 ? ["<none>"] : secrets).entries()) {
       out.line(0, at === 0 ? title : " ".repeat(title.length), name);
+    }
   },
 });
 
@@ -74,7 +77,7 @@ export const namespace = describer<Namespace>({
       out.line(0, "Conditions:");
       out.line(1, "Type", "Status", "LastTransitionTime", "Reason", "Message");
       out.line(1, "----", "------", "------------------", "------", "-------");
-      for (const each of status.conditions)
+      for (const each of status.conditions) {
         out.line(
           1,
           each.type,
@@ -83,6 +86,7 @@ export const namespace = describer<Namespace>({
           each.reason,
           each.message,
         );
+      }
     }
     const path = `/api/v1/namespaces/${metadata.name}`;
     out.line(0, "");
@@ -112,8 +116,9 @@ function quotas(out: Description, all: readonly ResourceQuota[]): void {
     scopes(out, each, 1, "* ");
     out.line(1, "Resource", "Used", "Hard");
     out.line(1, "--------", "---", "---");
-    for (const [name, hard] of sorted(each.status?.hard))
+    for (const [name, hard] of sorted(each.status?.hard)) {
       out.line(1, name, each.status?.used?.[name] ?? "0", hard);
+    }
   }
 }
 
@@ -132,8 +137,9 @@ export const resourceQuota = describer<ResourceQuota>({
     scopes(out, object, 0, " * ");
     out.line(0, "Resource", "Used", "Hard");
     out.line(0, "--------", "----", "----");
-    for (const [name, hard] of sorted(object.status?.hard))
+    for (const [name, hard] of sorted(object.status?.hard)) {
       out.line(0, name, object.status?.used?.[name] ?? "0", hard);
+    }
   },
 });
 
@@ -159,8 +165,9 @@ const LINES = [
 function ranges(out: Description, all: readonly LimitRange[]): void {
   if (all.length === 0) return out.line(0, "No LimitRange resource.");
   out.line(0, "Resource Limits");
-  for (const [first, ...rest] of [COLUMNS, LINES, ...all.flatMap(rangeRows)])
+  for (const [first, ...rest] of [COLUMNS, LINES, ...all.flatMap(rangeRows)]) {
     out.line(0, ` ${first}`, ...rest);
+  }
 }
 
 function rangeRows({ spec }: LimitRange): string[][] {

@@ -132,8 +132,9 @@ function probeText(probe: Probe): string {
     const { scheme = "", host = "", port, path = "" } = probe.httpGet;
     return `http-get ${scheme.toLowerCase()}://${host}:${port}${path === "" || path.startsWith("/") ? path : `/${path}`} ${times}`;
   }
-  if (probe.tcpSocket)
+  if (probe.tcpSocket) {
     return `tcp-socket ${probe.tcpSocket.host ?? ""}:${probe.tcpSocket.port} ${times}`;
+  }
   if (probe.grpc) return `grpc <pod>:${probe.grpc.port} ${probe.grpc.service ?? ""} ${times}`;
   return `unknown ${times}`;
 }
@@ -154,38 +155,40 @@ function environment(out: Description, container: Container, pod: Pod | undefine
   out.line(2, ...(env.length === 0 ? ["Environment:", "<none>"] : ["Environment:"]));
   for (const { name, value = "", valueFrom } of env) {
     if (!valueFrom) {
-      for (const [at, line] of value.split("\n").entries())
+      for (const [at, line] of value.split("\n").entries()) {
         out.line(3, at === 0 ? `${name}:` : "", line);
+      }
       continue;
     }
 
     const { fieldRef, resourceFieldRef, secretKeyRef, configMapKeyRef } = valueFrom;
-    if (fieldRef)
+    if (fieldRef) {
       out.line(
         3,
         `${name}:`,
         `${fieldOf(pod, fieldRef.fieldPath)} (${fieldRef.apiVersion}:${fieldRef.fieldPath})`,
       );
-    else if (resourceFieldRef)
+    } else if (resourceFieldRef) {
       out.line(
         3,
         `${name}:`,
         `${resourceOf(container, resourceFieldRef)} (${resourceFieldRef.resource})`,
       );
-    else if (secretKeyRef)
+    } else if (secretKeyRef) {
       out.line(
         3,
         `${name}:`,
         `<set to the key '${secretKeyRef.key}' in secret '${secretKeyRef.name}'>`,
         `Optional: ${secretKeyRef.optional ?? false}`,
       );
-    else if (configMapKeyRef)
+    } else if (configMapKeyRef) {
       out.line(
         3,
         `${name}:`,
         `<set to the key '${configMapKeyRef.key}' of config map '${configMapKeyRef.name}'>`,
         `Optional: ${configMapKeyRef.optional ?? false}`,
       );
+    }
   }
 }
 
@@ -233,15 +236,17 @@ function mounts(out: Description, { volumeMounts = [], volumeDevices = [] }: Con
   out.line(2, ...(volumeMounts.length === 0 ? ["Mounts:", "<none>"] : ["Mounts:"]));
   for (const { mountPath, name, readOnly, subPath } of volumeMounts.toSorted((a, b) =>
     a.mountPath < b.mountPath ? -1 : 1,
-  ))
+  )) {
     out.line(
       3,
       `${mountPath} from ${name} (${readOnly ? "ro" : "rw"}${subPath ? `,path=${quote(subPath)}` : ""})`,
     );
+  }
   if (volumeDevices.length === 0) return;
   out.line(2, "Devices:");
   for (const { devicePath, name } of volumeDevices.toSorted((a, b) =>
     a.devicePath < b.devicePath ? -1 : 1,
-  ))
+  )) {
     out.line(3, `${devicePath} from ${name}`);
+  }
 }

@@ -31,8 +31,9 @@ export class Description {
 
   /** Adds a title with several values, each on a line of its own. */
   values(title: string, values: readonly string[], indent = ""): void {
-    for (const [at, value] of (values.length === 0 ? ["<none>"] : values).entries())
+    for (const [at, value] of (values.length === 0 ? ["<none>"] : values).entries()) {
       this.text += escapeTerminal(`${at === 0 ? `${indent}${title}:` : indent}\t${value}\n`);
+    }
   }
 
   labels(title: string, labels: Readonly<Record<string, string>> | undefined): void {
@@ -45,8 +46,9 @@ export class Description {
       .sort(([a], [b]) => (a < b ? -1 : 1));
     const values = shown.flatMap(([key, raw]) => {
       const value = raw.replace(/\n$/, "");
-      if (value.length + key.length + 2 <= MAX_ANNOTATION_LENGTH && !value.includes("\n"))
+      if (value.length + key.length + 2 <= MAX_ANNOTATION_LENGTH && !value.includes("\n")) {
         return [`${key}: ${value}`];
+      }
       return [
         `${key}:`,
         ...value.split("\n").map((line) => `  ${truncate(line, MAX_ANNOTATION_LENGTH - 2)}`),

@@ -35,10 +35,15 @@ function members(out: Description, level: number, object: object, path: string):
     } else if (Array.isArray(value)) {
       out.line(level, title);
       for (const item of value) {
-        if (isObject(item)) members(out, level + 1, item, inner);
-        else out.line(level + 1, goText(item));
+        if (isObject(item)) {
+          members(out, level + 1, item, inner);
+        } else {
+          out.line(level + 1, goText(item));
+        }
       }
-    } else out.line(level, title, goText(value));
+    } else {
+      out.line(level, title, goText(value));
+    }
   }
 }
 
@@ -51,9 +56,11 @@ export function formatTitle(name: string): string {
   for (const word of name.match(/\p{Lu}+(?!\p{Ll})|\p{Lu}?\p{Ll}+|[^\p{L}]+/gu) ?? []) {
     const last = words.at(-1);
     // The last letter of an acronym in the plural ("IPs") belongs to it.
-    if (last !== undefined && /^\p{Lu}{2,}$/u.test(last) && /^\p{Lu}/u.test(word))
+    if (last !== undefined && /^\p{Lu}{2,}$/u.test(last) && /^\p{Lu}/u.test(word)) {
       words[words.length - 1] = last + word;
-    else words.push(word);
+    } else {
+      words.push(word);
+    }
   }
   return words
     .map((word) => {

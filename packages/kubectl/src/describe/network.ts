@@ -112,13 +112,15 @@ export const endpointSlice = describer<EndpointSlice>({
   describe(object, out) {
     head(out, object);
     out.line(0, "AddressType:", object.addressType);
-    if (!object.ports?.length) out.line(0, "Ports: <unset>");
-    else {
+    if (!object.ports?.length) {
+      out.line(0, "Ports: <unset>");
+    } else {
       out.line(0, "Ports:");
       out.line(1, "Name", "Port", "Protocol");
       out.line(1, "----", "----", "--------");
-      for (const { name, port, protocol } of object.ports)
+      for (const { name, port, protocol } of object.ports) {
         out.line(1, orUnset(name), orUnset(port), protocol);
+      }
     }
     if (!object.endpoints?.length) return out.line(0, "Endpoints: <none>");
     out.line(0, "Endpoints:");
@@ -141,10 +143,11 @@ async function backendText(
   namespace: string | undefined,
   { service: target, resource }: Backend,
 ): Promise<string> {
-  if (!target)
+  if (!target) {
     return resource
       ? `APIGroup: ${orNone(resource.apiGroup)}, Kind: ${resource.kind}, Name: ${resource.name}`
       : "";
+  }
   const { name = "", number } = target.port ?? {};
   const shown = `${target.name}:${number || name}`;
   const found = await read.get<Service>(`/api/v1/namespaces/${namespace}/services/${target.name}`);
@@ -173,13 +176,14 @@ export const ingress = describer<Ingress>({
 
     if (spec?.tls?.length) {
       out.line(0, "TLS:");
-      for (const { secretName, hosts = [] } of spec.tls)
+      for (const { secretName, hosts = [] } of spec.tls) {
         out.line(
           1,
           secretName
             ? `${secretName} terminates ${hosts.join(",")}`
             : `SNI routes ${hosts.join(",")}`,
         );
+      }
     }
 
     out.line(0, "Rules:");
@@ -188,8 +192,9 @@ export const ingress = describer<Ingress>({
     const rules = (spec?.rules ?? []).flatMap(({ host, http }) => (http ? [{ host, http }] : []));
     for (const { host, http } of rules) {
       out.line(1, host || "*", "");
-      for (const { path = "", backend } of http.paths)
+      for (const { path = "", backend } of http.paths) {
         out.line(2, "", `${path} `, await backendText(read, metadata.namespace, backend));
+      }
     }
     if (rules.length === 0) out.line(1, "*", "*", fallback);
 
@@ -243,7 +248,9 @@ export const networkPolicy = describer<NetworkPolicy>({
         "source",
         (spec?.ingress ?? []).map(({ ports, from }) => ({ ports, peers: from })),
       );
-    } else out.line(1, "Not affecting ingress traffic");
+    } else {
+      out.line(1, "Not affecting ingress traffic");
+    }
     if (types.includes("Egress")) {
       out.line(1, "Allowing egress traffic:");
       traffic(
@@ -253,7 +260,9 @@ export const networkPolicy = describer<NetworkPolicy>({
         "destination",
         (spec?.egress ?? []).map(({ ports, to }) => ({ ports, peers: to })),
       );
-    } else out.line(1, "Not affecting egress traffic");
+    } else {
+      out.line(1, "Not affecting egress traffic");
+    }
     out.line(1, `Policy Types: ${types.join(", ")}`);
   },
 });
@@ -267,18 +276,20 @@ function traffic(
   end: string,
   rules: readonly { ports: Rule["ports"]; peers: Rule["from"] }[],
 ): void {
-  if (rules.length === 0)
+  if (rules.length === 0) {
     return out.line(2, `<none> (Selected pods are isolated for ${direction} connectivity)`);
+  }
   for (const [at, { ports = [], peers = [] }] of rules.entries()) {
     if (at > 0) out.line(2, "----------");
     if (ports.length === 0) out.line(2, "To Port: <any> (traffic allowed to all ports)");
-    for (const { port, endPort, protocol = "TCP" } of ports)
+    for (const { port, endPort, protocol = "TCP" } of ports) {
       out.line(
         2,
         endPort === undefined
           ? `To Port: ${port}/${protocol}`
           : `To Port Range: ${port}-${endPort}/${protocol}`,
       );
+    }
     if (peers.length === 0) out.line(2, `${title}: <any> (traffic not restricted by ${end})`);
     for (const { podSelector, namespaceSelector, ipBlock } of peers) {
       out.line(2, `${title}:`);

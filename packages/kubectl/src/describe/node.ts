@@ -82,12 +82,13 @@ async function lease(out: Description, read: Reader, name: string): Promise<void
   const found = await read.get<Lease>(
     `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${name}`,
   );
-  if (!found)
+  if (!found) {
     return out.line(
       0,
       "Lease:",
       `Failed to get lease: leases.coordination.k8s.io ${JSON.stringify(name)} not found`,
     );
+  }
   const { holderIdentity = "<unset>", acquireTime, renewTime } = found.spec ?? {};
   out.line(0, "Lease:");
   out.line(1, "HolderIdentity:", holderIdentity);
@@ -103,12 +104,13 @@ function conditions(
   out.line(0, "Conditions:");
   out.line(1, "Type", "Status", "LastHeartbeatTime", "LastTransitionTime", "Reason", "Message");
   out.line(1, "----", "------", "-----------------", "------------------", "------", "-------");
-  for (const each of all)
+  for (const each of all) {
     out.line(
       1,
       ...[`${each.type} `, `${each.status} `, `${longTime(each.lastHeartbeatTime)} `],
       ...[`${longTime(each.lastTransitionTime)} `, `${each.reason ?? ""} `, each.message],
     );
+  }
 }
 
 function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList): void {
@@ -171,8 +173,9 @@ function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList
 
   const names = Object.keys(allocatable).sort();
   const hugePages = names.filter((name) => name.startsWith("hugepages-"));
-  for (const name of ["cpu", "memory", "ephemeral-storage", ...hugePages])
+  for (const name of ["cpu", "memory", "ephemeral-storage", ...hugePages]) {
     out.line(1, name, utilization(name, requests[name]), utilization(name, limits[name]));
+  }
   const others = names.filter(
     (name) => !["cpu", "memory", "ephemeral-storage", "pods", ...hugePages].includes(name),
   );

@@ -10,11 +10,13 @@ export function describePodTemplate(out: Description, template: PodTemplateSpec 
   out.line(0, "Pod Template:");
   const { metadata, spec } = template ?? {};
   out.labels("  Labels", metadata?.labels);
-  if (Object.keys(metadata?.annotations ?? {}).length > 0)
+  if (Object.keys(metadata?.annotations ?? {}).length > 0) {
     out.annotations("  Annotations", metadata?.annotations);
+  }
   out.maybe(1, "Service Account:", spec?.serviceAccountName);
-  if (spec?.initContainers?.length)
+  if (spec?.initContainers?.length) {
     describeContainers(out, "Init Containers", spec.initContainers, { indent: INDENT });
+  }
   describeContainers(out, "Containers", spec?.containers ?? [], { indent: INDENT });
   describeVolumes(out, spec?.volumes, INDENT);
   describeSpread(out, spec, INDENT);

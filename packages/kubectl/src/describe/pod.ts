@@ -20,20 +20,22 @@ export const pod = describer<Pod>({
       out.line(0, "Resources:");
       describeResources(out, spec.resources, 1);
     }
-    if (spec?.initContainers?.length)
+    if (spec?.initContainers?.length) {
       describeContainers(out, "Init Containers", spec.initContainers, {
         statuses: status?.initContainerStatuses,
         pod: object,
       });
+    }
     describeContainers(out, "Containers", spec?.containers ?? [], {
       statuses: status?.containerStatuses,
       pod: object,
     });
-    if (spec?.ephemeralContainers?.length)
+    if (spec?.ephemeralContainers?.length) {
       describeContainers(out, "Ephemeral Containers", spec.ephemeralContainers, {
         statuses: status?.ephemeralContainerStatuses,
         pod: object,
       });
+    }
 
     conditions(out, object);
     describeVolumes(out, spec?.volumes);
@@ -58,7 +60,9 @@ function head(out: Description, { metadata, spec, status }: Pod): void {
   if (metadata.deletionTimestamp && status?.phase !== "Failed" && status?.phase !== "Succeeded") {
     out.line(0, "Status:", `Terminating (lasts ${out.since(metadata.deletionTimestamp)})`);
     out.line(0, "Termination Grace Period:", `${metadata.deletionGracePeriodSeconds}s`);
-  } else out.line(0, "Status:", status?.phase);
+  } else {
+    out.line(0, "Status:", status?.phase);
+  }
   out.maybe(0, "Reason:", status?.reason);
   out.maybe(0, "Message:", status?.message);
   const profile = spec?.securityContext?.seccompProfile;
@@ -72,12 +76,13 @@ function conditions(out: Description, { spec, status }: Pod): void {
   if (spec?.readinessGates?.length) {
     out.line(0, "Readiness Gates:");
     out.line(1, "Type", "Status");
-    for (const { conditionType } of spec.readinessGates)
+    for (const { conditionType } of spec.readinessGates) {
       out.line(
         1,
         `${conditionType} `,
         `${all.find(({ type }) => type === conditionType)?.status ?? "<none>"} `,
       );
+    }
   }
   if (all.length === 0) return;
   out.line(0, "Conditions:");

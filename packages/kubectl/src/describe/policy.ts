@@ -10,8 +10,11 @@ export const disruptionBudget = describer<PodDisruptionBudget>({
   describe(object, out) {
     const { spec, status } = object;
     names(out, object);
-    if (spec?.minAvailable !== undefined) out.line(0, "Min available:", spec.minAvailable);
-    else out.maybe(0, "Max unavailable:", spec?.maxUnavailable);
+    if (spec?.minAvailable !== undefined) {
+      out.line(0, "Min available:", spec.minAvailable);
+    } else {
+      out.maybe(0, "Max unavailable:", spec?.maxUnavailable);
+    }
     out.line(0, "Selector:", spec?.selector ? selectorText(spec.selector) : "<unset>");
     out.line(0, "Status:");
     out.line(2, "Allowed disruptions:", status?.disruptionsAllowed ?? 0);
@@ -42,8 +45,9 @@ export const autoscaler = describer<HorizontalPodAutoscaler>({
     const { kind, name } = spec.scaleTargetRef;
     out.line(0, "Reference:", `${kind}/${name}`);
     out.line(0, "Metrics:", "( current / target )");
-    for (const [at, metric] of (spec?.metrics ?? []).entries())
+    for (const [at, metric] of (spec?.metrics ?? []).entries()) {
       describeMetric(out, metric, status?.currentMetrics?.[at]);
+    }
     out.line(0, "Min replicas:", orUnset(spec?.minReplicas));
     out.line(0, "Max replicas:", spec?.maxReplicas);
 
@@ -55,13 +59,15 @@ export const autoscaler = describer<HorizontalPodAutoscaler>({
       ] as const) {
         if (!rules) continue;
         out.line(1, `${title}:`);
-        if (rules.stabilizationWindowSeconds !== undefined)
+        if (rules.stabilizationWindowSeconds !== undefined) {
           out.line(2, `Stabilization Window: ${rules.stabilizationWindowSeconds} seconds`);
+        }
         if (!rules.policies?.length) continue;
         out.line(2, `Select Policy: ${rules.selectPolicy ?? "Max"}`);
         out.line(2, "Policies:");
-        for (const { type, value, periodSeconds } of rules.policies)
+        for (const { type, value, periodSeconds } of rules.policies) {
           out.line(3, `- Type: ${type}`, `Value: ${value}`, `Period: ${periodSeconds} seconds`);
+        }
       }
     }
 
@@ -75,8 +81,9 @@ export const autoscaler = describer<HorizontalPodAutoscaler>({
     out.line(0, "Conditions:");
     out.line(1, "Type", "Status", "Reason", "Message");
     out.line(1, "----", "------", "------", "-------");
-    for (const each of status.conditions)
+    for (const each of status.conditions) {
       out.line(1, each.type, each.status, each.reason, each.message);
+    }
   },
 });
 

@@ -14,8 +14,9 @@ const roleDescriber = (kind: string) =>
       out.line(0, "PolicyRule:");
       out.line(1, "Resources", "Non-Resource URLs", "Resource Names", "Verbs");
       out.line(1, "---------", "-----------------", "--------------", "-----");
-      for (const { resource, url, names, verbs } of compactRules(rules ?? []))
+      for (const { resource, url, names, verbs } of compactRules(rules ?? [])) {
         out.line(1, resource, `[${url}]`, `[${names.join(" ")}]`, `[${verbs.join(" ")}]`);
+      }
     },
   });
 
@@ -88,8 +89,9 @@ const bindingDescriber = (kind: string) =>
       out.line(0, "Subjects:");
       out.line(1, "Kind", "Name", "Namespace");
       out.line(1, "----", "----", "---------");
-      for (const subject of subjects ?? [])
+      for (const subject of subjects ?? []) {
         out.line(1, subject.kind, subject.name, subject.namespace);
+      }
     },
   });
 

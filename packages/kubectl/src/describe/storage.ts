@@ -50,7 +50,7 @@ export const persistentVolume = describer<PersistentVolume>({
     out.line(0, "Node Affinity:", ...(spec?.nodeAffinity ? [""] : ["<none>"]));
     if (spec?.nodeAffinity) {
       out.line(1, "Required Terms:", ...(terms?.length ? [""] : ["<none>"]));
-      for (const [at, { matchExpressions = [] }] of (terms ?? []).entries())
+      for (const [at, { matchExpressions = [] }] of (terms ?? []).entries()) {
         out.values(
           `Term ${at}`,
           matchExpressions.map(
@@ -59,6 +59,7 @@ export const persistentVolume = describer<PersistentVolume>({
           ),
           "    ",
         );
+      }
     }
 
     out.line(0, "Message:", status?.message);
@@ -107,12 +108,13 @@ export const persistentVolumeClaim = describer<PersistentVolumeClaim>({
     out.line(0, "Conditions:");
     out.line(1, "Type", "Status", "LastProbeTime", "LastTransitionTime", "Reason", "Message");
     out.line(1, "----", "------", "-----------------", "------------------", "------", "-------");
-    for (const each of status.conditions)
+    for (const each of status.conditions) {
       out.line(
         1,
         ...[`${each.type} `, `${each.status} `, `${longTime(each.lastProbeTime)} `],
         ...[`${longTime(each.lastTransitionTime)} `, `${each.reason ?? ""} `, each.message],
       );
+    }
   },
 });
 

@@ -106,8 +106,10 @@ function projected(out: Description, { sources }: NonNullable<Volume["projected"
     if (named) {
       out.line(2, secret ? "SecretName:" : "ConfigMapName:", named.name);
       out.line(2, "Optional:", named.optional ?? false);
-    } else if (downwardAPI) out.line(2, "DownwardAPI:", true);
-    else if (serviceAccountToken)
+    } else if (downwardAPI) {
+      out.line(2, "DownwardAPI:", true);
+    } else if (serviceAccountToken) {
       out.line(2, "TokenExpirationSeconds:", serviceAccountToken.expirationSeconds);
+    }
   }
 }

@@ -39,12 +39,13 @@ export const deployment = describer<Deployment>({
     out.line(0, "StrategyType:", spec?.strategy?.type);
     out.line(0, "MinReadySeconds:", spec?.minReadySeconds ?? 0);
     const rolling = spec?.strategy?.rollingUpdate;
-    if (rolling)
+    if (rolling) {
       out.line(
         0,
         "RollingUpdateStrategy:",
         `${rolling.maxUnavailable} max unavailable, ${rolling.maxSurge} max surge`,
       );
+    }
 
     describePodTemplate(out, spec?.template);
     describeConditions(out, status?.conditions);

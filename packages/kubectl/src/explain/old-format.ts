@@ -103,7 +103,7 @@ function fieldList(
   seen: ReadonlySet<Schema>,
 ): string {
   const next = inside(schema, document);
-  if (next)
+  if (next) {
     return seen.has(next)
       ? ""
       : fieldList(
@@ -113,12 +113,14 @@ function fieldList(
           indent,
           next.properties ? new Set([...seen, next]) : seen,
         );
+  }
   return Object.entries(schema.properties ?? {})
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, field]) => {
       const head = `${" ".repeat(indent)}${name}\t<${typeOf(field, document)}>`;
-      if (recursive)
+      if (recursive) {
         return `${head}\n${fieldList(field, document, true, indent + FIELD_INDENT, seen)}`;
+      }
       const required = schema.required?.includes(name) ? " -required-" : "";
       return `${head}${required}\n${indented(wrapped(field.description ?? "", WIDTH - indent - 2), indent + 2)}\n`;
     })

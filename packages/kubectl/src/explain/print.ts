@@ -86,8 +86,9 @@ function fieldList(
     text += fieldText(target, name, field, document, recursive, 2 * level);
     if (recursive) text += fieldList(field, document, true, level + 1, known);
   }
-  for (const part of [...(target.allOf ?? []), target.items, getValuesSchema(target)])
+  for (const part of [...(target.allOf ?? []), target.items, getValuesSchema(target)]) {
     if (part) text += fieldList(part, document, recursive, level, known);
+  }
   return text;
 }
 

@@ -43,8 +43,9 @@ export function formatSchemaType(schema: Schema, document: Document): string {
   const values = getValuesSchema(schema);
   if (schema.items) return `[]${formatSchemaType(schema.items, document)}`;
   if (values) return `map[string]${formatSchemaType(values, document)}`;
-  if (schema.allOf && hasLength(schema.allOf, 1) && !schema.properties)
+  if (schema.allOf && hasLength(schema.allOf, 1) && !schema.properties) {
     return formatSchemaType(schema.allOf[0], document);
+  }
   if (schema.$ref) {
     const { type, $ref } = resolveRef(schema, document);
     return $ref === undefined && type && type !== "object"

@@ -78,8 +78,9 @@ function boolOf(value: string): boolean {
 }
 
 function intOf(value: string): number {
-  if (!/^[-+]?\d+$/.test(value))
+  if (!/^[-+]?\d+$/.test(value)) {
     throw new Error(`strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`);
+  }
   return Number(value);
 }
 

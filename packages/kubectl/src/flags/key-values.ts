@@ -31,8 +31,9 @@ export async function readValues(
   if (
     flags["from-env-file"].length > 0 &&
     (flags["from-file"].length > 0 || flags["from-literal"].length > 0)
-  )
+  ) {
     throw new CommandError("from-env-file cannot be combined with from-file or from-literal");
+  }
   const values = new Map<string, Uint8Array>();
 
   const add = (key: string, value: Uint8Array) => {
@@ -48,24 +49,27 @@ export async function readValues(
   for (const source of flags["from-file"]) {
     const [key, path] = fileSource(source);
     const names = await files.list(path);
-    if (!names) add(key, await read(path));
-    else if (source.includes("="))
+    if (!names) {
+      add(key, await read(path));
+    } else if (source.includes("=")) {
       throw new CommandError("cannot give a key name for a directory path");
-    else
+    } else {
       for (const name of names.sort()) {
         const bytes = await files.read(`${path}/${name}`);
         if (bytes) add(name, bytes);
       }
+    }
   }
 
   for (const source of flags["from-literal"]) add(...literalSource(source));
-  for (const path of flags["from-env-file"])
+  for (const path of flags["from-env-file"]) {
     for (const line of new TextDecoder().decode(await read(path)).split("\n")) {
       const text = line.trimStart();
       if (text === "" || text.startsWith("#")) continue;
       const [key = "", ...value] = text.split("=");
       add(key, new TextEncoder().encode(value.join("=")));
     }
+  }
 
   return values;
 }

@@ -38,12 +38,13 @@ export function parseFlags(flags: Flags, tokens: readonly string[]): Parsed {
       );
     }
     given.add(name);
-    if (flag.deprecated !== undefined)
+    if (flag.deprecated !== undefined) {
       warnings.push(`Flag --${name} has been deprecated, ${flag.deprecated}\n`);
+    }
   };
 
   for (let at = 0, token = tokens[0]; token !== undefined; token = tokens[++at]) {
-    if (token === "--")
+    if (token === "--") {
       return {
         values,
         given,
@@ -51,6 +52,7 @@ export function parseFlags(flags: Flags, tokens: readonly string[]): Parsed {
         dash: args.length,
         warnings,
       };
+    }
     if (!token.startsWith("-") || token === "-") {
       args.push(token);
       continue;
@@ -90,8 +92,9 @@ function shortFlags(flags: Flags, token: string, next: string | undefined): Sett
   for (let rest = token.slice(1); rest !== ""; ) {
     const short = rest.charAt(0);
     const [name, flag] = Object.entries(flags).find(([, each]) => each.short === short) ?? [];
-    if (name === undefined || flag === undefined)
+    if (name === undefined || flag === undefined) {
       throw new CommandError(`unknown shorthand flag: '${short}' in -${rest}`);
+    }
     const text =
       rest[1] === "="
         ? rest.slice(2)

@@ -40,13 +40,15 @@ async function columnsOf(
   const [, format, inline = ""] = /^(custom-columns(?:-file)?)(?:=([\s\S]*))?$/.exec(output) ?? [];
   const spec = template || inline;
   if (format === undefined) return undefined;
-  if (spec === "")
+  if (spec === "") {
     throw new CommandError("custom-columns format specified but no custom columns given");
+  }
   if (format === "custom-columns") return parseColumns(spec);
   const bytes = await files.read(spec);
-  if (!bytes)
+  if (!bytes) {
     throw new CommandError(
       `error reading template ${spec}, open ${spec}: no such file or directory\n`,
     );
+  }
   return parseColumnFile(new TextDecoder().decode(bytes));
 }

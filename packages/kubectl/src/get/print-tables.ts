@@ -33,8 +33,9 @@ export async function printTables(
     const rows = same.map(({ table }) => printer.print(sorted(table, sortBy))).join("");
     if (rows !== "") blocks.push(new TabWriter(TABLE).align(rows));
   }
-  if (blocks.length > 0) call.print(blocks.join(flags["no-headers"] ? "" : "\n"));
-  else if (!flags["ignore-not-found"] && errors.length === 0) {
+  if (blocks.length > 0) {
+    call.print(blocks.join(flags["no-headers"] ? "" : "\n"));
+  } else if (!flags["ignore-not-found"] && errors.length === 0) {
     const inOne = !flags["all-namespaces"] && tables.every(({ kind }) => kind.namespaced);
     call.printErr(
       inOne ? `No resources found in ${namespace} namespace.\n` : "No resources found\n",
@@ -71,8 +72,11 @@ function groups(tables: readonly KindTable[]): NonEmpty<KindTable>[] {
   const result: NonEmpty<KindTable>[] = [];
   for (const each of tables) {
     const last = result.at(-1);
-    if (last?.[0]?.kind === each.kind) last.push(each);
-    else result.push([each]);
+    if (last?.[0]?.kind === each.kind) {
+      last.push(each);
+    } else {
+      result.push([each]);
+    }
   }
   return result;
 }
@@ -86,11 +90,13 @@ async function readTables(
   const errors: unknown[] = [];
   for (const each of requested) {
     try {
-      if (each.type === "one") tables.push(await tableOfOne(call, each));
-      else {
+      if (each.type === "one") {
+        tables.push(await tableOfOne(call, each));
+      } else {
         const chunk = flags["sort-by"] ? 0 : flags["chunk-size"];
-        for await (const page of readPages<Table>(server, each, { ...tableRequest(call), chunk }))
+        for await (const page of readPages<Table>(server, each, { ...tableRequest(call), chunk })) {
           tables.push(asTable(call, each.kind, page));
+        }
       }
     } catch (error) {
       if (flags["ignore-not-found"] && isNotFound(error)) continue;
@@ -121,8 +127,9 @@ export const tableRequest = ({ flags }: GetCall) => ({
 
 /** Without a table from the server, only the names and ages are known. */
 export function asTable({ env }: GetCall, kind: Kind, response: unknown): KindTable {
-  if (isObject(response) && response["kind"] === "Table")
+  if (isObject(response) && response["kind"] === "Table") {
     return { kind, table: response as unknown as Table }; // the server's own type
+  }
   const { items } = response as { items?: KubeObject[] };
   const objects = items ? items.map((item) => ofList(kind, item).object) : [response as KubeObject];
 

@@ -44,9 +44,11 @@ function normalized(path: string): string {
   const parts: string[] = [];
   for (const part of path.split("/")) {
     if (part === "." || (part === "" && parts.length > 0)) continue;
-    if (part === ".." && parts.length > 0 && parts.at(-1) !== ".." && parts.at(-1) !== "")
+    if (part === ".." && parts.length > 0 && parts.at(-1) !== ".." && parts.at(-1) !== "") {
       parts.pop();
-    else parts.push(part);
+    } else {
+      parts.push(part);
+    }
   }
   return parts.join("/") || ".";
 }
@@ -81,16 +83,19 @@ class Target {
       const bytes = await env.files.read(path);
       if (bytes) found.push({ path, text: new TextDecoder().decode(bytes) });
     }
-    if (found.length > 1)
+    if (found.length > 1) {
       throw new CommandError(`Found multiple kustomization files under: ${dir}\n`);
-    if (found.length === 0 && !(await env.files.list(dir)))
+    }
+    if (found.length === 0 && !(await env.files.list(dir))) {
       throw new CommandError(
         `must build at directory: not a valid directory: evalsymlink failure on '${dir}' : lstat ${dir}: no such file or directory`,
       );
-    if (!isNonEmpty(found))
+    }
+    if (!isNonEmpty(found)) {
       throw new CommandError(
         `unable to find one of 'kustomization.yaml', 'kustomization.yml' or 'Kustomization' in directory '${dir}'`,
       );
+    }
     const kustomization = readKustomization(found[0].text, found[0].path);
     for (const warning of deprecationWarnings(kustomization)) env.printErr(warning);
     return kustomization;
@@ -104,31 +109,35 @@ class Target {
     const all = [...resources];
     for (const path of [...(kustomization.resources ?? []), ...(kustomization.bases ?? [])]) {
       for (const one of await this.load(path)) {
-        if (all.some((other) => other.isNamed(one.object) && other.now.name === one.now.name))
+        if (all.some((other) => other.isNamed(one.object) && other.now.name === one.now.name)) {
           throw notLoaded(
             `merging resources from '${path}': may not add resource with an already registered id: ${one.id}`,
             normalized(`${this.dir}/${path}`),
             "file",
           );
+        }
         all.push(one);
       }
     }
 
     const common = kustomization.generatorOptions ?? {};
     const deps = { env: this.env, at: (path: string) => this.resolveInRoot(path) };
-    for (const one of kustomization.configMapGenerator ?? [])
+    for (const one of kustomization.configMapGenerator ?? []) {
       addGenerated(all, await generate("ConfigMap", one, common, deps), one.behavior);
-    for (const one of kustomization.secretGenerator ?? [])
+    }
+    for (const one of kustomization.secretGenerator ?? []) {
       addGenerated(all, await generate("Secret", one, common, deps), one.behavior);
+    }
 
     let now = all;
     for (const path of kustomization.components ?? []) {
       const component = this.subTarget(path);
       const read = await component.read();
-      if (read.kind !== "Component")
+      if (read.kind !== "Component") {
         throw new CommandError(
           `accumulating components: accumulateDirectory: "expected kind 'Component' for path '${component.dir}' but got '${read.kind ?? "Kustomization"}'"`,
         );
+      }
       now = await component.build(read, now);
     }
     return this.transform(kustomization, now);
@@ -164,19 +173,22 @@ class Target {
     for (const patch of kustomization.patchesJson6902 ?? []) all = await this.patch(all, patch);
     for (const one of replicas) setReplicas(all, one);
     for (const image of images) for (const { object } of all) setImage(object, image);
-    for (const one of kustomization.replacements ?? [])
+    for (const one of kustomization.replacements ?? []) {
       for (const each of await this.replacements(one)) replaceValues(all, each);
+    }
     return all;
   }
 
   private async patch(resources: readonly Resource[], patch: Patch): Promise<Resource[]> {
     const { path, patch: text } = patch;
-    if (path && text)
+    if (path && text) {
       throw new CommandError(
         `patch and path can't be set at the same time\npatch: ${text}\npath: ${path}\n`,
       );
-    if (path)
+    }
+    if (path) {
       return applyPatch(resources, await this.text(path), patch, `[path: ${JSON.stringify(path)}]`);
+    }
     if (text) return applyPatch(resources, text, patch, `[patch: ${JSON.stringify(text.trim())}]`);
     throw new CommandError("must specify one of patch and path in\n{}\n");
   }
@@ -190,10 +202,11 @@ class Target {
 
   /** Loads a manifest file or a kustomization directory. */
   private async load(path: string): Promise<Resource[]> {
-    if (/^[a-z+]+:\/\/|^git@|^github\.com/.test(path))
+    if (/^[a-z+]+:\/\/|^git@|^github\.com/.test(path)) {
       throw new CommandError(
         `accumulating resources from '${path}': this kubectl only reads files and directories, not remote resources`,
       );
+    }
 
     const { env, dir } = this;
     const fullPath = normalized(path.startsWith("/") ? path : `${dir}/${path}`);
@@ -208,10 +221,11 @@ class Target {
           },
         );
       });
-      if (kustomization.kind === "Component")
+      if (kustomization.kind === "Component") {
         throw new CommandError(
           `accumulating resources: expected kind != 'Component' for path '${target.dir}'`,
         );
+      }
       return target.build(kustomization, []);
     }
 
@@ -224,17 +238,19 @@ class Target {
     });
 
     return readDocuments(text, path).flatMap((tree) => {
-      if (!isObject(tree))
+      if (!isObject(tree)) {
         throw new CommandError(
           `accumulating resources from '${path}': missing metadata.name in object`,
         );
+      }
       const { kind, items } = tree;
       const isList = typeof kind === "string" && kind.endsWith("List") && Array.isArray(items);
       return (isList ? items : [tree]).map((object) => {
-        if (!object?.kind)
+        if (!object?.kind) {
           throw new CommandError(
             `accumulating resources: accumulating resources from '${path}': missing Resource metadata`,
           );
+        }
         return new Resource(decodeHeader(object, path));
       });
     });
@@ -245,10 +261,11 @@ class Target {
       ...this.ancestors,
       this.dir,
     ]);
-    if (target.ancestors.includes(target.dir))
+    if (target.ancestors.includes(target.dir)) {
       throw new CommandError(
         `accumulating resources: cycle detected: candidate root '${target.dir}' contains visited root '${this.dir}'`,
       );
+    }
     return target;
   }
 
@@ -258,20 +275,23 @@ class Target {
    */
   private resolveInRoot(path: string): string {
     const fullPath = normalized(path.startsWith("/") ? path : `${this.dir}/${path}`);
-    if (this.dir !== "." && !fullPath.startsWith(`${this.dir}/`))
+    if (this.dir !== "." && !fullPath.startsWith(`${this.dir}/`)) {
       throw new CommandError(`security; file '${fullPath}' is not in or below '${this.dir}'`);
-    if (fullPath.startsWith("../") && this.dir === ".")
+    }
+    if (fullPath.startsWith("../") && this.dir === ".") {
       throw new CommandError(`security; file '${fullPath}' is not in or below '.'`);
+    }
     return fullPath;
   }
 
   private async text(path: string): Promise<string> {
     const fullPath = this.resolveInRoot(path);
     const bytes = await this.env.files.read(fullPath);
-    if (!bytes)
+    if (!bytes) {
       throw new CommandError(
         `evalsymlink failure on '${fullPath}' : lstat ${fullPath}: no such file or directory`,
       );
+    }
     return new TextDecoder().decode(bytes);
   }
 }

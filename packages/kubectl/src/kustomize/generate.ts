@@ -36,8 +36,9 @@ export async function generate(
   if (!name) throw new CommandError("a configmap must have a name");
 
   const check = (key: string, taken: ReadonlyMap<string, Uint8Array>) => {
-    if (taken.has(key))
+    if (taken.has(key)) {
       throw new CommandError(`configmap ${name} illegally repeats the key \`${key}\``);
+    }
   };
 
   const values = new Map<string, Uint8Array>();
@@ -53,11 +54,12 @@ export async function generate(
       "from-file": files.map((source) => withPath(source, deps.at)),
     },
   ];
-  for (const source of sources)
+  for (const source of sources) {
     for (const [key, value] of await readValues(deps.env, source, check)) {
       check(key, values);
       values.set(key, value);
     }
+  }
 
   const labels = { ...common.labels, ...options.labels };
   const annotations = { ...common.annotations, ...options.annotations };
@@ -121,26 +123,31 @@ export function addGenerated(
 ): void {
   const old = resources.find((one) => one.isNamed(added.object));
   if (behavior === "create") {
-    if (old)
+    if (old) {
       throw new CommandError(
         `merging from generator: id ${added.id} exists; behavior must be merge or replace`,
       );
+    }
     resources.push(added);
     return;
   }
 
-  if (!old)
+  if (!old) {
     throw new CommandError(
       `merging from generator: id ${added.id} does not exist; cannot merge or replace`,
     );
+  }
   const before = old.object as WithData;
   const now = added.object as WithData;
   const isMerged = behavior === "merge";
 
   for (const field of ["data", "binaryData"] as const) {
     const values = { ...(isMerged && before[field]), ...now[field] };
-    if (Object.keys(values).length > 0) before[field] = values;
-    else delete before[field];
+    if (Object.keys(values).length > 0) {
+      before[field] = values;
+    } else {
+      delete before[field];
+    }
   }
   for (const which of ["labels", "annotations"] as const) {
     const texts = { ...old.object.metadata[which], ...now.metadata[which] };

@@ -211,8 +211,9 @@ const UNSUPPORTED = [
 
 /** @throws CommandError, so that typos aren't ignored */
 function rejectField(name: string, path: string): never {
-  if (UNSUPPORTED.includes(name))
+  if (UNSUPPORTED.includes(name)) {
     throw new CommandError(`this kubectl can't use the field ${JSON.stringify(name)} of ${path}`);
+  }
   throw new CommandError(`invalid Kustomization: json: unknown field ${JSON.stringify(name)}`);
 }
 
@@ -235,8 +236,9 @@ export const deprecationWarnings = (kustomization: Kustomization): string[] =>
 /** @throws CommandError */
 export function readKustomization(text: string, path: string): Kustomization {
   const [tree = {}] = readDocuments(text, path);
-  if (!isObject(tree))
+  if (!isObject(tree)) {
     throw new CommandError(`invalid Kustomization: ${path} must contain an object`);
+  }
   const { apiVersion: _, kind: __, ...rest } = tree;
   if (Object.keys(rest).length === 0) throw new CommandError("kustomization.yaml is empty");
 
@@ -247,9 +249,10 @@ export function readKustomization(text: string, path: string): Kustomization {
     (name) => rejectField(name, path),
   );
   const { kind } = kustomization;
-  if (kind !== undefined && kind !== "Kustomization" && kind !== "Component")
+  if (kind !== undefined && kind !== "Kustomization" && kind !== "Component") {
     throw new CommandError(
       `Failed to read kustomization file under ${path.replace(/\/[^/]*$/, "")}:\nkind should be Kustomization or Component`,
     );
+  }
   return kustomization;
 }

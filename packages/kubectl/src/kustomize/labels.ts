@@ -65,21 +65,25 @@ export function addLabels(
   { pairs, includeSelectors, includeTemplates, fields = [] }: Labels,
 ): void {
   const { kind, group, version } = resource;
-  for (const field of fields)
+  for (const field of fields) {
     if (
       (field.kind ?? kind) === kind &&
       (field.group ?? group) === group &&
       (field.version ?? version) === version
-    )
+    ) {
       add(resource, field.path, pairs, field.create ?? false);
+    }
+  }
   Object.assign(resource.texts("labels"), pairs);
   if (!includeSelectors && !includeTemplates) return;
   addToTemplates(resource, "labels", pairs);
   const claims = (resource.object as { spec?: { volumeClaimTemplates?: unknown } }).spec
     ?.volumeClaimTemplates;
-  if (kind === "StatefulSet" && claims)
-    for (const claim of [claims].flat())
+  if (kind === "StatefulSet" && claims) {
+    for (const claim of [claims].flat()) {
       changeFields(claim, "metadata/labels", (value) => ({ ...(value as object), ...pairs }), true);
+    }
+  }
   if (!includeSelectors) return;
   const selector = SELECTORS.get(kind);
   if (selector) add(resource, selector, pairs, true);

@@ -21,8 +21,11 @@ export function mergePatch(type: StructType | undefined, live: Obj, patch: Obj):
   const result = { ...live };
   for (const [name, value] of Object.entries(withoutDirective(patch))) {
     const now = mergedMember(type?.fields.get(name), live[name], value);
-    if (now === undefined) delete result[name];
-    else result[name] = now;
+    if (now === undefined) {
+      delete result[name];
+    } else {
+      result[name] = now;
+    }
   }
   return result;
 }
@@ -34,20 +37,24 @@ function mergedMember(field: Field | undefined, live: unknown, value: unknown): 
       field?.container === "one" && field.ref !== undefined ? findStruct(field.ref) : undefined;
     return mergePatch(inner, isObject(live) ? live : {}, value);
   }
-  if (!Array.isArray(value) || !Array.isArray(live) || !field?.patchStrategies.includes("merge"))
+  if (!Array.isArray(value) || !Array.isArray(live) || !field?.patchStrategies.includes("merge")) {
     return value;
+  }
   return mergedList(field, withoutNulls(live), withoutNulls(value));
 }
 
 function mergedList(field: Field, live: readonly unknown[], patch: readonly unknown[]): unknown[] {
   const key = field.patchMergeKey;
-  if (key === undefined || field.ref === undefined)
+  if (key === undefined || field.ref === undefined) {
     return [...live, ...patch.filter((item) => !live.some((other) => jsonEqual(other, item)))];
+  }
   const type = findStruct(field.ref);
-  if (![...live, ...patch].every(isObject))
+  if (![...live, ...patch].every(isObject)) {
     throw new CommandError(`can't merge ${field.json}: its items must be objects`);
-  if ((patch as Obj[]).some((item) => item[DIRECTIVE] === "replace"))
+  }
+  if ((patch as Obj[]).some((item) => item[DIRECTIVE] === "replace")) {
     return patch.filter((item) => isObject(item) && item[DIRECTIVE] !== "replace");
+  }
   /** Secondary keys, such as a port's protocol, must match too if both items have them. */
   const keys = [key, ...field.listMapKeys.filter((other) => other !== key)];
   const isSame = (one: Obj, other: Obj) =>

@@ -31,10 +31,11 @@ export function applyPatch(
     }
     return [...resources];
   }
-  if (target && trees.length > 1)
+  if (target && trees.length > 1) {
     throw new CommandError(
       `Multiple Strategic-Merge Patches in one \`patches\` entry is not allowed to set \`patches.target\` field: ${source}`,
     );
+  }
 
   let left = [...resources];
   for (const tree of trees) {
@@ -45,10 +46,11 @@ export function applyPatch(
     const matched = target
       ? left.filter((one) => isSelected(one, target))
       : left.filter((one) => one.isNamed(header));
-    if (!target && matched.length === 0)
+    if (!target && matched.length === 0) {
       throw new CommandError(
         `no resource matches strategic merge patch ${quote(idText(header))}: no matches for Id ${idText(header)}; failed to find unique target for patch ${idText(header)}`,
       );
+    }
     left = left.filter((one) => !matched.includes(one) || change(one, patch, options));
     for (const one of matched) one.check(source);
   }
@@ -89,7 +91,10 @@ function change(
   if (!allowKindChange) Object.assign(object, { apiVersion, kind });
   const { name, namespace } = now;
   object.metadata = { ...object.metadata, ...(!allowNameChange && { name }) };
-  if (namespace === undefined) delete object.metadata.namespace;
-  else object.metadata.namespace = namespace;
+  if (namespace === undefined) {
+    delete object.metadata.namespace;
+  } else {
+    object.metadata.namespace = namespace;
+  }
   return true;
 }

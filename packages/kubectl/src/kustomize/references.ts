@@ -75,10 +75,12 @@ const NAME_REFERENCES: readonly (readonly [target: string, referrer: string, pat
 export function fixReferences(resources: readonly Resource[]): void {
   for (const referrer of resources) {
     const pod = podSpecPath(referrer.kind);
-    for (const [target, paths] of Object.entries(pod ? IN_PODS : {}))
+    for (const [target, paths] of Object.entries(pod ? IN_PODS : {})) {
       for (const path of paths) fixField(referrer, target, pod + path, resources);
-    for (const [target, kind, path] of NAME_REFERENCES)
+    }
+    for (const [target, kind, path] of NAME_REFERENCES) {
       if (kind === referrer.kind) fixField(referrer, target, path, resources);
+    }
   }
 }
 

@@ -57,63 +57,75 @@ function sourceValue(
   if (given !== undefined) return given;
   assert(source, "a replacement without a value has a source");
   const found = resources.filter((one) => isSelected(one, source));
-  if (!isNonEmpty(found))
+  if (!isNonEmpty(found)) {
     throw new CommandError(
       `nothing selected by ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`,
     );
-  if (found.length > 1)
+  }
+  if (found.length > 1) {
     throw new CommandError(
       `multiple matches for selector ${textOf(source)}:${source.fieldPath ?? DEFAULT_PATH}`,
     );
+  }
 
   const path = source.fieldPath || DEFAULT_PATH;
   const [field] = findFields(found[0].object, partsOf(path), false);
   const value = field?.parent[field.key];
-  if (value === undefined || value === null)
+  if (value === undefined || value === null) {
     throw new CommandError(
       `fieldPath \`${path}\` is missing for replacement source ${textOf(source)}`,
     );
+  }
 
   const { delimiter, index = 0 } = source.options ?? {};
   if (!delimiter) return value;
   const part = String(value).split(delimiter)[index];
-  if (part === undefined)
+  if (part === undefined) {
     throw new CommandError(`options.index ${index} is out of bounds for value ${value}`);
+  }
   return part;
 }
 
 export function replaceValues(resources: readonly Resource[], replacement: Replacement): void {
   const { source, sourceValue: given, targets } = replacement;
-  if ((!source && given === undefined) || !targets)
+  if ((!source && given === undefined) || !targets) {
     throw new CommandError("replacements must specify a source and at least one target");
+  }
   const value = sourceValue(resources, replacement);
-  for (const { select, reject = [], fieldPaths = [DEFAULT_PATH], options = {} } of targets)
+  for (const { select, reject = [], fieldPaths = [DEFAULT_PATH], options = {} } of targets) {
     for (const one of resources) {
-      if (!isSelected(one, select) || reject.some((selector) => isSelected(one, selector)))
+      if (!isSelected(one, select) || reject.some((selector) => isSelected(one, selector))) {
         continue;
+      }
       for (const path of fieldPaths) {
         const fields = findFields(one.object, partsOf(path), options.create ?? false);
         const verb = options.create ? "find or create" : "find";
-        if (fields.length === 0)
+        if (fields.length === 0) {
           throw new CommandError(
             `unable to ${verb} field ${JSON.stringify(path)} in replacement target`,
           );
+        }
         for (const { parent, key } of fields) parent[key] = inPlace(parent[key], value, options);
       }
       one.check("replacements");
     }
+  }
 }
 
 /** Preserves the field's type, number or string, where possible. */
 function inPlace(before: unknown, value: unknown, { delimiter, index = 0 }: FieldOptions): unknown {
-  if (!delimiter)
+  if (!delimiter) {
     return typeof before === "number" && /^\d+$/.test(String(value))
       ? Number(value)
       : typeof before === "string"
         ? String(value)
         : cloneJson(value);
+  }
   const parts = String(before).split(delimiter);
-  if (index < 0) parts.unshift(String(value));
-  else parts[Math.min(index, parts.length)] = String(value);
+  if (index < 0) {
+    parts.unshift(String(value));
+  } else {
+    parts[Math.min(index, parts.length)] = String(value);
+  }
   return parts.join(delimiter);
 }

@@ -85,8 +85,9 @@ export class Resource {
   /** Calls `decodeHeader` after a change that could set any field. */
   check(source: string): void {
     const { apiVersion, kind, metadata } = decodeHeader(this.object, source);
-    if (!apiVersion || !kind)
+    if (!apiVersion || !kind) {
       throw new CommandError(`invalid object in ${source}: kind and apiVersion are required`);
+    }
     this.object.metadata = metadata;
   }
 

@@ -8,18 +8,23 @@ import type { Resource } from "./resource.ts";
 export function setNamespace(resource: Resource, namespace: string): void {
   const { object, kind, names, now } = resource;
   names.push(now);
-  if (kind === "Namespace") object.metadata.name = namespace;
-  else if (!resource.isClusterScoped) object.metadata.namespace = namespace;
+  if (kind === "Namespace") {
+    object.metadata.name = namespace;
+  } else if (!resource.isClusterScoped) {
+    object.metadata.namespace = namespace;
+  }
   if (kind === "APIService") changeFields(object, "spec/service/namespace", () => namespace, true);
-  if (kind === "CustomResourceDefinition")
+  if (kind === "CustomResourceDefinition") {
     changeFields(object, "spec/conversion/webhook/clientConfig/service/namespace", () => namespace);
+  }
   // Only the default service account is known to exist in this namespace.
-  if (/^(Cluster)?RoleBinding$/.test(kind))
+  if (/^(Cluster)?RoleBinding$/.test(kind)) {
     changeFields(object, "subjects", (subjects) =>
       [subjects]
         .flat()
         .map((one) => (isObject(one) && one["name"] === "default" ? { ...one, namespace } : one)),
     );
+  }
 }
 
 /** Kinds whose names are significant and must not change. */
@@ -45,10 +50,11 @@ export function setReplicas(
     (one) => SCALED.includes(one.kind) && [...one.names, one.now].some((old) => old.name === name),
   );
   const kinds = SCALED.map((kind) => `${kind}.[noVer].[noGrp]`).join(" ");
-  if (found.length === 0)
+  if (found.length === 0) {
     throw new CommandError(
       `resource with name ${name} does not match a config with the following GVK [${kinds}]`,
     );
+  }
   for (const { object } of found) changeFields(object, "spec/replicas", () => count, true);
 }
 
@@ -80,9 +86,13 @@ export function setImage(value: unknown, image: Image): void {
   if (!isObject(value)) return;
   for (const [name, member] of Object.entries(value)) {
     if ((name === "containers" || name === "initContainers") && Array.isArray(member)) {
-      for (const container of member)
-        if (isObject(container) && typeof container["image"] === "string")
+      for (const container of member) {
+        if (isObject(container) && typeof container["image"] === "string") {
           container["image"] = newImage(container["image"], image);
-    } else setImage(member, image);
+        }
+      }
+    } else {
+      setImage(member, image);
+    }
   }
 }

@@ -29,20 +29,24 @@ export function readArguments(given: readonly string[]): Named {
       ? types.flatMap((type) => given.slice(1).map((name) => `${type}/${name}`))
       : given;
   const combined = args.filter((arg) => arg.includes("/"));
-  if (combined.length === 0)
+  if (combined.length === 0) {
     return { types: isNonEmpty(args) ? distinct(args[0]) : [], names: args.slice(1), pairs: [] };
-  if (combined.length < args.length)
+  }
+  if (combined.length < args.length) {
     throw new CommandError(
       "there is no need to specify a resource type as a separate argument when passing arguments in resource/name form (e.g. 'kubectl get resource/<resource_name>' instead of 'kubectl get resource resource/<resource_name>'",
     );
+  }
   return { types: [], names: [], pairs: args.map(pairOf) };
 }
 
 function pairOf(arg: string): { type: string; name: string } {
   const [type = "", name = "", ...more] = arg.split("/");
-  if (more.length > 0)
+  if (more.length > 0) {
     throw new CommandError("arguments in resource/name form may not have more than one slash");
-  if (type === "" || name === "" || type.includes(","))
+  }
+  if (type === "" || name === "" || type.includes(",")) {
     throw new CommandError("arguments in resource/name form must have a single resource and name");
+  }
   return { type, name };
 }

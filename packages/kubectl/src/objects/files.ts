@@ -51,10 +51,11 @@ export async function readFiles(
   for (const { source, text } of await readTexts(env, options)) {
     for (const document of splitDocuments(text)) {
       try {
-        for (const object of objectsOf(document, source))
+        for (const object of objectsOf(document, source)) {
           found.push(
             inNamespace(await recognized(kinds, object, source), namespace, explicitNamespace),
           );
+        }
       } catch (error) {
         errors.push(error);
       }
@@ -99,23 +100,26 @@ export async function readTexts(
   };
 
   const texts: Text[] = [];
-  if (filename.filter((path) => path === "-").length > 1)
+  if (filename.filter((path) => path === "-").length > 1) {
     throw new CommandError("standard input cannot be used for multiple arguments");
+  }
   for (const path of filename) {
-    if (/^https?:\/\//.test(path))
+    if (/^https?:\/\//.test(path)) {
       throw new CommandError(
         `unable to read URL ${JSON.stringify(path)}: this kubectl can't download files`,
       );
+    }
 
     const found =
       path === "-"
         ? [{ source: "STDIN", text: await input() }]
         : ((await readDirectory(path)) ?? (await read(path)));
     if (!found) throw new CommandError(`the path ${JSON.stringify(path)} does not exist`);
-    if (found.length === 0)
+    if (found.length === 0) {
       throw new CommandError(
         `error reading [${path}]: recognized file extensions are [${EXTENSIONS.join(" ")}]`,
       );
+    }
     texts.push(...found);
   }
   return texts;
@@ -138,10 +142,11 @@ function objectsOf(document: string, source: string): KubeObject[] {
  * @throws CommandError
  */
 function objectsIn(tree: unknown, source: string): KubeObject[] {
-  if (!isObject(tree))
+  if (!isObject(tree)) {
     throw new CommandError(
       `unable to decode ${JSON.stringify(source)}: json: cannot unmarshal into Go value`,
     );
+  }
   const problem = (what: string) =>
     new CommandError(
       `unable to decode ${JSON.stringify(source)}: Object '${what}' is missing in '${compactJson(tree)}'`,
@@ -149,10 +154,11 @@ function objectsIn(tree: unknown, source: string): KubeObject[] {
   if (!tree["kind"]) throw problem("Kind");
   if (!tree["apiVersion"]) throw problem("apiVersion");
   const { items, kind } = tree;
-  if (typeof kind !== "string" || typeof tree["apiVersion"] !== "string")
+  if (typeof kind !== "string" || typeof tree["apiVersion"] !== "string") {
     throw new CommandError(
       `unable to decode ${JSON.stringify(source)}: kind and apiVersion must be strings`,
     );
+  }
   // Its fields were checked above.
   if (!kind.endsWith("List") || !Array.isArray(items)) return [tree as unknown as KubeObject];
   // The items of a typed list, such as a PodList, may leave out their type.

@@ -115,11 +115,13 @@ export async function readAll(
   const errors: unknown[] = [];
   for (const each of requested) {
     try {
-      if (each.type === "one")
+      if (each.type === "one") {
         found.push({ ...each, object: await readOne(server, each, options) });
-      else
-        for await (const { items } of readPages<ObjectList>(server, each, options))
+      } else {
+        for await (const { items } of readPages<ObjectList>(server, each, options)) {
           found.push(...(items ?? []).map((item) => ofList(each.kind, item)));
+        }
+      }
     } catch (error) {
       errors.push(error);
       if (options.stopAtError) break;
@@ -147,15 +149,17 @@ export function inNamespace(
 ): ResourceInfo {
   const { kind, object } = found;
   const objectNamespace = object.metadata?.namespace;
-  if (!kind.namespaced)
+  if (!kind.namespaced) {
     return objectNamespace === undefined
       ? { ...found, namespace: undefined }
       : withNamespace(found, undefined);
+  }
   if (!objectNamespace) return withNamespace(found, namespace);
-  if (enforced && objectNamespace !== namespace)
+  if (enforced && objectNamespace !== namespace) {
     throw new CommandError(
       `the namespace from the provided object ${JSON.stringify(objectNamespace)} does not match the namespace ${JSON.stringify(namespace)}. You must pass '--namespace=${objectNamespace}' to perform this operation.`,
     );
+  }
   return found;
 }
 

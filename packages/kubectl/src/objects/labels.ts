@@ -35,18 +35,23 @@ export function checkMetadataFlags(
   { set, remove }: Pairs,
   what: string,
 ): void {
-  if (flags.list && flags.output !== "")
+  if (flags.list && flags.output !== "") {
     throw new CommandError("--list and --output may not be specified together");
-  if (flags.all && flags.selector !== "")
+  }
+  if (flags.all && flags.selector !== "") {
     throw new CommandError("cannot set --all and --selector at the same time");
-  if (flags.all && flags["field-selector"] !== "")
+  }
+  if (flags.all && flags["field-selector"] !== "") {
     throw new CommandError("cannot set --all and --field-selector at the same time");
-  if (resources.length === 0 && !hasFileArguments(flags))
+  }
+  if (resources.length === 0 && !hasFileArguments(flags)) {
     throw new CommandError(
       "one or more resources must be specified as <resource> <name> or <resource>/<name>",
     );
-  if (Object.keys(set).length === 0 && remove.length === 0 && !flags.list)
+  }
+  if (Object.keys(set).length === 0 && remove.length === 0 && !flags.list) {
     throw new CommandError(`at least one ${what} update is required`);
+  }
 }
 
 export async function changeMetadata(
@@ -70,8 +75,9 @@ export async function changeMetadata(
     selector: flags.selector,
     fieldSelector: flags["field-selector"],
   });
-  if (!targets.single && flags["resource-version"] !== "")
+  if (!targets.single && flags["resource-version"] !== "") {
     throw new CommandError("--resource-version may only be used with a single resource");
+  }
 
   const report = await resultPrinter(call);
   await forEach(targets, async (found) => {
@@ -86,15 +92,18 @@ export async function changeMetadata(
     const object = changed(found.object, field, pairs);
     const added = Object.keys(pairs.set).filter((key) => before[key] !== pairs.set[key]).length;
     const removed = pairs.remove.filter((key) => before[key] !== undefined);
-    if (field === "labels")
-      for (const key of pairs.remove)
+    if (field === "labels") {
+      for (const key of pairs.remove) {
         if (!removed.includes(key)) call.print(`label ${JSON.stringify(key)} not found.\n`);
+      }
+    }
 
     if (flags["dry-run"] !== "client" && (field === "annotations" || added + removed.length > 0)) {
       // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
       const patch: Record<string, any> = createMergePatch(found.object, object);
-      if (flags["resource-version"] !== "")
+      if (flags["resource-version"] !== "") {
         patch["metadata"] = { ...patch["metadata"], resourceVersion: flags["resource-version"] };
+      }
       const written = await patchObject(server, found, "merge", patch, writeQuery(call));
       return report(field === "annotations" ? written : object, outcome(added, removed.length));
     }
@@ -117,6 +126,7 @@ function list(
   field: MetadataField,
 ): void {
   if (!single) print(`Listing ${field} for ${kind.kind}.${kind.group}/${name}:\n`);
-  for (const [key, value] of Object.entries(object.metadata[field] ?? {}))
+  for (const [key, value] of Object.entries(object.metadata[field] ?? {})) {
     print(`${single ? "" : " "}${key}=${value}\n`);
+  }
 }

@@ -10,8 +10,9 @@ export const parseLimits = (text: string): Record<string, string> =>
 
 function limitOf(statement: string): [string, string] {
   const [key = "", value, ...more] = statement.split("=");
-  if (value === undefined || more.length > 0)
+  if (value === undefined || more.length > 0) {
     throw new CommandError(`Invalid argument syntax ${statement}, expected <resource>=<value>`);
+  }
   try {
     return [key, canonicalQuantity(value)];
   } catch (cause) {

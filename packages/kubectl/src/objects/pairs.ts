@@ -20,9 +20,10 @@ export function splitPairs(
   const first = args.findIndex(isPair);
   if (first < 0) return { resources: args, pairs: [] };
   const pairs = args.slice(first);
-  if (!pairs.every(isPair))
+  if (!pairs.every(isPair)) {
     throw new CommandError(
       `all resources must be specified before ${what} changes: ${pairs.find((arg) => !isPair(arg))}`,
     );
+  }
   return { resources: args.slice(0, first), pairs };
 }

@@ -49,8 +49,9 @@ export async function select(
   const { all, subresource, oneType } = options;
   const selector = options.selector?.trim();
   const fieldSelector = options.fieldSelector?.trim();
-  if (all && (selector || fieldSelector))
+  if (all && (selector || fieldSelector)) {
     throw new CommandError("setting 'all' parameter but found a non empty selector. ");
+  }
   const types = (
     await Promise.all(given.map(async (type) => (await kinds.category(type)) ?? [type]))
   ).flat();
@@ -59,18 +60,23 @@ export async function select(
   const scope = (kind: Kind) => (kind.namespaced && !options.allNamespaces ? namespace : undefined);
 
   if (selector || fieldSelector || all || selectsAll) {
-    if (names.length > 0)
+    if (names.length > 0) {
       throw new CommandError("name cannot be provided when a selector is specified");
-    if (pairs.length > 0)
+    }
+    if (pairs.length > 0) {
       throw new CommandError(
         "selectors and the all flag cannot be used when passing resource/name arguments",
       );
-    if (types.length === 0)
+    }
+    if (types.length === 0) {
       throw new CommandError("at least one resource must be specified to use a selector");
-    if (subresource)
+    }
+    if (subresource) {
       throw new CommandError("subresource cannot be used when bulk resources are specified");
-    if (types.length > 1 && oneType)
+    }
+    if (types.length > 1 && oneType) {
       throw new CommandError("you may only specify a single resource type");
+    }
     const found = new Set(await inOrder(types, (type) => kinds.named(type)));
     return [...found].map((kind) => ({
       type: "many",
@@ -80,8 +86,9 @@ export async function select(
     }));
   }
   const one = (kind: Kind, name: string): ResourceQuery => {
-    if (kind.namespaced && options.allNamespaces)
+    if (kind.namespaced && options.allNamespaces) {
       throw new CommandError("a resource cannot be retrieved by name across all namespaces");
+    }
     return { type: "one", kind, namespace: scope(kind), name };
   };
   if (pairs.length > 0) {
@@ -89,8 +96,9 @@ export async function select(
       kind: await kinds.named(type),
       name,
     }));
-    if (oneType && new Set(found.map(({ kind }) => kind)).size > 1)
+    if (oneType && new Set(found.map(({ kind }) => kind)).size > 1) {
       throw new CommandError("you may only specify a single resource type");
+    }
     return found.map(({ kind, name }) => one(kind, name));
   }
   if (!isNonEmpty(types)) throw new CommandError(MISSING_RESOURCE);

@@ -16,16 +16,18 @@ const OPERATORS: Record<string, string> = {
  */
 export function parseSelector(text: string): LabelSelector {
   const requirements = parseRequirements(text);
-  if (typeof requirements === "string")
+  if (typeof requirements === "string") {
     throw new CommandError(
       `couldn't parse the selector string ${JSON.stringify(text)}: ${requirements}`,
     );
+  }
   const equal = requirements.filter(({ operator }) => operator === "=" || operator === "==");
   const others = requirements.filter((each) => !equal.includes(each));
   const expressions = others.map(({ key, operator, values }) => {
     const name = OPERATORS[operator];
-    if (name === undefined)
+    if (name === undefined) {
       throw new CommandError(`${JSON.stringify(operator)} is not a valid label selector operator`);
+    }
     return { key, operator: name, ...(values.length > 0 ? { values: [...values] } : {}) };
   });
   return {

@@ -91,11 +91,12 @@ export async function resultPrinter(
   { flags, env, print }: WriteCall,
   order?: MemberOrder,
 ): Promise<(object: KubeObject, operation: string) => void> {
-  if (flags.output === "" && flags.template === "")
+  if (flags.output === "" && flags.template === "") {
     return (object, operation) =>
       print(
         `${formatObjectName(object)}${operation === "" ? "" : ` ${operation}`}${SUFFIXES[flags["dry-run"]]}\n`,
       );
+  }
   const printer = await createPrinter(flags, env.files, [], order);
   return (object) => print(printer(object));
 }

@@ -40,9 +40,10 @@ export function resolveContainer(
   const all = [spec?.containers, spec?.initContainers, spec?.ephemeralContainers].flatMap(
     (containers) => namesOf(containers),
   );
-  if (!all.includes(name))
+  if (!all.includes(name)) {
     throw new CommandError(
       `container ${name} is not valid for pod ${metadata.name} out of: ${listOf(pod)}`,
     );
+  }
   return name;
 }

@@ -45,10 +45,11 @@ export async function findPods(
   const selector = (
     object["spec"] as { selector?: LabelSelector & Record<string, string> } | undefined
   )?.selector;
-  if (!selector)
+  if (!selector) {
     throw new CommandError(
       `cannot ${what} ${kind.kind}: selector for ${kind.kind} not implemented`,
     );
+  }
   const isPlain = kind.kind === "Service" || kind.kind === "ReplicationController";
   const labelSelector = selectorText(isPlain ? { matchLabels: selector } : selector);
   const leftMs = deadline(call.env, timeoutMs);

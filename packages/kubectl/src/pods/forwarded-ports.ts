@@ -39,12 +39,14 @@ export function portsOfService(
     const [local, remote] = split(text);
     const named = declared.find(({ name }) => name === remote);
     const number = isNumber(remote) ? Number(remote) : named?.port;
-    if (number === undefined)
+    if (number === undefined) {
       throw new CommandError(`Service '${metadata.name}' does not have a named port '${remote}'`);
+    }
     const port = checked(number, remote, declared);
     const found = declared.find((one) => one.port === port);
-    if (!found)
+    if (!found) {
       throw new CommandError(`Service ${metadata.name} does not have a service port ${port}`);
+    }
     const { targetPort } = found;
     const target =
       spec?.clusterIP === "None" || !targetPort
@@ -72,8 +74,9 @@ function namedPort(pod: Pod, name: string): number {
   const found = containersOf(pod)
     .flatMap(({ ports = [] }) => ports)
     .find((port) => port.name === name);
-  if (!found)
+  if (!found) {
     throw new CommandError(`Pod '${pod.metadata.name}' does not have a named port '${name}'`);
+  }
   return found.containerPort;
 }
 
@@ -86,8 +89,9 @@ function checked(
   const protocols = declared
     .filter((one) => one.port === port)
     .map(({ protocol = "TCP" }) => protocol);
-  if (protocols.includes("UDP") && !protocols.includes("TCP"))
+  if (protocols.includes("UDP") && !protocols.includes("TCP")) {
     throw new CommandError(`UDP protocol is not supported for ${shown}`);
+  }
   return port;
 }
 
@@ -96,10 +100,11 @@ const MAX_PORT = 65_535;
 function pairOf(text: string, local: string, remote: number): PortPair {
   if (text.split(":").length > 2) throw new CommandError(`invalid port format '${text}'`);
   const number = local === "" ? 0 : Number(local);
-  if (!isNumber(local || "0") || number < 0 || number > MAX_PORT)
+  if (!isNumber(local || "0") || number < 0 || number > MAX_PORT) {
     throw new CommandError(
       `error parsing local port '${local}': strconv.ParseUint: parsing ${JSON.stringify(local)}: ${isNumber(local) ? "value out of range" : "invalid syntax"}`,
     );
+  }
   if (remote <= 0) throw new CommandError("remote port must be > 0");
   return { local: number, remote };
 }

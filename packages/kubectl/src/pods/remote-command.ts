@@ -54,11 +54,13 @@ export async function runRemote(
   try {
     for await (const message of channel.messages) {
       const content = message.subarray(1);
-      if (message[0] === STDOUT && content.length > 0) env.print(content);
-      else if (message[0] === STDERR && content.length > 0)
+      if (message[0] === STDOUT && content.length > 0) {
+        env.print(content);
+      } else if (message[0] === STDERR && content.length > 0) {
         env.printErr(new TextDecoder().decode(content));
-      else if (message[0] === RESULT && content.length > 0)
+      } else if (message[0] === RESULT && content.length > 0) {
         result = readJson<Status>(new TextDecoder().decode(content));
+      }
     }
   } finally {
     env.signal.removeEventListener("abort", stop);
@@ -85,7 +87,9 @@ async function* untilDetached(
         passed.push(...sequence.subarray(0, matched));
         matched = key === sequence[0] ? 1 : 0;
         if (matched === 0) passed.push(key);
-      } else if (++matched === sequence.length) return detach();
+      } else if (++matched === sequence.length) {
+        return detach();
+      }
     }
     if (passed.length > 0) yield Uint8Array.from(passed);
   }
@@ -95,8 +99,9 @@ async function sendInput(
   keys: AsyncIterable<Uint8Array> | undefined,
   channel: { send(message: Uint8Array): void },
 ): Promise<void> {
-  if (keys)
+  if (keys) {
     for await (const chunk of keys) channel.send(concatBytes([Uint8Array.of(STDIN), chunk]));
+  }
   channel.send(Uint8Array.from([CLOSE, STDIN]));
 }
 

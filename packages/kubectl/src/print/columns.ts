@@ -17,10 +17,11 @@ export interface CustomColumn {
 export function parseColumns(spec: string): CustomColumn[] {
   return spec.split(",").map((part) => {
     const colon = part.indexOf(":");
-    if (colon < 0)
+    if (colon < 0) {
       throw new CommandError(
         `unexpected custom-columns spec: ${part}, expected <header>:<json-path-expr>`,
       );
+    }
     return { header: part.slice(0, colon), path: relaxedTemplate(part.slice(colon + 1)) };
   });
 }
@@ -38,10 +39,11 @@ export function parseColumnFile(text: string): CustomColumn[] {
   const words = (line: string) => line.split(/\s+/).filter(Boolean);
   const left = words(headers);
   const right = words(paths);
-  if (left.length !== right.length)
+  if (left.length !== right.length) {
     throw new CommandError(
       `number of headers (${left.length}) and field specifications (${right.length}) don't match`,
     );
+  }
   return zip(left, right).map(([header, path]) => ({ header, path: relaxedTemplate(path) }));
 }
 

@@ -56,8 +56,9 @@ export function printf(format: string, ...values: unknown[]): string {
 
       if (letter === undefined) return "%!(NOVERB)";
       if (letter === "%") return "%";
-      if (next < 0 || next >= values.length)
+      if (next < 0 || next >= values.length) {
         return isReordered ? `%!${letter}(BADINDEX)` : `%!${letter}(MISSING)`;
+      }
 
       const isLeft = flags.includes("-") || widthValue < 0;
       return formatted(
@@ -83,11 +84,13 @@ export function printf(format: string, ...values: unknown[]): string {
 function formatted(value: unknown, verb: Verb, depth: number): string {
   const { letter, flags } = verb;
   if (letter === "T") return padded(value === null ? "<nil>" : getGoType(value), verb);
-  if (value === null || value === undefined)
+  if (value === null || value === undefined) {
     return depth > 0 || letter === "v" ? padded("<nil>", verb) : `%!${letter}(<nil>)`;
+  }
   if (letter === "v" && flags.includes("#")) return padded(goSource(value), verb);
-  if (Array.isArray(value))
+  if (Array.isArray(value)) {
     return `[${value.map((item) => formatted(item, verb, depth + 1)).join(" ")}]`;
+  }
   const number = toGoNumber(value);
   const text = number
     ? numberText(number, verb)
@@ -116,11 +119,12 @@ function stringText(value: string, verb: Verb): string | undefined {
   const { letter, flags, precision } = verb;
   const text = precision === undefined ? value : [...value].slice(0, precision).join("");
   if (letter === "s" || letter === "v") return padded(text, verb);
-  if (letter === "q")
+  if (letter === "q") {
     return padded(
       flags.includes("#") && !/[`\x00-\x08\x0a-\x1f\x7f]/.test(text) ? `\`${text}\`` : quote(text),
       verb,
     );
+  }
   if (letter !== "x" && letter !== "X") return undefined;
   const bytes = [...new TextEncoder().encode(value).slice(0, precision)].map((byte) =>
     byte.toString(16).padStart(2, "0"),
@@ -160,8 +164,9 @@ function integerIn(
 ): string | undefined {
   const char = () => String.fromCodePoint(Number(value));
   if (letter === "c") return char();
-  if (letter === "q")
+  if (letter === "q") {
     return `'${quote(char()).slice(1, -1).replace('\\"', '"').replace("'", "\\'")}'`;
+  }
   if (letter === "U") return `U+${value.toString(16).toUpperCase().padStart(4, "0")}`;
   const [base, prefix] = BASES[letter] ?? [];
   if (base === undefined) return undefined;

@@ -6,8 +6,9 @@ export function goText(value: unknown): string {
   if (value === null || value === undefined) return "<nil>";
   if (Array.isArray(value)) return `[${value.map(goText).join(" ")}]`;
   const number = toGoNumber(value);
-  if (number)
+  if (number) {
     return number.type === "float64" ? floatText(Number(number.value)) : String(number.value);
+  }
   if (!isObject(value)) return String(value);
   const members = Object.keys(value).sort();
   return `map[${members.map((name) => `${name}:${goText(value[name])}`).join(" ")}]`;
@@ -36,8 +37,9 @@ export function floatText(value: number, precision?: number): string {
     .split("e");
   const short = digits.includes(".") ? digits.replace(/\.?0+$/, "") : digits;
   const power = Number(exponent);
-  if (power >= -4 && power < (precision === undefined ? MAX_DIGITS : precision || 1))
+  if (power >= -4 && power < (precision === undefined ? MAX_DIGITS : precision || 1)) {
     return String(Number(`${short}e${power}`));
+  }
   return `${short}e${exponentText(power)}`;
 }
 
@@ -81,10 +83,11 @@ export function unquote(text: string): string | undefined {
   const value = inside.replace(
     ESCAPE,
     (_, byte?: string, short?: string, long?: string, octal?: string, char?: string) => {
-      if (char === undefined)
+      if (char === undefined) {
         return String.fromCodePoint(
           octal ? Number.parseInt(octal, 8) : Number.parseInt((byte ?? short ?? long)!, 16),
         );
+      }
       if (char === "\\" || char === quote) return char;
       isValid &&= char in UNESCAPED;
       return UNESCAPED[char] ?? "";

@@ -15,8 +15,9 @@ const indentation = (level: number): string => "  ".repeat(level);
 
 function node(value: unknown, level: number): string {
   if (Array.isArray(value)) return list(value, level);
-  if (!isObject(value))
+  if (!isObject(value)) {
     return typeof value === "string" ? text(value, level + 1) : String(value ?? null);
+  }
   const members = Object.entries(value).filter(([, member]) => member !== undefined);
   if (members.length === 0) return "{}";
   const lines = members.map(
@@ -28,8 +29,9 @@ function node(value: unknown, level: number): string {
 /** A list that only has lists and objects shares their brackets: [{ … }, { … }]. */
 function list(items: readonly unknown[], level: number): string {
   if (items.length === 0) return "[]";
-  if (items.every((item) => Array.isArray(item) || isObject(item)))
+  if (items.every((item) => Array.isArray(item) || isObject(item))) {
     return `[${items.map((item) => node(item, level)).join(", ")}]`;
+  }
   const lines = items.map((item) => `${indentation(level + 1)}${node(item, level + 1)},\n`);
   return `[\n${lines.join("")}${indentation(level)}]`;
 }

@@ -91,8 +91,9 @@ export const noPrinter = (output: string, formats: readonly string[]): CommandEr
  * Puts the members of an object, or of all objects in a list, into the order of their declaration.
  */
 function asDeclared(object: object): object {
-  if ("items" in object && Array.isArray(object.items))
+  if ("items" in object && Array.isArray(object.items)) {
     return { ...object, items: object.items.map(asDeclared) };
+  }
   const { apiVersion = "", kind = "" } = object as KubeObject;
   const type = findStruct(
     getSchemaName({ group: getApiGroup(apiVersion), version: afterLast(apiVersion, "/"), kind }),

@@ -14,8 +14,9 @@ export function sortObjects<T>(
 ): T[] {
   const template = relaxedTemplate(path);
   const keyed = items.map((item) => ({ item, value: findAll(template, objectOf(item))[0]?.[0] }));
-  if (items.length > 0 && keyed.every(({ value }) => value === undefined))
+  if (items.length > 0 && keyed.every(({ value }) => value === undefined)) {
     throw fieldNotFound(path);
+  }
   return keyed.sort((a, b) => compare(a.value, b.value)).map(({ item }) => item);
 }
 

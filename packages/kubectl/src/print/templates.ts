@@ -92,9 +92,10 @@ function goPrinter(text: string, strict: boolean): Print {
 
 async function templateFile(path: string, files: Files): Promise<string> {
   const bytes = await files.read(path);
-  if (!bytes)
+  if (!bytes) {
     throw new CommandError(
       `error reading --template ${path}, open ${path}: no such file or directory`,
     );
+  }
   return new TextDecoder().decode(bytes);
 }

@@ -25,9 +25,10 @@ const CASES: [before: string, after: string, expected: string][] = [
     "@@ -1,8 +1,8 @@\n a\n-b\n+x\n c\n d\n e\n f\n g\n-h\n+y\n",
   ],
 ];
-for (const [before, after, expected] of CASES)
+for (const [before, after, expected] of CASES) {
   test(`${JSON.stringify(before)} and ${JSON.stringify(after)}`, () =>
     assert.equal(unifiedDiff(before, after), expected));
+}
 
 const numbered = (count: number) => Array.from({ length: count }, (_, i) => `line ${i}\n`);
 

@@ -8,8 +8,9 @@ import { isObject } from "@flotilla/api";
 const WIDTH = 80;
 
 export function yamlText(value: unknown): string {
-  if (isEmpty(value) || typeof value !== "object" || value === null)
+  if (isEmpty(value) || typeof value !== "object" || value === null) {
     return `${scalar(value, 0, 0)}\n`;
+  }
   return `${block(value, 0).slice(1)}\n`;
 }
 
@@ -37,14 +38,16 @@ function block(value: object, indent: number): string {
 
 /** The first key of a map is on the same line as the dash. */
 function inItem(item: unknown, indent: number): string {
-  if (isEmpty(item) || typeof item !== "object" || item === null)
+  if (isEmpty(item) || typeof item !== "object" || item === null) {
     return ` ${scalar(item, indent + 2, indent + 2)}`;
+  }
   return ` ${block(item, indent + 2).slice(indent + 3)}`;
 }
 
 function inMember(value: unknown, indent: number, column: number): string {
-  if (isEmpty(value) || typeof value !== "object" || value === null)
+  if (isEmpty(value) || typeof value !== "object" || value === null) {
     return ` ${scalar(value, indent + 2, column + 1)}`;
+  }
   return block(value, Array.isArray(value) ? indent : indent + 2);
 }
 
@@ -58,8 +61,9 @@ function scalar(value: unknown, indent: number, column: number): string {
   if (typeof value === "object") return "{}";
   if (typeof value === "number") return numberText(value);
   if (typeof value !== "string") return String(value);
-  if (value.includes("\n"))
+  if (value.includes("\n")) {
     return isPlainBlock(value) ? literal(value, indent) : doubleQuoted(value, indent, column);
+  }
   if (parsesAsNonString(value)) return doubleQuoted(value, indent, column);
   if (hasSpecial(value)) return doubleQuoted(value, indent, column);
   return needsQuotes(value) ? singleQuoted(value, indent, column) : folded(value, indent, column);
@@ -72,8 +76,9 @@ function numberText(value: number): string {
 }
 
 function keyText(key: string): string {
-  if (key === "" || parsesAsNonString(key) || key.includes("\n") || hasSpecial(key))
+  if (key === "" || parsesAsNonString(key) || key.includes("\n") || hasSpecial(key)) {
     return doubleQuoted(key, 0, -Infinity);
+  }
   return needsQuotes(key) ? `'${key.replaceAll("'", "''")}'` : key;
 }
 
@@ -162,9 +167,9 @@ function doubleQuoted(text: string, indent: number, column: number): string {
   const chars = [...text];
   for (const [i, char] of chars.entries()) {
     let piece = char;
-    if (char === '"' || char === "\\" || char === "\n" || char === "\ufeff" || hasSpecial(char))
+    if (char === '"' || char === "\\" || char === "\n" || char === "\ufeff" || hasSpecial(char)) {
       piece = `\\${escapeOf(char)}`;
-    else if (char === " " && !spaces && at > WIDTH && i > 0 && i < chars.length - 1) {
+    } else if (char === " " && !spaces && at > WIDTH && i > 0 && i < chars.length - 1) {
       piece = `\n${" ".repeat(indent)}${chars[i + 1] === " " ? "\\" : ""}`;
       at = indent - piece.length;
     }

@@ -4,6 +4,7 @@ import type { ResourceInfo } from "../objects/found.ts";
 /** @throws CommandError if this kind has no rollouts */
 export function checkKind({ kind }: ResourceInfo, problem: (name: string) => string): void {
   const name = `${kind.kind}${kind.group && `.${kind.group}`}`;
-  if (!["Deployment.apps", "DaemonSet.apps", "StatefulSet.apps"].includes(name))
+  if (!["Deployment.apps", "DaemonSet.apps", "StatefulSet.apps"].includes(name)) {
     throw new CommandError(problem(name));
+  }
 }

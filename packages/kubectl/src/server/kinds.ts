@@ -49,10 +49,11 @@ export class Kinds {
    */
   async named(name: string): Promise<Kind> {
     const found = await this.find(name);
-    if (!found)
+    if (!found) {
       throw new CommandError(
         `the server doesn't have a resource type ${JSON.stringify(name.split(".")[0])}`,
       );
+    }
     return found;
   }
 

@@ -78,8 +78,9 @@ const DEFAULT_SERVER = "http://localhost:8080";
 export function resolveContext(config: Kubeconfig, flags: Overrides): ResolvedContext {
   const name = flags.context || config["current-context"] || "";
   const context = getEntry(config.contexts, "context", name);
-  if (!context && flags.context !== "")
+  if (!context && flags.context !== "") {
     throw new CommandError(`context ${JSON.stringify(name)} does not exist`);
+  }
   const cluster =
     getEntry(config.clusters, "cluster", flags.cluster || String(context?.["cluster"] ?? "")) ?? {};
   const user = getEntry(config.users, "user", flags.user || String(context?.["user"] ?? "")) ?? {};

@@ -147,12 +147,13 @@ export class Server {
 
   /** Each warning is shown once for a command. */
   private showWarnings(header: string | string[] | undefined): void {
-    for (const line of [header ?? []].flat())
+    for (const line of [header ?? []].flat()) {
       for (const [, quoted = ""] of line.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)) {
         const text = quoted.replace(/\\(.)/g, "$1");
         if (!this.warned.has(text)) this.options.warn(text);
         this.warned.add(text);
       }
+    }
   }
 }
 

@@ -51,29 +51,34 @@ function conditionTest(text: string): Test {
 function pathTest(text: string): Test {
   // A single = separates the value. Filters contain ==.
   const parts = text.split(/(?<!=)=(?!=)/);
-  if (!isNonEmpty(parts) || parts.length > 2)
+  if (!isNonEmpty(parts) || parts.length > 2) {
     throw new CommandError(
       "jsonpath wait format must be --for=jsonpath='{.status.readyReplicas}'=3 or --for=jsonpath='{.status.readyReplicas}'",
     );
+  }
   const requested = parts[1]?.replace(/^['"]+|['"]+$/g, "").trim();
-  if (requested === "")
+  if (requested === "") {
     throw new CommandError(
       "jsonpath wait has to have a value after equal sign, like --for=jsonpath='{.status.readyReplicas}'=3",
     );
+  }
 
   const path = parseTemplate(relaxedPath(parts[0]));
   return (object) => {
     const results = findAll(path, object);
     const [values = []] = results;
     if (values.length === 0) return false;
-    if (results.length > 1)
+    if (results.length > 1) {
       throw new CommandError("given jsonpath expression matches more than one list");
-    if (values.length > 1)
+    }
+    if (values.length > 1) {
       throw new CommandError("given jsonpath expression matches more than one value");
+    }
 
     if (requested === undefined) return true;
-    if (typeof values[0] === "object" && values[0] !== null)
+    if (typeof values[0] === "object" && values[0] !== null) {
       throw new CommandError("jsonpath leads to a nested object or list which is not supported");
+    }
     return String(values[0]).trim() === requested;
   };
 }

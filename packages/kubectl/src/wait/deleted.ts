@@ -18,9 +18,10 @@ export async function waitForDeletion(
     const isDeleted = await until(call, found, leftMs(), (object) =>
       !object || (uid && object.metadata.uid !== uid) ? true : undefined,
     );
-    if (!isDeleted)
+    if (!isDeleted) {
       throw new CommandError(
         `timed out waiting for the condition on ${found.kind.resource}/${found.name}`,
       );
+    }
   }
 }

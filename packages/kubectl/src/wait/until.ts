@@ -68,9 +68,11 @@ export async function until<T>(
         if (found !== undefined) return found;
       }
     } catch (error) {
-      if (hasListed && isOutage(error) && !env.signal.aborted)
+      if (hasListed && isOutage(error) && !env.signal.aborted) {
         delayMs = Math.min(backoff.next(name), Math.max(0, leftMs()));
-      else if (!isApiError(error, "Expired", "Gone")) throw error;
+      } else if (!isApiError(error, "Expired", "Gone")) {
+        throw error;
+      }
     } finally {
       stop.abort();
     }

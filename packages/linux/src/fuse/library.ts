@@ -110,10 +110,12 @@ const NS_PER_SECOND = 1_000_000_000n;
 
 export function encodeStat(attributes: Partial<Attributes>): Buffer {
   const stat = Buffer.allocUnsafe(STAT.sizeBytes).fill(0);
-  for (const field of ["mode", "nlink", "uid", "gid", "blksize"] as const)
+  for (const field of ["mode", "nlink", "uid", "gid", "blksize"] as const) {
     stat.writeUInt32LE(Number(attributes[field] ?? 0n), STAT[field]);
-  for (const field of ["ino", "rdev", "size", "blocks"] as const)
+  }
+  for (const field of ["ino", "rdev", "size", "blocks"] as const) {
     stat.writeBigUInt64LE(BigInt.asUintN(64, attributes[field] ?? 0n), STAT[field]);
+  }
   for (const field of ["atimeNs", "mtimeNs", "ctimeNs"] as const) {
     const timeNs = attributes[field] ?? 0n;
     // never negative, even before 1970

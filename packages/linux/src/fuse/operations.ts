@@ -243,8 +243,9 @@ function operation<Request, Result>(
   const all = Object.entries<Field<unknown>>(fields);
   const decode = (request: Pointer, args: unknown[]) => {
     const decoded: Record<string, unknown> = {};
-    for (const [key, field] of all)
+    for (const [key, field] of all) {
       decoded[key] = field.decode(args.splice(0, field.types.length), request);
+    }
     return decoded as Request;
   };
   return { slot, types: all.flatMap(([, { types }]) => types), decode, reply };

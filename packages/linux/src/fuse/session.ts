@@ -48,10 +48,12 @@ export function fuseProblem(): string | undefined {
     loadLibfuse();
     return undefined;
   } catch (error) {
-    if (hasErrorCode(error, "ENOENT", "ENODEV"))
+    if (hasErrorCode(error, "ENOENT", "ENODEV")) {
       return `${DEVICE} is missing; on the host, run: sudo modprobe fuse`;
-    if (hasErrorCode(error, "EPERM", "EACCES"))
+    }
+    if (hasErrorCode(error, "EPERM", "EACCES")) {
       return `${DEVICE} may not be opened; give the container --device-cgroup-rule "c 10:229 rwm"`;
+    }
     return errorMessage(error);
   }
 }
@@ -94,8 +96,9 @@ export function serveFuse(
   const fd = openSync(DEVICE, constants.O_RDWR | constants.O_NONBLOCK);
   // With this form of a mount point, libfuse leaves mounting to its caller, and needs no
   // fusermount3.
-  if (fuse.sessionMount(session, `/dev/fd/${fd}`) !== 0)
+  if (fuse.sessionMount(session, `/dev/fd/${fd}`) !== 0) {
     throw new Error(`libfuse rejected ${DEVICE}; it must be version 3.3 or later`);
+  }
   mount(
     name,
     target,
@@ -122,12 +125,15 @@ async function receiveRequests(
     for (const endMs = clock.monotonic() + TURN_MS; ; ) {
       const size = fuse.sessionReceive(session, buffer);
       if (size === 0) return;
-      if (size > 0) fuse.sessionProcess(session, buffer);
-      else if (-size !== os.errno.EAGAIN && -size !== os.errno.EINTR)
+      if (size > 0) {
+        fuse.sessionProcess(session, buffer);
+      } else if (-size !== os.errno.EAGAIN && -size !== os.errno.EINTR) {
         throw errnoException("read", size);
+      }
       const leftMs = Math.floor(endMs - clock.monotonic());
-      if (size < 0 || leftMs <= 0 || poll(pollfd, 1, dispatcher.pending > 0 ? 0 : leftMs) <= 0)
+      if (size < 0 || leftMs <= 0 || poll(pollfd, 1, dispatcher.pending > 0 ? 0 : leftMs) <= 0) {
         break;
+      }
     }
   }
 }
@@ -184,7 +190,9 @@ class Dispatcher {
           .then((value) => reply(request, value))
           .catch((error) => this.fail(request, error))
           .finally(() => this.pending--);
-      } else reply(request, result);
+      } else {
+        reply(request, result);
+      }
     } catch (error) {
       this.fail(request, error);
     }

@@ -47,8 +47,11 @@ export async function killedAt(step: number, work: () => Promise<unknown>): Prom
     if (!stats?.isDirectory()) return;
     const [first] = readdirSync(path).sort();
     if (first === undefined) return;
-    if (lstatSync(join(path, first)).isDirectory()) removeFirst(join(path, first));
-    else unlinkSync(join(path, first));
+    if (lstatSync(join(path, first)).isDirectory()) {
+      removeFirst(join(path, first));
+    } else {
+      unlinkSync(join(path, first));
+    }
   };
 
   replace(fs, SYNC);

@@ -49,8 +49,9 @@ export class Checker {
       if (
         view.terms.length !== log.lastIndex + 1 ||
         view.terms[log.lastIndex] !== log.termAt(log.lastIndex)
-      )
+      ) {
         this.observeLog(m.id, m.node, view);
+      }
       if (view.committed !== log.committed) this.observeCommit(m.id, m.node, view);
     }
     for (const m of members) if (m.node?.role === "leader") this.observeLeader(m.id, m.node);
@@ -77,12 +78,14 @@ export class Checker {
       const entry = log.slice(i, 0)[0]!;
       const prevTerm = log.termAt(i - 1);
       view.terms[i] = entry.term;
-      if (prevTerm !== undefined && prevTerm > entry.term)
+      if (prevTerm !== undefined && prevTerm > entry.term) {
         throw new ViolationError(`log matching: terms fall at ${i} in the log of ${id}`);
+      }
       const key = `${i}/${entry.term}`;
       const known = this.written.get(key);
-      if (!known) this.written.set(key, { entry, prevTerm });
-      else if (known.prevTerm !== prevTerm || !same(known.entry, entry)) {
+      if (!known) {
+        this.written.set(key, { entry, prevTerm });
+      } else if (known.prevTerm !== prevTerm || !same(known.entry, entry)) {
         throw new ViolationError(
           `log matching: ${id} has another entry ${key}, or another one before it`,
         );
@@ -102,11 +105,13 @@ export class Checker {
     for (let i = Math.max(view.committed, log.offset) + 1; i <= log.committed; i++) {
       const entry = log.slice(i, 0)[0]!;
       const known = this.history.get(i);
-      if (!known) this.history.set(i, { entry, term });
-      else if (!same(known.entry, entry))
+      if (!known) {
+        this.history.set(i, { entry, term });
+      } else if (!same(known.entry, entry)) {
         throw new ViolationError(
           `state machine safety: member ${id} commits another entry at ${i}`,
         );
+      }
     }
     view.committed = log.committed;
     this.acknowledged = Math.max(this.acknowledged, log.committed);
@@ -121,8 +126,9 @@ export class Checker {
   private observeLeader(id: NodeId, { term, log }: NonNullable<Observed["node"]>): void {
     const known = this.leaders.get(term);
     if (known === id) return;
-    if (known !== undefined)
+    if (known !== undefined) {
       throw new ViolationError(`election safety: ${known} and ${id} both lead term ${term}`);
+    }
     this.leaders.set(term, id);
     for (const [index, committed] of this.history) {
       if (

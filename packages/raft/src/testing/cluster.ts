@@ -156,8 +156,11 @@ class SimCluster {
 
   private storm(chance: (p: number) => boolean): void {
     for (const m of this.members) {
-      if (m.node?.role === "leader" && chance(0.04)) m.crash();
-      else if (!m.up && chance(0.03)) m.start();
+      if (m.node?.role === "leader" && chance(0.04)) {
+        m.crash();
+      } else if (!m.up && chance(0.03)) {
+        m.start();
+      }
     }
     if (chance(0.03)) this.partitionRandomly();
     if (chance(0.03)) this.network.heal();
@@ -166,8 +169,9 @@ class SimCluster {
   private sendClientRequests(): void {
     const any = this.members[randomInt(this.random, this.members.length)]!;
     if (!any.node) return;
-    if (this.random.next() < 0.3)
+    if (this.random.next() < 0.3) {
       any.node.propose([{ kind: "normal", data: Buffer.from(`p${this.proposals++}`) }]);
+    }
     if (this.random.next() < 0.1) {
       this.reads.set(this.nextRead, this.checker.acknowledged);
       any.node.readIndex(this.nextRead++);
@@ -184,13 +188,16 @@ class SimCluster {
     const one = ids[randomInt(this.random, ids.length)]!;
     const rest = ids.filter((id) => id !== one);
     this.note(one, "is partitioned, in one or both directions");
-    if (this.random.next() < 0.5) this.network.partition([one], rest);
-    else
-      for (const other of rest)
+    if (this.random.next() < 0.5) {
+      this.network.partition([one], rest);
+    } else {
+      for (const other of rest) {
         this.network.cut(
           this.random.next() < 0.5 ? one : other,
           this.random.next() < 0.5 ? other : one,
         );
+      }
+    }
   }
 
   private changeMembers(member: SimMember): void {
@@ -234,15 +241,17 @@ class SimCluster {
       this.step(step);
     }
 
-    if (this.checker.acknowledged <= before)
+    if (this.checker.acknowledged <= before) {
       throw new ViolationError("liveness: the healed cluster commits nothing");
+    }
     const leader = this.members.find(
       (m) => m.node?.role === "leader" && m.applied === this.checker.acknowledged,
     );
-    if (!leader)
+    if (!leader) {
       throw new ViolationError(
         "liveness: the healed cluster has no leader that applied everything",
       );
+    }
 
     for (const m of this.members) {
       if (!leader.node!.conf.voters.includes(m.id)) continue;

@@ -114,8 +114,9 @@ export class SimMember {
     const { node } = this;
     if (!node || this.applied <= node.log.offset) return;
     this.disk.write({ hardState: undefined, entries: [], snapshot: this.snapshot() }, () => {
-      if (this.node === node)
+      if (this.node === node) {
         node.compact(Math.min(this.applied, Math.max(node.log.offset, this.applied - 2)));
+      }
     });
   }
 
@@ -176,6 +177,8 @@ export class SimMember {
       } catch {
         // Every member rejects this change.
       }
-    } else if (entry.data.length > 0) this.state.push(Buffer.from(entry.data).toString());
+    } else if (entry.data.length > 0) {
+      this.state.push(Buffer.from(entry.data).toString());
+    }
   }
 }

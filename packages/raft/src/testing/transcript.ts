@@ -79,8 +79,9 @@ export class TranscriptCluster {
         this.node(id).reportSnapshot(second, args[2] === "failed" ? undefined : Number(args[2]));
         break;
       case "progress":
-        for (const [member, p] of this.node(id).progress ?? [])
+        for (const [member, p] of this.node(id).progress ?? []) {
           if (member !== id) this.out.push(describeProgress(member, p));
+        }
         break;
       case "duplicate":
         // Duplicates the in-flight messages.
@@ -146,10 +147,12 @@ export class TranscriptCluster {
       const r = node.ready();
       if (r.hardState) disk.hardState = r.hardState;
       if (r.snapshot) Object.assign(disk, { snapshot: r.snapshot, entries: [] });
-      for (const e of r.entries)
+      for (const e of r.entries) {
         disk.entries = [...disk.entries.filter((old) => old.index < e.index), e];
-      if (r.hardState && r.mustSync)
+      }
+      if (r.hardState && r.mustSync) {
         this.out.push(`${id} persists term ${r.hardState.term}, vote ${r.hardState.vote}`);
+      }
       if (r.entries.length > 0) this.out.push(`${id} writes ${r.entries.map(short).join(" ")}`);
       if (r.snapshot) this.out.push(`${id} installs the snapshot at ${r.snapshot.index}`);
       for (const m of [...r.messages, ...r.afterPersist]) this.out.push(`  ${show(m)}`);
@@ -160,8 +163,9 @@ export class TranscriptCluster {
           m.type === "snapshot" ? this.withCurrentSnapshot(node, m) : m,
         ),
       );
-      for (const { id: read, index } of r.reads)
+      for (const { id: read, index } of r.reads) {
         this.out.push(`${id} may serve read ${read} at ${index}`);
+      }
     }
   }
 
@@ -200,8 +204,9 @@ export class TranscriptCluster {
       if (this.queue.length === 0) return;
       const due = this.queue;
       this.queue = [];
-      for (const m of due)
+      for (const m of due) {
         if (!without.includes(m.to) && !without.includes(m.from)) this.nodes.get(m.to)?.step(m);
+      }
     }
     throw new Error("does not stabilize");
   }

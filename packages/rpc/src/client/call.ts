@@ -134,19 +134,21 @@ class ResponseReader implements StreamHandler {
     const { trailers } = this;
     if (trailers) {
       const code = Number(trailers["grpc-status"]) as Code;
-      if (code !== Code.OK)
+      if (code !== Code.OK) {
         return new RpcError(
           code,
           decodeMessage(trailers["grpc-message"] ?? ""),
           metadataOf(trailers),
         );
+      }
       return this.deframer.empty
         ? undefined
         : new RpcError(Code.INTERNAL, "the last message was truncated");
     }
     if (error) return new RpcError(Code.UNAVAILABLE, error.message, {}, { cause: error });
-    if (this.httpStatus !== "200")
+    if (this.httpStatus !== "200") {
       return new RpcError(Code.UNAVAILABLE, `unexpected HTTP status code ${this.httpStatus}`);
+    }
     return new RpcError(Code.CANCELLED, "the call was cancelled");
   }
 }

@@ -49,18 +49,20 @@ function range(
     if (!call.cancelled) hanging.add(call.once("cancelled", () => hanging.delete(call)));
     return;
   }
-  if (key === "refuse") done({ code: status.ABORTED, details: "größer 😀" });
-  else if (key === "who") {
+  if (key === "refuse") {
+    done({ code: status.ABORTED, details: "größer 😀" });
+  } else if (key === "who") {
     const who = [
       call.metadata.get("x-user-agent")[0] ?? call.metadata.get("user-agent")[0],
       call.metadata.get("authorization")[0],
     ].join(", ");
     done(null, RangeResponse.create({ kvs: [{ value: Buffer.from(who) }] }));
-  } else
+  } else {
     done(
       null,
       RangeResponse.create({ count: key.length, kvs: [{ value: Buffer.alloc(key.length) }] }),
     );
+  }
 }
 
 const EVENT = { type: "ADDED", object: Buffer.alloc(100_000) };

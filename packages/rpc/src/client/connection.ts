@@ -118,9 +118,13 @@ export class Http2Connection implements Connection {
   request(headers: Buffer, handler: StreamHandler): OpenStream {
     const stream = new ClientStream(this, headers, handler);
     const { shutdownReason } = this;
-    if (shutdownReason) queueMicrotask(() => stream.close(new UnsentError(shutdownReason)));
-    else if (this.streams.size >= this.streamsMax) this.waiting.push(stream);
-    else this.openStream(stream);
+    if (shutdownReason) {
+      queueMicrotask(() => stream.close(new UnsentError(shutdownReason)));
+    } else if (this.streams.size >= this.streamsMax) {
+      this.waiting.push(stream);
+    } else {
+      this.openStream(stream);
+    }
     return stream;
   }
 
@@ -150,8 +154,9 @@ export class Http2Connection implements Connection {
 
   cancel(stream: ClientStream): void {
     const index = this.waiting.indexOf(stream);
-    if (index >= 0) this.waiting.splice(index, 1);
-    else if (this.streams.get(stream.id) === stream) {
+    if (index >= 0) {
+      this.waiting.splice(index, 1);
+    } else if (this.streams.get(stream.id) === stream) {
       this.send(numberFrame(FRAME.reset, stream.id, ERROR.cancel));
       return this.finish(stream);
     }
@@ -177,8 +182,9 @@ export class Http2Connection implements Connection {
       stream.windowBytes -= allowed;
       stream.unsentBytes -= allowed;
       this.windowBytes -= allowed;
-      if (!fits) next.bytes = next.bytes.subarray(allowed);
-      else {
+      if (!fits) {
+        next.bytes = next.bytes.subarray(allowed);
+      } else {
         unsent.shift();
         if (next.onFlushed) this.onFlushed.push(next.onFlushed);
       }
@@ -206,8 +212,11 @@ export class Http2Connection implements Connection {
 
   /** Unrefs the socket while the connection is idle, so that the process can exit. */
   private updateRef(): void {
-    if (this.streams.size > 0) this.socket.ref();
-    else this.socket.unref();
+    if (this.streams.size > 0) {
+      this.socket.ref();
+    } else {
+      this.socket.unref();
+    }
   }
 
   /**
@@ -222,8 +231,11 @@ export class Http2Connection implements Connection {
     }
     if (this.flushing) return;
     this.flushing = true;
-    if (this.streams.size <= EAGER_FLUSH_STREAMS) queueMicrotask(() => this.flush());
-    else setImmediate(() => this.flush());
+    if (this.streams.size <= EAGER_FLUSH_STREAMS) {
+      queueMicrotask(() => this.flush());
+    } else {
+      setImmediate(() => this.flush());
+    }
   }
 
   private flush(): void {
@@ -284,12 +296,15 @@ export class Http2Connection implements Connection {
 
   private settings(settings: readonly Setting[]): void {
     for (const [setting, value] of settings) {
-      if (setting === SETTING.maxConcurrentStreams) this.streamsMax = Math.max(1, value);
-      else if (setting === SETTING.maxFrameSize) this.maxFrameBytes = value;
-      else if (setting === SETTING.initialWindowSize) {
+      if (setting === SETTING.maxConcurrentStreams) {
+        this.streamsMax = Math.max(1, value);
+      } else if (setting === SETTING.maxFrameSize) {
+        this.maxFrameBytes = value;
+      } else if (setting === SETTING.initialWindowSize) {
         // Open streams get the difference, which may make their window negative (§6.9.2).
-        for (const stream of this.streams.values())
+        for (const stream of this.streams.values()) {
           stream.windowBytes += value - this.streamWindowBytes;
+        }
         this.streamWindowBytes = value;
       }
     }
@@ -297,8 +312,9 @@ export class Http2Connection implements Connection {
   }
 
   private sendAck(ack: Buffer): void {
-    if (this.socket.writableLength > MAX_UNSENT_BYTES)
+    if (this.socket.writableLength > MAX_UNSENT_BYTES) {
       throw new ConnectionError(ERROR.enhanceYourCalm, "the peer is not reading");
+    }
     this.send(ack);
   }
 
@@ -306,13 +322,15 @@ export class Http2Connection implements Connection {
     const stream = this.streams.get(id);
     if (stream) {
       stream.windowBytes += more;
-      if (more === 0 || stream.windowBytes > MAX_WINDOW_BYTES)
+      if (more === 0 || stream.windowBytes > MAX_WINDOW_BYTES) {
         throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
+      }
       this.pump(stream);
     } else if (id === 0) {
       this.windowBytes += more;
-      if (more === 0 || this.windowBytes > MAX_WINDOW_BYTES)
+      if (more === 0 || this.windowBytes > MAX_WINDOW_BYTES) {
         throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
+      }
       for (const each of this.streams.values()) if (each.unsent.length > 0) this.pump(each);
     }
   }
@@ -324,8 +342,9 @@ export class Http2Connection implements Connection {
   private goaway(last: number): void {
     const error = new Error("the peer sent GOAWAY");
     this.shutDown(error);
-    for (const stream of [...this.streams.values()])
+    for (const stream of [...this.streams.values()]) {
       if (stream.id > last) this.finish(stream, new UnsentError(error));
+    }
     if (this.streams.size === 0) this.close(error);
   }
 
@@ -333,8 +352,9 @@ export class Http2Connection implements Connection {
     this.streams.delete(stream.id);
     if (this.streams.size === 0) this.updateRef();
     stream.close(error);
-    if (this.shutdownReason)
+    if (this.shutdownReason) {
       return void (this.streams.size === 0 && this.close(this.shutdownReason));
+    }
     const next = this.streams.size < this.streamsMax ? this.waiting.shift() : undefined;
     if (next) this.openStream(next);
   }

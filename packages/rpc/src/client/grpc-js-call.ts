@@ -76,8 +76,11 @@ export class GrpcJsCall implements OpenStream {
     this.unwritten.add(written);
     this.waitingBytes += framed.length;
     this.withStream((stream) => {
-      if (framed.length > 0) stream.write(message, written);
-      else written();
+      if (framed.length > 0) {
+        stream.write(message, written);
+      } else {
+        written();
+      }
       if (end) stream.end();
     });
   }
@@ -108,8 +111,11 @@ export class GrpcJsCall implements OpenStream {
   }
 
   private withStream(action: (stream: Stream) => void): void {
-    if (this.stream) action(this.stream);
-    else this.deferred.push(action);
+    if (this.stream) {
+      action(this.stream);
+    } else {
+      this.deferred.push(action);
+    }
   }
 
   private listenTo(stream: Stream): void {

@@ -95,9 +95,9 @@ class GrpcJsConnection implements Connection {
       },
     });
     const { shutdownReason, loaded } = this;
-    if (shutdownReason)
+    if (shutdownReason) {
       queueMicrotask(() => call.end(unavailable(new UnsentError(shutdownReason))));
-    else {
+    } else {
       this.calls.add(call);
       if (loaded) call.start(loaded.library, loaded.client);
     }
@@ -176,8 +176,9 @@ class GrpcJsConnection implements Connection {
       return unavailable(new UnsentError(cause));
     }
     if (NOT_PROCESSED.test(details)) return unavailable(new UnsentError(new Error(details)));
-    if (INTERRUPTED.test(details))
+    if (INTERRUPTED.test(details)) {
       return unavailable(new Error("the connection was lost", { cause: new Error(details) }));
+    }
     this.activityCount++;
     const { "content-type": _type, date: _date, ...trailers } = fromGrpcJs(metadata);
     return new RpcError(code, details, trailers);

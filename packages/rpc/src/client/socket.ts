@@ -84,8 +84,9 @@ function openSocket(
   const { path, release } = shortPath(full);
   const socket = connect({ path }).once("connect", release).once("close", release);
   // Errors name the path that the caller knows.
-  if (path !== full)
+  if (path !== full) {
     socket.once("error", (error) => void (error.message = error.message.replace(path, full)));
+  }
   return socket;
 }
 

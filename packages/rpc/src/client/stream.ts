@@ -135,8 +135,11 @@ export class ClientStream implements OpenStream, Receiver {
 
   /** Counts received bytes and allows the peer to send more, unless the stream is paused. */
   receive(bytes: number): void {
-    if (this.paused) this.uncreditedBytes += bytes;
-    else this.connection.credit(this.id, this, bytes);
+    if (this.paused) {
+      this.uncreditedBytes += bytes;
+    } else {
+      this.connection.credit(this.id, this, bytes);
+    }
   }
 
   close(error?: Error): void {

@@ -5,8 +5,9 @@ import type { GrpcJs } from "./load.ts";
 /** grpc-js takes binary values as buffers, while `Metadata` has them in base64. */
 export function toGrpcJs(library: GrpcJs, metadata: Metadata): grpc.Metadata {
   const converted = new library.Metadata();
-  for (const [name, value] of Object.entries(metadata))
+  for (const [name, value] of Object.entries(metadata)) {
     converted.set(name, name.endsWith("-bin") ? Buffer.from(value, "base64") : value);
+  }
   return converted;
 }
 

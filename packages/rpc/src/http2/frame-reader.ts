@@ -64,8 +64,9 @@ export class FrameReader {
    */
   private size(bytes: Buffer, at: number): number {
     const length = (bytes[at]! << 16) | (bytes[at + 1]! << 8) | bytes[at + 2]!;
-    if (length > this.maxPayloadBytes)
+    if (length > this.maxPayloadBytes) {
       throw new ConnectionError(ERROR.frameSize, `a frame of ${length} bytes`);
+    }
     return HEADER_BYTES + length;
   }
 

@@ -44,8 +44,11 @@ export class HeaderBlocks {
   begin(flags: number, stream: number, payload: Buffer): void {
     const part = headersPart(flags, payload);
     this.checkSize(part.length);
-    if (flags & FLAG.endHeaders) this.onBlock(stream, flags, part);
-    else this.open = { stream, flags, parts: [Buffer.from(part)], bytes: part.length };
+    if (flags & FLAG.endHeaders) {
+      this.onBlock(stream, flags, part);
+    } else {
+      this.open = { stream, flags, parts: [Buffer.from(part)], bytes: part.length };
+    }
   }
 
   /**
@@ -64,7 +67,8 @@ export class HeaderBlocks {
   }
 
   private checkSize(bytes: number): void {
-    if (bytes > this.maxBlockBytes)
+    if (bytes > this.maxBlockBytes) {
       throw new ConnectionError(ERROR.enhanceYourCalm, "header block too large");
+    }
   }
 }

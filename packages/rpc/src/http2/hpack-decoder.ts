@@ -61,8 +61,11 @@ export class HpackDecoder {
     const text = block.length <= MAX_CACHED_BLOCK_BYTES ? block.toString("latin1") : undefined;
     for (const known of this.cache) if (known.text === text) return known.headers;
     const { headers, pure } = this.read(block);
-    if (!pure) this.cache.length = 0;
-    else if (text !== undefined) this.addToCache(text, headers);
+    if (!pure) {
+      this.cache.length = 0;
+    } else if (text !== undefined) {
+      this.addToCache(text, headers);
+    }
     return headers;
   }
 
@@ -83,8 +86,9 @@ export class HpackDecoder {
     while (!reader.done) {
       const first = reader.next;
       let entry: Entry;
-      if (first & 0x80) entry = this.entry(reader.integer(7));
-      else if ((first & 0xe0) === 0x20) {
+      if (first & 0x80) {
+        entry = this.entry(reader.integer(7));
+      } else if ((first & 0xe0) === 0x20) {
         if (bytes > 0) throwMalformed("a table's size in the middle of a block");
         this.resize(reader.integer(5));
         pure = false;

@@ -196,8 +196,9 @@ test("the output of Node's encoder is decoded, including Huffman codes", async (
   client.on("error", () => {});
   await new Promise((resolve) => client.once("remoteSettings", resolve));
 
-  for (const value of values)
+  for (const value of values) {
     client.request({ ":path": "/x", "x-value": value }).on("error", () => {});
+  }
   await until(() => seen.length >= values.length);
   client.destroy();
   server.close();

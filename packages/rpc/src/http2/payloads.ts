@@ -41,8 +41,9 @@ export function readIncrement(payload: Buffer): number {
  * @throws ConnectionError
  */
 export function readReset(stream: number, payload: Buffer): number {
-  if (stream === 0 || payload.length !== 4)
+  if (stream === 0 || payload.length !== 4) {
     throw new ConnectionError(ERROR.frameSize, "RST_STREAM");
+  }
   return payload.readUInt32BE(0);
 }
 

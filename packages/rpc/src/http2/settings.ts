@@ -22,8 +22,9 @@ export type Setting = readonly [id: number, value: number];
 export function settingsFrame(settings: readonly Setting[]): Buffer {
   const payload = Buffer.allocUnsafe(settings.length * SETTING_BYTES);
   let at = 0;
-  for (const [id, value] of settings)
+  for (const [id, value] of settings) {
     at = payload.writeUInt32BE(value, payload.writeUInt16BE(id, at));
+  }
   return encodeFrame(FRAME.settings, 0, 0, payload);
 }
 
@@ -32,8 +33,9 @@ export function settingsFrame(settings: readonly Setting[]): Buffer {
  * @throws ConnectionError if the protocol forbids a value
  */
 export function readSettings(stream: number, payload: Buffer): Setting[] {
-  if (stream !== 0 || payload.length % SETTING_BYTES !== 0)
+  if (stream !== 0 || payload.length % SETTING_BYTES !== 0) {
     throw new ConnectionError(ERROR.frameSize, "SETTINGS");
+  }
   const settings: Setting[] = [];
   for (let at = 0; at < payload.length; at += SETTING_BYTES) {
     const id = payload.readUInt16BE(at);

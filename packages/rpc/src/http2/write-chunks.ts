@@ -15,8 +15,9 @@ export function writeChunks(
 ): boolean {
   const last = chunks.at(-1);
   if (last && chunks.length === 1) return socket.write(last, written);
-  if (!last || sizeBytes <= MAX_COPY_BYTES)
+  if (!last || sizeBytes <= MAX_COPY_BYTES) {
     return socket.write(Buffer.concat(chunks, sizeBytes), written);
+  }
   socket.cork();
   for (const chunk of chunks.slice(0, -1)) socket.write(chunk);
   const more = socket.write(last, written);

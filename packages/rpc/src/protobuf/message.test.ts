@@ -40,16 +40,18 @@ function someValue(field: DescField, random: Random, depth: number): unknown {
     if (field.message) return someMessage(field.message, random, depth + 1);
     if (field.enum) return random.next() < 0.3 ? 0 : 1;
     const isId = field.proto.options?.jstype === 1;
-    if (isId)
+    if (isId) {
       return [
         "0",
         "1",
         "9007199254740993",
         field.scalar === ScalarType.INT64 ? "-5" : "18446744073709551615",
       ][randomInt(random, 4)];
+    }
     if (field.scalar === ScalarType.STRING) return ["", "a", "ü".repeat(100)][randomInt(random, 3)];
-    if (field.scalar === ScalarType.BYTES)
+    if (field.scalar === ScalarType.BYTES) {
       return Buffer.alloc(randomInt(random, 300), randomInt(random, 256));
+    }
     if (field.scalar === ScalarType.BOOL) return random.next() < 0.5;
     return [0, 1, 300, 2 ** 31 - 1][randomInt(random, 4)];
   };
@@ -100,8 +102,9 @@ test("numbers beyond 2^53 are rounded, fractions are dropped, and IDs are exact"
 
 test("deeply nested messages are rejected", () => {
   let txn = rpc.TxnRequest.create();
-  for (let i = 0; i < 60; i++)
+  for (let i = 0; i < 60; i++) {
     txn = { compare: [], failure: [], success: [{ request: { $case: "requestTxn", value: txn } }] };
+  }
   assert.throws(() => decode(rpc.TxnRequest, encode(rpc.TxnRequest, txn)), {
     name: "WireError",
     message: /recursion limit/,

@@ -82,11 +82,12 @@ test("the buffer of a large response is reused, but not while a slow client is s
       });
       for (const letters of ["abc", "def", "ghi"]) {
         const responses = await Promise.all([...letters].map((letter) => echo(session, letter)));
-        for (const [i, response] of responses.entries())
+        for (const [i, response] of responses.entries()) {
           assert.ok(
             response === letters[i]!.repeat(SIZE),
             `the response to ${letters[i]} is damaged`,
           );
+        }
       }
       assert.ok(used.size < 9, "no response buffer was reused");
     },
@@ -135,11 +136,12 @@ test("errors keep their code and message, before or after a response message", a
       call.onMessage = () => call.fail(new RpcError(Code.ABORTED, "enough"));
     });
 
-    for (let i = 0; i < 3; i++)
+    for (let i = 0; i < 3; i++) {
       await assert.rejects(echo(session, "x"), {
         code: Code.NOT_FOUND,
         message: "no: grün".repeat(30),
       });
+    }
     await assert.rejects(unary(session, "/t/none", Buffer.alloc(1)), { code: Code.UNIMPLEMENTED });
 
     const got: string[] = [];
@@ -233,9 +235,11 @@ test("garbage closes only the connection that sent it", async () => {
         Array.from({ length: 1 + randomInt(random, 300) }, () => randomInt(random, 256)),
       );
       // Half of the attempts look like valid frames at first, with small lengths and known types.
-      if (i % 2 === 0)
-        for (let at = 0; at + 9 < noise.length; at += 12)
+      if (i % 2 === 0) {
+        for (let at = 0; at + 9 < noise.length; at += 12) {
           noise.set([0, 0, 3, randomInt(random, 10)], at);
+        }
+      }
       socket.write(Buffer.concat([Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"), noise]));
       socket.end();
       socket.resume();

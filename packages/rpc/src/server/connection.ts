@@ -136,7 +136,7 @@ export class Connection {
 
   /** Enlarges a stream's small receive window to the usual size. */
   openWindow(stream: Stream): void {
-    if (this.smallWindows)
+    if (this.smallWindows) {
       this.push(
         numberFrame(
           FRAME.windowUpdate,
@@ -144,6 +144,7 @@ export class Connection {
           RECEIVE_WINDOW_BYTES - UNAUTHENTICATED_WINDOW_BYTES,
         ),
       );
+    }
   }
 
   /** Sends GOAWAY and closes the connection, aborting in-flight calls. */
@@ -275,8 +276,9 @@ export class Connection {
   }
 
   private data(id: number, flags: number, body: Buffer, size: number): void {
-    if (id > this.lastStream && !this.draining)
+    if (id > this.lastStream && !this.draining) {
       throw new ConnectionError(ERROR.protocol, "DATA on no stream");
+    }
     const stream = this.streams.get(id);
     this.credit(0, this.received, size);
     if (!stream || stream.remoteEnded) return;
@@ -318,8 +320,9 @@ export class Connection {
   }
 
   private sendAck(ack: Buffer): void {
-    if (this.socket.writableLength + this.outBytes > MAX_UNSENT_BYTES)
+    if (this.socket.writableLength + this.outBytes > MAX_UNSENT_BYTES) {
       throw new ConnectionError(ERROR.enhanceYourCalm, "the peer is not reading");
+    }
     this.push(ack);
   }
 
@@ -346,8 +349,9 @@ export class Connection {
       return this.resume(stream);
     }
     this.windowBytes += more;
-    if (more === 0 || this.windowBytes > MAX_WINDOW_BYTES)
+    if (more === 0 || this.windowBytes > MAX_WINDOW_BYTES) {
       throw new ConnectionError(ERROR.flowControl, "WINDOW_UPDATE");
+    }
     this.windowGrown = true;
   }
 

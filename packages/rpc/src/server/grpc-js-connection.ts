@@ -58,8 +58,9 @@ export class GrpcJsServerConnection implements Session {
     };
     // All four kinds of methods are the same on the wire, and the router checks the number of
     // requests.
-    for (const path of router.stats.keys())
+    for (const path of router.stats.keys()) {
       this.server.register(path, handle, passThrough, passThrough, "bidi");
+    }
 
     // The listener has already done the TLS handshake.
     this.server

@@ -48,8 +48,11 @@ function connect(router: Router) {
     read() {},
     write(chunk, _encoding, done) {
       reader.read(chunk);
-      if (client.reads) done();
-      else client.resume = done;
+      if (client.reads) {
+        done();
+      } else {
+        client.resume = done;
+      }
     },
   });
   Object.assign(socket, { destroySoon: () => socket.end() });
@@ -135,10 +138,11 @@ test("one user sends only a few large messages at a time, and doesn't hold up ot
 test("unfinished small messages share one limit over all connections, and a new call still gets through", async () => {
   const router = echoRouter(byHeader);
   const fitting = Math.floor(MAX_UNAUTHENTICATED_BYTES / 60_000);
-  for (const _ of [1, 2])
+  for (const _ of [1, 2]) {
     await connect(router).send(
       ids(fitting).flatMap((id) => [open(id), data(id, lengthPrefix(60_000))]),
     );
+  }
   assert.ok(failures(router, Code.UNAVAILABLE)! >= fitting);
   const { send, streamsWith } = connect(router);
   await send([open(1), message(1)]);

@@ -89,8 +89,9 @@ export class Listener {
     this.net.on("tlsClientError", (_error: Error, socket: Socket) => socket.destroy());
     this.limiter = new ConnectionLimiter(this.net);
     for (const event of ["request", "upgrade"]) {
-      if (this.http?.listenerCount(event))
+      if (this.http?.listenerCount(event)) {
         this.http.prependListener(event, ({ socket }) => this.limiter.markAuthenticated(socket));
+      }
     }
   }
 
@@ -116,11 +117,12 @@ export class Listener {
       });
     });
     // grpc-js sends its own pings.
-    if (!this.grpcJs)
+    if (!this.grpcJs) {
       this.keepaliveTimer = keepalive?.clock.setInterval(
         () => this.checkKeepalive(),
         keepalive.periodMs,
       );
+    }
   }
 
   get port(): number {
@@ -149,8 +151,9 @@ export class Listener {
    * of this method.
    */
   checkKeepalive(): void {
-    for (const connection of this.connections)
+    for (const connection of this.connections) {
       if (connection instanceof Connection) connection.checkKeepalive();
+    }
   }
 
   private secure(tls: ServerTls): NetServer {
@@ -160,10 +163,14 @@ export class Listener {
         this.track(socket);
         // A server that doesn't require a certificate completes the handshake with a bad one, and
         // rejects the requests.
-        if (!socket.authorized && socket.getPeerX509Certificate())
+        if (!socket.authorized && socket.getPeerX509Certificate()) {
           tls.onRejected?.(String(socket.authorizationError));
-        if (socket.alpnProtocol === "http/1.1") this.http?.emit("connection", socket);
-        else this.serveHttp2(socket);
+        }
+        if (socket.alpnProtocol === "http/1.1") {
+          this.http?.emit("connection", socket);
+        } else {
+          this.serveHttp2(socket);
+        }
       },
     );
     server.on("tlsClientError", (_error: Error, { authorizationError }: TLSSocket) => {
@@ -182,9 +189,9 @@ export class Listener {
       if (
         !this.http ||
         first.toString("latin1", 0, H2_PREFACE.length) === H2_PREFACE.slice(0, first.length)
-      )
+      ) {
         this.serveHttp2(socket, first);
-      else {
+      } else {
         socket.pause();
         socket.unshift(first);
         this.http.emit("connection", socket);

@@ -17,8 +17,9 @@ export class Preface {
    */
   strip(chunk: Buffer): Buffer {
     const received = chunk.toString("latin1", 0, PREFACE.length - this.seenBytes);
-    if (!PREFACE.startsWith(received, this.seenBytes))
+    if (!PREFACE.startsWith(received, this.seenBytes)) {
       throw new ConnectionError(ERROR.protocol, "no preface");
+    }
     this.seenBytes += received.length;
     return chunk.subarray(received.length);
   }

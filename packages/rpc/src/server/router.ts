@@ -126,8 +126,11 @@ export class StreamCall extends Call {
   fail(error: unknown): void {
     const { stream } = this;
     if (!stream.ended) this.recordEnd(codeOf(error));
-    if (stream.opened) stream.end(statusOf(error));
-    else stream.reject(statusOf(error));
+    if (stream.opened) {
+      stream.end(statusOf(error));
+    } else {
+      stream.reject(statusOf(error));
+    }
   }
 }
 
@@ -201,8 +204,9 @@ export class Router {
     });
     stream.onData = (chunk) => reader.push(chunk);
     stream.onEnd = () => {
-      if (reader.messages === 0)
+      if (reader.messages === 0) {
         call.fail(new RpcError(Code.INTERNAL, "the request ended before its message"));
+      }
     };
     stream.onClose = () => reader.close();
   }

@@ -52,8 +52,9 @@ for (const transport of ["grpc-js", "builtin"] as const) {
         bind(KVService, { range }),
         bind(ApiService, {
           watch(_request, replies) {
-            for (let i = 0; i < EVENTS; i++)
+            for (let i = 0; i < EVENTS; i++) {
               replies.send({ events: [{ type: `${i}`, object: Buffer.alloc(10_000) }] });
+            }
             replies.end();
           },
         }),
@@ -154,8 +155,9 @@ for (const transport of ["grpc-js", "builtin"] as const) {
       const count = ({ key }: RangeRequest) =>
         RangeResponse.create({ count: sizes.push(key.length) });
       const authenticate: Authenticate = async ({ headers }) => {
-        if (headers["authorization"] !== "good")
+        if (headers["authorization"] !== "good") {
           throw new RpcError(Code.UNAUTHENTICATED, "unauthorized");
+        }
         return "jane";
       };
 

@@ -55,12 +55,14 @@ export function serve<S extends Service>(router: Router, service: S, handlers: H
   for (const [name, method] of Object.entries(service)) {
     const handler = handlers[name];
     if (!handler) continue;
-    if (method.requestStream)
+    if (method.requestStream) {
       // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
       router.streaming(method.path, bidiStream(method, handler as Handler<Method<any, any, true>>));
-    else if (method.responseStream)
+    } else if (method.responseStream) {
       router.streaming(method.path, stream(method, handler as never), "server_stream");
-    else router.unary(method.path, unary(method, handler as never));
+    } else {
+      router.unary(method.path, unary(method, handler as never));
+    }
   }
 }
 
@@ -80,8 +82,9 @@ const running = new WeakMap<Session, number>();
 function runHandler(call: UnaryCall | StreamCall, handle: () => Promise<void>): void {
   const { session } = call;
   const count = running.get(session) ?? 0;
-  if (count >= MAX_STREAMS)
+  if (count >= MAX_STREAMS) {
     throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many running calls on this connection");
+  }
   running.set(session, count + 1);
   const finished = () => void running.set(session, (running.get(session) ?? 1) - 1);
   handle().then(finished, (error) => {

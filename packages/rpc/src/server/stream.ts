@@ -179,8 +179,9 @@ export class Stream implements CallStream, Receiver {
       const length = Math.min(first.length, allowed);
       const chunk = length === first.length ? first : first.subarray(0, length);
 
-      if (length <= MAX_COPIED_BYTES) connection.push(encodeFrame(FRAME.data, 0, this.id, chunk));
-      else {
+      if (length <= MAX_COPIED_BYTES) {
+        connection.push(encodeFrame(FRAME.data, 0, this.id, chunk));
+      } else {
         connection.push(frameHeader(FRAME.data, 0, this.id, length));
         connection.push(chunk);
       }
@@ -188,8 +189,11 @@ export class Stream implements CallStream, Receiver {
       this.creditBytes -= length;
       this.waitingBytes -= length;
       connection.windowBytes -= length;
-      if (length === first.length) queue.shift();
-      else queue[0] = first.subarray(length);
+      if (length === first.length) {
+        queue.shift();
+      } else {
+        queue[0] = first.subarray(length);
+      }
     }
 
     if (!this.ended) return;

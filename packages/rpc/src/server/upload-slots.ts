@@ -24,8 +24,9 @@ export class UploadSlots {
    */
   acquire(user: string, start: () => void): void {
     const uploads = this.byUser.get(user) ?? { running: new Set(), waiting: new Set() };
-    if (uploads.waiting.size >= MAX_WAITING_UPLOADS)
+    if (uploads.waiting.size >= MAX_WAITING_UPLOADS) {
       throw new RpcError(Code.RESOURCE_EXHAUSTED, "too many large requests at a time");
+    }
     this.byUser.set(user, uploads);
     uploads.waiting.add(start);
     startNext(uploads);

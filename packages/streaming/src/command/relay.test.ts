@@ -44,8 +44,9 @@ async function relay(
     const streams = new Map<string, SpdyStream>();
     new SpdyConnection(socket, Buffer.alloc(0), (stream) => {
       streams.set(stream.headers.get("streamtype")!, stream);
-      if (streams.size === 1 + Object.values(expected).filter(Boolean).length)
+      if (streams.size === 1 + Object.values(expected).filter(Boolean).length) {
         serve(streams, socket);
+      }
     });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

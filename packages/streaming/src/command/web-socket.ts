@@ -76,9 +76,11 @@ export class WebSocketCommand implements CommandClient {
   }
 
   private message(channel: number, data: Buffer): void {
-    if (channel === STDIN && data.length > 0) this.stdinListener(data);
-    else if (channel === CLOSE && data[0] === STDIN) this.stdinEndListener();
-    else if (channel === RESIZE) {
+    if (channel === STDIN && data.length > 0) {
+      this.stdinListener(data);
+    } else if (channel === CLOSE && data[0] === STDIN) {
+      this.stdinEndListener();
+    } else if (channel === RESIZE) {
       const size = parseSize(data);
       if (size) this.resizeListener(size);
     }

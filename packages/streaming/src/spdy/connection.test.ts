@@ -29,8 +29,9 @@ test("header blocks of one direction share their compression", async () => {
 
 test("a truncated header block is rejected", () => {
   const block = serializeHeaders(new Map([["a", "b"]]));
-  for (let length = 0; length < block.length; length++)
+  for (let length = 0; length < block.length; length++) {
     assert.throws(() => parseHeaders(block.subarray(0, length)), /ends early/);
+  }
 });
 
 /** Both ends of a transport, joined in memory. */

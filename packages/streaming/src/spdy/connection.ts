@@ -152,7 +152,7 @@ export class SpdyConnection {
     while (
       !this.socket.destroyed &&
       (this.openFrame ? this.parseData(this.openFrame) : this.parseFrame())
-    );
+    ) {}
   }
 
   /** Handles the next frame if it has arrived completely. Returns false if more data is needed. */
@@ -217,8 +217,9 @@ export class SpdyConnection {
     if (type === TYPE.synStream) return this.synStream(flags, payload);
     if (type === TYPE.synReply) return this.synReply(flags, payload);
     // Client pings have odd IDs, server pings even ones. Any others are replies to our own pings.
-    if (type === TYPE.ping && payload.readUInt32BE(0) % 2 === (this.onStream ? 1 : 0))
+    if (type === TYPE.ping && payload.readUInt32BE(0) % 2 === (this.onStream ? 1 : 0)) {
       this.control(TYPE.ping, 0, payload);
+    }
     if (type === TYPE.rstStream) this.reset(payload.readUInt32BE(0));
     if (type === TYPE.goAway) this.socket.end();
   }
@@ -243,8 +244,9 @@ export class SpdyConnection {
     if (!this.onStream) throw new Error("a server opens no streams");
     const id = payload.readUInt32BE(0) & 0x7fffffff;
     const headers = await this.decoder.decode(payload.subarray(10));
-    if (this.streams.size >= MAX_STREAMS || this.streams.has(id))
+    if (this.streams.size >= MAX_STREAMS || this.streams.has(id)) {
       throw new Error("too many streams");
+    }
     const stream = new SpdyStream(this, id, headers);
     this.streams.set(id, stream);
     const block = await this.encoder.encode(new Map());

@@ -24,8 +24,11 @@ export class HeaderDecoder {
   constructor() {
     this.inflate.on("data", (chunk: Buffer) => {
       this.size += chunk.length;
-      if (this.size <= MAX_HEADER_BYTES) this.chunks.push(chunk);
-      else this.inflate.destroy(new Error("header block too large"));
+      if (this.size <= MAX_HEADER_BYTES) {
+        this.chunks.push(chunk);
+      } else {
+        this.inflate.destroy(new Error("header block too large"));
+      }
     });
     this.inflate.on("error", (error) => (this.failed = error));
   }
@@ -107,7 +110,8 @@ export function serializeHeaders(headers: ReadonlyMap<string, string>): Buffer {
     return bytes;
   };
   const parts = [number(headers.size)];
-  for (const word of [...headers].flat())
+  for (const word of [...headers].flat()) {
     parts.push(number(word.length), Buffer.from(word, "latin1"));
+  }
   return Buffer.concat(parts);
 }

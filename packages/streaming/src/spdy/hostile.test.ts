@@ -71,8 +71,9 @@ test("arbitrary frames in arbitrary chunks are accepted or close the connection,
       const server = transport();
       new SpdyConnection(server, EMPTY, (stream) => stream.onData(() => {}));
       const bytes = Buffer.concat(frames);
-      for (let at = 0; at < bytes.length && !server.destroyed; at += size)
+      for (let at = 0; at < bytes.length && !server.destroyed; at += size) {
         server.push(bytes.subarray(at, at + size));
+      }
       await new Promise(setImmediate);
       server.destroy();
     },

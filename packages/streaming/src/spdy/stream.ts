@@ -40,8 +40,9 @@ export class SpdyStream {
   write(data: Buffer): boolean {
     if (this.ended) return true;
     let writable = true;
-    for (let at = 0; at < data.length; at += CHUNK_BYTES)
+    for (let at = 0; at < data.length; at += CHUNK_BYTES) {
       writable = this.connection.data(this.id, data.subarray(at, at + CHUNK_BYTES), 0);
+    }
     return writable;
   }
 

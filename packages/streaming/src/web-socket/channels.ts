@@ -77,15 +77,17 @@ class WebSocketChannels implements Channels {
     const { socket } = this;
     if (socket.readyState !== socket.OPEN) return true;
     socket.send(this.encode(channel, data), () => {
-      if (socket.bufferedAmount <= MAX_UNSENT_BYTES)
+      if (socket.bufferedAmount <= MAX_UNSENT_BYTES) {
         for (const listener of this.drainListeners) listener();
+      }
     });
     return socket.bufferedAmount <= MAX_UNSENT_BYTES;
   }
 
   private encode(channel: number, data: Uint8Array): Buffer | string {
-    if (this.base64)
+    if (this.base64) {
       return String.fromCharCode(DIGIT_ZERO + channel) + Buffer.from(data).toString("base64");
+    }
     const message = Buffer.allocUnsafe(data.length + 1);
     message[0] = channel;
     message.set(data, 1);
@@ -95,12 +97,14 @@ class WebSocketChannels implements Channels {
   onMessage(listener: (channel: number, data: Buffer) => void): void {
     this.socket.on("message", (message: Buffer, isBinary) => {
       if (message.length === 0 || (!isBinary && !this.base64)) return;
-      if (this.base64)
+      if (this.base64) {
         listener(
           message.readUInt8(0) - DIGIT_ZERO,
           Buffer.from(message.toString("latin1", 1), "base64"),
         );
-      else listener(message.readUInt8(0), message.subarray(1));
+      } else {
+        listener(message.readUInt8(0), message.subarray(1));
+      }
     });
   }
 

@@ -97,8 +97,9 @@ export class FakeClock implements Clock {
 
   private fire(entry: Entry): void {
     this.currentMs = Math.max(this.currentMs, entry.atMs);
-    if (entry.periodMs === undefined) this.entries.delete(entry);
-    else {
+    if (entry.periodMs === undefined) {
+      this.entries.delete(entry);
+    } else {
       entry.atMs += entry.periodMs;
       entry.order = this.order++;
     }

@@ -80,11 +80,12 @@ export const tracedAdmission = (tracer: Tracer, { mutate, validate }: Admission)
 
 /** A webhook or policy can't move an object into another namespace. */
 function checkNamespace({ namespace }: AdmissionAttributes, object: KubeObject): void {
-  if (namespace !== "" && (object.metadata?.namespace || namespace) !== namespace)
+  if (namespace !== "" && (object.metadata?.namespace || namespace) !== namespace) {
     throw apiError(
       "BadRequest",
       "the namespace of the provided object does not match the namespace sent on the request",
     );
+  }
 }
 
 /** Restores the previous managedFields if a webhook or policy left them malformed. */
@@ -95,8 +96,11 @@ function restoreManagers(
 ): void {
   const problem = managersProblem(object);
   if (problem === undefined) return;
-  if (before) object.metadata.managedFields = before;
-  else delete object.metadata.managedFields;
+  if (before) {
+    object.metadata.managedFields = before;
+  } else {
+    delete object.metadata.managedFields;
+  }
   warnings.push(
     `.metadata.managedFields was in an invalid state after admission; this could be caused by an outdated mutating admission controller; please fix your requests: ${problem}`,
   );

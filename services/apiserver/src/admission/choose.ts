@@ -51,10 +51,11 @@ export function enabledPlugins(
     ...unknown("disable", disable, known),
   ];
   const both = [...new Set(enable)].filter((name) => disable.includes(name)).sort();
-  if (both.length > 0)
+  if (both.length > 0) {
     errors.push(
       `[${both.join(" ")}] in enable-admission-plugins and disable-admission-plugins overlapped`,
     );
+  }
   if (errors.length > 0) throw new FlagError(aggregate(errors));
 
   return all

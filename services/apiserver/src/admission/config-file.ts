@@ -84,9 +84,13 @@ export async function readPluginSettings(path: string): Promise<PluginSettings> 
   );
   const plugin = plugins.find(({ name }) => name === "PodSecurity");
   let content: string;
-  if (plugin?.configuration) content = JSON.stringify(plugin.configuration);
-  else if (plugin?.path) content = await readFile(resolve(dirname(path), plugin.path), "utf8");
-  else return { podSecurity: NO_SETTINGS };
+  if (plugin?.configuration) {
+    content = JSON.stringify(plugin.configuration);
+  } else if (plugin?.path) {
+    content = await readFile(resolve(dirname(path), plugin.path), "utf8");
+  } else {
+    return { podSecurity: NO_SETTINGS };
+  }
   const { defaults, exemptions } = readConfigFile<PodSecurityDocument>(
     content,
     POD_SECURITY,

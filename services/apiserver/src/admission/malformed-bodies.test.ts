@@ -221,15 +221,17 @@ for (const def of [
     const attempt = async (writeMode: string, path: Path, value: unknown) => {
       const problem = await (async () =>
         WRITE_MODES[writeMode]!(def, cloneJson(live), path, value))().then(() => "", serverErrorOf);
-      if (problem)
+      if (problem) {
         failures.push(`${writeMode}, ${path.join(".")}: ${JSON.stringify(value)}: ${problem}`);
+      }
     };
     for (const path of fieldPaths(getStruct(def.schema), seen)) {
       for (const value of EMPTY_VALUES) await attempt("create from JSON", path, value);
       // The full product of paths, values and write methods would take minutes, so the value/method
       // pairs rotate across paths.
-      for (const [index, value] of WRONG_VALUES.entries())
+      for (const [index, value] of WRONG_VALUES.entries()) {
         await attempt(names[(index + invocation) % names.length]!, path, value);
+      }
       invocation++;
     }
     assert.deepEqual(failures.slice(0, 10), []);

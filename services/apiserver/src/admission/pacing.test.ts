@@ -19,8 +19,9 @@ function seedPolicy(type: "validating" | "mutating", spec: object, bindings = ["
     metadata: { name: "p" },
     spec: { matchConstraints: { resourceRules: rules }, ...spec },
   });
-  for (const name of bindings)
+  for (const name of bindings) {
     store.seed(`${type}admissionpolicybindings`, { metadata: { name }, spec: { policyName: "p" } });
+  }
   return store;
 }
 

@@ -124,8 +124,9 @@ export class Aggregator {
     const remote =
       root === "apis" && group && version ? this.byName.get(`${version}.${group}`) : undefined;
     if (!remote) return undefined;
-    if (!remote.available)
+    if (!remote.available) {
       throw new PlainTextError(apiError("ServiceUnavailable", "service unavailable"));
+    }
 
     // The extension server would resolve a name that contains a slash to a different path than the
     // one authorized here.
@@ -133,8 +134,9 @@ export class Aggregator {
       [call.info.name, call.info.namespace, call.info.resource, call.info.subresource].some(
         (part) => part.includes("/"),
       )
-    )
+    ) {
       throw noSuchPath();
+    }
 
     const mark = call.uri.indexOf("?");
     const path = `${call.info.path}${mark < 0 ? "" : call.uri.slice(mark)}`;
@@ -253,8 +255,9 @@ export class Aggregator {
     if (this.byName.get(name) !== remote) return undefined;
     const available = verdict.status === "True";
     if (available !== remote.available) this.revision++;
-    if (remote.available && !available)
+    if (remote.available && !available) {
       remote.outages.set(verdict.reason, (remote.outages.get(verdict.reason) ?? 0) + 1);
+    }
     remote.available = available;
     await this.writeCondition(name, verdict);
     return { requeueAfterMs: available ? PROBE_MS : RETRY_MS };
@@ -297,8 +300,9 @@ export class Aggregator {
         before.status === verdict.status &&
         before.reason === verdict.reason &&
         before.message === verdict.message
-      )
+      ) {
         return undefined;
+      }
       const lastTransitionTime = transitionTime(before, verdict.status, this.ctx.clock.now());
       const { message, reason, status } = verdict;
       return {

@@ -86,8 +86,11 @@ export function mergeAuthenticationData(known: Data, local: Data, nowMs: number)
   const result: Data = { ...known };
   for (const [key, value] of Object.entries(local)) {
     const before = known[key];
-    if (key.endsWith("-ca-file")) result[key] = combinedBundle(before, value, nowMs);
-    else result[key] = JSON.stringify([...new Set([...listOf(before), ...listOf(value)])]);
+    if (key.endsWith("-ca-file")) {
+      result[key] = combinedBundle(before, value, nowMs);
+    } else {
+      result[key] = JSON.stringify([...new Set([...listOf(before), ...listOf(value)])]);
+    }
   }
   return result;
 }

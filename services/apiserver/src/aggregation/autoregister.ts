@@ -39,14 +39,16 @@ export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal
       if (of) {
         // If a user deletes the APIService of a built-in group, it isn't recreated.
         if (created.has(name)) return;
-        if (LEFT_TO_ADDONS.has(of.group)) await removeManaged(name);
-        else
+        if (LEFT_TO_ADDONS.has(of.group)) {
+          await removeManaged(name);
+        } else {
           await ensure(
             ctx,
             definition,
             "",
             localService(of, builtinPriority(of.group, of.version), "onstart", ctx.clock.now()),
           );
+        }
         created.add(name);
         return;
       }
@@ -55,14 +57,16 @@ export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal
         .filter(isEstablished)
         .flatMap(servedVersions);
       const served = custom.find((each) => nameOf(each) === name);
-      if (served)
+      if (served) {
         await ensure(
           ctx,
           definition,
           "",
           localService(served, CUSTOM_PRIORITY, "true", ctx.clock.now()),
         );
-      else await removeManaged(name);
+      } else {
+        await removeManaged(name);
+      }
     },
   });
 

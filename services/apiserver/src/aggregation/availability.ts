@@ -36,13 +36,15 @@ export function checkServiceEndpoints(
   if (!service) return unavailable("ServiceNotFound", `${serviceRef} is not present`);
   if (service.spec?.type === "ExternalName") return undefined;
   const found = service.spec?.ports?.find((each) => each.port === port);
-  if (!found)
+  if (!found) {
     return unavailable("ServicePortError", `${serviceRef} is not listening on port ${port}`);
+  }
   // A Service without a selector may have no EndpointSlices. Then its cluster IP is used.
-  if (slices.length === 0)
+  if (slices.length === 0) {
     return service.spec?.selector
       ? unavailable("EndpointsNotFound", `cannot find endpointslices for ${serviceRef}`)
       : undefined;
+  }
   const ready = slices.some(({ ports, endpoints }) => {
     const open = ports?.some((each) => (each.name ?? "") === (found.name ?? ""));
     return open && endpoints?.some(({ conditions }) => conditions?.ready !== false);

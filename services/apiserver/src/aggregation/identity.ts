@@ -10,8 +10,9 @@ export function identityHeaders(user: User): Record<string, string | string[]> {
     "X-Remote-Group": user.groups.map(bytes),
   };
   if (user.uid) headers["X-Remote-Uid"] = bytes(user.uid);
-  for (const [key, values] of Object.entries(user.extra ?? {}))
+  for (const [key, values] of Object.entries(user.extra ?? {})) {
     headers[`X-Remote-Extra-${escapeKey(key)}`] = values.map(bytes);
+  }
   return headers;
 }
 

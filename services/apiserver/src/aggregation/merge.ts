@@ -40,8 +40,9 @@ export function parseResourceList(list: Record<string, unknown>): LegacyResource
     ["verbs", "shortNames", "categories"].every((field) => isTextList(resource[field] ?? []));
 
   const resources = list["resources"] ?? [];
-  if (!Array.isArray(resources) || !resources.every(isResource))
+  if (!Array.isArray(resources) || !resources.every(isResource)) {
     throw new Error("the response is not a valid APIResourceList");
+  }
   return resources;
 }
 

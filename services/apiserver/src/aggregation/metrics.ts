@@ -16,8 +16,9 @@ export function registerAggregatorMetrics(
     registers: [registry],
     collect() {
       this.reset();
-      for (const { name, available } of aggregator.availability())
+      for (const { name, available } of aggregator.availability()) {
         this.set({ name }, available ? 0 : 1);
+      }
     },
   });
   new Counter({
@@ -27,8 +28,9 @@ export function registerAggregatorMetrics(
     registers: [registry],
     collect() {
       this.reset();
-      for (const { name, outages } of aggregator.availability())
+      for (const { name, outages } of aggregator.availability()) {
         for (const [reason, count] of outages) this.inc({ name, reason }, count);
+      }
     },
   });
 }

@@ -101,15 +101,19 @@ export class RemoteClient {
 
           response.on("data", (chunk: Buffer) => {
             size += chunk.length;
-            if (size > MAX_RESPONSE_BYTES) outgoing.destroy(new Error("the response is too large"));
-            else chunks.push(chunk);
+            if (size > MAX_RESPONSE_BYTES) {
+              outgoing.destroy(new Error("the response is too large"));
+            } else {
+              chunks.push(chunk);
+            }
           });
           response.on("error", (error) => fail(error.message));
 
           response.on("end", () => {
             const { statusCode = 0 } = response;
-            if (statusCode < 200 || statusCode > 299)
+            if (statusCode < 200 || statusCode > 299) {
               return fail(`bad status from ${url}: ${statusCode}`);
+            }
             try {
               const bytes = Buffer.concat(chunks);
               const text =
@@ -117,8 +121,11 @@ export class RemoteClient {
                   ? gunzipSync(bytes, { maxOutputLength: MAX_RESPONSE_BYTES })
                   : bytes;
               const json: unknown = readJson(text.toString());
-              if (isObject(json)) resolve({ url, json });
-              else fail("the response is not a JSON object");
+              if (isObject(json)) {
+                resolve({ url, json });
+              } else {
+                fail("the response is not a JSON object");
+              }
             } catch (error) {
               fail(
                 error instanceof SyntaxError

@@ -94,8 +94,11 @@ export class Audit {
       const { signal } = context.call;
       const complete = () => void this.emit(context, "ResponseComplete", outcome);
       // The client may have disconnected while the event was being written.
-      if (signal.aborted) complete();
-      else signal.addEventListener("abort", complete, { once: true });
+      if (signal.aborted) {
+        complete();
+      } else {
+        signal.addEventListener("abort", complete, { once: true });
+      }
       return;
     }
     await this.emit(context, "ResponseComplete", outcome);
@@ -108,8 +111,9 @@ export class Audit {
   private async emit(context: AuditContext, stage: Stage, outcome?: Outcome): Promise<boolean> {
     const { decision, call, body } = context;
     if (decision.omitStages.has(stage)) return true;
-    if (outcome && decision.level !== "Metadata")
+    if (outcome && decision.level !== "Metadata") {
       outcome.body ??= decodeRequestBody(this.deps.definitions, call, body());
+    }
     const event = buildEvent(context, stage, this.deps.clock.now(), outcome);
     this.deps.metrics.sent();
     const kept = await Promise.all(this.backends.map((backend) => backend.record(event)));

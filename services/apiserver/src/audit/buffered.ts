@@ -100,8 +100,9 @@ export class BufferedBackend implements AuditBackend {
       await this.throttle?.take(this.closing.signal);
       // While closing, batches don't wait for earlier ones, since closing the sink aborts all
       // writes.
-      if (this.sending.size >= concurrencyMax && !this.closing.signal.aborted)
+      if (this.sending.size >= concurrencyMax && !this.closing.signal.aborted) {
         await Promise.race(this.sending);
+      }
       this.timer?.cancel();
       this.timer = undefined;
       const batch = this.buffer.splice(0, batchMax);

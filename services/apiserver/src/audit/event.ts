@@ -92,8 +92,9 @@ export function buildEvent(
  */
 function annotationsOf({ annotations }: Outcome, bodies: boolean): Record<string, string> {
   const included: Record<string, string> = {};
-  for (const [key, value] of Object.entries(annotations ?? {}))
+  for (const [key, value] of Object.entries(annotations ?? {})) {
     if (bodies || !key.startsWith(PATCH_ANNOTATION)) included[key] = value;
+  }
   return included;
 }
 

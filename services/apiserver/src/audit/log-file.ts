@@ -120,8 +120,9 @@ export class LogFile {
 
   private async append(bytes: Buffer): Promise<void> {
     const { maxSizeBytes } = this.options;
-    if (maxSizeBytes > 0 && this.sizeBytes > 0 && this.sizeBytes + bytes.length > maxSizeBytes)
+    if (maxSizeBytes > 0 && this.sizeBytes > 0 && this.sizeBytes + bytes.length > maxSizeBytes) {
       await this.rotate();
+    }
     try {
       for (let offset = 0; offset < bytes.length; ) {
         offset += (await writeFully(this.fd, bytes, offset, bytes.length - offset, null))
@@ -130,8 +131,9 @@ export class LogFile {
     } catch (error) {
       // A full disk may have caused a partial write. Devices and pipes can't be truncated.
       await truncateFile(this.fd, this.sizeBytes).catch((cause) => {
-        if (!hasErrorCode(cause, "EINVAL"))
+        if (!hasErrorCode(cause, "EINVAL")) {
           this.log.warn("failed to remove a partial line from the audit log", { error: cause });
+        }
       });
       throw error;
     }
@@ -149,10 +151,11 @@ export class LogFile {
     await closeFile(full);
     // The lines have been written already, so errors are only logged. The file stays uncompressed,
     // or the next rotation deletes old files.
-    if (compress)
+    if (compress) {
       await compressed(backup).catch((error) =>
         this.log.warn("failed to compress an audit log", { path: backup, error }),
       );
+    }
     await this.prune().catch((error) =>
       this.log.warn("failed to delete old audit logs", { error }),
     );

@@ -62,13 +62,15 @@ export class AuditPolicy {
 /** @throws Error naming the field that is invalid. */
 export function parseAuditPolicy(text: string): AuditPolicy {
   const policy = (parse(text, KUBERNETES_YAML) ?? {}) as Record<string, unknown>;
-  if (policy["kind"] !== "Policy" || policy["apiVersion"] !== "audit.k8s.io/v1")
+  if (policy["kind"] !== "Policy" || policy["apiVersion"] !== "audit.k8s.io/v1") {
     throw new Error(
       `failed decoding: no kind "${policy["kind"]}" is registered for version "${policy["apiVersion"]}"`,
     );
+  }
   const rules = policy["rules"];
-  if (!Array.isArray(rules) || rules.length === 0)
+  if (!Array.isArray(rules) || rules.length === 0) {
     throw new Error("loaded illegal policy with 0 rules");
+  }
   const omitStages = stagesOf("omitStages", policy["omitStages"]);
   const omitManagedFields = policy["omitManagedFields"] === true;
   return new AuditPolicy(
@@ -85,10 +87,11 @@ function ruleOf(
   omitManagedFields: boolean,
 ): Rule {
   const level = rule["level"] as Level;
-  if (!LEVELS.includes(level))
+  if (!LEVELS.includes(level)) {
     throw new Error(
       `${field}.level: Unsupported value: ${JSON.stringify(level ?? "")}: supported values: ${quoted(LEVELS)}`,
     );
+  }
 
   const strings = (name: string) => stringsOf(`${field}.${name}`, rule[name]);
   const nonResourceURLs = strings("nonResourceURLs");
@@ -101,23 +104,26 @@ function ruleOf(
       resources: stringsOf(`${at}.resources`, names),
       resourceNames: stringsOf(`${at}.resourceNames`, resourceNames),
     };
-    if (entry.resourceNames.length > 0 && entry.resources.length === 0)
+    if (entry.resourceNames.length > 0 && entry.resources.length === 0) {
       throw new Error(
         `${at}.resourceNames: Invalid value: using resourceNames requires at least one resource`,
       );
+    }
     return entry;
   });
 
   const namespaces = strings("namespaces");
-  if (nonResourceURLs.length > 0 && (resources.length > 0 || namespaces.length > 0))
+  if (nonResourceURLs.length > 0 && (resources.length > 0 || namespaces.length > 0)) {
     throw new Error(
       `${field}.nonResourceURLs: Invalid value: rules cannot apply to both regular resources and non-resource URLs`,
     );
+  }
   for (const url of nonResourceURLs) {
-    if (url !== "*" && (!url.startsWith("/") || url.slice(0, -1).includes("*")))
+    if (url !== "*" && (!url.startsWith("/") || url.slice(0, -1).includes("*"))) {
       throw new Error(
         `${field}.nonResourceURLs: Invalid value: ${JSON.stringify(url)}: must begin with '/' and may end with '*'`,
       );
+    }
   }
 
   return {
@@ -138,10 +144,11 @@ function ruleOf(
 
 function stagesOf(field: string, value: unknown): Stage[] {
   return stringsOf(field, value).map((stage) => {
-    if (!(STAGES as readonly string[]).includes(stage))
+    if (!(STAGES as readonly string[]).includes(stage)) {
       throw new Error(
         `${field}: Unsupported value: ${JSON.stringify(stage)}: supported values: ${quoted(STAGES)}`,
       );
+    }
     return stage as Stage;
   });
 }
@@ -158,15 +165,18 @@ const quoted = (names: readonly string[]): string =>
 
 function ruleMatches(rule: Rule, user: User, info: RequestInfo): boolean {
   if (rule.users.length > 0 && !rule.users.includes(user.name)) return false;
-  if (rule.userGroups.length > 0 && !rule.userGroups.some((group) => user.groups.includes(group)))
+  if (rule.userGroups.length > 0 && !rule.userGroups.some((group) => user.groups.includes(group))) {
     return false;
+  }
   if (rule.verbs.length > 0 && !rule.verbs.includes(info.verb)) return false;
-  if (rule.namespaces.length > 0 || rule.resources.length > 0)
+  if (rule.namespaces.length > 0 || rule.resources.length > 0) {
     return info.isResource && ruleMatchesResource(rule, info);
-  if (rule.nonResourceURLs.length > 0)
+  }
+  if (rule.nonResourceURLs.length > 0) {
     return (
       !info.isResource && rule.nonResourceURLs.some((pattern) => pathMatches(pattern, info.path))
     );
+  }
   return true;
 }
 

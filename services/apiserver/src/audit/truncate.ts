@@ -54,8 +54,9 @@ export function truncating(sink: Sink, options: TruncateOptions, lost: ReportLos
     name: sink.name,
     async write(events) {
       const { batches, tooLong } = fit(events, options);
-      if (tooLong > 0)
+      if (tooLong > 0) {
         lost("truncate", tooLong, new Error("event is too large even after truncating"));
+      }
       for (const batch of batches) await sink.write(batch);
     },
     close: () => sink.close(),

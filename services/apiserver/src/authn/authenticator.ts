@@ -71,8 +71,9 @@ export function createAuthenticator(
   const token: Authenticator["token"] = async (text, output, audiences = apiAudiences) => {
     for (const authenticator of tokens) {
       const found = await authenticator(text, audiences, output);
-      if (found)
+      if (found) {
         return { ...found, user: { ...found.user, groups: [...found.user.groups, AUTHENTICATED] } };
+      }
     }
     return undefined;
   };
@@ -81,16 +82,21 @@ export function createAuthenticator(
     token,
     async authenticate(call) {
       const { certificate, bearerToken, frontProxy, badCertificate } = call.credentials;
-      if (frontProxy && (frontProxies.length === 0 || frontProxies.includes(frontProxy.commonName)))
+      if (
+        frontProxy &&
+        (frontProxies.length === 0 || frontProxies.includes(frontProxy.commonName))
+      ) {
         return withAuthenticatedGroup(frontProxy.user);
+      }
       if (certificate) return userOf(certificate);
 
       if (bearerToken !== undefined) {
         const found = await token(bearerToken, call);
         if (found) return found.user;
       }
-      if (bearerToken !== undefined || badCertificate || !allowsAnonymous(call.info.path))
+      if (bearerToken !== undefined || badCertificate || !allowsAnonymous(call.info.path)) {
         throw unauthorized();
+      }
       return ANONYMOUS;
     },
   };
@@ -105,8 +111,9 @@ function withAuthenticatedGroup(user: User): User {
     user.groups.includes(AUTHENTICATED) ||
     user.groups.includes(UNAUTHENTICATED) ||
     user.name === ANONYMOUS.name
-  )
+  ) {
     return user;
+  }
   return { ...user, groups: [...user.groups, AUTHENTICATED] };
 }
 

@@ -19,11 +19,13 @@ export function bootstrapTokenAuthenticator(
     const { id, secret: secretPart } = parseBootstrapToken(token) ?? {};
     if (!id || !secretPart) return undefined;
     const secret = cachedObject(store, "secrets", "kube-system", `bootstrap-token-${id}`);
-    if (secret?.type !== "bootstrap.kubernetes.io/token" || secret.metadata.deletionTimestamp)
+    if (secret?.type !== "bootstrap.kubernetes.io/token" || secret.metadata.deletionTimestamp) {
       return undefined;
+    }
     const field = (name: string) => Buffer.from(secret.data?.[name] ?? "", "base64").toString();
-    if (field("token-id") !== id || !constantTimeEqual(field("token-secret"), secretPart))
+    if (field("token-id") !== id || !constantTimeEqual(field("token-secret"), secretPart)) {
       return undefined;
+    }
     if (field("usage-bootstrap-authentication") !== "true") return undefined;
     const expiration = field("expiration");
     if (expiration !== "" && !(parseRfc3339(expiration) > clock.now())) return undefined;

@@ -65,20 +65,25 @@ export function authorizeIdentity(
 
   const account = parseServiceAccountName(user);
   const node = constrained ? parseNodeName(user) : undefined;
-  if (account) check({ group, resource: "serviceaccounts", ...account });
-  else if (node)
+  if (account) {
+    check({ group, resource: "serviceaccounts", ...account });
+  } else if (node) {
     check({ group, resource: "nodes", name: verb === "impersonate:associated-node" ? "*" : node });
-  else check({ group, resource: "users", name: user });
+  } else {
+    check({ group, resource: "users", name: user });
+  }
   if (uid) check({ group: GROUP, resource: "uids", name: uid });
 
   const inGroups: Target = { group, resource: "groups" };
   for (const name of constrained ? groups : []) {
     const never = name === "" ? "empty string" : name === PRIVILEGED_GROUP ? name : undefined;
-    if (never)
+    if (never) {
       throw forbid({ ...inGroups, name }, `impersonating the ${never} group is not allowed`);
+    }
   }
-  if (!allowsWildcard(groups.length, inGroups))
+  if (!allowsWildcard(groups.length, inGroups)) {
     for (const name of groups) check({ ...inGroups, name });
+  }
 
   const fields = Object.entries(extra);
   const inExtra: Target = { group: GROUP, resource: "userextras" };
@@ -88,8 +93,9 @@ export function authorizeIdentity(
   }
   const size = Math.max(fields.length, fields.flatMap(([, values]) => values).length);
   if (allowsWildcard(size, { ...inExtra, subresource: "*" })) return;
-  for (const [key, values] of fields)
+  for (const [key, values] of fields) {
     for (const name of values) check({ ...inExtra, subresource: key, name });
+  }
 }
 
 /** Returns why an extra field can't be impersonated in the constrained modes. */
@@ -97,8 +103,9 @@ function extraProblem(key: string, values: readonly string[]): string | undefine
   if (key === "") return "impersonating the empty string key in extra is not allowed";
   const errors = new FieldErrors();
   validateDomainPath(key, "extra.key", errors);
-  if (isNonEmpty(errors.list))
+  if (isNonEmpty(errors.list)) {
     return `impersonating an invalid key in extra is not allowed: extra.key: ${errors.list[0].message}`;
+  }
   if (values.length === 0) return "impersonating empty values in extra is not allowed";
   return values.includes("")
     ? "impersonating the empty string value in extra is not allowed"

@@ -76,8 +76,11 @@ test("each constrained mode needs one permission for the user and one for the re
     ],
   ] as const) {
     const found = listAs([...allowed], desired);
-    if (expected instanceof RegExp) assert.match(found as string, expected);
-    else assert.deepEqual(found, expected);
+    if (expected instanceof RegExp) {
+      assert.match(found as string, expected);
+    } else {
+      assert.deepEqual(found, expected);
+    }
   }
 });
 

@@ -90,13 +90,15 @@ function userOf(requested: ImpersonationRequest, constrained: boolean): User {
   const { user: name, uid, extra } = requested;
   const groups = [...requested.groups];
   const account = parseServiceAccountName(name);
-  if (account && groups.length === 0)
+  if (account && groups.length === 0) {
     groups.push("system:serviceaccounts", `system:serviceaccounts:${account.namespace}`);
+  }
   if (constrained && parseNodeName(name)) groups.push("system:nodes");
   if (name === ANONYMOUS.name) {
     if (!groups.includes(UNAUTHENTICATED)) groups.push(UNAUTHENTICATED);
-  } else if (!groups.includes(AUTHENTICATED) && !groups.includes(UNAUTHENTICATED))
+  } else if (!groups.includes(AUTHENTICATED) && !groups.includes(UNAUTHENTICATED)) {
     groups.push(AUTHENTICATED);
+  }
   return { name, groups, extra, ...(uid ? { uid } : {}) };
 }
 

@@ -63,8 +63,9 @@ const firstOf = (headers: RawHeaders, names: readonly string[]): string =>
  * Latin-1.
  */
 export function* pairs(headers: RawHeaders): Generator<[string, string]> {
-  for (let at = 0; at + 1 < headers.length; at += 2)
+  for (let at = 0; at + 1 < headers.length; at += 2) {
     yield [headers[at]!.toLowerCase(), Buffer.from(headers[at + 1]!, "latin1").toString()];
+  }
 }
 
 /** Decodes a percent-encoded key. A key that isn't valid percent-encoding is returned as it is. */

@@ -13,8 +13,9 @@ export function tokenFileAuthenticator(text: string): (token: string) => Promise
     .filter(({ line }) => line !== "" && !line.startsWith("#"))
     .map(({ line, number }) => {
       const [token, name, uid, groups] = splitCsv(line);
-      if (!token || !name || uid === undefined)
+      if (!token || !name || uid === undefined) {
         throw new Error(`token file line ${number}: want token,user,uid[,"groups"]`);
+      }
       const list = (groups ?? "").split(",").map((group) => group.trim());
       return {
         token: Buffer.from(token),
@@ -25,9 +26,11 @@ export function tokenFileAuthenticator(text: string): (token: string) => Promise
     const presented = Buffer.from(token);
     // Every token is compared in constant time, to prevent timing attacks.
     let found: (typeof users)[number]["user"] | undefined;
-    for (const known of users)
-      if (known.token.length === presented.length && timingSafeEqual(known.token, presented))
+    for (const known of users) {
+      if (known.token.length === presented.length && timingSafeEqual(known.token, presented)) {
         found = known.user;
+      }
+    }
     return found;
   };
 }

@@ -21,8 +21,9 @@ const HEALTH_PATHS = new Set(["/healthz", "/livez", "/readyz"]);
 /** Returns what is wrong with the value of --authorization-mode, or undefined. */
 export function modesProblem(modes: readonly string[]): string | undefined {
   const unknown = modes.find((mode) => !MODES.has(mode));
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     return `authorization-mode ${JSON.stringify(unknown)} is not a valid mode`;
+  }
   const twice = modes.find((mode, index) => modes.indexOf(mode) < index);
   return twice === undefined
     ? undefined

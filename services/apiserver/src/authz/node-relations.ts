@@ -62,8 +62,9 @@ export class NodeRelations {
     const cache = this.store.cache("pods");
     for (const key of this.index().get(node) ?? []) {
       const entry = cache.get(key);
-      if (entry && entry.namespace === namespace && refersTo(entry.object as Pod, kind, name))
+      if (entry && entry.namespace === namespace && refersTo(entry.object as Pod, kind, name)) {
         return true;
+      }
     }
     return false;
   }
@@ -92,8 +93,11 @@ export class NodeRelations {
     const add = (key: string, node: string | undefined) => {
       if (!node) return;
       const set = podsOf.get(node);
-      if (set) set.add(key);
-      else podsOf.set(node, new Set([key]));
+      if (set) {
+        set.add(key);
+      } else {
+        podsOf.set(node, new Set([key]));
+      }
     };
     const drop = (key: string, node: string | undefined) => {
       const set = node === undefined ? undefined : podsOf.get(node);
@@ -102,8 +106,9 @@ export class NodeRelations {
       if (node !== undefined && set?.delete(key) && set.size === 0) podsOf.delete(node);
     };
     const cache = this.store.cache("pods");
-    for (const entry of cache.readable(resourcePrefix("pods")))
+    for (const entry of cache.readable(resourcePrefix("pods"))) {
       add(entry.key, nodeNameOf(entry.object));
+    }
     cache.subscribe(cache.lastRevision, ({ type, entry, previous }: Change) => {
       drop(entry.key, previous && nodeNameOf(previous.object));
       if (type !== "DELETED") add(entry.key, nodeNameOf(entry.object));

@@ -183,8 +183,9 @@ const TABLE: [string, string][] = [
   ["GET /api/v1/services", ""],
 ];
 
-for (const [request, expected] of TABLE)
+for (const [request, expected] of TABLE) {
   test(`node n1: ${request}`, () => assert.equal(verdict(request), expected));
+}
 
 test("the authorizer has no opinion on users that aren't nodes, or are nodes without a name", () => {
   assert.equal(

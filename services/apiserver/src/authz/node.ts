@@ -100,8 +100,9 @@ function getNamed(kind: Kind): ResourceCheck {
  */
 function claim(node: string, a: Attributes, relations: NodeRelations): Decision {
   if (a.subresource !== "status") return getNamed("persistentvolumeclaims")(node, a, relations);
-  if (a.verb !== "update" && a.verb !== "patch")
+  if (a.verb !== "update" && a.verb !== "patch") {
     return noOpinion("can only get/update/patch this type");
+  }
   return related("persistentvolumeclaims", node, a, relations);
 }
 
@@ -110,12 +111,15 @@ function claim(node: string, a: Attributes, relations: NodeRelations): Decision 
  * credential providers.
  */
 function account(node: string, a: Attributes, relations: NodeRelations): Decision {
-  if (a.verb === "get" && a.subresource === "")
+  if (a.verb === "get" && a.subresource === "") {
     return readNamed("serviceaccounts")(node, a, relations);
-  if (a.verb !== "create" || a.name === "")
+  }
+  if (a.verb !== "create" || a.name === "") {
     return noOpinion("can only create tokens for individual service accounts");
-  if (a.subresource !== "token")
+  }
+  if (a.subresource !== "token") {
     return noOpinion("can only create token subresource of serviceaccount");
+  }
   return related("serviceaccounts", node, a, relations);
 }
 
@@ -127,21 +131,26 @@ const SINGLE_OBJECT_VERBS = new Set(["get", "create", "update", "patch", "delete
  * itself.
  */
 function lease(node: string, { verb, namespace, name }: Attributes): Decision {
-  if (!SINGLE_OBJECT_VERBS.has(verb))
+  if (!SINGLE_OBJECT_VERBS.has(verb)) {
     return noOpinion("can only get, create, update, patch, or delete a node lease");
-  if (namespace !== LEASES)
+  }
+  if (namespace !== LEASES) {
     return noOpinion(`can only access leases in the ${JSON.stringify(LEASES)} system namespace`);
-  if (verb !== "create" && name !== node)
+  }
+  if (verb !== "create" && name !== node) {
     return noOpinion("can only access node lease with the same name as the requesting node");
+  }
   return ALLOWED;
 }
 
 function csiNode(node: string, { verb, subresource, name }: Attributes): Decision {
-  if (!SINGLE_OBJECT_VERBS.has(verb))
+  if (!SINGLE_OBJECT_VERBS.has(verb)) {
     return noOpinion("can only get, create, update, patch, or delete a CSINode");
+  }
   if (subresource !== "") return noOpinion("cannot authorize CSINode subresources");
-  if (verb !== "create" && name !== node)
+  if (verb !== "create" && name !== node) {
     return noOpinion("can only access CSINode with the same name as the requesting node");
+  }
   return ALLOWED;
 }
 
@@ -177,8 +186,9 @@ function ownPods(node: string, a: Attributes, relations: NodeRelations): Decisio
 function ownSlices(node: string, a: Attributes, relations: NodeRelations): Decision {
   if (a.subresource !== "") return noOpinion("cannot authorize ResourceSlice subresources");
   if (a.verb === "create") return ALLOWED;
-  if (["get", "update", "patch", "delete"].includes(a.verb))
+  if (["get", "update", "patch", "delete"].includes(a.verb)) {
     return related("resourceslices", node, a, relations);
+  }
   if (!["watch", "list", "deletecollection"].includes(a.verb)) {
     const verbs = "get, watch, list, create, update, patch, delete, deletecollection";
     return noOpinion(`only the following verbs are allowed for a ResourceSlice: ${verbs}`);

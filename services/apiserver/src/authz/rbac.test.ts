@@ -71,8 +71,9 @@ test("a role that can't be read grants nothing, and all others still count", () 
     role("r", GET("pods")),
     role("sealed", GET("secrets")),
   );
-  for (const name of ["r", "sealed"])
+  for (const name of ["r", "sealed"]) {
     store.seed("clusterrolebindings", bind(name, name, { kind: "User", name: "jane" }));
+  }
   const authorizer = new RbacAuthorizer(store as never);
   assert.ok(may(authorizer, "pods") && may(authorizer, "secrets"));
   store.cache("clusterroles").markUnreadable(`${resourcePrefix("clusterroles")}sealed`, {

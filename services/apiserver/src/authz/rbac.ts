@@ -87,8 +87,9 @@ export class RbacAuthorizer implements Authorizer {
   private decide(a: Attributes): Decision {
     const problems = new Set<string>();
     for (const { rules, reason, broken } of this.grants(a.user, a.namespace)) {
-      if (rules.some((rule) => ruleAllows(rule, a)))
+      if (rules.some((rule) => ruleAllows(rule, a))) {
         return { allowed: true, reason: `RBAC: allowed by ${reason}` };
+      }
       if (broken) problems.add(reason);
     }
     if (problems.size === 0) return NO_OPINION;
@@ -157,9 +158,11 @@ export function effectiveRules(role: ClusterRole, all: readonly ClusterRole[]): 
   for (const { aggregationRule } of selectedRoles) {
     const selectors = (aggregationRule?.clusterRoleSelectors ?? []).map(labelSelectorMatcher);
     if (selectors.length === 0) continue;
-    for (const other of all)
-      if (selectors.some((selector) => selector.matches(other.metadata.labels)))
+    for (const other of all) {
+      if (selectors.some((selector) => selector.matches(other.metadata.labels))) {
         selectedRoles.add(other);
+      }
+    }
   }
   return [...selectedRoles].flatMap(({ rules }) => (rules ?? []) as PolicyRule[]);
 }
@@ -190,8 +193,11 @@ function addGrants(
           broken: true,
         };
     const list = into.get(key);
-    if (list) list.push(grant);
-    else into.set(key, [grant]);
+    if (list) {
+      list.push(grant);
+    } else {
+      into.set(key, [grant]);
+    }
   }
 }
 

@@ -9,8 +9,9 @@ export function ruleAllows(rule: PolicyRule, a: Attributes): boolean {
   if (!has(rule.apiGroups, a.group)) return false;
   if (
     !(rule.resources ?? []).some((pattern) => resourceMatches(pattern, a.resource, a.subresource))
-  )
+  ) {
     return false;
+  }
   const names = rule.resourceNames ?? [];
   return names.length === 0 || names.includes(a.name);
 }
@@ -81,8 +82,9 @@ export function compact(rules: readonly PolicyRule[]): PolicyRule[] {
 function split(rule: PolicyRule): PolicyRule[] {
   const out: PolicyRule[] = [];
   for (const verb of rule.verbs ?? []) {
-    for (const url of rule.nonResourceURLs ?? [])
+    for (const url of rule.nonResourceURLs ?? []) {
       out.push({ verbs: [verb], nonResourceURLs: [url] });
+    }
     for (const group of rule.apiGroups ?? []) {
       for (const resource of rule.resources ?? []) {
         const base = { verbs: [verb], apiGroups: [group], resources: [resource] };
@@ -98,13 +100,15 @@ function split(rule: PolicyRule): PolicyRule[] {
 function covers(rule: PolicyRule, one: PolicyRule): boolean {
   if (!one.verbs?.every((verb) => has(rule.verbs, verb))) return false;
   const url = one.nonResourceURLs?.[0];
-  if (url !== undefined)
+  if (url !== undefined) {
     return (rule.nonResourceURLs ?? []).some((pattern) => pathMatches(pattern, url));
+  }
   if (!one.apiGroups?.every((group) => has(rule.apiGroups, group))) return false;
   // Only the first slash separates a subresource.
   const [, resource = "", subresource = ""] = /^([^/]*)(?:\/(.*))?$/s.exec(one.resources![0]!)!;
-  if (!(rule.resources ?? []).some((pattern) => resourceMatches(pattern, resource, subresource)))
+  if (!(rule.resources ?? []).some((pattern) => resourceMatches(pattern, resource, subresource))) {
     return false;
+  }
   const names = rule.resourceNames ?? [];
   const name = one.resourceNames?.[0];
   return names.length === 0 || (name !== undefined && names.includes(name));

@@ -15,8 +15,9 @@ test("events share leases, which are revoked after --event-ttl even if etcd rene
     },
   };
   const { lease } = eventHook(store, { monotonic: () => nowSeconds * 1000 }, 100);
-  for (; nowSeconds < 1000; nowSeconds++)
+  for (; nowSeconds < 1000; nowSeconds++) {
     await lease!({ apiVersion: "v1", kind: "Event", metadata: { name: "one" } });
+  }
   assert.deepEqual([...new Set(leases.values())], [105]);
   const ages = [...leases.keys()].map((id) => nowSeconds - Number(id.split(" ").at(-1)));
   assert.ok(

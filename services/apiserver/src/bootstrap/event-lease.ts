@@ -27,8 +27,9 @@ export function eventHook(
 
   const report = (error: unknown) => {
     // Usually the lease has expired already.
-    if (!(error instanceof RpcError && error.code === Code.NOT_FOUND))
+    if (!(error instanceof RpcError && error.code === Code.NOT_FOUND)) {
       log.warn("failed to revoke a lease of events", { error });
+    }
   };
 
   const revokeExpired = (nowMs: number) => {

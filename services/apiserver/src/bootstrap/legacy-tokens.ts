@@ -43,12 +43,13 @@ export class LegacyTokenUse {
     this.labeling.add(uid);
     void this.label(namespace, name, uid)
       .catch((error) => {
-        if (!isNotFound(error))
+        if (!isNotFound(error)) {
           this.ctx.log.error("cannot label a service account token with its last use", {
             namespace,
             name,
             error,
           });
+        }
       })
       .finally(() => this.labeling.delete(uid));
   }
@@ -96,8 +97,9 @@ export function startLegacyTokenTracking(ctx: SyncedServerContext, signal: Abort
           metadata,
           data,
         })
-      )
+      ) {
         return;
+      }
 
       await modifyStored(ctx, definition, NAMESPACE, NAME, (current) => {
         const known = (current as ConfigMap).data;

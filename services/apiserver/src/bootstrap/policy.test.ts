@@ -24,12 +24,13 @@ const authorizer = createAuthorizer(ctx.store, ["RBAC"]);
 function may(name: string, permission: string, groups: string[] = []): boolean {
   const [verb = "", what = ""] = permission.split(" ");
   const user = { name, groups };
-  if (what.startsWith("/"))
+  if (what.startsWith("/")) {
     return authorizer.authorize({
       ...buildCheckAttributes(user, verb, { resource: "" }),
       isResource: false,
       path: what,
     }).allowed;
+  }
   const [group, resource = "", subresource = ""] = what.split("/");
   const attributes = {
     group: group === "core" ? "" : group!,

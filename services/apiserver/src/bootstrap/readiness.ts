@@ -45,9 +45,10 @@ export class Readiness {
       WAIT_MS,
       new Promise<void>((resolve) => this.waiting.push(resolve)),
     );
-    if (!this.open)
+    if (!this.open) {
       throw apiError("ServiceUnavailable", "the server is starting: waiting for etcd", {
         retryAfterSeconds: 1,
       });
+    }
   }
 }

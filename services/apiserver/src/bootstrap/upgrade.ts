@@ -35,10 +35,11 @@ export async function upgradeStored(ctx: SyncedServerContext): Promise<void> {
         const { namespace = "", name = "" } = object.metadata;
         const change = (current: KubeObject) => upgraded(definition, current);
         // Objects with a lease are skipped, since etcd deletes them soon.
-        if (lease === "0")
+        if (lease === "0") {
           await logApiErrors(ctx, definition, () =>
             modifyStored(ctx, definition, namespace, name, change),
           );
+        }
       }
     });
   }

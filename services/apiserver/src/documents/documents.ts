@@ -85,22 +85,24 @@ export class Documents {
       return { type: "document", code: 200, contentType: metrics.contentType, body };
     }
 
-    if (path === "/metrics/slis")
+    if (path === "/metrics/slis") {
       return {
         type: "document",
         code: 200,
         contentType: this.sources.metrics.contentType,
         body: await this.health.text(),
       };
+    }
 
     const page = this.sources.zPages.page(path, call.accept, this.paths());
-    if (page)
+    if (page) {
       return {
         type: "document",
         code: page.code,
         contentType: page.type ?? "text/plain; charset=utf-8",
         body: page.body,
       };
+    }
 
     return this.conditional(call, await this.cachedDocument(call, path));
   }
@@ -160,19 +162,25 @@ export class Documents {
     if (path === "/version") return indented(versionDocument());
 
     if (path === "/api") return json(legacyVersions(definitions, this.sources.serverAddress));
-    if (path === "/apis")
+    if (path === "/apis") {
       return json(mergeGroupList(legacyGroupList(definitions), remotes, priorities));
-    if (parts[0] === "api" && hasLength(parts, 2))
+    }
+    if (parts[0] === "api" && hasLength(parts, 2)) {
       return json(legacyResourceList(definitions, "", parts[1], storageHash));
-    if (parts[0] === "apis" && hasLength(parts, 2))
+    }
+    if (parts[0] === "apis" && hasLength(parts, 2)) {
       return json(mergeGroup(legacyGroup(definitions, parts[1]), parts[1], remotes, priorities));
-    if (parts[0] === "apis" && hasLength(parts, 3))
+    }
+    if (parts[0] === "apis" && hasLength(parts, 3)) {
       return json(legacyResourceList(definitions, parts[1], parts[2], storageHash));
+    }
 
-    if (path === "/openapi/v3")
+    if (path === "/openapi/v3") {
       return json(mergeOpenApiIndex(openApiV3Index(definitions), await this.remoteIndex()));
-    if (path.startsWith("/openapi/v3/api/") && parts[3] !== undefined)
+    }
+    if (path.startsWith("/openapi/v3/api/") && parts[3] !== undefined) {
       return json(await openApiV3(definitions, "", parts[3]));
+    }
     if (path.startsWith("/openapi/v3/apis/") && hasLength(parts, 5)) {
       const remote = remotes.some(
         ({ group, version }) => group === parts[3] && version === parts[4],
@@ -183,10 +191,12 @@ export class Documents {
     }
     if (path === "/openapi/v2") return this.swagger(flavor);
 
-    if (path === "/.well-known/openid-configuration")
+    if (path === "/.well-known/openid-configuration") {
       return cacheForAnHour(json(this.sources.issuer.configuration));
-    if (path === "/openid/v1/jwks")
+    }
+    if (path === "/openid/v1/jwks") {
       return cacheForAnHour(json(this.sources.issuer.keys, "application/jwk-set+json"));
+    }
     return undefined;
   }
 
@@ -287,7 +297,9 @@ function discoveryFlavor(accept = ""): string {
   for (const entry of accept.split(",")) {
     if (!entry.includes("as=APIGroupDiscoveryList")) {
       if (entry.includes("application/json")) return "";
-    } else if (/v=v2\b/.test(entry)) return "aggregated";
+    } else if (/v=v2\b/.test(entry)) {
+      return "aggregated";
+    }
   }
   return "";
 }

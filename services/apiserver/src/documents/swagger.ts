@@ -63,11 +63,14 @@ export async function buildSwagger(
     }
   };
 
-  for (const kind of kinds)
-    if (kind.custom)
+  for (const kind of kinds) {
+    if (kind.custom) {
       await add(`${kind.resource}.${kind.version}.${kind.group}`, () => openApiV2([kind]));
-  for (const remote of remotes)
+    }
+  }
+  for (const remote of remotes) {
     await add(`${remote.version}.${remote.group}`, () => readRemotePart(remote, kinds));
+  }
   return document;
 }
 
@@ -101,8 +104,9 @@ function checkSchema(schema: unknown, isDefined: (name: string) => boolean): voi
       $ref.startsWith(DEFINITION_PREFIX) &&
       isDefined($ref.slice(DEFINITION_PREFIX.length));
     if (!resolves) throw new Error(`unknown reference ${JSON.stringify($ref)}`);
-    if (type !== undefined || properties)
+    if (type !== undefined || properties) {
       throw new Error(`the reference ${$ref} has a type or properties`);
+    }
   }
 
   for (const property of Object.values(properties ?? {})) checkSchema(property, isDefined);

@@ -59,8 +59,9 @@ export function webhookConverter(
     } catch (failure) {
       throw error(`failed: ${(failure as Error).message.replace(/^failed to call webhook: /, "")}`);
     }
-    if (converted.length !== toConvert.length)
+    if (converted.length !== toConvert.length) {
       throw error(`returned ${converted.length} objects, expected ${toConvert.length}`);
+    }
 
     let next = 0;
     return objects.map((before) => {
@@ -94,15 +95,18 @@ function objectsOf(body: unknown, apiVersion: string, uid: string): unknown[] {
   const isStrict = apiVersion.endsWith("/v1");
   const expected = `${apiVersion}, Kind=ConversionReview`;
   const actual = `${review["apiVersion"] ?? "/"}, Kind=${review["kind"] ?? ""}`;
-  if (isStrict && actual !== expected)
+  if (isStrict && actual !== expected) {
     throw new Error(`expected webhook response of ${expected}, got ${actual}`);
+  }
   const { response } = review;
   if (!isObject(response)) throw new Error("no response provided");
-  if (isStrict && response["uid"] !== uid)
+  if (isStrict && response["uid"] !== uid) {
     throw new Error(`expected response.uid="${uid}", got ${JSON.stringify(response["uid"] ?? "")}`);
+  }
   const { status = "", message = "" } = isObject(response["result"]) ? response["result"] : {};
-  if (status !== "Success")
+  if (status !== "Success") {
     throw new Error(String(message) || `response.result.status was '${status}', not 'Success'`);
+  }
   return Array.isArray(response["convertedObjects"]) ? response["convertedObjects"] : [];
 }
 
@@ -117,10 +121,12 @@ function problemOf(
 ): string | undefined {
   const at = `object at index ${index}`;
   if (!isObject(after)) return `${at}: no object`;
-  if (after.apiVersion !== desired)
+  if (after.apiVersion !== desired) {
     return `${at}: invalid groupVersion (expected ${desired}, received ${after.apiVersion ?? ""})`;
-  if (after.kind !== before.kind)
+  }
+  if (after.kind !== before.kind) {
     return `${at}: invalid kind (expected ${before.kind}, received ${after.kind ?? ""})`;
+  }
 
   for (const field of ["name", "namespace", "uid"] as const) {
     const was = before.metadata[field] ?? "";
@@ -133,10 +139,14 @@ function problemOf(
   for (const field of ["labels", "annotations"] as const) {
     const stringMap = after.metadata[field] ?? {};
     if (jsonEqual(stringMap, before.metadata[field] ?? {})) continue;
-    if (!isObject(stringMap) || Object.values(stringMap).some((text) => typeof text !== "string"))
+    if (!isObject(stringMap) || Object.values(stringMap).some((text) => typeof text !== "string")) {
       return `metadata: metadata.${field} must be a map of strings in converted object`;
-    if (field === "labels") validateLabels(stringMap, "metadata.labels", errors);
-    else validateAnnotations(stringMap, "metadata.annotation", errors);
+    }
+    if (field === "labels") {
+      validateLabels(stringMap, "metadata.labels", errors);
+    } else {
+      validateAnnotations(stringMap, "metadata.annotation", errors);
+    }
   }
   return errors.empty
     ? undefined

@@ -91,8 +91,11 @@ async function setTerminatingCondition(ctx: ServerContext, name: string): Promis
   const message = "CustomResource deletion is in progress";
   await writeStatus(ctx, name, ({ status }) => {
     const before = status?.conditions ?? [];
-    if (before.some((condition) => condition.type === "Terminating" && condition.reason === reason))
+    if (
+      before.some((condition) => condition.type === "Terminating" && condition.reason === reason)
+    ) {
       return undefined;
+    }
     const conditions = withCondition(
       before,
       { type: "Terminating", status: "True", reason, message },

@@ -45,11 +45,12 @@ export class SchemaCost {
   report(field: string, errors: FieldErrors): void {
     if (this.total <= MAX_SCHEMA_COST) return;
     const blamed = this.expensive.sort((a, b) => b.cost - a.cost).slice(0, MAX_BLAMED);
-    for (const one of blamed)
+    for (const one of blamed) {
       errors.forbidden(
         one.field,
         "contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema",
       );
+    }
     const what = "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema";
     errors.forbidden(field, excess(what, this.total, MAX_SCHEMA_COST));
   }

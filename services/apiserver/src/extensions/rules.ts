@@ -93,8 +93,9 @@ export function checkDefault(
   const { defaultValue } = schema;
   const known = errors.list.length;
   new Run(errors, "default", budget).visitNode(node, defaultValue, defaultValue, path);
-  if (errors.list.length === known)
+  if (errors.list.length === known) {
     new Run(errors, "default", budget).visitNode(node, defaultValue, undefined, path);
+  }
 }
 
 /**
@@ -160,8 +161,9 @@ export function compileCheck(
     { variables: variablesOf(schema, rule, resource) },
     "self",
   );
-  if (!returnsType(found.program, "bool") && !(allowsDyn && returnsType(found.program, "dyn")))
+  if (!returnsType(found.program, "bool") && !(allowsDyn && returnsType(found.program, "dyn"))) {
     throw new Error("cel expression must evaluate to a bool");
+  }
   checkConstants(found.program, "program");
   return found;
 }
@@ -181,15 +183,17 @@ export function compileMessage(
     { variables: variablesOf(schema, rule, resource) },
     "self",
   );
-  if (!returnsType(found.program, "string"))
+  if (!returnsType(found.program, "string")) {
     throw new Error("messageExpression must evaluate to a string");
+  }
   checkConstants(found.program, "messageExpression");
   return found;
 }
 
 function checkConstants({ constantProblem }: Program, what: string): void {
-  if (constantProblem !== undefined)
+  if (constantProblem !== undefined) {
     throw new Error(`${what} instantiation failed: ${constantProblem}`);
+  }
 }
 
 function variablesOf(
@@ -295,15 +299,18 @@ class Run {
         : () => (same ??= canRatchet && isUnchanged(source, self, old));
 
     // An old value of null counts as none.
-    for (const rule of node.rules)
-      if (!this.budgetExceeded)
+    for (const rule of node.rules) {
+      if (!this.budgetExceeded) {
         this.rule(node.schema, rule, { self, old: old ?? undefined, path, isSame });
+      }
+    }
 
     if (Array.isArray(self)) {
       if (!node.items) return;
       const oldItem = oldItems(source, old);
-      for (const [index, item] of self.entries())
+      for (const [index, item] of self.entries()) {
         this.visitNode(node.items, item, oldItem(item), `${path}[${index}]`, isSame);
+      }
     } else if (isObject(self)) {
       for (const [name, inner] of Object.entries(self)) {
         const member =
@@ -332,8 +339,9 @@ class Run {
       if (program.evaluate(bindings, { budget: this.budget }) === true) return;
     } catch (error) {
       const ruleText = rule.message?.trim() || rule.rule.trim();
-      if (!(error instanceof CostError))
+      if (!(error instanceof CostError)) {
         return fail(evaluationError((error as Error).message, ruleText));
+      }
       this.budgetExceeded = true;
       return fail(
         this.budget.left <= 0

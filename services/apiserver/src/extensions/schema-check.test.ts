@@ -43,8 +43,11 @@ function problems(spec: JsonSchema, old?: JsonSchema): string[] {
   const errors = new FieldErrors();
   const crd = crdOf(spec);
   strategy.validate!(crd, errors);
-  if (old) strategy.validateUpdate!(crd, crdOf(old), errors, {} as never);
-  else strategy.validateCreate!(crd, errors);
+  if (old) {
+    strategy.validateUpdate!(crd, crdOf(old), errors, {} as never);
+  } else {
+    strategy.validateCreate!(crd, errors);
+  }
   return errors.list.map(
     ({ field, message }) =>
       `${field.replace(`${ROOT}.properties[spec]`, "…").replace(ROOT, "root")}: ${message}`,
@@ -130,12 +133,13 @@ test("a rule that may become too expensive is rejected, and the error contains t
       ),
       `….${at(0)}.messageExpression: Forbidden: estimated messageExpression cost exceeds budget by factor of more than 100x ${HINT}`,
     ],
-  ] as [JsonSchema, ...string[]][])
+  ] as [JsonSchema, ...string[]][]) {
     assert.deepEqual(
       problems(spec).filter((one) => !one.startsWith("root: ") && !one.includes("contributed")),
       expected,
       JSON.stringify(spec),
     );
+  }
 });
 
 test("all rules of a schema together have a limit too, and the error names the most expensive ones", () => {
@@ -206,8 +210,9 @@ test("rules must return a bool and message expressions a string", () => {
       `….${at(0)}.optionalOldSelf: Invalid value: true: may not be set if oldSelf is not used in rule`,
     ],
     [{ rule: "!oldSelf.hasValue() || self == oldSelf.value()", optionalOldSelf: true }],
-  ] as [object, ...string[]][])
+  ] as [object, ...string[]][]) {
     assert.deepEqual(problems(spec(rule)), expected, JSON.stringify(rule));
+  }
 
   assert.equal(
     problems(spec({ rule: "self.a", messageExpression: "1" })).length,
@@ -266,8 +271,9 @@ test("oldSelf is allowed only where items can be matched with their old versions
       `….properties[l].items.${at(0)}.rule: Invalid value: "self == oldSelf": ${within(".properties[l]")}`,
     ],
     [object({ a: inner }, { "x-kubernetes-map-type": "atomic" })],
-  ] as [JsonSchema, ...string[]][])
+  ] as [JsonSchema, ...string[]][]) {
     assert.deepEqual(problems(spec), expected, JSON.stringify(spec));
+  }
 });
 
 test("defaults must obey the rules, but the rules of an invalid schema aren't checked", () => {

@@ -38,8 +38,9 @@ export function withRuleChecks(definition: ResourceDefinition): ResourceDefiniti
   if (
     definition.group !== "apiextensions.k8s.io" ||
     definition.resource !== "customresourcedefinitions"
-  )
+  ) {
     return definition;
+  }
 
   const { strategy } = definition;
   return {
@@ -104,12 +105,13 @@ function checkCrd(
 
   // Errors beyond the limit of a response don't need sorting.
   if (errors.list.length + found.list.length > MAX_MESSAGES) return errors.append(found.list);
-  for (const error of found.list)
+  for (const error of found.list) {
     errors.list.splice(
       errors.list.findLastIndex((other) => rank(other) <= rank(error)) + 1,
       0,
       error,
     );
+  }
 }
 
 /** Defaults inside of additionalProperties have no effect, so they aren't checked. */
@@ -123,8 +125,9 @@ function checkDefaults(
   if (!hasDefaults) return;
   if (defaultValue !== undefined) checkDefault(schema, `${path}.default`, errors, budget);
   if (items) checkDefaults(items, `${path}.items`, errors, budget);
-  for (const [name, property] of properties)
+  for (const [name, property] of properties) {
     checkDefaults(property, `${path}.properties[${name}]`, errors, budget);
+  }
 }
 
 /**
@@ -143,14 +146,17 @@ const ORDER = [
 ];
 
 function rank({ field, message }: FieldError): number {
-  if (message.endsWith("field is immutable") || field.includes("api-approved.kubernetes.io"))
+  if (message.endsWith("field is immutable") || field.includes("api-approved.kubernetes.io")) {
     return ORDER.length;
+  }
   // Missing schemas are reported before the per-version checks.
-  if (field.endsWith(".schema.openAPIV3Schema") && message === "Required value")
+  if (field.endsWith(".schema.openAPIV3Schema") && message === "Required value") {
     return ORDER.indexOf("spec.scope");
+  }
   // So are defaults.
-  if (field === "spec.preserveUnknownFields" && message.includes("defaults"))
+  if (field === "spec.preserveUnknownFields" && message.includes("defaults")) {
     return ORDER.indexOf("spec.scope");
+  }
   const part = ORDER.findIndex((start) => field.startsWith(start));
   const [, index = "0", member = ""] = /^spec\.versions\[(\d+)\]\.(\w+)/.exec(field) ?? [];
   const isAfterSchema = ["subresources", "additionalPrinterColumns", "selectableFields"].includes(
@@ -202,18 +208,22 @@ class RuleChecks {
     // The members of an object are matched with their old versions by their names, even if it is
     // atomic. Other map types are errors.
     const members = [undefined, "granular", "atomic"].includes(mapType) ? inside : atomic;
-    for (const [name, property] of properties)
+    for (const [name, property] of properties) {
       this.schema(property, `${path}.properties[${name}]`, members);
-    if (typeof additional === "object")
+    }
+    if (typeof additional === "object") {
       this.schema(additional, `${path}.additionalProperties`, inside);
+    }
     // Only items of lists with listType "map" can be matched with their old versions. A list
     // without a type is atomic.
     if (items) this.schema(items, `${path}.items`, listType === "map" ? inside : atomic);
     if (rules.length === 0 || this.invalidFields.some((field) => isWithin(field, path))) return;
-    if (!toCelType(schema, schemaContext.root || schema.embedded))
+    if (!toCelType(schema, schemaContext.root || schema.embedded)) {
       return this.errors.internal(`${path}.x-kubernetes-validations`, WITHOUT_TYPE);
-    for (const [index, rule] of rules.entries())
+    }
+    for (const [index, rule] of rules.entries()) {
       this.rule(schema, rule, `${path}.x-kubernetes-validations[${index}]`, schemaContext);
+    }
   }
 
   private rule(
@@ -237,21 +247,23 @@ class RuleChecks {
       this.compiled(rule, `${at}.messageExpression`, "messageExpression ", () =>
         compileMessage(schema, rule, root),
       );
-    if (message)
+    if (message) {
       this.charge(
         `${at}.messageExpression`,
         "estimated messageExpression cost",
         message.cost,
         unchanged,
       );
+    }
 
     if (!found || !usesOldSelf(found.program)) {
-      if (rule.optionalOldSelf !== undefined)
+      if (rule.optionalOldSelf !== undefined) {
         errors.invalid(
           `${at}.optionalOldSelf`,
           rule.optionalOldSelf,
           "may not be set if oldSelf is not used in rule",
         );
+      }
     } else if (uncorrelated !== undefined) {
       errors.invalid(
         `${at}.rule`,
@@ -276,8 +288,9 @@ class RuleChecks {
   }
 
   private charge(field: string, what: string, cost: number, unchanged: boolean): void {
-    if (cost > MAX_EXPRESSION_COST && !unchanged)
+    if (cost > MAX_EXPRESSION_COST && !unchanged) {
       this.errors.forbidden(field, excess(what, cost, MAX_EXPRESSION_COST));
+    }
     this.cost.add(field, cost);
   }
 }

@@ -95,8 +95,9 @@ export class ServedKinds {
 
   withdraw({ metadata }: Stored<CustomResourceDefinition>): void {
     const served = this.served.get(metadata.name);
-    for (const { group, version, resource } of served?.definitions ?? [])
+    for (const { group, version, resource } of served?.definitions ?? []) {
       this.ctx.definitions.remove(group, version, resource);
+    }
     this.served.delete(metadata.name);
     served?.retirement.retire();
   }

@@ -142,11 +142,12 @@ function acceptedNames(
   const singular = one("singular", "SingularConflict");
 
   const inUse = (requested.shortNames ?? []).filter((name) => taken.resources.has(name));
-  if (inUse.length > 0)
+  if (inUse.length > 0) {
     reject(
       "ShortNamesConflict",
       aggregate(inUse.map((name) => `${JSON.stringify(name)} is already in use`)),
     );
+  }
   const shortNames = inUse.length > 0 ? previous.shortNames : requested.shortNames;
 
   const kindName = kind("kind", "KindConflict");
@@ -170,8 +171,9 @@ function takenNames(others: readonly CustomResourceDefinition[]): {
   const kinds = new Set<string>();
   for (const { status } of others) {
     const names = status?.acceptedNames as Partial<Names> | undefined;
-    for (const name of [names?.plural, names?.singular, ...(names?.shortNames ?? [])])
+    for (const name of [names?.plural, names?.singular, ...(names?.shortNames ?? [])]) {
       if (name) resources.add(name);
+    }
     for (const name of [names?.kind, names?.listKind]) if (name) kinds.add(name);
   }
   return { resources, kinds };
@@ -194,12 +196,13 @@ function approvalCondition({ spec, metadata }: CustomResourceDefinition): Condit
       message: `${text}, see https://github.com/kubernetes/enhancements/pull/1111`,
     };
   }
-  if (value.startsWith("unapproved"))
+  if (value.startsWith("unapproved")) {
     return {
       type,
       status: "False",
       reason: "UnapprovedAnnotation",
       message: `not approved: ${JSON.stringify(value)}`,
     };
+  }
   return { type, status: "True", reason: "ApprovedAnnotation", message: `approved in ${value}` };
 }

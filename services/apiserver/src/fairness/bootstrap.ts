@@ -57,7 +57,8 @@ async function removeObsolete(ctx: ServerContext): Promise<void> {
   const definition = ctx.definitions.get(FLOW_GROUP, "v1", "flowschemas");
   for (const name of OBSOLETE_SCHEMAS) {
     const entry = getCache(ctx, definition).get(getStorageKey(definition, "", name));
-    if (entry?.object.metadata.annotations?.[AUTO_UPDATE] === "true")
+    if (entry?.object.metadata.annotations?.[AUTO_UPDATE] === "true") {
       await ctx.store.remove(entry.key, entry.revision);
+    }
   }
 }

@@ -43,8 +43,9 @@ export function startFlowControl(ctx: SyncedServerContext, signal: AbortSignal):
     name: "flowschema-status",
     reconcile: async (name) => {
       const schema = cachedObject(store, SCHEMAS, "", name);
-      if (schema && next(schema))
+      if (schema && next(schema)) {
         await modifyStored(ctx, definition, "", name, (current) => next(current as FlowSchema));
+      }
     },
   });
   controller.watch(cachedEvents(store, SCHEMAS), selfKey, { debounceMs: DEBOUNCE_MS });

@@ -34,7 +34,8 @@ export function withCondition(
     known.status === desired.status &&
     known.reason === desired.reason &&
     known.message === desired.message
-  )
+  ) {
     return undefined;
+  }
   return [...conditions.filter((one) => one !== known), { ...desired, lastTransitionTime: now }];
 }

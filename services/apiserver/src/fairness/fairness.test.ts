@@ -158,8 +158,9 @@ test("a request that waits too long is rejected, and a canceled request leaves i
   await nextTick();
   assert.equal(blocking.failed.length, 20 - running);
   await blocking.finish(running);
-  for (const level of fairness.levels.values())
+  for (const level of fairness.levels.values()) {
     assert.deepEqual([level.seatsRunning, level.waitingCount], [0, 0]);
+  }
 });
 
 test("a list takes more seats if it reads more objects", async () => {
@@ -240,8 +241,9 @@ test("mandatory objects apply even if they are deleted, and a subject without a 
     schemaOf("dangling", "nowhere"),
   );
   const blocking = new BlockingRequests(fairness);
-  for (let i = 0; i < 30; i++)
+  for (let i = 0; i < 30; i++) {
     blocking.send("admin", callOf("admin", undefined, ["system:masters"]));
+  }
   blocking.send("jane");
   await nextTick();
   assert.deepEqual([count(blocking.started, "admin"), count(blocking.started, "jane")], [30, 1]);

@@ -183,8 +183,11 @@ export class FlowController {
         arrivedMs: this.deps.clock.now(),
       };
       level.wait(waiting);
-      if (signal.aborted) onAbort();
-      else signal.addEventListener("abort", onAbort, { once: true });
+      if (signal.aborted) {
+        onAbort();
+      } else {
+        signal.addEventListener("abort", onAbort, { once: true });
+      }
     });
   }
 
@@ -259,20 +262,24 @@ export class FlowController {
         Math.ceil((this.config.seats * sharesOf(spec)) / Math.max(1, shares)),
       );
       const known = this.levels.get(metadata.name);
-      if (known) known.configure(limits);
-      else this.levels.set(metadata.name, new PriorityLevel(metadata.name, limits));
+      if (known) {
+        known.configure(limits);
+      } else {
+        this.levels.set(metadata.name, new PriorityLevel(metadata.name, limits));
+      }
     }
 
     for (const [name, level] of this.levels) {
       // A level whose configuration was deleted drains its requests, but no longer has reserved
       // seats.
-      if (level.quiescing)
+      if (level.quiescing) {
         level.limits = {
           ...level.limits,
           nominal: 0,
           lendable: 0,
           borrowable: Number.POSITIVE_INFINITY,
         };
+      }
       if (level.quiescing && level.idle) this.levels.delete(name);
     }
 
@@ -280,8 +287,9 @@ export class FlowController {
       all.filter(({ spec }) => spec.type === "Exempt").map(({ metadata }) => metadata.name),
     );
     for (const name of this.exempt.keys()) if (!exempt.has(name)) this.exempt.delete(name);
-    for (const name of exempt)
+    for (const name of exempt) {
       if (!this.exempt.has(name)) this.exempt.set(name, { running: 0, dispatched: 0 });
+    }
 
     const order = (a: FlowSchema, b: FlowSchema) =>
       a.spec.matchingPrecedence - b.spec.matchingPrecedence ||

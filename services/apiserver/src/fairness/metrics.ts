@@ -18,8 +18,9 @@ export function registerFairnessMetrics(registry: Registry, fairness: FlowContro
       registers,
       collect() {
         this.reset();
-        for (const [priorityLevel, level] of fairness.levels)
+        for (const [priorityLevel, level] of fairness.levels) {
           this.set({ priority_level: priorityLevel }, value(level));
+        }
       },
     });
 
@@ -51,8 +52,9 @@ export function registerFairnessMetrics(registry: Registry, fairness: FlowContro
     registers,
     collect() {
       this.reset();
-      for (const [priorityLevel, level] of fairness.levels)
+      for (const [priorityLevel, level] of fairness.levels) {
         this.inc({ priority_level: priorityLevel }, level.dispatched);
+      }
     },
   });
 
@@ -63,9 +65,11 @@ export function registerFairnessMetrics(registry: Registry, fairness: FlowContro
     registers,
     collect() {
       this.reset();
-      for (const [priorityLevel, level] of fairness.levels)
-        for (const [reason, count] of level.rejected)
+      for (const [priorityLevel, level] of fairness.levels) {
+        for (const [reason, count] of level.rejected) {
           this.inc({ priority_level: priorityLevel, reason }, count);
+        }
+      }
     },
   });
 }

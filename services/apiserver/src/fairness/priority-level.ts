@@ -130,8 +130,9 @@ export class PriorityLevel {
     // is served next.
     const { next } = this;
     const floor = next ? Math.min(this.virtualTime, next.queue.nextStart) : this.virtualTime;
-    if (queue.waiting.length === 0)
+    if (queue.waiting.length === 0) {
       queue.nextStart = Math.max(queue.running > 0 ? queue.nextStart : 0, floor);
+    }
     this.queues.set(queue.index, queue);
     queue.waiting.push(waiting);
     this.waitingCount++;
@@ -152,8 +153,9 @@ export class PriorityLevel {
   get next(): Waiting | undefined {
     if (this.waitingCount === 0) return undefined;
     let best: Queue | undefined;
-    for (const queue of this.queues.values())
+    for (const queue of this.queues.values()) {
       if (queue.waiting.length > 0 && (!best || queue.nextStart < best.nextStart)) best = queue;
+    }
     return best?.waiting[0];
   }
 
@@ -189,7 +191,8 @@ export class PriorityLevel {
   }
 
   private forgetIdle(queue: Queue): void {
-    if (queue.waiting.length + queue.running === 0 && this.queues.get(queue.index) === queue)
+    if (queue.waiting.length + queue.running === 0 && this.queues.get(queue.index) === queue) {
       this.queues.delete(queue.index);
+    }
   }
 }

@@ -158,10 +158,11 @@ const MAX_POSTS = 15;
 
 /** @throws FlagError if a flag has an invalid value; Error that names a file if it can't be read */
 export async function auditConfig(flags: ParsedFlags, clock: Clock): Promise<AuditConfig> {
-  if (flags["audit-log-format"] !== "json")
+  if (flags["audit-log-format"] !== "json") {
     throw new FlagError(
       `invalid audit log format ${flags["audit-log-format"]}, allowed formats are "json"`,
     );
+  }
   const policyFile = flags["audit-policy-file"];
   const path = flags["audit-log-path"];
   const webhook = flags["audit-webhook-config-file"];
@@ -196,16 +197,18 @@ function logFile(flags: ParsedFlags, path: string) {
 
 function delivery(flags: ParsedFlags, plugin: "log" | "webhook", concurrencyMax: number): Delivery {
   const mode = flags[`audit-${plugin}-mode`] as AuditMode;
-  if (!AUDIT_MODES.includes(mode))
+  if (!AUDIT_MODES.includes(mode)) {
     throw new FlagError(
       `invalid audit ${plugin} mode ${mode}, allowed modes are "${AUDIT_MODES.join(",")}"`,
     );
+  }
 
   const positive = (value: number, what: string) => {
-    if (mode === "batch" && value <= 0)
+    if (mode === "batch" && value <= 0) {
       throw new FlagError(
         `invalid audit batch ${plugin} ${what} ${value}, must be a positive number`,
       );
+    }
     return value;
   };
 
@@ -231,14 +234,16 @@ function delivery(flags: ParsedFlags, plugin: "log" | "webhook", concurrencyMax:
 function truncation(flags: ParsedFlags, plugin: "log" | "webhook") {
   const eventMaxBytes = flags[`audit-${plugin}-truncate-max-event-size`];
   const batchMaxBytes = flags[`audit-${plugin}-truncate-max-batch-size`];
-  if (eventMaxBytes <= 0)
+  if (eventMaxBytes <= 0) {
     throw new FlagError(
       `invalid audit truncate ${plugin} max event size ${eventMaxBytes}, must be a positive number`,
     );
-  if (batchMaxBytes < eventMaxBytes)
+  }
+  if (batchMaxBytes < eventMaxBytes) {
     throw new FlagError(
       `invalid audit truncate ${plugin} max batch size ${batchMaxBytes}, must be greater than max event size (${eventMaxBytes})`,
     );
+  }
   return { eventMaxBytes, batchMaxBytes };
 }
 

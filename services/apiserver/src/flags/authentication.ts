@@ -58,8 +58,9 @@ export async function authenticationSettings(flags: ParsedFlags): Promise<Authen
   const oidc = Object.entries(flags).some(
     ([name, value]) => name.startsWith("oidc-") && value !== undefined,
   );
-  if (path !== undefined && oidc)
+  if (path !== undefined && oidc) {
     throw new FlagError("authentication-config file and oidc-* flags are mutually exclusive");
+  }
   const file = path === undefined ? undefined : { path, text: await readFile(path, "utf8") };
   return {
     file,
@@ -71,10 +72,11 @@ export async function authenticationSettings(flags: ParsedFlags): Promise<Authen
 async function oidcSettings(flags: ParsedFlags): Promise<AuthenticationSettings["oidc"]> {
   const url = flags["oidc-issuer-url"];
   const client = flags["oidc-client-id"];
-  if (!url || !client)
+  if (!url || !client) {
     throw new FlagError(
       "oidc-issuer-url and oidc-client-id must be specified together when any oidc-* flags are set",
     );
+  }
 
   const algorithms = flags["oidc-signing-algs"] ?? ["RS256"];
   const unknown = algorithms.find((name) => !ALGORITHMS.some((known) => known === name));

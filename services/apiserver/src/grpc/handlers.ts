@@ -94,8 +94,9 @@ export function createHandlers(
 
       return handler(call).then(
         (reply) => {
-          if (reply.type === "watch")
+          if (reply.type === "watch") {
             writeWatch(replies, reply.definition, reply.source, call.signal, () => done(200));
+          }
         },
         (error) => {
           done((error as { code?: number }).code ?? 500);

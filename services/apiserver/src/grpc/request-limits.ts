@@ -40,8 +40,11 @@ function checkFieldCount(bytes: Buffer): void {
       // The generated decoder drops the upper bits of a tag, so it would read other fields than
       // those that are counted here.
       if (tag > MAX_TAG) throw new WireError("proto: illegal tag");
-      if (isRequest && tag === REF_TAG) count(reader.message(), false);
-      else reader.skip(tag);
+      if (isRequest && tag === REF_TAG) {
+        count(reader.message(), false);
+      } else {
+        reader.skip(tag);
+      }
     }
   };
   count(new Reader(bytes), true);

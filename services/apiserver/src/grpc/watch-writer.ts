@@ -69,8 +69,11 @@ export function writeWatch(
     stop();
     done();
   };
-  if (signal.aborted) close();
-  else signal.addEventListener("abort", close, { once: true });
+  if (signal.aborted) {
+    close();
+  } else {
+    signal.addEventListener("abort", close, { once: true });
+  }
 }
 
 const encode = (object: object): Buffer => Buffer.from(JSON.stringify(object));

@@ -13,8 +13,9 @@ export const MAX_BODY_BYTES = 3 * 1024 * 1024;
  * @throws ApiError RequestEntityTooLarge; ApiError BadRequest if the client disconnects early
  */
 export function readBody(request: IncomingMessage): Promise<Buffer> {
-  if (request.method === "GET" || request.method === "HEAD")
+  if (request.method === "GET" || request.method === "HEAD") {
     return Promise.resolve(Buffer.alloc(0));
+  }
   return new Promise((resolve, reject) => {
     const tooLarge = () =>
       apiError("RequestEntityTooLarge", `Request entity too large: limit is ${MAX_BODY_BYTES}`);
@@ -30,7 +31,9 @@ export function readBody(request: IncomingMessage): Promise<Buffer> {
       if (size > MAX_BODY_BYTES) {
         chunks.length = 0;
         reject(tooLarge());
-      } else chunks.push(chunk);
+      } else {
+        chunks.push(chunk);
+      }
     });
     request.on("end", () => resolve(hasLength(chunks, 1) ? chunks[0] : Buffer.concat(chunks)));
     request.on("aborted", () => reject(apiError("BadRequest", "the request's body ended early")));

@@ -63,8 +63,9 @@ function readCertificate(socket: TLSSocket): CertificateCredentials {
   if (!socket.authorized) return { badCertificate: true };
   const credentials = parseSubject(peer.subject as Subject, peer.fingerprint256);
   const notAfterMs = Date.parse(peer.valid_to);
-  if (credentials.certificate && !Number.isNaN(notAfterMs))
+  if (credentials.certificate && !Number.isNaN(notAfterMs)) {
     credentials.certificate.notAfterMs = notAfterMs;
+  }
   return credentials;
 }
 

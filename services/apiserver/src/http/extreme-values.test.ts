@@ -77,10 +77,11 @@ test("an object with an extreme value in any field can be listed in every format
           metadata: { resourceVersion: "1" },
         };
         // Typed clients reject a whole list if they can't decode one item.
-        if (!decode(definition, object))
+        if (!decode(definition, object)) {
           failures.push(
             `${definition.kind} ${path.join(".")}=${JSON.stringify(value)} can't be read back`,
           );
+        }
         for (const [media, as] of [
           ["json", "table"],
           ["yaml", "object"],

@@ -107,8 +107,9 @@ export class HttpHandler {
     } catch (error) {
       const status = toStatus(error, log);
       done(status.code);
-      if (response.headersSent) response.destroy();
-      else {
+      if (response.headersSent) {
+        response.destroy();
+      } else {
         const { contentType, body } =
           error instanceof PlainTextError ? error : renderStatus(status, call.accept);
         this.discardBody(request, response);
@@ -135,8 +136,9 @@ export class HttpHandler {
           ...reply.headers,
         });
       case "stream":
-        for (const [name, value] of Object.entries(headersOf(call)))
+        for (const [name, value] of Object.entries(headersOf(call))) {
           response.setHeader(name, value);
+        }
         return reply.serve(response);
       case "proxy":
         return reply.serve(request, response);
@@ -195,13 +197,15 @@ export class HttpHandler {
       const call = createHttpCall(request, disconnection, this.deps);
       if (!call) throw apiError("BadRequest", "malformed request target");
       const reply = await this.handler(call);
-      if (reply.type === "upgrade") await reply.handle(request, socket, head);
-      else if (reply.type === "proxy") await reply.upgrade(request, socket, head);
-      else if (!isWebSocketUpgrade(request))
+      if (reply.type === "upgrade") {
+        await reply.handle(request, socket, head);
+      } else if (reply.type === "proxy") {
+        await reply.upgrade(request, socket, head);
+      } else if (!isWebSocketUpgrade(request)) {
         throw apiError("BadRequest", "this path does not take an upgrade");
-      else if (reply.type === "stream")
+      } else if (reply.type === "stream") {
         await reply.serve(await acceptWebSocket(request, socket, head, "bytes"));
-      else if (reply.type === "watch") {
+      } else if (reply.type === "watch") {
         const format = negotiate(request.headers.accept, false);
         await this.watch(
           await acceptWebSocket(request, socket, head, "lines"),
@@ -209,7 +213,9 @@ export class HttpHandler {
           reply,
           format,
         );
-      } else throw apiError("BadRequest", "this path does not take an upgrade");
+      } else {
+        throw apiError("BadRequest", "this path does not take an upgrade");
+      }
     } catch (error) {
       const status = toStatus(error, this.deps.log);
       const body = jsonText(status);
@@ -263,9 +269,12 @@ export class HttpHandler {
       if (
         this.stopping ||
         (this.config.goawayChance > 0 && this.deps.random.next() < this.config.goawayChance)
-      )
+      ) {
         session.close();
-    } else if (this.stopping) response.setHeader("Connection", "close");
+      }
+    } else if (this.stopping) {
+      response.setHeader("Connection", "close");
+    }
   }
 }
 
@@ -284,11 +293,12 @@ const LINGER_MS = 500;
 function rejectInvalidTimeout({ query }: Call): void {
   const text = query.get("timeout") ?? "";
   const why = /^[-+]?[\d.]+$/.test(text) ? "missing unit in duration" : "invalid duration";
-  if (text !== "")
+  if (text !== "") {
     throw apiError(
       "BadRequest",
       `invalid timeout specified in the request URL - time: ${why} ${JSON.stringify(text)}`,
     );
+  }
 }
 
 const shuttingDown = () =>

@@ -134,6 +134,7 @@ test("the SLI excludes waits, dry runs and throttled requests, and certificates 
     `apiserver_request_terminations_total{${labels},code="429"} 1`,
     'apiserver_client_certificate_expiration_seconds_bucket{le="3600"} 0',
     'apiserver_client_certificate_expiration_seconds_bucket{le="7200"} 3',
-  ])
+  ]) {
     assert.ok(lines.includes(line), line);
+  }
 });

@@ -148,8 +148,9 @@ export class RequestMetrics {
    */
   begin(info: RequestInfo, call?: MeasuredCall): (code: number) => void {
     const notAfterMs = call?.credentials.certificate?.notAfterMs;
-    if (call && notAfterMs !== undefined)
+    if (call && notAfterMs !== undefined) {
       this.certificateLifetimes.observe((notAfterMs - call.nowMs) / 1000);
+    }
     if (info.verb === "watch") return this.beginWatch(info, call);
     const startedMs = this.clock.monotonic();
     const kind = isMutating(info) ? "mutating" : "readOnly";
@@ -162,8 +163,11 @@ export class RequestMetrics {
       const tookMs = this.clock.monotonic() - startedMs;
       series.duration.observe(tookMs / 1000);
       // As upstream, the SLI only covers requests that the server has tried to carry out.
-      if (call?.stats?.isThrottled) this.terminated(info, code);
-      else if (!dryRun) series.sliDuration.observe((tookMs - (call?.stats?.waitedMs ?? 0)) / 1000);
+      if (call?.stats?.isThrottled) {
+        this.terminated(info, code);
+      } else if (!dryRun) {
+        series.sliDuration.observe((tookMs - (call?.stats?.waitedMs ?? 0)) / 1000);
+      }
     };
   }
 

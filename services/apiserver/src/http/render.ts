@@ -39,13 +39,15 @@ export function render(
   options: RenderOptions,
 ): Rendered {
   const { format } = options;
-  if (format.media === "yaml")
+  if (format.media === "yaml") {
     return {
       contentType: "application/yaml",
       body: Buffer.from(yamlText(objectOf(reply, options))),
     };
-  if (format.media === "protobuf")
+  }
+  if (format.media === "protobuf") {
     return { contentType: PROTOBUF_MEDIA_TYPE, body: renderProtobuf(objectOf(reply, options)) };
+  }
   return { contentType: "application/json", body: jsonOf(reply, options) };
 }
 
@@ -56,8 +58,9 @@ export function render(
 export function hasProtobuf(reply: Extract<Reply, { type: "object" | "list" | "watch" }>): boolean {
   // A stored object has the kind of its definition, so the object itself needn't be read.
   const { definition } = reply;
-  if (reply.type === "object" && !(reply.entry && definition))
+  if (reply.type === "object" && !(reply.entry && definition)) {
     return getProtobufSchema(reply.object) !== undefined;
+  }
   // A custom kind may be named like a built-in one, without having its fields.
   return (
     definition !== undefined &&
@@ -106,13 +109,14 @@ function objectOf(
       ? reply.entries.map((entry) => entry.object)
       : [reply.object as KubeObject];
 
-  if (definition && options.format.as === "table")
+  if (definition && options.format.as === "table") {
     return buildTable(
       definition,
       objects,
       options,
       reply.type === "list" ? reply.metadata : undefined,
     );
+  }
 
   if (definition && options.format.as !== "object") {
     const partials = objects.map((object) =>

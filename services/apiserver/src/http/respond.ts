@@ -70,12 +70,13 @@ export function toStatus(error: unknown, log: Logger): Status {
   const { code, message } = error as { code?: number; message?: string };
   // These come from etcd. As upstream, they have no Retry-After, which would make client-go repeat
   // a write that may have been applied.
-  if (code === Code.DEADLINE_EXCEEDED)
+  if (code === Code.DEADLINE_EXCEEDED) {
     return apiError(
       "Timeout",
       "Timeout: request did not complete within requested timeout - context deadline exceeded",
       {},
     ).status;
+  }
   if (message?.startsWith("etcdserver: ")) return errorWithoutReason(message).status;
   if (code === Code.UNAVAILABLE) {
     const description = message?.includes("keepalive")
@@ -117,8 +118,9 @@ function truncateWarnings(warnings: readonly string[]): readonly string[] {
     warnings.every(
       (text) => (total += charsOf(text, MAX_WARNINGS_CHARS + 1).length) <= MAX_WARNINGS_CHARS,
     )
-  )
+  ) {
     return warnings;
+  }
   const kept: string[] = [];
   let written = 0;
   for (const text of warnings) {

@@ -80,8 +80,9 @@ export async function startHttp(
   server.on("secureConnection", (socket) => {
     sockets.add(socket);
     identify(socket, certificates.current.ca, config.requestHeader);
-    if (!socket.authorized && getCertificateCredentials(socket).badCertificate)
+    if (!socket.authorized && getCertificateCredentials(socket).badCertificate) {
       logRejected(String(socket.authorizationError));
+    }
     socket.setNoDelay(true);
     socket.on("close", () => sockets.delete(socket));
     socket.on("error", () => {});
@@ -114,8 +115,9 @@ export async function startHttp(
       for (
         const deadlineMs = clock.monotonic() + config.requestTimeoutMs;
         httpHandler.busy && clock.monotonic() < deadlineMs;
-      )
+      ) {
         await sleep(clock, DRAIN_POLL_MS);
+      }
       for (const socket of sockets) socket.destroy();
       await closed;
     },

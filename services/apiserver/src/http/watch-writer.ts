@@ -91,11 +91,15 @@ class ResponseSink implements WatchSink {
 
   event(type: EventType, entry: StoredObject): void {
     const { as, media, version } = this.options.format;
-    if (as === "table") this.send(type, this.table([entry.object]));
-    else if (as !== "object") this.send(type, partialObject(this.def, entry.object, version));
-    else if (media === "protobuf")
+    if (as === "table") {
+      this.send(type, this.table([entry.object]));
+    } else if (as !== "object") {
+      this.send(type, partialObject(this.def, entry.object, version));
+    } else if (media === "protobuf") {
       this.parts.push(entry.variant(`watch ${type}`, () => frame(type, entry.object)));
-    else this.line(type, entry.json);
+    } else {
+      this.line(type, entry.json);
+    }
   }
 
   bookmark(revision: number, initial: boolean): void {
@@ -105,8 +109,11 @@ class ResponseSink implements WatchSink {
     };
     const object = { kind: this.def.kind, apiVersion: getApiVersion(this.def), metadata };
     const { as, version } = this.options.format;
-    if (as === "table") this.send("BOOKMARK", this.table([object], initial));
-    else this.send("BOOKMARK", as === "object" ? object : partialObject(this.def, object, version));
+    if (as === "table") {
+      this.send("BOOKMARK", this.table([object], initial));
+    } else {
+      this.send("BOOKMARK", as === "object" ? object : partialObject(this.def, object, version));
+    }
   }
 
   error(status: Status): void {
@@ -127,8 +134,11 @@ class ResponseSink implements WatchSink {
   }
 
   private send(type: string, object: object): void {
-    if (this.options.format.media === "protobuf") this.parts.push(frame(type, object));
-    else this.line(type, Buffer.from(jsonText(object)));
+    if (this.options.format.media === "protobuf") {
+      this.parts.push(frame(type, object));
+    } else {
+      this.line(type, Buffer.from(jsonText(object)));
+    }
   }
 
   private line(type: string, object: Buffer): void {
@@ -166,8 +176,9 @@ let latest: { parts: readonly Buffer[]; bytes: Buffer } | undefined;
  * copied only once.
  */
 function joined(parts: readonly Buffer[]): Buffer {
-  if (latest?.parts.length === parts.length && latest.parts.every((part, i) => part === parts[i]))
+  if (latest?.parts.length === parts.length && latest.parts.every((part, i) => part === parts[i])) {
     return latest.bytes;
+  }
   const bytes = Buffer.concat(parts);
   if (!latest) queueMicrotask(() => (latest = undefined));
   latest = { parts, bytes };

@@ -62,8 +62,9 @@ const lines: Framing = (chunk) => {
     let at = 0, end = chunk.indexOf(NEWLINE);
     end >= 0;
     at = end + 1, end = chunk.indexOf(NEWLINE, at)
-  )
+  ) {
     out.push(chunk.toString("utf8", at, end));
+  }
   return out;
 };
 
@@ -91,8 +92,9 @@ class WebSocketResponse extends Writable implements StreamResponse {
   flushHeaders(): void {}
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
-    for (const message of this.framing(chunk))
+    for (const message of this.framing(chunk)) {
       this.socket.send(message, { binary: typeof message !== "string" });
+    }
     if (this.socket.bufferedAmount <= MAX_UNSENT_BYTES) return done();
     // The ping is flushed after all earlier messages, so its callback signals that the buffer has
     // drained.

@@ -53,8 +53,9 @@ function quotedYaml(value: unknown, indent: string, depth: number): string {
   const newline = `\n${indent}`;
   let text = "";
   if (Array.isArray(value)) {
-    for (const item of value)
+    for (const item of value) {
       text += `${text === "" ? "" : newline}- ${quotedYaml(item, inner, depth + 1)}`;
+    }
     return text || "[]";
   }
   for (const key of Object.keys(value).sort()) {

@@ -248,8 +248,9 @@ test("deleting a namespace also deletes the extension server's objects in it", {
   await admin.post(widgets, { metadata: { name: "inside" }, size: 1 });
   harness.startControllerManager();
   await admin.delete("/api/v1/namespaces/short");
-  while ((await admin.request("/api/v1/namespaces/short")).status !== 404)
+  while ((await admin.request("/api/v1/namespaces/short")).status !== 404) {
     await new Promise((resolve) => setTimeout(resolve, 50));
+  }
   const names = async (path: string) =>
     (await admin.request(path)).json.items.map(({ metadata }: any) => metadata.name);
   assert.deepEqual(await names(widgets), []);

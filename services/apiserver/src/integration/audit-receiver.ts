@@ -42,8 +42,9 @@ export class AuditReceiver {
             return void response.writeHead(503).end();
           }
           const { kind, apiVersion, items } = JSON.parse(Buffer.concat(chunks).toString());
-          if (kind !== "EventList" || apiVersion !== "audit.k8s.io/v1")
+          if (kind !== "EventList" || apiVersion !== "audit.k8s.io/v1") {
             return void response.writeHead(400).end();
+          }
           this.clients.add(String((request.socket as TLSSocket).getPeerCertificate().subject.CN));
           this.events.push(...items);
           this.batches.push(items.length);

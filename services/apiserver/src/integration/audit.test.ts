@@ -178,8 +178,9 @@ describe("audit events to a webhook, in batches", () => {
     const { length: countBefore } = receiver.events;
     await receiver.away();
     const lost = 'apiserver_audit_error_total\\{plugin="(?:buffered|webhook)"\\}';
-    for (let i = 0; i < 150; i++)
+    for (let i = 0; i < 150; i++) {
       assert.equal((await admin.post(`${PATH}?dryRun=All`, configMap(`away-${i}`))).status, 201);
+    }
     await eventually("losses are counted", async () => (await counter(lost)) > 0);
     assert.equal(receiver.events.length, countBefore);
     await receiver.back();
@@ -229,11 +230,12 @@ describe("audit events to a webhook and a file, each before its response", () =>
   test("the log file is rotated by size, and only a limited number of old files is kept", async () => {
     const admin = Caller.admin(harness);
     const text = "x".repeat(400_000);
-    for (let i = 0; i < 10; i++)
+    for (let i = 0; i < 10; i++) {
       assert.equal(
         (await admin.post(`${PATH}?dryRun=All`, configMap(`big-${i}`, { text }))).status,
         201,
       );
+    }
     const names = readdirSync(logs()).sort();
     assert.equal(names.length, 3, names.join());
     const lines = readFileSync(join(logs(), "audit.log"), "utf8").trim().split("\n");

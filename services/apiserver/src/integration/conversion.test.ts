@@ -110,8 +110,9 @@ test("watches of a converted version get every change in order", async () => {
     (seen) => seen.length >= 3,
   );
   const initial = rest.watch(`${hosts("v2")}?watch=true`, (seen) => seen.length > 0);
-  for (const name of ["b", "c"])
+  for (const name of ["b", "c"]) {
     await admin.post(hosts("v1"), { metadata: { name }, spec: { host: name, port: 1 } });
+  }
   await admin.delete(hosts("v1", "/b"));
   assert.deepEqual(
     (await watching).events.map(({ type, object }) => `${type} ${object.spec.address}`),

@@ -44,11 +44,12 @@ test("all replicas serve a new definition immediately", async () => {
     "customresourcedefinition.apiextensions.k8s.io/crontabs.stable.example.com created",
   );
   const started = Date.now();
-  for (const replica of [0, 1])
+  for (const replica of [0, 1]) {
     await eventually(
       `replica ${replica}`,
       async () => (await admin.request(CRONTABS, { replica })).status === 200,
     );
+  }
   // This usually takes about 50 ms. The limit is much higher because the host may be busy.
   assert.ok(Date.now() - started < 20_000);
   const { json } = await admin.request(`${CRDS}/crontabs.stable.example.com`);
@@ -403,11 +404,12 @@ test("deleting the definition deletes its instances, and a finalizer delays both
     (await gone).stdout.trim(),
     'customresourcedefinition.apiextensions.k8s.io "crontabs.stable.example.com" deleted',
   );
-  for (const replica of [0, 1])
+  for (const replica of [0, 1]) {
     await eventually(
       `replica ${replica} stops serving it`,
       async () => (await admin.request(CRONTABS, { replica })).status === 404,
     );
+  }
 
   await apply(crd("stable.example.com"));
   await eventually("served again", async () => (await admin.request(CRONTABS)).status === 200);

@@ -60,8 +60,9 @@ export class ExtensionServer {
         if (!this.healthy) return void response.writeHead(500).end("unwell");
         if (url.searchParams.get("watch")) {
           response.writeHead(200, { "content-type": "application/json" });
-          for (const widget of this.widgets.values())
+          for (const widget of this.widgets.values()) {
             response.write(`${JSON.stringify({ type: "ADDED", object: withTypeMeta(widget) })}\n`);
+          }
           return;
         }
 
@@ -123,12 +124,13 @@ export class ExtensionServer {
       };
     }
 
-    if (path === "/openapi/v3")
+    if (path === "/openapi/v3") {
       return {
         paths: {
           "apis/widgets.example.com/v1": { serverRelativeURL: `/openapi/v3${root}?hash=1` },
         },
       };
+    }
     if (path === `/openapi/v3${root}`) return openApi();
     if (path === "/openapi/v2") {
       const { components, ...rest } = openApi();

@@ -45,8 +45,9 @@ function stable(value: unknown): unknown {
   if (value === undefined) return undefined;
   const text = JSON.stringify(value, (key, inner) => {
     if (["uid", "resourceVersion", "creationTimestamp", "time"].includes(key)) return `(${key})`;
-    if (key === "metadata" && inner?.managedFields)
+    if (key === "metadata" && inner?.managedFields) {
       return { ...inner, managedFields: inner.managedFields.length };
+    }
     return inner;
   });
   return JSON.parse(text.replaceAll(UUID, "(uid)"));

@@ -46,8 +46,11 @@ function suite(store: "ours" | "etcd"): void {
   ): Promise<string> {
     const { stdout, stderr } = await harness.kubectl(binary, line.split(" "), options);
     const printed = (stdout + stderr).trim();
-    if (typeof expected === "string") assert.equal(printed, expected, line);
-    else assert.match(printed, expected, line);
+    if (typeof expected === "string") {
+      assert.equal(printed, expected, line);
+    } else {
+      assert.match(printed, expected, line);
+    }
     return printed;
   }
 

@@ -63,8 +63,9 @@ describe("an API server in operation", () => {
       [status, body.message],
       [400, 'invalid timeout specified in the request URL - time: invalid duration "soon"'],
     );
-    for (const timeout of ["0s", "3m", ""])
+    for (const timeout of ["0s", "3m", ""]) {
       assert.equal((await rest.call("GET", `/version?timeout=${timeout}`)).status, 200);
+    }
   });
 
   test("a request for an unsupported response format is rejected", async () => {

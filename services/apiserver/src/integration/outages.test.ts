@@ -36,8 +36,9 @@ async function start(t: TestContext, ...flags: string[]) {
 async function watchShutdown(harness: Harness, client: ApiClient, timeoutSeconds: number) {
   const startMs = performance.now();
   let stopped: Promise<void> | undefined;
-  for await (const _event of client.watch(Namespaces, { timeoutSeconds }))
+  for await (const _event of client.watch(Namespaces, { timeoutSeconds })) {
     stopped ??= harness.kill(0, "SIGTERM");
+  }
 
   const durationMs = performance.now() - startMs;
   await stopped;

@@ -37,9 +37,13 @@ describe(`paging while others write (SEED=${seed})`, () => {
       const replica = randomInt(random, 2);
       const choice = randomInt(random, 3);
       const body = { metadata: { name: path.split("/").at(-1) }, data: { n: String(writes) } };
-      if (choice === 0) await rest.call("DELETE", path, undefined, { replica });
-      else if (choice === 1) await rest.call("POST", PATH, body, { replica });
-      else await rest.call("PUT", path, body, { replica });
+      if (choice === 0) {
+        await rest.call("DELETE", path, undefined, { replica });
+      } else if (choice === 1) {
+        await rest.call("POST", PATH, body, { replica });
+      } else {
+        await rest.call("PUT", path, body, { replica });
+      }
     }
     return writes;
   }
@@ -68,8 +72,9 @@ describe(`paging while others write (SEED=${seed})`, () => {
   }
 
   test("all pages together are the list at one revision, with each object once", async () => {
-    for (let i = 0; i < OBJECTS; i++)
+    for (let i = 0; i < OBJECTS; i++) {
       await rest.call("POST", PATH, { metadata: { name: `s-${i}` } });
+    }
     let stop = false;
     const writers = [churn(() => stop), churn(() => stop)];
     let pagesSeen = 0;

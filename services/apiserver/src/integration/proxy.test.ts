@@ -29,8 +29,9 @@ describe("requests that are forwarded to pods", () => {
       });
       return void response.end(zipped ? gzipSync(page) : page);
     }
-    if (request.url === "/moved")
+    if (request.url === "/moved") {
       return void response.writeHead(302, { location: "/elsewhere" }).end();
+    }
     let body = "";
     request.on("data", (chunk) => (body += chunk));
     request.on("end", () =>
@@ -112,8 +113,9 @@ describe("requests that are forwarded to pods", () => {
 
   test("the client's credentials aren't forwarded", () => {
     assert.ok(seen.length > 0);
-    for (const { headers } of seen)
+    for (const { headers } of seen) {
       assert.deepEqual([headers.authorization, headers["x-remote-user"]], [undefined, undefined]);
+    }
   });
 
   test("links in a page are rewritten to the proxy, even if the page is compressed", async () => {

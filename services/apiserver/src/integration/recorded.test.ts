@@ -46,17 +46,19 @@ describe("responses of upstream's kube-apiserver to the same requests", () => {
         let reply: ApiResponse | undefined;
         const runner = new CaseRunner(client);
         for (const step of buildSteps(recorded, resource, name)) reply = await runner.send(step);
-        for (const url of getUrls(recorded, resource, name))
+        for (const url of getUrls(recorded, resource, name)) {
           await client.send({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` });
+        }
         // The name of the object is part of some responses.
         const renamed = JSON.parse(
           JSON.stringify(recorded.upstream).replaceAll("<name>", name),
         ) as ApiResponse;
         const { differences } = classify(renamed, reply!);
-        if (differences.length > 0)
+        if (differences.length > 0) {
           different.push(
             `${JSON.stringify([recorded.create, recorded.changes])}\n  ${differences.join("\n  ")}`,
           );
+        }
       }
       assert.deepEqual(different, []);
     });

@@ -196,8 +196,9 @@ describe("hostile requests", () => {
     const slow = Array.from({ length: 50 }, () => raw(head, { admin: true, keepSending: " " }));
     assert.equal((await admin.request(`${path}/c`)).status, 200);
 
-    for (const reply of await Promise.all(slow))
+    for (const reply of await Promise.all(slow)) {
       assert.ok([0, 504].includes(statusOf(reply)), reply.slice(0, 100));
+    }
     // Incomplete requests must not block the server.
     await Promise.all(Array.from({ length: 50 }, () => raw("GET /ver", { waitMs: 500 })));
     assert.equal((await admin.request("/readyz")).status, 200);
@@ -301,12 +302,14 @@ describe("hostile requests", () => {
         const request = malformedRequest(random);
         let { status, json } = await admin.request(request.path, { ...request, agent });
         // On a loaded host a request may time out once, but not every time.
-        if (status === 504)
+        if (status === 504) {
           ({ status, json } = await admin.request(request.path, { ...request, agent }));
+        }
         // As upstream, some errors about patches have the code 500 without a reason. Unexpected
         // errors have one.
-        if (status >= 500 && json?.reason !== undefined)
+        if (status >= 500 && json?.reason !== undefined) {
           assert.fail(`${status} for ${JSON.stringify(request).slice(0, 2_000)}`);
+        }
         statuses.set(status, (statuses.get(status) ?? 0) + 1);
       }
     };

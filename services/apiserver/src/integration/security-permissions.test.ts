@@ -347,12 +347,14 @@ describe("attacks on the API server by users who have some permissions", () => {
     await expectSuccess(node.post("/api/v1/nodes", { metadata: { name: "w1" } }));
     await expectRejection(403, node.post("/api/v1/nodes", { metadata: { name: "w2" } }));
 
-    for (const name of ["mine", "theirs"])
+    for (const name of ["mine", "theirs"]) {
       await expectSuccess(admin.post(SECRETS, { metadata: { name } }));
+    }
     const claims = "/api/v1/namespaces/victim/persistentvolumeclaims";
     const storage = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "2Gi" } } };
-    for (const name of ["mine", "theirs"])
+    for (const name of ["mine", "theirs"]) {
       await expectSuccess(admin.post(claims, { metadata: { name }, spec: storage }));
+    }
 
     const pod = (name: string, nodeName: string, secretName: string) => ({
       metadata: { name },

@@ -119,8 +119,9 @@ describe("attacks on the API server with wrong credentials", () => {
       }),
       "an unknown bootstrap token": "abcdef.0123456789abcdef",
     };
-    if (header.alg.startsWith("ES") === other.key.includes("EC"))
+    if (header.alg.startsWith("ES") === other.key.includes("EC")) {
       table["signed with another key"] = sign(claims, other.key);
+    }
 
     assert.equal(
       (await withToken(sign(claims)).request(SECRETS)).status,

@@ -83,9 +83,11 @@ describe("Service CIDRs", () => {
       async () => (await create(`none-${Math.random().toString(36).slice(2)}`)).status === 500,
     );
     const { body: services } = await rest.call("GET", SERVICES);
-    for (const { metadata, spec } of services.items)
-      if (spec.clusterIP.startsWith("10.6."))
+    for (const { metadata, spec } of services.items) {
+      if (spec.clusterIP.startsWith("10.6.")) {
         await rest.call("DELETE", `${SERVICES}/${metadata.name}`);
+      }
+    }
     assert.equal((await rest.call("GET", `${ADDRESSES}/${further.spec.clusterIP}`)).status, 404);
     await eventually(
       "the ServiceCIDR is deleted",

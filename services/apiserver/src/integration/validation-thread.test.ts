@@ -80,8 +80,9 @@ test("the next write continues an interrupted compilation of the rules", async (
   }));
   const { request, jobs } = await start(t, { type: "string", "x-kubernetes-validations": rules });
 
-  for (const name of ["a", "b"])
+  for (const name of ["a", "b"]) {
     assert.equal((await request("POST", THINGS, createThing(name, "good"))).spec, "good");
+  }
   assert.match(await request("POST", THINGS, createThing("c", "bad")), /: is bad$/);
   assert.equal(jobs.callCount(), 1);
 });

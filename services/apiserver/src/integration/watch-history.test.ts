@@ -78,12 +78,13 @@ for (const store of ["ours", "etcd"] as const) {
     test("changes that the cache has dropped can be watched, and a replica that started later lists earlier revisions", async () => {
       const created = await rest.call("POST", PATH, configMap("old", { n: "0" }, { app: "x" }));
       const at = created.body.metadata.resourceVersion;
-      for (let n = 1; n <= 3; n++)
+      for (let n = 1; n <= 3; n++) {
         await rest.call(
           "PUT",
           `${PATH}/old`,
           configMap("old", { n: String(n) }, n === 2 ? {} : { app: "x" }),
         );
+      }
       // The cache keeps at least 2,000 changes, and drops the older ones in batches.
       const flood = "/api/v1/namespaces/kube-public/configmaps";
       for (let n = 0; n < 2_300; n += 50) {

@@ -34,8 +34,9 @@ describe("admission webhook requests and responses", () => {
     hooks.handlers.set("/mutating", () => patch(...operations));
   const reset = () => {
     hooks.received.length = 0;
-    for (const path of ["/mutating", "/validating"])
+    for (const path of ["/mutating", "/validating"]) {
       hooks.handlers.set(path, () => ({ allowed: true }));
+    }
   };
   const configure = async (resource: string, object: object) =>
     assert.equal(
@@ -74,10 +75,11 @@ describe("admission webhook requests and responses", () => {
       timeoutSeconds: 30,
       matchConditions,
     };
-    for (const kind of ["mutating", "validating"])
+    for (const kind of ["mutating", "validating"]) {
       await configure(`${kind}webhookconfigurations`, {
         webhooks: [{ ...hook, clientConfig: hooks.clientConfig(harness, `/${kind}`) }],
       });
+    }
 
     await eventually(
       () => admin.post(`${NS}/configmaps?dryRun=All`, configMap("c")),

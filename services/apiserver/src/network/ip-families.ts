@@ -95,43 +95,52 @@ export function initIpFamilies(
     before &&
     spec.ipFamilyPolicy === "PreferDualStack" &&
     jsonEqual(familyFields(spec), familyFields(before))
-  )
+  ) {
     return;
+  }
 
   const anyFamily = hasNoSelector(spec);
   spec.ipFamilyPolicy ??=
     before?.ipFamilyPolicy ?? (anyFamily ? "RequireDualStack" : "SingleStack");
-  if (spec.ipFamilyPolicy === "SingleStack") releaseSecondary(spec, before, errors);
-  else if (before) requireSecondary(spec, before, errors);
+  if (spec.ipFamilyPolicy === "SingleStack") {
+    releaseSecondary(spec, before, errors);
+  } else if (before) {
+    requireSecondary(spec, before, errors);
+  }
   inferFamilies(spec, configured, errors);
   if (!errors.empty) return;
 
   const { ipFamilies = [], ipFamilyPolicy } = spec;
   if (!anyFamily) {
-    if (ipFamilyPolicy === "RequireDualStack" && configured.length < 2)
+    if (ipFamilyPolicy === "RequireDualStack" && configured.length < 2) {
       errors.invalid(
         "spec.ipFamilyPolicy",
         ipFamilyPolicy,
         "this cluster is not configured for dual-stack services",
       );
+    }
     ipFamilies.forEach((family, index) => {
-      if (!configured.includes(family as IpFamily))
+      if (!configured.includes(family as IpFamily)) {
         errors.invalid(`spec.ipFamilies[${index}]`, family, "not configured on this cluster");
+      }
     });
   }
 
   const first = (ipFamilies[0] as IpFamily | undefined) ?? configured[0]!;
   const wantsBoth = ipFamilyPolicy !== "SingleStack" && (anyFamily || configured.length === 2);
-  if (ipFamilies.length < 2)
+  if (ipFamilies.length < 2) {
     spec.ipFamilies = wantsBoth ? [first, first === "IPv4" ? "IPv6" : "IPv4"] : [first];
+  }
 }
 
 /** Changing only the policy to SingleStack releases the secondary address and family. */
 function releaseSecondary(spec: Spec, before: Spec | undefined, errors: FieldErrors): void {
-  if (before?.clusterIPs && jsonEqual(spec.clusterIPs, before.clusterIPs))
+  if (before?.clusterIPs && jsonEqual(spec.clusterIPs, before.clusterIPs)) {
     spec.clusterIPs = before.clusterIPs.slice(0, 1);
-  if (before?.ipFamilies && jsonEqual(spec.ipFamilies, before.ipFamilies))
+  }
+  if (before?.ipFamilies && jsonEqual(spec.ipFamilies, before.ipFamilies)) {
     spec.ipFamilies = before.ipFamilies.slice(0, 1);
+  }
   const reject = (what: string) =>
     errors.invalid(
       "spec.ipFamilyPolicy",
@@ -146,12 +155,13 @@ function releaseSecondary(spec: Spec, before: Spec | undefined, errors: FieldErr
 function requireSecondary(spec: Spec, before: Spec, errors: FieldErrors): void {
   const check = (list: "clusterIPs" | "ipFamilies", what: string) => {
     const count = spec[list]?.length ?? 0;
-    if (count > 0 && count < (before[list]?.length ?? 0))
+    if (count > 0 && count < (before[list]?.length ?? 0)) {
       errors.invalid(
         "spec.ipFamilyPolicy",
         spec.ipFamilyPolicy,
         `must be 'SingleStack' to release the secondary ${what}`,
       );
+    }
   };
   check("clusterIPs", "cluster IP");
   check("ipFamilies", "IP family");

@@ -122,8 +122,9 @@ class KindRepair {
   start(signal: AbortSignal): void {
     const { store } = this.deps;
     const { resource, prefix, allocationsOf, ownerOf } = this.kind;
-    for (const { name } of store.cache(resource).readable(prefix))
+    for (const { name } of store.cache(resource).readable(prefix)) {
       this.orphans.queue.addAfter(name, GRACE_MS);
+    }
     const unsubscribe = [
       store.cache(resource).subscribe(store.revision, ({ type, entry }) => {
         if (!entry.key.startsWith(prefix)) return;
@@ -155,28 +156,32 @@ class KindRepair {
     const record = this.recordOf(ipOrPort);
     const owner = record && this.kind.ownerOf(record);
     if (owner === service) return;
-    if (owner && !this.allocationsOf(owner).includes(ipOrPort))
+    if (owner && !this.allocationsOf(owner).includes(ipOrPort)) {
       await this.change(await release(ipOrPort, owner));
+    }
     const claimed = await claim(ipOrPort, service);
     const advice = "please recreate the service";
-    if (claimed === "taken")
+    if (claimed === "taken") {
       log.warn(`a service's ${name} belongs to another object too: ${advice}`, {
         service,
         [name]: ipOrPort,
       });
-    else if (claimed === "outside")
+    } else if (claimed === "outside") {
       log.warn(`a service's ${name} is in no ready ServiceCIDR: ${advice}`, {
         service,
         [name]: ipOrPort,
       });
-    else await this.change(claimed);
+    } else {
+      await this.change(claimed);
+    }
   }
 
   private async removeOrphan(ipOrPort: string): Promise<void> {
     const record = this.recordOf(ipOrPort);
     const owner = record && this.kind.isManaged(record) ? this.kind.ownerOf(record) : undefined;
-    if (owner && !this.allocationsOf(owner).includes(ipOrPort))
+    if (owner && !this.allocationsOf(owner).includes(ipOrPort)) {
       await this.change(await this.kind.release(ipOrPort, owner));
+    }
   }
 
   /** If the record changed concurrently, its event triggers another reconcile. */

@@ -93,8 +93,9 @@ async function allocate(
     checkClusterIps(service, old);
     const errors = new FieldErrors();
     initIpFamilies(spec, old?.spec, network.families, errors);
-    if (!errors.empty && !(old?.spec && sameFamilies(spec, old.spec)))
+    if (!errors.empty && !(old?.spec && sameFamilies(spec, old.spec))) {
       throw invalidError("", "Service", nameOf(service), errors);
+    }
     if (spec.clusterIP !== "None") await allocateAddresses(network, service, old, claims);
   }
   if (hasPorts(spec.type)) await allocatePorts(network, service, old, claims);
@@ -168,8 +169,9 @@ async function allocateAddress(
   };
   const claim = await addresses.claim(requested, owner);
   if (claim === "outside") throw reject("the provided network does not match the current range");
-  if (claim === "taken" || isClaimed(claims, claim))
+  if (claim === "taken" || isClaimed(claims, claim)) {
     throw reject("provided IP is already allocated");
+  }
   claims.push(claim);
   return requested;
 }
@@ -197,13 +199,15 @@ async function allocatePort(
     claims.push(choice.claim);
     return choice.chosen;
   }
-  if (!ports.includes(requested))
+  if (!ports.includes(requested)) {
     throw reject(
       `provided port is not in the valid range. The range of valid ports is ${ports.range}`,
     );
+  }
   const claim = await ports.claim(requested, owner);
-  if (claim === "taken" || isClaimed(claims, claim))
+  if (claim === "taken" || isClaimed(claims, claim)) {
     throw reject("provided port is already allocated");
+  }
   claims.push(claim);
   return requested;
 }
@@ -234,8 +238,9 @@ async function allocatePorts(
     if (!port.nodePort && same && needsNodePorts(service.spec)) port.nodePort = same;
 
     const key = `${port.protocol} ${port.nodePort}`;
-    if (old && port.nodePort && seen.has(key))
+    if (old && port.nodePort && seen.has(key)) {
       throw errorWithoutReason(`duplicate nodePort: {${key}}`);
+    }
     seen.add(key);
     if (port.nodePort ? allocated.has(port.nodePort) : !needsNodePorts(service.spec)) continue;
 

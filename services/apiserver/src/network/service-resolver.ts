@@ -28,8 +28,9 @@ export const createClusterIpResolver =
     const { port } = service;
     const spec = getServiceSpec(store, service);
     if (spec.type === "ExternalName" && spec.externalName) return { host: spec.externalName, port };
-    if (!spec.clusterIP || spec.clusterIP === "None")
+    if (!spec.clusterIP || spec.clusterIP === "None") {
       throw new Error(`cannot route to service with ClusterIP "None"`);
+    }
 
     getPortName(spec, service);
     return { host: spec.clusterIP, port };
@@ -44,8 +45,9 @@ export const createEndpointResolver =
     if (spec.type === "ExternalName" && spec.externalName) return { host: spec.externalName, port };
 
     const addresses = readyAddresses(store, namespace, name, getPortName(spec, service));
-    if (addresses.length === 0)
+    if (addresses.length === 0) {
       throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);
+    }
     return randomItem(random, addresses);
   };
 

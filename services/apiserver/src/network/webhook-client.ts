@@ -103,8 +103,9 @@ export class WebhookClient {
       signal,
       fail,
     });
-    if (status < 200 || status > 299)
+    if (status < 200 || status > 299) {
       throw new WebhookError("response", `failed to call webhook: ${rejection(status, text)}`);
+    }
 
     try {
       return readJson(text);
@@ -184,9 +185,11 @@ export class WebhookClient {
 
         response.on("data", (chunk: Buffer) => {
           size += chunk.length;
-          if (size > MAX_RESPONSE_BYTES)
+          if (size > MAX_RESPONSE_BYTES) {
             stop(fail("response", `the response is longer than ${MAX_RESPONSE_BYTES} bytes`));
-          else chunks.push(chunk);
+          } else {
+            chunks.push(chunk);
+          }
         });
         response.on("error", (error) => finish(() => reject(fail("connection", error.message))));
         response.on("end", () =>
@@ -254,8 +257,9 @@ function rejection(status: number, text: string): string {
   if (knownMessage !== undefined) return knownMessage;
   const displayText = text.slice(0, 200).trim();
   if (status === 403) return displayText;
-  if (status >= 500)
+  if (status >= 500) {
     return `an error on the server (${JSON.stringify(displayText)}) has prevented the request from succeeding`;
+  }
   return `the server responded with the status code ${status} but did not return more information`;
 }
 

@@ -31,11 +31,12 @@ export async function locateService(
   const definition = ctx.definitions.get("", "v1", "services");
   const service = (await getEntry(ctx, definition, namespace, name)).object as Service;
   const found = readyAddresses(ctx.store, namespace, name, servicePort(service, port));
-  if (found.length === 0)
+  if (found.length === 0) {
     throw apiError(
       "ServiceUnavailable",
       `no endpoints available for service ${JSON.stringify(name)}`,
     );
+  }
   return randomItem(ctx.random, found);
 }
 
@@ -69,7 +70,8 @@ function servicePort(service: Service, requested: string): string {
 
 function portNumber(text: string): number {
   const port = Number(text);
-  if (!Number.isInteger(port) || port < 1 || port > 65_535)
+  if (!Number.isInteger(port) || port < 1 || port > 65_535) {
     throw apiError("BadRequest", `invalid port ${JSON.stringify(text)}`);
+  }
   return port;
 }

@@ -67,8 +67,9 @@ function proxyOperation(locate: Locate, forward: Forward): Operation {
         // Without the trailing slash, a browser would resolve the page's relative links to the
         // wrong path. Other methods aren't redirected, because many clients would repeat them as
         // GET.
-        if (rest === "" && (request.method === "GET" || request.method === "HEAD"))
+        if (rest === "" && (request.method === "GET" || request.method === "HEAD")) {
           return void response.writeHead(301, { location: `${prefix}/${query}` }).end();
+        }
         await forward(request, response, destination, call.signal);
       },
       upgrade: (request, socket, head) =>

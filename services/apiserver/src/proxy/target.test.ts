@@ -28,5 +28,6 @@ const PATHS: [path: string, prefix: string, rest: string][] = [
   ],
   ["/api/v1/nodes/n/proxy/proxy/x", "/api/v1/nodes/n/proxy", "/proxy/x"],
 ];
-for (const [path, prefix, rest] of PATHS)
+for (const [path, prefix, rest] of PATHS) {
   test(`path ${path}`, () => assert.deepEqual(splitProxyPath(path), { prefix, rest }));
+}

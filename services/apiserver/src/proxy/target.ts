@@ -16,8 +16,9 @@ export function parseProxyName(text: string): ProxyName {
     candidate === "" || candidate === "http" || candidate === "https";
   if (parts.length === 1) return { scheme: "http", name: first, port: "" };
   if (parts.length === 2) return { scheme: "http", name: first, port: second };
-  if (parts.length === 3 && scheme(first))
+  if (parts.length === 3 && scheme(first)) {
     return { scheme: first === "https" ? "https" : "http", name: second, port: third };
+  }
   throw apiError(
     "BadRequest",
     `invalid proxy name ${JSON.stringify(text)}: must be [scheme:]name[:port]`,

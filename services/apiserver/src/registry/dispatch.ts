@@ -52,16 +52,18 @@ export async function dispatch(
   // After …/proxy comes a path on another server, which may contain such segments.
   if (UNCLEAN.test(info.path) && info.subresource !== "proxy") throw noSuchResource(info.group);
   const def = ctx.definitions.find(info.group, info.version, info.resource);
-  if (!def || info.name.includes("/") || info.namespace.includes("/"))
+  if (!def || info.name.includes("/") || info.namespace.includes("/")) {
     throw noSuchResource(info.group);
+  }
   if (info.head && info.subresource !== "proxy") throw methodNotAllowed();
   const namespace = def.namespaced ? info.namespace : "";
   const clusterObject = !def.namespaced && info.namespace !== "" && info.resource !== "namespaces";
   const nameWithoutNamespace = def.namespaced && info.namespace === "" && info.name !== "";
   if (clusterObject || nameWithoutNamespace) throw noSuchResource(def.group);
   // Only a proxy takes a path after its name. Upstream ignores such a path for custom resources.
-  if (info.rest !== "" && info.subresource !== "proxy" && !def.custom)
+  if (info.rest !== "" && info.subresource !== "proxy" && !def.custom) {
     throw noSuchResource(def.group);
+  }
   checkAcceptable(call, def);
   // For authorization, "/api/v1/namespaces/x" is a request in namespace x. But the Namespace object
   // itself has no namespace.
@@ -69,8 +71,9 @@ export async function dispatch(
   const operation = operationOf(special, scoped, def);
   if (def.deprecation) call.warnings.push(def.deprecation);
   const context = isMutating(info) ? { ...ctx, signal: call.signal } : ctx;
-  if (def.withoutHidden && info.subresource === "")
+  if (def.withoutHidden && info.subresource === "") {
     return withoutHiddenFields(def, info.verb, await operation(context, scoped, def));
+  }
   return operation(context, scoped, def);
 }
 
@@ -80,8 +83,9 @@ export async function dispatch(
  */
 function checkAcceptable({ accept, info }: Call, def: ResourceDefinition): void {
   if (info.subresource !== "") {
-    if (isMutating(info) && !isLongRunning({ info }))
+    if (isMutating(info) && !isLongRunning({ info })) {
       negotiate(accept, def.custom === undefined || info.subresource === "scale");
+    }
     return;
   }
   const { as } = negotiate(
@@ -95,10 +99,12 @@ function checkAcceptable({ accept, info }: Call, def: ResourceDefinition): void 
       "NotAcceptable",
       `you requested ${requested}, but the requested object is ${found} (*${def.version}.${kind})`,
     );
-  if (as === "metadata" && isList)
+  if (as === "metadata" && isList) {
     throw notAcceptable("PartialObjectMetadata", "a list", def.listKind);
-  if (as === "metadata-list" && !isList && info.verb !== "watch")
+  }
+  if (as === "metadata-list" && !isList && info.verb !== "watch") {
     throw notAcceptable("PartialObjectMetadataList", "not a list", def.kind);
+  }
 }
 
 function withNamespace(call: Call, namespace: string): Call {
@@ -113,11 +119,13 @@ function operationOf(special: SpecialOperations, call: Call, def: ResourceDefini
       override &&
       info.verb === "create" &&
       (info.name !== "" || (def.namespaced && info.namespace === ""))
-    )
+    ) {
       throw noSuchResource(def.group);
+    }
     if (override) return override;
-    if (def.storage === undefined || !(def.verbs as readonly string[]).includes(info.verb))
+    if (def.storage === undefined || !(def.verbs as readonly string[]).includes(info.verb)) {
       throw methodNotAllowed();
+    }
     return GENERIC[info.verb] ?? reject;
   }
   const sub = def.subresources.find(({ name }) => name === info.subresource);
@@ -131,8 +139,9 @@ function subresourceOperation(
   sub: SubresourceDefinition,
   verb: string,
 ): Operation {
-  if (sub.name !== "proxy" && !(sub.verbs as readonly string[]).includes(verb))
+  if (sub.name !== "proxy" && !(sub.verbs as readonly string[]).includes(verb)) {
     throw methodNotAllowed();
+  }
   const override =
     special.get(`${def.group}/${def.resource}/${sub.name}`) ?? special.get(`*/${sub.name}`);
   if (override) return override;

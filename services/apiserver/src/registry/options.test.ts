@@ -60,8 +60,11 @@ const options: [verb: string, query: string, applies: boolean, expected: string 
 for (const [verb, query, applies, expected] of options) {
   test(`${verb} ?${query}`, () => {
     const message = actual(() => writeOptions(call(verb, query), applies));
-    if (typeof expected === "string") assert.equal(message, expected);
-    else assert.match(message, expected);
+    if (typeof expected === "string") {
+      assert.equal(message, expected);
+    } else {
+      assert.match(message, expected);
+    }
   });
 }
 

@@ -49,8 +49,9 @@ export function writeOptions(call: Call, apply = false): WriteOptions {
   // Most requests have none of these options, so there is nothing to check.
   if (dryRun.length > 0 || validation !== "" || manager !== "" || force !== null || apply) {
     const errors = new FieldErrors();
-    if (info.verb === "patch" && force !== null && !apply)
+    if (info.verb === "patch" && force !== null && !apply) {
       errors.forbidden("force", "may not be specified for non-apply patch");
+    }
     if (apply && manager === "") errors.required("fieldManager", "is required for apply patch");
     checkManager(manager, errors);
     checkDryRun(dryRun, errors);
@@ -76,8 +77,9 @@ export function checkDryRun(values: readonly string[], errors: FieldErrors): voi
 const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
 
 function checkManager(manager: string, errors: FieldErrors): void {
-  if (Buffer.byteLength(manager) > MAX_MANAGER_BYTES)
+  if (Buffer.byteLength(manager) > MAX_MANAGER_BYTES) {
     errors.tooLong("fieldManager", MAX_MANAGER_BYTES);
+  }
   const found = UNPRINTABLE.exec(manager);
   if (!found) return;
   const code = found[0].codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0");

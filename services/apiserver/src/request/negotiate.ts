@@ -41,8 +41,9 @@ export function negotiate(
       format &&
       (protobuf || format.media !== "protobuf") &&
       (transforms || format.as === "object")
-    )
+    ) {
       return format;
+    }
   }
   const known = `application/json, application/yaml${protobuf ? ", application/vnd.kubernetes.protobuf" : ""}`;
   throw apiError("NotAcceptable", `only the following media types are accepted: ${known}`);
@@ -69,13 +70,15 @@ function formatOf(entry: string): Format | undefined {
   if (!media) return undefined;
   const parameters = new Map(rest.map((part) => part.split("=", 2) as [string, string]));
   const transform = parameters.get("as");
-  if (transform === undefined && !parameters.has("g") && !parameters.has("v"))
+  if (transform === undefined && !parameters.has("g") && !parameters.has("v")) {
     return { media, as: "object", version: "v1" };
+  }
   const as = TRANSFORMS.get(transform);
   const version = parameters.get("v");
   // Upstream doesn't support Tables as protobuf either.
   if (as === "table" && media === "protobuf") return undefined;
-  if (!as || parameters.get("g") !== "meta.k8s.io" || (version !== "v1" && version !== "v1beta1"))
+  if (!as || parameters.get("g") !== "meta.k8s.io" || (version !== "v1" && version !== "v1beta1")) {
     return undefined;
+  }
   return { media, as, version };
 }

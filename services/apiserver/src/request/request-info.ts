@@ -62,8 +62,9 @@ export function parseRequestInfo(
   const root = parts[0] === "api" ? 1 : parts[0] === "apis" ? 2 : 0;
   const group = root === 2 ? parts[1] : "";
   const version = parts[root];
-  if (root === 0 || group === undefined || version === undefined || parts.length < root + 2)
+  if (root === 0 || group === undefined || version === undefined || parts.length < root + 2) {
     return info;
+  }
 
   info.isResource = true;
   info.group = decode(group);
@@ -75,8 +76,9 @@ export function parseRequestInfo(
   if (watchPrefix) segments = segments.slice(1);
   if (segments[0] === "namespaces" && segments[1] !== undefined) {
     info.namespace = segments[1];
-    if (segments[2] !== undefined && !NAMESPACE_SUBRESOURCES.has(segments[2]))
+    if (segments[2] !== undefined && !NAMESPACE_SUBRESOURCES.has(segments[2])) {
       segments = segments.slice(2);
+    }
   }
 
   info.resource = segments[0] ?? "";

@@ -43,8 +43,9 @@ test("only privileged users and components may choose the trace, and the spans o
     "system:monitoring",
     "system:nodes",
     "system:serviceaccounts:kube-system",
-  ])
+  ]) {
     assert.deepEqual(await contextOf("a", group), { parent: CALLER, link: undefined });
+  }
   assert.deepEqual(await contextOf("a", "system:serviceaccounts:default"), {
     parent: undefined,
     link: CALLER,

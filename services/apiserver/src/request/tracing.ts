@@ -48,10 +48,12 @@ export async function traceRequest(
 
   try {
     const reply = await tracer.activate(span, () => next(call));
-    if (reply.type === "object" || reply.type === "document")
+    if (reply.type === "object" || reply.type === "document") {
       span.setAttributes({ "http.response.status_code": reply.code });
-    if (reply.type === "list" || reply.type === "watch")
+    }
+    if (reply.type === "list" || reply.type === "watch") {
       span.setAttributes({ "http.response.status_code": 200 });
+    }
     span.end();
     return reply;
   } catch (error) {

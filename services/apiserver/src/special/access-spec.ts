@@ -36,8 +36,9 @@ interface Selector {
 export function checkSubjectAndTarget(spec: AccessSpec, errors: FieldErrors): void {
   checkOneTarget(spec, errors);
   const { user, groups } = spec;
-  if (!user && !groups?.length)
+  if (!user && !groups?.length) {
     errors.invalid("spec.user", user ?? "", "at least one of user or group must be specified");
+  }
   checkSelectors(spec, errors);
 }
 
@@ -87,8 +88,9 @@ function checkSelectors({ resourceAttributes }: AccessSpec, errors: FieldErrors)
       const { key = "", values = [] } = requirement;
       checkOperator(requirement, at, errors);
       errors.invalidEach(`${at}.key`, key, qualifiedNameErrors(key));
-      for (const [position, value] of values.entries())
+      for (const [position, value] of values.entries()) {
         errors.invalidEach(`${at}.values[${position}]`, value, labelValueErrors(value));
+      }
     },
   );
 }
@@ -114,8 +116,9 @@ function checkSelector(
       `when ${at} is specified, requirements or rawSelector is required`,
     );
   }
-  for (const [index, requirement] of requirements.entries())
+  for (const [index, requirement] of requirements.entries()) {
     check(requirement, `${at}.requirements[${index}]`);
+  }
 }
 
 /** Unknown operators are allowed, since a newer server may send them. */
@@ -185,12 +188,13 @@ export function checkLocal(spec: AccessSpec, namespace: string, errors: FieldErr
       "must match metadata.namespace",
     );
   }
-  if (nonResourceAttributes)
+  if (nonResourceAttributes) {
     errors.invalid(
       "spec.nonResourceAttributes",
       internalForm("authorization/v1.NonResourceAttributes", nonResourceAttributes),
       "disallowed on this kind of request",
     );
+  }
 }
 
 /**
@@ -211,10 +215,11 @@ export function checkMetadata(
       (typeof value === "object" && Object.keys(value).length === 0);
     return !isEmpty && !(namespaced && key === "namespace");
   });
-  if (specified.length > 0)
+  if (specified.length > 0) {
     errors.invalid(
       "metadata",
       internalForm("meta/v1.ObjectMeta", metadata),
       namespaced ? "must be empty except for namespace" : "must be empty",
     );
+  }
 }

@@ -162,8 +162,9 @@ function writeOptions(
   query: URLSearchParams,
 ): void {
   for (const name of [...query.keys()]) query.delete(name);
-  for (const [name, value] of Object.entries(options))
+  for (const [name, value] of Object.entries(options)) {
     for (const one of [value].flat()) query.append(name, String(one));
+  }
 }
 
 /**
@@ -180,8 +181,9 @@ export function connecting(authorizer: Authorizer, kind: string, operation: Oper
     if (JSON.stringify(object) !== before) writeOptions(object, call.query);
     const create = { ...buildAttributes(call.user, call.info, call.query), verb: "create" };
     const decision = authorizer.authorize(create);
-    if (!decision.allowed)
+    if (!decision.allowed) {
       throw accessDenied(call.user, { ...call.info, verb: "create" }, decision.reason);
+    }
     return operation(ctx, call, def);
   };
 }
@@ -199,11 +201,12 @@ export function proxying(operation: Operation): Operation {
     const path = unescaped(splitProxyPath(call.info.path).rest);
     const object = { kind, apiVersion: "v1", ...(path === "" ? {} : { path }) } as KubeObject;
     await admitConnection(ctx, call, def, kind, object);
-    if ((object["path"] ?? "") !== path)
+    if ((object["path"] ?? "") !== path) {
       throw apiError(
         "InternalError",
         "Internal error occurred: admission attempted to change the path of a proxy, which is not supported",
       );
+    }
     return operation(ctx, call, def);
   };
 }

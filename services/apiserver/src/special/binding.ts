@@ -49,8 +49,9 @@ export async function bindPod(
     { definition: def, kind: BINDING, dryRun: options.dryRun },
     binding,
     () => {
-      if (call.info.name !== "" && call.info.name !== binding.metadata.name)
+      if (call.info.name !== "" && call.info.name !== binding.metadata.name) {
         throw apiError("BadRequest", "name in URL does not match name in Binding object");
+      }
       return nodeOf(binding);
     },
   );
@@ -65,13 +66,14 @@ export async function bindPod(
 
   await modifyStored(ctx, pods, namespace, name, (current) => {
     const unmet = unmetPrecondition(binding, current);
-    if (unmet)
+    if (unmet) {
       throw failedPrecondition(
         pods,
         name,
         formatKey(getStorageKey(pods, namespace, name), options.dryRun),
         unmet,
       );
+    }
 
     const pod = current as unknown as Pod; // this resource has only pods
     const problem = bindingProblem(pod);
@@ -91,10 +93,11 @@ export async function bindPod(
 function nodeOf(binding: KubeObject): string {
   const { kind, name } = (binding["target"] ?? {}) as { kind?: string; name?: string };
   const problems: string[] = [];
-  if (kind && kind !== "Node")
+  if (kind && kind !== "Node") {
     problems.push(
       `target.kind: Unsupported value: ${JSON.stringify(kind)}: supported values: "Node", "<empty>"`,
     );
+  }
   if (!name) problems.push("target.name: Required value");
   if (!name || problems.length > 0) throw errorWithoutReason(aggregate(problems));
   return name;
@@ -106,7 +109,8 @@ function unmetPrecondition(
   { metadata: pod }: Stored,
 ): string | undefined {
   if (uid && uid !== pod.uid) return describeMismatch("UID", uid, pod.uid);
-  if (resourceVersion && resourceVersion !== pod.resourceVersion)
+  if (resourceVersion && resourceVersion !== pod.resourceVersion) {
     return describeMismatch("ResourceVersion", resourceVersion, pod.resourceVersion);
+  }
   return undefined;
 }

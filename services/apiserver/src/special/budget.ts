@@ -51,8 +51,9 @@ export function computeEvictionCost(
     spec?.unhealthyPodEvictionPolicy === "AlwaysAllow" ||
     (desiredHealthy > 0 && currentHealthy >= desiredHealthy);
   if (!isPodReady(pod) && canEvictUnhealthy) return { kind: "free" };
-  if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0))
+  if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0)) {
     throw beingProcessed(budgetName);
+  }
 
   const name = `The disruption budget ${metadata.name}`;
   if (disruptionsAllowed < 0) {
@@ -76,8 +77,9 @@ export function computeEvictionCost(
 
   // There is no Retry-After header, since clients would then wait silently instead of telling the
   // user.
-  if (disruptionsAllowed === 0)
+  if (disruptionsAllowed === 0) {
     throw withCause(apiError("TooManyRequests", VIOLATES_BUDGET), `${name} ${whyNone(budget)}`);
+  }
 
   const spent = {
     ...status,
@@ -106,10 +108,12 @@ function whyNone({ status }: PodDisruptionBudget): string {
   const { currentHealthy = 0, desiredHealthy = 0, conditions } = status ?? {};
   const condition = findCondition(conditions, "DisruptionAllowed");
   const blocking = condition?.status === "False" && condition.message ? condition : undefined;
-  if (blocking?.reason === "SyncFailed")
+  if (blocking?.reason === "SyncFailed") {
     return `does not allow evicting pods currently because it failed sync: ${blocking.message}`;
-  if (currentHealthy <= desiredHealthy)
+  }
+  if (currentHealthy <= desiredHealthy) {
     return `needs ${desiredHealthy} healthy pods and has ${currentHealthy} currently`;
+  }
   return `does not allow evicting pods currently${blocking ? ` (${blocking.reason}): ${blocking.message}` : ""}`;
 }
 

@@ -52,8 +52,9 @@ export async function evictPod(
   const { namespace, name } = call.info;
   const write = writeOptions(call);
   const eviction = decodeSubresource(call, pods, EVICTION, await call.body(), write);
-  if (eviction.metadata.name !== name)
+  if (eviction.metadata.name !== name) {
     throw apiError("BadRequest", "name in URL does not match name in Eviction object");
+  }
 
   const dryRun = write.dryRun || (optionsOf(eviction, name).dryRun ?? []).length > 0;
   // NodeRestriction has to see the pod, to know whether a kubelet may evict it.
@@ -185,8 +186,9 @@ async function permitFor(
   const spend = async (stored: Entry | undefined): Promise<Attempt<"any" | "unchanged">> => {
     if (!stored) return { result: "any" };
     const cost = computeEvictionCost(stored.object as PodDisruptionBudget, pod, ctx.clock.now());
-    if (cost.kind === "free" || dryRun)
+    if (cost.kind === "free" || dryRun) {
       return { result: cost.kind === "free" ? "unchanged" : "any", unchanged: true };
+    }
     const bytes = await storedBytes(definition, { ...stored.object, status: cost.status });
     const written = await ctx.store.swap(stored.key, stored.revision, bytes, stored.lease);
     return written.ok ? { result: "any" } : { newer: written.current };

@@ -112,8 +112,9 @@ type Check = (call: Call, object: KubeObject, def: ResourceDefinition) => void;
 const requiring =
   (field: string, message: string): Check =>
   (_call, object) => {
-    if (!(object["spec"] as Record<string, unknown> | undefined)?.[field])
+    if (!(object["spec"] as Record<string, unknown> | undefined)?.[field]) {
       throw apiError("BadRequest", message);
+    }
   };
 
 /** Webhooks may mutate or reject the review, but never see its result. */

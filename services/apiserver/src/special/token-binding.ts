@@ -42,11 +42,12 @@ export async function findBinding(
   const groupVersion = apiVersion.includes("/") ? apiVersion : `/${apiVersion}`;
   const resource =
     groupVersion.startsWith("/") && Object.hasOwn(KINDS, kind) ? KINDS[kind] : undefined;
-  if (!resource)
+  if (!resource) {
     throw apiError(
       "BadRequest",
       `cannot bind token to object of type ${groupVersion}, Kind=${kind}`,
     );
+  }
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
 
   const def = ctx.definitions.get("", "v1", resource);

@@ -89,10 +89,11 @@ export function tokenRequest(
 
     const seconds =
       maxExpirationSeconds > 0 ? Math.min(requested, maxExpirationSeconds) : requested;
-    if (seconds < requested)
+    if (seconds < requested) {
       call.warnings.push(
         `requested expiration of ${requested} seconds shortened to ${seconds} seconds`,
       );
+    }
 
     const forApi = audiences.every((audience) => tokens.audiences.includes(audience));
     const extended =
@@ -164,17 +165,19 @@ function checkName(account: string, requested: string | undefined): void {
 
 function checkSeconds(requested: number): void {
   const errors = new FieldErrors();
-  if (requested < MIN_SECONDS)
+  if (requested < MIN_SECONDS) {
     errors.invalid(
       "spec.expirationSeconds",
       requested,
       "may not specify a duration less than 10 minutes",
     );
-  if (requested > MAX_SECONDS)
+  }
+  if (requested > MAX_SECONDS) {
     errors.invalid(
       "spec.expirationSeconds",
       requested,
       "may not specify a duration larger than 2^32 seconds",
     );
+  }
   if (!errors.empty) throw invalidError(GROUP, "TokenRequest", "", errors);
 }

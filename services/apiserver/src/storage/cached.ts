@@ -163,9 +163,13 @@ export function cachedChanges<K extends keyof Kinds>(
       return cache.subscribe(cache.lastRevision, ({ type, entry, previous }) => {
         if (key !== undefined && entry.key !== key) return;
         const object = entry.object as Stored<Kinds[K]>;
-        if (type === "ADDED") handler.add?.(object);
-        else if (type === "DELETED") handler.delete?.(object);
-        else handler.update?.(object, previous!.object as Stored<Kinds[K]>);
+        if (type === "ADDED") {
+          handler.add?.(object);
+        } else if (type === "DELETED") {
+          handler.delete?.(object);
+        } else {
+          handler.update?.(object, previous!.object as Stored<Kinds[K]>);
+        }
       });
     },
   };

@@ -45,9 +45,13 @@ export async function compareAndSwap<T>(
     const seen = stored;
     try {
       const outcome = await attempt(seen);
-      if ("newer" in outcome) stored = outcome.newer;
-      else if (newest || !outcome.unchanged) return outcome.result;
-      else stored = await store.read(key);
+      if ("newer" in outcome) {
+        stored = outcome.newer;
+      } else if (newest || !outcome.unchanged) {
+        return outcome.result;
+      } else {
+        stored = await store.read(key);
+      }
     } catch (error) {
       // If the write may have succeeded, a newer object may be its own result. A patch would then
       // be applied twice.

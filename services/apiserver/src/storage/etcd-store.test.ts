@@ -47,8 +47,9 @@ test("a change stays in the watch cache for 75 to 150 seconds", async () => {
   const clock = new FakeClock();
   const store = new EtcdStore(clock, silentLogger, { servers: ["http://unused:1"], tls: {} });
   const sink = store["feed"]["sink"];
-  for (let modRevision = 1; modRevision <= 300; modRevision++)
+  for (let modRevision = 1; modRevision <= 300; modRevision++) {
     sink.put(KeyValue.create({ key: Buffer.from(KEY), value: pod("mine"), modRevision }));
+  }
 
   const forgotten: number[] = [];
   for (const waitMs of [75_000, 74_000, 1_000]) {
@@ -75,8 +76,9 @@ test("etcd's history stands in for recent changes and for Events, but not for wh
 
   for (const resource of ["pods", "events"]) {
     const key = Buffer.from(`${resourcePrefix(resource, "ns")}a`);
-    for (let modRevision = 1; modRevision <= 300; modRevision++)
+    for (let modRevision = 1; modRevision <= 300; modRevision++) {
       store["feed"]["sink"].put(KeyValue.create({ key, value: pod("mine"), modRevision }));
+    }
 
     store.cache(resource).ageHistory();
     assert.ok(await asksEtcd(resource));

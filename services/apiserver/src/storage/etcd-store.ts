@@ -126,8 +126,9 @@ export class EtcdStore {
       reached: (revision) => {
         // If part of the history was lost, the feed never delivers some of these writes, so they
         // are removed here.
-        if (this.written.size > MAX_WRITTEN)
+        if (this.written.size > MAX_WRITTEN) {
           for (const at of this.written.keys()) if (at <= revision) this.written.delete(at);
+        }
         this.ageHistories();
         this.pacer.changed();
       },
@@ -188,8 +189,9 @@ export class EtcdStore {
 
   cache(resource: string): WatchCache {
     let cache = this.caches.get(resource);
-    if (!cache)
+    if (!cache) {
       this.caches.set(resource, (cache = new WatchCache(this.loadRevision, this.maxHistory)));
+    }
     return cache;
   }
 
@@ -199,10 +201,11 @@ export class EtcdStore {
 
   /** Resolves when the caches hold every write acknowledged before this call. */
   waitUntilFresh(): Promise<void> {
-    if (this.restored)
+    if (this.restored) {
       return Promise.reject(
         apiError("ServiceUnavailable", this.restored.message, { retryAfterSeconds: 1 }),
       );
+    }
     return this.readIndex.waitUntilFresh();
   }
 
@@ -213,10 +216,11 @@ export class EtcdStore {
   waitForRevision(revision: number): Promise<true> {
     // Only etcd knows whether the revision exists. If it does and the watch is stalled, this read
     // reopens the watch.
-    if (revision > this.revision)
+    if (revision > this.revision) {
       this.waitUntilFresh().catch((error) =>
         this.log.debug("could not read the revision of etcd", { error }),
       );
+    }
     return this.waitFor(revision);
   }
 
@@ -237,8 +241,9 @@ export class EtcdStore {
 
   /** @throws ApiError as upstream's Cacher does, while etcd refuses to be watched */
   requireLeader(): void {
-    if (!this.hasLeader)
+    if (!this.hasLeader) {
       throw apiError("TooManyRequests", "storage is (re)initializing", { retryAfterSeconds: 1 });
+    }
   }
 
   /**
@@ -382,11 +387,12 @@ export class EtcdStore {
       key,
       this.client.txn(request, signal),
     );
-    if (response.succeeded)
+    if (response.succeeded) {
       return {
         ok: true,
         entry: this.writtenEntry(key, value, getRevision(response), lease, revision === 0),
       };
+    }
 
     const kv = getCurrentValue(response);
     const current = kv && this.entryOf(kv);
@@ -477,8 +483,9 @@ export class EtcdStore {
   }
 
   private load(revision: number, values: KeyValue[]): void {
-    for (const resource of new Set(values.map(({ key }) => resourceOfKey(key.toString()))))
+    for (const resource of new Set(values.map(({ key }) => resourceOfKey(key.toString())))) {
       this.countList(resource);
+    }
     if (!this.loaded) {
       this.loaded = true;
       this.loadRevision = revision;
@@ -499,8 +506,9 @@ export class EtcdStore {
   /** Retries decrypting the unreadable values. */
   private retryUnreadable(): void {
     for (const cache of this.caches.values()) {
-      for (const { kv } of [...cache.unreadableValues.values()])
+      for (const { kv } of [...cache.unreadableValues.values()]) {
         this.take(kv, (_, entry) => cache.restore(entry));
+      }
     }
     this.pacer.changed();
   }

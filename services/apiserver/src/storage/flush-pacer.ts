@@ -23,8 +23,11 @@ export class FlushPacer {
   changed(): void {
     if (this.timer) return;
     const waitMs = this.lastMs + this.periodMs - this.clock.monotonic();
-    if (waitMs <= 0) this.run();
-    else this.timer = this.clock.setTimeout(() => this.run(), waitMs);
+    if (waitMs <= 0) {
+      this.run();
+    } else {
+      this.timer = this.clock.setTimeout(() => this.run(), waitMs);
+    }
   }
 
   stop(): void {

@@ -20,8 +20,9 @@ async function migrate(before: Contents, transformer?: Transformer) {
     async txn({ success }: TxnRequest) {
       for (const { request } of success) {
         if (request?.$case === "requestDeleteRange") delete after[toPath(request.value.key)];
-        if (request?.$case === "requestPut")
+        if (request?.$case === "requestPut") {
           after[toPath(request.value.key)] = request.value.value.toString("latin1");
+        }
       }
       return { response: TxnResponse.create({ header: { revision: 9 } }), attempts: 1 };
     },
@@ -60,12 +61,13 @@ test("objects move to upstream's keys once, wherever an earlier attempt was inte
     Object.fromEntries(KEYS.map(([, from, to], index) => [index < moved ? to : from, to]));
   const after = createContents(KEYS.length);
 
-  for (let moved = 0; moved < KEYS.length - 1; moved++)
+  for (let moved = 0; moved < KEYS.length - 1; moved++) {
     assert.deepEqual(await migrate(createContents(moved)), {
       found: true,
       after,
       isCompacted: true,
     });
+  }
   assert.deepEqual(await migrate(after), { found: false, after, isCompacted: false });
   for (const [resource, , path] of KEYS) assert.equal(resourceOfKey(ETCD_PREFIX + path), resource);
 });

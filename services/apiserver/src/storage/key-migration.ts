@@ -68,10 +68,11 @@ function requireNoLegacyServer(deps: MigrationDeps, values: readonly KeyValue[])
       resourceOfKey(kv.key.toString()) === "masterleases" &&
       !decrypt(deps, "masterleases", kv).includes('"subsets"'),
   );
-  if (lease)
+  if (lease) {
     throw new MigrationBlockedError(
       `an API server of an earlier version holds ${lease.key}: stop it, or restart it with this version`,
     );
+  }
 }
 
 function planMoves(

@@ -20,8 +20,9 @@ export class Listeners<L> {
 
   get size(): number {
     let size = this.unscoped.size;
-    for (const index of [this.byKey, this.byNode])
+    for (const index of [this.byKey, this.byNode]) {
       for (const listeners of index.values()) size += listeners.size;
+    }
     return size;
   }
 
@@ -45,8 +46,9 @@ export class Listeners<L> {
   forEach(entry: Entry, previous: Entry | undefined, visit: (listener: L) => void): void {
     this.unscoped.forEach(visit);
     this.byKey.get(entry.key)?.forEach(visit);
-    if (this.byNode.size > 0)
+    if (this.byNode.size > 0) {
       for (const node of this.nodesOf(entry, previous)) this.byNode.get(node)?.forEach(visit);
+    }
   }
 
   private nodesOf(entry: Entry, previous: Entry | undefined): string[] {

@@ -28,8 +28,9 @@ export function registerStorageMetrics(registry: Registry, store: EtcdStore): vo
       registers,
       collect() {
         this.reset();
-        for (const resource of store.resources.keys())
+        for (const resource of store.resources.keys()) {
           this.set(toLabels(resource), value(resource));
+        }
       },
     });
 

@@ -18,8 +18,9 @@ test("a label index lookup finds the same objects as a full scan, after any chan
 
   for (let revision = 1; revision < 2_000; revision++) {
     const key = `/pods/${pick(2)}/${pick(30)}`;
-    if (pick(3) === 0) cache.remove(key, revision);
-    else
+    if (pick(3) === 0) {
+      cache.remove(key, revision);
+    } else {
       cache.put(
         entry(
           key,
@@ -27,6 +28,7 @@ test("a label index lookup finds the same objects as a full scan, after any chan
           pick(4) === 0 ? {} : { [`label-${pick(12)}`]: String(pick(2)), app: String(pick(3)) },
         ),
       );
+    }
     if (pick(5) > 0) continue;
 
     const prefix = `/pods/${pick(2)}/`;

@@ -81,11 +81,15 @@ function move({ keys, values }: Index, key: string, now: string | undefined): vo
     others?.delete(key);
     if (others?.size === 0) keys.delete(before);
   }
-  if (now === undefined) values.delete(key);
-  else {
+  if (now === undefined) {
+    values.delete(key);
+  } else {
     values.set(key, now);
     const same = keys.get(now);
-    if (same) same.add(key);
-    else keys.set(now, new Set([key]));
+    if (same) {
+      same.add(key);
+    } else {
+      keys.set(now, new Set([key]));
+    }
   }
 }

@@ -35,8 +35,11 @@ export function toServedEntries(
   const needWebhook: Entry[] = [];
   for (const entry of all) {
     if (known.has(entry)) continue;
-    if (convert && !isIn(def, entry.object)) needWebhook.push(entry);
-    else known.set(entry, viewFrom(def, entry, fromStored(entry.object)));
+    if (convert && !isIn(def, entry.object)) {
+      needWebhook.push(entry);
+    } else {
+      known.set(entry, viewFrom(def, entry, fromStored(entry.object)));
+    }
   }
   if (convert && needWebhook.length > 0) convertEntries(def, convert, needWebhook, known);
   const result = all.map((entry) => known.get(entry)!);
@@ -97,8 +100,9 @@ function viewFrom(def: ResourceDefinition, entry: Entry, object: KubeObject): En
  */
 export function storedBytes(def: ResourceDefinition, object: KubeObject): Buffer | Promise<Buffer> {
   const { storage } = def;
-  if (!storage?.convert)
+  if (!storage?.convert) {
     return encodeForStorage(withNulls(def, storage?.toStored?.(object) ?? object));
+  }
   return storage.convert([object], storage.version).then(([stored]) => encodeForStorage(stored!));
 }
 
@@ -117,11 +121,13 @@ export function objectAs(
     return { ...result, apiVersion: groupVersion(to.group, to.version), kind: to.kind };
   };
   const { convert, toStored } = from.storage ?? {};
-  if (convert)
+  if (convert) {
     return convert([object], to.version).then(([converted]) => toTargetVersion(converted!));
+  }
   // Versions of a custom resource differ only in their names. The stored one may lack fields that
   // both others have.
-  if (from.custom)
+  if (from.custom) {
     return toTargetVersion({ ...object, apiVersion: groupVersion(to.group, to.version) });
+  }
   return toTargetVersion(toStored?.(object) ?? object);
 }

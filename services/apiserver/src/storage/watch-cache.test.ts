@@ -120,10 +120,11 @@ test("the resourceVersion is inserted into the stored bytes", () => {
 
 test("the objects after a key are counted without those that were deleted, and without those of other namespaces", () => {
   const cache = cacheWith("a", "b", "c", "d", "e");
-  for (const namespace of ["c", "e"])
+  for (const namespace of ["c", "e"]) {
     cache.load(
       entryOfStored(`${resourcePrefix("pods", namespace)}x`, Buffer.from('{"metadata":{}}'), 5),
     );
+  }
   cache.remove(`${PODS}a`, 11);
   cache.remove(`${PODS}d`, 12);
   const counts = ["", `${PODS}b`, `${PODS}d`, `${PODS}e`, `${resourcePrefix("pods", "e")}y`].map(

@@ -179,8 +179,9 @@ export class WatchCache {
    */
   restore(entry: Entry): void {
     this.unreadable.delete(entry.key);
-    if (this.entries.get(entry.key)?.revision !== entry.revision)
+    if (this.entries.get(entry.key)?.revision !== entry.revision) {
       this.put(entry, Math.max(entry.revision, this.lastRevision));
+    }
   }
 
   /**
@@ -189,8 +190,9 @@ export class WatchCache {
    */
   retain(existing: ReadonlySet<string>, revision: number): void {
     const known = new Set([...this.entries.keys(), ...this.unreadable.keys()]);
-    for (const key of known)
+    for (const key of known) {
       if (!existing.has(key)) this.remove(key, Math.max(revision, this.lastRevision));
+    }
   }
 
   /**
@@ -257,8 +259,9 @@ export class WatchCache {
       let i = lowerBound(this.history, (change) => change.revision <= revision);
       i < this.history.length;
       i++
-    )
+    ) {
       listener(this.history[i]!);
+    }
     const later: Listener = (change) => {
       if (change.revision > revision) listener(change);
     };
@@ -295,8 +298,9 @@ export class WatchCache {
     assert(change.revision >= this.lastRevision, "changes arrive in order");
     this.lastRevision = change.revision;
     this.history.push(change);
-    if (this.history.length >= this.maxHistory * SLACK)
+    if (this.history.length >= this.maxHistory * SLACK) {
       this.dropOldest(this.history.length - this.maxHistory);
+    }
     let failure: unknown;
     this.listeners.forEach(change.entry, change.previous, (listener) => {
       try {
@@ -350,8 +354,11 @@ function lowerBound<T>(items: readonly T[], isBefore: (item: T) => boolean): num
   let high = items.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (isBefore(items[middle]!)) low = middle + 1;
-    else high = middle;
+    if (isBefore(items[middle]!)) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
   }
   return low;
 }

@@ -43,8 +43,9 @@ function requestedStreams({ query }: Call): StreamOptions {
     stderr: flag("stderr") && !tty,
     tty,
   };
-  if (!streams.stdin && !streams.stdout && !streams.stderr)
+  if (!streams.stdin && !streams.stdout && !streams.stderr) {
     throw apiError("BadRequest", "you must specify at least one of stdin, stdout, stderr");
+  }
   return streams;
 }
 
@@ -60,12 +61,14 @@ function kubeletPath(
     output: stdout,
     error: stderr,
     tty,
-  }))
+  })) {
     if (requested) options.set(name, "1");
+  }
   if (info.subresource === "exec") {
     const command = query.getAll("command");
-    if (command.length === 0)
+    if (command.length === 0) {
       throw apiError("BadRequest", "you must specify at least one command for the container");
+    }
     for (const word of command) options.append("command", word);
   }
   return `/${info.subresource}/${[info.namespace, info.name, container].map(encodeURIComponent).join("/")}?${options}`;

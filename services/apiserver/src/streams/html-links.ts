@@ -53,8 +53,9 @@ export function linkRewriter(prefix: string, host: string): RewriteLink {
   return (link) => {
     const origin = [`http://${host}/`, `https://${host}/`].find((start) => link.startsWith(start));
     const path = origin ? link.slice(origin.length - 1) : link;
-    if (!path.startsWith("/") || path.startsWith("//") || path.startsWith(`${prefix}/`))
+    if (!path.startsWith("/") || path.startsWith("//") || path.startsWith(`${prefix}/`)) {
       return link;
+    }
     return prefix + path;
   };
 }
@@ -135,8 +136,9 @@ export class HtmlLinks extends Transform {
     // The tag's name may be in the next chunk.
     if (at + 1 === text.length) return undefined;
     if (!/[a-zA-Z!-]/.test(text.charAt(at + 1))) return { written: "<", at: at + 1 };
-    if (text[at + 1] === "!")
+    if (text[at + 1] === "!") {
       return "<!--".startsWith(text.slice(at, at + 4)) ? undefined : { written: "<", at: at + 1 };
+    }
     TAG.lastIndex = at;
     const [matched, name = "", attributes = ""] = TAG.exec(text) ?? [];
     if (matched === undefined) return undefined;

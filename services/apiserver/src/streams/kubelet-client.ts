@@ -59,11 +59,12 @@ export class KubeletClient {
    */
   addressOf(nodeName: string): { host: string; port: number } {
     const node = this.findNode(nodeName);
-    if (!node)
+    if (!node) {
       throw apiError("NotFound", `nodes ${JSON.stringify(nodeName)} not found`, {
         kind: "nodes",
         name: nodeName,
       });
+    }
     const addresses = node.status?.addresses ?? [];
     const found = this.addressTypes.flatMap((type) =>
       addresses.filter((address) => address.type === type),
@@ -109,9 +110,11 @@ export class KubeletClient {
       outgoing.on("error", (error: NodeJS.ErrnoException) => {
         // The kubelet closed this idle connection just as it was reused.
         // It hasn't read the request, so the request can be repeated.
-        if (outgoing.reusedSocket && error.code === "ECONNRESET")
+        if (outgoing.reusedSocket && error.code === "ECONNRESET") {
           this.request(nodeName, request).then(resolve, reject);
-        else reject(unreachable(outgoing, error));
+        } else {
+          reject(unreachable(outgoing, error));
+        }
       });
       outgoing.end();
     });

@@ -55,5 +55,6 @@ const REFUSED: [query: string, reason: string, message: string | RegExp][] = [
     /`tailLines` and specific `stream` are mutually exclusive for now/,
   ],
 ];
-for (const [query, reason, message] of REFUSED)
+for (const [query, reason, message] of REFUSED) {
   test(`?${query} is rejected`, () => assert.throws(() => send(query), { reason, message }));
+}

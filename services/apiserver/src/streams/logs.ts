@@ -45,41 +45,48 @@ export function toKubeletLogOptions({
 
   const number = (field: string, min: 0 | 1) => {
     const value = readInteger(query, field);
-    if (value !== undefined && value < min)
+    if (value !== undefined && value < min) {
       errors.invalid(
         field,
         value,
         min === 0 ? "must be greater than or equal to 0" : "must be greater than 0",
       );
+    }
     return value;
   };
 
   const sinceTime = query.get("sinceTime") ?? "";
-  if (sinceTime !== "" && Number.isNaN(Date.parse(sinceTime)))
+  if (sinceTime !== "" && Number.isNaN(Date.parse(sinceTime))) {
     throw apiError(
       "BadRequest",
       `parsing time ${JSON.stringify(sinceTime)} as "2006-01-02T15:04:05Z07:00": cannot parse it`,
     );
+  }
 
   const numbers = {
     tailLines: number("tailLines", 0),
     limitBytes: number("limitBytes", 1),
     sinceSeconds: number("sinceSeconds", 1),
   };
-  if (numbers.sinceSeconds !== undefined && sinceTime !== "")
+  if (numbers.sinceSeconds !== undefined && sinceTime !== "") {
     errors.forbidden("", "at most one of `sinceTime` or `sinceSeconds` may be specified");
+  }
 
   const stream = query.get("stream") || "All";
-  if (!STREAMS.includes(stream)) errors.notSupported("stream", stream, STREAMS);
-  else if (stream !== "All" && numbers.tailLines !== undefined)
+  if (!STREAMS.includes(stream)) {
+    errors.notSupported("stream", stream, STREAMS);
+  } else if (stream !== "All" && numbers.tailLines !== undefined) {
     errors.forbidden("", "`tailLines` and specific `stream` are mutually exclusive for now");
+  }
   if (!errors.empty) throw invalidError("", "PodLogOptions", info.name, errors);
 
   const options = new URLSearchParams();
-  for (const name of ["follow", "previous", "timestamps"])
+  for (const name of ["follow", "previous", "timestamps"]) {
     if (flag(query, name)) options.set(name, "true");
-  for (const [name, value] of Object.entries(numbers))
+  }
+  for (const [name, value] of Object.entries(numbers)) {
     if (value !== undefined) options.set(name, String(value));
+  }
   if (sinceTime !== "") options.set("sinceTime", sinceTime);
   if (stream !== "All") options.set("stream", stream);
   return options;
@@ -90,18 +97,20 @@ async function errorOf(backendResponse: IncomingMessage, pod: string): Promise<E
   const text = await readText(backendResponse);
   if (backendResponse.statusCode === 400) return apiError("BadRequest", text);
   // It is the API server's own certificate that the kubelet has rejected.
-  if (backendResponse.statusCode === 401)
+  if (backendResponse.statusCode === 401) {
     return apiError(
       "Unauthorized",
       `the server has asked for the client to provide credentials ( pods/log ${pod})`,
       { kind: "pods/log", name: pod },
     );
-  if (backendResponse.statusCode === 404)
+  }
+  if (backendResponse.statusCode === 404) {
     return apiError(
       "NotFound",
       `the server could not find the requested resource ( pods/log ${pod})`,
       { kind: "pods/log", name: pod },
     );
+  }
   return apiError(
     "InternalError",
     `Internal error occurred: ${text || `the kubelet returned ${backendResponse.statusCode}`}`,

@@ -20,8 +20,9 @@ export async function podTarget(
 ): Promise<PodTarget> {
   const { namespace, name } = call.info;
   const pod = (await getEntry(ctx, def, namespace, name)).object as Pod;
-  if (!pod.spec?.nodeName)
+  if (!pod.spec?.nodeName) {
     throw apiError("BadRequest", `pod ${name} does not have a host assigned`);
+  }
   return { pod, node: pod.spec.nodeName };
 }
 

@@ -36,11 +36,12 @@ tunnels.on("headers", (headers) => headers.push(`Sec-WebSocket-Protocol: ${TUNNE
 export function portForwardOperation(kubelets: KubeletClient): Operation {
   return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const { pod, node } = await podTarget(ctx, call, def);
-    if (pod.status?.phase !== "Running")
+    if (pod.status?.phase !== "Running") {
       throw apiError(
         "BadRequest",
         `unable to forward port because pod is not running. Current status=${pod.status?.phase}`,
       );
+    }
 
     const path = `/portForward/${encodeURIComponent(call.info.namespace)}/${encodeURIComponent(call.info.name)}`;
     return {

@@ -13,7 +13,10 @@ test("ports are parsed as upstream does", () => {
   ];
   for (const [query, ports] of table) {
     const read = () => parsePorts(new URLSearchParams(query));
-    if (typeof ports === "string") assert.throws(read, { message: ports });
-    else assert.deepEqual(read(), ports);
+    if (typeof ports === "string") {
+      assert.throws(read, { message: ports });
+    } else {
+      assert.deepEqual(read(), ports);
+    }
   }
 });

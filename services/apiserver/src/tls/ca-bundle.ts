@@ -35,8 +35,9 @@ export function isIssuedBy(
 ): boolean {
   for (const [index, certificate] of chain.entries()) {
     const { fingerprint256 } = certificate;
-    if (cas.some((one) => one.fingerprint256 === fingerprint256 || signed(one, certificate)))
+    if (cas.some((one) => one.fingerprint256 === fingerprint256 || signed(one, certificate))) {
       return true;
+    }
     const next = chain[index + 1];
     if (!next || !signed(next, certificate)) return false;
   }

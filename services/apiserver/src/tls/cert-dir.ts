@@ -29,8 +29,9 @@ export function servingFiles(
   hosts: readonly string[],
 ): { cert: string; key: string } {
   if (flags.cert && flags.key) return { cert: flags.cert, key: flags.key };
-  if (flags.cert || flags.key)
+  if (flags.cert || flags.key) {
     throw new FlagError("--tls-cert-file and --tls-private-key-file must both be given");
+  }
   if (flags.directory === "") throw new FlagError("--cert-dir or --tls-cert-file is required");
 
   const files = {
@@ -39,10 +40,11 @@ export function servingFiles(
   };
   const missing = Object.values(files).filter((path) => !existsSync(path));
   if (missing.length === 0) return files;
-  if (missing.length === 1)
+  if (missing.length === 1) {
     throw new FlagError(
       `error reading ${missing[0]}, certificate and key must be supplied as a pair`,
     );
+  }
 
   const env = { nowMs: deps.clock.now(), random: deps.random };
   const suffix = `@${Math.floor(env.nowMs / 1000)}`;

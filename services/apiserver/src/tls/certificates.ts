@@ -84,9 +84,10 @@ const inOrder = ({
  *   handshake.
  */
 function textsOf([cert = "", key = "", ca]: readonly string[]): CertificateTexts {
-  if (cert === "" || key === "")
+  if (cert === "" || key === "") {
     throw new Error(
       `the file of ${cert === "" ? "--tls-cert-file" : "--tls-private-key-file"} is empty`,
     );
+  }
   return { cert, key, ...(ca === undefined ? {} : { ca }) };
 }

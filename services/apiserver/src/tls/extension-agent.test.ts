@@ -71,8 +71,9 @@ test("a certificate may have the subject of its CA", async () => {
 test("a server that only claims the CA's subject gets no request, unless verification is off", async () => {
   const forged = create("forged", create("other-ca", undefined, CA), NAMED);
 
-  for (const maxVersion of ["TLSv1.2", "TLSv1.3"] satisfies SecureVersion[])
+  for (const maxVersion of ["TLSv1.2", "TLSv1.3"] satisfies SecureVersion[]) {
     assert.match(await call(forged, { maxVersion }), UNKNOWN);
+  }
   assert.match(await call(create("self-signed", undefined, NAMED)), UNKNOWN);
   assert.match(await call(create("by-server", "server", NAMED), { ca: read("server") }), UNKNOWN);
   assert.equal(await call(forged, { rejectUnauthorized: false }), "ok");

@@ -54,8 +54,9 @@ export class ExtensionAgent extends Agent {
 
     const message = toGoMessage(code);
     if (!isTrusted) throw message === code ? unverified(code) : new Error(message);
-    if (servername && !/(^|, )DNS:/.test(peer.subjectaltname ?? ""))
+    if (servername && !/(^|, )DNS:/.test(peer.subjectaltname ?? "")) {
       throw unverified("certificate relies on legacy Common Name field, use SANs instead");
+    }
   }
 
   /** A CA with name constraints doesn't count, because only OpenSSL could check them. */

@@ -74,12 +74,13 @@ export class UsageCollector {
         state.inFlight = undefined;
       });
     }
-    if (state.inFlight)
+    if (state.inFlight) {
       await raceTimeout(
         this.clock,
         state.last ? REFRESH_WAIT_MS : FIRST_SCRAPE_WAIT_MS,
         state.inFlight,
       );
+    }
     return state.last?.usage;
   }
 
@@ -87,8 +88,9 @@ export class UsageCollector {
     const now = this.clock.monotonic();
     for (const [node, state] of this.known) {
       if (state.last && now - state.last.receivedMs >= RESULT_TTL_MS) state.last = undefined;
-      if (!state.inFlight && !state.last && now - state.scrapedMs >= FRESH_MS)
+      if (!state.inFlight && !state.last && now - state.scrapedMs >= FRESH_MS) {
         this.known.delete(node);
+      }
     }
   }
 
@@ -105,8 +107,9 @@ export class UsageCollector {
         path: PATH,
         signal: timeout.signal,
       });
-      if (response.statusCode !== 200)
+      if (response.statusCode !== 200) {
         throw new Error(`the kubelet returned ${response.statusCode}: ${await readText(response)}`);
+      }
 
       const chunks: Buffer[] = [];
       for await (const chunk of response) chunks.push(chunk);

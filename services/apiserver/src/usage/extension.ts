@@ -36,11 +36,12 @@ export async function serveMetrics(
   method: string,
   { pathname, searchParams }: URL,
 ): Promise<object> {
-  if (method !== "GET" || /^(1|true)$/.test(searchParams.get("watch") ?? ""))
+  if (method !== "GET" || /^(1|true)$/.test(searchParams.get("watch") ?? "")) {
     throw apiError(
       "MethodNotAllowed",
       "the server does not allow this method on the requested resource",
     );
+  }
   if (pathname === `/apis/${API_VERSION}`) return DISCOVERY;
   if (pathname === "/openapi/v2") return OPENAPI;
 

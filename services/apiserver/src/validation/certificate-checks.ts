@@ -26,8 +26,12 @@ export function withCertificateChecks(
   definition: ResourceDefinition,
   cryptography: Cryptography,
 ): ResourceDefinition {
-  if (definition.group !== "certificates.k8s.io" || definition.kind !== "CertificateSigningRequest")
+  if (
+    definition.group !== "certificates.k8s.io" ||
+    definition.kind !== "CertificateSigningRequest"
+  ) {
     return definition;
+  }
   const { strategy, subresources } = definition;
   return {
     ...definition,
@@ -53,8 +57,9 @@ const withCertificateCheck = (
   validateUpdate(csr, old, errors, context) {
     strategy?.validateUpdate?.(csr, old, errors, context);
     const { certificate } = csr.status ?? {};
-    if (errors.empty && certificate && certificate !== old.status?.certificate)
+    if (errors.empty && certificate && certificate !== old.status?.certificate) {
       checkCertificates(certificate, cryptography, errors);
+    }
   },
 });
 
@@ -77,8 +82,9 @@ function checkCertificates(
   errors: FieldErrors,
 ): void {
   try {
-    for (const block of decoded(certificate).match(CERTIFICATE_BLOCK) ?? [])
+    for (const block of decoded(certificate).match(CERTIFICATE_BLOCK) ?? []) {
       cryptography.parseCertificate(block);
+    }
   } catch {
     // Every error of the parser means that the certificate is malformed.
     errors.invalid("status.certificate", "<certificate data>", "x509: malformed certificate");

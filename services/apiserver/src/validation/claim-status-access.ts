@@ -50,11 +50,12 @@ export function checkStatusAccess(
   ) {
     const why = rejection(verb, { subresource: "binding" });
     const needed = `resource="resourceclaims/binding", verb="${verb}" permission`;
-    if (why)
+    if (why) {
       errors.forbidden(
         "status.allocation",
         `changing status.allocation or status.reservedFor requires ${needed}: ${why}`,
       );
+    }
   }
   if (!status.allocation) return; // releasing the devices removes what the drivers reported
 

@@ -114,8 +114,9 @@ function checkSpec(
   denied: FieldErrors,
   isAdmin: () => boolean,
 ): void {
-  if (kind === "DeviceClass")
+  if (kind === "DeviceClass") {
     checkSelectors((spec as DeviceClass["spec"] | undefined)?.selectors, "spec.selectors", errors);
+  }
   const claim =
     kind === "ResourceClaimTemplate"
       ? (spec as ResourceClaimTemplate["spec"] | undefined)?.spec
@@ -125,8 +126,9 @@ function checkSpec(
   const requests = (claim as ResourceClaim["spec"] | undefined)?.devices?.requests ?? [];
   requests.forEach(({ exactly, firstAvailable = [] }, index) => {
     const at = `${field}[${index}]`;
-    if (exactly?.adminAccess && denied.empty && !isAdmin())
+    if (exactly?.adminAccess && denied.empty && !isAdmin()) {
       denied.forbidden(`spec.devices.requests[${index}].adminAccess`, NOT_LABELED);
+    }
     checkSelectors(exactly?.selectors, `${at}.exactly.selectors`, errors);
     firstAvailable.forEach(({ selectors }, i) => {
       checkSelectors(selectors, `${at}.firstAvailable[${i}].selectors`, errors);
@@ -145,8 +147,9 @@ function checkAdminResults(
   const resultsOf = (of: ResourceClaim["status"]) => of?.allocation?.devices?.results ?? [];
   if (resultsOf(old.status).some(({ adminAccess }) => adminAccess)) return;
   const index = resultsOf(status).findIndex(({ adminAccess }) => adminAccess);
-  if (index >= 0 && !isAdmin())
+  if (index >= 0 && !isAdmin()) {
     errors.forbidden(`status.allocation.devices.results[${index}].adminAccess`, NOT_LABELED);
+  }
 }
 
 function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors): void {
@@ -155,14 +158,18 @@ function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors
     if (!cel) return;
     const { expression = "" } = cel;
     const at = `${field}[${index}].cel.expression`;
-    if (errors.list.length >= MAX_ERRORS || errors.list.some((error) => coversField(error, at)))
+    if (errors.list.length >= MAX_ERRORS || errors.list.some((error) => coversField(error, at))) {
       return;
+    }
     const compiled = compileDeviceSelector(expression);
     const found = new FieldErrors();
-    if ("error" in compiled) reportProblem(compiled, at, found);
-    else if (deviceSelectorCost(expression) > MAX_COST)
+    if ("error" in compiled) {
+      reportProblem(compiled, at, found);
+    } else if (deviceSelectorCost(expression) > MAX_COST) {
       found.forbidden(at, "too complex, exceeds cost limit");
-    else return;
+    } else {
+      return;
+    }
     errors.insert(found, (error) => isLater(error, at));
   });
 }
@@ -190,7 +197,8 @@ function isLater({ type, field }: FieldError, expression: string): boolean {
   const fork = steps.findIndex((step, index) => step !== others[index]);
   // Repeated items are found after all items of their list have been checked.
   const step = steps[fork];
-  if (step === undefined || (type === "FieldValueDuplicate" && fork === steps.length - 1))
+  if (step === undefined || (type === "FieldValueDuplicate" && fork === steps.length - 1)) {
     return true;
+  }
   return /^\d/.test(step) ? Number(step) > Number(others[fork]) : !BEFORE_SELECTORS.includes(step);
 }

@@ -26,11 +26,12 @@ export function withoutPrivileged(definition: ResourceDefinition): ResourceDefin
 function rejectPrivileged(spec: PodSpec, field: string, errors: FieldErrors): void {
   for (const list of ["containers", "initContainers", "ephemeralContainers"] as const) {
     for (const [index, { securityContext }] of (spec[list] ?? []).entries()) {
-      if (securityContext?.privileged)
+      if (securityContext?.privileged) {
         errors.forbidden(
           `${field}.${list}[${index}].securityContext.privileged`,
           "disallowed by cluster policy",
         );
+      }
     }
   }
 }

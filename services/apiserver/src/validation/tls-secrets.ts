@@ -46,15 +46,17 @@ function problemOf(
 
 function missingCertificate(blocks: readonly Block[]): string {
   if (blocks.length === 0) return "tls: failed to find any PEM data in certificate input";
-  if (hasLength(blocks, 1) && isKey(blocks[0]))
+  if (hasLength(blocks, 1) && isKey(blocks[0])) {
     return "tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched";
+  }
   return `tls: failed to find "CERTIFICATE" PEM block in certificate input ${skipped(blocks)}`;
 }
 
 function missingKey(blocks: readonly Block[]): string {
   if (blocks.length === 0) return "tls: failed to find any PEM data in key input";
-  if (hasLength(blocks, 1) && isCertificate(blocks[0]))
+  if (hasLength(blocks, 1) && isCertificate(blocks[0])) {
     return "tls: found a certificate rather than a key in the PEM for the private key";
+  }
   return `tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input ${skipped(blocks)}`;
 }
 

@@ -19,8 +19,9 @@ async function fakeDaemon(
     const [, version, path] = /^(?:\/v([\d.]+))?([^?]*)/.exec(url) ?? [];
     const reply = (code: number, body: object) =>
       void response.writeHead(code).end(`${JSON.stringify(body)}\n`);
-    if (version && (version < versions.MinAPIVersion || version > versions.ApiVersion))
+    if (version && (version < versions.MinAPIVersion || version > versions.ApiVersion)) {
       return reply(400, { message: "too old" });
+    }
     if (path === "/version") return reply(200, versions);
     reply(
       200,

@@ -91,8 +91,9 @@ export async function daemon<T>(what: string, call: Promise<T>): Promise<T> {
     return await call;
   } catch (error) {
     if (error instanceof CriError) throw error;
-    if (getHttpStatus(error) === 404)
+    if (getHttpStatus(error) === 404) {
       throw new CriError(NOT_FOUND, `${what}: ${daemonMessage(error)}`, {}, { cause: error });
+    }
     throw criErrors.failed(what, `Error response from daemon: ${daemonMessage(error)}`);
   }
 }

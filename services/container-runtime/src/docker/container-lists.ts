@@ -183,8 +183,9 @@ export class ContainerLists {
         const text = rest + chunk.toString();
         rest = afterLast(text, "\n");
         const lines = text.split("\n").slice(0, -1);
-        for (const line of lines)
+        for (const line of lines) {
           if (line !== "") void this.handleEvent(JSON.parse(line) as DockerEvent);
+        }
       });
       events.on("error", () => {}); // "close" follows
       events.on("close", () => this.lost());

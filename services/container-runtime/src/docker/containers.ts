@@ -78,8 +78,9 @@ export class Containers {
         if (getHttpStatus(error) === 404) throw criErrors.containerNotFound(id);
         throw error;
       });
-    if (!isManaged(this.context.labels, "container", found.Config.Labels))
+    if (!isManaged(this.context.labels, "container", found.Config.Labels)) {
       throw criErrors.containerNotFound(id);
+    }
     return found;
   }
 
@@ -345,11 +346,13 @@ function fromList(c: ContainerInfo): Container {
 
 /** Converts Docker's name of a container's state to CRI's state. */
 export function criState(state: string): ContainerState {
-  if (state === "running" || state === "paused" || state === "restarting")
+  if (state === "running" || state === "paused" || state === "restarting") {
     return ContainerState.CONTAINER_RUNNING;
+  }
   if (state === "created") return ContainerState.CONTAINER_CREATED;
-  if (state === "exited" || state === "dead" || state === "removing")
+  if (state === "exited" || state === "dead" || state === "removing") {
     return ContainerState.CONTAINER_EXITED;
+  }
   return ContainerState.CONTAINER_UNKNOWN;
 }
 

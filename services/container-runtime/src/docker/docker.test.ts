@@ -402,8 +402,9 @@ test("stats include CPU and memory, and pods are in their cluster's cgroup", {
   });
   // The pods share the parent cgroup of the runtime's process containers, which has the cluster's
   // weight.
-  if (docker("info", "--format", "{{.CgroupDriver}}") !== "cgroupfs")
+  if (docker("info", "--format", "{{.CgroupDriver}}") !== "cgroupfs") {
     return t.skip("Docker's cgroup driver isn't cgroupfs");
+  }
   const pid = docker("inspect", "--format", "{{.State.Pid}}", id);
   assert.match(
     readFileSync(`/proc/${pid}/cgroup`, "utf8"),
@@ -446,8 +447,9 @@ test("after a node restart its old pods aren't ready, and can be removed", { ski
     PodSandboxState.SANDBOX_NOTREADY,
   ]);
   for (const p of pods) await node.call("stopPodSandbox", { podSandboxId: p.id });
-  for (const id of ids)
+  for (const id of ids) {
     assert.equal((await getContainerStatus(node, id)).state, ContainerState.CONTAINER_EXITED);
+  }
   await node.stop();
 });
 

@@ -141,15 +141,19 @@ function securityOf(s: LinuxContainerSecurityContext | undefined): HostConfig {
 
   const options: string[] = [];
   if (s.noNewPrivs) options.push("no-new-privileges");
-  if (s.seccomp?.profileType === SecurityProfile_ProfileType.Unconfined)
+  if (s.seccomp?.profileType === SecurityProfile_ProfileType.Unconfined) {
     options.push("seccomp=unconfined");
+  }
   // The daemon expects the profile's text instead of its path.
-  if (s.seccomp?.profileType === SecurityProfile_ProfileType.Localhost)
+  if (s.seccomp?.profileType === SecurityProfile_ProfileType.Localhost) {
     options.push(`seccomp=${readProfile(s.seccomp.localhostRef)}`);
-  if (s.apparmor?.profileType === SecurityProfile_ProfileType.Unconfined)
+  }
+  if (s.apparmor?.profileType === SecurityProfile_ProfileType.Unconfined) {
     options.push("apparmor=unconfined");
-  if (s.apparmor?.profileType === SecurityProfile_ProfileType.Localhost)
+  }
+  if (s.apparmor?.profileType === SecurityProfile_ProfileType.Localhost) {
     options.push(`apparmor=${s.apparmor.localhostRef}`);
+  }
 
   return {
     Privileged: s.privileged || undefined,

@@ -67,11 +67,12 @@ export function createImageVolumes(context: DockerContext, images: Images) {
           if (!id) throw criErrors.imageNotFound(mount.image.image);
           const directory = await copyOut(id);
           const hostPath = locate([directory], resolveIn([directory], mount.imageSubPath));
-          if (!hostPath)
+          if (!hostPath) {
             throw criErrors.failed(
               `mount ${mount.containerPath}`,
               `the image has no ${mount.imageSubPath}`,
             );
+          }
           ids.push(id);
           resolved.push({ ...mount, hostPath, readonly: true });
         }
@@ -87,8 +88,9 @@ export function createImageVolumes(context: DockerContext, images: Images) {
       return mutex.runExclusive(async () => {
         const kept = new Set([...(await used())].map(dirOf));
         for (const name of existsSync(root) ? readdirSync(root) : []) {
-          if (!kept.has(join(root, name)))
+          if (!kept.has(join(root, name))) {
             rmSync(join(root, name), { recursive: true, force: true });
+          }
         }
       });
     },

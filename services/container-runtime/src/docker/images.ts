@@ -119,8 +119,9 @@ function authOf(auth: AuthConfig | Credentials | undefined) {
     return { username, password, identitytoken, registrytoken, serveraddress: "" };
   }
   let { username, password } = auth;
-  if (auth.auth)
+  if (auth.auth) {
     [username = "", password = ""] = Buffer.from(auth.auth, "base64").toString().split(/:(.*)/s);
+  }
   return {
     username,
     password,

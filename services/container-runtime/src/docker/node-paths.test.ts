@@ -32,8 +32,9 @@ test("neither .. nor a symlink leads out of the node", () => {
   symlinkSync("/etc", join(root, "mnt/absolute"));
   symlinkSync("../../../../etc", join(root, "mnt/relative"));
 
-  for (const path of ["/../etc", "/data/../etc", "/mnt/absolute", "/mnt/relative"])
+  for (const path of ["/../etc", "/data/../etc", "/mnt/absolute", "/mnt/relative"]) {
     assert.equal(toHostPath(node, path).path, `${root}/etc`, path);
+  }
 });
 
 test("a volume in a read-only mount, or with the host's devices, is read-only", () => {

@@ -73,7 +73,8 @@ export function toHostConfig(node: NodeOnHost, config: ContainerConfig): Contain
     mount.readonly ||= isReadOnly;
   }
   for (const device of translated.devices) device.hostPath = toHostPath(node, device.hostPath).path;
-  if (security?.seccomp?.localhostRef)
+  if (security?.seccomp?.localhostRef) {
     security.seccomp.localhostRef = toHostPath(node, security.seccomp.localhostRef).path;
+  }
   return translated;
 }

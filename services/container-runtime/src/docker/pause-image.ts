@@ -53,8 +53,9 @@ async function addBinary(archive: Pack, binary: string): Promise<void> {
     await copyBinary(join(dir, "root"), binary);
     for (const entry of readdirSync(dir, { recursive: true, withFileTypes: true })) {
       const path = join(entry.parentPath, entry.name);
-      if (entry.isFile())
+      if (entry.isFile()) {
         archive.entry({ name: relative(dir, path), mode: 0o755 }, readFileSync(path));
+      }
     }
   } finally {
     rmSync(dir, { recursive: true });

@@ -22,10 +22,11 @@ export function createPodCgroups(parent: string | undefined) {
   const cgroups = parent?.startsWith("/") ? openCgroups(parent.slice(1)) : undefined;
   return {
     create({ id, uid }: Owner, resources: LinuxContainerResources | undefined): void {
-      if (!cgroups && resources?.unified["pids.max"])
+      if (!cgroups && resources?.unified["pids.max"]) {
         throw criErrors.unsupported(
           "podPidsLimit is not supported with this daemon's cgroup setup",
         );
+      }
       if (resources) cgroups?.create(podCgroupName(uid, id), resources);
     },
 
@@ -40,10 +41,11 @@ export function createPodCgroups(parent: string | undefined) {
       cgroups && !cgroups.problem && resources ? `${parent}/${podCgroupName(uid, id)}` : parent,
 
     update({ id, uid }: Owner, resources: LinuxContainerResources): void {
-      if (!cgroups || cgroups.problem)
+      if (!cgroups || cgroups.problem) {
         throw criErrors.unsupported(
           "pod-level limits are not supported with this daemon's cgroup setup",
         );
+      }
       cgroups.create(podCgroupName(uid, id), resources);
     },
 

@@ -108,9 +108,10 @@ export class Sandboxes {
     try {
       return (await attempt(name)).id;
     } catch (error) {
-      if (getHttpStatus(error) === 409)
+      if (getHttpStatus(error) === 409) {
         return (await daemon("create the sandbox", attempt(`${name}_${nameSuffix(this.context)}`)))
           .id;
+      }
       throw criErrors.failed(
         "failed to create the sandbox",
         `Error response from daemon: ${daemonMessage(error)}`,
@@ -143,8 +144,9 @@ export class Sandboxes {
     const { clock } = this.context;
     const deadline = clock.monotonic() + JOIN_TIMEOUT_MS;
     while (!isAttachedToNode({ ips: [], networked: false, hostNetworkPid: pid })) {
-      if (clock.monotonic() > deadline)
+      if (clock.monotonic() > deadline) {
         throw criErrors.failed("failed to start the sandbox", "it did not join the node's network");
+      }
       await sleep(clock, JOIN_POLL_MS);
     }
   }
@@ -156,8 +158,9 @@ export class Sandboxes {
         if (getHttpStatus(error) === 404) throw criErrors.sandboxNotFound(id);
         throw error;
       });
-    if (!isManaged(this.context.labels, "sandbox", found.Config.Labels))
+    if (!isManaged(this.context.labels, "sandbox", found.Config.Labels)) {
       throw criErrors.sandboxNotFound(id);
+    }
     return found;
   }
 
@@ -181,11 +184,12 @@ export class Sandboxes {
 
   async remove(id: string): Promise<void> {
     const found = await this.inspect(id).catch(undefinedIfNotFound);
-    if (found)
+    if (found) {
       await daemon(
         "remove the sandbox",
         ignoreStatuses(this.inDocker(found.Id).remove({ force: true, v: true }), [404, 409]),
       );
+    }
     this.files.remove(found?.Id ?? id);
   }
 

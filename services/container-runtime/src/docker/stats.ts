@@ -25,11 +25,12 @@ export async function listStats(
   const results = await Promise.all(
     containers.map((container) =>
       readStats(context, container).catch((error) => {
-        if (getHttpStatus(error) !== 404)
+        if (getHttpStatus(error) !== 404) {
           context.log.warn("could not read the statistics of a container", {
             container: container.id,
             error,
           });
+        }
         return [];
       }),
     ),

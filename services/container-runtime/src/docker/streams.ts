@@ -54,9 +54,13 @@ function outputs(
 ): { stdout: PassThrough | undefined; stderr: PassThrough | undefined } {
   const stdout = options.stdout ? new PassThrough() : undefined;
   const stderr = options.stderr && !options.tty ? new PassThrough() : undefined;
-  if (!options.tty) demultiplex(source, stdout, stderr);
-  else if (stdout) source.pipe(stdout);
-  else source.resume();
+  if (!options.tty) {
+    demultiplex(source, stdout, stderr);
+  } else if (stdout) {
+    source.pipe(stdout);
+  } else {
+    source.resume();
+  }
   source.once("close", () => stdout?.end());
   return { stdout, stderr };
 }
@@ -177,8 +181,9 @@ async function collect(source: PassThrough | undefined): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of source ?? []) {
-    if (size < MAX_OUTPUT_BYTES)
+    if (size < MAX_OUTPUT_BYTES) {
       chunks.push((chunk as Buffer).subarray(0, MAX_OUTPUT_BYTES - size));
+    }
     size += (chunk as Buffer).length;
   }
   return Buffer.concat(chunks);

@@ -44,8 +44,11 @@ export async function attachSession(
       : undefined;
   stdin?.on("error", () => {}); // the container may close its end
   stdin?.on("close", () => {
-    if (record.config.stdinOnce && !relay) closeStdin(record.id);
-    else context.clock.setTimeout(() => (abandoned = true), LAST_OUTPUT_MS);
+    if (record.config.stdinOnce && !relay) {
+      closeStdin(record.id);
+    } else {
+      context.clock.setTimeout(() => (abandoned = true), LAST_OUTPUT_MS);
+    }
   });
 
   const done = Promise.all(followers.length > 0 ? followers : [waitForExit(context, ended)]).then(
@@ -82,8 +85,9 @@ async function resize(
 }
 
 async function waitForExit(context: ProcessContext, ended: () => boolean): Promise<void> {
-  while (!ended())
+  while (!ended()) {
     await new Promise<void>((resolve) => context.clock.setTimeout(resolve, POLL_INTERVAL_MS));
+  }
 }
 
 async function followFile(
@@ -103,8 +107,9 @@ async function followFile(
         (size = readSync(fd, buffer, 0, buffer.length, offset)) > 0;
         offset += size
       ) {
-        if (!out.write(Buffer.from(buffer.subarray(0, size))))
+        if (!out.write(Buffer.from(buffer.subarray(0, size)))) {
           await new Promise((resolve) => out.once("drain", resolve));
+        }
       }
       if (last) break;
       await new Promise<void>((resolve) => context.clock.setTimeout(resolve, POLL_INTERVAL_MS));

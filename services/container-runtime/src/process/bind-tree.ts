@@ -29,11 +29,16 @@ export function bindTree(root: string, targets: string[]): { source: string; tar
     for (const entry of readdirSync(directory, { withFileTypes: true })) {
       const path = join(directory, entry.name);
       if (KERNEL_MOUNTS.includes(path)) continue;
-      if (entry.isSymbolicLink()) symlinkSync(readlinkSync(path), root + path);
-      else if (missing.some((target) => target.startsWith(`${path}/`))) walk(path);
-      else {
-        if (entry.isDirectory()) mkdirSync(root + path);
-        else writeFileSync(root + path, "");
+      if (entry.isSymbolicLink()) {
+        symlinkSync(readlinkSync(path), root + path);
+      } else if (missing.some((target) => target.startsWith(`${path}/`))) {
+        walk(path);
+      } else {
+        if (entry.isDirectory()) {
+          mkdirSync(root + path);
+        } else {
+          writeFileSync(root + path, "");
+        }
         binds.push({ source: path, target: root + path });
       }
     }

@@ -117,8 +117,9 @@ export function mountBundle(plan: BundlePlan): void {
       );
     }
     // crun may be in the node's PID namespace, where the pod's pause process can't be seen.
-    for (const { kind, path } of plan.namespaces)
+    for (const { kind, path } of plan.namespaces) {
       mount(path, mountPoint(join(bundle, BUNDLE.namespace(kind)), true), "", MS.BIND);
+    }
 
     makeDevices(bundle, plan.inUserNamespace);
     finishBundle(bundle, plan.spec);
@@ -200,8 +201,9 @@ function mountRoot(
           volumes.map(({ at }) => at),
         )
       : [];
-  for (const { source, target } of binds)
+  for (const { source, target } of binds) {
     describeFailure(`mount ${source}`, () => bindMount(source, target, { recursive: true }));
+  }
 
   const bundle = mountBundleDirectory(dir);
   let layers = 0;
@@ -215,8 +217,9 @@ function mountRoot(
     return target;
   };
 
-  for (const { lower, at } of overlays)
+  for (const { lower, at } of overlays) {
     describeFailure("mount the image of a volume", () => mountOverlay(at, lower.map(forPod)));
+  }
 
   const rootfs = mountPoint(join(bundle, BUNDLE.rootfs), false);
   if (overlay) {
@@ -227,17 +230,21 @@ function mountRoot(
 
     const lower = tree.map(forPod);
     describeFailure("mount the image", () => mountOverlay(rootfs, lower, writable));
-    if (isNodeRootfs(tree))
+    if (isNodeRootfs(tree)) {
       mountPrograms(rootfs, layer, [...volumes.map(({ at }) => at), ...directories]);
-  } else bindMount(`${dir}/root`, rootfs, { recursive: true });
+    }
+  } else {
+    bindMount(`${dir}/root`, rootfs, { recursive: true });
+  }
 
   for (const directory of directories) {
     const first = describeFailure(`create ${directory}`, () =>
       mkdirSync(rootfs + directory, { recursive: true }),
     );
     if (!first || !ids) continue;
-    for (let path = rootfs + directory; path.startsWith(first); path = dirname(path))
+    for (let path = rootfs + directory; path.startsWith(first); path = dirname(path)) {
       chownSync(path, ids.first, ids.first);
+    }
   }
 }
 
@@ -264,10 +271,13 @@ function mountPrograms(rootfs: string, layer: string, targets: readonly string[]
 
     describeFailure(`mount ${path}`, () => {
       // The kernel can't mount a file that was replaced outside of the node, as by ldconfig.
-      if (isUnlinkedFile(path)) copyFileSync(path, rootfs + path);
-      else if (isWritten(path))
+      if (isUnlinkedFile(path)) {
+        copyFileSync(path, rootfs + path);
+      } else if (isWritten(path)) {
         mountOverlay(rootfs + path, [path], makeWritableLayer(`${layer}/programs-${index}`));
-      else bindMount(path, rootfs + path, { recursive: true, readonly: kernelAtLeast(5, 12) });
+      } else {
+        bindMount(path, rootfs + path, { recursive: true, readonly: kernelAtLeast(5, 12) });
+      }
     });
   }
 }
@@ -301,8 +311,9 @@ function makeDevices(bundle: string, inUserNamespace: boolean): void {
 function hideUnusableCgroups(): void {
   if (existsSync(`${CGROUPS}/cgroup.controllers`)) return;
   const unusable = existsSync(`${CGROUPS}/memory`) ? `${CGROUPS}/unified` : CGROUPS;
-  if (existsSync(unusable))
+  if (existsSync(unusable)) {
     mount("tmpfs", unusable, "tmpfs", MS.NOSUID | MS.NODEV | MS.NOEXEC, "mode=755");
+  }
 }
 
 /**
@@ -318,8 +329,11 @@ function unprotectProc(): void {
 }
 
 function mountPoint(path: string, isFile: boolean): string {
-  if (isFile) writeFileSync(path, "");
-  else mkdirSync(path, { recursive: true });
+  if (isFile) {
+    writeFileSync(path, "");
+  } else {
+    mkdirSync(path, { recursive: true });
+  }
   return path;
 }
 

@@ -18,8 +18,9 @@ export function resolveArgv(image: ProcessImage, config: ContainerConfig): NonEm
     config.command.length > 0
       ? [...config.command, ...config.args]
       : [...image.entrypoint, ...(config.args.length > 0 ? config.args : image.cmd)];
-  if (!isNonEmpty(argv))
+  if (!isNonEmpty(argv)) {
     throw criErrors.invalid(`no command specified: image "${image.name}" has no entrypoint`);
+  }
   return argv;
 }
 

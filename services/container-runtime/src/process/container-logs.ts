@@ -36,11 +36,12 @@ export class ContainerLogs {
 
   /** Starts reading a container's output. Its processes can start after that. */
   open(record: ContainerRecord): void {
-    if (!this.pipes.has(record.id))
+    if (!this.pipes.has(record.id)) {
       this.pipes.set(
         record.id,
         followPipes(this.context.containerStore.path(record.id), this.context.clock),
       );
+    }
   }
 
   /**
@@ -55,8 +56,9 @@ export class ContainerLogs {
       if (final) this.close(record.id);
       return moved;
     } catch (error) {
-      if (!this.failing.has(record.id))
+      if (!this.failing.has(record.id)) {
         this.context.log.warn("could not write a container's log", { container: record.id, error });
+      }
       this.failing.add(record.id);
       // Schedule a retry, since an exited container causes no more events.
       this.output.add(record.id, this.context.containerStore.path(record.id));

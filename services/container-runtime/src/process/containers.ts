@@ -65,8 +65,9 @@ export class Containers {
   ): Promise<string> {
     const { context } = this;
     const sandbox = requireSandbox(context, sandboxId);
-    if (!isReady(context, sandbox))
+    if (!isReady(context, sandbox)) {
       throw criErrors.failed(`sandbox "${sandbox.id}"`, "it is not ready");
+    }
     if (!config.metadata) throw criErrors.missing("config.metadata");
 
     const requested = config.image?.image || "";
@@ -117,8 +118,9 @@ export class Containers {
   async start(id: string): Promise<void> {
     const { context, logs, exits } = this;
     const record = requireContainer(context, id);
-    if (record.phase.kind !== "created")
+    if (record.phase.kind !== "created") {
       throw criErrors.wrongState(id, record.phase.kind, "created");
+    }
 
     const startedMs = context.clock.now();
     let started: ContainerProcesses | undefined;
@@ -147,8 +149,9 @@ export class Containers {
     if (
       record.config.linux?.securityContext?.namespaceOptions?.pid === NamespaceMode.NODE &&
       started.crun
-    )
+    ) {
       exits.watchOrphan(record);
+    }
   }
 
   async stop(id: string, timeoutSeconds: number): Promise<void> {

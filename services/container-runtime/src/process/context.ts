@@ -77,8 +77,9 @@ const NODE = 2;
  *   process's
  */
 export function pausePid({ id, pause }: SandboxState): number {
-  if (!pause || !isAlive(pause))
+  if (!pause || !isAlive(pause)) {
     throw criErrors.failed(`sandbox "${id}"`, "it has no pause process");
+  }
   return pause.pid;
 }
 

@@ -102,8 +102,9 @@ export class ExitMonitor {
     signal(record.phase.main, "SIGKILL");
     if (await this.wait(record, KILL_GRACE_MS)) return;
     this.killLeftovers(record);
-    if (!(await this.wait(record, KILL_TIMEOUT_MS)))
+    if (!(await this.wait(record, KILL_TIMEOUT_MS))) {
       throw criErrors.failed(`container "${record.id}"`, "it did not exit after SIGKILL");
+    }
   }
 
   /**
@@ -135,11 +136,12 @@ export class ExitMonitor {
    */
   async removeCgroups(record: ContainerRecord): Promise<void> {
     for (let tries = 0; !this.context.cgroups.remove(record.cgroups); tries++) {
-      if (tries === MAX_REMOVE_ATTEMPTS)
+      if (tries === MAX_REMOVE_ATTEMPTS) {
         throw criErrors.failed(
           `failed to remove container "${record.id}"`,
           "there are still processes in its cgroup",
         );
+      }
       this.killLeftovers(record);
       await sleep(this.context.clock, STOP_POLL_MS);
     }
@@ -195,8 +197,9 @@ export class ExitMonitor {
       try {
         process.kill(pid, "SIGKILL");
       } catch (error) {
-        if (!hasErrorCode(error, "ESRCH"))
+        if (!hasErrorCode(error, "ESRCH")) {
           this.context.log.warn("could not kill a process", { container: record.id, pid, error });
+        }
       }
     }
   }

@@ -54,8 +54,9 @@ export class HostAccessGuard {
 
   /** Checks that another process may enter a container. */
   checkEntry(sandbox: PodSandboxConfig, { image }: GuardedContainer): void {
-    if (isStatic(sandbox) || isNodeRootfs(getRootfsLayers(image)))
+    if (isStatic(sandbox) || isNodeRootfs(getRootfsLayers(image))) {
       deny("entering a container of a static pod or a cluster component");
+    }
   }
 
   /** Checks that a new container may run. */
@@ -67,11 +68,13 @@ export class HostAccessGuard {
     const podDir = join(policy.podsDir, sandbox.metadata?.uid ?? "");
     checkNamespaces(config.linux?.securityContext?.namespaceOptions);
     if (config.devices.length > 0 || config.CDIDevices.length > 0) deny("a device");
-    if (Object.values(volumeImages).some(isNodeRootfs))
+    if (Object.values(volumeImages).some(isNodeRootfs)) {
       deny("an image volume with the host's files");
+    }
     for (const { image, hostPath } of config.mounts) {
-      if (!image && !resolvesInto(hostPath, podDir) && !resolvesInto(hostPath, policy.volumesDir))
+      if (!image && !resolvesInto(hostPath, podDir) && !resolvesInto(hostPath, policy.volumesDir)) {
         deny(`a mount of ${hostPath}`);
+      }
     }
 
     const addon = isNodeRootfs(getRootfsLayers(image))
@@ -132,12 +135,14 @@ function matchAddon(
     isDeepStrictEqual(command.slice(0, -1), REMOVE_VOLUME) &&
     isVolumeDirectory(policy.volumesDir, command.at(-1) ?? "");
   if (workingDir || !(runsAddon || removesVolume)) deny(`changing the command of ${image.name}`);
-  if (linux?.securityContext?.namespaceOptions?.pid !== NamespaceMode.CONTAINER)
+  if (linux?.securityContext?.namespaceOptions?.pid !== NamespaceMode.CONTAINER) {
     deny(`sharing the processes of ${image.name}`);
+  }
 
   for (const { key, value } of envs) {
-    if (addon.env[key] !== value && !SERVICE_VARIABLE.test(key))
+    if (addon.env[key] !== value && !SERVICE_VARIABLE.test(key)) {
       deny(`the variable ${key} in ${image.name}`);
+    }
   }
 
   // In a volume that pods can write to, a file could be a symlink to one of the host.

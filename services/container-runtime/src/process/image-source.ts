@@ -108,11 +108,12 @@ export class ProcessImages {
       });
       return this.fromStore(pulled);
     } catch (error) {
-      if (!(error instanceof ImageError))
+      if (!(error instanceof ImageError)) {
         throw criErrors.failed(
           `failed to pull and unpack image "${image}"`,
           (error as Error).message,
         );
+      }
       throw new CriError(
         error.kind === "not-found" ? Code.NOT_FOUND : Code.UNKNOWN,
         error.message,

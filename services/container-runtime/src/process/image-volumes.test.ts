@@ -19,11 +19,12 @@ const skip = skipReason("root", "busybox");
 let runtime: TestRuntime;
 
 before(async () => {
-  if (!skip)
+  if (!skip) {
     runtime = await startRuntime(getProgram("container-runtime"), {
       isolated: false,
       subnet: "10.251.12.0/24",
     });
+  }
 });
 after(async () => runtime?.stop());
 

@@ -33,8 +33,9 @@ export async function useImages(
   namespace: string,
 ): Promise<Record<string, readonly string[]>> {
   const use = (useId: string, name: string, image: StoredImage | undefined) => {
-    if (!image || !images.use(useId, image, containerStore.path(id)))
+    if (!image || !images.use(useId, image, containerStore.path(id))) {
       throw criErrors.imageNotFound(name);
+    }
     const { namespaces } = image;
     if (namespaces && !namespaces.includes(namespace)) {
       const why = `only pods in the namespace ${namespaces.join(", ")} may use it, not those in ${namespace}`;
@@ -45,8 +46,9 @@ export async function useImages(
   use(id, rootImage.name, rootImage);
   const trees: Record<string, readonly string[]> = {};
   for (const [i, { image }] of mounts.entries()) {
-    if (image)
+    if (image) {
       trees[image.image] = use(id + i.toString(16), image.image, await images.find(image.image));
+    }
   }
   return trees;
 }

@@ -20,11 +20,12 @@ const skip = skipReason("root", "busybox");
 let runtime: TestRuntime;
 
 before(async () => {
-  if (!skip)
+  if (!skip) {
     runtime = await startRuntime(getProgram("container-runtime"), {
       isolated: false,
       subnet: "10.251.14.0/24",
     });
+  }
 });
 after(async () => runtime?.stop());
 

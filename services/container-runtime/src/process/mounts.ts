@@ -82,11 +82,12 @@ export function planVolumes(
     // As in Docker and containerd, a hostPath that doesn't exist is created as an empty directory.
     if (!mount.backingPath && !mount.noSymlinks) mkdirIfMissing(mount.hostPath);
     const source = stat(mount.backingPath ?? mount.hostPath);
-    if (!source)
+    if (!source) {
       throw criErrors.failed(
         `mount ${mount.containerPath}`,
         `stat ${mount.hostPath}: no such file or directory`,
       );
+    }
 
     // What an outer volume covers doesn't count. crun follows the volume's own links, within the
     // container's root.
@@ -152,8 +153,9 @@ function mkdirIfMissing(path: string): void {
  */
 function rejectSymlink(tree: readonly string[], path: string): void {
   const at = locate(tree, path);
-  if (at !== undefined && lstatSync(at).isSymbolicLink())
+  if (at !== undefined && lstatSync(at).isSymbolicLink()) {
     throw criErrors.invalid(`the image has a symlink at ${path}`);
+  }
 }
 
 function stat(path: string) {

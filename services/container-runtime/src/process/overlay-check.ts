@@ -23,8 +23,9 @@ export function overlayCheck(rootDir: string, snapshotter: string): () => Promis
 }
 
 async function tryMount(dir: string): Promise<boolean> {
-  for (const name of ["lower", "upper", "work", "root"])
+  for (const name of ["lower", "upper", "work", "root"]) {
     mkdirSync(join(dir, name), { recursive: true });
+  }
   // Relative paths need no escaping.
   const mount = [
     tool("mount"),

@@ -51,10 +51,11 @@ export async function startPause(
   const errors = text(crun.stderr).catch(() => ""); // it is destroyed below
   try {
     const [code] = await once(crun, "exit");
-    if (code !== 0)
+    if (code !== 0) {
       throw notStarted(
         code === null ? "crun was killed" : withoutTimestamps((await errors).trim()),
       );
+    }
 
     const pid = readFileSync(`${dir}/${PID_FILE}`, "utf8").trim();
     const pause = identify(Number(pid));

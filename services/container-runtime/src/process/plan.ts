@@ -79,10 +79,11 @@ export function planContainer(
 
   rejectUnsupported(config);
   const ids = getIdRange(sandbox.config);
-  if (ids && !overlay)
+  if (ids && !overlay) {
     throw criErrors.unsupported(
       "pods with their own user namespace need overlayfs, which doesn't work here",
     );
+  }
 
   const tree = getRootfsLayers(image);
   const { mounts, overlays } = planImageVolumes(
@@ -201,8 +202,9 @@ function declaredVolumes({ image, config }: ContainerRecord): string[] {
   const resolve = (path: string) => resolveIn(getRootfsLayers(image), path);
   const taken = config.mounts.map(({ containerPath }) => resolve(containerPath));
   const { volumes = [] } = image;
-  if (volumes.length > MAX_IMAGE_VOLUMES)
+  if (volumes.length > MAX_IMAGE_VOLUMES) {
     throw criErrors.invalid(`the image declares more than ${MAX_IMAGE_VOLUMES} volumes`);
+  }
   const paths = new Set(volumes.map(resolve));
   return [...paths].filter((path) => !taken.includes(path) && isInRootfs(path));
 }
@@ -241,8 +243,9 @@ function readSeccompFile(security: LinuxContainerSecurityContext | undefined): s
   if (
     security?.privileged ||
     security?.seccomp?.profileType !== SecurityProfile_ProfileType.Localhost
-  )
+  ) {
     return "";
+  }
   const path = security.seccomp.localhostRef;
   try {
     return readFileSync(path, "utf8");
@@ -268,8 +271,9 @@ function rejectUnsupported({ linux }: ContainerConfig): void {
   const reject = (what: string) => {
     throw criErrors.unsupported(`the process runtime has no ${what}`);
   };
-  if (apparmor?.profileType === SecurityProfile_ProfileType.Localhost)
+  if (apparmor?.profileType === SecurityProfile_ProfileType.Localhost) {
     reject(`AppArmor profiles, such as ${apparmor.localhostRef}`);
+  }
 }
 
 /**
@@ -301,11 +305,12 @@ function namespacesToJoin(
     const target = requireContainer(context, targetId);
     context.hostAccess?.checkEntry(requireSandbox(context, target.sandboxId).config, target);
     const { phase } = target;
-    if (phase.kind !== "running")
+    if (phase.kind !== "running") {
       throw criErrors.failed(
         "failed to create task for container",
         `target container ${targetId} does not run`,
       );
+    }
     join.push(of("pid", phase.main.pid));
   }
   return join;

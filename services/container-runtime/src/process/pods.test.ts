@@ -34,8 +34,9 @@ const MAIN = getProgram("container-runtime");
 const SUBNET = "10.251.2.0/24";
 const skip = skipReason("root", "busybox");
 
-if (process.env[INNER]) innerTests(process.env[INNER] === "rootless");
-else {
+if (process.env[INNER]) {
+  innerTests(process.env[INNER] === "rootless");
+} else {
   for (const [name, flags] of [
     ["root", ["--net"]],
     [
@@ -242,8 +243,9 @@ function innerTests(rootless: boolean): void {
       });
       stream.send(0, "exit 6\r");
       await stream.closed;
-      if (method === "exec")
+      if (method === "exec") {
         assert.deepEqual(stream.status().details.causes, [{ reason: "ExitCode", message: "6" }]);
+      }
     }
     assert.equal((await waitForExit(runtime, containerId)).exitCode, 6);
   });

@@ -31,8 +31,9 @@ export function createSandboxes(context: ProcessContext) {
     const hasExited = () => {
       if (isAlive(sandbox.pause)) return false;
       // If the sandbox was stopped on purpose, `stop` reports it.
-      if (context.sandboxes.get(sandbox.id) === sandbox && !sandbox.stopped)
+      if (context.sandboxes.get(sandbox.id) === sandbox && !sandbox.stopped) {
         context.events.emit("stopped", sandbox.id, sandbox.id);
+      }
       return true;
     };
     if (!hasExited()) context.orphans.watch(hasExited);
@@ -76,8 +77,9 @@ export function createSandboxes(context: ProcessContext) {
         context.sandboxStore.save(sandbox);
 
         const resolv = resolvConf(config.dnsConfig);
-        if (resolv !== undefined)
+        if (resolv !== undefined) {
           writeFileSync(context.sandboxStore.path(id, "resolv.conf"), resolv);
+        }
         writeFileSync(context.sandboxStore.path(id, "hostname"), `${getHostname(sandbox)}\n`);
       } catch (error) {
         await rollBack(context, sandbox);
@@ -116,10 +118,11 @@ export function createSandboxes(context: ProcessContext) {
 
     updateResources(id: string, resources: LinuxContainerResources): void {
       const sandbox = requireSandbox(context, id);
-      if (!sandbox.cgroups || !sandbox.config.linux)
+      if (!sandbox.cgroups || !sandbox.config.linux) {
         throw criErrors.unsupported(
           "a sandbox that was created without resources cannot be resized",
         );
+      }
       context.cgroups.update(sandbox.cgroups, resources);
       sandbox.config.linux.resources = resources;
       context.sandboxStore.save(sandbox);
@@ -174,8 +177,11 @@ export async function ensurePause(context: ProcessContext, sandbox: SandboxState
   await context.pauseLocks.runExclusive(sandbox.id, async () => {
     if (isAlive(sandbox.pause)) return;
     sandbox.pause = await startPause(context, sandbox);
-    if (sandbox.stopped) signal(sandbox.pause, "SIGKILL");
-    else context.sandboxStore.save(sandbox);
+    if (sandbox.stopped) {
+      signal(sandbox.pause, "SIGKILL");
+    } else {
+      context.sandboxStore.save(sandbox);
+    }
   });
 }
 

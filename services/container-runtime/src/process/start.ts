@@ -217,8 +217,9 @@ function connectTerminal(
   hasStdin: boolean,
 ): ChildProcess {
   const master = consoleSocket.receive();
-  if (master === undefined)
+  if (master === undefined) {
     throw criErrors.failed("failed to create task for container", "crun has sent no terminal");
+  }
   const output = openSync(getPipePath(`${dir}/stdout`), "r+");
   const input = hasStdin ? openSync(`${dir}/stdin`, "r+") : undefined;
   try {

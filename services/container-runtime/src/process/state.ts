@@ -113,8 +113,9 @@ export class StateStore<T extends { id: string }> {
       } catch (error) {
         // Other errors, such as too many open files, say nothing about the container. It may still
         // run, so its state must stay.
-        if ((error as NodeJS.ErrnoException).code !== "ENOENT" && !(error instanceof SyntaxError))
+        if ((error as NodeJS.ErrnoException).code !== "ENOENT" && !(error instanceof SyntaxError)) {
           throw error;
+        }
         // A crash happened before the first save, so nothing else refers to this record.
         if (mountsIn(this.path(id)).length === 0) this.remove(id);
       }

@@ -53,6 +53,7 @@ export function resizeRelay(
 }
 
 export function killRelay(relay: ProcessId | undefined): void {
-  if (relay && isAlive(relay))
+  if (relay && isAlive(relay)) {
     unlessErrorCode(["ESRCH"], () => process.kill(-relay.pid, "SIGKILL"));
+  }
 }

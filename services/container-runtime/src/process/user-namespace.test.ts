@@ -28,8 +28,9 @@ test("kernels before 5.19 don't support user namespaces for pods", () => {
   assert.deepEqual(["5.18.9-x", "5.4.0"].map(supportsUserNamespaces), [false, false]);
 });
 
-if (process.env[INNER]) innerTests();
-else {
+if (process.env[INNER]) {
+  innerTests();
+} else {
   test("pods with user namespaces", { skip }, () => {
     const env: NodeJS.ProcessEnv = { ...process.env, [INNER]: "1" };
     delete env["NODE_TEST_CONTEXT"];

@@ -23,10 +23,11 @@ export function getIdRange({ linux }: PodSandboxConfig): IdRange | undefined {
     others.length > 0 ||
     uids.containerId !== 0 ||
     JSON.stringify(options.uids) !== JSON.stringify(options.gids)
-  )
+  ) {
     throw criErrors.unsupported(
       "a user namespace needs one range of ids, which begins with 0 and is the same for users and groups",
     );
+  }
   return { first: uids.hostId, length: uids.length };
 }
 

@@ -27,8 +27,9 @@ export function resolveUser(
 
   const entry = find(linesOf(layers, "/etc/passwd"), name);
   const uid = idOf(/^\d+$/.test(name) ? name : entry?.[2]);
-  if (uid === undefined)
+  if (uid === undefined) {
     throw criErrors.invalid(`unable to find user ${name}: no matching entries in passwd file`);
+  }
 
   const groups = linesOf(layers, "/etc/group");
   const gid = context?.runAsGroup
@@ -36,8 +37,9 @@ export function resolveUser(
     : group === undefined
       ? idOf(entry?.[3] ?? "0")
       : idOf(/^\d+$/.test(group) ? group : find(groups, group)?.[2]);
-  if (gid === undefined)
+  if (gid === undefined) {
     throw criErrors.invalid(`unable to find group ${group}: no matching entries in group file`);
+  }
 
   // With the policy Strict, groups from the image's /etc/group are ignored (KEP-3619).
   const isStrict = context?.supplementalGroupsPolicy === SupplementalGroupsPolicy.Strict;
@@ -67,8 +69,9 @@ export function containerUser(
   context: LinuxContainerSecurityContext | undefined,
 ): User {
   const user = resolveUser(getRootfsLayers(image), image.user, context);
-  if (isNodeRootfs(getRootfsLayers(image)) || !hasOtherUsers())
+  if (isNodeRootfs(getRootfsLayers(image)) || !hasOtherUsers()) {
     return { ...user, groups: context?.supplementalGroups ?? [] };
+  }
   // The primary group is also a supplementary group, as in Docker, so that a process can't drop it
   // by changing its primary group (CVE-2023-25173).
   return { ...user, groups: [...new Set([user.gid, ...user.groups])] };
@@ -81,8 +84,9 @@ export function containerUser(
  */
 function idOf(text: string | undefined): number | undefined {
   if (!text || !/^\d+$/.test(text)) return undefined;
-  if (Number(text) > MAX_ID)
+  if (Number(text) > MAX_ID) {
     throw criErrors.invalid(`uids and gids must be in range 0-${MAX_ID}, not ${text}`);
+  }
   return Number(text);
 }
 

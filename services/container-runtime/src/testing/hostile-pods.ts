@@ -336,10 +336,12 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
   {
     name: "CVE-2019-14271: libraries of the image are loaded by the node's binaries",
     image: (root) => {
-      for (const directory of ["lib", "lib64", "usr/lib"])
+      for (const directory of ["lib", "lib64", "usr/lib"]) {
         mkdirSync(`${root}/${directory}`, { recursive: true });
-      for (const name of ["lib/libc.so.6", "lib64/ld-linux-x86-64.so.2", "lib/libnss_files.so.2"])
+      }
+      for (const name of ["lib/libc.so.6", "lib64/ld-linux-x86-64.so.2", "lib/libnss_files.so.2"]) {
         writeFileSync(`${root}/${name}`, "not a library");
+      }
     },
     exec: ["/bin/busybox", "echo", "fine"],
     prints: "fine",

@@ -91,13 +91,15 @@ export function startAttachDetachController(
     if (action.kind === "wait") return;
     const { desired } = action;
     const { driver, node, volume } = desired;
-    if (action.kind === "multi-attach")
+    if (action.kind === "multi-attach") {
       return recordOnPods(desired, warning("FailedAttachVolume", action.message));
-    if (action.kind === "no-driver")
+    }
+    if (action.kind === "no-driver") {
       return recordOnPods(
         desired,
         failed(volume, `CSINode ${node} does not contain driver ${driver}`),
       );
+    }
     sources.expectations.expectCreations(volume, 1);
     await client.create(VolumeAttachments, action.attachment).catch((error) => {
       sources.expectations.creationObserved(volume);
@@ -127,8 +129,12 @@ async function detach(
 ): Promise<void> {
   const name = attachment.metadata.name;
   const node = await client.get(Nodes, attachment.spec.nodeName).catch(ignoreNotFound);
-  if (node && isMountedByNode(attachment, { ...view, nodes: [node] }, sources.unneededForMs(name)))
+  if (
+    node &&
+    isMountedByNode(attachment, { ...view, nodes: [node] }, sources.unneededForMs(name))
+  ) {
     return;
+  }
   await tolerateNotFound(
     client.delete(VolumeAttachments, name, { preconditions: { uid: attachment.metadata.uid } }),
   );

@@ -78,8 +78,9 @@ export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAtta
 
       const name = attachmentName(csi.volumeHandle, csi.driver, node);
       const known = desiredVolumes.get(name);
-      if (known) known.pods.push(pod);
-      else
+      if (known) {
+        known.pods.push(pod);
+      } else {
         desiredVolumes.set(name, {
           name,
           driver: csi.driver,
@@ -88,6 +89,7 @@ export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAtta
           node,
           pods: [pod],
         });
+      }
     }
   }
 
@@ -103,8 +105,9 @@ function mayUse(pod: Pod, claim: PersistentVolumeClaim): boolean {
     pod.spec?.volumes?.some(
       ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim.metadata.name,
     )
-  )
+  ) {
     return true;
+  }
   return getControllerRef(claim)?.uid === pod.metadata.uid;
 }
 
@@ -123,8 +126,9 @@ export function planAttachments(
     const { name, deletionTimestamp } = attachment.metadata;
     // Attachments created by other controllers lack this prefix.
     if (deletionTimestamp || desiredVolumes.has(name) || !name.startsWith("csi-")) continue;
-    if (!isMountedByNode(attachment, view, unneededMs(name)))
+    if (!isMountedByNode(attachment, view, unneededMs(name))) {
       actions.push({ kind: "detach", attachment });
+    }
   }
 
   const existing = new Map<string, VolumeAttachment>(
@@ -175,8 +179,9 @@ export function planNodeStatuses(
   for (const attachment of view.attachments) {
     const { metadata, spec, status } = attachment;
     const csi = view.volume(spec?.source?.persistentVolumeName ?? "")?.spec?.csi;
-    if (!csi || !status?.attached || metadata.deletionTimestamp || detaching.has(attachment))
+    if (!csi || !status?.attached || metadata.deletionTimestamp || detaching.has(attachment)) {
       continue;
+    }
     attached.get(spec.nodeName)?.push(csiVolumeName(csi.driver, csi.volumeHandle));
   }
   for (const { metadata, status } of view.nodes) {
@@ -199,8 +204,9 @@ export function isMountedByNode(
 ): boolean {
   const node = view.nodes.find(({ metadata }) => metadata.name === spec?.nodeName);
   const csi = view.volume(spec?.source?.persistentVolumeName ?? "")?.spec?.csi;
-  if (!csi || !node?.status?.volumesInUse?.includes(csiVolumeName(csi.driver, csi.volumeHandle)))
+  if (!csi || !node?.status?.volumesInUse?.includes(csiVolumeName(csi.driver, csi.volumeHandle))) {
     return false;
+  }
   if (hasOutOfServiceTaint(node)) return false;
   return isConditionTrue(node.status.conditions, "Ready") || unneededMs < MAX_WAIT_FOR_UNMOUNT_MS;
 }
@@ -227,7 +233,8 @@ function conflictOf(
       pod.spec?.nodeName === elsewhere.spec?.nodeName && keysOf(pod).some((key) => claims.has(key)),
   );
   const start = `Multi-Attach error for volume "${volume}"`;
-  if (users.length === 0)
+  if (users.length === 0) {
     return `${start} Volume is already exclusively attached to one node and can't be attached to another`;
+  }
   return `${start} Volume is already used by pod(s) ${users.map(({ metadata }) => metadata.name).join(", ")}`;
 }

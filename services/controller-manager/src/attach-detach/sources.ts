@@ -105,9 +105,11 @@ export class AttachmentSources {
   /** Remembers which attachments no pod needs. */
   noteUnneeded({ attachments }: ClusterView, needed: ReadonlyMap<string, VolumeToAttach>): void {
     for (const { metadata } of attachments) {
-      if (needed.has(metadata.name)) this.unneeded.delete(metadata.name);
-      else if (!this.unneeded.has(metadata.name))
+      if (needed.has(metadata.name)) {
+        this.unneeded.delete(metadata.name);
+      } else if (!this.unneeded.has(metadata.name)) {
         this.unneeded.set(metadata.name, this.clock.monotonic());
+      }
     }
   }
 

@@ -29,8 +29,9 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
         !request ||
         request.status?.certificate ||
         hasCondition(request, "Approved", "Denied", "Failed")
-      )
+      ) {
         return;
+      }
 
       const permissions = permissionsFor(request, decodeRequest(request));
       if (permissions.length === 0) return;

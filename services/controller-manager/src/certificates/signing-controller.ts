@@ -37,8 +37,9 @@ export function startCsrSigningController(
         request.status?.certificate ||
         !hasCondition(request, "Approved") ||
         hasCondition(request, "Denied", "Failed")
-      )
+      ) {
         return;
+      }
       const { signerName, usages = [] } = request.spec;
       const rule = Object.hasOwn(SIGNER_RULES, signerName) ? SIGNER_RULES[signerName] : undefined;
       if (!rule) return;

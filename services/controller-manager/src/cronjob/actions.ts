@@ -116,7 +116,8 @@ export class CronJobActions {
     dueMs: number,
   ): Promise<void> {
     const found = await this.client.get(Jobs, metadata.name!, { namespace: metadata.namespace });
-    if (getControllerRef(found)?.uid === cronJob.metadata.uid)
+    if (getControllerRef(found)?.uid === cronJob.metadata.uid) {
       await this.write(cronJob, addStartedJob(status, found, dueMs));
+    }
   }
 }

@@ -38,8 +38,9 @@ function setUp(random: Random) {
 
   const condition = async (type: "Complete" | "Failed") => {
     const [job] = running();
-    if (job)
+    if (job) {
       await c.api.updateStatus(Jobs, { ...job, status: finishedStatus(type, c.clock.now()) });
+    }
   };
 
   const steps: Record<string, () => unknown> = {
@@ -47,11 +48,12 @@ function setUp(random: Random) {
     fail: () => condition("Failed"),
     delete: async () => {
       const [job] = running();
-      if (job)
+      if (job) {
         await c.api.delete(Jobs, job.metadata.name!, {
           namespace: "default",
           propagationPolicy: "Background",
         });
+      }
     },
     suspend: () => suspend(pick(true, false, false)),
     refuse: () => {
@@ -106,8 +108,9 @@ for (let seed = 1; seed <= 8; seed++) {
     const w = setUp(seededRandom(seed));
     for (let i = 0; i < 30; i++) {
       await w.step();
-      if (w.concurrencyPolicy !== "Allow")
+      if (w.concurrencyPolicy !== "Allow") {
         assert.ok(w.running().length <= 1, `${w.running().length} jobs at once`);
+      }
     }
 
     w.stopFaults();

@@ -30,12 +30,13 @@ export function reviewJobs(
     const { name, uid } = job.metadata;
     const condition = finishedCondition(job);
     if (condition) finished.set(uid, condition);
-    if (condition && listed.has(uid))
+    if (condition && listed.has(uid)) {
       events.push({
         type: "Normal",
         reason: "SawCompletedJob",
         message: `Saw completed job: ${name}, condition: ${condition}`,
       });
+    }
     if (!condition && !listed.has(uid)) {
       events.push({
         type: "Warning",
@@ -46,12 +47,13 @@ export function reviewJobs(
   }
 
   const active = (before.active ?? []).filter(({ uid, name }) => {
-    if (missing.has(uid))
+    if (missing.has(uid)) {
       events.push({
         type: "Normal",
         reason: "MissingJob",
         message: `Active job went missing: ${name}`,
       });
+    }
     return !missing.has(uid) && !finished.has(uid);
   });
 
@@ -117,11 +119,12 @@ export function planStart(
 
   const warn = (reason: string, message: string) =>
     plan.events.push({ type: "Warning", reason, message });
-  if (tooMany)
+  if (tooMany) {
     warn(
       "TooManyMissedTimes",
       "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew",
     );
+  }
 
   const name = jobName(cronJob, dueMs);
   const isCreated = (status.active ?? []).some((each) => each.name === name);

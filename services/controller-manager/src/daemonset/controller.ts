@@ -69,8 +69,9 @@ export function startDaemonSetController(
       });
 
       const { error, waitMs } = isCurrent ? await syncNodes(key, set, hash, plan) : {};
-      if (!semanticEqual(plan.status, set.status))
+      if (!semanticEqual(plan.status, set.status)) {
         await client.updateStatus(DaemonSets, { ...set, status: plan.status });
+      }
       if (error) throw error;
 
       const availableMs = nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, nowMs);

@@ -72,8 +72,9 @@ function setUp(random: Random) {
         pick("create", "update", "delete"),
         pick("pods", "daemonsets", "controllerrevisions"),
         () => {
-          if (left-- > 0)
+          if (left-- > 0) {
             throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
+          }
           stop();
           return undefined;
         },
@@ -119,8 +120,9 @@ for (let seed = 1; seed <= 12; seed++) {
     await w.run(500);
     for (let i = 0; i < 30; i++) {
       await w.step();
-      for (const [node, pods] of w.perNode())
+      for (const [node, pods] of w.perNode()) {
         assert.ok(pods.length <= w.maxPods, `${pods.length} pods on ${node}`);
+      }
     }
 
     for (let i = 0; i < 5; i++) await w.taint("n1", []).catch(() => {});

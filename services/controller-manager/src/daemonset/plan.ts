@@ -71,8 +71,9 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
     const name = node.metadata.name;
     const pods = onNode.get(name) ?? [];
     const fit = nodeShouldRunDaemonPod(set, node);
-    if (fit.shouldRun || (fit.shouldContinueRunning && pods.length > 0))
+    if (fit.shouldRun || (fit.shouldContinueRunning && pods.length > 0)) {
       nodePods.push({ node: name, pods, shouldRun: fit.shouldRun });
+    }
     if (!fit.shouldRun && pods.length > 0) misscheduled++;
     podsShouldBeOnNode(
       name,
@@ -93,8 +94,9 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
   );
 
   if (plan.create.length + plan.delete.length === 0) rollingUpdate(view, nodePods, plan);
-  if (set.metadata.deletionTimestamp !== undefined)
+  if (set.metadata.deletionTimestamp !== undefined) {
     Object.assign(plan, { create: [], delete: [], succeeded: [], failed: [] });
+  }
 
   const expected = nodePods.filter(({ shouldRun }) => shouldRun);
   return { ...plan, status: statusOf(view, expected, misscheduled) };
@@ -111,9 +113,11 @@ function podsShouldBeOnNode(
   const alive = pods.filter((p) => !p.metadata.deletionTimestamp);
   // With maxSurge two pods can share a node, so the new one need not wait until a deleted one has
   // stopped.
-  if (fit.shouldRun && (isNew ? alive : pods).length === 0) plan.create.push(node);
-  else if (!fit.shouldContinueRunning) plan.delete.push(...alive);
-  else {
+  if (fit.shouldRun && (isNew ? alive : pods).length === 0) {
+    plan.create.push(node);
+  } else if (!fit.shouldContinueRunning) {
+    plan.delete.push(...alive);
+  } else {
     plan.succeeded.push(...alive.filter((p) => p.status?.phase === "Succeeded"));
     plan.failed.push(...alive.filter((p) => p.status?.phase === "Failed"));
     const running = alive.filter((p) => !isPodTerminal(p));
@@ -170,12 +174,15 @@ function rollingUpdate(
   for (const { fresh, stale } of split) {
     if (stale && !fresh) {
       // Replacing an old pod that is not available anyway doesn't reduce availability.
-      if (available(stale)) candidates.push(stale);
-      else {
+      if (available(stale)) {
+        candidates.push(stale);
+      } else {
         unavailable++;
         plan.delete.push(stale);
       }
-    } else if (!fresh || !available(fresh)) unavailable++;
+    } else if (!fresh || !available(fresh)) {
+      unavailable++;
+    }
   }
 
   plan.delete.push(...candidates.slice(0, Math.max(0, max - unavailable)));
@@ -192,10 +199,15 @@ function surge(
   const candidates: string[] = [];
   for (const { node, shouldRun, fresh, stale } of split) {
     if (!stale || (!fresh && !shouldRun)) continue;
-    if (fresh && (available(fresh) || !isPodReady(stale))) plan.delete.push(stale);
-    else if (fresh) surging++;
-    else if (available(stale)) candidates.push(node);
-    else plan.create.push(node); // an old pod that is not available needs no surge budget
+    if (fresh && (available(fresh) || !isPodReady(stale))) {
+      plan.delete.push(stale);
+    } else if (fresh) {
+      surging++;
+    } else if (available(stale)) {
+      candidates.push(node);
+    } else {
+      plan.create.push(node); // an old pod that is not available needs no surge budget
+    }
   }
   plan.create.push(...candidates.slice(0, Math.max(0, max - surging)));
 }

@@ -58,8 +58,11 @@ async function writeReplicaSet(deps: Deps, deployment: Deployment, write: Write)
   const { set } = write;
   const { name, namespace, uid } = set.metadata;
   if (write.kind === "create") return create(deps, deployment, set);
-  if (write.kind === "update") await deps.client.update(ReplicaSets, set);
-  else await deps.client.delete(ReplicaSets, name!, { namespace, preconditions: { uid } });
+  if (write.kind === "update") {
+    await deps.client.update(ReplicaSets, set);
+  } else {
+    await deps.client.delete(ReplicaSets, name!, { namespace, preconditions: { uid } });
+  }
 }
 
 async function create(deps: Deps, deployment: Deployment, set: ReplicaSet): Promise<void> {

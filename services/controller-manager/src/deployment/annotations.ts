@@ -55,8 +55,9 @@ export function newSetAnnotations(
   revision: bigint,
 ): Annotations {
   const out: Annotations = { ...set?.metadata.annotations };
-  for (const [name, value] of Object.entries(deployment.metadata.annotations ?? {}))
+  for (const [name, value] of Object.entries(deployment.metadata.annotations ?? {})) {
     if (!NOT_COPIED.has(name)) out[name] = value;
+  }
   const before = set ? getRevision(set) : 0n;
   if (before >= revision) return out;
   out[REVISION] = String(revision);

@@ -211,7 +211,7 @@ test("Recreate deletes all old pods before it creates the first new one", async 
   const c = cluster();
   await c.api.create(Deployments, deployment("a", 2, { strategy: { type: "Recreate" } }));
   await c.run();
-  for (const pod of c.api.all(Pods))
+  for (const pod of c.api.all(Pods)) {
     await c.api.createSubresource(
       Pods,
       pod.metadata.name!,
@@ -219,6 +219,7 @@ test("Recreate deletes all old pods before it creates the first new one", async 
       { target: { name: "n" } },
       { namespace: "default" },
     );
+  }
   await c.setReady(() => true);
 
   await c.api.update(Deployments, {
@@ -229,8 +230,9 @@ test("Recreate deletes all old pods before it creates the first new one", async 
   assert.equal(c.sizes(), "a:0");
   assert.equal(c.api.all(Pods).length, 2, "still terminating");
 
-  for (const pod of c.api.all(Pods))
+  for (const pod of c.api.all(Pods)) {
     await c.api.delete(Pods, pod.metadata.name!, { namespace: "default", gracePeriodSeconds: 0 });
+  }
   await c.run();
   assert.equal(c.sizes(), "a:0 b:2");
   c.stop.abort();

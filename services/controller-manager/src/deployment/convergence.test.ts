@@ -82,8 +82,9 @@ function setUp(random: Random) {
         pick("create", "update", "delete"),
         pick("pods", "replicasets"),
         () => {
-          if (left-- > 0)
+          if (left-- > 0) {
             throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
+          }
           stop();
           return undefined;
         },

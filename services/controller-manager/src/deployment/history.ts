@@ -9,7 +9,8 @@ export function cleanUpHistory(rollout: Rollout): void {
   if (surplus <= 0) return;
   for (const set of alive.sort(byRevision).slice(0, surplus)) {
     const observed = (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0);
-    if ((set.status?.replicas ?? 0) === 0 && getReplicas(set) === 0 && observed)
+    if ((set.status?.replicas ?? 0) === 0 && getReplicas(set) === 0 && observed) {
       rollout.delete(set);
+    }
   }
 }

@@ -29,8 +29,9 @@ export function ensureNewSet(rollout: Rollout, create: boolean): void {
   if (
     semanticEqual(annotations, set.metadata.annotations) &&
     minReadySeconds === (set.spec?.minReadySeconds ?? 0)
-  )
+  ) {
     return;
+  }
   rollout.replace({
     ...set,
     metadata: { ...set.metadata, annotations },

@@ -42,8 +42,9 @@ export interface DeploymentPlan {
 export function planDeployment(view: DeploymentView): DeploymentPlan {
   const { deployment } = view;
   const rollout = new Rollout(deployment, view.sets, view.nowMs);
-  if (deployment.metadata.deletionTimestamp !== undefined)
+  if (deployment.metadata.deletionTimestamp !== undefined) {
     return { writes: [], status: calculateStatus(rollout, conditionsOf(deployment)) };
+  }
   const before = rollout.newSet;
   let conditions = pauseConditions(rollout);
   const paused = deployment.spec?.paused === true;
@@ -79,10 +80,11 @@ export function planDeployment(view: DeploymentView): DeploymentPlan {
 /** Returns the message of the event for a write, or undefined if there is none. */
 export function describeWrite(write: Write): string | undefined {
   const name = write.set.metadata.name;
-  if (write.kind === "create")
+  if (write.kind === "create") {
     return getReplicas(write.set) > 0
       ? `Scaled up replica set ${name} from 0 to ${getReplicas(write.set)}`
       : undefined;
+  }
   if (write.kind !== "update" || !write.scaled) return undefined;
   const { from, to } = write.scaled;
   return `Scaled ${to > from ? "up" : "down"} replica set ${name} from ${from} to ${to}`;

@@ -100,16 +100,21 @@ export class Rollout {
   /** Replaces the working copy of a ReplicaSet and adds a write for it. */
   replace(set: ReplicaSet, scaled?: { from: number; to: number }): void {
     const name = set.metadata.name;
-    if (this.newSet?.metadata.name === name) this.newSet = set;
-    else this.oldSets = this.oldSets.map((s) => (s.metadata.name === name ? set : s));
+    if (this.newSet?.metadata.name === name) {
+      this.newSet = set;
+    } else {
+      this.oldSets = this.oldSets.map((s) => (s.metadata.name === name ? set : s));
+    }
     const before = this.pending.get(name);
-    if (before?.kind === "create") this.pending.set(name, { kind: "create", set });
-    else
+    if (before?.kind === "create") {
+      this.pending.set(name, { kind: "create", set });
+    } else {
       this.pending.set(name, {
         kind: "update",
         set,
         scaled: scaled ?? (before?.kind === "update" ? before.scaled : undefined),
       });
+    }
   }
 
   delete(set: ReplicaSet): void {

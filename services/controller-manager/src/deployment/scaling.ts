@@ -63,8 +63,9 @@ function scaleProportionally(rollout: Rollout): void {
   }
   const largest = active[0];
   const largestSize = largest && sizes.get(largest);
-  if (largest && largestSize !== undefined && toAdd !== 0)
+  if (largest && largestSize !== undefined && toAdd !== 0) {
     sizes.set(largest, Math.max(0, largestSize + toAdd - added));
+  }
   for (const [set, size] of sizes) rollout.scale(set, size);
 }
 

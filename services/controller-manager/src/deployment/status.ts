@@ -101,20 +101,25 @@ export function syncRolloutStatus(rollout: Rollout, status: DeploymentStatus): D
     conditions = withCondition(conditions, condition, nowMs);
   };
 
-  if (!hasDeadline(deployment)) conditions = withoutCondition(conditions, "Progressing");
-  else if (!wasComplete) {
-    if (isComplete(rollout, status)) set("True", NEW_SET_AVAILABLE, "has successfully progressed");
-    else if (isProgressing(before, status)) {
+  if (!hasDeadline(deployment)) {
+    conditions = withoutCondition(conditions, "Progressing");
+  } else if (!wasComplete) {
+    if (isComplete(rollout, status)) {
+      set("True", NEW_SET_AVAILABLE, "has successfully progressed");
+    } else if (isProgressing(before, status)) {
       // The old condition is removed first, so that lastUpdateTime changes even if the reason stays
       // the same.
       const transition = current?.status === "True" ? current.lastTransitionTime : undefined;
       conditions = withoutCondition(conditions, "Progressing");
       set("True", "ReplicaSetUpdated", "is progressing");
-      if (transition)
+      if (transition) {
         conditions = conditions.map((c) =>
           c.type === "Progressing" ? { ...c, lastTransitionTime: transition } : c,
         );
-    } else if (isTimedOut(rollout, status)) set("False", TIMED_OUT, "has timed out progressing");
+      }
+    } else if (isTimedOut(rollout, status)) {
+      set("False", TIMED_OUT, "has timed out progressing");
+    }
   }
 
   return {
@@ -157,8 +162,9 @@ export function deadlineLeftMs(
 ): number | undefined {
   const current = findCondition((status.conditions ?? []) as Conditions, "Progressing");
   const seconds = deployment.spec.progressDeadlineSeconds;
-  if (seconds === undefined || !hasDeadline(deployment) || !current?.lastUpdateTime)
+  if (seconds === undefined || !hasDeadline(deployment) || !current?.lastUpdateTime) {
     return undefined;
+  }
   if (current.reason === NEW_SET_AVAILABLE || current.reason === TIMED_OUT) return undefined;
   return Date.parse(current.lastUpdateTime) + seconds * 1000 - nowMs;
 }

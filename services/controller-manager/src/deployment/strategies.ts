@@ -27,15 +27,17 @@ export function recreateStep(
   createNew: () => void,
 ): void {
   let scaledDown = false;
-  for (const set of rollout.oldSets)
+  for (const set of rollout.oldSets) {
     if (getReplicas(set) > 0) scaledDown = rollout.scale(set, 0) || scaledDown;
+  }
   // A ReplicaSet may count pods that the cache doesn't show yet.
   if (
     scaledDown ||
     oldPodsRunning ||
     rollout.oldSets.some((set) => (set.status?.replicas ?? 0) > 0)
-  )
+  ) {
     return;
+  }
   createNew();
   assert(rollout.newSet, "createNew has created the new ReplicaSet");
   rollout.scale(rollout.newSet, rollout.desired);
@@ -60,8 +62,9 @@ function scaleDownOldSets(rollout: Rollout, newSet: ReplicaSet): boolean {
     rollout.oldSets.some(
       (set) => getReplicas(set) > 0 && getAvailableReplicas(set) > getReplicas(set),
     )
-  )
+  ) {
     return false;
+  }
 
   const minAvailable = rollout.desired - rollout.maxUnavailable;
   // New pods that are not available yet may still fail, so they don't allow the removal of old

@@ -159,16 +159,19 @@ async function converges(random: Random): Promise<void> {
   const left = c.remaining().split(" ");
   for (const name of NAMES) {
     const forever = tolerations[name]!.some((one) => !("tolerationSeconds" in one));
-    if (forever || !everTainted.has(name))
+    if (forever || !everTainted.has(name)) {
       assert.ok(left.includes(name), `${name} must not be evicted`);
-    else if (tainted.has(name)) assert.ok(!left.includes(name), `${name} should have been evicted`);
+    } else if (tainted.has(name)) {
+      assert.ok(!left.includes(name), `${name} should have been evicted`);
+    }
   }
   c.stop.abort();
 }
 
 test("after random changes of taints, the right pods are left", async () => {
-  for (let seed = 1; seed <= 12; seed++)
+  for (let seed = 1; seed <= 12; seed++) {
     await converges(seededRandom(seed)).catch((error) =>
       assert.fail(`seed ${seed}: ${error.message}`),
     );
+  }
 });

@@ -104,8 +104,9 @@ async function expectedPods(
 ): Promise<number> {
   try {
     const { scale, unmanaged } = await owners.expected(matching);
-    if (unmanaged.length > 0)
+    if (unmanaged.length > 0) {
       recorder.event(budget, "Warning", "UnmanagedPods", unmanagedMessage(budget.spec?.selector));
+    }
     return scale;
   } catch (error) {
     const message = `Failed to calculate the number of expected pods: ${(error as Error).message}`;

@@ -74,8 +74,9 @@ function setUp(random: Random) {
       disruptedPods: { ...disruptedPods, [pod.metadata.name!]: rfc3339(c.clock.now()) },
     };
     await c.api.updateStatus(PodDisruptionBudgets, { ...budget, status } as PodDisruptionBudget);
-    if (pick(true, true, false))
+    if (pick(true, true, false)) {
       await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
+    }
   };
 
   const steps = [

@@ -48,11 +48,12 @@ async function setUp(
     metadata: meta("web"),
     spec: { replicas, selector: { matchLabels: labels } },
   } as any);
-  for (const name of ["old", "new"])
+  for (const name of ["old", "new"]) {
     c.api.seed(ReplicaSets, {
       metadata: meta(name, ref("apps/v1", "Deployment", "web")),
       spec: { replicas },
     } as any);
+  }
   c.api.seed(StatefulSets, {
     metadata: meta("db"),
     spec: { replicas, selector: { matchLabels: labels } },

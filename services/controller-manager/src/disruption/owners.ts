@@ -37,8 +37,11 @@ export class OwnerScales {
     const owners = new Map<string, { pod: Stored<Pod>; owner: OwnerReference }>();
     for (const pod of pods) {
       const owner = getControllerRef(pod);
-      if (owner) owners.set(owner.uid, { pod, owner });
-      else unmanaged.push(pod);
+      if (owner) {
+        owners.set(owner.uid, { pod, owner });
+      } else {
+        unmanaged.push(pod);
+      }
     }
     /**
      * Keyed by the uid of the topmost owner, so that a Deployment counts once even if it has
@@ -47,8 +50,9 @@ export class OwnerScales {
     const scales = new Map<string, number>();
     for (const { pod, owner } of owners.values()) {
       const found = await this.scaleOf(owner, pod.metadata.namespace);
-      if (!found)
+      if (!found) {
         throw new Error(`found no controllers for pod ${JSON.stringify(pod.metadata.name)}`);
+      }
       scales.set(found.uid, found.replicas);
     }
     return { scale: [...scales.values()].reduce((sum, replicas) => sum + replicas, 0), unmanaged };
@@ -59,15 +63,17 @@ export class OwnerScales {
     namespace: string,
   ): Promise<{ uid: string; replicas: number } | undefined> {
     const cached = this.cachedOf(owner, namespace);
-    if (cached)
+    if (cached) {
       return cached.metadata.uid === undefined
         ? undefined
         : { uid: cached.metadata.uid, replicas: cached.spec?.replicas ?? 1 };
+    }
     const type = this.scales.typeOf(owner.apiVersion, owner.kind);
-    if (!type)
+    if (!type) {
       throw new Error(
         `no matches for kind ${JSON.stringify(owner.kind)} in version ${JSON.stringify(owner.apiVersion)}`,
       );
+    }
     try {
       const { metadata, spec } = await this.scales.get(type, namespace, owner.name);
       return metadata.uid === owner.uid

@@ -84,11 +84,12 @@ export function planBudget(
 }
 
 function desired({ spec }: PodDisruptionBudget, expected: number): number {
-  if (spec?.maxUnavailable !== undefined)
+  if (spec?.maxUnavailable !== undefined) {
     return Math.max(
       0,
       expected - scaledValue(spec.maxUnavailable as string | number, expected, "up"),
     );
+  }
   return spec?.minAvailable === undefined
     ? 0
     : scaledValue(spec.minAvailable as string | number, expected, "up");

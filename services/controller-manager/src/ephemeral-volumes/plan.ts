@@ -25,8 +25,9 @@ export function missingClaim(
       spec: template.spec,
     };
   }
-  if (existing.metadata.ownerReferences?.some((one) => one.controller && one.uid === uid))
+  if (existing.metadata.ownerReferences?.some((one) => one.controller && one.uid === uid)) {
     return undefined;
+  }
   throw new Error(
     `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`,
   );

@@ -31,8 +31,9 @@ export async function executeAction(
       return remove({ client, log }, item, action.policy);
     case "removeOwners":
       if (!(await getIfUnchanged(client, item))) return;
-      for (const owner of action.uids)
+      for (const owner of action.uids) {
         await tolerateNotFoundOrConflict(release(client, item, owner));
+      }
       return;
     case "unblockOwners": {
       log.info("ownership cycle detected, unblocking this object's owner references", {
@@ -48,8 +49,9 @@ export async function executeAction(
     case "orphanDependents":
       // The owner must stay until all of them are released, because they would be deleted after it.
       // So a conflict is an error here.
-      for (const dependent of action.dependents)
+      for (const dependent of action.dependents) {
         await tolerateNotFound(release(client, dependent, uid));
+      }
       return tolerateNotFoundOrConflict(removeFinalizer(client, item, "orphan"));
     case "removeFinalizer":
       return tolerateNotFoundOrConflict(removeFinalizer(client, item, action.finalizer));
@@ -104,8 +106,9 @@ async function getIfUnchanged(client: ApiClient, item: Item): Promise<KubeObject
  */
 async function release(client: ApiClient, item: Item, owner: string): Promise<void> {
   const { type, name, namespace, uid } = item;
-  if (!BUILT_IN.has(type))
+  if (!BUILT_IN.has(type)) {
     return writeOwners(client, item, (ref) => (ref.uid === owner ? undefined : ref));
+  }
   await client.patch(
     type,
     name,

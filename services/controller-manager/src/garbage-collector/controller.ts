@@ -36,8 +36,11 @@ export function startGarbageCollector(
       const states = await owners.statesOf(item);
       const circular = waitsForDependents(item) ? graph.circularOwners(item) : [];
       const action = planItem(item, states, graph.dependents(uid), circular);
-      if (action.kind === "collect") check(action.dependents.map((dependent) => dependent.uid));
-      else await executeAction({ client, log }, item, action);
+      if (action.kind === "collect") {
+        check(action.dependents.map((dependent) => dependent.uid));
+      } else {
+        await executeAction({ client, log }, item, action);
+      }
     },
   });
   const check = (uids: string[]) => {
@@ -56,8 +59,9 @@ export function startGarbageCollector(
       check(affectedByChange(graph, item, old));
     },
     deleted(type, object) {
-      if (graph.dependents(object.metadata.uid).length > 0)
+      if (graph.dependents(object.metadata.uid).length > 0) {
         owners.wasDeleted(toGraphItem(type, object));
+      }
       forget(object);
     },
     lost: forget,

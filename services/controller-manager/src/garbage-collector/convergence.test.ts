@@ -69,8 +69,9 @@ function setUp(random: Random) {
   let byUser = false;
   // The real server has no such path either.
   c.api.react("get", "*", ({ resource, namespace }) => {
-    if (namespace === undefined && TYPES.find((type) => type.resource === resource)?.namespaced)
+    if (namespace === undefined && TYPES.find((type) => type.resource === resource)?.namespaced) {
       throw apiError("NotFound", "no such path");
+    }
   });
   c.api.react("delete", "*", ({ resource, name, body }) => {
     const found = find(resource, name);
@@ -79,18 +80,22 @@ function setUp(random: Random) {
       byUser ||
       !found ||
       found.object.metadata.resourceVersion !== body.preconditions?.resourceVersion
-    )
+    ) {
       return undefined;
+    }
     const owners = found.object.metadata.ownerReferences ?? [];
     if (owners.length === 0) violations.push(`deleted ${name}, which nobody owned`);
     for (const ref of owners) {
       const owner = all().find(({ uid }) => uid === ref.uid)?.object;
-      if (owner && isRight(found.object, ref, owner) && !waits(owner))
+      if (owner && isRight(found.object, ref, owner) && !waits(owner)) {
         violations.push(`deleted ${name}, whose owner ${ref.name} exists`);
-      if (isUnresolvable(found.object, ref))
+      }
+      if (isUnresolvable(found.object, ref)) {
         violations.push(`deleted ${name}, whose owner ${ref.name} can't be found`);
-      if (orphans.get(ref.uid)?.has(found.uid))
+      }
+      if (orphans.get(ref.uid)?.has(found.uid)) {
         violations.push(`deleted ${name}, which ${ref.name} should have orphaned`);
+      }
     }
     return undefined;
   });
@@ -102,19 +107,22 @@ function setUp(random: Random) {
       !found ||
       !next ||
       found.object.metadata.resourceVersion !== body.metadata.resourceVersion
-    )
+    ) {
       return undefined;
+    }
     const drops = (finalizer: string) =>
       found.object.metadata.finalizers?.includes(finalizer) && !next.includes(finalizer);
     const dependents = all().filter(refersTo(found.uid));
-    if (drops(ORPHAN) && dependents.length > 0)
+    if (drops(ORPHAN) && dependents.length > 0) {
       violations.push(`${name} was deleted before its dependents were orphaned`);
+    }
     const blocks = (dependent: Found) => {
       const ref = refersTo(found.uid)(dependent)!;
       return ref.blockOwnerDeletion && isRight(dependent.object, ref, found.object);
     };
-    if (drops(FOREGROUND) && dependents.some(blocks))
+    if (drops(FOREGROUND) && dependents.some(blocks)) {
       violations.push(`${name} was deleted before its dependents`);
+    }
     if (drops(FOREGROUND)) released.add(found.uid);
     return undefined;
   });
@@ -187,8 +195,9 @@ function setUp(random: Random) {
       }),
     );
     const marked = find(type.resource, object.metadata.name)?.object.metadata;
-    if (!object.metadata.deletionTimestamp && marked?.finalizers?.includes(ORPHAN))
+    if (!object.metadata.deletionTimestamp && marked?.finalizers?.includes(ORPHAN)) {
       orphans.set(uid, new Set(dependents.map((d) => d.uid)));
+    }
   };
   const rejections: (() => void)[] = [];
   const refuse = (verb: "get" | "patch" | "delete" | "watch", resource: string) => {
@@ -216,10 +225,11 @@ function setUp(random: Random) {
     },
     "add finalizer": async () => {
       const found = any();
-      if (found)
+      if (found) {
         await patch(found, {
           finalizers: [...new Set(found.object.metadata.finalizers).add(HOLD)],
         });
+      }
     },
     "remove finalizers": () => removeFinalizers(),
     cycle: async () => {
@@ -242,8 +252,9 @@ function setUp(random: Random) {
       // Either delete an owner or create dependents, not both at once. The collector cannot release
       // dependents that it has not seen yet, and neither can upstream's.
       const owners = all().filter(({ uid }) => all().some(refersTo(uid)));
-      if (owners.length > 0 && pick(true, false))
+      if (owners.length > 0 && pick(true, false)) {
         return remove(pick("Orphan", "Background"), pick(...owners));
+      }
       for (let i = 0; i < 3; i++) await create();
     },
     second: async () => {

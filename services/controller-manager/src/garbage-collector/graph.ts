@@ -113,8 +113,9 @@ export class DependencyGraph {
           descendants.has(dependent.uid) ||
           !waitsForDependents(dependent) ||
           !isBlockedBy(dependent, owner)
-        )
+        ) {
           continue;
+        }
         descendants.add(dependent.uid);
         stack.push(dependent);
       }

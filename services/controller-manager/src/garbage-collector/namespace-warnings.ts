@@ -15,8 +15,9 @@ export function warnAboutNamespaces(
 ): void {
   for (const ref of item.owners) {
     const owner = graph.get(ref.uid);
-    if (owner && isCrossNamespace(item, owner) && !old?.owners.some(({ uid }) => uid === ref.uid))
+    if (owner && isCrossNamespace(item, owner) && !old?.owners.some(({ uid }) => uid === ref.uid)) {
       warn(recorder, item, ref);
+    }
   }
   if (old) return;
   for (const dependent of graph.dependents(item.uid)) {

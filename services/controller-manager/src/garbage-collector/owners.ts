@@ -56,8 +56,9 @@ export class OwnerClassifier {
   private async stateOf(item: Item, ref: OwnerReference): Promise<OwnerState> {
     const known = this.deps.graph.ownerOf(item, ref);
     if (known) return stateOfExisting(known);
-    if (this.deleted.has(`${ref.uid} `) || this.deleted.has(`${ref.uid} ${item.namespace ?? ""}`))
+    if (this.deleted.has(`${ref.uid} `) || this.deleted.has(`${ref.uid} ${item.namespace ?? ""}`)) {
       return "absent";
+    }
     const type = this.deps.typeOf(ref.apiVersion, ref.kind);
     // An owner of an unknown kind cannot be resolved, and neither can the namespaced owner of a
     // cluster-scoped object.

@@ -160,7 +160,8 @@ test("when an object is gone, its dependents and the owners that waited for it a
     item("idle"),
     item("gone", ["above", "idle"]),
     item("below", ["gone"]),
-  ])
+  ]) {
     graph.set(one);
+  }
   assert.deepEqual(affectedByRemoval(graph, "gone", graph.remove("gone")), ["below", "above"]);
 });

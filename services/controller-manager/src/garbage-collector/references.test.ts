@@ -44,8 +44,9 @@ function setup(prepare: (api: FakeApiClient) => void = () => {}) {
 
   // The real server has no path to a namespaced object without its namespace.
   c.api.react("get", "*", ({ resource, namespace }) => {
-    if (namespace === undefined && !["persistentvolumes", "nodes"].includes(resource))
+    if (namespace === undefined && !["persistentvolumes", "nodes"].includes(resource)) {
       throw apiError("NotFound", "no such path");
+    }
   });
 
   const seed = (

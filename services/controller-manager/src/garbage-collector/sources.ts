@@ -60,8 +60,9 @@ export class Monitors {
   subscribe(handler: ObjectHandler): void {
     const { informers, signal } = this.context;
     // Events have no owners and are numerous, so they are not watched.
-    for (const type of ALL_TYPES)
+    for (const type of ALL_TYPES) {
       if (type !== Events) this.monitor(type, informers.informer(type), signal, handler);
+    }
     const types = {
       added: (type: ResourceType<KubeObject>) => this.added(type, handler),
       removed: (type: ResourceType<KubeObject>) => this.removed(type, handler),

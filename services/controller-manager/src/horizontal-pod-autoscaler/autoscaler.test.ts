@@ -33,22 +33,25 @@ async function setUp(spec: object, replicas = 2) {
   const follow = async () => {
     const size = web().spec!.replicas!;
     const pods = c.api.all(Pods);
-    for (let i = pods.length; i < size; i++)
+    for (let i = pods.length; i < size; i++) {
       c.api.seed(Pods, {
         metadata: { name: `web-${i}`, namespace: "default", labels },
         spec: { containers },
         status,
       } as any);
-    for (const pod of pods.slice(size))
+    }
+    for (const pod of pods.slice(size)) {
       await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
+    }
     await c.api.updateStatus(Deployments, { ...web(), status: { replicas: size } } as Deployment);
   };
 
   c.extensionServer.read = (path) => {
     const [where] = path.split("?");
     if (results.has(where!)) return results.get(where!);
-    if (!where!.startsWith("/apis/metrics.k8s.io/") || cpu === "")
+    if (!where!.startsWith("/apis/metrics.k8s.io/") || cpu === "") {
       throw apiError("NotFound", "the server could not find the requested resource");
+    }
     const measured = {
       timestamp: rfc3339(c.clock.now()),
       window: "15s",
@@ -388,8 +391,9 @@ test("a rescale that hits a conflict is retried immediately", async () => {
   const w = await setUp({});
   let conflicts = 2;
   w.api.react("update", "*", ({ subresource }) => {
-    if (subresource === "scale" && conflicts-- > 0)
+    if (subresource === "scale" && conflicts-- > 0) {
       throw apiError("Conflict", "the object has been modified");
+    }
   });
   w.use("100m");
   await w.run(1_000);

@@ -49,17 +49,19 @@ for (let seed = 1; seed <= 25; seed++) {
       // Policies count from the size one minute ago, so returning to that size is always allowed.
       const start = sizes.at(-4) ?? sizes[0]!;
       const delta = replicas > current ? replicas - start : start - replicas;
-      if (behavior && replicas !== current)
+      if (behavior && replicas !== current) {
         assert.ok(delta <= step, `from ${start} to ${replicas} by ${step} a minute`);
+      }
 
       const window = history.proposals.filter(
         ({ atMs }) => atMs > nowMs - (behavior ? windowSeconds : 300) * 1000,
       );
-      if (replicas < current)
+      if (replicas < current) {
         assert.ok(
           window.every((each) => replicas >= Math.min(each.replicas, max)),
           "shrunk too soon",
         );
+      }
 
       const change = replicas - current;
       history = {

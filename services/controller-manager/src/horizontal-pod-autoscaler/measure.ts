@@ -280,10 +280,11 @@ async function objectMetric(
   const { apiVersion, kind, name } = describedObject;
   const { namespace } = target;
   const metricTarget = targetByType(spec.target);
-  if (!metricTarget)
+  if (!metricTarget) {
     throw new Error(
       "invalid object metric source: neither a value target nor an average value target was set",
     );
+  }
 
   const total = await Promise.resolve()
     .then(() =>

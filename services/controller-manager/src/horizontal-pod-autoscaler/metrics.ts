@@ -60,8 +60,9 @@ export class MetricsSource {
     for (const { metadata, timestamp, window, containers } of items) {
       const measured =
         container === undefined ? containers : containers.filter(({ name }) => name === container);
-      if (measured.length === 0 || measured.some(({ usage }) => usage[resource] === undefined))
+      if (measured.length === 0 || measured.some(({ usage }) => usage[resource] === undefined)) {
         continue;
+      }
       const value = measured.reduce(
         (sum, { usage }) => sum + quantityMilliValue(usage[resource]),
         0,

@@ -138,8 +138,9 @@ type Limited = ConditionReason & { replicas: number };
 function withoutPolicies({ current, min, max }: NormalizationInput, stabilized: number): Limited {
   const growth = Math.max(2 * current, MIN_GROWTH);
   if (stabilized < min) return { replicas: min, ...TOO_FEW };
-  if (stabilized > Math.min(max, growth))
+  if (stabilized > Math.min(max, growth)) {
     return { replicas: Math.min(max, growth), ...(max > growth ? UP_LIMIT : TOO_MANY) };
+  }
   return { replicas: stabilized, ...IN_RANGE };
 }
 
@@ -151,15 +152,17 @@ function withPolicies(
 ): Limited {
   if (stabilized > current) {
     const limit = Math.max(current, scaleLimit("up", current, behavior.scaleUp, history, nowMs));
-    if (stabilized > Math.min(max, limit))
+    if (stabilized > Math.min(max, limit)) {
       return { replicas: Math.min(max, limit), ...(max > limit ? UP_LIMIT : TOO_MANY) };
+    }
   } else if (stabilized < current) {
     const limit = Math.min(
       current,
       scaleLimit("down", current, behavior.scaleDown, history, nowMs),
     );
-    if (stabilized < Math.max(min, limit))
+    if (stabilized < Math.max(min, limit)) {
       return { replicas: Math.max(min, limit), ...(min < limit ? DOWN_LIMIT : TOO_FEW) };
+    }
   }
   return { replicas: stabilized, ...IN_RANGE };
 }

@@ -52,18 +52,20 @@ export function planByReplicaCount(
 ): { kind: "disabled" } | { kind: "resize"; replicas: number; reason: string } | undefined {
   const { minReplicas: min = 1, maxReplicas: max } = spec;
   if (current === 0 && min !== 0) return { kind: "disabled" };
-  if (current > max)
+  if (current > max) {
     return {
       kind: "resize",
       replicas: max,
       reason: "Current number of replicas above Spec.MaxReplicas",
     };
-  if (current < min)
+  }
+  if (current < min) {
     return {
       kind: "resize",
       replicas: min,
       reason: "Current number of replicas below Spec.MinReplicas",
     };
+  }
   return undefined;
 }
 
@@ -95,13 +97,14 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
     draft.setReplicas(current, 0, []);
     return planOf(draft, history);
   }
-  if (bySize)
+  if (bySize) {
     return planOf(draft, history, {
       target,
       replicas: bySize.replicas,
       reason: bySize.reason,
       statuses: [],
     });
+  }
 
   assert(readings, "metrics are read unless the replica count alone decides");
   const recommendation = computeReplicasForMetrics(draft, readings, current);

@@ -63,20 +63,25 @@ export function proposeFromPods(
   assumed: (pod: string) => number,
 ): number {
   const values = new Map([...groups.counted].map(([name, { value }]) => [name, value]));
-  if (pods.length === 0)
+  if (pods.length === 0) {
     throw new Error("no pods returned by selector while calculating replica count");
-  if (values.size === 0)
+  }
+  if (values.size === 0) {
     throw new Error("did not receive metrics for targeted pods (pods might be unready)");
+  }
   const ratio = ratioOf(values);
   const withUnready = groups.unready.length > 0 && ratio > 1;
-  if (!withUnready && groups.missing.length === 0)
+  if (!withUnready && groups.missing.length === 0) {
     return isWithin(ratio, tolerance) ? current : Math.ceil(ratio * groups.ready);
-  for (const name of groups.missing)
+  }
+  for (const name of groups.missing) {
     if (ratio !== 1) values.set(name, ratio < 1 ? assumed(name) : 0);
+  }
   if (withUnready) for (const name of groups.unready) values.set(name, 0);
   const next = ratioOf(values);
-  if (isWithin(next, tolerance) || (ratio < 1 && next > 1) || (ratio > 1 && next < 1))
+  if (isWithin(next, tolerance) || (ratio < 1 && next > 1) || (ratio > 1 && next < 1)) {
     return current;
+  }
   const replicas = Math.ceil(next * values.size);
   return (next < 1 && replicas > current) || (next > 1 && replicas < current) ? current : replicas;
 }
@@ -97,11 +102,13 @@ export function groupPods(
     const name = pod.metadata.name;
     const value = values.get(name);
     if (isPodTerminating(pod) || pod.status?.phase === "Failed") continue;
-    if (pod.status?.phase === "Pending") groups.unready.push(name);
-    else if (!value) groups.missing.push(name);
-    else if (resource === "cpu" && isWarmingUp(pod, value, readiness, nowMs))
+    if (pod.status?.phase === "Pending") {
       groups.unready.push(name);
-    else {
+    } else if (!value) {
+      groups.missing.push(name);
+    } else if (resource === "cpu" && isWarmingUp(pod, value, readiness, nowMs)) {
+      groups.unready.push(name);
+    } else {
       groups.ready++;
       groups.counted.set(name, value);
     }
@@ -119,8 +126,9 @@ function isWarmingUp(
   if (!ready || !status?.startTime) return true;
   const startMs = Date.parse(status.startTime);
   const changedMs = Date.parse(ready.lastTransitionTime ?? status.startTime);
-  if (startMs + readiness.cpuInitializationMs > nowMs)
+  if (startMs + readiness.cpuInitializationMs > nowMs) {
     return ready.status === "False" || atMs < changedMs + windowMs;
+  }
   return ready.status === "False" && startMs + readiness.initialDelayMs > changedMs;
 }
 
@@ -151,8 +159,9 @@ export function getRequests(
 
 function podLevelRequest({ metadata, spec }: Pod, resource: string): number {
   const request = podRequests(spec)[resource];
-  if (request === undefined)
+  if (request === undefined) {
     throw new Error(`missing pod-level request for ${resource} in Pod ${metadata.name}`);
+  }
   return quantityMilliValue(request);
 }
 
@@ -163,14 +172,16 @@ function containersRequest(
 ): number {
   const running = [...(spec?.containers ?? []), ...(spec?.initContainers ?? []).filter(isSidecar)];
   const counted = running.filter(({ name }) => container === undefined || container === name);
-  if (container !== undefined && counted.length === 0)
+  if (container !== undefined && counted.length === 0) {
     throw new Error(`container ${container} not found in Pod ${metadata.name}`);
+  }
   const requests = counted.map(({ name, resources }) => {
     const request = resources?.requests?.[resource];
-    if (request === undefined)
+    if (request === undefined) {
       throw new Error(
         `missing request for ${resource} in container ${name} of Pod ${metadata.name}`,
       );
+    }
     return quantityMilliValue(request);
   });
   return requests.reduce((sum, request) => sum + request, 0);
@@ -214,10 +225,11 @@ export function proposeFromTotal(
   const ratio = total / target;
   if (current === 0) return Math.ceil(ratio);
   if (isWithin(ratio, tolerance)) return current;
-  if (pods.length === 0)
+  if (pods.length === 0) {
     throw new Error(
       "unable to calculate ready pods: no pods returned by selector while calculating replica count",
     );
+  }
   return Math.ceil(
     ratio * pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod)).length,
   );

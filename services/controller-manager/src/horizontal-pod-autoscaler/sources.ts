@@ -61,10 +61,11 @@ export class AutoscalerSources {
   private async targetOf({ metadata, spec }: Stored<HorizontalPodAutoscaler>): Promise<Target> {
     const { apiVersion = "", kind, name } = spec.scaleTargetRef;
     const type = this.scales.typeOf(apiVersion, kind);
-    if (!type)
+    if (!type) {
       throw new Error(
         `no matches for kind "${kind}" in group "${apiVersion.includes("/") ? apiVersion.split("/")[0] : ""}"`,
       );
+    }
     return { type, scale: await this.scales.get(type, metadata.namespace, name) };
   }
 
@@ -93,8 +94,9 @@ export class AutoscalerSources {
         pods.some((pod) => otherSelector.matches(pod.metadata.labels))
       );
     });
-    if (overlapping.length > 1)
+    if (overlapping.length > 1) {
       return { kind: "ambiguous", selector, autoscalers: overlapping.map(([other]) => other) };
+    }
 
     const target: Measured = {
       namespace,

@@ -64,8 +64,11 @@ export function startIngressActivation(context: Needs<"client" | "informers" | "
       if (!deployment) return;
 
       const consumer = findConsumer();
-      if (consumer) unusedSinceMs = undefined;
-      else unusedSinceMs ??= clock.monotonic();
+      if (consumer) {
+        unusedSinceMs = undefined;
+      } else {
+        unusedSinceMs ??= clock.monotonic();
+      }
 
       const step = planActivation(
         deployment,

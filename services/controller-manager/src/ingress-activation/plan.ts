@@ -24,8 +24,9 @@ export function planActivation(
   const inUse = Number(metadata.annotations?.[REPLICAS_IN_USE]);
   if (!Number.isInteger(inUse) || inUse < 1) return { kind: "none" };
   const replicas = spec?.replicas ?? 1;
-  if (unusedMs === undefined)
+  if (unusedMs === undefined) {
     return replicas === 0 ? { kind: "scale", replicas: inUse } : { kind: "none" };
+  }
   if (replicas === 0) return { kind: "none" };
   return unusedMs < LINGER_MS
     ? { kind: "wait", restMs: LINGER_MS - unusedMs }

@@ -33,8 +33,9 @@ function withJobCondition(
     old
       ? old.status === status && old.reason === reason && old.message === message
       : status === "False"
-  )
+  ) {
     return conditions;
+  }
   const time = rfc3339(nowMs);
   const next = { type, status, reason, message, lastProbeTime: time, lastTransitionTime: time };
   return old ? conditions.map((each) => (each === old ? next : each)) : [...conditions, next];

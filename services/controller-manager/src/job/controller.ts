@@ -80,8 +80,9 @@ export function startJobController(
 
       const leftMs = deadlineLeftMs(view);
       // The backoff after an error may extend past the Job's deadline.
-      if (changes.error && leftMs !== undefined && leftMs > 0)
+      if (changes.error && leftMs !== undefined && leftMs > 0) {
         controller.queue.addAfter(key, leftMs);
+      }
       if (changes.error) throw changes.error;
 
       const waits = [changes.waitMs, leftMs].filter((waitMs) => waitMs !== undefined);

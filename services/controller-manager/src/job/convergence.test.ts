@@ -81,8 +81,9 @@ async function setUp(random: Random) {
         pick("create", "update", "patch", "delete"),
         pick("pods", "jobs"),
         () => {
-          if (left-- > 0)
+          if (left-- > 0) {
             throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
+          }
           stop();
           return undefined;
         },

@@ -34,8 +34,11 @@ export class IndexSet {
     const joined: [number, number][] = [];
     for (const [first, last] of intervals.sort((a, b) => a[0] - b[0])) {
       const before = joined.at(-1);
-      if (before && first <= before[1] + 1) before[1] = Math.max(before[1], last);
-      else joined.push([first, last]);
+      if (before && first <= before[1] + 1) {
+        before[1] = Math.max(before[1], last);
+      } else {
+        joined.push([first, last]);
+      }
     }
     return new IndexSet(joined);
   }
@@ -62,8 +65,9 @@ export class IndexSet {
     const found: number[] = [];
     let candidate = 0;
     for (const [first, last] of [...this.intervals, [completions, completions] as const]) {
-      for (; candidate < Math.min(first, completions) && found.length < count; candidate++)
+      for (; candidate < Math.min(first, completions) && found.length < count; candidate++) {
         found.push(candidate);
+      }
       candidate = Math.max(candidate, last + 1);
     }
     return found;

@@ -45,12 +45,13 @@ export function isDone({ completions, succeeded }: JobView, active: number): Out
 function decidedBefore({ status }: Job): Outcome | undefined {
   for (const type of ["SuccessCriteriaMet", "FailureTarget"]) {
     const found = findCondition(status?.conditions, type);
-    if (found?.status === "True")
+    if (found?.status === "True") {
       return {
         success: type === "SuccessCriteriaMet",
         reason: found.reason ?? "",
         message: found.message ?? "",
       };
+    }
   }
   return undefined;
 }

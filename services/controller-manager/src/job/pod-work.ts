@@ -77,8 +77,9 @@ export class JobPodControl {
   }
 
   private async untrack(pod: Stored<Pod>): Promise<void> {
-    if (isTracked(pod))
+    if (isTracked(pod)) {
       await this.patch(pod, { "$deleteFromPrimitiveList/finalizers": [TRACKING_FINALIZER] });
+    }
   }
 
   private async patch(

@@ -80,8 +80,9 @@ export class JobProgress {
   private async write(job: Stored<Job>, status: JobStatus): Promise<Stored<Job>> {
     const cached = this.jobs.lister.get(job.metadata.name, job.metadata.namespace);
     const before = cached ? this.mutationCache.latest(cached).status : undefined;
-    if (before && semanticEqual(status, before) && before.ready !== undefined)
+    if (before && semanticEqual(status, before) && before.ready !== undefined) {
       return { ...job, status };
+    }
     const written = await this.client.updateStatus(Jobs, { ...job, status });
     this.mutationCache.mutation(written);
     return written;

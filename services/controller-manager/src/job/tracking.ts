@@ -38,7 +38,9 @@ export function countPods(view: JobView, status: JobStatus, outcome: Outcome | u
     const uid = pod.metadata.uid;
     if (pod.status?.phase === "Succeeded") {
       if (!view.indexed && !failed.has(uid)) succeeded.add(uid);
-    } else if (countsAsFailed(view, pod, outcome)) failed.add(uid);
+    } else if (countsAsFailed(view, pod, outcome)) {
+      failed.add(uid);
+    }
   }
   const uncounted = {
     ...(succeeded.size > 0 ? { succeeded: [...succeeded] } : {}),
@@ -88,8 +90,9 @@ function indexCounts({ indexed, succeededIndexes, failedIndexes }: JobView): Par
  * created, which inherits its number of failures.
  */
 function isRemovable(view: JobView, pod: Pod, outcome: Outcome | undefined): boolean {
-  if (view.job.metadata.deletionTimestamp || outcome || pod.status?.phase === "Succeeded")
+  if (view.job.metadata.deletionTimestamp || outcome || pod.status?.phase === "Succeeded") {
     return true;
+  }
   const index = view.indexOf(pod);
   return (
     isFailed(pod, view.job) && (index === undefined || view.awaitingSuccessor.get(index) !== pod)

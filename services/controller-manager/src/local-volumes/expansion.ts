@@ -31,8 +31,9 @@ export function planExpansion(
   if (
     claim.status?.phase !== "Bound" ||
     volume?.metadata.annotations?.[PROVISIONED_BY] !== PROVISIONER
-  )
+  ) {
     return undefined;
+  }
 
   const storage = storageRequest(claim);
   const isMore = (than: string) => compareQuantity(parseQuantity(storage), parseQuantity(than)) > 0;
@@ -53,8 +54,9 @@ export function planExpansion(
     };
   }
 
-  if (!grown && claim.status.conditions?.some(({ type }) => type === "FileSystemResizePending"))
+  if (!grown && claim.status.conditions?.some(({ type }) => type === "FileSystemResizePending")) {
     return undefined;
+  }
   const pending = {
     type: "FileSystemResizePending",
     status: "True",

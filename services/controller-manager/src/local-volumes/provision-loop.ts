@@ -77,14 +77,16 @@ export function startProvisioning(
     if (!step) return;
     if (step.volume) await client.update(PersistentVolumes, step.volume);
     await client.updateStatus(PersistentVolumeClaims, step.claim);
-    if (step.needsNode)
+    if (step.needsNode) {
       recorder.event(
         claim,
         "Normal",
         "FileSystemResizeRequired",
         "Require file system resize of volume on node",
       );
-    else recorder.event(claim, "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
+    } else {
+      recorder.event(claim, "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
+    }
   }
 
   loop.watch(claims, selfKey);

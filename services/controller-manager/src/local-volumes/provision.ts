@@ -48,34 +48,42 @@ export function planProvision(
   const requested = STORAGE_PROVISIONER.some(
     (name) => claim.metadata.annotations?.[name] === PROVISIONER,
   );
-  if (!requested || claim.spec?.volumeName || claim.metadata.deletionTimestamp || !storageClass)
+  if (!requested || claim.spec?.volumeName || claim.metadata.deletionTimestamp || !storageClass) {
     return { kind: "none" };
+  }
 
   const refuse = (why: string): Provision => ({ kind: "refuse", why });
   const { nodePath, helperImage, fsType = "" }: Parameters = storageClass.parameters ?? {};
-  if (!nodePath?.startsWith("/") || !helperImage)
+  if (!nodePath?.startsWith("/") || !helperImage) {
     return refuse("the parameters nodePath (an absolute path) and helperImage are required");
-  if (fsType !== "" && fsType !== "ext4")
+  }
+  if (fsType !== "" && fsType !== "ext4") {
     return refuse(`fsType "${fsType}" is not supported: use ext4`);
+  }
 
   if (claim.spec?.selector) return refuse("claim.Spec.Selector is not supported");
-  if (claim.spec?.volumeMode === "Block")
+  if (claim.spec?.volumeMode === "Block") {
     return refuse("block volumes are not supported: a local volume is a directory");
-  if (claim.spec?.dataSource ?? claim.spec?.dataSourceRef)
+  }
+  if (claim.spec?.dataSource ?? claim.spec?.dataSourceRef) {
     return refuse("volumes cannot be filled from a data source");
-  if (claim.spec?.volumeAttributesClassName)
+  }
+  if (claim.spec?.volumeAttributesClassName) {
     return refuse("a local volume has no attributes that a VolumeAttributesClass could change");
+  }
   const shared = (claim.spec?.accessModes ?? []).find(
     (mode) => mode !== "ReadWriteOnce" && mode !== "ReadWriteOncePod",
   );
-  if (shared)
+  if (shared) {
     return refuse(`${shared} is not supported: only the pods of one node can reach a local volume`);
+  }
 
   const selected = claim.metadata.annotations?.[SELECTED_NODE];
-  if (!selected)
+  if (!selected) {
     return refuse(
       "no node was specified: the StorageClass needs volumeBindingMode WaitForFirstConsumer",
     );
+  }
   if (!node) return refuse(`node "${selected}" not found`);
 
   return {

@@ -37,10 +37,11 @@ export function planRemoval(
 ): Removal {
   const { metadata, spec, status } = volume;
   if (metadata.annotations?.[PROVISIONED_BY] !== PROVISIONER) return { kind: "none" };
-  if (spec?.persistentVolumeReclaimPolicy !== "Delete")
+  if (spec?.persistentVolumeReclaimPolicy !== "Delete") {
     return metadata.finalizers?.includes(FINALIZER)
       ? { kind: "remove-finalizer" }
       : { kind: "none" };
+  }
   if (status?.phase !== "Released" && status?.phase !== "Failed") return { kind: "none" };
 
   const path = spec.hostPath?.path;
@@ -50,8 +51,9 @@ export function planRemoval(
   }
   // The annotation alone proves nothing: with it, a volume named "etc" that was written by hand
   // would have /etc deleted.
-  if (!metadata.name.startsWith("pvc-"))
+  if (!metadata.name.startsWith("pvc-")) {
     return { kind: "failed", why: `${metadata.name} was not created by ${PROVISIONER}` };
+  }
 
   if (helper?.status?.phase === "Succeeded") return { kind: "delete-volume" };
   if (helper?.status?.phase === "Failed") return { kind: "failed", why: failureMessage(helper) };

@@ -49,8 +49,9 @@ async function deleteAllOfType(
     };
   } catch (error) {
     // The server doesn't have this kind, so there are no objects of it.
-    if (isApiError(error, "NotFound", "MethodNotAllowed"))
+    if (isApiError(error, "NotFound", "MethodNotAllowed")) {
       return { resource, count: 0, finalizers: [] };
+    }
     failures.push(`${resource}: ${(error as Error).message}`);
     return { resource, count: 0, finalizers: [] };
   }
@@ -71,7 +72,8 @@ async function deleteAll(
     await client.deleteCollection(type, options);
   } catch (error) {
     if (!type.extension || !isApiError(error, "MethodNotAllowed")) throw error;
-    for (const { metadata } of items)
+    for (const { metadata } of items) {
       await tolerateNotFound(client.delete(type, metadata.name, options));
+    }
   }
 }

@@ -65,8 +65,9 @@ export function startNamespaceController(
       const current = await writeConditions(client, namespace, conditions);
       if (!current) return;
 
-      if (failures.length > 0 || remaining.some((r) => r.count > 0))
+      if (failures.length > 0 || remaining.some((r) => r.count > 0)) {
         return { requeueAfterMs: REQUEUE_MS };
+      }
       if (stale.length > 0) return { requeueAfterMs: DISCOVERY_RETRY_MS };
 
       const finalizers = (current.spec?.finalizers ?? []).filter((f) => f !== FINALIZER);

@@ -73,18 +73,21 @@ function setUp(random: Random) {
   const violations: string[] = [];
   c.api.react("deletecollection", "*", ({ resource, namespace }) => {
     if (!find(namespace!)) return undefined;
-    if (isActive(namespace!))
+    if (isActive(namespace!)) {
       violations.push(`deleted the ${resource} of namespace ${namespace}, which is active`);
-    if (resource !== "pods" && c.api.all(Pods, namespace).length > 0)
+    }
+    if (resource !== "pods" && c.api.all(Pods, namespace).length > 0) {
       violations.push(`deleted ${resource} before the pods using them`);
+    }
     return undefined;
   });
   c.api.react("update", "namespaces", ({ subresource, name, body }) => {
     if (
       subresource !== "finalize" ||
       body.metadata.resourceVersion !== find(name!)?.metadata.resourceVersion
-    )
+    ) {
       return undefined;
+    }
     const left = content(name!).length;
     if (left > 0) violations.push(`finalized namespace ${name} with ${left} objects in it`);
     return undefined;
@@ -117,8 +120,9 @@ function setUp(random: Random) {
       kept.add(object.metadata.uid);
     });
   const begin = (name: string) => {
-    if (!find(name))
+    if (!find(name)) {
       c.api.seed<any>(Namespaces, { metadata: { name }, spec: { finalizers: ["kubernetes"] } });
+    }
   };
   const end = (name: string) =>
     asUser(async () => {

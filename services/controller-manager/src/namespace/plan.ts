@@ -29,8 +29,9 @@ interface ConditionUpdate {
 function conditionUpdates({ remaining, failures, stale }: Findings): ConditionUpdate[] {
   const left = remaining.filter(({ count }) => count > 0);
   const holders = new Map<string, number>();
-  for (const { finalizers } of left)
+  for (const { finalizers } of left) {
     for (const name of finalizers) holders.set(name, (holders.get(name) ?? 0) + 1);
+  }
 
   const instances = (names: Iterable<[string, number]>, verb: string) =>
     [...names]

@@ -32,17 +32,19 @@ export class CidrSet {
    * @throws Error if the node mask doesn't fit the cluster CIDR, or if there are too many subnets
    */
   constructor(clusterCidr: IpRange, nodeMaskSize: number) {
-    if (nodeMaskSize < clusterCidr.prefix || nodeMaskSize > clusterCidr.bits - 2)
+    if (nodeMaskSize < clusterCidr.prefix || nodeMaskSize > clusterCidr.bits - 2) {
       throw new Error(
         `node mask /${nodeMaskSize} does not fit cluster CIDR ${formatCidr(clusterCidr)}`,
       );
+    }
     this.clusterCidr = clusterCidr;
     this.nodeMaskSize = nodeMaskSize;
     this.size = 2 ** (nodeMaskSize - clusterCidr.prefix);
-    if (this.size > MAX_SUBNETS)
+    if (this.size > MAX_SUBNETS) {
       throw new Error(
         `cluster CIDR ${formatCidr(clusterCidr)} has more than ${MAX_SUBNETS} subnets of /${nodeMaskSize}`,
       );
+    }
   }
 
   /** Marks every subnet that overlaps this CIDR as allocated. */

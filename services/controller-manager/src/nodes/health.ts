@@ -49,8 +49,9 @@ export function evaluateNodeHealth(
   const alive = !before || hasChanged(posted, before.posted) || hasChanged(renewed, before.renewed);
   const heartbeat = { posted, renewed, seenMs: alive ? time.monotonicMs : before.seenMs };
   const allowedMs = ready ? grace.monitorMs : grace.startupMs;
-  if (time.monotonicMs - heartbeat.seenMs <= allowedMs)
+  if (time.monotonicMs - heartbeat.seenMs <= allowedMs) {
     return { heartbeat, readiness: (ready?.status as Readiness) ?? "Unknown" };
+  }
   const next = WATCHED.reduce(
     (all, type) => unknown(all, type, node, time.nowMs),
     conditions as StatusCondition[],

@@ -81,9 +81,11 @@ export function startNodeLifecycleController(
       // Upstream's order: the conditions, the NoSchedule taints, the pods, the NoExecute taints.
       const current = await updateTaints(context, await updateNode(client, node, plan), "keep");
       const posted = findCondition(current.status?.conditions, "Ready") !== undefined;
-      if (posted && plan.readiness === "Unknown")
+      if (posted && plan.readiness === "Unknown") {
         await marks.mark(name, pods.lister.byIndex("node", name));
-      else marks.forget(name);
+      } else {
+        marks.forget(name);
+      }
 
       const isPass =
         plan.conditions !== undefined || time.monotonicMs >= (dueMs.get(name) ?? Infinity);

@@ -23,8 +23,9 @@ export function recordNodeEvents(recorder: EventRecorder, nodes: Informer<Node>)
         `event: Registered Node ${node.metadata.name} in Controller`,
       ),
     update: (node, old) => {
-      if (isReady(old) && !isReady(node))
+      if (isReady(old) && !isReady(node)) {
         recordEvent(node, "NodeNotReady", "status is now: NodeNotReady");
+      }
     },
     delete: (node) =>
       recordEvent(

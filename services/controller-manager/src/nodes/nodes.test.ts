@@ -41,11 +41,12 @@ async function cluster() {
   const c = startControllers([startNodeLifecycleController, startTaintEvictionController]);
   const names = ["n1", "n2", "n3"];
   c.api.seed(Nodes, ...names.map((n) => node(n)));
-  for (const name of names)
+  for (const name of names) {
     c.api.seed(Leases, {
       metadata: { name, namespace: "kube-node-lease" },
       spec: { renewTime: "2024-01-01T00:00:00.000000Z" },
     });
+  }
   c.api.seed(
     Pods,
     pod("short", "n1", forSeconds(30)),

@@ -39,10 +39,16 @@ export function startPodGarbageCollector(
       const collectError = (error: unknown) => errors.push(error);
       for (const pod of plan.orphaned.filter(
         (p) => p.spec.nodeName && deleted.has(p.spec.nodeName),
-      ))
+      )) {
         await remove(pod, NODE_LOST).catch(collectError);
-      for (const pod of [...plan.terminated, ...plan.unscheduledTerminating, ...plan.outOfService])
+      }
+      for (const pod of [
+        ...plan.terminated,
+        ...plan.unscheduledTerminating,
+        ...plan.outOfService,
+      ]) {
         await remove(pod).catch(collectError);
+      }
       if (errors.length === 0) return { requeueAfterMs: PERIOD_MS };
       // The backoff after repeated errors grows beyond the period.
       collector.queue.addAfter(KEY, PERIOD_MS);

@@ -60,10 +60,12 @@ export function planTaints(
   const noSchedule = desiredNoSchedule(node);
 
   const shouldKeep = (t: Taint): boolean => {
-    if (t.effect === "NoSchedule" && MANAGED_NO_SCHEDULE.has(t.key))
+    if (t.effect === "NoSchedule" && MANAGED_NO_SCHEDULE.has(t.key)) {
       return noSchedule.includes(t.key);
-    if (t.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(t.key))
+    }
+    if (t.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(t.key)) {
       return evict === "keep" || t.key === evict;
+    }
     return true;
   };
   const has = (key: string, effect: string) =>
@@ -73,8 +75,9 @@ export function planTaints(
   const added: Taint[] = noSchedule
     .filter((key) => !has(key, "NoSchedule"))
     .map((key) => ({ key, effect: "NoSchedule", timeAdded }));
-  if (evict && evict !== "keep" && !has(evict, "NoExecute"))
+  if (evict && evict !== "keep" && !has(evict, "NoExecute")) {
     added.push({ key: evict, effect: "NoExecute", timeAdded });
+  }
 
   const kept = current.filter(shouldKeep);
   return added.length === 0 && kept.length === current.length ? undefined : [...kept, ...added];

@@ -64,8 +64,11 @@ export class ZoneSizes {
     const zone = getZone(node);
     const size = this.of(zone);
     size[isConditionTrue(node.status?.conditions, "Ready") ? "ready" : "down"] += change;
-    if (size.ready + size.down > 0) this.zones.set(zone, size);
-    else this.zones.delete(zone);
+    if (size.ready + size.down > 0) {
+      this.zones.set(zone, size);
+    } else {
+      this.zones.delete(zone);
+    }
   }
 }
 

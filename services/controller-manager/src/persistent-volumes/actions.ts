@@ -70,7 +70,8 @@ export async function executeVolumeStep(
     case "keep":
       return;
     case "fail":
-      if (await writer.setPhase(volume, "Failed", step.event.message))
+      if (await writer.setPhase(volume, "Failed", step.event.message)) {
         record(recorder, volume, [step.event]);
+      }
   }
 }

@@ -49,11 +49,13 @@ function planBound(claim: PersistentVolumeClaim, { volumes }: ClaimView): ClaimS
     kind: "lose",
     event: warning(reason, message),
   });
-  if (!name)
+  if (!name) {
     return lost("Bound claim has lost reference to PersistentVolume. Data on the volume is lost!");
+  }
   const volume = volumes.find(({ metadata }) => metadata.name === name);
-  if (!volume)
+  if (!volume) {
     return lost("Bound claim has lost its PersistentVolume. Data on the volume is lost!");
+  }
   const owner = volume.spec?.claimRef;
   if (owner && owner.uid !== claim.metadata.uid) {
     return lost(
@@ -94,11 +96,13 @@ function planFree(claim: PersistentVolumeClaim, { volumes, classes, pods }: Clai
   if (volume) return { kind: "bind", volume };
 
   const defaultClass = className === undefined ? findDefaultStorageClass(classes) : undefined;
-  if (defaultClass?.metadata.name)
+  if (defaultClass?.metadata.name) {
     return { kind: "assign-class", className: defaultClass.metadata.name };
+  }
 
-  if (waits && claim.metadata.annotations?.[SELECTED_NODE] === undefined)
+  if (waits && claim.metadata.annotations?.[SELECTED_NODE] === undefined) {
     return { kind: "wait", event: waitingForConsumer(pods) };
+  }
   if (!className) {
     return {
       kind: "wait",
@@ -133,11 +137,12 @@ function waitingForConsumer(pods: readonly Pod[]): PendingEvent {
   const names = pods
     .filter((pod) => !isPodTerminal(pod) && !pod.spec?.nodeName)
     .map(({ metadata }) => metadata.name);
-  if (names.length === 0)
+  if (names.length === 0) {
     return normal(
       "WaitForFirstConsumer",
       "waiting for first consumer to be created before binding",
     );
+  }
   return normal(
     "WaitForPodScheduled",
     `waiting for pod${names.length > 1 ? "s" : ""} ${names.join(",")} to be scheduled`,

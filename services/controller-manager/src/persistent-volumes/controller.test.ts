@@ -178,8 +178,9 @@ test("a volume whose claim is deleted is kept, left to its provisioner, or marke
   });
   assert.deepEqual(w.volumes(), { k: "Bound k", p: "Bound p", d: "Bound d" });
 
-  for (const name of ["k", "p", "d"])
+  for (const name of ["k", "p", "d"]) {
     await w.api.delete(PersistentVolumeClaims, name, { namespace: "n" });
+  }
   await w.run();
   assert.deepEqual(w.volumes(), { k: "Released k", p: "Released p", d: "Failed d" });
   assert.deepEqual(w.events(), [

@@ -30,8 +30,11 @@ export function startPersistentVolumeController(
       if (!volume) return;
       const claim = await sources.claimOf(volume);
       const step = planVolume(volume, claim);
-      if (step.kind === "sync-claim") claimLoop.queue.add(claimRefKey(volume));
-      else await executeVolumeStep(deps, volume, claim, step);
+      if (step.kind === "sync-claim") {
+        claimLoop.queue.add(claimRefKey(volume));
+      } else {
+        await executeVolumeStep(deps, volume, claim, step);
+      }
     },
   });
 

@@ -104,8 +104,9 @@ export class BindingWriter {
     claim: PersistentVolumeClaim,
     volumeName: string,
   ): Promise<PersistentVolumeClaim> {
-    if (claim.spec?.volumeName === volumeName)
+    if (claim.spec?.volumeName === volumeName) {
       return this.annotate(claim, { [BIND_COMPLETED]: "yes" });
+    }
     const annotations = { [BIND_COMPLETED]: "yes", [BOUND_BY_CONTROLLER]: "yes" };
     return this.annotate({ ...claim, spec: { ...claim.spec, volumeName } }, annotations, true);
   }
@@ -116,8 +117,9 @@ export class BindingWriter {
     dirty = false,
   ): Promise<PersistentVolumeClaim> {
     const { annotations } = claim.metadata;
-    if (!dirty && Object.entries(desired).every(([name, value]) => annotations?.[name] === value))
+    if (!dirty && Object.entries(desired).every(([name, value]) => annotations?.[name] === value)) {
       return Promise.resolve(claim);
+    }
     return this.updateClaim({
       ...claim,
       metadata: { ...claim.metadata, annotations: { ...annotations, ...desired } },

@@ -94,8 +94,9 @@ export function startReplicaController<
       const status = kind.status(
         planStatus(set, owned, nowMs, error && { action: action.kind, message: error.message }),
       );
-      if (!semanticEqual(status, set.status))
+      if (!semanticEqual(status, set.status)) {
         await client.updateStatus(type, { ...object, status });
+      }
       if (error) throw error;
 
       const requeueAfterMs = nextAvailableMs(owned, set.spec?.minReadySeconds ?? 0, nowMs);
@@ -132,8 +133,9 @@ async function manageReplicas(
   action: PodAction,
 ): Promise<Error | undefined> {
   if (action.kind === "none") return undefined;
-  if (action.kind === "delete")
+  if (action.kind === "delete") {
     return (await podControl.remove(key, set, action.pods)).error as Error | undefined;
+  }
   const pod = podFromTemplate(set.spec.template!, set.metadata, ref);
   return (await podControl.create(key, set, action.count, () => pod)).error as Error | undefined;
 }

@@ -69,8 +69,9 @@ function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]
   let byUser = false;
   c.api.react("create", "pods", ({ subresource }) => {
     const { length } = members();
-    if (isCacheCurrent && !byUser && !subresource && length >= set().spec.replicas)
+    if (isCacheCurrent && !byUser && !subresource && length >= set().spec.replicas) {
       violations.push(`created pod ${length + 1}`);
+    }
     return undefined;
   });
   c.api.react("delete", "pods", ({ name }) => {
@@ -78,8 +79,9 @@ function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]
     const now = members();
     const victim = now.find((pod) => pod.metadata.name === name);
     if (now.length <= set().spec.replicas) violations.push(`deleted one of ${now.length} pods`);
-    if (victim && isPodReady(victim) && !now.every(isPodReady))
+    if (victim && isPodReady(victim) && !now.every(isPodReady)) {
       violations.push("deleted a ready pod before an unready one");
+    }
     return undefined;
   });
   /**
@@ -112,8 +114,9 @@ function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]
     const stop = c.api.react(verb, resource, () => {
       // If a deletion is rejected, the pod stays, while others from the same attempt are deleted.
       isCacheCurrent = false;
-      if (left-- > 0)
+      if (left-- > 0) {
         throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
+      }
       stop();
       return undefined;
     });
@@ -155,11 +158,12 @@ function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]
           !(await patch(Pods, pod as KubeObject, { metadata: { ownerReferences: null } }).catch(
             () => undefined,
           ))
-        );
+        ) {}
       }
       await c.run(50);
-      while (set()?.metadata.deletionTimestamp)
+      while (set()?.metadata.deletionTimestamp) {
         await patch(type, set(), { metadata: { finalizers: null } }).catch(() => {});
+      }
       if (!set()) c.api.seed(type, fresh(replicas));
     },
     reject: () =>

@@ -77,7 +77,9 @@ export function planStatus(
       { type: "ReplicaFailure", status: "True", reason, message: failure.message },
       nowMs,
     );
-  } else if (!failure && failed) conditions = withoutCondition(conditions, "ReplicaFailure");
+  } else if (!failure && failed) {
+    conditions = withoutCondition(conditions, "ReplicaFailure");
+  }
 
   const counts = omitEmpty({
     observedGeneration: set.metadata.generation,

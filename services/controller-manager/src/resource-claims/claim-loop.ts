@@ -25,17 +25,20 @@ export function startClaimLoop(context: Needs<"client">, sources: ClaimSources):
         claim,
         (pod) => users.get(pod) ?? pods.lister.get(pod, namespace),
       );
-      if (step.kind === "none") await reserve(claim, key);
-      else if (step.kind === "status") await tolerateNotFound(writeConsumers(step.claim));
-      else if (step.kind === "metadata")
+      if (step.kind === "none") {
+        await reserve(claim, key);
+      } else if (step.kind === "status") {
+        await tolerateNotFound(writeConsumers(step.claim));
+      } else if (step.kind === "metadata") {
         await tolerateNotFound(client.update(ResourceClaims, step.claim));
-      else if (step.kind === "delete")
+      } else if (step.kind === "delete") {
         await tolerateNotFound(
           client.delete(ResourceClaims, name, {
             namespace,
             preconditions: { uid: claim.metadata.uid },
           }),
         );
+      }
     },
   });
 
@@ -52,8 +55,9 @@ export function startClaimLoop(context: Needs<"client">, sources: ClaimSources):
 
   async function writeConsumers(claim: ResourceClaim): Promise<void> {
     const written = await client.updateStatus(ResourceClaims, claim);
-    if (!written.status?.allocation)
+    if (!written.status?.allocation) {
       await client.update(ResourceClaims, withoutProtection(written));
+    }
   }
 
   /**
@@ -67,8 +71,13 @@ export function startClaimLoop(context: Needs<"client">, sources: ClaimSources):
   }: ResourceClaim): Promise<Map<string, Pod>> {
     const users = new Map<string, Pod>();
     for (const { apiGroup, resource, name, uid } of status?.reservedFor ?? []) {
-      if (apiGroup || resource !== "pods" || pods.lister.get(name, namespace)?.metadata.uid === uid)
+      if (
+        apiGroup ||
+        resource !== "pods" ||
+        pods.lister.get(name, namespace)?.metadata.uid === uid
+      ) {
         continue;
+      }
       const live = await client.get(Pods, name, { namespace }).catch(ignoreNotFound);
       if (live) users.set(name, live);
     }

@@ -82,8 +82,9 @@ export function withUser(claim: ResourceClaim, pod: Pod): ResourceClaim | undefi
     !allocation ||
     claim.metadata.deletionTimestamp ||
     reservedFor.some((user) => user.uid === uid)
-  )
+  ) {
     return undefined;
+  }
   return {
     ...claim,
     status: { ...claim.status, reservedFor: [...reservedFor, { resource: "pods", name, uid }] },
@@ -155,8 +156,9 @@ export function planResourceClaim(
     };
   }
 
-  if (held && metadata.deletionTimestamp && !status?.allocation)
+  if (held && metadata.deletionTimestamp && !status?.allocation) {
     return { kind: "metadata", claim: withoutProtection(claim) };
+  }
 
   const owner = getControllerRef(claim);
   const pod = owner && isOfType(owner, Pods) ? podOf(owner.name) : undefined;

@@ -100,8 +100,9 @@ function releases(
   old: KubeObject,
 ): boolean {
   if (type === Pods) return podReleases(object as Pod, old as Pod);
-  if (type === PersistentVolumeClaims)
+  if (type === PersistentVolumeClaims) {
     return usageKey(object as PersistentVolumeClaim) !== usageKey(old as PersistentVolumeClaim);
+  }
   if (type === Services) return JSON.stringify(object["spec"]) !== JSON.stringify(old["spec"]);
   return false;
 }

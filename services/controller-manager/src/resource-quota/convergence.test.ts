@@ -76,11 +76,13 @@ function setUp(random: Random) {
       byUser ||
       subresource !== "status" ||
       body.metadata.resourceVersion !== quota().metadata.resourceVersion
-    )
+    ) {
       return undefined;
+    }
     const real = actualUsage();
-    if (reported(body).some((count, i) => count < real[i]!))
+    if (reported(body).some((count, i) => count < real[i]!)) {
       violations.push(`reported ${reported(body)} where ${real} is used`);
+    }
     return undefined;
   });
   /** Makes a call as a user or server. Injected errors may affect it, too. */
@@ -134,8 +136,9 @@ function setUp(random: Random) {
           status: { ...status, used: charge.used },
         }),
       ))
-    )
+    ) {
       return;
+    }
 
     inFlight.add(object);
     await between();
@@ -155,10 +158,11 @@ function setUp(random: Random) {
   };
   const end = async () => {
     const pod = pick(...running());
-    if (pod)
+    if (pod) {
       await call(() =>
         c.api.updateStatus(Pods, { ...pod, status: { phase: pick("Succeeded", "Failed") } }),
       );
+    }
   };
   const rejections: (() => void)[] = [];
   const refuse = (verb: "update" | "watch", resource: string) => {

@@ -45,13 +45,15 @@ export function startServiceCidrController(context: Needs<"client" | "informers"
         const updated = finalizers.includes(FINALIZER) ? range : await addFinalizer(range);
         return setReady(updated, READY);
       }
-      if (isNeeded(range, ranges.lister.list(), addresses.lister.list()))
+      if (isNeeded(range, ranges.lister.list(), addresses.lister.list())) {
         return setReady(range, TERMINATING);
+      }
       const waitMs = Date.parse(deletionTimestamp) + GRACE_MS - clock.now();
       if (waitMs > 0) return { requeueAfterMs: waitMs };
       const rest = finalizers.filter((one) => one !== FINALIZER);
-      if (rest.length < finalizers.length)
+      if (rest.length < finalizers.length) {
         await tolerateNotFound(client.update(ServiceCIDRs, withFinalizers(range, rest)));
+      }
       return;
     },
   });
@@ -71,8 +73,9 @@ export function startServiceCidrController(context: Needs<"client" | "informers"
 
   // A terminating ServiceCIDR may be waiting for a change to any other ServiceCIDR or IPAddress.
   const enqueueDeleted = () => {
-    for (const { metadata } of ranges.lister.list())
+    for (const { metadata } of ranges.lister.list()) {
       if (metadata.deletionTimestamp) controller.queue.add(metadata.name);
+    }
   };
   const enqueue = ({ metadata }: Stored<ServiceCIDR>) => {
     controller.queue.add(metadata.name);
@@ -96,8 +99,9 @@ function isNeeded(
   const cidrRanges = rangesOf([range]);
   const others = rangesOf(all.filter((other) => other.metadata.name !== range.metadata.name));
   return addresses.some(({ metadata }) => {
-    if (metadata.labels?.["ipaddress.kubernetes.io/managed-by"] !== "ipallocator.k8s.io")
+    if (metadata.labels?.["ipaddress.kubernetes.io/managed-by"] !== "ipallocator.k8s.io") {
       return false;
+    }
     const address = parseIp(metadata.name);
     if (!address) return false;
     return (

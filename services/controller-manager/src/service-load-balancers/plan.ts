@@ -78,8 +78,9 @@ export function planLoadBalancer(
     const address =
       preferred.find((one) => inAddressRange(range, one) && !taken.has(one)) ??
       firstFreeAddress(range, taken);
-    if (address === undefined)
+    if (address === undefined) {
       return { kind: "refuse", why: `all addresses from ${rangeText(range, "to")} are in use` };
+    }
     addresses.push(address);
   }
 
@@ -97,8 +98,9 @@ export const getIngressAddresses = ({ status }: Service): string[] =>
 
 /** Returns what the load balancer can't do, or undefined if it can serve the Service. */
 function problemOf({ ports = [] }: NonNullable<Service["spec"]>): string | undefined {
-  if (ports.some(({ protocol }) => protocol === "SCTP"))
+  if (ports.some(({ protocol }) => protocol === "SCTP")) {
     return "the load balancer forwards TCP and UDP, but not SCTP";
+  }
   if (ports.every(({ nodePort }) => nodePort)) return undefined;
   return "the load balancer forwards to node ports, so each port needs one: set allocateLoadBalancerNodePorts to true";
 }

@@ -30,8 +30,9 @@ export function startBootstrapSigner(context: Needs<"client" | "informers">): vo
         .list({ namespace: TOKEN_NAMESPACE })
         .filter(({ type }) => type === TOKEN_TYPE);
       const data = signed(map.data, map.data["kubeconfig"], tokens, nowMs);
-      if (!jsonEqual(data, map.data))
+      if (!jsonEqual(data, map.data)) {
         await tolerateNotFoundOrConflict(client.update(ConfigMaps, { ...map, data }));
+      }
 
       const leftMs = tokens.map((secret) => expiresInMs(secret, nowMs) ?? 0).filter((ms) => ms > 0);
       // The signature of a token disappears when the token expires.

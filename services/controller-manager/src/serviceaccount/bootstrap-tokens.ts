@@ -26,8 +26,14 @@ export function signingToken(
 ): { id: string; secret: string } | undefined {
   const token = { id: field(secret, "token-id"), secret: field(secret, "token-secret") };
   const named = secret.metadata.name === `bootstrap-token-${token.id}`;
-  if (secret.type !== TOKEN_TYPE || !named || !isBootstrapTokenId(token.id) || token.secret === "")
+  if (
+    secret.type !== TOKEN_TYPE ||
+    !named ||
+    !isBootstrapTokenId(token.id) ||
+    token.secret === ""
+  ) {
     return undefined;
+  }
   const leftMs = expiresInMs(secret, nowMs);
   const expired = leftMs !== undefined && leftMs <= 0;
   return !expired && field(secret, "usage-bootstrap-signing") === "true" ? token : undefined;

@@ -13,8 +13,9 @@ export function startServiceAccountController(context: Needs<"client" | "informe
     name: "serviceaccount",
     reconcile: async (name) => {
       const namespace = namespaces.lister.get(name);
-      if (!namespace || namespace.metadata.deletionTimestamp || accounts.lister.get(NAME, name))
+      if (!namespace || namespace.metadata.deletionTimestamp || accounts.lister.get(NAME, name)) {
         return;
+      }
       await client
         .create(ServiceAccounts, { metadata: { name: NAME, namespace: name } } as ServiceAccount)
         .catch((error) => {

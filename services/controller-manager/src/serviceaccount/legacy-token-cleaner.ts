@@ -38,8 +38,9 @@ export function startLegacyTokenCleaner(
         accountOf,
         isMounted,
       });
-      for (const secret of plan.invalidate)
+      for (const secret of plan.invalidate) {
         await invalidate(secret, formatDay(nowMs)).catch(skip(secret));
+      }
       for (const secret of plan.remove) await remove(secret).catch(skip(secret));
       return { requeueAfterMs: PERIOD_MS };
     },

@@ -48,18 +48,23 @@ export function planLegacyTokens(
       secret.type !== TYPE ||
       metadata.deletionTimestamp ||
       Date.parse(metadata.creationTimestamp ?? "") >= limitMs
-    )
+    ) {
       continue;
+    }
     // If the label is malformed, it is unknown whether the token is in use.
     if (lastUsed !== undefined && (!isDay(lastUsed) || lastUsed >= formatDay(limitMs))) continue;
     if (
       !accountOf(secret)?.secrets?.some(({ name }) => name === metadata.name) ||
       isMounted(secret)
-    )
+    ) {
       continue;
+    }
 
-    if (!isDay(invalidSince)) plan.invalidate.push(secret);
-    else if (invalidSince < formatDay(limitMs)) plan.remove.push(secret);
+    if (!isDay(invalidSince)) {
+      plan.invalidate.push(secret);
+    } else if (invalidSince < formatDay(limitMs)) {
+      plan.remove.push(secret);
+    }
   }
 
   return plan;

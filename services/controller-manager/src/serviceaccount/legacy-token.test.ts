@@ -61,11 +61,12 @@ async function outcomeOf(
     creationTimestamp,
   };
   c.api.seed(Secrets, { metadata, type: "kubernetes.io/service-account-token" } as Secret);
-  if (pod)
+  if (pod) {
     c.api.seed(Pods, {
       metadata: { name: "p", namespace: "ns" },
       spec: { containers: [], ...pod },
     } as Pod);
+  }
 
   await c.run();
   c.stop.abort();

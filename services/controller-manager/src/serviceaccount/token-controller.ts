@@ -46,8 +46,9 @@ export function startServiceAccountTokenController(
         await tolerateNotFound(
           client.delete(Secrets, name, { namespace, preconditions: { uid: secret.metadata.uid } }),
         );
-      } else if (!isFilled(secret, rootCaPem))
+      } else if (!isFilled(secret, rootCaPem)) {
         await client.update(Secrets, fill(secret, account, keyPem, rootCaPem));
+      }
     },
   });
 
@@ -71,8 +72,9 @@ export function startServiceAccountTokenController(
     if (!known || (annotations[UID] && annotations[UID] !== known.metadata.uid)) return;
     const listed = known.secrets ?? [];
     const rest = listed.filter((one) => one.name !== name);
-    if (rest.length < listed.length)
+    if (rest.length < listed.length) {
       await tolerateNotFound(client.update(ServiceAccounts, { ...known, secrets: rest }));
+    }
   }
 
   secrets.subscribe({

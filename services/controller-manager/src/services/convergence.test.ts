@@ -64,8 +64,9 @@ function setUp(random: Random) {
       }
     },
     async () => {
-      for (const pod of some(pick(10, 80, 100)))
+      for (const pod of some(pick(10, 80, 100))) {
         await c.api.delete(Pods, pod.metadata.name!, { ...inNamespace, gracePeriodSeconds: 0 });
+      }
     },
     async () => {
       const service = c.api.all(Services)[0]!;

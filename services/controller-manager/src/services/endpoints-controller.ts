@@ -34,7 +34,9 @@ export function startEndpointsController(
       if (existing) {
         await client.update(EndpointsResource, next);
         failures.markOverwritten(existing);
-      } else await client.create(EndpointsResource, next);
+      } else {
+        await client.create(EndpointsResource, next);
+      }
     } catch (error) {
       // What exists already was probably created by the previous sync.
       if (!isAlreadyExists(error) && failures.shouldReport(error, existing)) {
@@ -65,8 +67,9 @@ export function startEndpointsController(
         triggers.forget(key);
         // Endpoints that a user has created without a service stay, unless a service of this name
         // existed and was deleted.
-        if (deleted.delete(key) || (existing && isManaged(existing)))
+        if (deleted.delete(key) || (existing && isManaged(existing))) {
           await client.delete(EndpointsResource, name, { namespace }).catch(ignoreNotFound);
+        }
         return;
       }
       if (!isSelecting(service)) return;

@@ -39,11 +39,17 @@ export function planEndpoints(
     0,
   );
   const labels: Record<string, string> = { ...service.metadata.labels, [MANAGED_BY]: MANAGER };
-  if (isHeadless(service)) labels["service.kubernetes.io/headless"] = "";
-  else delete labels["service.kubernetes.io/headless"];
+  if (isHeadless(service)) {
+    labels["service.kubernetes.io/headless"] = "";
+  } else {
+    delete labels["service.kubernetes.io/headless"];
+  }
   const annotations = { ...existing?.metadata.annotations };
-  if (count > MAX_ADDRESSES) annotations[OVER_CAPACITY] = "truncated";
-  else delete annotations[OVER_CAPACITY];
+  if (count > MAX_ADDRESSES) {
+    annotations[OVER_CAPACITY] = "truncated";
+  } else {
+    delete annotations[OVER_CAPACITY];
+  }
   const subsets = truncate(all, MAX_ADDRESSES);
   const sameLabelsAndAnnotations =
     existing &&

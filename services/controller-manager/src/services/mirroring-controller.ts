@@ -34,8 +34,9 @@ export function startMirroringController(
   const recorder = context.recorder("endpoint-slice-mirroring-controller");
   const groupsWithinLimit = (object: Endpoints) => {
     const { subsets, skipped } = limitSubsets(object.subsets ?? []);
-    if (skipped > 0)
+    if (skipped > 0) {
       recorder.event(object, "Warning", "TooManyAddressesToMirror", skippedMessage(skipped));
+    }
     return groupsOfEndpoints({ ...object, subsets });
   };
 

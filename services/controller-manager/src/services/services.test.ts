@@ -447,11 +447,12 @@ test("a conflict with another writer is reported, and the write is repeated", as
   await c.run();
 
   let isContested = true;
-  for (const resource of ["endpoints", "endpointslices"])
+  for (const resource of ["endpoints", "endpointslices"]) {
     c.api.react("update", resource, () => {
       if (isContested) throw apiError("Conflict", "modified");
       return undefined;
     });
+  }
   c.api.seed(Pods, pod("a", "10.0.0.1", true));
   await c.run();
   const events = c.api.all(Events).map((e) => `${e.involvedObject.kind} ${e.reason}: ${e.message}`);

@@ -64,7 +64,9 @@ export function startEndpointSliceController(
       if (stranded.length > 0) {
         awaitingNodes.add(key);
         recorder.event(service, "Warning", FAILED, strandedMessage(key, stranded));
-      } else awaitingNodes.delete(key);
+      } else {
+        awaitingNodes.delete(key);
+      }
 
       const placed = selected.filter((pod) => !stranded.includes(pod));
       const groups = groupsOfService(service, placed, nodeOf);
@@ -80,8 +82,9 @@ export function startEndpointSliceController(
         const cached = existing.find(({ metadata }) => metadata.name === write.slice.metadata.name);
         if (!error) {
           if (cached) failures.markOverwritten(cached);
-        } else if (failures.shouldReport(error, cached))
+        } else if (failures.shouldReport(error, cached)) {
           recorder.event(service, "Warning", FAILED, rejectionMessage(key, write, error));
+        }
       });
       triggers.written(key, service, selected);
       return { cooldownMs: cooldownForMs(selected.length) };
@@ -159,10 +162,11 @@ export async function writeSlices(
     const { kind, slice } = write;
     const { name, namespace, uid } = slice.metadata;
     try {
-      if (kind === "update") await client.update(EndpointSlices, slice);
-      else if (kind === "delete")
+      if (kind === "update") {
+        await client.update(EndpointSlices, slice);
+      } else if (kind === "delete") {
         await client.delete(EndpointSlices, name!, { namespace, preconditions: { uid } });
-      else {
+      } else {
         expectations.expectCreations(key, 1);
         await client.create(EndpointSlices, slice);
       }

@@ -116,8 +116,11 @@ export function sliceMetadata(service: Stored<Service>): EndpointSlice["metadata
     [SERVICE_NAME]: service.metadata.name,
     [MANAGED_BY]: SLICE_MANAGER,
   };
-  if (isHeadless(service)) labels["service.kubernetes.io/headless"] = "";
-  else delete labels["service.kubernetes.io/headless"];
+  if (isHeadless(service)) {
+    labels["service.kubernetes.io/headless"] = "";
+  } else {
+    delete labels["service.kubernetes.io/headless"];
+  }
   const { namespace, name } = service.metadata;
   return {
     generateName: `${name}-`,

@@ -105,15 +105,17 @@ function planGroup(
   const writes: SliceWrite[] = [];
   let nonEmpty = kept.some((k) => k.endpoints.length > 0) || rest.length > 0;
   for (const { slice, endpoints, changed } of kept) {
-    if (endpoints.length === 0 && nonEmpty) writes.push({ kind: "delete", slice });
-    else {
+    if (endpoints.length === 0 && nonEmpty) {
+      writes.push({ kind: "delete", slice });
+    } else {
       // One empty slice is kept, which tells clients that the service has no endpoints.
       nonEmpty = true;
-      if (changed)
+      if (changed) {
         writes.push({
           kind: "update",
           slice: { ...slice, metadata: withLabelsAndAnnotations(slice, base), endpoints },
         });
+      }
     }
   }
 

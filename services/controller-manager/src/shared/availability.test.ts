@@ -13,7 +13,7 @@ const CONTROLLERS = [
   [StatefulSets, startStatefulSetController, "availableReplicas"],
 ] as const;
 
-for (const [type, start, field] of CONTROLLERS)
+for (const [type, start, field] of CONTROLLERS) {
   for (const earlyMs of [1, 2]) {
     test(`a ${type.kind} counts a pod that becomes available ${earlyMs} ms into a reconciliation`, async (t) => {
       const { api, clock, run, stop } = startControllers([start]);
@@ -40,3 +40,4 @@ for (const [type, start, field] of CONTROLLERS)
       assert.equal(api.all<any>(type)[0].status[field], 1);
     });
   }
+}

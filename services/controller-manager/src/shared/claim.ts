@@ -45,8 +45,9 @@ export async function claim<O extends Meta, T extends Meta>(
   if (claims.adopt.length === 0) return claims.owned;
 
   const fresh = await client.get(ownerType, owner.metadata.name, { namespace });
-  if (fresh.metadata.uid !== uid || fresh.metadata.deletionTimestamp !== undefined)
+  if (fresh.metadata.uid !== uid || fresh.metadata.deletionTimestamp !== undefined) {
     return claims.owned;
+  }
 
   const adopted: Stored<T>[] = [];
   for (const object of claims.adopt) {

@@ -50,8 +50,9 @@ export class ExtensionKinds extends DynamicTypes {
   private update(types: readonly ResourceType<KubeObject>[], stale: ReadonlySet<string>): void {
     const found = new Map(types.map((type) => [keyOf(type), type]));
     for (const type of this.all()) {
-      if (!found.has(keyOf(type)) && !stale.has(getApiVersion(type)))
+      if (!found.has(keyOf(type)) && !stale.has(getApiVersion(type))) {
         this.set(keyOf(type), undefined);
+      }
     }
     for (const [key, type] of found) this.set(key, type);
   }

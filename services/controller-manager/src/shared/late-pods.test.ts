@@ -26,8 +26,9 @@ class LateWatches extends FakeApiClient {
 
   override async *watch<T>(type: ResourceType<T>, options?: WatchOptions) {
     for await (const event of super.watch(type, options)) {
-      if (type.resource === Pods.resource || type.resource === ControllerRevisions.resource)
+      if (type.resource === Pods.resource || type.resource === ControllerRevisions.resource) {
         await this.caughtUp.promise;
+      }
       yield event;
     }
   }

@@ -100,8 +100,9 @@ export class PodControl {
         if (!isNamespaceTerminating(error)) throw error;
       }
     });
-    for (let skipped = attempted; skipped < count; skipped++)
+    for (let skipped = attempted; skipped < count; skipped++) {
       this.expectations.creationObserved(key);
+    }
     return { created: done, error };
   }
 
@@ -121,8 +122,9 @@ export class PodControl {
       try {
         await prepare(pod);
         await this.removeOne(owner, pod);
-        if (showsDeletion(this.pods, pod))
+        if (showsDeletion(this.pods, pod)) {
           this.expectations.deletionObserved(key, pod.metadata.uid);
+        }
       } catch (error) {
         this.expectations.deletionObserved(key, pod.metadata.uid);
         throw error;
@@ -157,13 +159,14 @@ export class PodControl {
       await this.client.delete(Pods, name, { namespace, preconditions: { uid } });
       this.recorder.event(owner, "Normal", "SuccessfulDelete", `Deleted pod: ${name}`);
     } catch (error) {
-      if (!isNotFound(error))
+      if (!isNotFound(error)) {
         this.recorder.event(
           owner,
           "Warning",
           "FailedDelete",
           `Error deleting: ${(error as Error).message}`,
         );
+      }
       throw error;
     }
   }

@@ -40,8 +40,9 @@ export function observePods(
       if (
         pod.metadata.deletionTimestamp !== undefined &&
         old.metadata.deletionTimestamp === undefined
-      )
+      ) {
         observeDeletion(pod);
+      }
     },
     delete: observeDeletion,
   });

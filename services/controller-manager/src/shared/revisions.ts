@@ -56,8 +56,9 @@ export const holdsTemplate = (revision: ControllerRevision, template: PodTemplat
  */
 export function revisionHash(data: RevisionData, collisionCount: number): string {
   let hash = 0x811c9dc5;
-  for (const byte of new TextEncoder().encode(jsonText(data) + collisionCount))
+  for (const byte of new TextEncoder().encode(jsonText(data) + collisionCount)) {
     hash = (Math.imul(hash, 0x01000193) ^ byte) >>> 0;
+  }
   return safeEncode(hash);
 }
 

@@ -68,8 +68,9 @@ export function planClaimOwners(
 function ownerByPolicy(set: StatefulSet, pod: Pod): OwnerReference | undefined {
   const { whenDeleted = "Retain", whenScaled = "Retain" } =
     set.spec?.persistentVolumeClaimRetentionPolicy ?? {};
-  if (whenScaled === "Delete" && !isInOrdinalRange(set, parseOrdinal(pod)))
+  if (whenScaled === "Delete" && !isInOrdinalRange(set, parseOrdinal(pod))) {
     return controllerRef(Pods, pod);
+  }
   return whenDeleted === "Delete" ? controllerRef(StatefulSets, set) : undefined;
 }
 

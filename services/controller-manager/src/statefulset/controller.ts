@@ -80,8 +80,9 @@ export function startStatefulSetController(
       // If the cache does not show our last step yet, we must not repeat it.
       const error = isCurrent ? await podControl.execute(key, set, plan.phases) : undefined;
       const status = { ...plan.status, collisionCount };
-      if (!semanticEqual(status, set.status))
+      if (!semanticEqual(status, set.status)) {
         await client.updateStatus(StatefulSets, { ...set, status });
+      }
       if (error) throw error;
 
       await truncateHistory(

@@ -105,8 +105,9 @@ function setUp(random: Random) {
         pick("create", "update", "delete"),
         pick("pods", "persistentvolumeclaims", "controllerrevisions"),
         () => {
-          if (left-- > 0)
+          if (left-- > 0) {
             throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
+          }
           stop();
           return undefined;
         },
@@ -135,8 +136,9 @@ function setUp(random: Random) {
   };
   const evictAll = () =>
     byUser(async () => {
-      for (const pod of c.api.all(Pods))
+      for (const pod of c.api.all(Pods)) {
         await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" }).catch(() => {});
+      }
     });
   return {
     ...c,

@@ -76,6 +76,7 @@ export async function truncateHistory(
 ): Promise<void> {
   const limit = set.spec?.revisionHistoryLimit ?? LIMIT;
   const unused = revisions.filter((r) => !live.has(r.metadata.name));
-  if (limit >= 0 && unused.length > limit)
+  if (limit >= 0 && unused.length > limit) {
     await deleteRevisions(client, unused.slice(0, unused.length - limit));
+  }
 }

@@ -142,8 +142,9 @@ function processReplica(
   const { set } = view;
   // This includes pods that have succeeded, since a node restart can terminate pods with any exit
   // code.
-  if (exists && isPodTerminal(pod))
+  if (exists && isPodTerminal(pod)) {
     return { steps: isPodTerminating(pod) ? [] : [{ kind: "delete", pod }], blocked: true };
+  }
 
   const missing = buildClaims(set, pod).filter((claim) => !view.claim(claim.metadata.name));
   if (!exists) {
@@ -162,16 +163,18 @@ function processReplica(
   }
 
   const steps: Step[] = [];
-  if ((pod.status?.phase ?? "Pending") === "Pending" && missing.length > 0)
+  if ((pod.status?.phase ?? "Pending") === "Pending" && missing.length > 0) {
     steps.push({ kind: "claims", pod, claims: missing });
+  }
   if (ordered && isUnavailable(view, pod)) return { steps, blocked: true };
 
   const corrected = withIdentity(set, pod);
   const ownerSteps = claimOwnerSteps(view, pod);
   // Upstream also writes the pod when its claims get other owners, and so the StatefulSet has an
   // event about it.
-  if (corrected !== pod || ownerSteps.length > 0)
+  if (corrected !== pod || ownerSteps.length > 0) {
     ownerSteps.push({ kind: "update", pod: corrected });
+  }
   return { steps: [...steps, ...ownerSteps], blocked: false };
 }
 

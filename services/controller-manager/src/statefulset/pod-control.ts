@@ -74,8 +74,9 @@ export class StatefulPodControl {
       if (step.kind === "delete") this.expectations.deletionObserved(key, step.pod.metadata.uid);
       throw error;
     }
-    if (step.kind === "delete" && showsDeletion(this.pods, step.pod))
+    if (step.kind === "delete" && showsDeletion(this.pods, step.pod)) {
       this.expectations.deletionObserved(key, step.pod.metadata.uid);
+    }
   }
 
   private async run(set: StatefulSet, step: Step): Promise<void> {
@@ -160,8 +161,9 @@ export class StatefulPodControl {
       }
     }
 
-    if (failures.length > 0)
+    if (failures.length > 0) {
       throw new Error(failures.length === 1 ? failures[0] : `[${failures.join(", ")}]`);
+    }
   }
 
   private async updateClaimOwners(

@@ -30,10 +30,11 @@ export function usesClaim(pod: Pod, claim: string): boolean {
   if (!pod.spec?.nodeName) return false;
   const isShutDown =
     pod.metadata.deletionTimestamp !== undefined && pod.metadata.deletionGracePeriodSeconds === 0;
-  if (isShutDown)
+  if (isShutDown) {
     return (pod.spec.volumes ?? []).some(
       ({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim,
     );
+  }
   return listClaims(pod).includes(claim);
 }
 
@@ -52,8 +53,9 @@ export function planFinalizers(
   inUse: boolean,
 ): string[] | undefined {
   const current = metadata.finalizers ?? [];
-  if (!current.includes(finalizer))
+  if (!current.includes(finalizer)) {
     return metadata.deletionTimestamp ? undefined : [...current, finalizer];
+  }
   return metadata.deletionTimestamp && !inUse
     ? current.filter((one) => one !== finalizer)
     : undefined;

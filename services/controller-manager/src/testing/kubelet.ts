@@ -14,8 +14,9 @@ export async function serve(
 ): Promise<void> {
   for (const pod of api.all(Pods)) {
     const { name, namespace } = pod.metadata;
-    if (isPodTerminating(pod)) await api.delete(Pods, name, { namespace, gracePeriodSeconds: 0 });
-    else if (!pod.spec?.nodeName)
+    if (isPodTerminating(pod)) {
+      await api.delete(Pods, name, { namespace, gracePeriodSeconds: 0 });
+    } else if (!pod.spec?.nodeName) {
       await api.createSubresource(
         Pods,
         name,
@@ -23,7 +24,7 @@ export async function serve(
         { target: { name: nodeOf(pod) } },
         { namespace },
       );
-    else if (!isPodTerminal(pod) && isPodReady(pod) !== isHealthy(pod)) {
+    } else if (!isPodTerminal(pod) && isPodReady(pod) !== isHealthy(pod)) {
       const ready = isHealthy(pod) ? "True" : "False";
       const conditions = [
         { type: "Ready", status: ready, lastTransitionTime: rfc3339(clock.now()) },

@@ -9,7 +9,8 @@ export function expiryMs({ metadata, spec, status }: Job): number | undefined {
   const end = status?.conditions?.find(
     (each) => (each.type === "Complete" || each.type === "Failed") && each.status === "True",
   );
-  if (ttlSeconds === undefined || !end?.lastTransitionTime || metadata.deletionTimestamp)
+  if (ttlSeconds === undefined || !end?.lastTransitionTime || metadata.deletionTimestamp) {
     return undefined;
+  }
   return Date.parse(end.lastTransitionTime) + ttlSeconds * 1000;
 }

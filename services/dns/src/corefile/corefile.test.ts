@@ -115,8 +115,9 @@ test("names are rewritten by the first rule that matches", () => {
     ["foo.example", "last.example"],
     ["other.example", "other.example"],
   ];
-  for (const [name, expected] of table)
+  for (const [name, expected] of table) {
     assert.equal(rewriteName(servers[0]!.rewrites, name), expected);
+  }
 });
 
 test("templates build answers from the query", () => {

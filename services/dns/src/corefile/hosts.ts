@@ -38,16 +38,21 @@ export function readHosts(
   const entries: string[][] =
     file || block.length === 0 ? entriesOf(readFile(file ?? "/etc/hosts")) : [];
   for (const option of block) {
-    if (/^[\da-fA-F]*[.:]/.test(option.name)) entries.push([option.name, ...option.args]);
-    else if (option.name === "fallthrough")
+    if (/^[\da-fA-F]*[.:]/.test(option.name)) {
+      entries.push([option.name, ...option.args]);
+    } else if (option.name === "fallthrough") {
       hosts.fallthrough = option.args.length > 0 ? option.args.map(normalize) : [""];
-    else if (option.name === "ttl") hosts.ttlSeconds = Number(option.args[0]);
-    else if (option.name === "no_reverse") reverse = false;
-    else if (option.name !== "reload")
+    } else if (option.name === "ttl") {
+      hosts.ttlSeconds = Number(option.args[0]);
+    } else if (option.name === "no_reverse") {
+      reverse = false;
+    } else if (option.name !== "reload") {
       throw new CorefileError(option.line, `hosts: unknown property "${option.name}"`);
+    }
   }
-  if (!(hosts.ttlSeconds > 0))
+  if (!(hosts.ttlSeconds > 0)) {
     throw new CorefileError(line, "hosts: ttl must be a positive number");
+  }
 
   for (const [ip, ...names] of entries) {
     if (ip === undefined) continue;

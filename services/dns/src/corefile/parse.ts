@@ -42,8 +42,9 @@ export function parseCorefile(text: string, files: Files = {}): ServerBlock[] {
   const read = (pattern: string, line: number): string[] => {
     const texts = findImports(files, pattern, line);
     imported += texts.length;
-    if (imported > MAX_IMPORTS)
+    if (imported > MAX_IMPORTS) {
       throw new CorefileError(line, `more than ${MAX_IMPORTS} imports; does a file import itself?`);
+    }
     return texts;
   };
 
@@ -65,16 +66,18 @@ export function parseCorefile(text: string, files: Files = {}): ServerBlock[] {
 function findImports(files: Files, pattern: string, line: number): string[] {
   const path = posix.resolve(DIRECTORY, pattern);
   const [prefix = "", suffix, ...more] = path.split("*");
-  if (more.length > 0)
+  if (more.length > 0) {
     throw new CorefileError(line, "Glob pattern may only contain one wildcard (*)");
+  }
 
   const matches = (file: string) =>
     suffix === undefined
       ? file === path
       : file.startsWith(prefix) && file.slice(prefix.length).endsWith(suffix);
   const names = Object.keys(files).filter((name) => matches(`${DIRECTORY}/${name}`));
-  if (names.length === 0 && suffix === undefined)
+  if (names.length === 0 && suffix === undefined) {
     throw new CorefileError(line, `File to import not found: ${pattern}`);
+  }
   return names.sort().map((name) => files[name] ?? "");
 }
 
@@ -94,16 +97,19 @@ function parseServers(
     }
 
     const addresses: string[] = [];
-    for (let token = tokens[at]; token && token.text !== "{"; token = tokens[++at])
+    for (let token = tokens[at]; token && token.text !== "{"; token = tokens[++at]) {
       addresses.push(...token.text.split(",").filter(Boolean));
+    }
     const brace = tokens[at];
-    if (!brace)
+    if (!brace) {
       throw new CorefileError(
         tokens.at(-1)?.line ?? 1,
         `server block "${addresses.join(" ")}" has no braces`,
       );
-    if (addresses.length === 0)
+    }
+    if (addresses.length === 0) {
       throw new CorefileError(brace.line, "a server block needs a zone in front of its brace");
+    }
     const body = parseBlock(tokens, at + 1);
     blocks.push({ addresses, directives: body.directives });
     at = body.end;
@@ -127,8 +133,9 @@ function parseBlock(
       let arg = tokens[at];
       arg?.line === line && arg.text !== "}" && arg.text !== "{";
       arg = tokens[++at]
-    )
+    ) {
       directive.args.push(arg.text);
+    }
     if (tokens[at]?.line !== line || tokens[at]?.text !== "{") continue;
     const body = parseBlock(tokens, at + 1);
     directive.block = body.directives;
@@ -144,9 +151,11 @@ function* tokenize(text: string): Generator<Token> {
   for (const [match, comment, quoted] of text.matchAll(
     /(#[^\n]*)|"((?:[^"\\]|\\.)*)"|\n|[^\s"#][^\s]*/g,
   )) {
-    if (match === "\n") line++;
-    else if (comment === undefined)
+    if (match === "\n") {
+      line++;
+    } else if (comment === undefined) {
       yield { text: quoted === undefined ? match : quoted.replaceAll('\\"', '"'), line };
+    }
     line += quoted?.split("\n").length ? quoted.split("\n").length - 1 : 0;
   }
 }

@@ -30,8 +30,9 @@ export function readRewrite({ args, block, line }: Directive): Rewrite | undefin
   const [kind, from, to] = KINDS.includes(words[1] ?? "")
     ? (words.slice(1) as [string, string, string])
     : ["exact", words[1], words[2]];
-  if (from === undefined || to === undefined)
+  if (from === undefined || to === undefined) {
     throw new CorefileError(line, "rewrite name needs what to replace, and by what");
+  }
 
   const old = normalize(from);
   const replacement = normalize(to);

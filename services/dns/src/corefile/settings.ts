@@ -138,17 +138,20 @@ function cacheOf(
   const cache = { successSeconds: both || CACHE_SECONDS, denialSeconds: both || DENIAL_SECONDS };
   for (const { name, args } of directive.block) {
     // The first number is the cache's size, which is fixed here.
-    if (name === "success") cache.successSeconds = Number(args[1]) || cache.successSeconds;
-    else if (name === "denial") cache.denialSeconds = Number(args[1]) || cache.denialSeconds;
-    else if (name === "disable" && args.length === 1 && args[0] === "success")
+    if (name === "success") {
+      cache.successSeconds = Number(args[1]) || cache.successSeconds;
+    } else if (name === "denial") {
+      cache.denialSeconds = Number(args[1]) || cache.denialSeconds;
+    } else if (name === "disable" && args.length === 1 && args[0] === "success") {
       cache.successSeconds = 0;
-    else if (name === "disable" && args.length === 1 && args[0] === "denial")
+    } else if (name === "disable" && args.length === 1 && args[0] === "denial") {
       cache.denialSeconds = 0;
-    else if (
+    } else if (
       name !== "disable" ||
       args.slice(1).some((zone) => domain === undefined || !isWithin(normalize(zone), domain))
-    )
+    ) {
       reportUnsupported(`cache ${name}`);
+    }
   }
   return cache;
 }
@@ -164,15 +167,20 @@ function readKubernetes(
   if (!domain) throw new CorefileError(line, "kubernetes needs a zone");
   const settings = { domain, ttlSeconds: DEFAULT_TTL_SECONDS, pods: false };
   for (const { name, args } of block) {
-    if (name === "ttl") settings.ttlSeconds = Number(args[0]);
-    else if (name === "pods") {
+    if (name === "ttl") {
+      settings.ttlSeconds = Number(args[0]);
+    } else if (name === "pods") {
       settings.pods = args[0] !== "disabled";
-      if (args[0] === "verified")
+      if (args[0] === "verified") {
         reportUnsupported("kubernetes pods verified (pods insecure is used)");
-    } else if (name !== "fallthrough") reportUnsupported(`kubernetes ${name}`);
+      }
+    } else if (name !== "fallthrough") {
+      reportUnsupported(`kubernetes ${name}`);
+    }
   }
-  if (!(settings.ttlSeconds >= 0 && settings.ttlSeconds <= 3600))
+  if (!(settings.ttlSeconds >= 0 && settings.ttlSeconds <= 3600)) {
     throw new CorefileError(line, "kubernetes: ttl must be from 0 to 3600");
+  }
   return settings;
 }
 
@@ -183,16 +191,21 @@ function readForward(
   reportUnsupported: (what: string) => void,
 ): ForwardSettings[] {
   const [from, ...to] = args;
-  if (from === undefined || to.length === 0)
+  if (from === undefined || to.length === 0) {
     throw new CorefileError(line, "forward needs a zone and servers");
+  }
 
   const servers = to.flatMap((server) => {
     if (server === "/etc/resolv.conf") return context.systemServers;
     if (server.startsWith("/")) return parseNameServers(context.readFile(server));
-    if (server.startsWith("tls://"))
+    if (server.startsWith("tls://")) {
       return [`tls://${withPort(server.slice("tls://".length), 853)}`];
-    if (/^(https|grpc):\/\//.test(server)) reportUnsupported(`forward to ${server}`);
-    else return [withPort(server.replace(/^dns:\/\//, ""))];
+    }
+    if (/^(https|grpc):\/\//.test(server)) {
+      reportUnsupported(`forward to ${server}`);
+    } else {
+      return [withPort(server.replace(/^dns:\/\//, ""))];
+    }
     return [];
   });
 
@@ -206,13 +219,19 @@ function readForward(
     cache,
   };
   for (const { name, args } of block) {
-    if (name === "except") settings.except.push(...args.map(normalize));
-    else if (name === "force_tcp") settings.forceTcp = true;
-    else if (name === "tls_servername" && args[0]) settings.tlsName = args[0];
-    else if (name === "policy" && /^(random|round_robin|sequential)$/.test(args[0] ?? ""))
+    if (name === "except") {
+      settings.except.push(...args.map(normalize));
+    } else if (name === "force_tcp") {
+      settings.forceTcp = true;
+    } else if (name === "tls_servername" && args[0]) {
+      settings.tlsName = args[0];
+    } else if (name === "policy" && /^(random|round_robin|sequential)$/.test(args[0] ?? "")) {
       settings.policy = args[0] as ForwardSettings["policy"];
-    else if (name === "max_concurrent") settings.maxConcurrent = Number(args[0]) || MAX_CONCURRENT;
-    else if (name !== "prefer_udp") reportUnsupported(`forward ${name}`);
+    } else if (name === "max_concurrent") {
+      settings.maxConcurrent = Number(args[0]) || MAX_CONCURRENT;
+    } else if (name !== "prefer_udp") {
+      reportUnsupported(`forward ${name}`);
+    }
   }
   return [settings];
 }
@@ -229,8 +248,9 @@ export function serverFor<S extends { zones: string[] }>(
         isWithin(name, zone) &&
         zone.length >= (best?.length ?? -1) &&
         zone.length !== best?.length
-      )
+      ) {
         best = { server, length: zone.length };
+      }
     }
   }
   return best?.server;

@@ -32,23 +32,29 @@ export function readTemplate({ args, block, line }: Directive, serverZones: stri
 
   for (const option of block) {
     const [value = ""] = option.args;
-    if (option.name === "match")
+    if (option.name === "match") {
       template.patterns.push(...option.args.map((text) => regex(text, option.line)));
-    else if (option.name === "answer") template.answers.push(option.args.join(" "));
-    else if (option.name === "authority") template.authorities.push(option.args.join(" "));
-    else if (option.name === "additional") template.additionals.push(option.args.join(" "));
-    else if (option.name === "fallthrough")
+    } else if (option.name === "answer") {
+      template.answers.push(option.args.join(" "));
+    } else if (option.name === "authority") {
+      template.authorities.push(option.args.join(" "));
+    } else if (option.name === "additional") {
+      template.additionals.push(option.args.join(" "));
+    } else if (option.name === "fallthrough") {
       template.fallthrough = option.args.length > 0 ? option.args.map(normalize) : [""];
-    else if (option.name === "rcode" && RCODES.includes(value.toUpperCase()))
+    } else if (option.name === "rcode" && RCODES.includes(value.toUpperCase())) {
       template.rcode = value.toUpperCase() as Rcode;
-    else
+    } else {
       throw new CorefileError(option.line, `template: "${option.name} ${value}" is not supported`);
+    }
   }
 
   if (args.length < 1) throw new CorefileError(line, "template needs a class and a type");
-  for (const text of [...template.answers, ...template.authorities, ...template.additionals])
-    if (!parseRecord(text.replace(/\{\{.*?\}\}/g, "1")))
+  for (const text of [...template.answers, ...template.authorities, ...template.additionals]) {
+    if (!parseRecord(text.replace(/\{\{.*?\}\}/g, "1"))) {
       throw new CorefileError(line, `template: can't read the record "${text}"`);
+    }
+  }
   return template;
 }
 
@@ -56,14 +62,16 @@ export function readTemplate({ args, block, line }: Directive, serverZones: stri
 export function answerTemplate(template: Template, question: Question): Answer | undefined {
   const name = normalize(question.name);
   const zone = template.zones.find((zone) => isWithin(name, zone));
-  if (zone === undefined || (template.type !== "ANY" && template.type !== question.type))
+  if (zone === undefined || (template.type !== "ANY" && template.type !== question.type)) {
     return undefined;
+  }
 
   const patterns = template.patterns.length > 0 ? template.patterns : [/.*/];
   const match = patterns.map((pattern) => pattern.exec(`${name}.`)).find(Boolean);
   if (!match) {
-    if (!template.fallthrough || template.fallthrough.some((zone) => isWithin(name, zone)))
+    if (!template.fallthrough || template.fallthrough.some((zone) => isWithin(name, zone))) {
       return undefined;
+    }
     return {
       rcode: "NXDOMAIN",
       authoritative: true,

@@ -32,9 +32,11 @@ export function readZoneFile(
   const zones = zoneArgs.length > 0 ? zoneArgs.map(normalize) : serverZones;
   const file: ZoneFile = { zones, records: new Map(), fallthrough: undefined };
   for (const option of block) {
-    if (option.name === "fallthrough")
+    if (option.name === "fallthrough") {
       file.fallthrough = option.args.length > 0 ? option.args.map(normalize) : [""];
-    else if (option.name !== "reload") reportUnsupported(`file ${option.name}`);
+    } else if (option.name !== "reload") {
+      reportUnsupported(`file ${option.name}`);
+    }
   }
 
   let text: string;
@@ -51,8 +53,9 @@ export function readZoneFile(
     file.records.set(name, [...(file.records.get(name) ?? []), record]);
     for (let dot = name.indexOf("."); dot > 0; dot = name.indexOf(".", dot + 1)) {
       const parent = name.slice(dot + 1);
-      if (isWithin(parent, zones[0] ?? "") && !file.records.has(parent))
+      if (isWithin(parent, zones[0] ?? "") && !file.records.has(parent)) {
         file.records.set(parent, []);
+      }
     }
   }
   return file;
@@ -83,8 +86,11 @@ function* recordsOf(
     const [first] = words;
     if (first === undefined) continue;
 
-    if (words[0] === "$ORIGIN") origin = normalize(words[1] ?? "");
-    else if (words[0] === "$TTL") ttl = Number(words[1]) || ttl;
+    if (words[0] === "$ORIGIN") {
+      origin = normalize(words[1] ?? "");
+    } else if (words[0] === "$TTL") {
+      ttl = Number(words[1]) || ttl;
+    }
     if (words[0]?.startsWith("$")) continue;
 
     if (!/^\s/.test(line)) {
@@ -92,8 +98,9 @@ function* recordsOf(
       words.shift();
     }
     let recordTtl = ttl;
-    for (; /^(\d+|IN)$/i.test(words[0] ?? ""); words.shift())
+    for (; /^(\d+|IN)$/i.test(words[0] ?? ""); words.shift()) {
       recordTtl = Number(words[0]) || recordTtl;
+    }
     const type = (words.shift() ?? "").toUpperCase();
 
     if (type === "SOA") {
@@ -115,8 +122,11 @@ function* recordsOf(
     const at = NAME_AT[type];
     if (at !== undefined && words[at] !== undefined) words[at] = absolute(words[at]);
     const record = parseRecord(`${owner}. ${recordTtl} IN ${type} ${words.join(" ")}`);
-    if (record) yield record;
-    else reportUnsupported(`record ${type}`);
+    if (record) {
+      yield record;
+    } else {
+      reportUnsupported(`record ${type}`);
+    }
   }
 }
 
@@ -141,7 +151,8 @@ export function answerZoneFile(
   const matching = alias ? [alias] : (found ?? []).filter(({ type }) => type === question.type);
   answer.answers = matching.map((record) => ({ ...record, name: question.name }));
   if (alias?.type === "CNAME" && question.type !== "CNAME") answer.cnameTarget = alias.data;
-  if (matching.length === 0)
+  if (matching.length === 0) {
     answer.authorities = (records.get(zone) ?? []).filter(({ type }) => type === "SOA");
+  }
   return answer;
 }

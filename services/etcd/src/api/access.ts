@@ -56,8 +56,9 @@ export class Access {
       // Another member may have issued the token just after authentication was enabled, which this
       // member doesn't know yet. If it ignored the token, the write would reach the log without a
       // user, and fail there.
-      if (token !== undefined && this.isAhead(token))
+      if (token !== undefined && this.isAhead(token)) {
         return this.retryLater(call, token, action, 0);
+      }
       return action(ANONYMOUS);
     }
     if (token === undefined) return action(certAuth ? this.byCertificate(call.session) : ANONYMOUS);

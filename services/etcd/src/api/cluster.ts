@@ -57,10 +57,12 @@ export function serveCluster(router: Router, c: ApiContext): void {
     checkUrls(peerURLs);
     await linearizable(c);
     const all = [...stateMachine.members.values()];
-    if (all.some((m) => m.peerURLs.some((url) => peerURLs.includes(url))))
+    if (all.some((m) => m.peerURLs.some((url) => peerURLs.includes(url)))) {
       throw rpcError("peerUrlExists");
-    if (isLearner && all.filter((m) => m.isLearner).length >= MAX_LEARNERS)
+    }
+    if (isLearner && all.filter((m) => m.isLearner).length >= MAX_LEARNERS) {
       throw rpcError("tooManyLearners");
+    }
     const id = memberId(peerURLs, c.clusterId, String(c.clock.now()));
     const member: Member = { id, name: "", peerURLs, clientURLs: [], isLearner };
     await propose(c, { steps: [{ op: isLearner ? "add-learner" : "add-voter", id }], member });
@@ -92,8 +94,9 @@ export function serveCluster(router: Router, c: ApiContext): void {
       [...stateMachine.members.values()].some(
         (m) => m.id !== id && m.peerURLs.some((url) => peerURLs.includes(url)),
       )
-    )
+    ) {
       throw rpcError("peerUrlExists");
+    }
     await new Promise<void>((resolve, reject) => {
       c.replica.propose("publish", Buffer.from(JSON.stringify({ id, peerURLs })), undefined, (r) =>
         r instanceof Error ? reject(r) : resolve(),
@@ -144,8 +147,9 @@ export function proposeChange(replica: Replica, entry: Change): Promise<void> {
   }
   const isNew = step !== undefined && !replica.stateMachine.members.has(step.id);
   if (isNew && step.op !== "remove") checkCanAdd(replica, step.op === "add-voter");
-  if (step?.op === "remove" && replica.node.conf.voters.includes(step.id))
+  if (step?.op === "remove" && replica.node.conf.voters.includes(step.id)) {
     checkCanRemove(replica, step.id);
+  }
   return replica.proposeConf(entry);
 }
 
@@ -171,8 +175,9 @@ function checkCanAdd(replica: Replica, voter: boolean): void {
   const { voters } = replica.node.conf;
   const started = voters.filter((id) => isStarted(replica, id)).length;
   // A cluster of one member may always get a second one.
-  if (voter && !(started === 1 && voters.length === 1) && started < quorum(voters.length + 1))
+  if (voter && !(started === 1 && voters.length === 1) && started < quorum(voters.length + 1)) {
     throw rpcError("memberNotEnoughStarted");
+  }
   if (!voters.every((id) => isActive(replica, id))) throw rpcError("unhealthy");
 }
 
@@ -182,13 +187,15 @@ function checkCanAdd(replica: Replica, voter: boolean): void {
  */
 function checkCanRemove(replica: Replica, removedId: number): void {
   const left = replica.node.conf.voters.filter((id) => id !== removedId);
-  if (left.filter((id) => isStarted(replica, id)).length < quorum(left.length))
+  if (left.filter((id) => isStarted(replica, id)).length < quorum(left.length)) {
     throw rpcError("memberNotEnoughStarted");
+  }
   if (
     isActive(replica, removedId) &&
     left.filter((id) => isActive(replica, id)).length < quorum(left.length)
-  )
+  ) {
     throw rpcError("unhealthy");
+  }
 }
 
 const quorum = (count: number) => (count === 0 ? 0 : Math.floor(count / 2) + 1);

@@ -64,8 +64,11 @@ export function propose(
   call?: UnaryCall,
 ): void {
   const callback = c.tracer ? traceProposal(c.tracer, c.replica, done) : done;
-  if (authInfo.user === "") c.replica.propose(kind, payload, decoded, callback, call);
-  else c.replica.propose("signed", sign(authInfo, kind, payload), decoded, callback, call);
+  if (authInfo.user === "") {
+    c.replica.propose(kind, payload, decoded, callback, call);
+  } else {
+    c.replica.propose("signed", sign(authInfo, kind, payload), decoded, callback, call);
+  }
 }
 
 /**

@@ -22,16 +22,18 @@ export class EventCache {
 
   /** Returns the versions as the events of a WatchResponse (its field 11). */
   join(versions: readonly Version[], withPrev: boolean, revision: number): Buffer {
-    if (revision !== this.revision || this.single[0].size + this.single[1].size > MAX_CACHED)
+    if (revision !== this.revision || this.single[0].size + this.single[1].size > MAX_CACHED) {
       this.clear(revision);
+    }
     const first = versions[0]!;
     const last = versions[versions.length - 1]!;
     const known = this.joined[withPrev ? 1 : 0].get(first);
     // Lists with the same first and last version and the same length are equal if they have at most
     // two versions. Longer lists may differ in the middle, since watchers have different filters,
     // so they are encoded again.
-    if (known && known.last === last && known.count === versions.length && versions.length <= 2)
+    if (known && known.last === last && known.count === versions.length && versions.length <= 2) {
       return known.bytes;
+    }
     const w = new Writer(versions.reduce((n, v) => n + v.key.length + v.size + 96, 0));
     for (const v of versions) w.bytes(0x5a, this.encoded(v, withPrev));
     const bytes = w.finish();

@@ -27,14 +27,20 @@ const MAX_NESTED_TXN_SIZE = 4096;
 export const txnSizeMax = (maxOps: number): number => Math.max(MAX_NESTED_TXN_SIZE, 3 * maxOps);
 
 export function checkTxn(t: TxnOp, maxOps: number): void {
-  if (Math.max(t.compare.length, t.success.length, t.failure.length) > maxOps)
+  if (Math.max(t.compare.length, t.success.length, t.failure.length) > maxOps) {
     throw rpcError("tooManyOps");
+  }
   for (const c of t.compare) if (c.key.length === 0) throw rpcError("emptyKey");
   for (const op of [...t.success, ...t.failure]) {
-    if (op.kind === "put") checkPut(op.put);
-    else if (op.kind === "range") checkRange(op.range);
-    else if (op.kind === "delete") checkRange(op.delete);
-    else checkTxn(op.txn, maxOps - Math.max(t.compare.length, t.success.length, t.failure.length));
+    if (op.kind === "put") {
+      checkPut(op.put);
+    } else if (op.kind === "range") {
+      checkRange(op.range);
+    } else if (op.kind === "delete") {
+      checkRange(op.delete);
+    } else {
+      checkTxn(op.txn, maxOps - Math.max(t.compare.length, t.success.length, t.failure.length));
+    }
   }
   collectWrites(t.success);
   collectWrites(t.failure);
@@ -60,8 +66,9 @@ function collectWrites(ops: readonly Op[]): Writes {
     const b = collectWrites(op.txn.failure);
     const puts = new Set([...a.puts, ...b.puts]);
     for (const key of puts) checkNoOverlap(all, key);
-    for (const d of [...a.deletes, ...b.deletes])
+    for (const d of [...a.deletes, ...b.deletes]) {
       for (const key of all.puts) if (inRange(d, key)) throw rpcError("duplicateKey");
+    }
     for (const key of puts) all.puts.add(key);
     all.deletes.push(...a.deletes, ...b.deletes);
   }

@@ -36,9 +36,11 @@ export function serveLease(router: Router, c: ApiContext): void {
     c.access.run(call, (authInfo) => {
       stateMachine.auth.requireUser(authInfo);
       propose(c, authInfo, "lease-grant", payload, undefined, (result) => {
-        if (result instanceof Error) call.fail(result);
-        else if (result.kind === "lease-grant")
+        if (result instanceof Error) {
+          call.fail(result);
+        } else if (result.kind === "lease-grant") {
           reply(c, call, rpc.LeaseGrantResponse, { ID: result.id, TTL: result.ttlSeconds });
+        }
       });
     });
   });
@@ -46,8 +48,11 @@ export function serveLease(router: Router, c: ApiContext): void {
   const revoke: Parameters<Router["unary"]>[1] = (request, call) => {
     c.access.run(call, (authInfo) =>
       propose(c, authInfo, "lease-revoke", request, undefined, (result) => {
-        if (result instanceof Error) call.fail(result);
-        else reply(c, call, rpc.LeaseRevokeResponse, {});
+        if (result instanceof Error) {
+          call.fail(result);
+        } else {
+          reply(c, call, rpc.LeaseRevokeResponse, {});
+        }
       }),
     );
   };
@@ -130,10 +135,11 @@ async function onLeader(
     const leader = c.peers.connection(c.replica.leaderId);
     try {
       if (c.replica.isLeader) return await local(c.replica, id, c.clock);
-      if (leader)
+      if (leader) {
         return decodeLeaseTimes(
           await callOnce(leader, `${PEER_PATH}/${method}`, encode(LeaseRequest, { id })),
         );
+      }
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
       // The leader has just changed or stopped: retry.

@@ -35,8 +35,9 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
   method("Status", async (_request, call) => {
     const status = replica.node.status();
     const errors = status.leader === 0 ? ["etcdserver: no leader"] : [];
-    for (const { memberID, alarm } of alarms())
+    for (const { memberID, alarm } of alarms()) {
       errors.push(`memberID:${memberID} alarm:${ALARM_NAMES[alarm]} `);
+    }
     reply(c, call, rpc.StatusResponse, {
       version: SERVER_VERSION,
       dbSize: stateMachine.store.bytes,

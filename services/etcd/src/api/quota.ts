@@ -12,8 +12,9 @@ import type { ApiContext } from "./context.ts";
 export function checkQuota(c: ApiContext, call: UnaryCall, requestBytes: number): boolean {
   const { stateMachine } = c.replica;
   if (stateMachine.hasNoSpace) throw rpcError("noSpace");
-  if (c.limits.quotaBytes <= 0 || stateMachine.store.bytes + requestBytes <= c.limits.quotaBytes)
+  if (c.limits.quotaBytes <= 0 || stateMachine.store.bytes + requestBytes <= c.limits.quotaBytes) {
     return true;
+  }
   const entry = { memberId: Number(c.memberId), alarm: NOSPACE, on: true };
   c.replica.propose("alarm", Buffer.from(JSON.stringify(entry)), undefined, () =>
     call.fail(rpcError("noSpace")),

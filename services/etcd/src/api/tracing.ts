@@ -34,8 +34,9 @@ export function traceProposal(tracer: Tracer, { node, stateMachine }: Replica, d
   const span = tracer.start("Raft commit", { parent, attributes: { "raft.role": node.role } });
   return (result) => {
     const leader = stateMachine.members.get(node.leader)?.name;
-    if (result instanceof Error) span.end(result.message);
-    else {
+    if (result instanceof Error) {
+      span.end(result.message);
+    } else {
       span.setAttributes({
         "raft.leader": leader,
         "raft.term": stateMachine.appliedTerm,

@@ -100,8 +100,9 @@ class WatchSession implements WatchSink {
 
   progressDue(): void {
     for (const open of this.open.values()) {
-      if (open.progress && !open.sentEvents && open.watcher.state === "synced")
+      if (open.progress && !open.sentEvents && open.watcher.state === "synced") {
         this.send(open.id, this.c.replica.stateMachine.store.revision);
+      }
       open.sentEvents = false;
     }
   }
@@ -109,12 +110,16 @@ class WatchSession implements WatchSink {
   private request(bytes: Buffer): void {
     const r = new Reader(bytes);
     for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-      if (tag === 0x0a) this.admit(decode(rpc.WatchCreateRequest, r.bytes()));
-      else if (tag === 0x12) this.cancel(decode(rpc.WatchCancelRequest, r.bytes()).watchId);
-      else if (tag === 0x1a) {
+      if (tag === 0x0a) {
+        this.admit(decode(rpc.WatchCreateRequest, r.bytes()));
+      } else if (tag === 0x12) {
+        this.cancel(decode(rpc.WatchCancelRequest, r.bytes()).watchId);
+      } else if (tag === 0x1a) {
         r.message();
         this.progress();
-      } else r.skip(tag);
+      } else {
+        r.skip(tag);
+      }
     }
   }
 
@@ -222,8 +227,9 @@ class WatchSession implements WatchSink {
     const fragmentBytes = this.c.limits.maxRequestBytes + GRPC_OVERHEAD_BYTES;
     for (let from = 0; from < versions.length; ) {
       let to = from;
-      for (let bytes = 0; to < versions.length && (to === from || bytes < fragmentBytes); to++)
+      for (let bytes = 0; to < versions.length && (to === from || bytes < fragmentBytes); to++) {
         bytes += sizeOf(versions[to]!);
+      }
       const events = this.cache.join(versions.slice(from, to), open.prevKv, revision);
       this.send(
         open.id,

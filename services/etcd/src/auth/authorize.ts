@@ -44,20 +44,27 @@ export class Authorizer {
   /** Requires write permission on every key that is attached to the lease. */
   lease(id: string): void {
     if (id === "0") return;
-    for (const key of this.lessor.get(id)?.keys ?? [])
+    for (const key of this.lessor.get(id)?.keys ?? []) {
       this.auth.requireWrite(this.authInfo, { key, end: undefined });
+    }
   }
 
   /** Requires read permission on every key that is attached to the lease. */
   leaseKeys(id: string): void {
-    for (const key of this.lessor.get(id)?.keys ?? [])
+    for (const key of this.lessor.get(id)?.keys ?? []) {
       this.auth.requireRead(this.authInfo, { key, end: undefined });
+    }
   }
 
   private op(o: Op): void {
-    if (o.kind === "put") this.put(o.put);
-    else if (o.kind === "range") this.auth.requireRead(this.authInfo, o.range);
-    else if (o.kind === "delete") this.delete(o.delete);
-    else this.txn(o.txn);
+    if (o.kind === "put") {
+      this.put(o.put);
+    } else if (o.kind === "range") {
+      this.auth.requireRead(this.authInfo, o.range);
+    } else if (o.kind === "delete") {
+      this.delete(o.delete);
+    } else {
+      this.txn(o.txn);
+    }
   }
 }

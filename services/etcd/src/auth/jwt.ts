@@ -62,8 +62,9 @@ export class JwtTokens {
 
   /** @throws Error if this member has no private key */
   async issue({ user, revision }: AuthInfo): Promise<string> {
-    if (!this.keys.signing)
+    if (!this.keys.signing) {
       throw new Error("auth: cannot sign tokens: --auth-token names no priv-key");
+    }
     return new SignJWT({ username: user, revision })
       .setProtectedHeader({ alg: this.method, typ: "JWT" })
       .setExpirationTime(Math.floor((this.clock.now() + this.ttlMs) / 1000))
@@ -97,8 +98,9 @@ export class JwtTokens {
       const options = { algorithms: [this.method], currentDate: new Date(this.clock.now()) };
       const { username, revision, exp } = (await jwtVerify(token, this.keys.verifying, options))
         .payload;
-      if (typeof username !== "string" || typeof revision !== "number" || exp === undefined)
+      if (typeof username !== "string" || typeof revision !== "number" || exp === undefined) {
         return undefined;
+      }
       const authInfo = { user: username, revision };
       const [oldest] = this.valid.keys();
       if (oldest !== undefined && this.valid.size >= MAX_CACHED) this.valid.delete(oldest);
@@ -112,8 +114,9 @@ export class JwtTokens {
 }
 
 function loadKeys({ method, publicKey, privateKey }: JwtOptions): Keys {
-  if (!/^((RS|PS|ES|HS)(256|384|512)|EdDSA)$/.test(method))
+  if (!/^((RS|PS|ES|HS)(256|384|512)|EdDSA)$/.test(method)) {
     throw new Error(`--auth-token: unknown sign-method "${method}"`);
+  }
   if (method.startsWith("HS")) {
     const secret = privateKey ?? publicKey;
     if (!secret?.length) throw new Error("--auth-token: jwt needs priv-key, the secret");
@@ -135,8 +138,10 @@ function checkKeyType(
   if (method === "EdDSA") {
     if (type !== "ed25519") throw needs("an Ed25519 key");
   } else if (method.startsWith("ES")) {
-    if (details?.namedCurve !== CURVES[method])
+    if (details?.namedCurve !== CURVES[method]) {
       throw needs(`an ECDSA key on the curve ${CURVES[method]}`);
-  } else if (type !== "rsa" || (details?.modulusLength ?? 0) < MIN_RSA_BITS)
+    }
+  } else if (type !== "rsa" || (details?.modulusLength ?? 0) < MIN_RSA_BITS) {
     throw needs(`an RSA key of at least ${MIN_RSA_BITS} bits`);
+  }
 }

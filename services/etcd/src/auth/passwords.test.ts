@@ -49,8 +49,9 @@ test("a malformed or too costly hash matches nothing and costs nothing", async (
     4,
   );
   const rest = "a".repeat(53);
-  for (const hash of ["", "$2a$10$abc", `$2a$03$${rest}`, `$2a$17$${rest}`, `$2a$31$${rest}`])
+  for (const hash of ["", "$2a$10$abc", `$2a$03$${rest}`, `$2a$17$${rest}`, `$2a$31$${rest}`]) {
     assert.equal(await passwords.matches("secret", hash), false);
+  }
 });
 
 test("only a limited number of passwords wait to be hashed", async () => {

@@ -50,7 +50,9 @@ function merge(intervals: Interval[]): Interval[] {
     const last = out.at(-1);
     if (last && (last.end === undefined || next.from <= last.end)) {
       if (endsBefore(last.end, next.end)) last.end = next.end;
-    } else out.push({ ...next });
+    } else {
+      out.push({ ...next });
+    }
   }
   return out;
 }

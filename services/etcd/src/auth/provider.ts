@@ -18,15 +18,17 @@ const JWT_OPTIONS = ["sign-method", "pub-key", "priv-key", "ttl"];
 export function parseTokenSpec(text: string): TokenSpec {
   const [kind, ...pairs] = text.split(",");
   if (kind === "" || kind === "simple") return { kind: "simple" };
-  if (kind !== "jwt")
+  if (kind !== "jwt") {
     throw new FlagError(`--auth-token must be "simple" or begin with "jwt", not "${kind}"`);
+  }
 
   const options = new Map<string, string>();
   for (const pair of pairs) {
     const at = pair.indexOf("=");
     const name = pair.slice(0, at);
-    if (at < 1 || !JWT_OPTIONS.includes(name))
+    if (at < 1 || !JWT_OPTIONS.includes(name)) {
       throw new FlagError(`--auth-token: "${pair}" is not one of ${JWT_OPTIONS.join(", ")}`);
+    }
     if (options.has(name)) throw new FlagError(`--auth-token: ${name} is given twice`);
     options.set(name, pair.slice(at + 1));
   }

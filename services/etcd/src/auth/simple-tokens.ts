@@ -65,8 +65,9 @@ export function tokenPrefix(random: Random): string {
   let out = "";
   while (out.length < PREFIX_LETTERS) {
     // Skips the highest byte values, so that every letter is equally likely.
-    for (const byte of random.bytes(PREFIX_LETTERS))
+    for (const byte of random.bytes(PREFIX_LETTERS)) {
       if (byte < LETTERS.length * 4) out += LETTERS[byte % LETTERS.length];
+    }
   }
   return out.slice(0, PREFIX_LETTERS);
 }

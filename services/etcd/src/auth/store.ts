@@ -136,8 +136,9 @@ export class AuthStore {
     this.role(name);
     this.roles.delete(name);
     for (const user of this.users.values()) {
-      if (user.roles.includes(name))
+      if (user.roles.includes(name)) {
         this.users.set(user.name, { ...user, roles: user.roles.filter((r) => r !== name) });
+      }
     }
     this.changed();
   }

@@ -90,11 +90,12 @@ test("a member that has only the public key can check tokens but not issue them"
 });
 
 test("a key that doesn't match the sign method is rejected at startup", () => {
-  for (const method of ["ES256", "EdDSA"])
+  for (const method of ["ES256", "EdDSA"]) {
     assert.throws(
       () => new JwtTokens(new FakeClock(), { ...rsa, method, ttlMs: 1000 }),
       /sign-method \w+ needs an/,
     );
+  }
 });
 
 test("--auth-token is parsed as in etcd", () => {

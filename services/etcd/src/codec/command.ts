@@ -36,8 +36,9 @@ const NAMES = new Map<number, CommandKind>(
 /** @throws Error if this version doesn't know the command */
 export function toCommandKind(n: number): CommandKind {
   const kind = NAMES.get(n);
-  if (!kind)
+  if (!kind) {
     throw new Error(`the log holds a command of kind ${n}, which this version does not know`);
+  }
   return kind;
 }
 

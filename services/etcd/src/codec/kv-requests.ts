@@ -44,20 +44,35 @@ export function decodeRange(r: Reader): RangeRequest {
   let order = 0;
   let target = 0;
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x0a) q.key = r.latin1();
-    else if (tag === 0x12) q.end = r.latin1() || undefined;
-    else if (tag === 0x18) q.limit = r.int();
-    else if (tag === 0x20) q.revision = r.int();
-    else if (tag === 0x28) order = r.int();
-    else if (tag === 0x30) target = r.int();
-    else if (tag === 0x38) q.serializable = r.bool();
-    else if (tag === 0x40) q.keysOnly = r.bool();
-    else if (tag === 0x48) q.countOnly = r.bool();
-    else if (tag === 0x50) q.minModRevision = r.int();
-    else if (tag === 0x58) q.maxModRevision = r.int();
-    else if (tag === 0x60) q.minCreateRevision = r.int();
-    else if (tag === 0x68) q.maxCreateRevision = r.int();
-    else r.skip(tag);
+    if (tag === 0x0a) {
+      q.key = r.latin1();
+    } else if (tag === 0x12) {
+      q.end = r.latin1() || undefined;
+    } else if (tag === 0x18) {
+      q.limit = r.int();
+    } else if (tag === 0x20) {
+      q.revision = r.int();
+    } else if (tag === 0x28) {
+      order = r.int();
+    } else if (tag === 0x30) {
+      target = r.int();
+    } else if (tag === 0x38) {
+      q.serializable = r.bool();
+    } else if (tag === 0x40) {
+      q.keysOnly = r.bool();
+    } else if (tag === 0x48) {
+      q.countOnly = r.bool();
+    } else if (tag === 0x50) {
+      q.minModRevision = r.int();
+    } else if (tag === 0x58) {
+      q.maxModRevision = r.int();
+    } else if (tag === 0x60) {
+      q.minCreateRevision = r.int();
+    } else if (tag === 0x68) {
+      q.maxCreateRevision = r.int();
+    } else {
+      r.skip(tag);
+    }
   }
 
   q.sortIsValid = order <= 2 && target < SORT_TARGETS.length;
@@ -77,13 +92,21 @@ export function decodePut(r: Reader): PutOp {
     ignoreLease: false,
   };
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x0a) p.key = r.latin1();
-    else if (tag === 0x12) p.value = r.bytes();
-    else if (tag === 0x18) p.lease = r.id();
-    else if (tag === 0x20) p.prevKv = r.bool();
-    else if (tag === 0x28) p.ignoreValue = r.bool();
-    else if (tag === 0x30) p.ignoreLease = r.bool();
-    else r.skip(tag);
+    if (tag === 0x0a) {
+      p.key = r.latin1();
+    } else if (tag === 0x12) {
+      p.value = r.bytes();
+    } else if (tag === 0x18) {
+      p.lease = r.id();
+    } else if (tag === 0x20) {
+      p.prevKv = r.bool();
+    } else if (tag === 0x28) {
+      p.ignoreValue = r.bool();
+    } else if (tag === 0x30) {
+      p.ignoreLease = r.bool();
+    } else {
+      r.skip(tag);
+    }
   }
   return p;
 }
@@ -92,10 +115,15 @@ export function decodeDelete(r: Reader): DeleteOp {
   const d: DeleteOp = { key: "", end: undefined, prevKv: false };
   let end: string | undefined;
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x0a) d.key = r.latin1();
-    else if (tag === 0x12) end = r.latin1() || undefined;
-    else if (tag === 0x18) d.prevKv = r.bool();
-    else r.skip(tag);
+    if (tag === 0x0a) {
+      d.key = r.latin1();
+    } else if (tag === 0x12) {
+      end = r.latin1() || undefined;
+    } else if (tag === 0x18) {
+      d.prevKv = r.bool();
+    } else {
+      r.skip(tag);
+    }
   }
   return { ...d, end };
 }
@@ -103,9 +131,13 @@ export function decodeDelete(r: Reader): DeleteOp {
 export function decodeCompact(r: Reader): CompactRequest {
   const c: CompactRequest = { revision: 0, physical: false };
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x08) c.revision = r.int();
-    else if (tag === 0x10) c.physical = r.bool();
-    else r.skip(tag);
+    if (tag === 0x08) {
+      c.revision = r.int();
+    } else if (tag === 0x10) {
+      c.physical = r.bool();
+    } else {
+      r.skip(tag);
+    }
   }
   return c;
 }
@@ -122,10 +154,15 @@ function decodeTxn(r: Reader, budget: TxnBudget, depth: number): TxnOp {
   const t: TxnOp = { compare: [], success: [], failure: [] };
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
     if (budget.left-- === 0) throw rpcError("tooManyOps");
-    if (tag === 0x0a) t.compare.push(decodeCompare(r.message()));
-    else if (tag === 0x12) pushOp(t.success, r.message(), budget, depth);
-    else if (tag === 0x1a) pushOp(t.failure, r.message(), budget, depth);
-    else r.skip(tag);
+    if (tag === 0x0a) {
+      t.compare.push(decodeCompare(r.message()));
+    } else if (tag === 0x12) {
+      pushOp(t.success, r.message(), budget, depth);
+    } else if (tag === 0x1a) {
+      pushOp(t.failure, r.message(), budget, depth);
+    } else {
+      r.skip(tag);
+    }
   }
   return t;
 }
@@ -133,11 +170,17 @@ function decodeTxn(r: Reader, budget: TxnBudget, depth: number): TxnOp {
 function pushOp(ops: Op[], r: Reader, budget: TxnBudget, depth: number): void {
   let op: Op | undefined;
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x0a) op = { kind: "range", range: decodeRange(r.message()) };
-    else if (tag === 0x12) op = { kind: "put", put: decodePut(r.message()) };
-    else if (tag === 0x1a) op = { kind: "delete", delete: decodeDelete(r.message()) };
-    else if (tag === 0x22) op = { kind: "txn", txn: decodeTxn(r.message(), budget, depth + 1) };
-    else r.skip(tag);
+    if (tag === 0x0a) {
+      op = { kind: "range", range: decodeRange(r.message()) };
+    } else if (tag === 0x12) {
+      op = { kind: "put", put: decodePut(r.message()) };
+    } else if (tag === 0x1a) {
+      op = { kind: "delete", delete: decodeDelete(r.message()) };
+    } else if (tag === 0x22) {
+      op = { kind: "txn", txn: decodeTxn(r.message(), budget, depth + 1) };
+    } else {
+      r.skip(tag);
+    }
   }
   if (op) ops.push(op);
 }
@@ -149,14 +192,23 @@ function decodeCompare(r: Reader): Compare {
   let end: string | undefined;
   let operand: number | string | undefined;
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x08) result = r.int();
-    else if (tag === 0x10) target = r.int();
-    else if (tag === 0x1a) key = r.latin1();
-    else if (tag === 0x202) end = r.latin1() || undefined;
-    else if (tag === 0x20 || tag === 0x28 || tag === 0x30) operand = r.int();
-    else if (tag === 0x3a) operand = r.latin1();
-    else if (tag === 0x40) operand = r.id();
-    else r.skip(tag);
+    if (tag === 0x08) {
+      result = r.int();
+    } else if (tag === 0x10) {
+      target = r.int();
+    } else if (tag === 0x1a) {
+      key = r.latin1();
+    } else if (tag === 0x202) {
+      end = r.latin1() || undefined;
+    } else if (tag === 0x20 || tag === 0x28 || tag === 0x30) {
+      operand = r.int();
+    } else if (tag === 0x3a) {
+      operand = r.latin1();
+    } else if (tag === 0x40) {
+      operand = r.id();
+    } else {
+      r.skip(tag);
+    }
   }
   const name = TARGETS[target] ?? "version";
   // Protobuf leaves out an operand that is zero or empty.

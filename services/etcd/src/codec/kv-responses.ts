@@ -45,8 +45,9 @@ export const estimateKeyValueSize = (v: Version, keyOnly: boolean): number =>
   v.key.length + (keyOnly ? 0 : v.size) + NUMBERS_BYTES;
 
 export function writeRange(w: Writer, r: RangeResult, keysOnly: boolean): void {
-  for (const v of r.kvs)
+  for (const v of r.kvs) {
     w.message(0x12, () => writeKeyValue(w, v, keysOnly), estimateKeyValueSize(v, keysOnly));
+  }
   w.bool(0x18, r.more).int(0x20, r.count);
 }
 
@@ -56,8 +57,9 @@ export function writePut(w: Writer, prev: Version | undefined): void {
 
 export function writeDelete(w: Writer, deleted: number, prev: readonly Version[]): void {
   w.int(0x10, deleted);
-  for (const v of prev)
+  for (const v of prev) {
     w.message(0x1a, () => writeKeyValue(w, v, false), estimateKeyValueSize(v, false));
+  }
 }
 
 /** The header of each response inside a transaction contains only the revision. */
@@ -71,10 +73,15 @@ const OP_TAGS = { range: 0x0a, put: 0x12, delete: 0x1a, txn: 0x22 } as const;
 function writeOp(w: Writer, r: OpResult, revision: number): void {
   w.message(OP_TAGS[r.kind], () => {
     w.message(0x0a, () => w.int(0x18, revision));
-    if (r.kind === "range") writeRange(w, r.range, r.keysOnly);
-    else if (r.kind === "put") writePut(w, r.prev);
-    else if (r.kind === "delete") writeDelete(w, r.deleted, r.prev);
-    else writeTxn(w, r.txn);
+    if (r.kind === "range") {
+      writeRange(w, r.range, r.keysOnly);
+    } else if (r.kind === "put") {
+      writePut(w, r.prev);
+    } else if (r.kind === "delete") {
+      writeDelete(w, r.deleted, r.prev);
+    } else {
+      writeTxn(w, r.txn);
+    }
   });
 }
 
@@ -85,7 +92,9 @@ export function encodeEvent(v: Version, withPrev: boolean): Buffer {
   const w = new Writer(v.key.length + v.size + 64);
   if (isTombstone(v)) {
     w.int(0x08, 1).message(0x12, () => w.latin1(0x0a, v.key).int(0x18, v.mod));
-  } else w.message(0x12, () => writeKeyValue(w, v, false), estimateKeyValueSize(v, false));
+  } else {
+    w.message(0x12, () => writeKeyValue(w, v, false), estimateKeyValueSize(v, false));
+  }
   const { prev } = v;
   if (withPrev && prev && !isTombstone(prev)) w.message(0x1a, () => writeKeyValue(w, prev, false));
   return w.finish();

@@ -69,19 +69,22 @@ function linkOf(link: pb.LinkFault): LinkFault {
 
 /** A clock may run at half to twice its normal rate. */
 function clockOf({ offsetMs, driftPpm }: pb.ClockFaults): ClockFaults {
-  if (driftPpm < -500_000 || driftPpm > 1_000_000)
+  if (driftPpm < -500_000 || driftPpm > 1_000_000) {
     throw new WireError(`drift_ppm: must be between -500000 and 1000000, not ${driftPpm}`);
+  }
   return { offsetMs, driftPpm };
 }
 
 function permille(value: number, field: string): number {
-  if (value < 0 || value > 1000)
+  if (value < 0 || value > 1000) {
     throw new WireError(`${field}: must be between 0 and 1000, not ${value}`);
+  }
   return value;
 }
 
 function nonNegative(value: number, field: string): number {
-  if (value < 0 || !Number.isSafeInteger(value))
+  if (value < 0 || !Number.isSafeInteger(value)) {
     throw new WireError(`${field}: must not be negative`);
+  }
   return value;
 }

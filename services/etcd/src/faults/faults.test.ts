@@ -177,8 +177,9 @@ test("messages are cut, dropped, duplicated and delayed, depending on the peer a
     ],
   ];
 
-  for (const [fault, isExpected] of rows)
+  for (const [fault, isExpected] of rows) {
     assert.ok(isExpected(through(fault)), `${JSON.stringify(fault)}: ${through(fault)}`);
+  }
   assert.deepEqual(through({ cut: true, direction: "in" }, "in"), []);
 });
 

@@ -68,8 +68,9 @@ export class NetworkFaults {
       if (f.cut) return this.lost("cut");
       if (this.triggers(f.dropPermille)) return this.lost("dropped");
       if (this.triggers(f.duplicatePermille)) copyMs = this.randomDelay(f.delayMs, "duplicated");
-      if (this.triggers(f.delayPermille))
+      if (this.triggers(f.delayPermille)) {
         delayMs = (delayMs ?? 0) + this.randomDelay(f.delayMs, "delayed");
+      }
     }
     return delayMs === undefined ? { kind: "on-time", copyMs } : { kind: "late", delayMs, copyMs };
   }

@@ -131,12 +131,14 @@ export class GatewayCall implements CallStream {
 
   private sendError(code: Code, message: string): void {
     const { code: http, text } = toHttpStatus(code);
-    if (this.hasResponded)
+    if (this.hasResponded) {
       this.sink.send(
         `${JSON.stringify({ error: { grpc_code: code, http_code: http, message, http_status: text } })}\n`,
         http,
       );
-    else this.sink.send(JSON.stringify({ error: message, message, code }), http);
+    } else {
+      this.sink.send(JSON.stringify({ error: message, message, code }), http);
+    }
   }
 
   private guarded(run: () => void): void {

@@ -44,8 +44,9 @@ export function gateway({ router, maxRequestBytes, fallback }: GatewayOptions): 
     const method = await methodAt(path);
     if (response.destroyed) return;
     if (!method) return send(response, 404, "text/plain; charset=utf-8", "Not Found\n");
-    if (request.method !== "POST")
+    if (request.method !== "POST") {
       return send(response, 405, "text/plain; charset=utf-8", "Method Not Allowed\n");
+    }
     const call = new GatewayCall(
       method,
       metadata(request),
@@ -64,10 +65,11 @@ export function gateway({ router, maxRequestBytes, fallback }: GatewayOptions): 
     socket.on("error", () => socket.destroy());
     const method = await methodAt(pathOf(request));
     if (socket.destroyed) return;
-    if (!method)
+    if (!method) {
       return void socket.end(
         "HTTP/1.1 404 Not Found\r\nconnection: close\r\ncontent-length: 0\r\n\r\n",
       );
+    }
     webSockets.handleUpgrade(request, socket, head, (webSocket) => {
       const call = new GatewayCall(
         method,

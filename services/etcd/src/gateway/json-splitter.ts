@@ -24,21 +24,28 @@ export class JsonSplitter {
     while (this.at < this.text.length) {
       const char = this.text.charAt(this.at++);
       if (this.inString) {
-        if (char === "\\") this.at++;
-        else this.inString = char !== '"';
+        if (char === "\\") {
+          this.at++;
+        } else {
+          this.inString = char !== '"';
+        }
         continue;
       }
 
       this.inString = char === '"';
       const closing = char === "}" || char === "]";
-      if (char === "{" || char === "[") this.depth++;
-      else if (closing) this.depth--;
+      if (char === "{" || char === "[") {
+        this.depth++;
+      } else if (closing) {
+        this.depth--;
+      }
       if (this.depth > 0 || /\s/.test(char)) continue;
-      if (this.depth < 0 || !closing)
+      if (this.depth < 0 || !closing) {
         throw new RpcError(
           Code.INVALID_ARGUMENT,
           `invalid character '${char}' looking for a JSON object`,
         );
+      }
 
       const json = this.text.slice(0, this.at);
       this.text = this.text.slice(this.at);

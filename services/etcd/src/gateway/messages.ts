@@ -64,14 +64,16 @@ function knownFields(type: DescMessage, value: JsonValue): JsonValue {
     const field = type.fields.find((f) => f.name === name || f.jsonName === name);
     if (!field) continue;
     const { message } = field;
-    if (!message) known.push([name, inner]);
-    else
+    if (!message) {
+      known.push([name, inner]);
+    } else {
       known.push([
         name,
         Array.isArray(inner)
           ? inner.map((item) => knownFields(message, item))
           : knownFields(message, inner),
       ]);
+    }
   }
   return Object.fromEntries(known);
 }

@@ -222,8 +222,9 @@ test("no acknowledged write is lost when a real file system fills up", {
     client.close();
     single.run(m!);
     await waitForLeader([client]);
-    for (const key of acknowledged)
+    for (const key of acknowledged) {
       assert.equal(await client.value(key), key.padEnd(8000, "x"), key);
+    }
     await client.put("full/after", "x");
   } finally {
     client.close();
@@ -282,8 +283,9 @@ function lastSegment(i: number): string {
     let record = readRecord(bytes, 0);
     typeof record === "object";
     record = readRecord(bytes, end)
-  )
+  ) {
     end = record.end;
+  }
   truncateSync(file, end);
   return file;
 }

@@ -128,8 +128,9 @@ test("metrics count operations under etcd's names", async () => {
     ],
   ];
   for (const [name, by] of increases) assert.equal(now(name) - before(name), by, name);
-  for (const name of ["etcd_server_has_leader", "etcd_server_is_leader"])
+  for (const name of ["etcd_server_has_leader", "etcd_server_is_leader"]) {
     assert.equal(now(name), 1);
+  }
   for (const name of [
     "etcd_disk_wal_fsync_duration_seconds_count",
     "etcd_disk_backend_commit_duration_seconds_count",

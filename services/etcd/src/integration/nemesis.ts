@@ -129,16 +129,18 @@ export class Nemesis {
   /** Restarts a member. Reports it if it had exited with an error that no fault explains. */
   private restart(m: Member): void {
     const code = m.process?.exitCode;
-    if (code && !this.mayExit.has(m))
+    if (code && !this.mayExit.has(m)) {
       this.unexpected.push(`${m.name} exited unexpectedly with code ${code}`);
+    }
     this.cluster.run(m);
   }
 
   async leader(): Promise<Member> {
     const end = performance.now() + MAX_LEADER_MS;
     while (performance.now() < end) {
-      for (const m of this.members)
+      for (const m of this.members) {
         if (await within(this.of(m).store.leads(), 200).catch(() => false)) return m;
+      }
       await pause(50);
     }
     throw new Error("no leader");

@@ -95,8 +95,9 @@ export async function runHistory(options: HistoryOptions): Promise<HistoryOutcom
 
     violations.push(...(await sameState(memberClients)));
     violations.push(...nemesis.unexpected);
-    for (const m of cluster.members)
+    for (const m of cluster.members) {
       if (hasExited(m)) violations.push(`${m.name} exited unexpectedly: ${m.process?.exitCode}`);
+    }
     return { options, recorder, ...validate(recorder, violations) };
   } finally {
     nemesis?.close();

@@ -100,8 +100,9 @@ async function published(shell: Shell, members: number): Promise<string> {
   for (const end = performance.now() + TIMEOUT_MS; ; ) {
     const list = await shell.run("etcdctl member list -w json");
     if (list.split('"clientURLs"').length > members) return list;
-    if (performance.now() > end)
+    if (performance.now() > end) {
       throw new Error(`not every member has come up:\n${await shell.run("tail -n 3 *.log")}`);
+    }
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }
@@ -115,10 +116,14 @@ export async function check(path: string, hasUpstreamEtcd: boolean): Promise<voi
   const transcript = readTranscript(path);
   const expected = transcript.lines.join("\n");
   const ours = await play(transcript, "source");
-  if (process.env["UPDATE_TESTDATA"]) writeFileSync(path, ours);
-  else compare("Flotilla's etcd", expected, ours, path);
-  if (hasUpstreamEtcd && transcript.ours === undefined)
+  if (process.env["UPDATE_TESTDATA"]) {
+    writeFileSync(path, ours);
+  } else {
+    compare("Flotilla's etcd", expected, ours, path);
+  }
+  if (hasUpstreamEtcd && transcript.ours === undefined) {
     compare("real etcd", ours, await play(transcript, "etcd"), path);
+  }
 }
 
 function compare(label: string, expected: string, actual: string, path: string): void {
@@ -240,13 +245,15 @@ class Names {
   learn(json: string): void {
     const clusterId = /"cluster_id":(\d+)/.exec(json)?.[1];
     this.id(clusterId, "CLUSTER");
-    for (const [, id, name] of json.matchAll(/"ID":(\d+),"name":"([^"]*)"/g))
+    for (const [, id, name] of json.matchAll(/"ID":(\d+),"name":"([^"]*)"/g)) {
       this.id(id, `ID-${name}`);
+    }
   }
 
   replace(text: string): string {
-    for (const [, id] of text.matchAll(/\blease ([0-9a-f]{16}) granted/g))
+    for (const [, id] of text.matchAll(/\blease ([0-9a-f]{16}) granted/g)) {
       this.id(BigInt(`0x${id}`).toString(), `LEASE-${++this.leases}`);
+    }
     let out = text
       .split("\n")
       .filter((line) => !line.startsWith('{"level"'))

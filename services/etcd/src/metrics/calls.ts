@@ -39,8 +39,9 @@ export function callMetrics(
     sentBytes += stats.sentBytes;
 
     // As in etcd, every code is listed from the start, with a count of zero.
-    for (const [code, name] of CODE_NAMES.entries())
+    for (const [code, name] of CODE_NAMES.entries()) {
       handled.push({ labels: { grpc_code: name, ...labels }, value: stats.handled[code]! });
+    }
   }
 
   return [

@@ -27,10 +27,11 @@ test("members campaign early only if they can reach a quorum", () => {
     [conf([1, 2, 3], [1, 4, 5]), [2], false],
     [conf([1, 2, 3], [1, 4, 5]), [2, 4], true],
   ];
-  for (const [c, up, expected] of cases)
+  for (const [c, up, expected] of cases) {
     assert.equal(
       quorumConnected(1, c, (id) => up.includes(id)),
       expected,
       JSON.stringify([c, up]),
     );
+  }
 });

@@ -121,8 +121,9 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
 
   return {
     disconnectRemoved() {
-      for (const [call, from] of exchanges)
+      for (const [call, from] of exchanges) {
         if (replica.stateMachine.removed.has(from)) call.fail(rpcError("memberRemoved"));
+      }
     },
   };
 }

@@ -123,8 +123,9 @@ export class Proposals {
     const mayBeSent = (p: Pending) =>
       p.onlyTerm === undefined || (role === "leader" && term === p.onlyTerm);
     for (const p of this.takeQueued((p) => !mayBeSent(p))) p.done(rpcError("notLeader"));
-    for (const p of this.takeQueued((p) => p.caller?.canceled === true))
+    for (const p of this.takeQueued((p) => p.caller?.canceled === true)) {
       this.fail(p, rpcError("notProposed"));
+    }
 
     const normal = this.queue.filter((p) => p.kind === "normal");
     this.send(node, normal, kept);
@@ -169,8 +170,9 @@ export class Proposals {
 
   /** @param explain returns the error for a proposal that was submitted at `startMs`, and sent */
   expire(nowMs: number, explain: (startMs: number) => Error): void {
-    for (const p of this.takeQueued((p) => p.deadlineMs <= nowMs))
+    for (const p of this.takeQueued((p) => p.deadlineMs <= nowMs)) {
       this.fail(p, rpcError(p.kind === "normal" ? "notProposed" : "timeout"));
+    }
     // They aren't sorted by age: a requeued proposal comes after newer ones.
     for (const p of this.waiting.values()) {
       if (p.deadlineMs > nowMs) continue;

@@ -14,8 +14,9 @@ export function publishedDataIds(entries: readonly Entry[]): Map<number, string>
       entry.kind !== "normal" ||
       entry.data[0] === undefined ||
       toCommandKind(entry.data[0]) !== "publish"
-    )
+    ) {
       continue;
+    }
     const { id, dataId } = JSON.parse(decodeCommand(entry.data).payload.toString()) as PublishEntry;
     if (dataId) known.set(Number(id), dataId);
   }

@@ -74,9 +74,11 @@ export class RaftTrace {
     const expires = node.role !== "leader" && elapsedTicks + 1 >= timeoutTicks;
     if (expires) this.recordContact();
     node.tick();
-    if (expires && node.role === "pre-candidate")
+    if (expires && node.role === "pre-candidate") {
       this.record("timeout", { expiredMs: timeoutTicks * this.tickMs });
-    else this.observe();
+    } else {
+      this.observe();
+    }
   }
 
   /** Campaigns before the election timeout has expired. */
@@ -95,8 +97,9 @@ export class RaftTrace {
   /** Records a change that no message caused, such as the member's own vote becoming durable. */
   observe(): void {
     const { node, last } = this;
-    if (node.role !== last?.role || node.term !== last.term || node.leader !== last.leader)
+    if (node.role !== last?.role || node.term !== last.term || node.leader !== last.leader) {
       this.record("changed");
+    }
   }
 
   /** Returns the records whose `sequence` is greater than this one, oldest first. */
@@ -139,8 +142,9 @@ export class RaftTrace {
     const atMs = Math.round(this.clock.now());
 
     const logTerms: number[] = [];
-    for (let index = Math.max(1, lastIndex - LOG_TAIL_ENTRIES + 1); index <= lastIndex; index++)
+    for (let index = Math.max(1, lastIndex - LOG_TAIL_ENTRIES + 1); index <= lastIndex; index++) {
       logTerms.push(node.log.termAt(index) ?? 0);
+    }
 
     this.last = {
       sequence: Math.max((last?.sequence ?? 0) + 1, atMs * 1000),
@@ -164,9 +168,11 @@ export class RaftTrace {
     this.records.push(this.last);
     if (this.records.length > MAX_RECORDS) this.records.shift();
 
-    if (leader !== NONE && leader !== last?.leader)
+    if (leader !== NONE && leader !== last?.leader) {
       this.replicationLeft = REPLICATION_PER_VOTER * node.conf.voters.length;
-    else if (details.message && this.replicationLeft > 0) this.replicationLeft--;
+    } else if (details.message && this.replicationLeft > 0) {
+      this.replicationLeft--;
+    }
   }
 }
 

@@ -47,8 +47,11 @@ export class RemovalTracker {
   rejectedBy(by: NodeId): void {
     this.informed.add(by);
     // The id of a removed member is never reused, so a single rejection is conclusive.
-    if (this.state === "member") this.exit();
-    else this.check();
+    if (this.state === "member") {
+      this.exit();
+    } else {
+      this.check();
+    }
   }
 
   /** Must be called when the leader has changed. */

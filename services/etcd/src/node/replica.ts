@@ -94,8 +94,11 @@ export class Replica {
     this.reads = new Reads(boot);
     this.config = config;
 
-    if (!config.tickAdvance) this.headStart = "none";
-    else this.headStart = deps.node.term <= BOOTSTRAP_TERM ? "campaign" : "advance";
+    if (!config.tickAdvance) {
+      this.headStart = "none";
+    } else {
+      this.headStart = deps.node.term <= BOOTSTRAP_TERM ? "campaign" : "advance";
+    }
 
     deps.peers.events = {
       up: (id) => {
@@ -220,8 +223,9 @@ export class Replica {
         m.from === leader &&
         m.term > term &&
         this.formerLeader?.term !== term
-      )
+      ) {
         this.formerLeader = { term, fate: "stepped-down" };
+      }
       this.trace.step(m);
     }
     this.schedule();
@@ -246,8 +250,9 @@ export class Replica {
       // etcd forwards proposals until its election timeout expires, although they are lost.
       this.proposals.flush(node);
     }
-    for (let n = 0; n < MAX_READYS_PER_TURN && this.canHandleReady(); n++)
+    for (let n = 0; n < MAX_READYS_PER_TURN && this.canHandleReady(); n++) {
       this.handle(node.ready());
+    }
     this.detectLeaderChange();
     stateMachine.watch.publish();
     const lagging = stateMachine.watch.lagging > 0 && stateMachine.watch.catchUp();
@@ -286,10 +291,12 @@ export class Replica {
     for (const entry of ready.committed) this.apply(entry);
     if (ready.committed.length > 0) this.events.applied(deps.clock.monotonic() - fromMs);
     for (const { id, index } of ready.reads) this.reads.indexed(id, index);
-    if (ready.reads.length > 0 || ready.committed.length > 0 || ready.snapshot)
+    if (ready.reads.length > 0 || ready.committed.length > 0 || ready.snapshot) {
       this.reads.release(stateMachine.applied);
-    if (ready.reads.length > 0 && this.isLeaderReachable())
+    }
+    if (ready.reads.length > 0 && this.isLeaderReachable()) {
       this.reads.flush(node, deps.clock.monotonic());
+    }
   }
 
   private persist(ready: Ready): void {
@@ -381,8 +388,11 @@ export class Replica {
   }
 
   private tick(ticks: number, passedMs: number): void {
-    if (this.disk === "stalled") this.node.dropLease();
-    else for (let n = 0; n < ticks; n++) this.trace.tick();
+    if (this.disk === "stalled") {
+      this.node.dropLease();
+    } else {
+      for (let n = 0; n < ticks; n++) this.trace.tick();
+    }
     if (this.disk === "writing") this.disk = "stalled";
 
     const nowMs = this.deps.clock.monotonic();
@@ -398,15 +408,17 @@ export class Replica {
       this.stateMachine.store.sweep(SWEEP_VERSIONS) ||
       this.proposals.queued ||
       this.node.hasReady()
-    )
+    ) {
       this.schedule();
+    }
   }
 
   /** Follows etcd's parseProposeCtxErr, in which only the new leader blames the previous one. */
   private explainTimeout(startMs: number): Error {
     const { node, electedMs } = this;
-    if (startMs < electedMs && startMs > electedMs - 2 * this.config.electionMs)
+    if (startMs < electedMs && startMs > electedMs - 2 * this.config.electionMs) {
       return rpcError("timeoutLeaderFail");
+    }
     if (node.leader === NONE) return rpcError("timeout");
 
     const stayedConnected = (id: NodeId) =>
@@ -421,8 +433,9 @@ export class Replica {
     const { node, deps } = this;
     this.trace.observe();
     // People search for this line of etcd's when a member has no leader.
-    if (this.roles.record(node.role, node.term, deps.clock))
+    if (this.roles.record(node.role, node.term, deps.clock)) {
       deps.log.info(`${this.self.toString(16)} became ${node.role} at term ${node.term}`);
+    }
 
     const leads = node.role === "leader";
     if (leads !== this.leads) {
@@ -430,7 +443,9 @@ export class Replica {
       if (leads) {
         this.electedMs = deps.clock.monotonic();
         this.stateMachine.lessor.promote(this.electedMs, this.config.electionMs);
-      } else this.stateMachine.lessor.demote();
+      } else {
+        this.stateMachine.lessor.demote();
+      }
     }
 
     if (node.leader === this.leader) return;
@@ -445,7 +460,9 @@ export class Replica {
         term: node.term,
       });
       this.reads.restart();
-    } else deps.log.info("leader lost", { term: node.term });
+    } else {
+      deps.log.info("leader lost", { term: node.term });
+    }
 
     this.events.leaderChanged(node.leader);
     this.removal.check();
@@ -471,15 +488,17 @@ export class Replica {
   private maybeCampaignEarly(): void {
     const { node, deps } = this;
     if (!node.leaderless) return;
-    if (!this.config.earlyElection && this.headStart !== "campaign")
+    if (!this.config.earlyElection && this.headStart !== "campaign") {
       return this.maybeAdvanceTicks();
+    }
     // Votes may still arrive for two rounds. After that the vote is split, and waiting for the
     // timeout wouldn't help.
     this.candidateRounds = node.role === "candidate" ? this.candidateRounds + 1 : 0;
     if (this.candidateRounds === 1 || this.candidateRounds === 2) return;
     if (!quorumConnected(this.self, node.conf, (id) => deps.peers.isUp(id))) return;
-    if (!this.campaignTimer)
+    if (!this.campaignTimer) {
       this.campaignIn(campaignDelayMs(this.self, node.conf, node.leader, deps.random));
+    }
   }
 
   /** Like etcd's adjustTicks, this waits for two peers, unless there are none. */

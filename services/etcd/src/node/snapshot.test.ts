@@ -32,16 +32,18 @@ function stateMachine(writes: number): StateMachine {
     isLearner: false,
   });
   m.lessor.grant("77", 60, 0);
-  for (let i = 0; i < writes; i++)
+  for (let i = 0; i < writes; i++) {
     put(m, op(`key/${i % 500}`, `value ${i} \xff`, i % 100 === 0 ? "77" : "0"));
+  }
   m.store.compact(m.store.revision >> 1);
   return m;
 }
 
 function read(chunks: Iterable<Buffer>): SnapshotImporter {
   const importer = new SnapshotImporter(2);
-  for (const chunk of chunks)
+  for (const chunk of chunks) {
     for (let at = importer.read(chunk, 0); at !== 0; ) at = importer.read(chunk, at);
+  }
   return importer;
 }
 
@@ -91,8 +93,9 @@ test("loading falls back to an older snapshot if one is corrupt, and old ones ar
     const files = new SnapshotFiles(nodeDisk(), dir, silentLogger);
     for (const index of [10, 20, 30]) {
       const file = await files.create(index, 3);
-      for (const chunk of exportSnapshot(stateMachine(50), meta(index), "5"))
+      for (const chunk of exportSnapshot(stateMachine(50), meta(index), "5")) {
         await file.write(chunk);
+      }
       await file.commit();
     }
     assert.equal(files.prune(), 20);

@@ -60,8 +60,9 @@ export function exportSnapshot(
     try {
       yield Buffer.alloc(0);
       yield encodeRecord(SNAPSHOT.header, Buffer.from(JSON.stringify(header)));
-      if (leases.length > 0)
+      if (leases.length > 0) {
         yield encodeRecord(SNAPSHOT.leases, Buffer.from(JSON.stringify(leases)));
+      }
 
       let count = 0;
       for (let after: string | undefined; ; ) {
@@ -105,8 +106,9 @@ export class SnapshotImporter {
   read(data: Buffer, offset: number): number {
     const record = readRecord(data, offset);
     if (record === "end") return 0;
-    if (record === "torn" || record === "corrupt")
+    if (record === "torn" || record === "corrupt") {
       throw new Error(`snapshot is ${record} at offset ${offset}`);
+    }
     try {
       this.take(record.type, record.payload);
     } catch (error) {
@@ -129,24 +131,29 @@ export class SnapshotImporter {
       stateMachine.downgrade = header.downgrade ?? "";
       stateMachine.applied = header.meta.index;
       stateMachine.appliedTerm = header.meta.term;
-    } else if (!this.header) throw new Error("snapshot has no header");
-    else if (type === SNAPSHOT.leases) {
-      for (const [id, ttlSeconds] of JSON.parse(payload.toString()) as [string, number][])
+    } else if (!this.header) {
+      throw new Error("snapshot has no header");
+    } else if (type === SNAPSHOT.leases) {
+      for (const [id, ttlSeconds] of JSON.parse(payload.toString()) as [string, number][]) {
         stateMachine.lessor.import(id, ttlSeconds);
-    } else if (type === SNAPSHOT.versions)
+      }
+    } else if (type === SNAPSHOT.versions) {
       this.versions += decodeVersions(payload, stateMachine.store);
-    else if (type === SNAPSHOT.end)
+    } else if (type === SNAPSHOT.end) {
       this.finish((JSON.parse(payload.toString()) as { versions: number }).versions);
+    }
   }
 
   private finish(versions: number): void {
-    if (versions !== this.versions)
+    if (versions !== this.versions) {
       throw new Error(`snapshot has ${this.versions} of ${versions} versions`);
+    }
     const { stateMachine, header } = this;
     stateMachine.store.finishImport(header!.revision, header!.compacted);
     stateMachine.store.forEach({ key: "", end: "\0" }, 0, (v) => {
-      if (v.lease !== "0" && stateMachine.lessor.has(v.lease))
+      if (v.lease !== "0" && stateMachine.lessor.has(v.lease)) {
         stateMachine.lessor.attach(v.lease, v.key);
+      }
       return true;
     });
     this.finished = true;
@@ -178,14 +185,23 @@ function decodeVersions(payload: Buffer, store: Store): number {
     const v = { key: "", value: NO_BYTES, mod: 0, sub: 0, create: 0, version: 0, lease: "0" };
     const r = list.message();
     for (let field = r.tag(); field !== 0; field = r.tag()) {
-      if (field === 0x0a) v.key = r.latin1();
-      else if (field === 0x12) v.value = r.bytes();
-      else if (field === 0x18) v.mod = r.int();
-      else if (field === 0x20) v.sub = r.int();
-      else if (field === 0x28) v.create = r.int();
-      else if (field === 0x30) v.version = r.int();
-      else if (field === 0x38) v.lease = r.id();
-      else r.skip(field);
+      if (field === 0x0a) {
+        v.key = r.latin1();
+      } else if (field === 0x12) {
+        v.value = r.bytes();
+      } else if (field === 0x18) {
+        v.mod = r.int();
+      } else if (field === 0x20) {
+        v.sub = r.int();
+      } else if (field === 0x28) {
+        v.create = r.int();
+      } else if (field === 0x30) {
+        v.version = r.int();
+      } else if (field === 0x38) {
+        v.lease = r.id();
+      } else {
+        r.skip(field);
+      }
     }
     store.import(v);
   }

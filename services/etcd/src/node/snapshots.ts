@@ -77,8 +77,9 @@ export class Snapshots {
     if (
       count > (this.options.maxLogEntries ?? MAX_LOG_ENTRIES) ||
       (bytes > MAX_LOG_BYTES && count > 1)
-    )
+    ) {
       node.compact(offset + (count >> 1));
+    }
   }
 
   private meta(): SnapshotMeta {
@@ -217,15 +218,18 @@ export class Snapshots {
             const record = r.bytes();
             await file.write(record);
             for (let at = importer.read(record, 0); at !== 0; ) at = importer.read(record, at);
-          } else r.skip(tag);
+          } else {
+            r.skip(tag);
+          }
         }
       });
     };
 
     call.onEnd = () =>
       enqueue(async () => {
-        if (!message || !file || !importer.complete)
+        if (!message || !file || !importer.complete) {
           throw new RpcError(Code.DATA_LOSS, "the snapshot is incomplete");
+        }
         await file.commit();
         file = undefined;
 
@@ -250,8 +254,9 @@ export class Snapshots {
         if (
           this.received?.stateMachine !== importer.stateMachine &&
           replica.stateMachine.store !== importer.stateMachine.store
-        )
+        ) {
           importer.stateMachine.store.discard();
+        }
         return file?.abort();
       };
 
@@ -265,8 +270,9 @@ export class Snapshots {
 
   takeInstalled(index: number): StateMachine {
     const { received } = this;
-    if (received?.index !== index)
+    if (received?.index !== index) {
       throw new Error(`Raft accepted a snapshot at ${index} that was not received`);
+    }
     this.received = undefined;
     this.last = index;
     return received.stateMachine;

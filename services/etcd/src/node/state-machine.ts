@@ -132,8 +132,9 @@ export class StateMachine {
    *   client gets the error
    */
   apply(command: Command, decoded: unknown, nowMs: number): Result {
-    if (command.kind !== "signed")
+    if (command.kind !== "signed") {
       return this.run(command.kind, command.payload, decoded, nowMs, ANONYMOUS);
+    }
     const { kind, payload, authInfo } = readSigned(command.payload);
     return this.run(kind, payload, decoded, nowMs, authInfo);
   }
@@ -145,8 +146,9 @@ export class StateMachine {
     nowMs: number,
     authInfo: AuthInfo,
   ): Result {
-    if (this.alarms.size > 0 && REJECTED_WHEN_CORRUPT.has(kind) && this.hasAlarm(CORRUPT))
+    if (this.alarms.size > 0 && REJECTED_WHEN_CORRUPT.has(kind) && this.hasAlarm(CORRUPT)) {
       throw rpcError("corrupt");
+    }
     const authorizer = this.auth.enabled
       ? new Authorizer(this.auth, this.lessor, authInfo)
       : undefined;
@@ -268,10 +270,16 @@ export class StateMachine {
 
   private setAlarm({ memberId, alarm, on }: AlarmEntry): void {
     const set = this.alarms.get(memberId) ?? new Set<number>();
-    if (on) set.add(alarm);
-    else set.delete(alarm);
-    if (set.size > 0) this.alarms.set(memberId, set);
-    else this.alarms.delete(memberId);
+    if (on) {
+      set.add(alarm);
+    } else {
+      set.delete(alarm);
+    }
+    if (set.size > 0) {
+      this.alarms.set(memberId, set);
+    } else {
+      this.alarms.delete(memberId);
+    }
   }
 
   private checkNoSpace(): void {

@@ -39,7 +39,8 @@ test("a leader's successor is the recently active voter with the longest log", (
     ],
   ];
 
-  for (const [progress, expected] of rows)
+  for (const [progress, expected] of rows) {
     assert.equal(successor(node(progress) as unknown as LeaderView), expected);
+  }
   assert.equal(successor({ ...node([]), progress: undefined } as unknown as LeaderView), undefined);
 });

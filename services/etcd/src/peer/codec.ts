@@ -33,9 +33,11 @@ export function estimateBatchSize(messages: readonly Message[]): number {
   let bytes = MESSAGE_BYTES;
   for (const m of messages) {
     bytes += MESSAGE_BYTES;
-    if (m.type === "append") for (const e of m.entries) bytes += e.data.length + ENTRY_BYTES;
-    else if (m.type === "propose")
+    if (m.type === "append") {
+      for (const e of m.entries) bytes += e.data.length + ENTRY_BYTES;
+    } else if (m.type === "propose") {
       for (const p of m.proposals) bytes += p.data.length + ENTRY_BYTES;
+    }
   }
   return bytes;
 }
@@ -126,8 +128,11 @@ export function readBatch(bytes: Buffer): Message[] {
   const r = new Reader(bytes);
   const out: Message[] = [];
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x0a) out.push(readMessage(r.message(), keep));
-    else r.skip(tag);
+    if (tag === 0x0a) {
+      out.push(readMessage(r.message(), keep));
+    } else {
+      r.skip(tag);
+    }
   }
   return out;
 }
@@ -166,20 +171,35 @@ export function readMessage(r: Reader, keep = false): Message {
   };
 
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x08) f.type = r.int();
-    else if (tag === 0x10) f.from = r.int();
-    else if (tag === 0x18) f.to = r.int();
-    else if (tag === 0x20) f.term = r.int();
-    else if (tag === 0x28) f.index = r.int();
-    else if (tag === 0x30) f.logTerm = r.int();
-    else if (tag === 0x38) f.commit = r.int();
-    else if (tag === 0x40) f.flag = r.bool();
-    else if (tag === 0x48) f.hintIndex = r.int();
-    else if (tag === 0x50) f.hintTerm = r.int();
-    else if (tag === 0x58) f.read = r.int();
-    else if (tag === 0x62) f.entries.push(readEntry(r.message(), keep));
-    else if (tag === 0x6a) f.snapshot = readSnapshot(r.message());
-    else r.skip(tag);
+    if (tag === 0x08) {
+      f.type = r.int();
+    } else if (tag === 0x10) {
+      f.from = r.int();
+    } else if (tag === 0x18) {
+      f.to = r.int();
+    } else if (tag === 0x20) {
+      f.term = r.int();
+    } else if (tag === 0x28) {
+      f.index = r.int();
+    } else if (tag === 0x30) {
+      f.logTerm = r.int();
+    } else if (tag === 0x38) {
+      f.commit = r.int();
+    } else if (tag === 0x40) {
+      f.flag = r.bool();
+    } else if (tag === 0x48) {
+      f.hintIndex = r.int();
+    } else if (tag === 0x50) {
+      f.hintTerm = r.int();
+    } else if (tag === 0x58) {
+      f.read = r.int();
+    } else if (tag === 0x62) {
+      f.entries.push(readEntry(r.message(), keep));
+    } else if (tag === 0x6a) {
+      f.snapshot = readSnapshot(r.message());
+    } else {
+      r.skip(tag);
+    }
   }
   return build(f);
 }
@@ -250,11 +270,17 @@ function readEntry(r: Reader, keep: boolean): Entry {
   let conf = false;
   let data: Uint8Array = EMPTY;
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x08) index = r.int();
-    else if (tag === 0x10) term = r.int();
-    else if (tag === 0x18) conf = r.bool();
-    else if (tag === 0x22) data = keep ? r.bytes() : arena.copy(r.bytes());
-    else r.skip(tag);
+    if (tag === 0x08) {
+      index = r.int();
+    } else if (tag === 0x10) {
+      term = r.int();
+    } else if (tag === 0x18) {
+      conf = r.bool();
+    } else if (tag === 0x22) {
+      data = keep ? r.bytes() : arena.copy(r.bytes());
+    } else {
+      r.skip(tag);
+    }
   }
   return { index, term, kind: conf ? "conf" : "normal", data };
 }
@@ -267,12 +293,16 @@ function readSnapshot(r: Reader): SnapshotMeta {
   let term = 0;
   const lists: NodeId[][] = [[], [], [], []];
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x08) index = r.int();
-    else if (tag === 0x10) term = r.int();
-    else if ((tag & 7) === 2 && tag >= 0x1a && tag <= 0x32) {
+    if (tag === 0x08) {
+      index = r.int();
+    } else if (tag === 0x10) {
+      term = r.int();
+    } else if ((tag & 7) === 2 && tag >= 0x1a && tag <= 0x32) {
       const packed = r.message();
       while (!packed.done) lists[(tag >> 3) - 3]!.push(packed.int());
-    } else r.skip(tag);
+    } else {
+      r.skip(tag);
+    }
   }
   const [voters, outgoing, learners, learnersNext] = lists as [
     NodeId[],

@@ -123,8 +123,11 @@ export class Peer {
     this.check?.cancel();
     const { state } = this;
     this.state = { kind: "closed" };
-    if (state.kind === "waiting") state.timer.cancel();
-    else if (state.kind !== "closed") state.connection.close();
+    if (state.kind === "waiting") {
+      state.timer.cancel();
+    } else if (state.kind !== "closed") {
+      state.connection.close();
+    }
   }
 
   /**
@@ -140,8 +143,9 @@ export class Peer {
     } else if (state.kind === "connecting" && nowMs - state.sinceMs > PENDING_MS) {
       this.retryMs = 1;
       state.connection.close();
-    } else if (state.kind === "up" && nowMs - state.lastActiveMs > STALE_MS)
+    } else if (state.kind === "up" && nowMs - state.lastActiveMs > STALE_MS) {
       state.connection.close();
+    }
   }
 
   private scheduleKeepalive(delayMs: number): void {
@@ -175,8 +179,9 @@ export class Peer {
   }
 
   private opened(connection: Connection): void {
-    if (this.state.kind !== "connecting" || this.state.connection !== connection)
+    if (this.state.kind !== "connecting" || this.state.connection !== connection) {
       return connection.close();
+    }
     const stream = connection.call(
       { path: `${PEER_PATH}/Exchange`, metadata: this.options.headers },
       {
@@ -200,8 +205,9 @@ export class Peer {
   private onClosed(connection: Connection, error: Error): void {
     connection.close();
     const { state } = this;
-    if ((state.kind !== "connecting" && state.kind !== "up") || state.connection !== connection)
+    if ((state.kind !== "connecting" && state.kind !== "up") || state.connection !== connection) {
       return;
+    }
     const refused =
       state.kind === "connecting" &&
       (error.cause as NodeJS.ErrnoException | undefined)?.code === "ECONNREFUSED";

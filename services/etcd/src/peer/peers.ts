@@ -87,12 +87,16 @@ export class Peers implements PeerTransport {
     const byMember = new Map<NodeId, Message[]>();
     for (const m of messages) {
       const list = byMember.get(m.to);
-      if (list) list.push(m);
-      else byMember.set(m.to, [m]);
+      if (list) {
+        list.push(m);
+      } else {
+        byMember.set(m.to, [m]);
+      }
     }
     const unreachable: NodeId[] = [];
-    for (const [id, list] of byMember)
+    for (const [id, list] of byMember) {
       if (!this.peers.get(id)?.peer.send(list)) unreachable.push(id);
+    }
     return unreachable;
   }
 

@@ -83,10 +83,11 @@ const MIN_TTL_SECONDS = 1;
 export async function snapshotCommand(argv: readonly string[], deps: RestoreDeps): Promise<number> {
   try {
     const [verb, ...rest] = argv;
-    if (verb !== "restore")
+    if (verb !== "restore") {
       throw new FlagError(
         `unknown command "${verb ?? ""}" for "etcd snapshot": only "restore" is here; etcdctl does the rest`,
       );
+    }
 
     const files = rest.filter((arg, i) => !arg.startsWith("-") && !takesNext(rest[i - 1]));
     if (files.length !== 1) throw new FlagError("snapshot restore requires exactly one argument");
@@ -125,8 +126,9 @@ export function readSnapshot(path: string): Buffer {
   try {
     return readFileSync(path);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT")
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") {
       throw new Error(`open ${path}: no such file or directory`, { cause: error });
+    }
     throw error;
   }
 }
@@ -143,8 +145,9 @@ async function restore(
     f["initial-cluster-token"],
   );
   const self = members.find((m) => m.name === f.name);
-  if (!self)
+  if (!self) {
     throw new Error(`couldn't find local name "${f.name}" in the initial cluster configuration`);
+  }
   if (!sameUrls(self.peerURLs, f["initial-advertise-peer-urls"])) {
     throw new Error(
       `--initial-cluster has ${f.name}=${self.peerURLs.join()} but missing from --initial-advertise-peer-urls=${f["initial-advertise-peer-urls"].join()}`,
@@ -152,8 +155,9 @@ async function restore(
   }
 
   if (disk.list(dataDir).length > 0) throw new Error(`data-dir "${dataDir}" exists`);
-  if (f["wal-dir"] && disk.list(f["wal-dir"]).length > 0)
+  if (f["wal-dir"] && disk.list(f["wal-dir"]).length > 0) {
     throw new Error(`wal-dir "${f["wal-dir"]}" exists`);
+  }
 
   log.info("restoring snapshot", { path, dataDir });
   const data = readSnapshot(path);

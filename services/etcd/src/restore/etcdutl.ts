@@ -33,17 +33,20 @@ function split(argv: readonly string[]): { words: string[]; flags: string[] } {
   const flags: string[] = [];
   const args = argv.values();
   for (const arg of args) {
-    if (!arg.startsWith("-")) words.push(arg);
-    else
+    if (!arg.startsWith("-")) {
+      words.push(arg);
+    } else {
       flags.push(arg.includes("=") || SWITCH.test(arg) ? arg : `${arg}=${args.next().value ?? ""}`);
+    }
   }
   return { words, flags };
 }
 
 function statusText(files: readonly string[], flags: readonly string[]): string {
   const [file] = files;
-  if (file === undefined || files.length > 1)
+  if (file === undefined || files.length > 1) {
     throw new Error("snapshot status requires exactly one argument");
+  }
 
   const specs = {
     "write-out": {
@@ -81,13 +84,17 @@ export async function runEtcdutl(argv: readonly string[], deps: EtcdutlDeps): Pr
   const command = words.slice(0, 2).join(" ");
   if (command === "snapshot restore") return snapshotCommand([...words.slice(1), ...flags], deps);
   try {
-    if (command === "snapshot status") deps.output(statusText(words.slice(2), flags));
-    else if (command === "version")
+    if (command === "snapshot status") {
+      deps.output(statusText(words.slice(2), flags));
+    } else if (command === "version") {
       deps.output(
         `etcdutl version: ${SERVER_VERSION}\nAPI version: ${CLUSTER_VERSION.slice(0, -2)}\n`,
       );
-    else if (["", "help", "snapshot"].includes(command)) deps.output(USAGE);
-    else throw new Error(`unknown command "${command}" for "etcdutl"\n${USAGE.trimEnd()}`);
+    } else if (["", "help", "snapshot"].includes(command)) {
+      deps.output(USAGE);
+    } else {
+      throw new Error(`unknown command "${command}" for "etcdutl"\n${USAGE.trimEnd()}`);
+    }
     return 0;
   } catch (error) {
     deps.print(`Error: ${errorMessage(error)}\n`);

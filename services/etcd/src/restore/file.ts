@@ -17,7 +17,8 @@ export function databaseIn(file: Buffer, skipHashCheck: boolean): Buffer {
   if (skipHashCheck) return database;
   const expected = file.subarray(file.length - SUM_BYTES);
   const actual = createHash("sha256").update(database).digest();
-  if (!actual.equals(expected))
+  if (!actual.equals(expected)) {
     throw new Error(`expected sha256 [${[...expected].join(" ")}], got [${[...actual].join(" ")}]`);
+  }
   return database;
 }

@@ -16,8 +16,9 @@ import { BoltReader } from "./bolt/reader.ts";
  */
 export function importDatabase(data: Buffer, minTtlSeconds: number): StateMachine {
   const db = new BoltReader(data);
-  if (!db.buckets().includes(BUCKETS.key))
+  if (!db.buckets().includes(BUCKETS.key)) {
     throw new Error("not a database of etcd: it has no keys");
+  }
   const stateMachine = new StateMachine(minTtlSeconds);
   stateMachine.store = new Store();
   db.forEach(BUCKETS.lease, (_key, value) => {
@@ -35,8 +36,9 @@ function importKeys(db: BoltReader, { store, lessor }: StateMachine): void {
   // would have removed.
   db.forEach(BUCKETS.meta, (key, value) => {
     const name = key.toString();
-    if (name === META_KEYS.scheduled || name === META_KEYS.finished)
+    if (name === META_KEYS.scheduled || name === META_KEYS.finished) {
       compacted = Math.max(compacted, readRevisionKey(value).main);
+    }
   });
 
   let revision = Math.max(1, compacted);
@@ -55,8 +57,11 @@ function importKeys(db: BoltReader, { store, lessor }: StateMachine): void {
     revision = Math.max(revision, main);
 
     if (main <= compacted) {
-      if (tombstone && main < compacted) alive.delete(v.key);
-      else alive.set(v.key, v);
+      if (tombstone && main < compacted) {
+        alive.delete(v.key);
+      } else {
+        alive.set(v.key, v);
+      }
       return;
     }
     if (inCompactedRange) flushCompacted();
@@ -76,13 +81,21 @@ function versionOf(bytes: Buffer, mod: number, sub: number, tombstone: boolean):
   const v = { key: "", value: "", mod, sub, create: 0, version: 0, lease: "0" };
   const r = new Reader(bytes);
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x0a) v.key = r.latin1();
-    else if (tombstone) r.skip(tag);
-    else if (tag === 0x10) v.create = r.int();
-    else if (tag === 0x20) v.version = r.int();
-    else if (tag === 0x2a) v.value = r.latin1();
-    else if (tag === 0x30) v.lease = r.id();
-    else r.skip(tag);
+    if (tag === 0x0a) {
+      v.key = r.latin1();
+    } else if (tombstone) {
+      r.skip(tag);
+    } else if (tag === 0x10) {
+      v.create = r.int();
+    } else if (tag === 0x20) {
+      v.version = r.int();
+    } else if (tag === 0x2a) {
+      v.value = r.latin1();
+    } else if (tag === 0x30) {
+      v.lease = r.id();
+    } else {
+      r.skip(tag);
+    }
   }
   return v;
 }
@@ -91,9 +104,13 @@ function leaseOf(bytes: Buffer): { id: string; ttlSeconds: number } {
   const lease = { id: "0", ttlSeconds: 0 };
   const r = new Reader(bytes);
   for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
-    if (tag === 0x08) lease.id = r.id();
-    else if (tag === 0x10) lease.ttlSeconds = r.int();
-    else r.skip(tag);
+    if (tag === 0x08) {
+      lease.id = r.id();
+    } else if (tag === 0x10) {
+      lease.ttlSeconds = r.int();
+    } else {
+      r.skip(tag);
+    }
   }
   return lease;
 }
@@ -105,8 +122,9 @@ function authOf(db: BoltReader): AuthState {
   const roles: Role[] = [];
   db.forEach(BUCKETS.auth, (key, value) => {
     if (key.toString() === AUTH_KEYS.enabled) enabled = value[0] === 1;
-    if (key.toString() === AUTH_KEYS.revision && value.length === 8)
+    if (key.toString() === AUTH_KEYS.revision && value.length === 8) {
       revision = Number(value.readBigUInt64BE(0));
+    }
   });
   db.forEach(BUCKETS.users, (_key, value) => users.push(userOf(value)));
   db.forEach(BUCKETS.roles, (_key, value) => roles.push(roleOf(value)));

@@ -13,8 +13,9 @@ export function importKeyLines(data: Buffer, minTtlSeconds: number): StateMachin
   for (const [sub, line] of parseKeyLines(data).entries()) {
     const { createRevision: create, modRevision: mod, version, lease } = line;
     const key = line.key.toString("latin1");
-    if (lease !== "0" && !lessor.has(lease))
+    if (lease !== "0" && !lessor.has(lease)) {
       lessor.import(lease, Math.max(minTtlSeconds, line.ttlSeconds));
+    }
     lessor.attach(lease, key);
     store.import({ key, value: line.value.toString("latin1"), create, mod, sub, version, lease });
     revision = Math.max(revision, mod);

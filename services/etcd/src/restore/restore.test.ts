@@ -112,8 +112,9 @@ function withHistory(seed: number): StateMachine {
 
   for (let i = 0; i < 600; i++) {
     const key = `k${Math.floor(random.next() * 40)}`;
-    if (random.next() < 0.2) deleteRange(m, { key, end: undefined, prevKv: false });
-    else
+    if (random.next() < 0.2) {
+      deleteRange(m, { key, end: undefined, prevKv: false });
+    } else {
       put(m, {
         key,
         value: `v${i}\xff`,
@@ -122,6 +123,7 @@ function withHistory(seed: number): StateMachine {
         ignoreValue: false,
         ignoreLease: false,
       });
+    }
   }
 
   m.store.compact(Math.floor(m.store.revision * random.next()) + 1);

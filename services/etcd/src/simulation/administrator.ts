@@ -78,9 +78,11 @@ export class Administrator {
     const activeMembers = members.filter((m) => m.kind !== "removed");
     if (this.changing) return;
     this.changing = true;
-    if (activeMembers.length < MAX_MEMBERS && simulator.chance(0.6))
+    if (activeMembers.length < MAX_MEMBERS && simulator.chance(0.6)) {
       await this.join(via, simulator.chance(0.7));
-    else if (activeMembers.length > 1) await this.remove(via, simulator.pick(activeMembers));
+    } else if (activeMembers.length > 1) {
+      await this.remove(via, simulator.pick(activeMembers));
+    }
     this.changing = false;
   }
 

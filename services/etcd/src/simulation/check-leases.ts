@@ -41,18 +41,21 @@ export function checkLeases(
     for (const key of lease.keys) {
       const [put, end] = events.get(key) ?? [];
       if (!put) continue;
-      if (end?.type !== "delete")
+      if (end?.type !== "delete") {
         return `${key} was not deleted, although its lease has expired or was revoked`;
+      }
       ends.add(end.mod);
     }
-    if (ends.size > 1)
+    if (ends.size > 1) {
       return `the keys of lease ${lease.id} were deleted one after the other, at ${[...ends].join(" and ")}`;
+    }
 
     const [end] = ends;
     if (end === undefined) continue;
     const { revoked } = lease;
-    if (revoked?.revision !== undefined && end > revoked.revision)
+    if (revoked?.revision !== undefined && end > revoked.revision) {
       return `lease ${lease.id} was revoked, but its keys were still there`;
+    }
 
     const endedMs = writtenAtMs(end);
     if (revoked && endedMs >= revoked.requestedMs) continue;

@@ -87,8 +87,9 @@ export class SimClient {
   async run(): Promise<void> {
     while (!this.stopped) {
       await this.simulator.sleep(this.simulator.between(...THINK_MS) * this.thinkFactor);
-      if (!this.connection?.usable)
+      if (!this.connection?.usable) {
         this.connection = this.network.connect(this.name, this.simulator.pick(this.urls()));
+      }
       if (this.connection) await this.runOperation(this.connection);
     }
     this.connection?.close();
@@ -125,8 +126,9 @@ export class SimClient {
       return;
     }
     this.completed++;
-    if (input.kind === "get" && output.kind === "get")
+    if (input.kind === "get" && output.kind === "get") {
       this.lastKnown.set(input.key, { value: output.value, mod: output.mod ?? 0 });
+    }
   }
 
   private choose(): KvInput {
@@ -267,8 +269,11 @@ export class SimWatcher {
     const { revision } = r.header!;
     responses.push({ revision, events: r.events.map(eventOf), fragment: r.fragment });
     const last = r.events.at(-1)?.kv?.modRevision;
-    if (last === undefined) this.next = Math.max(this.next, revision + 1);
-    else if (!r.fragment) this.next = Math.max(this.next, last + 1);
+    if (last === undefined) {
+      this.next = Math.max(this.next, revision + 1);
+    } else if (!r.fragment) {
+      this.next = Math.max(this.next, last + 1);
+    }
     this.simulator.note(
       this.name,
       r.events.length > 0 ? `sees up to ${last}` : `gets a progress notification at ${revision}`,

@@ -99,8 +99,9 @@ const BUGS = {
       const apply = stateMachine.apply.bind(stateMachine);
       let broken = false;
       stateMachine.apply = (command, decoded, nowMs) => {
-        if (command.kind !== "put" || broken || !simulator.chance(0.01))
+        if (command.kind !== "put" || broken || !simulator.chance(0.01)) {
           return apply(command, decoded, nowMs);
+        }
         broken = true;
         throw new Error("skipped");
       };

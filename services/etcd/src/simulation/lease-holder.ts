@@ -55,8 +55,11 @@ export class LeaseHolder {
     while (!this.stopped) {
       const grantedMs = this.simulator.nowMs;
       const id = await this.onRandomMember(grant);
-      if (id) await this.hold({ id, ttlSeconds: TTL_SECONDS, confirmedMs: [grantedMs], keys: [] });
-      else await this.pause();
+      if (id) {
+        await this.hold({ id, ttlSeconds: TTL_SECONDS, confirmedMs: [grantedMs], keys: [] });
+      } else {
+        await this.pause();
+      }
     }
   }
 

@@ -89,8 +89,9 @@ export class Lister {
       rpc.RangeRequest.encode(request).finish(),
     ).catch((error: Error) => {
       // Only a serializable read may be served by a lagging member.
-      if (!serializable && /future revision/.test(error.message))
+      if (!serializable && /future revision/.test(error.message)) {
         this.onViolation(`${this.name} read at ${revision}: ${error.message}`);
+      }
       return undefined;
     });
     const response = await Promise.race([
@@ -123,8 +124,11 @@ export function checkPages(
   for (const page of [...pages].sort((a, b) => a.revision - b.revision)) {
     for (; next < history.length && history[next]!.mod <= page.revision; next++) {
       const { type, key, value, mod } = history[next]!;
-      if (type === "put") state.set(key, entry(key, value!, mod));
-      else state.delete(key);
+      if (type === "put") {
+        state.set(key, entry(key, value!, mod));
+      } else {
+        state.delete(key);
+      }
     }
     const all = [...state.keys()].filter((key) => key >= page.from).sort();
     const expected = all.slice(0, PAGE).map((key) => state.get(key)!);

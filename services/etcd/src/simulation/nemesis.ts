@@ -156,8 +156,9 @@ export class Nemesis {
     simulator.after(EVERY_MS, () => this.tick());
     const target = simulator.pick(this.deps.members.filter((m) => m.kind !== "removed"));
     const leader = this.deps.members.find((m) => m.node?.role === "leader");
-    for (const { probability, inject } of this.faults)
+    for (const { probability, inject } of this.faults) {
       if (simulator.chance(probability)) inject(target, leader);
+    }
     if (simulator.chance(this.heal)) network.heal();
     if (simulator.chance(this.heal)) target.disk.freeBytes = Infinity;
   }
@@ -178,10 +179,12 @@ export class Nemesis {
     const kind = simulator.pick(["both ways", "to it", "from it", "some"] as const);
     simulator.note(one.name, `is partitioned: ${kind}`);
     for (const other of others) {
-      if (kind !== "from it" && (kind !== "some" || simulator.chance(0.5)))
+      if (kind !== "from it" && (kind !== "some" || simulator.chance(0.5))) {
         network.cut(other.url, one.url);
-      if (kind !== "to it" && (kind !== "some" || simulator.chance(0.5)))
+      }
+      if (kind !== "to it" && (kind !== "some" || simulator.chance(0.5))) {
         network.cut(one.url, other.url);
+      }
     }
   }
 

@@ -50,8 +50,9 @@ export class Oracle {
     const { mod } = versions[0]!;
     const known = this.revisions[mod];
     if (!known) {
-      if (mod !== this.revisions.length)
+      if (mod !== this.revisions.length) {
         throw new ViolationError(`${member} writes revision ${mod} after ${this.revision}`);
+      }
       this.revisions.push([...versions]);
       this.writtenAtMs.push(this.simulator.nowMs);
       for (const v of versions) this.events.push(eventOf(v));
@@ -61,10 +62,11 @@ export class Oracle {
     // revision may be incomplete here.
     for (const v of versions) {
       const first = known.find((k) => k.key === v.key);
-      if (!first || !sameVersion(first, v))
+      if (!first || !sameVersion(first, v)) {
         throw new ViolationError(
           `${member} has another revision ${mod} of ${v.key}: ${show(v)}, not ${first && show(first)}`,
         );
+      }
     }
   }
 }

@@ -15,8 +15,9 @@ export function testSeeds(from: number, count: number): void {
   for (let first = from; first < from + count; first += SEEDS_PER_TEST) {
     test(`etcd keeps its guarantees under faults: seeds ${first} to ${first + SEEDS_PER_TEST - 1}`, async () => {
       let completed = 0;
-      for (let seed = first; seed < first + SEEDS_PER_TEST; seed++)
+      for (let seed = first; seed < first + SEEDS_PER_TEST; seed++) {
         completed += (await simulateEtcd({ seed })).completed;
+      }
       assert.ok(
         completed > SEEDS_PER_TEST * 40,
         `the clusters got work done: ${completed} responses`,

@@ -138,8 +138,9 @@ class EtcdSimulation {
   async run(): Promise<EtcdSimResult> {
     const { simulator } = this;
     for (const m of this.members) m.start();
-    for (const actor of [...this.clients, ...this.watchers, ...this.holders, this.lister])
+    for (const actor of [...this.clients, ...this.watchers, ...this.holders, this.lister]) {
       void actor.run();
+    }
     await this.advance(700);
 
     this.nemesis.begin();
@@ -154,8 +155,9 @@ class EtcdSimulation {
     for (const h of this.holders) h.stop();
     const before = this.completed;
     await this.advance(1500);
-    if (this.completed === before)
+    if (this.completed === before) {
       throw new ViolationError("liveness: the healed cluster serves no requests");
+    }
 
     for (const c of [...this.clients, this.lister]) c.stop();
     await this.advance(QUIESCE_MS);
@@ -230,8 +232,9 @@ class EtcdSimulation {
     // The checks for a lost disk only protect members that have published their URLs and their data
     // directory.
     for (const m of first.members.values()) {
-      if (m.clientURLs.length === 0 || !m.dataId)
+      if (m.clientURLs.length === 0 || !m.dataId) {
         throw new ViolationError(`liveness: ${m.peerURLs[0]} has never published its URLs`);
+      }
     }
 
     for (const m of this.members) {
@@ -252,9 +255,11 @@ class EtcdSimulation {
     }
 
     const { history } = this.oracle;
-    for (const w of this.watchers)
-      if (w.next <= this.oracle.revision)
+    for (const w of this.watchers) {
+      if (w.next <= this.oracle.revision) {
         throw new ViolationError(`${w.name} has seen nothing from ${w.next} on`);
+      }
+    }
     for (const watch of this.recording.watches) this.throwIfViolated(checkWatch(watch, history));
 
     const { operations } = this.recording;
@@ -266,8 +271,9 @@ class EtcdSimulation {
     );
 
     const verdict = checkLinearizable(kvModel, resolveIndeterminate(operations, history), 200_000);
-    if (verdict.verdict === "violation")
+    if (verdict.verdict === "violation") {
       throw new ViolationError(`not linearizable: ${verdict.message}`);
+    }
   }
 
   private throwIfViolated(violation: string | undefined): void {

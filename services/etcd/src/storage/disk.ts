@@ -49,8 +49,9 @@ export interface DiskFile {
 export function walFailure(error: Error, dataDir: string): string {
   const { code } = error as NodeJS.ErrnoException;
   const what = "failed to save Raft hard state and entries";
-  if (code !== "ENOSPC" && code !== "EDQUOT")
+  if (code !== "ENOSPC" && code !== "EDQUOT") {
     return `${what}: the disk of ${dataDir} does not work`;
+  }
   return `${what}: no space left on the disk of ${dataDir}. Nothing that was acknowledged is lost: free some space and restart the member`;
 }
 

@@ -88,8 +88,11 @@ test("a corrupt WAL is rejected with a clear error or read partially, but never 
       ),
       async ({ i, bytes }) => {
         const got = await read(new Map(files).set(names[i]!, bytes));
-        if (typeof got === "string") assert.equal(got, "CorruptLogError");
-        else assert.deepEqual(got, upTo(got.length));
+        if (typeof got === "string") {
+          assert.equal(got, "CorruptLogError");
+        } else {
+          assert.deepEqual(got, upTo(got.length));
+        }
       },
     ),
     { numRuns: RUNS },

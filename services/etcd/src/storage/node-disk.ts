@@ -94,8 +94,11 @@ function nodeFile(fd: number, syncing: number | undefined, fromBytes: number): D
         write(to, padded, offset, padded.length - offset, position, (error, written) => {
           if (error) return reject(error);
           position += Math.min(written, data.length - offset);
-          if (offset + written < data.length) next(offset + written);
-          else resolve();
+          if (offset + written < data.length) {
+            next(offset + written);
+          } else {
+            resolve();
+          }
         });
       };
       next(0);

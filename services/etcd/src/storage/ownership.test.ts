@@ -13,8 +13,9 @@ import { openWal } from "./wal-reader.ts";
 function directoryWith(t: TestContext, files: Record<string, Buffer | string>): string {
   const directory = mkdtempSync(join(tmpdir(), "etcd-ownership-"));
   t.after(() => rmSync(directory, { recursive: true }));
-  for (const [name, content] of Object.entries(files))
+  for (const [name, content] of Object.entries(files)) {
     writeFileSync(join(directory, name), content);
+  }
   return directory;
 }
 

@@ -63,8 +63,9 @@ export function readRecord(data: Buffer, offset: number): DiskRecord | "end" | "
   const end = offset + RECORD_HEADER_BYTES + length;
   if (end > data.length) return "torn";
   const payload = data.subarray(offset + RECORD_HEADER_BYTES, end);
-  if (crc32(payload) !== data.readUInt32LE(offset + 8))
+  if (crc32(payload) !== data.readUInt32LE(offset + 8)) {
     return isUnfinished(data, offset, end) ? "torn" : "corrupt";
+  }
   const type = data.readUInt32LE(offset + 4);
   return { type: (type & ~SYNCED_BEFORE) >>> 0, syncedBefore: type >= SYNCED_BEFORE, payload, end };
 }

@@ -90,8 +90,9 @@ export function openSlabFile(dir: string, log: Logger): SlabFile & { close(): vo
       if (closing || isPausing()) return undefined;
       const first = allocate(Math.ceil(bytes.length / SLOT_BYTES));
       try {
-        for (let at = 0; at < bytes.length; )
+        for (let at = 0; at < bytes.length; ) {
           at += writeSync(fd, bytes, at, bytes.length - at, first * SLOT_BYTES + at);
+        }
         return first * SLOT_BYTES;
       } catch (error) {
         failed(first, error as Error);

@@ -64,8 +64,9 @@ export async function openWal(
 
     for (const [i, name] of all.entries()) {
       if (i < first) continue;
-      if (i > first && parseSequence(name) !== parseSequence(all[i - 1]!) + 1)
+      if (i > first && parseSequence(name) !== parseSequence(all[i - 1]!) + 1) {
         throw new CorruptLogError(name, 0, "the segment before is missing");
+      }
       goodBytes = readSegment(
         segments[i - first]!,
         joinPath(dir, name),
@@ -85,8 +86,9 @@ export async function openWal(
   let found = await readFrom(first);
   // The last segment may have been torn during its creation. The metadata and the hard state are
   // then in the previous one.
-  if (found.goodBytes === 0 && first > 0 && first === all.length - 1)
+  if (found.goodBytes === 0 && first > 0 && first === all.length - 1) {
     found = await readFrom(first - 1);
+  }
 
   const { state, goodBytes } = found;
   const lastName = all[all.length - 1]!;
@@ -100,12 +102,13 @@ export async function openWal(
 
   const { meta, hardState, entries, last } = state;
   const lost = (hardState?.commit ?? 0) > Math.max(after, last);
-  if (lost)
+  if (lost) {
     throw new CorruptLogError(
       joinPath(dir, lastName),
       goodBytes,
       `the log ends at entry ${last}, before the commit ${hardState?.commit},`,
     );
+  }
 
   // If the last segment is torn at its very start, it is recreated with the records that every
   // segment begins with.
@@ -134,12 +137,15 @@ function readSegment(
   for (;;) {
     const record = readRecord(data, offset);
     if (record === "end") return offset;
-    if (record === "torn" && isLast && !hasSyncedRecordAfter(data, offset))
+    if (record === "torn" && isLast && !hasSyncedRecordAfter(data, offset)) {
       return hasStarted ? offset : 0;
-    if (record === "torn")
+    }
+    if (record === "torn") {
       throw new CorruptLogError(file, offset, "an incomplete record before the end of the log");
-    if (record === "corrupt")
+    }
+    if (record === "corrupt") {
       throw new CorruptLogError(file, offset, "a record whose checksum does not match");
+    }
     hasStarted ||= record.type !== WAL.meta;
     replayRecord(state, record, after, file, offset);
     offset = record.end;
@@ -154,9 +160,11 @@ function replayRecord(
   offset: number,
 ): void {
   try {
-    if (type === WAL.meta) state.meta = JSON.parse(payload.toString()) as WalMeta;
-    else if (type === WAL.hardState) state.hardState = decodeHardState(payload);
-    else if (type === WAL.restore)
+    if (type === WAL.meta) {
+      state.meta = JSON.parse(payload.toString()) as WalMeta;
+    } else if (type === WAL.hardState) {
+      state.hardState = decodeHardState(payload);
+    } else if (type === WAL.restore) {
       restore(
         state,
         (JSON.parse(payload.toString()) as { index: number }).index,
@@ -164,8 +172,11 @@ function replayRecord(
         file,
         offset,
       );
-    else if (type === WAL.entry) addEntry(state, decodeEntry(payload), after, file, offset);
-    else throw new CorruptLogError(file, offset, `a record of unknown type ${type}`);
+    } else if (type === WAL.entry) {
+      addEntry(state, decodeEntry(payload), after, file, offset);
+    } else {
+      throw new CorruptLogError(file, offset, `a record of unknown type ${type}`);
+    }
   } catch (error) {
     // The checksum is valid, but the payload is unreadable: it was written by another version, or
     // edited.
@@ -186,12 +197,13 @@ function restore(
   file: string,
   offset: number,
 ): void {
-  if (index > after)
+  if (index > after) {
     throw new CorruptLogError(
       file,
       offset,
       `the snapshot of entry ${index} is missing or corrupt: the WAL continues after it`,
     );
+  }
   state.entries.length = 0;
   state.last = after;
 }
@@ -209,12 +221,13 @@ function addEntry(
 ): void {
   if (entry.index <= after) return;
   const at = entry.index - after - 1;
-  if (at > state.entries.length)
+  if (at > state.entries.length) {
     throw new CorruptLogError(
       file,
       offset,
       `entry ${entry.index} follows ${after + state.entries.length}`,
     );
+  }
   state.entries.length = at;
   state.entries.push(entry);
   state.last = entry.index;

@@ -109,8 +109,9 @@ test("a log can be read after each of its writes, even if the next entries are a
   await Promise.all(written);
   await wal.close();
   assert.ok(disk.files.size > 3, `${disk.files.size} segments`);
-  for (const files of snapshots)
+  for (const files of snapshots) {
     await (await openWal({ ...options, disk: memoryDisk(files) }, 0))?.wal.close();
+  }
 });
 
 test("a write only syncs itself if everything before it is synced already", async () => {
@@ -138,8 +139,9 @@ test("a write only syncs itself if everything before it is synced already", asyn
   );
   steps.length = 0;
 
-  for (const [i, sync] of [true, false, true, true].entries())
+  for (const [i, sync] of [true, false, true, true].entries()) {
     await write(wal, { entries: [entry(i + 1)], sync });
+  }
   assert.deepEqual(steps, ["appendSynced", "append", "append", "sync", "appendSynced"]);
 });
 

@@ -138,8 +138,9 @@ export class Wal {
       .list(this.dir)
       .filter((name) => isSegmentName(name) && parseSequence(name) <= this.sequence);
     for (let i = 0; i + 1 < segments.length; i++) {
-      if (parseFirstIndex(segments[i + 1]!) <= index + 1)
+      if (parseFirstIndex(segments[i + 1]!) <= index + 1) {
         this.disk.remove(joinPath(this.dir, segments[i]!));
+      }
     }
   }
 
@@ -150,8 +151,9 @@ export class Wal {
       this.pending = { records: this.other, done: [], sync: false, position: batch.position };
       this.other = batch.records;
       try {
-        if (batch.records.length > 0)
+        if (batch.records.length > 0) {
           await this.write(batch.records.bytes, batch.sync, batch.position);
+        }
         batch.records.clear();
       } catch (error) {
         this.failed = true;

@@ -48,11 +48,17 @@ export class EtcdClient extends MemberClient {
       if (tag === 0x0a) {
         const header = r.message();
         for (let field = header.tag(); field !== 0; field = header.tag()) {
-          if (field === 0x10) self = header.uid();
-          else header.skip(field);
+          if (field === 0x10) {
+            self = header.uid();
+          } else {
+            header.skip(field);
+          }
         }
-      } else if (tag === 0x20) leader = r.uid();
-      else r.skip(tag);
+      } else if (tag === 0x20) {
+        leader = r.uid();
+      } else {
+        r.skip(tag);
+      }
     }
     return leader !== "0" && leader === self;
   }

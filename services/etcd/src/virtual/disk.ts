@@ -58,11 +58,12 @@ export class SimDisk {
 
     const ioDelay = ([from, to]: readonly [number, number]) =>
       new Promise<void>((resolve) => {
-        if (alive())
+        if (alive()) {
           this.simulator.after(
             this.simulator.between(from, to) * this.slowness,
             () => alive() && enter(resolve),
           );
+        }
       });
 
     return {
@@ -123,8 +124,9 @@ export class SimDisk {
       }
       Object.assign(file, fileOf(data));
     }
-    for (const [path, file] of this.unsyncedRemovals)
+    for (const [path, file] of this.unsyncedRemovals) {
       if (simulator.chance(0.5) && !this.files.has(path)) this.files.set(path, file);
+    }
     this.unsyncedRemovals.clear();
   }
 
@@ -144,8 +146,9 @@ export class SimDisk {
 
   /** Fills an empty disk with saved files. */
   load(files: Readonly<Record<string, string>>): void {
-    for (const [path, text] of Object.entries(files))
+    for (const [path, text] of Object.entries(files)) {
       this.files.set(path, fileOf(Buffer.from(text, "latin1")));
+    }
   }
 
   private list(path: string): string[] {

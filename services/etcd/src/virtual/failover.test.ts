@@ -37,10 +37,11 @@ async function startCluster(seed: number, fastFailover = false, names = NAMES) {
   const write = (through: SimMember[]) => {
     const results: string[] = [];
     const put = new Writer().latin1(0x0a, "key").finish();
-    for (const member of through)
+    for (const member of through) {
       member.running?.replica.propose("put", put, undefined, (result) => {
         results.push(result instanceof Error ? result.message : "ok");
       });
+    }
     return results;
   };
 

@@ -23,8 +23,11 @@ export class Gate {
   }
 
   readonly enter = (code: () => void): void => {
-    if (this.state.kind === "running") code();
-    else if (this.state.kind === "paused") this.state.others.push(code);
+    if (this.state.kind === "running") {
+      code();
+    } else if (this.state.kind === "paused") {
+      this.state.others.push(code);
+    }
   };
 
   pause(): void {

@@ -135,10 +135,12 @@ export class SimMember {
       // peer. The process exits and is restarted.
       if (
         /EIO|ENOSPC|cannot fetch cluster info|has no member with the peer URLs/.test(error.message)
-      )
+      ) {
         return this.stop(`could not start: ${error.message}`, false);
-      if (this.hasLostDisk && /has already been bootstrapped/.test(error.message))
+      }
+      if (this.hasLostDisk && /has already been bootstrapped/.test(error.message)) {
         return this.stop(`refuses to start: ${error.message}`, false);
+      }
       this.options.onViolation(`${this.name} does not start: ${error.stack}`);
     });
   }
@@ -208,8 +210,11 @@ export class SimMember {
       state.transport.close();
       state.member.replica.stop();
     }
-    if (power) this.disk.powerFails();
-    else this.disk.processExits();
+    if (power) {
+      this.disk.powerFails();
+    } else {
+      this.disk.processExits();
+    }
     this.disk.broken = false;
   }
 
@@ -357,10 +362,11 @@ export class SimMember {
       warn: info,
       error: (message, keys) => {
         info(message, keys);
-        if (!this.disk.broken && !/ENOSPC/.test(String(keys?.["error"])))
+        if (!this.disk.broken && !/ENOSPC/.test(String(keys?.["error"]))) {
           this.options.onViolation(
             `${this.name} logs "${message}": ${(keys?.["error"] as Error | undefined)?.stack}`,
           );
+        }
       },
       with: () => log,
     };

@@ -156,8 +156,9 @@ export class SimNetwork {
   datagram(from: string, to: string, deliver: () => void): void {
     if (this.isCut(from, to) || this.simulator.chance(this.faults.loss)) return;
     const copies = this.simulator.chance(this.faults.duplication) ? 2 : 1;
-    for (let i = 0; i < copies; i++)
+    for (let i = 0; i < copies; i++) {
       this.simulator.after(this.delayMs(), () => this.isCut(from, to) || deliver());
+    }
   }
 
   /**

@@ -118,8 +118,11 @@ export class SimTransport implements PeerTransport {
       };
 
       const transmit = () => this.network.datagram(this.url, link.url, deliver);
-      if (link.waiting) link.waiting.push(transmit);
-      else transmit();
+      if (link.waiting) {
+        link.waiting.push(transmit);
+      } else {
+        transmit();
+      }
     }
 
     return [...unreachable];

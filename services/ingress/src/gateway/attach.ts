@@ -56,8 +56,9 @@ export function attach(input: AttachInput): Attachment[] | Unresolved {
   const named = input.listeners.filter(
     ({ name, port }) => (parent.sectionName ?? name) === name && (parent.port ?? port) === port,
   );
-  if (named.length === 0)
+  if (named.length === 0) {
     return { reason: "NoMatchingParent", message: "the Gateway has no such listener" };
+  }
 
   const allowed = named.filter(
     (listener) => routeKinds(listener).kinds.includes(kind) && allowsNamespace(listener, input),

@@ -85,8 +85,9 @@ export function compileGateways(input: GatewayInput): CompiledGateways {
     ...input.httpRoutes.map((route) => ({ route: route as AnyRoute, kind: "HTTPRoute" as const })),
     ...input.grpcRoutes.map((route) => ({ route: route as AnyRoute, kind: "GRPCRoute" as const })),
   ].sort((a, b) => comparePrecedence(a.route, b.route));
-  for (const { route, kind } of all)
+  for (const { route, kind } of all) {
     routes.set(route, { kind, parents: attachRoute(route, kind, states, input) });
+  }
 
   const entries: Entry[] = [];
   const gateways = new Map<Stored<Gateway>, DesiredGatewayStatus>();
@@ -96,7 +97,7 @@ export function compileGateways(input: GatewayInput): CompiledGateways {
     if (rejected) continue;
     for (const port of new Set(listeners.filter(isValid).map(({ listener }) => listener.port))) {
       const podPort = input.podPort(gateway, port);
-      if (podPort !== undefined)
+      if (podPort !== undefined) {
         entries.push(
           entryOf(
             podPort,
@@ -104,6 +105,7 @@ export function compileGateways(input: GatewayInput): CompiledGateways {
             listeners.filter((state) => isValid(state) && state.listener.port === port),
           ),
         );
+      }
     }
   }
   return { entries, gateways, routes };
@@ -116,13 +118,15 @@ export function compileGateways(input: GatewayInput): CompiledGateways {
 function validateGateway({
   spec: { addresses, infrastructure, tls, listeners },
 }: Gateway): Unresolved | undefined {
-  if (infrastructure?.parametersRef)
+  if (infrastructure?.parametersRef) {
     return {
       reason: "InvalidParameters",
       message: "infrastructure.parametersRef is not supported",
     };
-  if (addresses?.some(({ value }) => value))
+  }
+  if (addresses?.some(({ value }) => value)) {
     return { reason: "UnsupportedAddress", message: "the address can't be chosen" };
+  }
   const field = tls?.frontend ? "tls.frontend" : tls?.backend ? "tls.backend" : undefined;
   if (field) return { reason: "Invalid", message: `${field} is not supported` };
   const optional = listeners.find(
@@ -194,8 +198,9 @@ function validateListener(
   }
 
   if (protocol !== "HTTPS") return state;
-  if (tls?.mode === "Passthrough")
+  if (tls?.mode === "Passthrough") {
     state.rejected = { reason: "UnsupportedValue", message: "TLS can't be passed through" };
+  }
 
   for (const {
     group = "",
@@ -208,9 +213,9 @@ function validateListener(
     const setUnresolved = (reason: string, message: string) => {
       state.unresolved = { reason, message };
     };
-    if (group !== "" || kind !== "Secret")
+    if (group !== "" || kind !== "Secret") {
       setUnresolved("InvalidCertificateRef", `certificates of the kind ${kind} are not supported`);
-    else if (!isGranted(input.grants, from, { kind, name, namespace })) {
+    } else if (!isGranted(input.grants, from, { kind, name, namespace })) {
       setUnresolved(
         "RefNotPermitted",
         `no ReferenceGrant in namespace "${namespace}" allows the use of secret "${name}"`,
@@ -218,14 +223,17 @@ function validateListener(
     } else {
       const secret = input.sources.secret(key);
       const found = secret ? getCertificate(secret, input.checkCertificate) : "it does not exist";
-      if (typeof found === "string")
+      if (typeof found === "string") {
         setUnresolved("InvalidCertificateRef", `secret "${key}": ${found}`);
-      else state.certificates.push(found);
+      } else {
+        state.certificates.push(found);
+      }
     }
   }
 
-  if (state.certificates.length === 0)
+  if (state.certificates.length === 0) {
     state.unresolved ??= { reason: "InvalidCertificateRef", message: "there is no certificate" };
+  }
   return state;
 }
 
@@ -277,8 +285,9 @@ function attachRoute(
         // two parentRefs select the same listener
         if (!state || state.attached.has(route)) continue;
         state.attached.add(route);
-        for (const host of hosts)
+        for (const host of hosts) {
           state.routes.set(host, [...(state.routes.get(host) ?? []), ...rules]);
+        }
       }
     }
 

@@ -103,14 +103,18 @@ export class GatewayController {
       podPort: (gateway, port) => getPodPort(this.serviceOf(gateway), port),
       checkCertificate,
     });
-    for (const gateway of this.compiled.gateways.keys())
+    for (const gateway of this.compiled.gateways.keys()) {
       this.statuses.queue.add(`Gateway ${keyOf(gateway)}`);
-    for (const [route, { kind }] of this.compiled.routes)
+    }
+    for (const [route, { kind }] of this.compiled.routes) {
       this.statuses.queue.add(`${kind} ${keyOf(route)}`);
-    for (const service of this.gatewayServices())
+    }
+    for (const service of this.gatewayServices()) {
       this.statuses.queue.add(`Gateway ${service.metadata.annotations?.[GATEWAY_ANNOTATION]}`);
-    for (const { metadata } of all(GatewayClasses))
+    }
+    for (const { metadata } of all(GatewayClasses)) {
       this.statuses.queue.add(`GatewayClass ${metadata.name}`);
+    }
     return this.compiled.entries;
   }
 
@@ -127,8 +131,9 @@ export class GatewayController {
     await Promise.all(watched.map((informer) => informer.synced()));
     this.synced = true;
     const { changed } = this.deps;
-    for (const informer of watched)
+    for (const informer of watched) {
       informer.subscribe({ add: changed, update: changed, delete: changed });
+    }
     changed();
   }
 
@@ -187,8 +192,9 @@ export class GatewayController {
       found.metadata.generation,
       this.deps.clock.now(),
     );
-    if (!jsonEqual(conditions, found.status?.conditions))
+    if (!jsonEqual(conditions, found.status?.conditions)) {
       await this.deps.client.updateStatus(GatewayClasses, { ...found, status: { conditions } });
+    }
   }
 
   /** Reconciles a Gateway's Service and status, or deletes the Service of a deleted Gateway. */
@@ -208,10 +214,12 @@ export class GatewayController {
     const proxy = sources.service(this.proxy);
     const existing = this.serviceOf(gateway);
     const service = proxy && planService(gateway, proxy, existing, this.gatewayServices());
-    if (service)
+    if (service) {
       await (existing ? client.update(Services, service) : client.create(Services, service));
+    }
     const status = gatewayStatus(gateway, desired, publishedAddresses(existing), clock.now());
-    if (!jsonEqual(status, gateway.status))
+    if (!jsonEqual(status, gateway.status)) {
       await client.updateStatus(Gateways, { ...gateway, status });
+    }
   }
 }

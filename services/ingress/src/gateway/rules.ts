@@ -70,11 +70,12 @@ function compileRule(
   const backends = backendRefs.map((reference): Backend => {
     const backendFilters = reference.filters ?? [];
     const other = backendFilters.find(({ type }) => !/HeaderModifier$/.test(type));
-    if (other)
+    if (other) {
       reportProblem({
         reason: "UnsupportedValue",
         message: `the filter ${other.type} is not supported on a backend`,
       });
+    }
 
     return {
       weight: reference.weight ?? 1,
@@ -85,11 +86,12 @@ function compileRule(
   });
 
   const unknown = filters.find(({ type }) => !FILTERS.has(type));
-  if (unknown)
+  if (unknown) {
     reportProblem({
       reason: "UnsupportedValue",
       message: `the filter ${unknown.type} is not supported`,
     });
+  }
 
   const redirect = filters.find(({ requestRedirect }) => requestRedirect)?.requestRedirect;
   const rewrite = filters.find(({ urlRewrite }) => urlRewrite)?.urlRewrite;
@@ -189,8 +191,9 @@ const lower = (name: string): string => name.toLowerCase();
 function httpMatch({ path, headers, queryParams, method }: HttpMatch): Match {
   const { type = "PathPrefix", value = "/" } = path ?? {};
   const common = { method, headers: values(headers, lower), query: values(queryParams) };
-  if (type === "RegularExpression")
+  if (type === "RegularExpression") {
     return { ...common, path: { kind: "regex", value, pattern: anchored(value) } };
+  }
   return { ...common, path: { kind: type === "Exact" ? "exact" : "prefix", value } };
 }
 
@@ -204,7 +207,8 @@ function grpcMatch({ method: call, headers }: GrpcMatch): Match {
     const value = `/${service ? quote(service) : "[^/]+"}/${method ? quote(method) : "[^/]+"}`;
     return { ...common, path: { kind: "regex", value, pattern: anchored(value) } };
   }
-  if (service && method)
+  if (service && method) {
     return { ...common, path: { kind: "exact", value: `/${service}/${method}` } };
+  }
   return { ...common, path: { kind: "prefix", value: service ? `/${service}` : "/" } };
 }

@@ -80,8 +80,9 @@ export function planService(
     hasMetadata &&
     before.length === expected.length &&
     expected.every((port) => own.some((one) => one.port === port))
-  )
+  ) {
     return undefined;
+  }
 
   const ports = expected.map(
     (port) =>

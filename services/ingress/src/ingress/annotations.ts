@@ -142,8 +142,9 @@ const READERS: Record<string, Reader> = {
     s.affinity = true;
   },
   "affinity-mode": (_, value) => {
-    if (value !== "persistent" && value !== "balanced")
+    if (value !== "persistent" && value !== "balanced") {
       throw new Error('must be "balanced" or "persistent"');
+    }
   },
   "session-cookie-name": (s, value) => void (s.cookie.name = value),
   "session-cookie-path": (s, value) => void (s.cookie.path = value),

@@ -44,8 +44,11 @@ export function compileIngresses(input: CompileInput): Compiled {
   const sorted = [...input.ingresses].sort(comparePrecedence);
   const warn = (ingress: Ingress) => (problem: string) => {
     const known = problems.get(ingress);
-    if (known) known.push(problem);
-    else problems.set(ingress, [problem]);
+    if (known) {
+      known.push(problem);
+    } else {
+      problems.set(ingress, [problem]);
+    }
   };
   const certificates = compileCertificates(input, sorted, warn);
 
@@ -92,12 +95,14 @@ export function compileIngresses(input: CompileInput): Compiled {
     if (!settings.fromToWww) continue;
     for (const { host } of ingress.spec?.rules ?? []) {
       const other = host?.startsWith("www.") ? host.slice("www.".length) : `www.${host}`;
-      if (host && !host.startsWith("*") && !known.has(other))
+      if (host && !host.startsWith("*") && !known.has(other)) {
         routes.at(other, () => [rules.toHost(host)]);
+      }
     }
   }
-  for (const { ingress, settings, rules } of read)
+  for (const { ingress, settings, rules } of read) {
     if (settings.canary.enabled) addCanary(ingress, settings, rules, routes, warn(ingress));
+  }
 
   const all = new HostTable<readonly Route[]>("one");
   for (const host of new Set([...routes.entries(), ...last.entries()].map(([name]) => name))) {
@@ -137,11 +142,13 @@ function compileCertificates(
         const key = `${ingress.metadata.namespace}/${secretName}`;
         const secret = input.sources.secret(key);
         const found = secret ? getCertificate(secret, input.checkCertificate) : "it does not exist";
-        if (typeof found === "string")
+        if (typeof found === "string") {
           warn(ingress)(
             `secret "${key}" for TLS: ${found}; a self-signed certificate is used instead`,
           );
-        else certificate = found;
+        } else {
+          certificate = found;
+        }
       }
       for (const name of names) certificates.at(name, () => certificate);
     }
@@ -157,8 +164,9 @@ function pathMatch(
   warn: Warn,
 ): PathMatch | undefined {
   // As in ingress-nginx, rewriting turns the paths into patterns.
-  if (!settings.useRegex && settings.rewriteTarget === undefined)
+  if (!settings.useRegex && settings.rewriteTarget === undefined) {
     return { kind: pathType === "Exact" ? "exact" : "prefix", value: path };
+  }
   try {
     return {
       kind: "regex",
@@ -185,16 +193,18 @@ function addCanary(
       const main = routes
         .at(host, () => [])
         .filter(({ match }) => match.path.value === (path || "/"));
-      if (main.length === 0)
+      if (main.length === 0) {
         warn(`canary: no other Ingress has the path "${path}" of the host "${host}"`);
+      }
       const canary = {
         header,
         cookie,
         probability: weight / total,
         backend: rules.backend(backend),
       };
-      for (const route of main)
+      for (const route of main) {
         route.rule = { ...route.rule, canaries: [...(route.rule.canaries ?? []), canary] };
+      }
     }
   }
 }
@@ -324,11 +334,13 @@ class RuleBuilder {
     for (const line of lines) {
       const [user = "", hash = ""] = line.trim().split(":");
       if (user === "" || user.startsWith("#")) continue;
-      if (isSupportedHash(hash)) users.set(user, hash);
-      else
+      if (isSupportedHash(hash)) {
+        users.set(user, hash);
+      } else {
         this.warn(
           `secret "${key}": the password of "${user}" has an unsupported hash format; generate it with: htpasswd -nB ${user}`,
         );
+      }
     }
     return { realm, users };
   }

@@ -53,8 +53,9 @@ export class Balancer {
 
   private pruneUnhealthy(): void {
     const nowMs = this.clock.monotonic();
-    for (const [address, untilMs] of this.unhealthy)
+    for (const [address, untilMs] of this.unhealthy) {
       if (untilMs <= nowMs) this.unhealthy.delete(address);
+    }
   }
 }
 

@@ -19,7 +19,9 @@ function canaryPreference({ header, cookie }: Canary, { request }: Call): boolea
       if (value === header.value) return true;
     } else if (header.pattern) {
       if (header.pattern.test(value)) return true;
-    } else if (value === "always" || value === "never") return value === "always";
+    } else if (value === "always" || value === "never") {
+      return value === "always";
+    }
   }
   const choice = cookie && getCookie(request, cookie);
   return choice === "always" || choice === "never" ? choice === "always" : undefined;

@@ -29,7 +29,10 @@ export class ConnectionLimits {
 
   private release(key: string): void {
     const left = (this.open.get(key) ?? 1) - 1;
-    if (left > 0) this.open.set(key, left);
-    else this.open.delete(key);
+    if (left > 0) {
+      this.open.set(key, left);
+    } else {
+      this.open.delete(key);
+    }
   }
 }

@@ -21,8 +21,9 @@ export function handleCors(call: Call): LocalResponse | undefined {
   if (
     call.request.method !== "OPTIONS" ||
     getHeader(call.request, "access-control-request-method") === undefined
-  )
+  ) {
     return undefined;
+  }
 
   if (allowed) {
     const expandWildcard = (desired: string, header: string) =>

@@ -105,8 +105,9 @@ export class Forwarder {
   /** Returns the backend, or the default one if it has no pods. */
   private withPods(backend: Backend | undefined, call: Call): Backend | undefined {
     const { balancer } = this.deps;
-    if (!call.rule.defaultBackend || (backend?.target && balancer.has(backend.target)))
+    if (!call.rule.defaultBackend || (backend?.target && balancer.has(backend.target))) {
       return backend;
+    }
     const fallback = errorBackend(call, 503);
     return fallback?.target && balancer.has(fallback.target) ? fallback : backend;
   }
@@ -154,8 +155,11 @@ export class Forwarder {
           address,
           signal: attempt.signal,
         });
-        if (inbound.upgraded) end();
-        else inbound.body.once("close", end);
+        if (inbound.upgraded) {
+          end();
+        } else {
+          inbound.body.once("close", end);
+        }
         const sticky = affinity && stickyCookie(affinity, call, address);
         if (sticky) call.extraHeaders.push("Set-Cookie", sticky);
         call.backendHeaders = backend.responseHeaders;
@@ -216,8 +220,11 @@ function copyOf(body: Readable): PassThrough {
   // A listener would make the body flow at once. It must wait until a pod is connected.
   body.pause();
   body.on("data", (chunk: Buffer) => {
-    if (copy.writableLength < MIRROR_BUFFER_BYTES && !copy.destroyed) copy.write(chunk);
-    else copy.destroy();
+    if (copy.writableLength < MIRROR_BUFFER_BYTES && !copy.destroyed) {
+      copy.write(chunk);
+    } else {
+      copy.destroy();
+    }
   });
   body.on("end", () => copy.end());
   return copy;
@@ -241,8 +248,11 @@ class BodyLimit extends Transform {
   ): void {
     this.leftBytes -= chunk.length;
     this.exceeded = this.leftBytes < 0;
-    if (this.exceeded) done(new Error("the body is too large"));
-    else done(undefined, chunk);
+    if (this.exceeded) {
+      done(new Error("the body is too large"));
+    } else {
+      done(undefined, chunk);
+    }
   }
 }
 

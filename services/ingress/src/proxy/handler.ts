@@ -73,9 +73,13 @@ export function createHandler(deps: HandlerDeps, config: HandlerConfig): Handler
   ): Promise<Forwarded | LocalResponse> => {
     const code = "inbound" in found ? found.inbound.code : found.code;
     if (!call.rule.defaultBackend?.codes.includes(code)) return found;
-    if ("inbound" in found) found.inbound.body.on("error", () => {}).destroy();
+    if ("inbound" in found) {
+      found.inbound.body.on("error", () => {}).destroy();
+    }
     // without WWW-Authenticate, browsers wouldn't ask for the password
-    else call.extraHeaders.push(...(found.headers ?? []));
+    else {
+      call.extraHeaders.push(...(found.headers ?? []));
+    }
     return (await forwarder.errorPage(call, code, abortController)) ?? entry.notFound;
   };
 
@@ -265,8 +269,9 @@ function relay(
   );
   const headers = call.extraHeaders.length > 0 ? overridden(changed, call.extraHeaders) : changed;
 
-  if (inbound.upgraded && upgrade)
+  if (inbound.upgraded && upgrade) {
     return spliceSockets(inbound.code, headers, inbound.upgraded, upgrade);
+  }
 
   return new Promise((resolve) => {
     const { body } = inbound;

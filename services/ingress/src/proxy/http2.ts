@@ -90,8 +90,9 @@ function start(
   const endToEnd = withoutHeaders(outbound.headers, isHopByHop);
   for (const [rawName, value] of headerPairs(endToEnd)) {
     const name = rawName.toLowerCase();
-    if (name === "host") headers[":authority"] = value;
-    else if (name !== "te" || value === "trailers") {
+    if (name === "host") {
+      headers[":authority"] = value;
+    } else if (name !== "te" || value === "trailers") {
       const before = headers[name];
       headers[name] =
         before === undefined ? value : `${before}${name === "cookie" ? "; " : ", "}${value}`;

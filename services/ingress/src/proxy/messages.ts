@@ -48,20 +48,30 @@ export function sendHead(
   for (const [rawName, value] of headerPairs(headers)) {
     const name = rawName.toLowerCase();
     const known = values.get(name);
-    if (known) known.push(value);
-    else values.set(name, [value]);
+    if (known) {
+      known.push(value);
+    } else {
+      values.set(name, [value]);
+    }
   }
-  for (const [name, all] of values)
+  for (const [name, all] of values) {
     if (!isHopByHop(name)) response.setHeader(name, hasLength(all, 1) ? all[0] : all);
+  }
   // For gRPC it matters that the headers end the stream if there is no body: only then they count
   // as trailers.
   response.statusCode = code;
-  if (ended) response.end();
-  else response.writeHead(code);
+  if (ended) {
+    response.end();
+  } else {
+    response.writeHead(code);
+  }
 }
 
 /** Aborts the connection or stream, so that the client sees that the response is incomplete. */
 export function abortResponse(response: Response): void {
-  if (isHttp2(response)) response.stream.destroy();
-  else response.destroy();
+  if (isHttp2(response)) {
+    response.stream.destroy();
+  } else {
+    response.destroy();
+  }
 }

@@ -11,8 +11,11 @@ export function isWithin(networks: readonly string[], address: string): boolean 
     for (const network of networks) {
       const [ip = "", bits] = network.split("/");
       const version = isIP(ip) === 6 ? "ipv6" : "ipv4";
-      if (bits === undefined) list.addAddress(ip, version);
-      else list.addSubnet(ip, Number(bits), version);
+      if (bits === undefined) {
+        list.addAddress(ip, version);
+      } else {
+        list.addSubnet(ip, Number(bits), version);
+      }
     }
     compiled.set(networks, list);
   }

@@ -29,8 +29,9 @@ export class PasswordChecks {
     const name = text.slice(0, Math.max(0, colon));
     const password = text.slice(colon + 1);
     const hash = users.get(name);
-    if (colon < 0 || hash === undefined || Buffer.byteLength(password) > MAX_PASSWORD_BYTES)
+    if (colon < 0 || hash === undefined || Buffer.byteLength(password) > MAX_PASSWORD_BYTES) {
       return undefined;
+    }
     const key = createHash("sha256").update(`${hash}\n${password}`).digest("base64");
     if (this.known.has(key)) return name;
     if (!(await matchesHash(password, hash))) return undefined;
@@ -47,8 +48,9 @@ async function matchesHash(password: string, hash: string): Promise<boolean> {
   if (/^\$2[aby]\$/.test(hash)) return compare(password, hash);
   const [, scheme, salt] = /^\$(apr1|1)\$([^$]*)\$/.exec(hash) ?? [];
   if (salt !== undefined) return equal(md5Crypt(password, salt, `$${scheme}$`), hash);
-  if (hash.startsWith("{SHA}"))
+  if (hash.startsWith("{SHA}")) {
     return equal(`{SHA}${createHash("sha1").update(password).digest("base64")}`, hash);
+  }
   return hash.startsWith("{PLAIN}") && equal(`{PLAIN}${password}`, hash);
 }
 
@@ -73,10 +75,12 @@ export function md5Crypt(password: string, fullSalt: string, magic: string): str
 
   const inner = md5(secret, salt, secret);
   const parts: (string | Uint8Array)[] = [secret, magic, salt];
-  for (let left = secret.length; left > 0; left -= 16)
+  for (let left = secret.length; left > 0; left -= 16) {
     parts.push(inner.subarray(0, Math.min(16, left)));
-  for (let bits = secret.length; bits > 0; bits >>= 1)
+  }
+  for (let bits = secret.length; bits > 0; bits >>= 1) {
     parts.push(bits & 1 ? Buffer.of(0) : secret.subarray(0, 1));
+  }
 
   let sum = md5(...parts);
   for (let round = 0; round < ROUNDS; round++) {

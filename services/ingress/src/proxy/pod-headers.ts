@@ -47,8 +47,9 @@ export function podHeaders(call: Call, backend: Backend): HeaderList {
     url.scheme,
   );
 
-  if (hasBody(request) && request.headers["content-length"] === undefined)
+  if (hasBody(request) && request.headers["content-length"] === undefined) {
     headers.push("Transfer-Encoding", "chunked");
+  }
 
   if (!call.authHeaders && !rule.requestHeaders && !backend.requestHeaders) return headers;
   return [call.authHeaders, rule.requestHeaders, backend.requestHeaders].reduce(

@@ -59,8 +59,9 @@ export class PortServers {
         listening.entry = entry;
         // The default certificate, for clients without SNI.
         const certificate = entry.certificates?.find("");
-        if (certificate && listening.server instanceof TlsServer)
+        if (certificate && listening.server instanceof TlsServer) {
           listening.server.setSecureContext(certificate);
+        }
       } else {
         void listening.connections.close(listening.server);
         this.open.delete(port);

@@ -80,8 +80,9 @@ export function changeHeaders(headers: HeaderList, change: HeaderChange | undefi
   );
   const kept =
     removed.size === 0 ? [...headers] : withoutHeaders(headers, (name) => removed.has(name));
-  for (const [name, value] of [...(change.set ?? []), ...(change.add ?? [])])
+  for (const [name, value] of [...(change.set ?? []), ...(change.add ?? [])]) {
     kept.push(name, value);
+  }
   return kept;
 }
 
@@ -94,8 +95,9 @@ export function withoutHeaders(
   for (let i = 0; i < headers.length; i += 2) {
     const name = headers[i];
     const value = headers[i + 1];
-    if (name !== undefined && value !== undefined && !shouldRemove(name.toLowerCase()))
+    if (name !== undefined && value !== undefined && !shouldRemove(name.toLowerCase())) {
       kept.push(name, value);
+    }
   }
   return kept;
 }

@@ -19,7 +19,9 @@ export function routedPath(raw: string): string | undefined {
   for (const segment of segments) {
     if (segment === "..") {
       if (kept.pop() === undefined) return undefined; // escapes the root
-    } else if (segment !== "" && segment !== ".") kept.push(segment);
+    } else if (segment !== "" && segment !== ".") {
+      kept.push(segment);
+    }
   }
   const last = segments.at(-1);
   const trailingSlash = kept.length > 0 && (last === "" || last === "." || last === "..");

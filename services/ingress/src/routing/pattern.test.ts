@@ -34,6 +34,7 @@ test("nested repetitions don't take exponential time", () => {
 });
 
 test("lookarounds, backreferences and large programs are rejected", () => {
-  for (const source of ["^/(?!api)", "(a)\\1", "a{600}b{600}"])
+  for (const source of ["^/(?!api)", "(a)\\1", "a{600}b{600}"]) {
     assert.throws(() => new Pattern(source), /error parsing regexp/);
+  }
 });

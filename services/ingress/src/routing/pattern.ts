@@ -13,8 +13,9 @@ export class Pattern {
 
   /** @throws Error if the pattern is malformed or too large */
   constructor(source: string) {
-    if (checkProgramSize(source) > MAX_INSTRUCTIONS)
+    if (checkProgramSize(source) > MAX_INSTRUCTIONS) {
       throw new Error("error parsing regexp: expression too large");
+    }
     this.source = source;
     this.compiled = compilePattern(source);
   }
@@ -33,10 +34,11 @@ export class Pattern {
     const found = findFrom(this.compiled, runes, 0, { lastGroup: LAST_GROUP });
     if (!found) return [];
     const groups = [chars.slice(found.start, found.end).join("")];
-    for (let group = 1; group <= Math.min(this.compiled.groupCount(), LAST_GROUP); group++)
+    for (let group = 1; group <= Math.min(this.compiled.groupCount(), LAST_GROUP); group++) {
       groups.push(
         chars.slice(found.captures[2 * group] ?? 0, found.captures[2 * group + 1] ?? 0).join(""),
       );
+    }
     return groups;
   }
 }

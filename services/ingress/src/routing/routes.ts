@@ -45,8 +45,9 @@ export const findRoute = (
 function matches({ path, method, headers, query }: Match, request: RequestAttributes): boolean {
   if (method !== undefined && method !== request.method) return false;
   if (!matchesPath(path, request.path)) return false;
-  if (headers && !headers.every((desired) => matchesValue(desired, request.header(desired.name))))
+  if (headers && !headers.every((desired) => matchesValue(desired, request.header(desired.name)))) {
     return false;
+  }
   if (!query || query.length === 0) return true;
   const parameters = new URLSearchParams(request.query);
   return query.every((desired) => matchesValue(desired, parameters.get(desired.name) ?? undefined));

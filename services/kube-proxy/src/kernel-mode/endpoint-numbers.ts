@@ -17,7 +17,8 @@ export class EndpointNumbers {
 
   /** Drops all other endpoints. */
   keep(endpoints: ReadonlySet<string>): void {
-    for (const endpoint of this.numbers.keys())
+    for (const endpoint of this.numbers.keys()) {
       if (!endpoints.has(endpoint)) this.numbers.delete(endpoint);
+    }
   }
 }

@@ -35,8 +35,9 @@ export function kernelMode(
     }),
     deleteUdpFlows: (matches) =>
       deleteUdpFlows(matches).catch((error: Error) => {
-        if (!lacksConntrack)
+        if (!lacksConntrack) {
           log.warn("could not clear stale UDP conntrack entries", { error: error.message });
+        }
         lacksConntrack = true;
       }),
   });

@@ -70,8 +70,9 @@ export function render(
         ),
       ),
     ].sort();
-    for (const [name, set] of setsOf(familyRules, numbers, layer, timeouts))
+    for (const [name, set] of setsOf(familyRules, numbers, layer, timeouts)) {
       sets.set(`${layer.table} ${name}`, set);
+    }
     chains.set(layer.table, chainsOf(layer, network, timeouts, restricted));
   }
   return { table: TABLE, sets, chains };
@@ -118,8 +119,9 @@ function setsOf(
         found.hairpins.add(`${host} . ${host}`);
         return mark;
       });
-      for (let i = 0; i < size; i++)
+      for (let i = 0; i < size; i++) {
         found.choices.add(`${key} . ${first + i} : ${marks[i % marks.length]}`);
+      }
       return size;
     };
 
@@ -129,15 +131,20 @@ function setsOf(
       : preserveSource.includes("0.0.0.0/0")
         ? PRESERVE_SOURCE_MARK
         : 0;
-    if (backends.length === 0) found.noEndpoints.add(key);
-    else found.services.add(`${key} : jump pick_${choose(backends, 0, snatMark)}`);
-    if (internal?.backends.length)
+    if (backends.length === 0) {
+      found.noEndpoints.add(key);
+    } else {
+      found.services.add(`${key} : jump pick_${choose(backends, 0, snatMark)}`);
+    }
+    if (internal?.backends.length) {
       found.internalSources.add(
         `${key} : jump inside_${choose(internal.backends, INTERNAL_OFFSET, 0)}`,
       );
+    }
 
-    if (affinityMs !== undefined && allBackends(rule).length > 0)
+    if (affinityMs !== undefined && allBackends(rule).length > 0) {
       found.sticky.add(`${key} : goto sticky_${secondsOf(affinityMs)}`);
+    }
   }
 
   return new Map<string, NftSet>([

@@ -166,8 +166,9 @@ export class Enforcer {
   private scheduleSync(
     delayMs = Math.min(MAX_DEBOUNCE_MS, DEBOUNCE_MS + 4 * this.syncDurationMs),
   ): void {
-    if (this.watching && !this.stopped)
+    if (this.watching && !this.stopped) {
       this.timer ??= this.deps.clock.setTimeout(() => this.sync(), delayMs);
+    }
   }
 
   private sync(): void {

@@ -49,9 +49,11 @@ export class PolicyGate implements Gate {
   setEvaluator(evaluate: Evaluator | undefined): void {
     this.evaluate = evaluate;
     if (!evaluate) return;
-    for (const connection of this.connections)
-      if (!evaluate(connection.protocol, connection.client(), connection.backend))
+    for (const connection of this.connections) {
+      if (!evaluate(connection.protocol, connection.client(), connection.backend)) {
         connection.abort();
+      }
+    }
   }
 }
 

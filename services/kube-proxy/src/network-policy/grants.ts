@@ -76,8 +76,9 @@ export class Grants {
       others &&
       !("set" in others) &&
       !(contains(others.range, other) && !others.except.some((r) => contains(r, other)))
-    )
+    ) {
       return false;
+    }
     if (servers && !this.addresses.get(servers)?.has(server.ip)) return false;
     return (
       (!protocol || protocol === server.protocol) &&
@@ -101,8 +102,9 @@ export class Grants {
       pod.ports
         .filter((p) => p.name === port.port && p.protocol === port.protocol)
         .map((p) => p.port);
-    if (server)
+    if (server) {
       return named(server).map((number) => ({ ...plain, ports: [number, number] as const }));
+    }
     const numbers = new Set(this.pods.flatMap(named));
     return [...numbers].map((number) => {
       const servers = this.set(
@@ -122,8 +124,9 @@ export class Grants {
   }
 
   private set(name: string, includes: (pod: PodInfo) => boolean): string {
-    if (!this.addresses.has(name))
+    if (!this.addresses.has(name)) {
       this.addresses.set(name, new Set(this.pods.filter(includes).flatMap((pod) => pod.ips)));
+    }
     return name;
   }
 }

@@ -24,8 +24,9 @@ export interface PodInfo {
  */
 export function toPodInfo(pod: Pod): PodInfo | undefined {
   const { spec, status, metadata } = pod;
-  if (spec?.hostNetwork || status?.phase === "Succeeded" || status?.phase === "Failed")
+  if (spec?.hostNetwork || status?.phase === "Succeeded" || status?.phase === "Failed") {
     return undefined;
+  }
   const ips =
     status?.podIPs?.flatMap(({ ip }) => ip ?? []) ?? (status?.podIP ? [status.podIP] : []);
   const sidecars = (spec?.initContainers ?? []).filter((c) => c.restartPolicy === "Always");

@@ -69,10 +69,11 @@ export class PolicyModel {
 
   /** Whether a peer of a policy includes an address. */
   includes(peer: Peer, address: string): boolean {
-    if (peer.kind === "block")
+    if (peer.kind === "block") {
       return (
         contains(peer.range, address) && !peer.except.some((range) => contains(range, address))
       );
+    }
     const pod = this.podAt(address);
     return pod !== undefined && this.selects(peer, pod);
   }

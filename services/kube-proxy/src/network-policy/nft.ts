@@ -115,8 +115,9 @@ function setsOf(
     `${address} : verdict`,
     clients.map(([ip, chain]) => `${ip} : jump ${chain}_services`),
   );
-  for (const [chain, keys] of services.forbidden)
+  for (const [chain, keys] of services.forbidden) {
     add(`${chain}_forbidden`, server, [...keys].map(tuple));
+  }
   return sets;
 }
 

@@ -67,8 +67,9 @@ export function compileServices(
     }
 
     if (!clients && denied.length === 0) continue;
-    for (const { ip } of service.backends)
+    for (const { ip } of service.backends) {
       if (context.model.podAt(ip)?.node === context.node) filter.hairpin.add(`${ip} ${key}`);
+    }
   }
 
   return filter;

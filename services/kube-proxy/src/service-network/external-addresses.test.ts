@@ -16,10 +16,12 @@ function fakeRouting(leftovers: string[] = []) {
     async outside(_, ...lines) {
       for (const line of lines) {
         const [, action, rule] = /^rule (add|delete) (.*)$/.exec(line)!;
-        if (action === "add" && (rules.has(rule!) || seen.failing))
+        if (action === "add" && (rules.has(rule!) || seen.failing)) {
           throw new Error("RTNETLINK answers: Operation not permitted");
-        if (action === "add") rules.add(rule!);
-        else {
+        }
+        if (action === "add") {
+          rules.add(rule!);
+        } else {
           await seen.removalDelay;
           // Without a full description, the kernel removes the first matching rule.
           rules.delete(
@@ -31,10 +33,11 @@ function fakeRouting(leftovers: string[] = []) {
       }
     },
     async inside(_, ...lines) {
-      for (const line of lines)
+      for (const line of lines) {
         line.includes("delete")
           ? routes.delete(line.split(" ")[3]!)
           : routes.add(line.split(" ")[3]!);
+      }
     },
     async rules(family) {
       if (family === "IPv6") throw new Error("Address family not supported by protocol");

@@ -61,11 +61,12 @@ export class ExternalAddresses {
         .filter(
           (line) => line.startsWith(`${TABLE}:`) && line.trimEnd().endsWith(` lookup ${TABLE}`),
         );
-      if (rules.length > 0)
+      if (rules.length > 0) {
         await this.routing.outside(
           ANY[family],
           ...rules.map(() => `rule delete priority ${TABLE} lookup ${TABLE}`),
         );
+      }
     }
   }
 
@@ -116,8 +117,9 @@ export class ExternalAddresses {
 
   private async release(address: string, state: AddressState): Promise<void> {
     state.sockets -= 1;
-    if (state.sockets === 0)
+    if (state.sockets === 0) {
       await this.routing.inside(address, `route delete local ${address} dev lo`);
+    }
   }
 
   private serialized<T>(address: string, change: (state: AddressState) => Promise<T>): Promise<T> {

@@ -132,8 +132,9 @@ export class ServiceNamespace {
     const address = VETH_ADDRESSES[family].inside;
     await ip(address, ...outside);
     await this.inside(address, ...inside);
-    if (family === "IPv6")
+    if (family === "IPv6") {
       await run(["nsenter", this.namespace, "sh", "-c", `echo 1 > ${IPV6_BINDING}`]);
+    }
     this.joined.add(family);
   }
 

@@ -61,8 +61,9 @@ async function seenBy(host: string, client: string): Promise<string> {
   let got = "";
   for await (const chunk of socket.setTimeout(10_000, () =>
     socket.destroy(new Error(`${host} timed out`)),
-  ))
+  )) {
     got += chunk;
+  }
   return got;
 }
 

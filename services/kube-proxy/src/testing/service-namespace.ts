@@ -95,8 +95,9 @@ const results: Record<string, string> = {
 for (const [protocol, address, port] of [
   ["TCP", "10.96.0.5", 80],
   ["UDP", "10.96.0.10", 53],
-] as const)
+] as const) {
   await assert.rejects(namespace.bind(protocol, address, port), { code: "EADDRINUSE" });
+}
 listeners.sync(new Map());
 results.removed = await request("10.96.0.5", 80);
 await namespace.bind("TCP", "10.96.0.5", 80); // the address is free again

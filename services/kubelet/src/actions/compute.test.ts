@@ -59,8 +59,9 @@ function show(actions: PodActions): string {
       .filter(Boolean)
       .join("; ");
   }
-  if (actions.kind === "reset")
+  if (actions.kind === "reset") {
     return `start over without ${actions.containers.map((c) => c.name).join(",")}`;
+  }
   const kills = actions.kills.map((k) => `kill ${k.container.name}`);
   const starts = [
     actions.init.length && `init ${names(actions.init)}`,

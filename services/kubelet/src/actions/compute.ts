@@ -109,8 +109,9 @@ function recreate(pod: Pod, observed: ObservedPod): PodActions {
     observed.containers.some((c) => c.state === "running");
   // The old sandbox is stopped even if it is dead, to release its IP before a new one is created.
   const kill = alive || (create && observed.sandboxes.length > 0);
-  if (create && init.length > 0)
+  if (create && init.length > 0) {
     return { kind: "recreate", create, attempt, kill, init: init[0], containers: [] };
+  }
   return { kind: "recreate", create, attempt, kill, containers: create ? toStart : [] };
 }
 
@@ -147,16 +148,19 @@ function adjust(
   for (const container of mainContainers(pod)) {
     const current = latest(inSandbox, container.name);
     if (current?.state !== "running") {
-      if (shouldStart(pod, container, latest(all, container.name)))
+      if (shouldStart(pod, container, latest(all, container.name))) {
         actions.containers.push(container);
-      if (current?.state === "unknown")
+      }
+      if (current?.state === "unknown") {
         actions.kills.push({ container: current, message: "Container is in unknown state" });
+      }
       continue;
     }
 
     const decision = killDecision(pod, container, current, probes);
-    if (!decision) keep++;
-    else {
+    if (!decision) {
+      keep++;
+    } else {
       actions.kills.push(decision.kill);
       if (decision.restarts) actions.containers.push(container);
     }
@@ -208,8 +212,9 @@ function killDecision(
     };
   };
 
-  if (current.hash !== "" && current.hash !== containerHash(container))
+  if (current.hash !== "" && current.hash !== containerHash(container)) {
     return decision("definition changed", true);
+  }
 
   const failed = (kind: string, probe: typeof livenessProbe) =>
     decision(

@@ -33,8 +33,9 @@ export const restartFaultsIn = (directory: string): RestartFaults => ({
         if (
           name === NO_BACKOFF_FILE ||
           (name?.startsWith(HOLD_PREFIX) && !existsSync(join(directory, name)))
-        )
+        ) {
           changed();
+        }
       }).on("error", () => {});
     } catch {
       // Without a watch, waiting containers start when their backoff expires.

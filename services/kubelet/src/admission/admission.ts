@@ -93,8 +93,9 @@ function pressure(
     if (
       podQosClass(pod.spec) !== "BestEffort" ||
       !findUntoleratedTaint([taint], pod.spec?.tolerations, ["NoSchedule"])
-    )
+    ) {
       return undefined;
+    }
   }
   return { reason: "Evicted", message: `The node had condition: [${pressures.join(" ")}]. ` };
 }
@@ -162,8 +163,9 @@ function features(
   if (
     spec?.securityContext?.supplementalGroupsPolicy !== "Strict" ||
     node.status?.features?.supplementalGroupsPolicy
-  )
+  ) {
     return undefined;
+  }
   return {
     reason: "SupplementalGroupsPolicyNotSupported",
     message: "SupplementalGroupsPolicy=Strict is not supported in this node",
@@ -218,8 +220,9 @@ export function findShortages(
 ): Shortage[] {
   const shortages: Shortage[] = [];
   const pods = quantityValue(allocatable["pods"] ?? "110");
-  if (others.length + 1 > pods)
+  if (others.length + 1 > pods) {
     shortages.push({ name: "pods", requested: 1, used: others.length, capacity: pods });
+  }
   const requests = requestsOf(pod);
   const used = others.map(requestsOf);
   const names = [...FIRST, ...Object.keys(requests).filter((name) => !FIRST.includes(name))];
@@ -263,7 +266,8 @@ function taints(
   _others: readonly Pod[],
   { node }: AdmissionContext,
 ): PodFailure | undefined {
-  if (!findUntoleratedTaint(node.spec?.taints, pod.spec?.tolerations, ["NoExecute"]))
+  if (!findUntoleratedTaint(node.spec?.taints, pod.spec?.tolerations, ["NoExecute"])) {
     return undefined;
+  }
   return predicateFailed("TaintToleration", "node(s) had taints that the pod didn't tolerate");
 }

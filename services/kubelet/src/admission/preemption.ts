@@ -83,8 +83,9 @@ const requestOf = (pod: Pod, name: string): number =>
  */
 function distance(missing: Missing, pod: Pod): number {
   let sum = 0;
-  for (const [name, amount] of missing)
+  for (const [name, amount] of missing) {
     sum += (Math.max(0, amount - requestOf(pod, name)) / amount) ** 2;
+  }
   return sum;
 }
 

@@ -31,10 +31,12 @@ export function forbiddenSysctl(pod: Pod, unsafe: readonly string[]): string | u
       SAFE.has(setting) ||
       unsafe.some((p) => (p.endsWith("*") ? setting.startsWith(p.slice(0, -1)) : setting === p));
     if (!allowed) return `${quoted} not allowlisted`;
-    if (NAMESPACED.ipc.test(setting) && pod.spec?.hostIPC)
+    if (NAMESPACED.ipc.test(setting) && pod.spec?.hostIPC) {
       return `${quoted} not allowed with host ipc enabled`;
-    if (NAMESPACED.net.test(setting) && usesHostNetwork(pod))
+    }
+    if (NAMESPACED.net.test(setting) && usesHostNetwork(pod)) {
       return `${quoted} not allowed with host net enabled`;
+    }
   }
   return undefined;
 }

@@ -123,17 +123,20 @@ export async function requestCertificate(
   const deadlineMs = deps.clock.monotonic() + SIGNING_TIMEOUT_MS;
   let lastError = "";
   while (!signal.aborted) {
-    if (current.status?.certificate)
+    if (current.status?.certificate) {
       return Buffer.from(current.status.certificate, "base64").toString("utf8");
+    }
     const denied = current.status?.conditions?.find(
       (c) => c.type === "Denied" || c.type === "Failed",
     );
-    if (denied)
+    if (denied) {
       throw new Error(
         `certificate signing request ${current.metadata.name} was denied or failed: ${denied.message ?? denied.reason}`,
       );
-    if (deps.clock.monotonic() >= deadlineMs)
+    }
+    if (deps.clock.monotonic() >= deadlineMs) {
       throw new Error("certificate request was not signed: timed out waiting for the condition");
+    }
 
     await sleep(deps.clock, POLL_MS, signal);
     try {

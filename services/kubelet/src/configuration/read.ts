@@ -11,13 +11,15 @@ import { parse } from "yaml";
 export function flagsOfFile(text: string, path: string): Map<string, string> {
   const document = parseDocument(text, path);
   const { flags, problems } = toKubeletFlags(document);
-  if (document["kind"] !== "KubeletConfiguration")
+  if (document["kind"] !== "KubeletConfiguration") {
     problems.unshift('kind: must be "KubeletConfiguration"');
+  }
 
-  if (problems.length > 0)
+  if (problems.length > 0) {
     throw new FlagError(
       `failed to load kubelet config file, path: ${path}, error: ${problems.join("; ")}`,
     );
+  }
   return flags;
 }
 

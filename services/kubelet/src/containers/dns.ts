@@ -14,10 +14,13 @@ export function parseResolvConf(text: string): ResolvConf {
       .replace(/[#;].*/, "")
       .trim()
       .split(/\s+/);
-    if (keyword === "nameserver" && rest[0]) conf.servers.push(rest[0]);
-    else if (keyword === "search" || keyword === "domain")
+    if (keyword === "nameserver" && rest[0]) {
+      conf.servers.push(rest[0]);
+    } else if (keyword === "search" || keyword === "domain") {
       conf.searches = rest.filter((s) => s !== ".");
-    else if (keyword === "options") conf.options = rest;
+    } else if (keyword === "options") {
+      conf.options = rest;
+    }
   }
   return conf;
 }
@@ -41,8 +44,9 @@ export function podDns(
   const atMost = (count: number, list: string[], limits: string, what: string, line: string) => {
     const kept = list.slice(0, count);
     const applied = `the applied ${line} line is: ${kept.join(" ")}`;
-    if (kept.length < list.length)
+    if (kept.length < list.length) {
       omitted(`${limits} limits were exceeded, some ${what} have been omitted, ${applied}`);
+    }
     return kept;
   };
   const allServers = unique([...base.servers, ...(extra?.nameservers ?? [])]);
@@ -50,8 +54,9 @@ export function podDns(
   const servers = atMost(MAX_SERVERS, allServers, "Nameserver", "nameservers", "nameserver");
   const searches = atMost(MAX_SEARCHES, allSearches, "Search Line", "search paths", "search");
   const options = new Map(base.options.map((o) => [o.split(":")[0], o]));
-  for (const o of extra?.options ?? [])
+  for (const o of extra?.options ?? []) {
     if (o.name) options.set(o.name, o.value ? `${o.name}:${o.value}` : o.name);
+  }
   return { servers, searches, options: [...options.values()] };
 }
 

@@ -40,7 +40,8 @@ export async function unlinkLogs(podLogs: string, path = podLogs): Promise<void>
     .filter((name) => name.startsWith(prefix))
     .map((name) => join(directory, name))) {
     const target = await readlink(link).catch(ignoreErrorCodes("ENOENT", "EINVAL"));
-    if (target && `${resolve(directory, target)}/`.startsWith(`${path}/`))
+    if (target && `${resolve(directory, target)}/`.startsWith(`${path}/`)) {
       await rm(link, { force: true });
+    }
   }
 }

@@ -83,8 +83,9 @@ async function removeAndCompress(path: string, kept: number): Promise<void> {
   const older = names.filter((name) => !name.endsWith(".tmp"));
   const removed = older.slice(0, Math.max(0, older.length - kept));
   for (const name of removed) await rm(join(dir, name));
-  for (const name of older.slice(removed.length))
+  for (const name of older.slice(removed.length)) {
     if (!name.endsWith(".gz")) await compress(join(dir, name));
+  }
 }
 
 async function compress(path: string): Promise<void> {

@@ -49,8 +49,9 @@ export function containerSecurity(
   const containerContext = container.securityContext ?? {};
   const uid = containerContext.runAsUser ?? forPod.runAsUser ?? image?.uid?.value;
   const gid = containerContext.runAsGroup ?? forPod.runAsGroup;
-  if (containerContext.runAsNonRoot ?? forPod.runAsNonRoot)
+  if (containerContext.runAsNonRoot ?? forPod.runAsNonRoot) {
     requireNonRoot(pod, container, uid, image);
+  }
 
   // An image without a user runs as root. containerd needs that set explicitly before it can assign
   // other groups.
@@ -102,8 +103,9 @@ function profile(
   const { RuntimeDefault, Unconfined, Localhost } = cri.SecurityProfile_ProfileType;
   if (privileged || !requested) return { profileType: Unconfined, localhostRef: "" };
   if (requested.type === "RuntimeDefault") return { profileType: RuntimeDefault, localhostRef: "" };
-  if (requested.type === "Localhost")
+  if (requested.type === "Localhost") {
     return { profileType: Localhost, localhostRef: locate(requested.localhostProfile ?? "") };
+  }
   return { profileType: Unconfined, localhostRef: "" };
 }
 

@@ -50,15 +50,17 @@ export class ExitEvents {
     this.state = { kind: "open", sinceMs: this.deps.clock.monotonic() };
     try {
       await this.deps.runtime.watchContainers((event) => {
-        if (event.containerEventType === ContainerEventType.CONTAINER_STOPPED_EVENT)
+        if (event.containerEventType === ContainerEventType.CONTAINER_STOPPED_EVENT) {
           this.waiting.abort();
+        }
       }, this.signal);
     } catch (error) {
       const wasReliable = this.isEstablished();
       const unsupported = error instanceof RpcError && error.code === Code.UNIMPLEMENTED;
       this.state = { kind: unsupported ? "unsupported" : "closed" };
-      if (unsupported)
+      if (unsupported) {
         this.deps.log.info("runtime does not support container events; relisting once a second");
+      }
       if (wasReliable) this.waiting.abort();
     }
   }

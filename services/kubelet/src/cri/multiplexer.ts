@@ -187,7 +187,8 @@ const imageCalls = (
  */
 function worst(conditions: readonly RuntimeCondition[]): RuntimeCondition[] {
   const found = new Map<string, RuntimeCondition>();
-  for (const condition of conditions)
+  for (const condition of conditions) {
     if (found.get(condition.type)?.status !== false) found.set(condition.type, condition);
+  }
   return [...found.values()];
 }

@@ -165,8 +165,9 @@ export function connectRuntime(
       return pid ? { pid, procFiles } : undefined;
     },
     watchContainers: async (onEvent, signal) => {
-      for await (const event of channel.replies(runtime.getContainerEvents, {}, { signal }))
+      for await (const event of channel.replies(runtime.getContainerEvents, {}, { signal })) {
         onEvent(event);
+      }
       throw new RpcError(Code.UNAVAILABLE, "the runtime closed the event stream");
     },
     execSync: (containerId, cmd, timeoutSeconds) =>

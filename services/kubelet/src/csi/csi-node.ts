@@ -54,8 +54,9 @@ export class CsiNodeWriter {
       const drivers = change(found.spec?.drivers ?? []);
       // The update includes the resource version, so that two drivers which register at the same
       // time don't overwrite each other.
-      if (!jsonEqual(drivers, found.spec?.drivers ?? []))
+      if (!jsonEqual(drivers, found.spec?.drivers ?? [])) {
         await this.client.update(CSINodes, { ...found, spec: { ...found.spec, drivers } });
+      }
       return;
     }
     const { uid } = (await this.client.get(Nodes, this.nodeName)).metadata;

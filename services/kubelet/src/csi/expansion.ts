@@ -90,8 +90,9 @@ export class VolumeExpansion {
    */
   isDue(use: Use, claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim {
     const capacity = claim?.status?.capacity?.["storage"];
-    if (capacity === undefined || use.readOnly || this.handledSizes.get(keyOf(use)) === use.size)
+    if (capacity === undefined || use.readOnly || this.handledSizes.get(keyOf(use)) === use.size) {
       return false;
+    }
     return NODE_RESIZE_STATUSES.includes(resizeStatusOf(claim!)) && isSmaller(capacity, use.size);
   }
 
@@ -105,11 +106,13 @@ export class VolumeExpansion {
     try {
       // Drivers without this capability finish expansions in their controller.
       if (!(await expander.expands())) return;
-      if (resizeStatusOf(claim) === "NodeResizePending")
+      if (resizeStatusOf(claim) === "NodeResizePending") {
         await this.deps.progressed(claim, "NodeResizeInProgress");
+      }
       await expander.expand(quantityValue(use.size)).catch(async (error) => {
-        if (resizeStatusOf(claim) !== undefined && expander.isFinal(error))
+        if (resizeStatusOf(claim) !== undefined && expander.isFinal(error)) {
           await this.recordFailure(use, claim, error);
+        }
         throw error;
       });
       await this.deps.expanded(claim, use.size);
@@ -126,8 +129,9 @@ export class VolumeExpansion {
     this.handledSizes.set(keyOf(use), use.size);
     this.failed.delete(keyOf(use));
     const message = `MountVolume.NodeExpandVolume succeeded for volume "${use.name}" ${this.deps.nodeName}`;
-    for (const object of [pod, claim])
+    for (const object of [pod, claim]) {
       this.deps.event(object, "Normal", "FileSystemResizeSuccessful", message);
+    }
   }
 
   /** Records a failed expansion in the claim's status, for its controller and the user. */

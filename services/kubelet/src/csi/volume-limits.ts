@@ -34,8 +34,9 @@ export async function syncVolumeLimits(
         if (
           !periodSeconds ||
           nowMs - (queriedMs.get(name) ?? Number.NEGATIVE_INFINITY) < Number(periodSeconds) * 1_000
-        )
+        ) {
           continue;
+        }
         queriedMs.set(name, nowMs);
         await report(name, driver);
       } catch (error) {

@@ -124,8 +124,9 @@ export class CsiVolumes {
       const mounted = this.ready.has(key);
       const claim =
         use.claim && (await sources.objects.claim(use.claim.namespace ?? "", use.claim.name ?? ""));
-      if (mounted && !csiDriver?.spec?.requiresRepublish && !this.expansion.isDue(use, claim))
+      if (mounted && !csiDriver?.spec?.requiresRepublish && !this.expansion.isDue(use, claim)) {
         return result;
+      }
 
       const staged = !use.inline && (await driver.stages());
       const data: VolumeData = {
@@ -158,10 +159,11 @@ export class CsiVolumes {
       if (
         use.accessModes.includes("ReadWriteOncePod") &&
         (await this.othersWith(pod.metadata.uid, data)).length > 0
-      )
+      ) {
         throw new Error(
           "volume uses the ReadWriteOncePod access mode and is already in use by another pod",
         );
+      }
 
       const needsAttachment = !use.inline && csiDriver?.spec?.attachRequired !== false;
       const publishContext = needsAttachment
@@ -180,8 +182,9 @@ export class CsiVolumes {
           await driver.stage({ ...common, secrets, volumeContext: use.attributes });
         } catch (error) {
           // Don't unstage a volume that was never staged, unless another pod has staged it already.
-          if (isFinal(error) && (await this.othersWith(pod.metadata.uid, data)).length === 0)
+          if (isFinal(error) && (await this.othersWith(pod.metadata.uid, data)).length === 0) {
             this.record(pod.metadata.uid, use.name).save({ ...data, staged: false });
+          }
           throw error;
         }
         // Some drivers can only expand a file system before a pod uses it.
@@ -239,8 +242,9 @@ export class CsiVolumes {
     assertNoMountsIn(this.dir(uid, name));
     this.ready.delete(`${uid}/${name}`);
     const others = await this.othersWith(uid, data);
-    if (others.length === 0)
+    if (others.length === 0) {
       this.expansion.forget({ driver: data.driverName, handle: data.volumeHandle });
+    }
     if (data.staged && others.length === 0) {
       this.unused(data).save(data);
       await this.unstage(data).catch(() => {}); // unstageUnused retries it, and reports the error
@@ -310,8 +314,9 @@ export class CsiVolumes {
 
     // A detach in progress would remove the volume from under the new pod. A new attachment is
     // created afterwards.
-    if (attachment?.metadata.deletionTimestamp && !this.record(pod.metadata.uid, use.name).load())
+    if (attachment?.metadata.deletionTimestamp && !this.record(pod.metadata.uid, use.name).load()) {
       throw new Error("volume attachment is being deleted");
+    }
     if (attachment?.status?.attached) return attachment.status.attachmentMetadata ?? {};
 
     const { message: why, errorCode } = attachment?.status?.attachError ?? {};

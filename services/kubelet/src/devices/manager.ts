@@ -69,12 +69,13 @@ export class DeviceManager {
     this.dir = dir;
     this.allocations = new Allocations(new Checkpoint(join(dir, CHECKPOINT)));
     const stoppedMs = deps.clock.monotonic();
-    for (const name of this.allocations.resources)
+    for (const name of this.allocations.resources) {
       this.resources.set(name, {
         healthy: new Set(),
         unhealthy: new Set(),
         disconnectedMs: stoppedMs,
       });
+    }
   }
 
   /**
@@ -109,8 +110,9 @@ export class DeviceManager {
         `requested API version ${JSON.stringify(version)} is not supported by kubelet. Supported version is "${VERSION}"`,
       );
     }
-    if (!isExtendedResource(resourceName))
+    if (!isExtendedResource(resourceName)) {
       throw new Error(`the ResourceName ${JSON.stringify(resourceName)} is invalid`);
+    }
 
     const resource: Resource = this.resources.get(resourceName) ?? {
       healthy: new Set(),
@@ -250,8 +252,9 @@ export class DeviceManager {
     if (known) return known.ids;
 
     const { plugin, healthy = new Set<string>() } = this.resources.get(resource) ?? {};
-    if (!plugin)
+    if (!plugin) {
       throw new Error(`no healthy devices present; cannot allocate unhealthy devices ${resource}`);
+    }
 
     const first = [...reusable].slice(0, count);
     const used = this.allocations.used(resource);
@@ -293,8 +296,9 @@ export class DeviceManager {
     );
     if (missing) await this.allocate(pod, undefined);
     const allocated = this.allocations.of(pod.metadata.uid, container.name);
-    for (const { resource, ids } of allocated)
+    for (const { resource, ids } of allocated) {
       await this.resources.get(resource)?.plugin?.preStart(ids);
+    }
     return allocated.map((a) => a.response);
   }
 }

@@ -23,8 +23,9 @@ export class DevicePlugin {
   /** Calls `changed` with each new device list. Resolves when the connection closes. */
   async watch(changed: (devices: Device[]) => void): Promise<void> {
     try {
-      for await (const { devices } of this.channel.replies(DevicePluginService.listAndWatch, {}))
+      for await (const { devices } of this.channel.replies(DevicePluginService.listAndWatch, {})) {
         changed(devices);
+      }
     } catch {
       // The plugin has exited or the kubelet has closed the connection. The caller treats both
       // alike.

@@ -11,8 +11,9 @@ export interface PodAddresses {
 /** Returns the value of a fieldRef, or undefined if the path isn't supported. */
 export function fieldValue(pod: Pod, path: string, addresses: PodAddresses): string | undefined {
   const subscript = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(path);
-  if (subscript?.[2])
+  if (subscript?.[2]) {
     return pod.metadata[subscript[1] as "labels" | "annotations"]?.[subscript[2]] ?? "";
+  }
 
   switch (path) {
     case "metadata.name":

@@ -16,11 +16,13 @@ export async function variableInFile(
 ): Promise<string | undefined> {
   const root = await realpath(volume);
   const file = await realpath(join(root, path));
-  if (!file.startsWith(`${root}/`))
+  if (!file.startsWith(`${root}/`)) {
     throw new Error(`environment variable file ${path} is outside of its volume`);
+  }
   const found = await stat(file);
   if (!found.isFile()) throw new Error(`environment variable file ${path} is not a regular file`);
-  if (found.size > MAX_FILE_BYTES)
+  if (found.size > MAX_FILE_BYTES) {
     throw new Error(`environment variable file ${path} is larger than ${MAX_FILE_BYTES} bytes`);
+  }
   return parseEnvFile(await readFile(file, "utf8"), key).get(key);
 }

@@ -21,10 +21,11 @@ export function parseEnvFile(text: string, until?: string): Map<string, string> 
   for (let at = 0; at < text.length; ) {
     const variable = read(VARIABLE, at);
     const found = variable ?? read(COMMENT_OR_BLANK, at);
-    if (!found)
+    if (!found) {
       throw new Error(
         `invalid environment variable format at line ${text.slice(0, at).split("\n").length}`,
       );
+    }
     if (variable?.[1] && !variables.has(variable[1])) variables.set(variable[1], variable[2] ?? "");
     if (variable && variable[1] === until) break;
     at = found.index + found[0].length;

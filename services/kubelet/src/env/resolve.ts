@@ -103,8 +103,9 @@ async function valueFrom(
       from.resourceFieldRef as { resource: string; divisor?: string },
       available,
     );
-    if (value === undefined)
+    if (value === undefined) {
       throw configError(`unsupported container resource : ${from.resourceFieldRef.resource}`);
+    }
     return value;
   }
 
@@ -113,8 +114,9 @@ async function valueFrom(
     const map = await input.objects.configMap(namespace, name);
     if (!map && !optional) throw configError(`configmap "${name}" not found`);
     const value = map?.data?.[key];
-    if (value === undefined && !optional)
+    if (value === undefined && !optional) {
       throw configError(`couldn't find key ${key} in ConfigMap ${namespace}/${name}`);
+    }
     return value;
   }
 
@@ -123,18 +125,20 @@ async function valueFrom(
     const secret = await input.objects.secret(namespace, name);
     if (!secret && !optional) throw configError(`secret "${name}" not found`);
     const value = secret?.data?.[key];
-    if (value === undefined && !optional)
+    if (value === undefined && !optional) {
       throw configError(`couldn't find key ${key} in Secret ${namespace}/${name}`);
+    }
     return value === undefined ? undefined : decode(value);
   }
 
   if (from.fileKeyRef) {
     const { volumeName, path, key, optional } = from.fileKeyRef;
     const volume = input.volumes.get(volumeName);
-    if (!volume)
+    if (!volume) {
       throw configError(
         `cannot find the volume ${JSON.stringify(volumeName)} referenced by FileKeyRef`,
       );
+    }
 
     const value = await input.variableInFile(volume.path, path, key).catch((cause) => {
       throw new StartError("CreateContainerConfigError", "couldn't parse env file", { cause });

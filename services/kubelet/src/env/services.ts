@@ -13,8 +13,9 @@ export function serviceEnv(services: readonly Service[]): Map<string, string> {
     const prefix = envName(service.metadata.name!);
     env.set(`${prefix}_SERVICE_HOST`, ip);
     env.set(`${prefix}_SERVICE_PORT`, String(ports[0].port));
-    for (const port of ports)
+    for (const port of ports) {
       if (port.name) env.set(`${prefix}_SERVICE_PORT_${envName(port.name)}`, String(port.port));
+    }
     ports.forEach((port, i) => {
       const protocol = (port.protocol ?? "TCP").toLowerCase();
       const url = `${protocol}://${ip.includes(":") ? `[${ip}]` : ip}:${port.port}`;

@@ -279,8 +279,9 @@ test("under inode pressure, the pod with the most files is evicted, not the one 
     const { hostPath } = h.runtime
       .byName(name)!
       .config.mounts.find((m) => m.containerPath === "/d")!;
-    for (let i = 0; i < files; i++)
+    for (let i = 0; i < files; i++) {
       writeFileSync(join(hostPath, String(i)), Buffer.alloc(bytes, 1));
+    }
   }
   const round = () =>
     h.kubelet.kubelet.components.eviction.synchronize(

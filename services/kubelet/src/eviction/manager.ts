@@ -182,7 +182,8 @@ export class EvictionManager {
     const { workerDeps, workers } = this.deps;
     const deadlineMs = workerDeps.clock.monotonic() + CLEAN_UP_MS;
     const left = () => pods.some((p) => workers.get(p.metadata.uid)?.phase.kind === "terminating");
-    while (!signal.aborted && left() && workerDeps.clock.monotonic() < deadlineMs)
+    while (!signal.aborted && left() && workerDeps.clock.monotonic() < deadlineMs) {
       await sleep(workerDeps.clock, CLEAN_UP_POLL_MS, signal);
+    }
   }
 }

@@ -37,8 +37,9 @@ export async function observe(
       `${name}.available`,
       { available: fs.bavail * fs.bsize, capacity: fs.blocks * fs.bsize },
     ]);
-    if (fs.files > 0)
+    if (fs.files > 0) {
       found.push([`${name}.inodesFree`, { available: fs.ffree, capacity: fs.files }]);
+    }
   }
   return new Map(found.filter((entry): entry is [Signal, Observation] => entry[1] !== undefined));
 }

@@ -54,8 +54,9 @@ export function evaluateThresholds(
   );
   const lastObserved = new Map(before.lastObserved);
   for (const t of crossed.keys()) lastObserved.set(SIGNALS[t.signal].condition, nowMs);
-  for (const [condition, atMs] of lastObserved)
+  for (const [condition, atMs] of lastObserved) {
     if (atMs !== nowMs && nowMs - atMs >= transitionMs) lastObserved.delete(condition);
+  }
   const due = [...crossed].filter(([t, sinceMs]) => nowMs - sinceMs >= t.graceMs).map(([t]) => t);
   return {
     state: { crossed, acted: new Set(due), lastObserved },

@@ -57,10 +57,11 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
 
   const parse = (text: string, grace: (signal: Signal) => number): Threshold[] => {
     const [name = "", amount] = text.split("<");
-    if (amount === undefined)
+    if (amount === undefined) {
       throw new Error(
         `invalid eviction threshold syntax ${text}, expected <signal><operator><value>`,
       );
+    }
 
     const signal = signalOf(name);
     const least = amountOf(name, amount);
@@ -72,8 +73,9 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
 
   const softGrace = (signal: Signal) => {
     const graceMs = graces.get(signal);
-    if (graceMs === undefined)
+    if (graceMs === undefined) {
       throw new Error(`grace period must be specified for the soft eviction threshold ${signal}`);
+    }
     return graceMs;
   };
 
@@ -90,8 +92,9 @@ function signalOf(name: string): Signal {
 
 function durationOf(name: string, text: string): number {
   const ms = parseDuration(text);
-  if (ms === undefined || ms < 0)
+  if (ms === undefined || ms < 0) {
     throw new Error(`invalid eviction grace period specified for ${name}: ${text}`);
+  }
   return ms;
 }
 
@@ -122,8 +125,9 @@ export function evictionReserve(
       signal === "memory.available" || signal === "nodefs.available"
         ? SIGNALS[signal].resource
         : undefined;
-    if (name && graceMs === 0)
+    if (name && graceMs === 0) {
       reserve[name] = String(amountIn(least, quantityValue(capacity[name])));
+    }
   }
   return reserve;
 }

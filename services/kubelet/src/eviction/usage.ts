@@ -67,8 +67,9 @@ export async function processUsage(
       // A container that can't be measured counts as empty, so that an eviction never waits for it.
       const main =
         state === "running" ? await deps.runtime.mainProcess(id).catch(() => undefined) : undefined;
-      if (main)
+      if (main) {
         usage.processes = (usage.processes ?? 0) + ((await cgroupOf(main, id))?.processes ?? 0);
+      }
     }
   }
   return usages;

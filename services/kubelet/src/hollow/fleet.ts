@@ -55,9 +55,11 @@ export class Fleet {
         .flatMap(listHollowNodes)
         .map((spec) => [spec.name, before.get(spec.name) ?? new HollowNode(this.deps, spec)]),
     );
-    for (const [name, node] of before)
-      if (!this.nodes.has(name) || leaseDurationSeconds !== this.leaseDurationSeconds)
+    for (const [name, node] of before) {
+      if (!this.nodes.has(name) || leaseDurationSeconds !== this.leaseDurationSeconds) {
         node.powerOff();
+      }
+    }
     this.leaseDurationSeconds = leaseDurationSeconds;
 
     const [down, paused, partitioned] = [
@@ -67,8 +69,11 @@ export class Fleet {
     ];
     this.waiting.clear();
     for (const [name, node] of this.nodes) {
-      if (down.has(name)) node.powerOff();
-      else if (!node.isOn && !paused.has(name)) this.waiting.add(node);
+      if (down.has(name)) {
+        node.powerOff();
+      } else if (!node.isOn && !paused.has(name)) {
+        this.waiting.add(node);
+      }
       node.network.set(!partitioned.has(name));
       node.setPaused(paused.has(name));
     }
@@ -106,13 +111,15 @@ export function validatePools(pools: readonly HollowPool[]): void {
     const problems = validateHollowPool(pool).list.map(
       ({ field, message }) => `${field}: ${message}`,
     );
-    if (problems.length > 0)
+    if (problems.length > 0) {
       throw new Error(`the pool "${pool.name}" is invalid: ${problems.join("; ")}`);
+    }
     for (const { name, podSubnet } of pools.slice(0, i)) {
       if (name === pool.name) throw new Error(`two pools have the name "${name}"`);
       const overlaps = rangesOverlap(mustParseCidr(podSubnet), mustParseCidr(pool.podSubnet));
-      if (overlaps)
+      if (overlaps) {
         throw new Error(`the pod subnets of the pools "${name}" and "${pool.name}" overlap`);
+      }
     }
   }
 }

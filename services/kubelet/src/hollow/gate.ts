@@ -13,8 +13,11 @@ export class Gate {
    * @param code must not be waiting already
    */
   pass(code: () => void): void {
-    if (this.held) this.held.add(code);
-    else code();
+    if (this.held) {
+      this.held.add(code);
+    } else {
+      code();
+    }
   }
 
   /** Forgets code that is still waiting. */

@@ -124,8 +124,9 @@ export class Link implements ApiClient {
     if (
       isApiError(error, "NotFound", "AlreadyExists", "Conflict", "Expired") ||
       this.boot.exited.aborted
-    )
+    ) {
       return;
+    }
     this.log.warn("request failed", { error: (error as Error).message });
     await sleep(this.boot.clock, this.backoff.next(""));
   }

@@ -13,13 +13,19 @@ export class RequestWindow {
 
   /** Resolves when it is the caller's turn. It must call `leave` afterward. */
   async enter(): Promise<void> {
-    if (this.free > 0) this.free--;
-    else await new Promise<void>((resolve) => this.waiting.push(resolve));
+    if (this.free > 0) {
+      this.free--;
+    } else {
+      await new Promise<void>((resolve) => this.waiting.push(resolve));
+    }
   }
 
   leave(): void {
     const next = this.waiting.shift();
-    if (next) next();
-    else this.free++;
+    if (next) {
+      next();
+    } else {
+      this.free++;
+    }
   }
 }

@@ -66,8 +66,9 @@ export const linuxFiles = (root: string, bindMount?: BindMount): HostFiles => ({
     const log = basename(path);
     await unlinkLogs(dirname(directory), path);
     for (const name of (await readdir(directory).catch(undefinedIfMissing)) ?? []) {
-      if (name === log || name.startsWith(`${log}.`))
+      if (name === log || name.startsWith(`${log}.`)) {
         await rm(join(directory, name), { force: true });
+      }
     }
   },
 

@@ -18,11 +18,12 @@ export function pullFailure(
   runtimeMessage: string,
 ): { reason: PullReason; message: string } {
   for (const [reason, why] of NAMED) {
-    if (runtimeMessage.startsWith(reason))
+    if (runtimeMessage.startsWith(reason)) {
       return {
         reason,
         message: `image pull failed for ${image} because ${why}${runtimeMessage.slice(reason.length)}`,
       };
+    }
   }
   return { reason: "ErrImagePull", message: runtimeMessage };
 }

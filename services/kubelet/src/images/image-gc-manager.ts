@@ -111,8 +111,9 @@ export class ImageGCManager {
     return images.flatMap((image) => {
       const record = this.records.get(image.id) ?? { firstMs: clock.now(), usedMs: clock.now() };
       this.records.set(image.id, record);
-      if (![image.id, ...image.repoTags, ...image.repoDigests].some((name) => needed.has(name)))
+      if (![image.id, ...image.repoTags, ...image.repoDigests].some((name) => needed.has(name))) {
         return pinned.has(image.id) ? [] : [{ image, record }];
+      }
       record.usedMs = clock.now();
       return [];
     });

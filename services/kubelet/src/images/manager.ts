@@ -175,8 +175,9 @@ export class ImageManager {
   forget(uid: string): void {
     this.backoff.forget(`${uid}_`);
     for (const key of this.failed.keys()) if (key.startsWith(`${uid}_`)) this.failed.delete(key);
-    for (const key of this.failures.keys())
+    for (const key of this.failures.keys()) {
       if (key.startsWith(`${uid}_`)) this.failures.delete(key);
+    }
   }
 
   /** Pulls an image. Pods with the same credentials share one pull. */

@@ -66,12 +66,16 @@ export class PullRecords {
     auth: AuthConfig | undefined,
     existing: ReadonlySet<string> | undefined,
   ): void {
-    for (const other of this.images.keys())
+    for (const other of this.images.keys()) {
       if (existing && !existing.has(other)) this.images.delete(other);
+    }
     const access = this.images.get(id) ?? {};
     const known = access[repository] ?? [];
-    if (!auth) access[repository] = "everyone";
-    else if (known !== "everyone") access[repository] = [...new Set([...known, hashOf(auth)])];
+    if (!auth) {
+      access[repository] = "everyone";
+    } else if (known !== "everyone") {
+      access[repository] = [...new Set([...known, hashOf(auth)])];
+    }
     this.images.set(id, access);
     this.file.save(Object.fromEntries(this.images));
   }

@@ -44,8 +44,9 @@ export class PodNetwork {
   constructor(deps: PodNetwork["deps"], settings: PodNetwork["settings"]) {
     this.deps = deps;
     this.settings = settings;
-    if (settings.cniDirectory)
+    if (settings.cniDirectory) {
       this.missing = "container runtime network not ready: cni config uninitialized";
+    }
   }
 
   problem(): string | undefined {
@@ -101,8 +102,9 @@ export class PodNetwork {
   private async configure(): Promise<void> {
     if (this.podCIDRs.length === 0) return;
     const { cniDirectory, ipamDirectory } = this.settings;
-    if (cniDirectory)
+    if (cniDirectory) {
       await writeCniConfig(cniDirectory, cniConfig(this.podCIDRs, ipamDirectory, this.hostPorts));
+    }
     if (!this.forwards) {
       this.forwards = true;
       await writeFile("/proc/sys/net/ipv4/ip_forward", "1").catch((error) =>

@@ -26,8 +26,9 @@ export function onNodeUpdate(
   const first = localNode.object === undefined;
   // A node that was deleted and registered again lists no volumes in use, so they could be detached
   // while they are mounted.
-  if (localNode.object && localNode.object.metadata.uid !== node.metadata.uid)
+  if (localNode.object && localNode.object.metadata.uid !== node.metadata.uid) {
     void plugins?.volumes.resyncVolumesInUse();
+  }
   localNode.object = node;
   // Mirror pods need the node as their owner, so they can only be created now.
   if (first) workers.wakeAll();

@@ -102,8 +102,9 @@ export class RuntimeWatch {
       };
     } catch {
       // A restarting runtime recovers quickly, so the node doesn't become NotReady immediately.
-      if (this.deps.clock.monotonic() - this.respondedMs < RUNTIME_DOWN_TIMEOUT_MS)
+      if (this.deps.clock.monotonic() - this.respondedMs < RUNTIME_DOWN_TIMEOUT_MS) {
         return this.state;
+      }
       return { ...this.state, problems: ["container runtime is down"] };
     }
   }

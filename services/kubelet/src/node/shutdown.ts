@@ -37,10 +37,12 @@ export function shutdownSteps(
     );
   }
 
-  if (criticalMs > totalMs)
+  if (criticalMs > totalMs) {
     throw new Error("shutdownGracePeriodCriticalPods must be <= shutdownGracePeriod");
-  if ([totalMs, criticalMs].some((ms) => ms > 0 && ms < 1000))
+  }
+  if ([totalMs, criticalMs].some((ms) => ms > 0 && ms < 1000)) {
     throw new Error("shutdownGracePeriod must be either zero or otherwise >= 1 sec");
+  }
 
   if (totalMs === 0) return steps.sort((a, b) => a.priority - b.priority);
   return [
@@ -106,8 +108,9 @@ export class NodeShutdownManager {
       while (
         inStep.some(({ phase }) => phase.kind === "terminating") &&
         clock.monotonic() < deadlineMs
-      )
+      ) {
         await sleep(clock, POLL_MS);
+      }
     }
   }
 }

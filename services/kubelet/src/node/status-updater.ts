@@ -70,8 +70,9 @@ export class NodeStatusUpdater {
    */
   observed(node: Node): void {
     const cordoned = node.spec?.unschedulable === true;
-    if (cordoned !== this.cordoned)
+    if (cordoned !== this.cordoned) {
       this.recordStatusEvent(cordoned ? "NodeNotSchedulable" : "NodeSchedulable");
+    }
     this.cordoned = cordoned;
     if (!this.node) return;
     const sameCapacity = jsonEqual(this.node.status?.capacity, node.status?.capacity);
@@ -91,9 +92,11 @@ export class NodeStatusUpdater {
         await this.update();
         failures = 0;
       } catch (error) {
-        if (++failures % MAX_ATTEMPTS !== 0) delayMs = RETRY_MS;
-        else
+        if (++failures % MAX_ATTEMPTS !== 0) {
+          delayMs = RETRY_MS;
+        } else {
           this.deps.log.warn("Unable to update node status", { error: (error as Error).message });
+        }
       }
       await sleep(this.deps.clock, delayMs, this.wakeUp.signal, signal);
     }
@@ -137,7 +140,9 @@ export class NodeStatusUpdater {
           body: { metadata: { labels } },
         }),
       );
-    } else this.setNode(existing);
+    } else {
+      this.setNode(existing);
+    }
   }
 
   private async update(): Promise<void> {
@@ -150,8 +155,9 @@ export class NodeStatusUpdater {
       starting &&
       report.problems.length > 0 &&
       isConditionTrue(this.node!.status?.conditions, "Ready")
-    )
+    ) {
       return;
+    }
 
     const status = nodeStatus(this.node!.status, report);
     const due = clock.monotonic() - this.writtenMs >= REPORT_PERIOD_MS;
@@ -182,8 +188,11 @@ export class NodeStatusUpdater {
 
   private recordReadiness(ready: boolean): void {
     if (ready === this.ready) return;
-    if (ready) this.recordStatusEvent("NodeReady");
-    else if (this.ready === true) this.recordStatusEvent("NodeNotReady");
+    if (ready) {
+      this.recordStatusEvent("NodeReady");
+    } else if (this.ready === true) {
+      this.recordStatusEvent("NodeNotReady");
+    }
     this.ready = ready;
   }
 
@@ -193,11 +202,12 @@ export class NodeStatusUpdater {
 
   private recordReboot(before: Node["status"], now: NonNullable<Node["status"]>): void {
     const [last, bootID] = [before?.nodeInfo?.bootID, now.nodeInfo?.bootID];
-    if (last && last !== bootID)
+    if (last && last !== bootID) {
       this.deps.warn(
         "Rebooted",
         `Node ${this.identity.name} has been rebooted, boot id: ${bootID}`,
       );
+    }
   }
 
   private recordPressureEvents(before: Node["status"], now: NonNullable<Node["status"]>): void {

@@ -26,8 +26,11 @@ export function watchNodes(
 ): void {
   const routes = () => watcher.routes(nodes.lister.list());
   const changed = (node: Node, old?: Node) => {
-    if (node.metadata.name === self) watcher.localNode(node);
-    else if (!old || !sameRoute(node, old)) routes();
+    if (node.metadata.name === self) {
+      watcher.localNode(node);
+    } else if (!old || !sameRoute(node, old)) {
+      routes();
+    }
   };
   nodes.subscribe({ add: changed, update: changed, delete: routes });
   const timer = clock.setInterval(routes, checkMs);

@@ -76,8 +76,9 @@ export class PluginManager {
     const { sockets: existing, hasSubdirectories } = found;
     this.hasSubdirectories = hasSubdirectories;
     for (const socket of existing) if (!this.sockets.has(socket)) await this.registerPlugin(socket);
-    for (const socket of this.sockets.keys())
+    for (const socket of this.sockets.keys()) {
       if (!existing.has(socket)) await this.deregisterPlugin(socket);
+    }
     for (const socket of this.failed.keys()) if (!existing.has(socket)) this.failed.delete(socket);
   }
 
@@ -119,8 +120,9 @@ export class PluginManager {
     { type, name, endpoint, supportedVersions }: PluginInfo,
   ): Promise<void> {
     const handler = this.types[type];
-    if (!handler)
+    if (!handler) {
       throw new Error(`no handler registered for plugin type: ${type} at socket ${socket}`);
+    }
     await handler.onRegistered(name, endpoint || socket, supportedVersions);
     this.sockets.set(socket, { type, name });
   }

@@ -84,12 +84,13 @@ const HANDLERS: { [Type in "exec" | "httpGet" | "tcpSocket" | "grpc"]: Handler<T
     if (!to) return unknownPort(settings.port);
     const { status, body } = await probeClient.httpGet(to, timeoutMs);
     // Redirects to the same host were followed, so this one leads to another host.
-    if (status >= 300 && status < 400)
+    if (status >= 300 && status < 400) {
       return {
         success: true,
         output: body,
         warning: `Probe terminated redirects, Response body: ${body}`,
       };
+    }
     if (status >= 200 && status < 300) return { success: true, output: body };
     return failure(`HTTP probe failed with statuscode: ${status}`);
   },
@@ -155,10 +156,11 @@ async function runOnce(
   } catch (error) {
     const code = (error as { code?: unknown }).code;
     if (type === "exec" && (code === UNAVAILABLE || code === CANCELLED)) return undefined;
-    if (type === "exec" && code === DEADLINE_EXCEEDED)
+    if (type === "exec" && code === DEADLINE_EXCEEDED) {
       return failure(
         `command timed out: ${JSON.stringify(spec.exec!.command?.join(" "))} timed out after ${timeoutMs / 1000}s`,
       );
+    }
     return { ...failure(formatError(error)), ...(type === "exec" ? { unknown: true } : {}) };
   }
 }

@@ -132,8 +132,9 @@ export class ProbeManager implements ProbeResults {
       stopped: false,
     };
     this.probed.set(containerId, probed);
-    for (const worker of workers)
+    for (const worker of workers) {
       this.arm(probed, worker, this.firstDelayMs(probed, worker, before.started === true));
+    }
   }
 
   /** Stops all probes permanently. A sync that is still in flight can't add new ones. */
@@ -152,8 +153,9 @@ export class ProbeManager implements ProbeResults {
 
   /** Removes the probes of the pod's other containers. */
   retain(uid: string, running: ReadonlySet<string>): void {
-    for (const [id, p] of this.probed)
+    for (const [id, p] of this.probed) {
       if (p.pod.metadata.uid === uid && !running.has(id)) this.remove(id);
+    }
   }
 
   /**
@@ -219,8 +221,9 @@ export class ProbeManager implements ProbeResults {
 
     const startup = this.result(probed.containerId, "startup");
     const hasStartup = probed.workers.some((w) => w.kind === "startup");
-    if (worker.kind !== "startup" && hasStartup && startup !== true)
+    if (worker.kind !== "startup" && hasStartup && startup !== true) {
       return this.arm(probed, worker, Math.min(periodMs, 1000));
+    }
     if (worker.kind === "startup" && startup === true) return;
 
     const result = await runProbe(this.deps.probeClient, worker.spec, probed, timeoutMs);
@@ -241,8 +244,9 @@ export class ProbeManager implements ProbeResults {
     }
 
     const nowMs = this.deps.clock.monotonic();
-    if (!result.success && isExtra && nowMs < worker.dueMs)
+    if (!result.success && isExtra && nowMs < worker.dueMs) {
       return this.armExtra(probed, worker, nowMs);
+    }
 
     worker.dueMs = nowMs + periodMs;
     this.deps.probed?.({
@@ -254,19 +258,22 @@ export class ProbeManager implements ProbeResults {
 
     const before = worker.state.result;
     worker.state = step(worker.state, result.success, worker.spec);
-    if (!result.success)
+    if (!result.success) {
       this.deps.event(pod, container, "Unhealthy", `${name} probe failed: ${result.output}`);
-    else if (result.warning)
+    } else if (result.warning) {
       this.deps.event(pod, container, "ProbeWarning", `${name} probe warning: ${result.warning}`);
+    }
     if (worker.state.result !== before) this.deps.changed(probed.pod.metadata.uid);
 
     // The container is being killed. That may take a while, during which further failures would
     // only be noise.
     if (worker.kind !== "readiness" && worker.state.result === false) return;
     if (worker.kind === "startup" && worker.state.result) {
-      for (const other of probed.workers)
-        if (other.kind === "readiness")
+      for (const other of probed.workers) {
+        if (other.kind === "readiness") {
           this.arm(probed, other, this.firstDelayMs(probed, other, false));
+        }
+      }
     }
 
     const isRepeated = worker.isTriggered && !worker.state.result;
@@ -274,8 +281,9 @@ export class ProbeManager implements ProbeResults {
 
     const isNew =
       probed.hasExtraProbes && this.deps.clock.now() - probed.startedAtMs < EXTRA_PROBES_MS;
-    if (!result.success && isNew && worker.kind !== "liveness" && !worker.spec.exec)
+    if (!result.success && isNew && worker.kind !== "liveness" && !worker.spec.exec) {
       return this.armExtra(probed, worker, nowMs);
+    }
     this.arm(probed, worker, isRepeated ? SECOND_PROBE_MS : periodMs);
   }
 

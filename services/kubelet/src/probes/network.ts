@@ -44,8 +44,9 @@ export async function httpGet(
 
 function redirected(from: HttpTarget, { status, location }: HttpResult): HttpTarget | undefined {
   const base = `${from.scheme}://${joinHostPort(from.host, from.port)}${from.path}`;
-  if (![301, 302, 303, 307, 308].includes(status) || !location || !URL.canParse(location, base))
+  if (![301, 302, 303, 307, 308].includes(status) || !location || !URL.canParse(location, base)) {
     return undefined;
+  }
   const url = new URL(location, base);
   const scheme = url.protocol === "https:" ? "https" : "http";
   if (url.hostname !== new URL(base).hostname) return undefined;
@@ -123,8 +124,9 @@ function describeRequestError(
   // handshake.
   if (/wrong version number|packet length too long/.test(error.message)) return NOT_HTTPS;
   // Node.js gives an orderly close before the response this code too, but no system call.
-  if (connection && error.code === "ECONNRESET")
+  if (connection && error.code === "ECONNRESET") {
     return error.syscall ? `read tcp ${connection}: read: connection reset by peer` : "EOF";
+  }
   return `dial tcp ${joinHostPort(host, port)}: ${reason(error)}`;
 }
 

@@ -23,10 +23,11 @@ export class ClaimDriver {
   /** @throws Error if the driver has no version that this kubelet knows */
   constructor(clock: Clock, name: string, socket: string, versions: readonly string[]) {
     const version = VERSIONS.find((one) => versions.includes(`${one}.DRAPlugin`));
-    if (!version)
+    if (!version) {
       throw new Error(
         `none of the driver's versions is supported: ${name} has ${versions.join(", ") || "none"}`,
       );
+    }
     this.version = version;
     this.clock = clock;
     this.reportsHealth = versions.includes(HEALTH);
@@ -65,8 +66,9 @@ export class ClaimDriver {
         for await (const { devices } of this.channel.replies(
           DRAResourceHealthService.nodeWatchResources,
           {},
-        ))
+        )) {
           onUpdate(devices);
+        }
       } catch {
         // The driver has exited, or the kubelet has closed the connection.
       }

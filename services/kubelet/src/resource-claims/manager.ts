@@ -178,8 +178,9 @@ export class DraManager {
   release(pod: string): Promise<void> {
     return this.mutex.runExclusive(async () => {
       const matching = [...this.claims.values()].filter(({ pods }) => pods.includes(pod));
-      for (const claim of matching.filter(({ pods }) => pods.length > 1))
+      for (const claim of matching.filter(({ pods }) => pods.length > 1)) {
         claim.pods = claim.pods.filter((uid) => uid !== pod);
+      }
       const last = matching.filter(({ pods }) => pods.includes(pod));
       for (const [name, claims] of byDriver(last)) {
         const replies = await this.driver(name).unprepare(claims.map(idOf));
@@ -200,8 +201,9 @@ export class DraManager {
     if (missing.length === 0) return found;
     for (const [name, claims] of byDriver(missing)) {
       const replies = await this.driver(name).prepare(claims.map(idOf));
-      for (const claim of claims)
+      for (const claim of claims) {
         claim.devices[name] = check("NodePrepareResources", claim, replies[claim.uid]).devices;
+      }
     }
     this.save();
     return found;
@@ -214,25 +216,28 @@ export class DraManager {
     if (known) return known;
 
     const claim = await this.deps.client.get(ResourceClaims, name, { namespace });
-    if (!claim.status?.reservedFor?.some((user) => user.uid === uid))
+    if (!claim.status?.reservedFor?.some((user) => user.uid === uid)) {
       throw new Error(
         `pod ${describePod(pod)} is not allowed to use ResourceClaim ${name}(${claim.metadata.uid})`,
       );
+    }
 
     // Both claims may have the same devices, which the old one's pod still uses.
     const old = [...this.claims.values()].find(
       (one) => one.namespace === namespace && one.name === name && one.uid !== claim.metadata.uid,
     );
-    if (old)
+    if (old) {
       throw new Error(
         `old ResourceClaim with same name ${name} and different UID ${old.uid} still exists (previous pod force-deleted?!)`,
       );
+    }
 
     const prepared = this.claims.get(claim.metadata.uid) ?? newClaim(claim);
     // A claim is only recorded once all its drivers are registered. Otherwise the pod couldn't be
     // deleted without them.
-    for (const [driver, devices] of Object.entries(prepared.devices))
+    for (const [driver, devices] of Object.entries(prepared.devices)) {
       if (!devices) this.driver(driver);
+    }
 
     prepared.pods.push(uid);
     this.claims.set(prepared.uid, prepared);

@@ -36,12 +36,16 @@ function match(pattern: string, path: string): Record<string, string> | undefine
   const isPrefix = pattern.endsWith("/*");
   const expected = segments(isPrefix ? pattern.slice(0, -2) : pattern);
   const actual = segments(path);
-  if (isPrefix ? actual.length < expected.length : actual.length !== expected.length)
+  if (isPrefix ? actual.length < expected.length : actual.length !== expected.length) {
     return undefined;
+  }
   const params: Record<string, string> = {};
   for (const [at, segment] of expected.entries()) {
-    if (segment.startsWith(":")) params[segment.slice(1)] = decode(actual[at]!);
-    else if (segment !== actual[at]) return undefined;
+    if (segment.startsWith(":")) {
+      params[segment.slice(1)] = decode(actual[at]!);
+    } else if (segment !== actual[at]) {
+      return undefined;
+    }
   }
   return params;
 }

@@ -178,8 +178,9 @@ test("logs can be read with all options, and errors have upstream's messages", a
     ["default/web/nope", 404, 'container "nope" not found in pod "web"'],
     ["default/nope/app", 404, "pod does not exist"],
   ];
-  for (const [path, code, body] of table)
+  for (const [path, code, body] of table) {
     assert.deepEqual(await get(`/containerLogs/${path}`), [code, body], path);
+  }
 });
 
 test("the other endpoints serve pods, configuration and logs", async () => {

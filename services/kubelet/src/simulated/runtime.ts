@@ -127,8 +127,9 @@ export class SimulatedRuntime {
   /** @throws RpcError if the container isn't running */
   task(id: string): Task {
     const { state } = this.container(id);
-    if (state.kind !== "running")
+    if (state.kind !== "running") {
       throw new RpcError(Code.UNKNOWN, `container "${id}" is in ${state.kind} state`);
+    }
     return state.task;
   }
 
@@ -151,11 +152,12 @@ export class SimulatedRuntime {
     const same = [...this.sandboxes.values()].find(
       (other) => other.pod.uid === uid && other.config.metadata?.attempt === attempt,
     );
-    if (same)
+    if (same) {
       throw new RpcError(
         Code.UNKNOWN,
         `sandbox name "${name}_${namespace}_${uid}_${attempt}" is reserved for "${same.id}"`,
       );
+    }
     const id = `s${++this.serial}`;
     const usesHostNetwork =
       config.linux?.securityContext?.namespaceOptions?.network === NamespaceMode.NODE;
@@ -176,16 +178,18 @@ export class SimulatedRuntime {
     const sandbox = this.sandbox(id);
     if (!sandbox.isReady) return;
     sandbox.isReady = false;
-    for (const container of this.containers.values())
+    for (const container of this.containers.values()) {
       if (container.sandbox === sandbox) this.exit(container, KILLED);
+    }
     if (sandbox.address) this.options.backend.released?.(sandbox.address);
   }
 
   removeSandbox(id: string): void {
     if (!this.sandboxes.has(id)) return;
     this.stopSandbox(id);
-    for (const container of this.containers.values())
+    for (const container of this.containers.values()) {
       if (container.sandbox.id === id) this.removeContainer(container.id);
+    }
     this.sandboxes.delete(id);
   }
 
@@ -215,10 +219,12 @@ export class SimulatedRuntime {
 
     const container = this.container(id);
     const { sandbox, config, state } = container;
-    if (state.kind !== "created")
+    if (state.kind !== "created") {
       throw new RpcError(Code.UNKNOWN, `container "${id}" is in ${state.kind} state`);
-    if (!sandbox.isReady)
+    }
+    if (!sandbox.isReady) {
       throw new RpcError(Code.UNKNOWN, `sandbox container "${sandbox.id}" is not running`);
+    }
 
     const { node, backend, observer } = this.options;
     const task = backend.run(

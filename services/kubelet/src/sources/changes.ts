@@ -11,14 +11,17 @@ export function podChanged(pod: Pod, old: Pod): boolean {
   if (
     a.deletionTimestamp !== b.deletionTimestamp ||
     a.deletionGracePeriodSeconds !== b.deletionGracePeriodSeconds
-  )
+  ) {
     return true;
-  if (!isDeepStrictEqual(a.labels, b.labels) || !isDeepStrictEqual(a.annotations, b.annotations))
+  }
+  if (!isDeepStrictEqual(a.labels, b.labels) || !isDeepStrictEqual(a.annotations, b.annotations)) {
     return true;
+  }
   if (
     specA?.readinessGates?.length &&
     !isDeepStrictEqual(pod.status?.conditions, old.status?.conditions)
-  )
+  ) {
     return true;
+  }
   return !isDeepStrictEqual(specA, specB);
 }

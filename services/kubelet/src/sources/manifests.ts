@@ -128,11 +128,11 @@ export class ManifestDirectory {
     for (const [file, { pods: found }] of this.usable) {
       for (const pod of found) {
         const owner = owners.get(podKey(pod));
-        if (owner)
+        if (owner) {
           problems.push(
             `manifest ${basename(file)} is ignored: pod ${podKey(pod)} comes from ${basename(owner)}`,
           );
-        else {
+        } else {
           owners.set(podKey(pod), file);
           pods.push(pod);
         }

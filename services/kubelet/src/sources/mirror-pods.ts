@@ -51,8 +51,12 @@ export class MirrorClient {
   delete(pod: Pod): void {
     const { log, client, podManager } = this.deps;
     const mirror = isStaticPod(pod) ? podManager.mirror(pod) : undefined;
-    if (!mirror || mirror.metadata.annotations?.["kubernetes.io/config.hash"] !== pod.metadata.uid)
+    if (
+      !mirror ||
+      mirror.metadata.annotations?.["kubernetes.io/config.hash"] !== pod.metadata.uid
+    ) {
       return;
+    }
     void removeMirror(client, mirror).catch((error) =>
       log.warn("could not delete mirror pod", { error: formatError(error) }),
     );

@@ -149,13 +149,16 @@ export class PodAdmitter {
     if (!worker) {
       // The pod was still waiting. It gets a worker only to report that it has failed.
       this.deps.workers.update(pod);
-    } else if (worker.phase.kind !== "syncing") return;
+    } else if (worker.phase.kind !== "syncing") {
+      return;
+    }
     this.deps.events.emit(pod, "Warning", failure.reason, failure.message);
     this.deps.workers.get(pod.metadata.uid)?.terminate(getGracePeriod(pod), failure);
   }
 
   private async waitForTermination(pod: Pod): Promise<void> {
-    while (this.deps.workers.get(pod.metadata.uid)?.phase.kind === "terminating")
+    while (this.deps.workers.get(pod.metadata.uid)?.phase.kind === "terminating") {
       await sleep(this.deps.clock, TERMINATION_POLL_MS);
+    }
   }
 }

@@ -50,8 +50,9 @@ export function createPodCallbacks(deps: PodCallbacksDeps): PodCallbacks {
     removed(pod, workers) {
       status.forget(pod.metadata.uid);
       deps.forget(pod.metadata.uid);
-      if (needsHostPorts([pod]))
+      if (needsHostPorts([pod])) {
         void network.update({ hostPorts: needsHostPorts(workers.all().map((w) => w.pod)) });
+      }
       mirrors?.delete(pod);
     },
   };

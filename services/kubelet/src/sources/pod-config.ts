@@ -69,11 +69,16 @@ export class PodConfig {
         if (pod.metadata.uid !== old.metadata.uid) {
           this.deps.workers.remove(old.metadata.uid);
           this.addOrUpdate(pod);
-        } else if (podChanged(pod, old)) this.addOrUpdate(pod);
+        } else if (podChanged(pod, old)) {
+          this.addOrUpdate(pod);
+        }
       },
       delete: (pod) => {
-        if (isMirrorPod(pod)) this.deps.mirrorChanged();
-        else this.removed(pod);
+        if (isMirrorPod(pod)) {
+          this.deps.mirrorChanged();
+        } else {
+          this.removed(pod);
+        }
       },
     });
   }
@@ -84,27 +89,32 @@ export class PodConfig {
       return;
     }
     const uid = pod.metadata.uid;
-    if (isStaticPodUid(uid))
+    if (isStaticPodUid(uid)) {
       this.deps.log.warn("ignoring a pod from the API that has the UID of a static pod", {
         pod: podKey(pod),
       });
-    else if (this.deps.workers.get(uid)) this.deps.workers.update(pod);
-    else this.deps.admit(pod);
+    } else if (this.deps.workers.get(uid)) {
+      this.deps.workers.update(pod);
+    } else {
+      this.deps.admit(pod);
+    }
   }
 
   private removed(pod: Pod): void {
     const worker = this.deps.workers.get(pod.metadata.uid);
     // A forced deletion shortens the rest of the grace period.
-    if (worker)
+    if (worker) {
       worker.pod = { ...worker.pod, metadata: { ...worker.pod.metadata, ...graceFields(pod) } };
+    }
     this.deps.workers.remove(pod.metadata.uid);
   }
 
   /** Deletes mirror pods whose manifest doesn't exist anymore. */
   async deleteOrphanedMirrorPods(): Promise<void> {
     const { podManager, client, log } = this.deps;
-    if (!podManager.allSourcesReady() || !client || !podManager.staticPods || !podManager.api)
+    if (!podManager.allSourcesReady() || !client || !podManager.staticPods || !podManager.api) {
       return;
+    }
     const desired = new Set([...podManager.staticPods.values()].map(podKey));
     for (const pod of podManager.api.lister.list()) {
       if (!isMirrorPod(pod) || desired.has(podKey(pod))) continue;

@@ -29,8 +29,9 @@ export class PodManager {
   apiPod(pod: Pod): Pod | undefined {
     const found = this.named(pod);
     if (!found) return undefined;
-    if (isStaticPod(pod))
+    if (isStaticPod(pod)) {
       return found.metadata.annotations?.[HASH_ANNOTATION] === pod.metadata.uid ? found : undefined;
+    }
     return found.metadata.uid === pod.metadata.uid ? found : undefined;
   }
 

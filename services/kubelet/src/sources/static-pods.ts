@@ -19,8 +19,9 @@ export async function runStaticPods(
     return;
   }
   // The PLEG makes the same call, and reports its errors.
-  while (!signal.aborted && !(await deps.podCache.relist().catch(() => undefined)))
+  while (!signal.aborted && !(await deps.podCache.relist().catch(() => undefined))) {
     await sleep(deps.clock, 50, signal);
+  }
   await watchManifests(
     deps,
     config.manifestPath,

@@ -131,8 +131,9 @@ export class StartQueue {
   }
 
   private next(): Waiter | undefined {
-    for (const urgency of ORDER)
+    for (const urgency of ORDER) {
       for (const each of this.waiting) if (each.urgency === urgency) return each;
+    }
     return undefined;
   }
 }

@@ -157,8 +157,9 @@ function readyCondition(
   if (!containersReady.status) return { ...containersReady, type: "Ready" };
   const messages = (pod.spec?.readinessGates ?? []).flatMap(({ conditionType }) => {
     const gate = previous.find(({ type }) => type === conditionType);
-    if (!gate)
+    if (!gate) {
       return [`corresponding condition of pod readiness gate "${conditionType}" does not exist.`];
+    }
     return gate.status === "True"
       ? []
       : [`the status of pod readiness gate "${conditionType}" is not "True", but ${gate.status}`];

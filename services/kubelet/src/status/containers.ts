@@ -102,8 +102,9 @@ function statusOf(
   if (!current) {
     if (input.restartingAll && list !== "ephemeral") return removedForRestart(status, before);
     // The runtime has no record of the container anymore, so its status is based on the last one.
-    if (before?.state?.terminated || before?.state?.running)
+    if (before?.state?.terminated || before?.state?.running) {
       return withoutRecord(pod, container, before, input);
+    }
     if (before?.lastState?.terminated) status.lastState = before.lastState;
     const failure = input.startFailure(container.name);
     if (failure) status.state = { waiting: { ...failure } };
@@ -120,8 +121,11 @@ function statusOf(
     ...devicesOf(input.devices(container)),
     ...(current.user ? { user: { linux: current.user } } : {}),
   });
-  if (older) status.lastState = { terminated: terminatedOf(container, older, input) };
-  else if (before?.lastState?.terminated) status.lastState = before.lastState;
+  if (older) {
+    status.lastState = { terminated: terminatedOf(container, older, input) };
+  } else if (before?.lastState?.terminated) {
+    status.lastState = before.lastState;
+  }
 
   if (status.state?.running) {
     status.started = input.started(container, current.id);
@@ -138,8 +142,9 @@ function statusOf(
     status.ready = true;
   }
 
-  if (current.state !== "running" && willRestart(pod, container, current))
+  if (current.state !== "running" && willRestart(pod, container, current)) {
     explainWaiting(status, container.name, input);
+  }
   return status;
 }
 
@@ -223,8 +228,9 @@ function withoutRecord(
 ): ContainerStatus {
   if (before.state?.terminated) {
     const status = { ...before, ready: before.ready && before.state.terminated.exitCode === 0 };
-    if (restartsAfter(pod, container, before.state.terminated.exitCode))
+    if (restartsAfter(pod, container, before.state.terminated.exitCode)) {
       explainWaiting(status, container.name, input);
+    }
     return status;
   }
   const terminated = { ...UNKNOWN_TERMINATION, containerID: before.containerID };

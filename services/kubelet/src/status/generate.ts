@@ -105,8 +105,9 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
     phase === "Failed" &&
     observed.sandboxes.length === 0 &&
     !input.previous.containerStatuses?.length
-  )
+  ) {
     return rejectedStatus(pod, input);
+  }
 
   const sandbox = observed.sandboxes.find((s) => s.ready);
   const ips = podIPs(pod, observed, input);
@@ -167,11 +168,12 @@ function podLevelResources(
   { spec }: Pod,
   { resize, previous }: StatusInput,
 ): Pick<PodStatus, "allocatedResources" | "resources"> {
-  if (spec.resources)
+  if (spec.resources) {
     return {
       allocatedResources: spec.resources.requests,
       resources: resize?.appliedTo?.() ?? spec.resources,
     };
+  }
 
   const requests = podRequests(spec);
   // If one container has no limit, the pod's cgroup has none. Upstream then keeps reporting the sum
@@ -200,10 +202,11 @@ function podLevelResources(
 function restartCondition({ spec }: Pod, phase: PodPhase, restarting: boolean): ConditionResult[] {
   if (!spec || !featuresToRun(spec).includes(RESTART_ALL_CONTAINERS)) return [];
   const about = { type: RESTARTING, generation: undefined };
-  if (isTerminalPhase(phase))
+  if (isTerminalPhase(phase)) {
     return [
       { ...about, status: false, reason: `Pod${phase === "Failed" ? "Failed" : "Completed"}` },
     ];
+  }
   if (!restarting) return [{ ...about, status: false }];
   return [
     {

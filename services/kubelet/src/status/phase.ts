@@ -50,16 +50,20 @@ function count(pod: Pod, statuses: readonly ContainerStatus[]) {
   for (const container of mainContainers(pod)) {
     const status = statuses.find((s) => s.name === container.name);
     const { running, waiting, terminated } = status?.state ?? {};
-    if (running) counts.running++;
-    else if (terminated) {
+    if (running) {
+      counts.running++;
+    } else if (terminated) {
       counts.stopped++;
       if (terminated.exitCode === 0) counts.succeeded++;
       if (restartsAfter(pod, container, terminated.exitCode)) counts.restarting++;
     } else if (waiting && status?.lastState?.terminated) {
       counts.stopped++;
       counts.restarting++;
-    } else if (waiting) counts.waiting++;
-    else counts.unknown++;
+    } else if (waiting) {
+      counts.waiting++;
+    } else {
+      counts.unknown++;
+    }
   }
   return counts;
 }
@@ -76,8 +80,9 @@ function initProgress(
 ): "done" | "pending" | "failed" {
   const progress = initContainers(pod).map((container) => {
     const status = statuses.find((s) => s.name === container.name);
-    if (isSidecar(container))
+    if (isSidecar(container)) {
       return mainHasRun || status?.started || status?.state?.terminated ? "done" : "pending";
+    }
     const terminated = status?.state?.terminated;
     if (!terminated) return "pending";
     if (terminated.exitCode === 0) return "done";

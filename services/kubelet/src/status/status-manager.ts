@@ -129,8 +129,9 @@ export class StatusManager {
 
   /** Resolves when the newest status is written, or if the API doesn't have the pod. */
   async flush(uid: string): Promise<void> {
-    for (let entry = this.entries.get(uid); entry?.writing; entry = this.entries.get(uid))
+    for (let entry = this.entries.get(uid); entry?.writing; entry = this.entries.get(uid)) {
       await entry.writing;
+    }
   }
 
   forget(uid: string): void {
@@ -146,8 +147,9 @@ export class StatusManager {
     const entry = this.entries.get(uid);
     if (!entry || !this.deps.client) return;
     // The current write may have read the status already, so another one follows.
-    if (entry.writing) entry.again = true;
-    else {
+    if (entry.writing) {
+      entry.again = true;
+    } else {
       entry.writing = this.write(entry).finally(() => {
         entry.writing = undefined;
         const { seen: observed } = entry;

@@ -47,15 +47,17 @@ export class FakeRuntime implements Runtime {
   }>();
 
   watchContainers(onEvent: (event: cri.ContainerEventResponse) => void): Promise<never> {
-    if (!this.hasEvents)
+    if (!this.hasEvents) {
       return Promise.reject(new RpcError(Code.UNIMPLEMENTED, "unknown method GetContainerEvents"));
+    }
     return new Promise((_, fail) => this.watchers.add({ onEvent, fail }));
   }
 
   /** Breaks all event streams, as a runtime restart does. */
   breakEvents(): void {
-    for (const watcher of this.watchers)
+    for (const watcher of this.watchers) {
       watcher.fail(new RpcError(Code.UNAVAILABLE, "the connection is broken"));
+    }
     this.watchers.clear();
   }
 
@@ -140,8 +142,9 @@ export class FakeRuntime implements Runtime {
   async startContainer(id: string): Promise<void> {
     const c = this.containers.get(id)!;
     this.calls.push(`start ${c.config.metadata!.name}`);
-    if (c.config.command[0] === "/missing")
+    if (c.config.command[0] === "/missing") {
       throw new RpcError(Code.UNKNOWN, 'exec: "/missing": no such file or directory');
+    }
     c.state = cri.ContainerState.CONTAINER_RUNNING;
     c.startedAtMs = Date.now();
     const code = this.exits.get(c.config.metadata!.name);
@@ -165,8 +168,9 @@ export class FakeRuntime implements Runtime {
       finishedAtMs: Date.now(),
     });
     const containerEventType = cri.ContainerEventType.CONTAINER_STOPPED_EVENT;
-    for (const { onEvent } of this.watchers)
+    for (const { onEvent } of this.watchers) {
       onEvent(cri.ContainerEventResponse.create({ containerId: id, containerEventType }));
+    }
   }
 
   byName(name: string): FakeContainer | undefined {

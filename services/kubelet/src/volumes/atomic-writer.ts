@@ -66,15 +66,17 @@ export async function writeAtomically(
   const newDataDir = `..${version}`;
   await rm(join(directory, newDataDir), { recursive: true, force: true });
   await mkdir(join(directory, newDataDir), { mode: 0o755 });
-  for (const [path, entry] of files)
+  for (const [path, entry] of files) {
     await writeEntry(join(directory, newDataDir, path), entry, gid);
+  }
   const next = join(directory, "..data_tmp");
   await unlink(next).catch(undefinedIfMissing);
   await symlink(newDataDir, next);
   await rename(next, join(directory, DATA));
   await linkNames(directory, new Set([...files.keys()].map((path) => path.split("/")[0]!)), gid);
-  if (current !== undefined && current !== newDataDir && isVersion(current))
+  if (current !== undefined && current !== newDataDir && isVersion(current)) {
     await rm(join(directory, current), { recursive: true, force: true });
+  }
   return true;
 }
 
@@ -102,8 +104,9 @@ async function linkNames(
     if (gid !== undefined) await lchown(join(directory, name), 0, gid);
   }
   // Anything that isn't a symlink is the mount point of another volume.
-  for (const entry of entries)
+  for (const entry of entries) {
     if (entry.isSymbolicLink() && !names.has(entry.name)) await unlink(join(directory, entry.name));
+  }
 }
 
 async function hasSameFiles(

@@ -34,8 +34,9 @@ export async function resolveVolume(
   source: ClaimSource,
 ): Promise<ResolvedVolume> {
   const { persistentVolumeClaim, ephemeral, name } = volume;
-  if (!persistentVolumeClaim && !ephemeral)
+  if (!persistentVolumeClaim && !ephemeral) {
     return { volume, readOnly: isReadOnly(volume), block: false };
+  }
 
   const namespace = pod.metadata.namespace;
   const claimName = persistentVolumeClaim?.claimName ?? `${pod.metadata.name}-${name}`;
@@ -43,10 +44,11 @@ export async function resolveVolume(
     new Error(`error processing PVC ${namespace}/${claimName}: ${why}`);
 
   const claim = await source.claim(namespace, claimName);
-  if (!claim)
+  if (!claim) {
     throw failed(
       `failed to fetch PVC from API server: persistentvolumeclaims "${claimName}" not found`,
     );
+  }
   if (
     ephemeral &&
     !claim.metadata.ownerReferences?.some(
@@ -59,13 +61,15 @@ export async function resolveVolume(
   // A deleted claim remains until its pods have terminated, so they can still use it. Without the
   // finalizer, it may disappear at any moment.
   const isProtected = claim.metadata.finalizers?.includes(CLAIM_FINALIZER);
-  if (claim.metadata.deletionTimestamp && !isProtected && pod.status?.phase !== "Running")
+  if (claim.metadata.deletionTimestamp && !isProtected && pod.status?.phase !== "Running") {
     throw failed("PVC is being deleted");
+  }
   if (claim.status?.phase !== "Bound") throw failed("PVC is not bound");
 
   const persistent = await source.volume(claim.spec?.volumeName ?? "");
-  if (!persistent || persistent.spec?.claimRef?.uid !== claim.metadata.uid)
+  if (!persistent || persistent.spec?.claimRef?.uid !== claim.metadata.uid) {
     throw failed(`PV ${claim.spec?.volumeName} is not bound to the claim`);
+  }
   checkMode(pod, name, persistent);
 
   const block = persistent.spec?.volumeMode === "Block";
@@ -94,12 +98,14 @@ function checkMode(pod: Pod, volume: string, { spec }: PersistentVolume): void {
   const used = (as: "volumeMounts" | "volumeDevices") =>
     containers.some((c) => c[as]?.some(({ name }) => name === volume));
   if (mode === "Block") {
-    if (used("volumeMounts"))
+    if (used("volumeMounts")) {
       throw new Error(`volume ${volume} has volumeMode Block, but is specified in volumeMounts`);
+    }
     return;
   }
-  if (used("volumeDevices"))
+  if (used("volumeDevices")) {
     throw new Error(`volume ${volume} has volumeMode ${mode}, but is specified in volumeDevices`);
+  }
 }
 
 /** Returns the field that describes where the volume is, such as `nfs` or `csi`. */

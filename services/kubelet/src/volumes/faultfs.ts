@@ -139,8 +139,9 @@ export class FaultFs {
     if (
       annotated.includes(mountPath) &&
       spec.containers.some(({ name }) => name === container.name)
-    )
+    ) {
       return true;
+    }
     const files = (await readdir(this.root).catch(undefinedIfMissing)) ?? [];
     for (const file of files.filter((name) => name.startsWith(REQUEST_PREFIX))) {
       const [expiresMs, ...mounts] =
@@ -156,8 +157,9 @@ export class FaultFs {
 
   private async start(directory: string, source: string, mountPath: string): Promise<void> {
     const { program } = this.deps;
-    if (!program)
+    if (!program) {
       throw new Error("this node has no faultfs; with the Docker runtime, it needs node disks");
+    }
 
     await mkdir(join(directory, "mount"), { recursive: true, mode: 0o700 });
     await rm(join(directory, "source"), { force: true });

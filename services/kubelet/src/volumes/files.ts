@@ -57,8 +57,9 @@ export async function volumeFiles(
         (error) => errors.push(error),
       );
     }
-    if (errors.length > 0)
+    if (errors.length > 0) {
       throw errors.length === 1 ? errors[0] : new Error(`[${errors.map(formatError).join(", ")}]`);
+    }
   }
 
   return files;
@@ -171,8 +172,11 @@ function addKeys(
   }
   for (const item of items) {
     const value = data.get(item.key);
-    if (value) add(files, item.path, value, item.mode ?? mode);
-    else if (!optional) throw new Error(`${missing}: ${item.key}`);
+    if (value) {
+      add(files, item.path, value, item.mode ?? mode);
+    } else if (!optional) {
+      throw new Error(`${missing}: ${item.key}`);
+    }
   }
 }
 
@@ -185,18 +189,20 @@ function addDownward(
 ): void {
   for (const item of items) {
     let value: string | undefined;
-    if (item.fieldRef) value = fieldValue(pod, item.fieldRef.fieldPath, sources.addresses);
-    else if (item.resourceFieldRef) {
+    if (item.fieldRef) {
+      value = fieldValue(pod, item.fieldRef.fieldPath, sources.addresses);
+    } else if (item.resourceFieldRef) {
       const { containerName } = item.resourceFieldRef;
       const container = [...mainContainers(pod), ...initContainers(pod)].find(
         (c) => c.name === containerName,
       );
-      if (container)
+      if (container) {
         value = resourceValue(
           container,
           item.resourceFieldRef as { resource: string; divisor?: string },
           availableTo(pod, sources.allocatable),
         );
+      }
     }
     if (value === undefined) throw new Error(`downwardAPI item ${item.path} cannot be resolved`);
     add(files, item.path, Buffer.from(value), item.mode ?? mode);

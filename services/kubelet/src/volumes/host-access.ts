@@ -42,8 +42,9 @@ function describeHostAccess(
     case "image":
       return undefined;
     case "hostPath":
-      if (!persistent || block || !isVolumeDirectory(volumesDir, plan.path))
+      if (!persistent || block || !isVolumeDirectory(volumesDir, plan.path)) {
         return `the hostPath ${plan.path}`;
+      }
       // Through a second PersistentVolume with the same path, a pod could replace the image with a
       // symlink to a disk of the host.
       return persistent.metadata.annotations?.[LOCAL_PATH_FS_TYPE]

@@ -23,13 +23,19 @@ export async function prepareHostPath(
       if (!found) {
         await mkdir(path, { recursive: true, mode: 0o755 });
         if (provisioned) await chmod(path, 0o777);
-      } else if (!found.isDirectory()) throw failed("a directory");
+      } else if (!found.isDirectory()) {
+        throw failed("a directory");
+      }
       return;
     case "FileOrCreate":
-      if (!found && !existsSync(dirname(path)))
+      if (!found && !existsSync(dirname(path))) {
         throw new Error(`open ${path}: no such file or directory`);
-      if (!found) await writeFile(path, "", { mode: 0o644 });
-      else if (!found.isFile()) throw failed("a file");
+      }
+      if (!found) {
+        await writeFile(path, "", { mode: 0o644 });
+      } else if (!found.isFile()) {
+        throw failed("a file");
+      }
       return;
     case "Directory":
       if (!found?.isDirectory()) throw failed("a directory");
@@ -55,11 +61,13 @@ export async function prepareHostPath(
  */
 export async function blockDevice(path: string): Promise<string> {
   const found = await realpath(path).catch(ignoreErrorCodes("ENOENT", "ENOTDIR"));
-  if (!found)
+  if (!found) {
     throw new Error(
       `path "${path}" does not exist: a volume with volumeMode Block needs a block device on this node`,
     );
-  if (!(await stat(found)).isBlockDevice())
+  }
+  if (!(await stat(found)).isBlockDevice()) {
     throw new Error(`path "${path}" is not a block device, as volumeMode Block needs one`);
+  }
   return found;
 }

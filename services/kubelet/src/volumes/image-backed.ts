@@ -45,8 +45,9 @@ export function mountImageBacked(
   const image = imageOf(volume);
   return imageMutex.runExclusive(async () => {
     if (countMountsAt(target) > 0) return;
-    if (!existsSync(image))
+    if (!existsSync(image)) {
       await createImage(image, volume.sizeBytes, (file) => format(exec, file));
+    }
     await mountImage(exec, image, target, volume.mountOptions);
   });
 }

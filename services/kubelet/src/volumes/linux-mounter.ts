@@ -74,8 +74,9 @@ export class LinuxMounter implements VolumeMounter {
   ): Promise<string> {
     const { volume, persistent, readOnly, block } = resolved;
     const plan = planVolume(this.root, pod, volume);
-    if (this.deps.confineVolumesTo)
+    if (this.deps.confineVolumesTo) {
       requireConfinedVolume(this.deps.confineVolumesTo, pod, resolved, plan);
+    }
 
     const fsGroup = pod.spec?.securityContext?.fsGroup;
     const mountOptions = persistent?.spec?.mountOptions ?? [];
@@ -83,8 +84,9 @@ export class LinuxMounter implements VolumeMounter {
     switch (plan.kind) {
       case "emptyDir":
         // "memory" or "HugePages" would otherwise silently become a directory on disk.
-        if (volume.emptyDir?.medium && !plan.memory)
+        if (volume.emptyDir?.medium && !plan.memory) {
           throw new Error(`unknown storage medium ${JSON.stringify(volume.emptyDir.medium)}`);
+        }
         // A tmpfs can only be missing after a restart. If this node allows none, it isn't retried
         // at each sync.
         if (plan.memory && isMounted && existsSync(plan.path)) return plan.path;
@@ -98,8 +100,9 @@ export class LinuxMounter implements VolumeMounter {
       case "hostPath": {
         const { path } = plan;
         if (block) return blockDevice(path);
-        if (persistent?.metadata.annotations?.[LOCAL_PATH_FS_TYPE])
+        if (persistent?.metadata.annotations?.[LOCAL_PATH_FS_TYPE]) {
           return this.imageBacked(pod, path, { ...resolved, persistent }, isMounted);
+        }
 
         await prepareHostPath(
           path,
@@ -235,8 +238,9 @@ export class LinuxMounter implements VolumeMounter {
     );
     // A runtime can't create the mount points of other volumes in that read-only mount.
     for (const nested of nestedMountPaths(pod, volume.name)) {
-      if (!existsSync(join(path, nested)))
+      if (!existsSync(join(path, nested))) {
         await mkdir(join(path, nested), { recursive: true, mode: 0o755 });
+      }
     }
   }
 
@@ -272,12 +276,14 @@ export class LinuxMounter implements VolumeMounter {
     for (const key of this.owned) if (key.startsWith(`${uid}/`)) this.owned.delete(key);
     // faultfs keeps its volume busy until it has exited. If a driver is faster than that, the
     // removal is retried.
-    for (const path of mountsIn(join(directory, "faultfs")))
+    for (const path of mountsIn(join(directory, "faultfs"))) {
       await this.deps.exec("umount", ["-l", path]);
+    }
     await this.deps.csi?.unmount(uid);
     const mounts = mountsIn(directory);
-    for (const path of mountsThatPropagate(mounts))
+    for (const path of mountsThatPropagate(mounts)) {
       await this.deps.exec("mount", ["--make-rslave", path]);
+    }
     // A failure only matters if the mount still exists. It may have been unmounted with its parent.
     const failures: string[] = [];
     for (const path of mounts.toReversed()) {
@@ -288,8 +294,9 @@ export class LinuxMounter implements VolumeMounter {
     // If a network volume were still mounted, its files would be deleted together with the
     // directory.
     const left = mountsIn(directory);
-    if (left.length > 0)
+    if (left.length > 0) {
       throw new Error([`still mounted: ${left.join(", ")}`, ...failures].join("; "));
+    }
     await rm(directory, { recursive: true, force: true });
   }
 

@@ -72,8 +72,9 @@ test("a directory is only mounted if the volume has mount options, and a file is
 
 test("each file system is resized with its own tool", async () => {
   const { commands, exec } = disk("");
-  for (const fsType of [undefined, "ext3", "xfs", "btrfs"])
+  for (const fsType of [undefined, "ext3", "xfs", "btrfs"]) {
     await expandDisk(exec, { ...volume, fsType }, "/a");
+  }
   assert.deepEqual(commands, [
     "resize2fs /dev/disk",
     "resize2fs /dev/disk",

@@ -34,13 +34,17 @@ export async function mountLocal(exec: Exec, volume: LocalVolume, target: string
   const found = await stat(path).catch(undefinedIfMissing);
   if (!found) throw new Error(`path "${path}" does not exist`);
   const isDisk = found.isBlockDevice();
-  if (!isDisk && !found.isDirectory())
+  if (!isDisk && !found.isDirectory()) {
     throw new Error("only directory and block device are supported");
+  }
   if (!isDisk && mountOptions.length === 0) return realpath(path);
   if (countMountsAt(target) > 0) return target;
   await mkdir(target, { recursive: true, mode: 0o750 });
-  if (isDisk) await mountDisk(exec, volume, target);
-  else await exec("mount", ["-o", ["bind", ...mountOptions].join(","), path, target]);
+  if (isDisk) {
+    await mountDisk(exec, volume, target);
+  } else {
+    await exec("mount", ["-o", ["bind", ...mountOptions].join(","), path, target]);
+  }
   return target;
 }
 
@@ -58,10 +62,11 @@ export async function mountDisk(
     // Unlike blkid, wipefs distinguishes an empty disk from a read failure. Without further flags,
     // it only lists what it finds.
     if ((await exec("wipefs", ["--no-act", "--noheadings", path])).trim() !== "") return;
-    if (readOnly)
+    if (readOnly) {
       throw new Error(
         `cannot mount unformatted disk ${path} as we are manipulating it in read-only mode`,
       );
+    }
     await exec(`mkfs.${type}`, [...(type.startsWith("ext") ? ["-F", "-m0"] : []), path]);
   };
   try {
@@ -96,10 +101,11 @@ export async function expandDisk(
 ): Promise<void> {
   const type = fsType || DEFAULT_FS_TYPE;
   const [command, ...args] = expansionCommand(type, path, target);
-  if (!command)
+  if (!command) {
     throw new Error(
       `ResizeFS.Resize - resize of format ${type} is not supported for device ${path} mounted at ${target}`,
     );
+  }
   await diskMutex
     .runExclusive(() => exec(command, args))
     .catch((error) => {

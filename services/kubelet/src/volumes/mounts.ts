@@ -125,11 +125,12 @@ export function getSubPath(
     return value;
   };
   const path = expand(mount.subPathExpr, { get });
-  if (missing.size > 0)
+  if (missing.size > 0) {
     throw new StartError(
       "CreateContainerConfigError",
       `missing value for ${[...missing].sort().join(", ")}`,
     );
+  }
   return path || undefined;
 }
 

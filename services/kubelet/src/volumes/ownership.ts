@@ -30,8 +30,9 @@ export async function setOwnership(
 async function chownRecursive(path: string, gid: number): Promise<void> {
   const found = await lstat(path);
   if (found.isSymbolicLink()) return;
-  if (found.isDirectory())
+  if (found.isDirectory()) {
     for (const name of await readdir(path)) await chownRecursive(join(path, name), gid);
+  }
   // Some files can't be changed, such as snapshots or those on a server with root squashing. The
   // pod still starts.
   await lchown(path, found.uid, gid).catch(() => {});

@@ -368,8 +368,9 @@ test("a subPath can't escape its volume, and nothing is created outside of it", 
   assert.equal(await prepare("inside/x"), join(volume, "real/x"));
 
   const configError = { message: 'failed to prepare subPath for volumeMount "d" of container "c"' };
-  for (const path of ["escape", "escape/new", "dangling", "dangling/new"])
+  for (const path of ["escape", "escape/new", "dangling", "dangling/new"]) {
     await assert.rejects(prepare(path), configError, path);
+  }
   assert.equal(existsSync(join(dir, "outside/new")), false);
   await assert.rejects(prepare("/etc"), /must not be an absolute path/);
   await assert.rejects(prepare("a/../../x"), /must not contain '\.\.'/);

@@ -65,21 +65,24 @@ export function planVolume(
     const { medium, sizeLimit } = volume.emptyDir;
     return { kind: "emptyDir", path: at("empty-dir"), memory: medium === "Memory", sizeLimit };
   }
-  if (volume.hostPath)
+  if (volume.hostPath) {
     return { kind: "hostPath", path: volume.hostPath.path, type: volume.hostPath.type ?? "" };
+  }
   if (volume.configMap) return { kind: "files", path: at("configmap"), volume };
   if (volume.secret) return { kind: "files", path: at("secret"), volume };
   if (volume.downwardAPI) return { kind: "files", path: at("downward-api"), volume };
   if (volume.projected) return { kind: "files", path: at("projected"), volume };
-  if (volume.local)
+  if (volume.local) {
     return {
       kind: "local",
       path: at("local-volume"),
       source: volume.local.path,
       fsType: volume.local.fsType,
     };
-  if (volume.nfs)
+  }
+  if (volume.nfs) {
     return { kind: "nfs", path: at("nfs"), server: volume.nfs.server, share: volume.nfs.path };
+  }
   if (volume.csi) return { kind: "csi" };
   if (volume.image) return { kind: "image" };
 

@@ -20,9 +20,11 @@ export async function mountSubPath(bind: BindMount, from: FileHandle, to: string
   const source = await from.stat();
   const existing = await stat(to).catch(ignoreErrorCodes("ENOENT", "ESTALE"));
   if (existing && existing.dev === source.dev && existing.ino === source.ino) return;
-  if (existing)
-    for (const path of mountsThatPropagate(mountsIn(to)))
+  if (existing) {
+    for (const path of mountsThatPropagate(mountsIn(to))) {
       await systemExec("mount", ["--make-rslave", path]);
+    }
+  }
   // The mount of an earlier container is stale if its source has been replaced, for instance by an
   // update of a ConfigMap. The kernel refuses to mount on top of a deleted file.
   for (let stale = countMountsAt(to); stale > 0; stale--) await systemExec("umount", ["-l", to]);

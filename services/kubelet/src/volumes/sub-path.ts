@@ -40,11 +40,13 @@ export async function prepareSubPath(
   volume: string,
   subPath: string,
 ): Promise<string> {
-  if (subPath.startsWith("/"))
+  if (subPath.startsWith("/")) {
     throw configError(`error SubPath \`${subPath}\` must not be an absolute path`);
+  }
   const segments = subPath.split("/").filter((segment) => segment !== "" && segment !== ".");
-  if (segments.includes(".."))
+  if (segments.includes("..")) {
     throw configError(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
+  }
   const base = await realpath(volume);
   const { mode } = await stat(base);
   let path = base;

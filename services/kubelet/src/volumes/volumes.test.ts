@@ -32,8 +32,9 @@ test("files appear, change and disappear together, because they are linked throu
 
 test("paths that escape the volume are rejected", () => {
   assert.equal(safeRelative("a/../b"), "b");
-  for (const path of ["..", "../x", "a/../../x", "/etc"])
+  for (const path of ["..", "../x", "a/../../x", "/etc"]) {
     assert.equal(safeRelative(path), undefined, path);
+  }
 });
 
 const pod = {

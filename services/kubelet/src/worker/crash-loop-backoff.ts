@@ -42,8 +42,9 @@ export function backoffSinceMs(
   container: Container,
   restartedAllMs: number | undefined,
 ): number | undefined {
-  if (latest(observed, container.name)?.state !== "running")
+  if (latest(observed, container.name)?.state !== "running") {
     return exitedAtMs(observed, container, restartedAllMs);
+  }
   return observed.containers.find(
     ({ name, state }) => name === container.name && state === "exited",
   )?.finishedAtMs;

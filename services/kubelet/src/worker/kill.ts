@@ -34,8 +34,9 @@ export async function killContainer(
     container,
   );
   const deadlineMs = deps.clock.monotonic() + graceSeconds * 1000;
-  if (container?.lifecycle?.preStop && graceSeconds > 0 && observed.state === "running")
+  if (container?.lifecycle?.preStop && graceSeconds > 0 && observed.state === "running") {
     await preStop(deps, pod, container, observed, graceSeconds);
+  }
   if (barrier) await raceTimeout(deps.clock, deadlineMs - deps.clock.monotonic(), barrier);
   const leftSeconds = Math.ceil((deadlineMs - deps.clock.monotonic()) / 1000);
   const timeoutSeconds =

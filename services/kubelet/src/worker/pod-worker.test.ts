@@ -34,10 +34,12 @@ async function measureDelays(reason: SyncError["reason"], isClusterStarting = fa
 }
 
 test("a failed sync is repeated after 10 to 15 s, or after 1 to 1.5 s without a network", async () => {
-  for (const delay of await measureDelays("FailedCreatePodSandBox"))
+  for (const delay of await measureDelays("FailedCreatePodSandBox")) {
     assert.ok(delay >= 10 && delay <= 15, `${delay} s`);
-  for (const delay of await measureDelays("NetworkNotReady"))
+  }
+  for (const delay of await measureDelays("NetworkNotReady")) {
     assert.ok(delay >= 1 && delay <= 1.5, `${delay} s`);
+  }
 });
 
 test("the delay after a failed mount doubles up to 2m2s", async () => {

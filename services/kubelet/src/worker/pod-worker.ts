@@ -102,8 +102,9 @@ export class PodWorker {
       this.state.resources.decide(this.deps, this.pod, () =>
         this.callbacks.otherActivePods(this.pod),
       )
-    )
+    ) {
       this.wake();
+    }
   }
 
   update(pod: Pod): void {
@@ -133,10 +134,11 @@ export class PodWorker {
       // waiting.
       this.phase = { ...this.phase, graceSeconds };
       const observed = this.deps.podCache.peek(this.pod.metadata.uid);
-      if (observed)
+      if (observed) {
         killPod(this.deps, this.pod, observed, graceSeconds).catch((error) =>
           this.deps.log.warn("could not stop pod", { error }),
         );
+      }
     }
     this.wake();
   }
@@ -174,8 +176,9 @@ export class PodWorker {
     this.nextSync = "sync";
     return () => {
       // The steps of a terminated pod do nothing until it is deleted.
-      if (operation !== "terminated" || this.phase.kind === "removed")
+      if (operation !== "terminated" || this.phase.kind === "removed") {
         metrics?.podSynced(operation, clock.monotonic() - startedMs);
+      }
     };
   }
 
@@ -185,8 +188,9 @@ export class PodWorker {
    */
   private tracedStep(tracer: Tracer): Promise<number> {
     const { pod, phase } = this;
-    if (phase.kind !== "syncing" && phase.kind !== "terminating")
+    if (phase.kind !== "syncing" && phase.kind !== "terminating") {
       return tracer.activate(undefined, () => this.step());
+    }
     const isStarting =
       phase.kind === "syncing" && this.deps.status.current(pod).phase === "Pending";
     const parent = isStarting ? getTraceparent(pod, this.deps.clock.now()) : undefined;
@@ -234,8 +238,9 @@ export class PodWorker {
       this.state.resources.decide(this.deps, this.pod, () =>
         this.callbacks.otherActivePods(this.pod),
       )
-    )
+    ) {
       this.callbacks.freed();
+    }
     const result = await syncPod(this.deps, this.allocated, this.state, this.current.signal);
     if (result.kind === "again") return 0;
     if (result.kind === "wait") return Math.min(result.delayMs, untilDeadlineMs);
@@ -355,8 +360,9 @@ export class PodWorker {
 
     const { random, isClusterStarting } = this.deps;
     if (isClusterStarting?.()) return CLUSTER_START_RETRY_MS;
-    if (reason === "FailedMount" || reason === "FailedMapVolume")
+    if (reason === "FailedMount" || reason === "FailedMapVolume") {
       return Math.min(MOUNT_BACKOFF.initialMs * 2 ** this.mountFailures++, MOUNT_BACKOFF.maxMs);
+    }
 
     const delayMs = reason === "NetworkNotReady" ? TRANSIENT_BACKOFF_MS : BACKOFF_MS;
     return jitter(random, delayMs, BACKOFF_JITTER);

@@ -118,8 +118,9 @@ export class PodWorkers {
         observed.uid === pod.metadata.uid ||
         `${observed.namespace}/${observed.name}` !== key ||
         this.workers.has(observed.uid)
-      )
+      ) {
         continue;
+      }
       this.terminateOrphan(observed);
     }
     return this.all().some((w) => podKey(w.pod) === key);

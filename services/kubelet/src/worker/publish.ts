@@ -89,8 +89,9 @@ export async function publish(
     ...containerStatusInput(deps, pod, syncState),
   });
   deps.status.set(pod, status);
-  if (status.phase === "Running" && previous.phase !== "Running")
+  if (status.phase === "Running" && previous.phase !== "Running") {
     deps.metrics?.podStarted(deps.clock.monotonic() - syncState.seenMs);
+  }
 
   countTerminations(
     deps.metrics,

@@ -61,8 +61,9 @@ export async function startContainer(
   const resumed = await resumeStart(deps, container, observed, context);
   if (resumed) {
     onCreated(resumed.id);
-    if (resumed.state === "running" && container.lifecycle?.postStart)
+    if (resumed.state === "running" && container.lifecycle?.postStart) {
       await postStart(deps, pod, container, resumed.id, context, emit);
+    }
     return;
   }
 
@@ -107,8 +108,9 @@ export async function startContainer(
   );
 
   warnOfUnenforcedLimits(pod, container, deps.node.limitsProblem(context.runtimeHandler), emit);
-  if (container.lifecycle?.postStart)
+  if (container.lifecycle?.postStart) {
     await postStart(deps, pod, container, containerId, context, emit);
+  }
 }
 
 /**
@@ -124,12 +126,13 @@ function warnOfUnenforcedLimits(
   const limited = ["cpu", "memory"].filter(
     (name) => container.resources?.limits?.[name] ?? pod.spec?.resources?.limits?.[name],
   );
-  if (limited.length > 0)
+  if (limited.length > 0) {
     emit(
       "Warning",
       "LimitsNotEnforced",
       `This node can't enforce ${limited.join(" and ")} limits: ${problem}`,
     );
+  }
 }
 
 /**
@@ -155,8 +158,9 @@ async function resumeStart(
     // The runtime also refuses if the first start has finished meanwhile, so the container's state
     // decides.
     const isRejection = error instanceof RpcError && error.code !== Code.DEADLINE_EXCEEDED;
-    if (!isRejection)
+    if (!isRejection) {
       throw new StartError("RunContainerError", getRuntimeMessage(error), { cause: error });
+    }
   }
   const { containers } = await deps.podCache.fetch(observed.uid);
   return containers.find(({ id, state }) => id === last.id && state !== "created");
@@ -310,7 +314,7 @@ async function postStart(
 
     const now = await deps.podCache.observe(pod.metadata.uid);
     const running = now.containers.find((c) => c.id === id);
-    if (running)
+    if (running) {
       await killContainer(
         deps,
         pod,
@@ -318,6 +322,7 @@ async function postStart(
         Number(pod.spec?.terminationGracePeriodSeconds ?? 30),
         "FailedPostStartHook",
       );
+    }
 
     throw new StartError("PostStartHookError", formatError(error), { cause: error });
   }

@@ -57,8 +57,9 @@ export async function syncPod(
   if (busy) return { kind: "wait", delayMs: BUSY_POLL_INTERVAL_MS };
   if (isFinished(pod, status)) return { kind: "finished" };
   const problem = usesHostNetwork(pod) ? undefined : deps.node.networkProblem();
-  if (problem !== undefined && !hasRunning(observed))
+  if (problem !== undefined && !hasRunning(observed)) {
     throw new SyncError("NetworkNotReady", `network is not ready: ${problem}`);
+  }
 
   const addresses = { podIPs: observed.sandboxes[0]?.ips ?? [], hostIPs: deps.node.hostIPs() };
   const prepare = () =>
@@ -156,8 +157,9 @@ async function executeActions(
 
   const hostname = sandboxHostname(deps, pod);
   const runtimeHandler = await runtimeHandlerOf(deps, pod);
-  if (pod.spec?.hostUsers === false && !deps.node.hasFeature(runtimeHandler, "userNamespaces"))
+  if (pod.spec?.hostUsers === false && !deps.node.hasFeature(runtimeHandler, "userNamespaces")) {
     throw noUserNamespaces(deps, runtimeHandler);
+  }
   const sandbox = sandboxConfig(pod, attempt, {
     logRoot: deps.logDirectory,
     hostname,
@@ -172,13 +174,14 @@ async function executeActions(
 
   if (actions.kind === "recreate") {
     if (actions.kill) {
-      if (actions.create)
+      if (actions.create) {
         deps.events.emit(
           pod,
           "Normal",
           "SandboxChanged",
           "Pod sandbox changed, it will be killed and re-created.",
         );
+      }
       await killPod(deps, pod, observed, getGracePeriod(pod));
     } else if (actions.attempt > 0) {
       deps.events.emit(
@@ -309,8 +312,9 @@ async function runtimeHandlerOf(
   pod: Pod,
 ): Promise<string> {
   const name = pod.spec?.runtimeClassName;
-  if (!name)
+  if (!name) {
     return (isStaticPod(pod) && deps.staticPodRuntimeHandler) || deps.defaultRuntimeHandler;
+  }
   const found = await deps.api.runtimeClass(name);
   if (found) return found.handler;
   const why = `failed to get sandbox runtime: RuntimeClass.node.k8s.io "${name}" not found`;
@@ -365,12 +369,13 @@ async function start(
         error instanceof StartError
           ? error
           : new StartError("CreateContainerError", formatError(error));
-      if (!known.reason.endsWith("BackOff"))
+      if (!known.reason.endsWith("BackOff")) {
         deps.metrics?.containerStarted(
           typeOf(container),
           known.reason,
           pod.spec?.hostUsers === false,
         );
+      }
 
       if (state.failures.get(container.name)?.message !== known.message) {
         deps.log.warn("container not started", {
@@ -387,8 +392,11 @@ async function start(
 
   for (const container of init) await one(container);
   const ordered = containers.some((c) => c.lifecycle?.postStart);
-  if (ordered) for (const container of containers) await one(container);
-  else await Promise.all(containers.map(one));
+  if (ordered) {
+    for (const container of containers) await one(container);
+  } else {
+    await Promise.all(containers.map(one));
+  }
   return started;
 }
 
@@ -414,9 +422,11 @@ function nextDelayMs(
 ): number {
   let delayMs = Math.min(deps.syncPeriodMs, deps.images.remainingMs(pod.metadata.uid));
   for (const { reason } of state.failures.values()) {
-    if (PULL_FAILURES.has(reason)) delayMs = Math.min(delayMs, PULL_ERROR_REPORT_MS);
-    else if (reason !== "CrashLoopBackOff" && reason !== "ImagePullBackOff")
+    if (PULL_FAILURES.has(reason)) {
+      delayMs = Math.min(delayMs, PULL_ERROR_REPORT_MS);
+    } else if (reason !== "CrashLoopBackOff" && reason !== "ImagePullBackOff") {
       delayMs = Math.min(delayMs, START_RETRY_MS);
+    }
   }
   for (const container of [...initContainers(pod), ...mainContainers(pod)]) {
     const exitedMs = exitedAtMs(observed, container, state.restartedAllMs);

@@ -49,8 +49,9 @@ test("the message is the tail of the file, even if there is a log", async () => 
 });
 
 test("the log in either format explains the failure of a container that has left no message", async () => {
-  for (const format of [docker, cri])
+  for (const format of [docker, cri]) {
     assert.equal(await messageOf("", format("first") + format("why")), "first\nwhy\n");
+  }
   assert.equal(await messageOf("", cri("why"), 0), "");
   assert.equal(await messageOf("", cri("why"), 1, "File"), "");
 });

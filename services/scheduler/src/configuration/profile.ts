@@ -72,9 +72,11 @@ export function buildProfile(
 
   for (const [i, { name }] of pluginConfig.entries()) {
     const plugin = defaults.find((each) => each.plugin.name === name)?.plugin;
-    if (!plugin) errors.notSupported(`${path}.pluginConfig[${i}].name`, name, known);
-    else if (!plugin.settings)
+    if (!plugin) {
+      errors.notSupported(`${path}.pluginConfig[${i}].name`, name, known);
+    } else if (!plugin.settings) {
       errors.forbidden(`${path}.pluginConfig[${i}]`, `${name} has no arguments here`);
+    }
   }
   if (!errors.empty) throw new ConfigFileError("the scheduler's configuration", errors);
 
@@ -98,16 +100,18 @@ function checkNames(
     const at = `${path}.plugins.${point}`;
     for (const list of ["enabled", "disabled"] as const) {
       for (const [i, { name }] of (set?.[list] ?? []).entries()) {
-        if (!known.includes(name) && !(name === "*" && list === "disabled"))
+        if (!known.includes(name) && !(name === "*" && list === "disabled")) {
           errors.notSupported(`${at}.${list}[${i}].name`, name, known);
+        }
       }
     }
     const isFixed = (FIXED_POINTS as readonly string[]).includes(point);
-    if (isFixed && set?.disabled?.length)
+    if (isFixed && set?.disabled?.length) {
       errors.forbidden(
         `${at}.disabled`,
         "what runs at this point cannot be switched off by itself",
       );
+    }
   }
 }
 

@@ -30,12 +30,13 @@ export function readConfiguration(text: string, plugins: WeightedPlugins): Confi
 
   const errors = new FieldErrors();
   const { podInitialBackoffSeconds: first, podMaxBackoffSeconds: longest } = document;
-  if (longest < first)
+  if (longest < first) {
     errors.invalid(
       "podMaxBackoffSeconds",
       longest,
       "must be greater than or equal to PodInitialBackoffSeconds",
     );
+  }
 
   const names = new Set<string>();
   for (const [i, { schedulerName }] of document.profiles.entries()) {

@@ -107,10 +107,11 @@ class Search {
       (sum, options) => sum + Math.min(...options.map((option) => this.countOf(option))),
       0,
     );
-    if (least > MAX_RESULTS)
+    if (least > MAX_RESULTS) {
       throw new Error(
         `${ownerName(claim)}: number of requested devices ${least} exceeds the claim limit of ${MAX_RESULTS}`,
       );
+    }
     return requests;
   }
 
@@ -179,17 +180,22 @@ class Search {
 
     const consumed = computeConsumption(pooled.device, option.capacity?.requests);
     if (consumed === "refused" || !toleratesDevice(option, pooled)) return undefined;
-    if (!option.adminAccess && !(usage.hasCapacity(pooled, consumed) && usage.hasCounters(pooled)))
+    if (
+      !option.adminAccess &&
+      !(usage.hasCapacity(pooled, consumed) && usage.hasCounters(pooled))
+    ) {
       return undefined;
+    }
 
     const next = { request: option.fullName, pooled, option, consumed };
     const constraints = state.claim.spec.devices?.constraints ?? [];
     if (!constraints.every((constraint) => allows(constraint, others, next))) {
-      if (wantsAll(option))
+      if (wantsAll(option)) {
         throw requestError(
           option,
           `cannot add device ${pooled.id} because a claim constraint would not be satisfied`,
         );
+      }
       return undefined;
     }
 
@@ -207,9 +213,11 @@ class Search {
    */
   allocations(): Allocation[] {
     return this.claims.map(({ claim, taken }) => {
-      for (const { option, pooled, consumed } of taken)
-        if (!option.adminAccess)
+      for (const { option, pooled, consumed } of taken) {
+        if (!option.adminAccess) {
           this.snapshot.usage.release(pooled, consumed as Exclude<typeof consumed, "refused">);
+        }
+      }
       const nodeSelector = commonNodes(
         taken.map(({ pooled }) =>
           pooled.device.bindsToNode ? { nodeSelection: this.here } : pooled,

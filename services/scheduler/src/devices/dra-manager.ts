@@ -90,9 +90,11 @@ export class DraManager {
 
   allocationOf({ metadata, status }: Stored<ResourceClaim>): Allocation | undefined {
     const entry = this.assumed.get(metadata.uid);
-    if (entry && Number(metadata.resourceVersion) >= entry.version)
+    if (entry && Number(metadata.resourceVersion) >= entry.version) {
       this.assumed.delete(metadata.uid);
-    else if (entry) return entry.allocation;
+    } else if (entry) {
+      return entry.allocation;
+    }
     return status?.allocation;
   }
 
@@ -154,8 +156,11 @@ export class DraManager {
   private unobserved(known: ReadonlySet<string>): Allocation[] {
     const nowMs = this.deps.clock.monotonic();
     for (const [uid, entry] of this.assumed) {
-      if (known.has(uid)) entry.unseenUntilMs = undefined;
-      else if ((entry.unseenUntilMs ?? 0) < nowMs) this.assumed.delete(uid);
+      if (known.has(uid)) {
+        entry.unseenUntilMs = undefined;
+      } else if ((entry.unseenUntilMs ?? 0) < nowMs) {
+        this.assumed.delete(uid);
+      }
     }
     return [...this.assumed.values()]
       .filter((entry) => entry.unseenUntilMs !== undefined)
@@ -195,8 +200,9 @@ export class DraManager {
       commit: async (signal) => {
         try {
           const written: Stored<ResourceClaim>[] = [];
-          for (const { claim, allocation } of claims)
+          for (const { claim, allocation } of claims) {
             written.push(await this.write(pod, claim, allocation));
+          }
           await prepareDevices(this.deps, pod, nodeName, written, signal);
         } catch (error) {
           release();
@@ -244,8 +250,9 @@ export class DraManager {
           });
           await prepareDevices(this.deps, pod, nodeName, [written], signal);
 
-          if (entry.unseenUntilMs !== undefined)
+          if (entry.unseenUntilMs !== undefined) {
             entry.unseenUntilMs = clock.monotonic() + MAX_UNSEEN_MS;
+          }
         } catch (error) {
           release();
           throw error;
@@ -314,8 +321,9 @@ export class DraManager {
         const { status = {}, metadata } = claim;
         if (isUsedBy(claim, pod)) return claim;
         // The devices that the decision has counted on may belong to another claim by now.
-        if (hasLostDevices(known, claim))
+        if (hasLostDevices(known, claim)) {
           throw new Error(`resourceclaim "${name}" was deallocated`);
+        }
 
         // The finalizer keeps a deleted claim until its devices are released.
         if (!status.allocation && !metadata.finalizers?.includes(CLAIM_PROTECTION)) {
@@ -339,8 +347,9 @@ export class DraManager {
         });
 
         const entry = this.assumed.get(uid);
-        if (entry)
+        if (entry) {
           entry.version = Math.min(entry.version, Number(written.metadata.resourceVersion));
+        }
         return written;
       } catch (error) {
         if (!isConflict(error) || attempt === MAX_CONFLICTS) throw error;

@@ -35,8 +35,9 @@ export function classOffering(
   resource: string,
   classes: readonly Stored<DeviceClass>[],
 ): Stored<DeviceClass> | undefined {
-  if (resource.startsWith(DEVICE_CLASS_PREFIX))
+  if (resource.startsWith(DEVICE_CLASS_PREFIX)) {
     return classes.find(({ metadata }) => DEVICE_CLASS_PREFIX + metadata.name === resource);
+  }
   const age = ({ metadata }: Stored<DeviceClass>) =>
     [metadata.creationTimestamp ?? "", metadata.name] as const;
   return classes

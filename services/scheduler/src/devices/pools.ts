@@ -153,12 +153,13 @@ export function commonNodes(
 ): NodeSelector | undefined {
   const nodeName = devices.find(({ nodeSelection }) => nodeSelection.nodeName)?.nodeSelection
     .nodeName;
-  if (nodeName)
+  if (nodeName) {
     return {
       nodeSelectorTerms: [
         { matchFields: [{ key: "metadata.name", operator: "In", values: [nodeName] }] },
       ],
     };
+  }
   const terms = devices.flatMap(
     ({ nodeSelection }) => nodeSelection.nodeSelector?.nodeSelectorTerms ?? [],
   );

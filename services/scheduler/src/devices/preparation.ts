@@ -71,8 +71,9 @@ async function waitForBindingConditions(
     (Date.parse(status?.allocation?.allocationTimestamp ?? "") || clock.now()) + BINDING_TIMEOUT_MS;
   for (;;) {
     const claim = await client.get(ResourceClaims, name, { namespace });
-    if (claim.metadata.uid !== uid || !isUsedBy(claim, pod))
+    if (claim.metadata.uid !== uid || !isUsedBy(claim, pod)) {
       throw new Error(`claim ${name} is no longer reserved for the pod`);
+    }
     if (isPrepared(claim)) return;
     if (clock.now() >= endMs) throw new Error(`device binding timeout: claim=${name}`);
     await sleep(clock, POLL_INTERVAL_MS, signal);
@@ -97,10 +98,11 @@ function isPrepared({ metadata, status }: ResourceClaim): boolean {
     );
     const fulfilled = (device?.conditions ?? []).filter((condition) => condition.status === "True");
     const failure = fulfilled.find(({ type }) => result.bindingFailureConditions?.includes(type));
-    if (failure)
+    if (failure) {
       throw new Error(
         `device binding failed: claim=${metadata.name}, reason=${failure.reason}, message="${failure.message}"`,
       );
+    }
     return (result.bindingConditions ?? []).every((type) =>
       fulfilled.some((condition) => condition.type === type),
     );
@@ -119,8 +121,9 @@ async function deallocateIfUnused(
     const others = (claim.status?.reservedFor ?? []).filter(
       (user) => user.uid !== pod.metadata.uid,
     );
-    if (claim.metadata.uid === uid && others.length === 0)
+    if (claim.metadata.uid === uid && others.length === 0) {
       await client.updateStatus(ResourceClaims, { ...claim, status: {} });
+    }
   } catch (error) {
     if (!isNotFound(error)) throw error;
   }

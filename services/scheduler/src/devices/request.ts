@@ -38,10 +38,11 @@ export function listRequestOptions(
       }));
   return choices.map((choice) => {
     const deviceClass = classOf(choice.deviceClassName);
-    if (!deviceClass)
+    if (!deviceClass) {
       throw new Error(
         `request ${request.name}: device class ${choice.deviceClassName} does not exist`,
       );
+    }
     return { ...choice, deviceClass, owner: ownerName(claim) };
   });
 }
@@ -109,8 +110,9 @@ function evaluate(
   try {
     return compiled.program.evaluate(deviceBindings(driver, device)) === true;
   } catch (error) {
-    if (error instanceof EvaluationError)
+    if (error instanceof EvaluationError) {
       throw new Error(`${where}: CEL runtime error: ${error.message}`, { cause: error });
+    }
     throw error;
   }
 }

@@ -42,13 +42,16 @@ export class DeviceUsage {
         if (result.adminAccess) continue; // an administrator's access takes nothing from others
         const known = this.devices.get(deviceId(result));
         // A share of a device without capacities has no amounts.
-        if (known)
+        if (known) {
           this.take(
             known,
             result.shareID ? ((result.consumedCapacity ?? {}) as Amounts) : undefined,
           );
+        }
         // Its driver has withdrawn it, and may offer it again.
-        else this.exclusive.add(deviceId(result));
+        else {
+          this.exclusive.add(deviceId(result));
+        }
       }
     }
   }
@@ -104,12 +107,14 @@ export class DeviceUsage {
     const by = users > 0 ? addQuantity : subtractQuantity;
     const change = (key: string, amount: unknown) =>
       this.used.set(key, by(this.used.get(key) ?? quantity("0"), quantity(amount)));
-    for (const [name, amount] of Object.entries(consumed ?? {}))
+    for (const [name, amount] of Object.entries(consumed ?? {})) {
       change(`${pooled.id} ${name}`, amount);
+    }
     const before = this.users.get(pooled.id) ?? 0;
     this.users.set(pooled.id, before + users);
-    if (before === 0 || before + users === 0)
+    if (before === 0 || before + users === 0) {
       for (const [key, , amount] of this.countersOf(pooled)) change(key, amount);
+    }
   }
 
   /** Returns the shared counters that the device uses, with their total amounts. */
@@ -143,8 +148,9 @@ export function computeConsumption(
   const { capacity = {}, allowMultipleAllocations } = device;
   for (const [name, amount] of Object.entries(requested)) {
     const total = capacity[name]?.value;
-    if (total === undefined || compareQuantity(quantity(amount), quantity(total)) > 0)
+    if (total === undefined || compareQuantity(quantity(amount), quantity(total)) > 0) {
       return "refused";
+    }
   }
   if (!allowMultipleAllocations) return undefined;
   const consumed: Amounts = {};
@@ -163,8 +169,9 @@ export function computeConsumption(
 type Policy = NonNullable<NonNullable<Device["capacity"]>[string]["requestPolicy"]>;
 
 function roundUp(wanted: Quantity, policy: Policy | undefined): Quantity | undefined {
-  if (policy?.validValues?.length)
+  if (policy?.validValues?.length) {
     return policy.validValues.map(quantity).find((value) => compareQuantity(value, wanted) >= 0);
+  }
   const { min, max, step } = policy?.validRange ?? {};
   if (min === undefined) return wanted;
   if (compareQuantity(wanted, quantity(min)) < 0) return quantity(min);

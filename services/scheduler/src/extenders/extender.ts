@@ -133,15 +133,17 @@ function preemptionOf(
   candidates: readonly Preemption[],
 ): Preemption {
   const node = candidates.find((candidate) => candidate.node.name === name)?.node;
-  if (!node)
+  if (!node) {
     throw new Error(`extender claims to preempt pods on node ${name}, which is not a candidate`);
+  }
   const placed = new Map([...node.pods.values()].map(({ pod }) => [pod.metadata.uid, pod]));
   const victims = (Pods ?? []).map(({ UID }) => {
     const victim = placed.get(UID);
-    if (!victim)
+    if (!victim) {
       throw new Error(
         `extender claims to preempt pod (UID: ${UID}) on node ${name}, but the pod is not found on that node`,
       );
+    }
     return victim;
   });
   return { node, victims, violations: NumPDBViolations ?? 0 };
@@ -155,10 +157,11 @@ function rejectionsOf(nodes: readonly NodeInfo[], result: FilterResult): Map<str
   for (const { name } of nodes) {
     const unresolvable = result.FailedAndUnresolvableNodes?.[name];
     const reason = unresolvable ?? result.FailedNodes?.[name];
-    if (reason !== undefined)
+    if (reason !== undefined) {
       refused.set(name, { reasons: [reason], unresolvable: unresolvable !== undefined });
-    else if (!kept.has(name))
+    } else if (!kept.has(name)) {
       refused.set(name, { reasons: ["node(s) didn't pass an extender"], unresolvable: false });
+    }
   }
   return refused;
 }

@@ -134,8 +134,9 @@ test("an extender can remove nodes from a preemption and choose other victims", 
     },
   });
 
-  for (const node of ["w1", "w2", "w3"])
+  for (const node of ["w1", "w2", "w3"]) {
     for (const one of ["a", "b"]) await s.pod(`${node}-${one}`, full(node));
+  }
   await s.pass();
 
   await s.pod("boss", { ...full(""), nodeName: "", priority: 9 });

@@ -33,12 +33,14 @@ function postJson(url: string, body: unknown, timeoutMs: number, tls: Tls): Prom
         response.on("data", (chunk: Buffer) => {
           chunks.push(chunk);
           length += chunk.length;
-          if (length > MAX_RESPONSE_BYTES)
+          if (length > MAX_RESPONSE_BYTES) {
             call.destroy(new Error(`the response is longer than ${MAX_RESPONSE_BYTES} bytes`));
+          }
         });
         response.on("end", () => {
-          if (response.statusCode !== 200)
+          if (response.statusCode !== 200) {
             return reject(new Error(`failed ${url} with extender, code ${response.statusCode}`));
+          }
           try {
             resolve(readJson(Buffer.concat(chunks).toString()));
           } catch (error) {

@@ -21,8 +21,9 @@ export async function filterAndScoreWithExtenders(
   for (const extender of extenders) {
     if (!extender.filter || left.length === 0) continue;
     try {
-      for (const [name, rejection] of await extender.filter(pod, left))
+      for (const [name, rejection] of await extender.filter(pod, left)) {
         rejections.set(name, rejection);
+      }
     } catch (error) {
       if (!extender.ignorable) throw error;
       log.warn("skipping ignorable extender", { url: extender.url, why: (error as Error).message });
@@ -35,8 +36,9 @@ export async function filterAndScoreWithExtenders(
     extenders.map(async (extender) => {
       if (!extender.prioritize || left.length === 0) return;
       try {
-        for (const [name, score] of await extender.prioritize(pod, left))
+        for (const [name, score] of await extender.prioritize(pod, left)) {
           scores.set(name, (scores.get(name) ?? 0) + score);
+        }
       } catch (error) {
         // As upstream, an extender that fails to score is left out of the scores.
         log.warn("extender failed to score nodes", {

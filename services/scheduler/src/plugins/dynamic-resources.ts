@@ -58,15 +58,17 @@ function claimsOf(pod: Pod, dra: DraManager): Stored<ResourceClaim>[] | string {
     const isFromTemplate = pod.status?.resourceClaimStatuses?.some(
       ({ resourceClaimName }) => resourceClaimName === name,
     );
-    if (isFromTemplate && getControllerRef(claim)?.uid !== uid)
+    if (isFromTemplate && getControllerRef(claim)?.uid !== uid) {
       return `ResourceClaim ${namespace}/${name} was not created for Pod ${namespace}/${pod.metadata.name} (Pod is not owner)`;
+    }
     if (!dra.canReserve(claim, pod)) return "resourceclaim in use";
     // A claim that has its devices no longer needs their classes.
     const unknown =
       !dra.allocationOf(claim) &&
       classNames(claim).find(({ className }) => !dra.deviceClass(className));
-    if (unknown)
+    if (unknown) {
       return `request ${unknown.request}: device class ${unknown.className} does not exist`;
+    }
     claims.push(claim);
   }
   return claims;
@@ -133,8 +135,9 @@ export const dynamicResources: Plugin = {
     const claims = claimsOf(pod, dra);
     if (typeof claims === "string") return { preFilterRejection: claims };
     const offered = dra.offered(amounts.requested);
-    if (claims.length === 0 && offered.size === 0 && !pod.status?.extendedResourceClaimStatus)
+    if (claims.length === 0 && offered.size === 0 && !pod.status?.extendedResourceClaimStatus) {
       return {};
+    }
 
     /** Claims whose current allocation has kept the pod from a node that would fit otherwise. */
     const unavailableClaims = new Set<Stored<ResourceClaim>>();

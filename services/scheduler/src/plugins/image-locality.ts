@@ -23,8 +23,9 @@ export const imageLocality: Plugin = {
     return {
       score({ images }) {
         let sum = 0;
-        for (const { image, nodes } of present)
+        for (const { image, nodes } of present) {
           sum += ((images.get(image) ?? 0) * nodes) / snapshot.nodes.length;
+        }
         return Math.floor(
           (MAX_SCORE * (Math.min(Math.max(sum, MIN_BYTES), max) - MIN_BYTES)) / (max - MIN_BYTES),
         );

@@ -120,8 +120,9 @@ test("the event reports a node affinity that requires two different node names",
 test("in a large cluster whose nodes were added zone by zone, a scheduling cycle evaluates nodes of every zone", async (t) => {
   const s = setUp(t);
   const zone = "topology.kubernetes.io/zone";
-  for (const name of ["a", "b"])
+  for (const name of ["a", "b"]) {
     for (let i = 0; i < 110; i++) s.node(`${name}${i}`, { labels: { [zone]: name } });
+  }
   const preferred = {
     weight: 100,
     preference: { matchExpressions: [{ key: zone, operator: "In", values: ["b"] }] },

@@ -83,8 +83,9 @@ export class VolumeBinder extends VolumeCatalog {
    * reservation and rejects.
    */
   override reserve(choice: VolumeChoice, pod: Pod, node: NodeInfo): Reservation {
-    for (const { claim, volume } of choice.bindings)
+    for (const { claim, volume } of choice.bindings) {
       this.taken.set(volume.metadata.name, claimKey(claim));
+    }
     for (const claim of choice.provisions) this.nodes.set(claimKey(claim), node.name);
     const release = () => {
       for (const { volume } of choice.bindings) this.taken.delete(volume.metadata.name);
@@ -131,8 +132,9 @@ export class VolumeBinder extends VolumeCatalog {
   ): boolean {
     const node = this.listers.nodes.get(name);
     if (!node) throw bindingError(`failed to get node "${name}": node "${name}" not found`);
-    if (this.listers.pods.get(metadata.name!, metadata.namespace)?.metadata.uid !== metadata.uid)
+    if (this.listers.pods.get(metadata.name!, metadata.namespace)?.metadata.uid !== metadata.uid) {
       throw bindingError(`pod does not exist any more: pod "${metadata.name}" not found`);
+    }
     return (
       bindings.every(({ claim, volume }) =>
         this.isBoundFor(claim, node, () => this.checkReserved(volume)),
@@ -151,8 +153,9 @@ export class VolumeBinder extends VolumeCatalog {
   ): boolean {
     const { name, namespace, uid } = known.metadata;
     const claim = this.claim(namespace!, name!);
-    if (!claim || claim.metadata.uid !== uid)
+    if (!claim || claim.metadata.uid !== uid) {
       throw bindingError(`persistentvolumeclaim "${name}" not found`);
+    }
     if (!isBound(claim)) {
       checkUnbound(claim);
       return false;
@@ -168,10 +171,12 @@ export class VolumeBinder extends VolumeCatalog {
   private checkReserved(known: PersistentVolume): void {
     const { name } = known.metadata;
     const volume = this.volume(name!);
-    if (!volume)
+    if (!volume) {
       throw bindingError(`failed to check binding: persistentvolumes "${name}" not found`);
-    if (isNewer(volume, known) && !volume.spec?.claimRef?.uid)
+    }
+    if (isNewer(volume, known) && !volume.spec?.claimRef?.uid) {
       throw bindingError(`ClaimRef got reset for pv "${name}"`);
+    }
   }
 }
 
@@ -181,8 +186,9 @@ function checkSelected(
   claim: PersistentVolumeClaim,
   nodeName: string,
 ): void {
-  if (isNewer(claim, known) && claim.metadata.annotations?.[SELECTED_NODE] !== nodeName)
+  if (isNewer(claim, known) && claim.metadata.annotations?.[SELECTED_NODE] !== nodeName) {
     throw bindingError(`provisioning failed for PVC "${claim.metadata.name}"`);
+  }
 }
 
 /**

@@ -210,8 +210,9 @@ test("a volume is provisioned for the chosen node, and if that fails the pod is 
 test("a driver's volume limit and its free storage are respected", async (t) => {
   const c = await cluster(t);
   const drivers = [{ name: "disks.example.com", nodeID: "x", allocatable: { count: 1 } }];
-  for (const name of ["w1", "w2"])
+  for (const name of ["w1", "w2"]) {
     await c.api.create(CSINodes, { metadata: { name }, spec: { drivers } });
+  }
   await c.api.create(CSIDrivers, {
     metadata: { name: "disks.example.com" },
     spec: { storageCapacity: true },
@@ -291,8 +292,9 @@ test("a volume limit of 0 is enforced, and an unreachable volume is reported wit
 
 test("a volume that is still attached counts towards the limit until it is detached", async (t) => {
   const disks = ["old", "new"].map((name) => on(name, "w1"));
-  for (const { metadata, spec } of disks)
+  for (const { metadata, spec } of disks) {
     spec!.csi = { driver: "disks.example.com", volumeHandle: metadata.name! };
+  }
   const c = await cluster(t, disks);
   const drivers = [{ name: "disks.example.com", nodeID: "x", allocatable: { count: 1 } }];
   await c.api.create(CSINodes, { metadata: { name: "w1" }, spec: { drivers } });

@@ -49,7 +49,8 @@ export function bugReportSuite(cluster: TestCluster): void {
     const { token } = JSON.parse(readFileSync(join(state, "dashboard.json"), "utf8"));
     const [, adminKey = ""] =
       /client-key-data: (\S+)/.exec(readFileSync(join(state, "admin.conf"), "utf8")) ?? [];
-    for (const secret of [password, token, adminKey, "PRIVATE KEY"])
+    for (const secret of [password, token, adminKey, "PRIVATE KEY"]) {
       assert.ok(!all.includes(secret), `the bundle contains "${secret}"`);
+    }
   });
 }

@@ -89,8 +89,9 @@ export function labInDashboard(cluster: DashboardCluster): void {
         await shows(page, ".xterm-rows", output);
       };
       const answer = async (answers: Record<string, string>) => {
-        for (const [question, value] of Object.entries(answers))
+        for (const [question, value] of Object.entries(answers)) {
           await page.getByLabel(question).fill(value);
+        }
         await page.getByRole("button", { name: "Answer" }).click();
       };
       await page.getByRole("button", { name: "Labs", exact: true }).click();

@@ -167,8 +167,9 @@ export function dockercoinsSuite(cluster: TestCluster): void {
       "Started",
       "SuccessfulCreate",
       "ScalingReplicaSet",
-    ])
+    ]) {
       assert.match(events, new RegExp(`\\b${reason}\\b`));
+    }
 
     const rows = (printed: string, expected: RegExp) =>
       printed.split("\n").filter((row) => expected.test(row)).length;

@@ -29,8 +29,9 @@ export function dualStackSuite(cluster: TestCluster, image: string): void {
       ...podIPs.map(({ ip }: { ip: string }) => [ip, 8080]),
       ...clusterIPs.map((ip: string) => [ip, 80]),
     ].map(([ip, port]) => (ip.includes(":") ? `http://[${ip}]:${port}/` : `http://${ip}:${port}/`));
-    for (const url of urls)
+    for (const url of urls) {
       await eventually(url, async () => (await (await fetch(url)).text()) === "hello\n");
+    }
     await cluster.fastKubectl("delete", "pod/both", "service/both", "--now");
   });
 }

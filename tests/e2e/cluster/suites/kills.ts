@@ -229,8 +229,9 @@ async function shortenTolerations(cluster: TestCluster, node: string): Promise<v
   );
 
   for (const { metadata, spec } of items as Stored<Pod>[]) {
-    if (metadata.deletionTimestamp || !spec.tolerations?.some((each) => each.tolerationSeconds))
+    if (metadata.deletionTimestamp || !spec.tolerations?.some((each) => each.tolerationSeconds)) {
       continue;
+    }
     const tolerations = spec.tolerations.map((each) =>
       each.tolerationSeconds ? { ...each, tolerationSeconds: 10 } : each,
     );

@@ -45,9 +45,11 @@ export function listeningPortsSuite(cluster: TestCluster): void {
         readFileSync(join(cluster.stateDir, cluster.name, "cluster.json"), "utf8"),
       );
       for (const { port } of forwards) servicePorts.push(port);
-      for (const listener of listeners)
-        if (listener.isOnHost && listener.port === spec.registryPort)
+      for (const listener of listeners) {
+        if (listener.isOnHost && listener.port === spec.registryPort) {
           listener.port = DEFAULT_REGISTRY_PORT;
+        }
+      }
 
       assert.deepEqual(
         listeners.filter((listener) => !rows.some((row) => describes(row, listener, servicePorts))),
@@ -81,8 +83,9 @@ function describes(
   const { program, address, port, isOnHost } = listener;
   if (!programs.includes(`\`${program}\``)) return false;
   if (isOnHost && !addresses.includes("host's loopback")) return false;
-  if ((isOnHost || addresses === "node's loopback") && !["127.0.0.1", "[::1]"].includes(address))
+  if ((isOnHost || addresses === "node's loopback") && !["127.0.0.1", "[::1]"].includes(address)) {
     return false;
+  }
 
   if (ports === "random") return true;
   if (ports === "Service ports") return servicePorts.includes(port);
@@ -118,13 +121,14 @@ async function findListeners(cluster: TestCluster): Promise<Listener[]> {
     const sockets = await ok("nsenter", ["--target", String(pid), "--net", "ss", "-Hlntup"]);
     for (const [, address = "", port, owner] of sockets.matchAll(/(\S+):(\d+) .*pid=(\d+)/g)) {
       const program = programs.get(Number(owner));
-      if (program)
+      if (program) {
         listeners.push({
           program,
           address,
           port: Number(port),
           isOnHost: network === readNamespaceId("self", "net"),
         });
+      }
     }
   }
   return listeners;

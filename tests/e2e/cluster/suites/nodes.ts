@@ -40,11 +40,12 @@ export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"):
 
     const names: string[] = pods.items.map((pod: any) => pod.metadata.name);
     for (const part of ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"]) {
-      for (const node of ["cp1", "cp2", "cp3"])
+      for (const node of ["cp1", "cp2", "cp3"]) {
         assert.ok(
           names.includes(`${part}-${node}`),
           `${part}-${node} is missing in ${names.join(" ")}`,
         );
+      }
     }
     assert.equal(names.filter((name) => name.startsWith("kube-proxy-")).length, 6);
     assert.ok(
@@ -75,8 +76,9 @@ export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"):
       const members = status.components.filter((c) => c.name.startsWith("etcd"));
       assert.equal(members.length, 3);
       assert.equal(members.filter((c) => c.leader).length, 1);
-      for (const component of status.components)
+      for (const component of status.components) {
         assert.ok(component.pid > 1, `${component.name} on ${component.node} has no pid`);
+      }
     }));
 
   test("flotilla up is idempotent", async () => {

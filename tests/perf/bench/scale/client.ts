@@ -20,14 +20,20 @@ export class Client {
 
   /** Rejects if the status is not 2xx. */
   async send(method: string, path: string, body?: object, contentType?: string): Promise<Reply> {
-    if (this.busy < this.size) this.busy++;
-    else await new Promise<void>((resolve) => this.waiting.push(resolve));
+    if (this.busy < this.size) {
+      this.busy++;
+    } else {
+      await new Promise<void>((resolve) => this.waiting.push(resolve));
+    }
     try {
       return await this.pool.send(method, path, body, contentType);
     } finally {
       const next = this.waiting.shift();
-      if (next) next();
-      else this.busy--;
+      if (next) {
+        next();
+      } else {
+        this.busy--;
+      }
     }
   }
 

@@ -161,8 +161,9 @@ async function untilAvailable({ server }: ControlPlane): Promise<void> {
     server,
     `/apis/apps/v1/namespaces/${NAMESPACE}/deployments?watch=true`,
     (line) => {
-      if (line.includes(`"availableReplicas":${REPLICAS}`))
+      if (line.includes(`"availableReplicas":${REPLICAS}`)) {
         available.add(firstString(line, "name")!);
+      }
       return available.size === APPS;
     },
   );

@@ -161,8 +161,9 @@ async function deploy(api: ApiAccess, pods: number): Promise<void> {
 /** Resolves to the body of the response. Rejects if the status is not 2xx. */
 async function call(api: ApiAccess, method: string, path: string, body?: object) {
   const reply = await api.call(method, path, body);
-  if (reply.status >= 300)
+  if (reply.status >= 300) {
     throw new Error(`${method} ${path}: ${reply.status} ${reply.body?.message}`);
+  }
   return reply.body;
 }
 
@@ -170,8 +171,9 @@ async function call(api: ApiAccess, method: string, path: string, body?: object)
 async function probe(send: (n: number) => Promise<unknown>, signal: AbortSignal) {
   const tookMs: number[] = [];
   let failed = 0;
-  for (; !signal.aborted; await sleep(PROBE_INTERVAL_MS))
+  for (; !signal.aborted; await sleep(PROBE_INTERVAL_MS)) {
     tookMs.push(1000 * (await timedSeconds(() => send(tookMs.length).catch(() => failed++))));
+  }
   return {
     calls: tookMs.length,
     failed,

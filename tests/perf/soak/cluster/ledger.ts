@@ -74,8 +74,9 @@ export class LedgerClient {
   private async write(): Promise<void> {
     for (let number = 1; !this.stopped; number++) {
       try {
-        if ((await this.redis.call("SET", keyOf(number), number)) === "OK")
+        if ((await this.redis.call("SET", keyOf(number), number)) === "OK") {
           this.acknowledged.push(number);
+        }
       } catch {
         this.failures += 1; // the write may have taken effect or not
       }

@@ -82,8 +82,9 @@ export async function sampleResources(
   for (const [node, one] of byNamespace(all, "network")) {
     for (const [unit, count] of await kernelObjects(one.pid)) record(node, unit, count);
   }
-  for (const [node, one] of byNamespace(all, "mounts"))
+  for (const [node, one] of byNamespace(all, "mounts")) {
     record(node, "mounts", linesOf(`/proc/${one.pid}/mountinfo`));
+  }
   record("cluster", "cgroups", countDirs("/sys/fs/cgroup", `flotilla-${basename(home)}-`));
   for (const [dir, { files, bytes }] of filesOf(home, dirs)) {
     record(dir, "files", files);
@@ -190,10 +191,12 @@ function filesOf(home: string, dirs: Set<string>): Map<string, { files: number; 
     counts.set(owner, count);
     for (const entry of entriesOf(dir)) {
       count.files += 1;
-      if (entry.isDirectory()) walk(join(dir, entry.name), depth + 1, owner);
-      else
+      if (entry.isDirectory()) {
+        walk(join(dir, entry.name), depth + 1, owner);
+      } else {
         count.bytes +=
           (lstatSync(join(dir, entry.name), { throwIfNoEntry: false })?.blocks ?? 0) * BLOCK_BYTES;
+      }
     }
   };
   walk(home, 0, ".");

@@ -58,10 +58,11 @@ export async function runContainers(
   const started = async () => {
     const all = await list();
     const failed = all.find(({ status }) => status.phase === "Failed");
-    if (failed)
+    if (failed) {
       console.error(
         `${failed.metadata.name} has failed: ${JSON.stringify(failed.status.containerStatuses)}`,
       );
+    }
     return all.every((pod) => isDone(pod) || pod === failed);
   };
   await eventually(`${count} pods with containers run`, started, TIMEOUT_MS, POLL_INTERVAL_MS);

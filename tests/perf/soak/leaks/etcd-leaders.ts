@@ -30,10 +30,12 @@ export class EtcdLeaders {
 
   /** Lets the members lead in turn until the leader has changed `count` times. */
   async change(count: number): Promise<void> {
-    if (count > 0 && this.members.length < 2)
+    if (count > 0 && this.members.length < 2) {
       throw new Error("a leader change needs several etcd members");
-    for (let i = 0; i < count; i++)
+    }
+    for (let i = 0; i < count; i++) {
       await eventually("another member leads", () => this.changeOnce());
+    }
   }
 
   /** The largest database size among the members. */

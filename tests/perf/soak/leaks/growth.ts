@@ -102,8 +102,9 @@ export function computeGrowth(points: readonly Point[]): Growth[] {
     for (const reading of readings) {
       const key = `${reading.what}\n${reading.unit}`;
       const one = series.get(key) ?? { reading, xs: [], ys: [] };
-      if (one.xs.at(-1) === pods / 1000)
+      if (one.xs.at(-1) === pods / 1000) {
         throw new Error(`${reading.what} has two readings of ${reading.unit}`);
+      }
 
       series.set(key, one);
       one.xs.push(pods / 1000);

@@ -22,8 +22,9 @@ async function open(pid: number): Promise<string> {
       }[];
       return target!.webSocketDebuggerUrl;
     } catch (error) {
-      if (performance.now() > endMs)
+      if (performance.now() > endMs) {
         throw new Error(`the inspector of ${pid} doesn't respond`, { cause: error });
+      }
       await pause(50);
     }
   }

@@ -142,8 +142,9 @@ export class SimulatedNodes {
   }
 
   private async renew(): Promise<void> {
-    for (const name of NAMES)
+    for (const name of NAMES) {
       await send(this.api, "PATCH", `${LEASES}/${name}`, { spec: { renewTime: micro() } });
+    }
   }
 }
 
@@ -180,11 +181,13 @@ export async function send(
     if (
       attempt > 1 &&
       ((method === "POST" && reply.status === 409) || (method === "DELETE" && reply.status === 404))
-    )
+    ) {
       return reply.body;
+    }
     const isFinal = reply.status >= 400 && reply.status < 500 && reply.status !== 429;
-    if (isFinal || performance.now() - beganMs > RETRY_TIMEOUT_MS)
+    if (isFinal || performance.now() - beganMs > RETRY_TIMEOUT_MS) {
       throw new Error(`${method} ${path}: ${reply.status} ${JSON.stringify(reply.body)}`);
+    }
     await new Promise((resolve) => setTimeout(resolve, Math.min(100 * attempt, 2000)));
   }
 }

@@ -48,8 +48,9 @@ export function statusLines({ metadata, status }: Json): string[] {
 
   // When a rejected pod is deleted, upstream's kubelet reports its containers as waiting. Ours
   // leaves the status unchanged.
-  if (metadata.deletionTimestamp && status.message?.startsWith("Pod was rejected"))
+  if (metadata.deletionTimestamp && status.message?.startsWith("Pod was rejected")) {
     return [`${metadata.name}: ${status.phase}`];
+  }
 
   for (const list of ["containerStatuses", "initContainerStatuses"]) {
     for (const each of status[list] ?? []) {
@@ -58,8 +59,9 @@ export function statusLines({ metadata, status }: Json): string[] {
       if (
         each.lastState?.terminated &&
         ["CrashLoopBackOff", "RunContainerError"].includes(each.state?.waiting?.reason)
-      )
+      ) {
         each.state = each.lastState;
+      }
       if (each.state?.terminated) delete each.lastState;
       // How often a container has crashed by now depends on the moment.
       if (each.restartCount > 1) each.restartCount = "several";

@@ -62,8 +62,9 @@ class Comparison {
     for (let i = 0; i < names.length; i += size) {
       const chosen = names.slice(i, i + size);
       const found = await this.run(chosen);
-      for (const name of chosen)
+      for (const name of chosen) {
         yield [name, found.filter((line) => line.slice(2).startsWith(`${name}: `))];
+      }
     }
   }
 
@@ -86,10 +87,11 @@ class Comparison {
     }
 
     const persistent = await this.persistentDifferences();
-    if (await this.change(names))
+    if (await this.change(names)) {
       persistent.push(
         ...(await this.persistentDifferences()).filter((line) => !persistent.includes(line)),
       );
+    }
 
     // What a kubelet says last about a pod is only seen in its last state, which a finalizer keeps.
     await this.onAll(
@@ -138,9 +140,11 @@ class Comparison {
     for (let stablePolls = 0; stablePolls < STABLE_POLLS; ) {
       await pause(POLL_INTERVAL_MS);
       const before = seen.size;
-      for (const implementation of IMPLEMENTATIONS)
-        for (const line of await this.poll(implementation))
+      for (const implementation of IMPLEMENTATIONS) {
+        for (const line of await this.poll(implementation)) {
           if (/: (event|phase)/.test(line)) seen.add(`${implementation} ${line}`);
+        }
+      }
       stablePolls = seen.size > before ? 0 : stablePolls + 1;
     }
   }
@@ -189,16 +193,20 @@ export async function compareKubelets(words: readonly string[]): Promise<number>
 
   const nodes = await Nodes.start(program);
   const different = new Set<string>();
-  for (const signal of ["SIGINT", "SIGTERM"])
+  for (const signal of ["SIGINT", "SIGTERM"]) {
     process.once(signal, () => void nodes.stop().finally(() => process.exit(130)));
+  }
 
   try {
     const comparison = new Comparison(nodes);
     await comparison.prepare();
     const suspected: string[] = [];
     for await (const [name, lines] of comparison.inBatches(names, CONCURRENCY)) {
-      if (lines.length === 0) console.log(`same      ${name}`);
-      else suspected.push(name);
+      if (lines.length === 0) {
+        console.log(`same      ${name}`);
+      } else {
+        suspected.push(name);
+      }
     }
     // With many pods at once, a kubelet may only have been late.
     for await (const [name, lines] of comparison.inBatches(suspected, RECHECK_CONCURRENCY)) {

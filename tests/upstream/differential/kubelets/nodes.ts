@@ -98,10 +98,11 @@ export class Nodes {
     await eventually(
       "upstream's kubelet has registered its node",
       async () => {
-        if (this.kubelet!.exitCode !== null)
+        if (this.kubelet!.exitCode !== null) {
           throw new Error(
             `upstream's kubelet exited:\n${readFileSync(join(dir, "log"), "utf8").slice(-3_000)}`,
           );
+        }
         const { status } = await cluster.json("get", "node", node);
         const ready = status.conditions.find(({ type }: { type: string }) => type === "Ready");
         return status.daemonEndpoints.kubeletEndpoint.Port === PORT && ready.status === "True";

@@ -122,8 +122,9 @@ export const DEPLOYMENTS: Scenario[] = [
       },
       async "until they have terminated"(ctx) {
         for (const { metadata } of await ctx.list("pods")) {
-          if (metadata.deletionTimestamp)
+          if (metadata.deletionTimestamp) {
             await ctx.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } });
+          }
         }
         await waitForStatus(ctx, D, "slow", { ...complete(1), terminatingReplicas: 0 });
       },

@@ -183,10 +183,12 @@ export const DEVICE_CHOICE: Scenario[] = [
         await ctx.patch("namespaces", ctx.namespace, {
           metadata: { labels: { "resource.kubernetes.io/admin-access": "true" } },
         });
-        for (const [name, each] of Object.entries({ ...CASES, failing: FAILING }))
+        for (const [name, each] of Object.entries({ ...CASES, failing: FAILING })) {
           await publishDevices(ctx, name, each);
-        for (const { name, devices } of CLAIMS)
+        }
+        for (const { name, devices } of CLAIMS) {
           await ctx.create("resourceclaims", name, { spec: { devices } });
+        }
         const spec = (request: Json) => ({
           spec: { devices: { requests: [{ name: "r", ...request }] } },
         });
@@ -237,15 +239,17 @@ export const DEVICE_CHOICE: Scenario[] = [
         await ctx.remove("pods", "failing");
         await ctx.remove("resourceclaims", "failing");
         for (const { metadata, involvedObject, message } of await ctx.list("events")) {
-          if (involvedObject.name === "failing" && !message.includes("LinkDown"))
+          if (involvedObject.name === "failing" && !message.includes("LinkDown")) {
             await ctx.remove("events", metadata.name);
+          }
         }
       },
       async "the drivers are removed"(ctx) {
         for (const { metadata } of await ctx.list("pods")) await ctx.remove("pods", metadata.name);
         await ctx.untilCount("pods", 0);
-        for (const resource of ["resourceslices", "deviceclasses"])
+        for (const resource of ["resourceslices", "deviceclasses"]) {
           await ctx.api.remove(ctx.path(resource));
+        }
       },
     },
   },

@@ -32,8 +32,9 @@ export const DEVICES: Scenario[] = [
             devices: ["a", "b", "c"].map((name) => ({ name })),
           },
         });
-        for (const count of [1, 2])
+        for (const count of [1, 2]) {
           await ctx.create(TEMPLATES, `of-${count}`, { spec: { spec: devices(ctx, count) } });
+        }
         await ctx.create("pods", "one", using({ resourceClaimTemplateName: "of-1" }));
         await waitUntilRunning(ctx, "one");
       },
@@ -67,8 +68,9 @@ export const DEVICES: Scenario[] = [
         await ctx.create("pods", "lost", using({ resourceClaimName: "nowhere" }));
         await ctx.create("pods", "blank", using({ resourceClaimTemplateName: "nowhere" }));
         await ctx.untilEvent("FailedResourceClaimCreation");
-        for (const resource of ["resourceslices", "deviceclasses"])
+        for (const resource of ["resourceslices", "deviceclasses"]) {
           await ctx.remove(resource, ctx.namespace);
+        }
       },
     },
   },

@@ -175,8 +175,9 @@ export const INTERFERENCE: Scenario[] = [
             spec: { scaleTargetRef, maxReplicas: 2, metrics: [each] },
           });
         }
-        for (const name of Object.keys(metrics))
+        for (const name of Object.keys(metrics)) {
           await ctx.untilCondition(HPA, name, "ScalingActive", "False");
+        }
       },
     },
   },

@@ -25,8 +25,9 @@ async function terminateIndex(
       ({ status }: Json) => status.phase === "Running",
     );
   await ctx.until(`a pod with index ${index} runs`, async () => (await pods()).length > 0);
-  for (const { metadata } of await pods())
+  for (const { metadata } of await pods()) {
     await ctx.patch("pods/status", metadata.name, { status: { phase } });
+  }
 }
 
 export const JOB_POLICIES: Scenario[] = [
@@ -137,8 +138,9 @@ export const JOB_POLICIES: Scenario[] = [
       },
       async "or when it has terminated"(ctx) {
         for (const { metadata } of await ctx.list("pods")) {
-          if (metadata.deletionTimestamp)
+          if (metadata.deletionTimestamp) {
             await ctx.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } });
+          }
         }
         await ctx.untilStatus(J, "soon", { terminating: 0, ready: 1 });
         await ctx.untilStatus(J, "late", { terminating: 0, ready: 1 });

@@ -24,8 +24,9 @@ export const JOBS: Scenario[] = [
             2,
         );
         const pods = await ctx.api.list(`${ctx.path("pods")}?labelSelector=app%3Dqueue`);
-        for (const { metadata } of pods)
+        for (const { metadata } of pods) {
           await ctx.patch("pods/status", metadata.name, { status: { phase: "Succeeded" } });
+        }
         await ctx.untilCondition(J, "queue", "Complete");
       },
       async "higher parallelism"(ctx) {

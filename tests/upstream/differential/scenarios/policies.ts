@@ -55,8 +55,9 @@ export const POLICIES: Scenario[] = [
         });
       },
       async gone(ctx) {
-        for (const name of ["sound", "field", "type", "unknown"])
+        for (const name of ["sound", "field", "type", "unknown"]) {
           await ctx.remove(VAP, `${ctx.namespace}-${name}`);
+        }
       },
     },
   },

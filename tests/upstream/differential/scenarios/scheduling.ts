@@ -109,10 +109,12 @@ export const SCHEDULING: Scenario[] = [
         // different states of the nodes. The waiting ones go first, since the others make room for
         // them.
         const pods = await ctx.list("pods");
-        for (const { metadata } of pods.filter(({ spec }) => !spec.nodeName))
+        for (const { metadata } of pods.filter(({ spec }) => !spec.nodeName)) {
           await ctx.remove("pods", metadata.name);
-        for (const { metadata } of pods.filter(({ spec }) => spec.nodeName))
+        }
+        for (const { metadata } of pods.filter(({ spec }) => spec.nodeName)) {
           await ctx.remove("pods", metadata.name);
+        }
         await ctx.untilCount("pods", 0);
         await ctx.patch("nodes", "n1", {
           spec: { taints: [{ key: "a", value: "b", effect: "NoSchedule" }] },

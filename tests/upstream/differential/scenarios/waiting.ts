@@ -144,8 +144,9 @@ export const WAITING: Scenario[] = [
         await waitUntilUnschedulable(ctx, "two");
       },
       async "these pods are deleted"(ctx) {
-        for (const name of ["two", "boss", "one", "victim"])
+        for (const name of ["two", "boss", "one", "victim"]) {
           await ctx.remove("pods", name, { gracePeriodSeconds: 0 });
+        }
         for (const name of ["left", "right"]) await ctx.remove("nodes", name);
         await ctx.remove("priorityclasses", "boss");
       },

@@ -130,8 +130,11 @@ export class Copies {
     for (const entry of own) this.created.delete(entry);
 
     const isReusable = own.some(({ name }) => !name.startsWith(`${this.prefix}-`));
-    if (isReusable) await this.waitUntilDeleted(own);
-    else await this.waitFor(async () => this.listPods(placement).length === 0);
+    if (isReusable) {
+      await this.waitUntilDeleted(own);
+    } else {
+      await this.waitFor(async () => this.listPods(placement).length === 0);
+    }
   }
 
   listPods({ namespaces }: Placement): Stored<Pod>[] {
@@ -242,8 +245,9 @@ export class Copies {
     const { api } = this.deps;
     for (const { type, name } of entries.toReversed()) {
       await api.delete(type, name).catch(ignoreNotFound);
-      if (type === Namespaces)
+      if (type === Namespaces) {
         await api.deleteCollection(Pods, { namespace: name, gracePeriodSeconds: 1 });
+      }
     }
   }
 
@@ -260,8 +264,9 @@ export class Copies {
   private async waitFor(isDone: () => Promise<boolean>): Promise<void> {
     const { clock } = this.deps;
     const deadlineMs = clock.monotonic() + REMOVAL_TIMEOUT_MS;
-    while (!(await isDone()) && clock.monotonic() < deadlineMs)
+    while (!(await isDone()) && clock.monotonic() < deadlineMs) {
       await sleep(clock, POLL_INTERVAL_MS);
+    }
   }
 }
 

@@ -102,24 +102,27 @@ function prefixHosts({ spec }: Ingress, placement: Placement): void {
   delete spec.defaultBackend;
 
   for (const rule of spec.rules) rule.host = placeHost(placement, rule.host);
-  for (const tls of spec.tls ?? [])
+  for (const tls of spec.tls ?? []) {
     tls.hosts = tls.hosts?.map((host) => placeHost(placement, host) ?? host);
+  }
 }
 
 /** The copy's route would compete with the original's for the same requests. */
 function detachFromOtherGateways({ spec }: GatewayRoute, { namespaces }: Placement): void {
   const own = [undefined, ...namespaces.values()];
   // The fields of a custom resource haven't been checked yet.
-  if (Array.isArray(spec?.parentRefs))
+  if (Array.isArray(spec?.parentRefs)) {
     spec.parentRefs = spec.parentRefs.filter((parent) => own.includes(parent?.namespace));
+  }
 }
 
 /** Latin-1 maps each byte to one character, so binary data survives. */
 function rewriteSecret({ data }: Secret, rewrite: (text: string) => string): void {
   for (const [key, value] of Object.entries(data ?? {})) {
     const text = Buffer.from(value ?? "", "base64").toString("latin1");
-    if (data && rewrite(text) !== text)
+    if (data && rewrite(text) !== text) {
       data[key] = Buffer.from(rewrite(text), "latin1").toString("base64");
+    }
   }
 }
 

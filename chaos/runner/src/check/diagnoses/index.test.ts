@@ -117,8 +117,9 @@ describe("shutdown", () => {
     const slowHook = { lifecycle: { preStop: { exec: { command: ["sh", "-c", "sleep 10"] } } } };
     assert.match(diagnoseOne(killed(6100, slowHook), [], "grace-period-too-short").text, /preStop/);
 
-    for (const exits of [exitAt(6000, 0), exitAt(1500, 137), exitAt(6000, 137, "OOMKilled")])
+    for (const exits of [exitAt(6000, 0), exitAt(1500, 137), exitAt(6000, 137, "OOMKilled")]) {
       assert.deepEqual(summarize(killed(6100, {}, exits), []), []);
+    }
   });
 });
 

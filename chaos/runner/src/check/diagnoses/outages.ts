@@ -126,12 +126,13 @@ export const singleReplica = defineDiagnosis({
     explainOutages(evidence, failures, ({ workload, text }) => {
       if (workload.replicas !== 1) return undefined;
       const cause = `${text}, because it has only one replica`;
-      if (isReplicable(workload))
+      if (isReplicable(workload)) {
         return {
           text: cause,
           advice: "Run two replicas. That only works if they keep no state of their own.",
           patches: addReplica(workload),
         };
+      }
       return {
         text: cause,
         advice:
@@ -149,8 +150,9 @@ export const replicasOnOneNode = defineDiagnosis({
       if (!lostNode || pods.some(({ node }) => node !== lostNode)) return undefined;
 
       const cause = `${text}, because all of its replicas ran on ${lostNode}`;
-      if (workload.kind === "Deployment" && hasClaims(workload))
+      if (workload.kind === "Deployment" && hasClaims(workload)) {
         return { text: cause, advice: "Give each replica its own volume, or use shared storage." };
+      }
       return {
         text: cause,
         advice: "Spread them over the nodes with a topology spread constraint.",
@@ -234,8 +236,9 @@ export const staleConntrackEntry = defineDiagnosis({
     );
     const [first] = attempts;
     const failures = all.filter((failure) => failure.startMs > startMs);
-    if (!first || !hasRecovered || failures.length === 0 || 2 * failures.length > attempts.length)
+    if (!first || !hasRecovered || failures.length === 0 || 2 * failures.length > attempts.length) {
       return [];
+    }
 
     const text = `${first.client?.name} has probably reused the ports of its unanswered connections to ${first.server.name}, which conntrack remembers for two minutes`;
     return [{ failures, text }];

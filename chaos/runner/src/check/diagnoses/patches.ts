@@ -55,11 +55,12 @@ export function addReplica(workload: Workload): Patch[] {
 export function allowOneEviction(workload: Workload): Patch {
   const { budget, namespace, object } = workload;
   const type: [string, string] = ["policy/v1", "PodDisruptionBudget"];
-  if (!budget)
+  if (!budget) {
     return createPatch("new", type, workload, {
       maxUnavailable: 1,
       selector: object.spec.selector,
     });
+  }
 
   const ref = { name: budget.metadata.name, namespace };
   return createPatch("strategic", type, ref, { minAvailable: null, maxUnavailable: 1 });

@@ -33,8 +33,9 @@ export const noReadinessProbe = defineDiagnosis({
 
       const firstAcceptedMs = new Map<object, number>();
       for (const { server, startMs } of connections.filter(({ isAccepted }) => isAccepted)) {
-        for (const period of server.readyPeriods.filter(({ fromMs }) => fromMs <= startMs))
+        for (const period of server.readyPeriods.filter(({ fromMs }) => fromMs <= startMs)) {
           firstAcceptedMs.set(period, Math.min(startMs, firstAcceptedMs.get(period) ?? startMs));
+        }
       }
 
       /** Returns when the pod became ready, if it has accepted no connection since. */
@@ -63,12 +64,13 @@ export const noReadinessProbe = defineDiagnosis({
       const { server, port, startMs } = last;
       const text = `${server.name} counted as ready for ${formatSeconds(startMs - (findEarlyReadiness(last) ?? startMs))} without listening on port ${port}`;
       const found = { workload: workload.id, failures: listFailures(matches) };
-      if (container.readinessProbe)
+      if (container.readinessProbe) {
         return {
           ...found,
           text: `${text}, because its readiness probe doesn't check that`,
           advice: `The readiness probe must fail until port ${port} serves requests.`,
         };
+      }
 
       const readinessProbe = { tcpSocket: { port }, periodSeconds: 2 };
       return {

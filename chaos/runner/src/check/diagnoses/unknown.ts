@@ -20,8 +20,11 @@ export const unknown = defineDiagnosis({
         .filter((pod) => !pod.termination && !isReadyAt(pod, endMs))
         .map(({ name }) => name);
       const waited = `${formatSeconds(endMs - faultEndMs)} after it ended`;
-      if (unready.length > 0) facts.push(`${unready.join(", ")} wasn't ready ${waited}`);
-      else if (first) facts.push(`requests still failed ${waited}`);
+      if (unready.length > 0) {
+        facts.push(`${unready.join(", ")} wasn't ready ${waited}`);
+      } else if (first) {
+        facts.push(`requests still failed ${waited}`);
+      }
     }
 
     if (facts.length === 0) return [];

@@ -97,8 +97,9 @@ export function readConfig(
     : CHECK_SCHEMA.parse({ apiVersion: "flotilla.dev/v1alpha1", kind: "Check" });
 
   const requests = [...requestFlags.map(parseRequest), ...config.requests];
-  if (requests.length > MAX_REQUESTS)
+  if (requests.length > MAX_REQUESTS) {
     throw new Error(`there are ${requests.length} requests, and the limit is ${MAX_REQUESTS}`);
+  }
   return { ...config, requests };
 }
 

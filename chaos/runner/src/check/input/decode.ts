@@ -18,8 +18,9 @@ const DEFINITIONS = builtinDefinitions();
  */
 export function decodeObject(object: KubeObject, source: string): KubeObject {
   const { apiVersion = "", kind = "", metadata } = object;
-  if (typeof metadata?.name !== "string" || metadata.name === "")
+  if (typeof metadata?.name !== "string" || metadata.name === "") {
     throw new Error(`${source} has a ${kind} without metadata.name`);
+  }
 
   const group = getApiGroup(apiVersion);
   const version = apiVersion.slice(apiVersion.indexOf("/") + 1);
@@ -44,8 +45,9 @@ export function decodeObject(object: KubeObject, source: string): KubeObject {
  */
 function resolveNulls(written: unknown, decoded: unknown): unknown {
   if (written === null) return decoded;
-  if (Array.isArray(written) && Array.isArray(decoded))
+  if (Array.isArray(written) && Array.isArray(decoded)) {
     return written.map((item, index) => resolveNulls(item, decoded[index]));
+  }
   if (!isObject(written) || !isObject(decoded)) return written;
 
   const members = Object.entries(written).map(([name, value]) => [

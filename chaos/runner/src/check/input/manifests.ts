@@ -31,8 +31,9 @@ export interface Source {
 export async function readManifests(source: Source, kubectl: Environment): Promise<KubeObject[]> {
   const { path, helmArgs } = source;
   const isChart = existsSync(join(path, "Chart.yaml")) || path.endsWith(".tgz");
-  if (!isChart && helmArgs.length > 0)
+  if (!isChart && helmArgs.length > 0) {
     throw new Error(`--values and --set need a Helm chart, but ${path} has no Chart.yaml`);
+  }
 
   const isKustomization = KUSTOMIZATIONS.some((name) => existsSync(join(path, name)));
   const files = isKustomization ? { filename: [], kustomize: path } : { filename: [path] };
@@ -48,8 +49,9 @@ export async function readManifests(source: Source, kubectl: Environment): Promi
     )
     .filter(isInstalled);
   if (objects.length === 0) throw new Error(`${path} has no objects`);
-  if (objects.length > MAX_OBJECTS)
+  if (objects.length > MAX_OBJECTS) {
     throw new Error(`${path} has ${objects.length} objects, and the limit is ${MAX_OBJECTS}`);
+  }
   return objects;
 }
 
@@ -100,10 +102,11 @@ export function assignNamespaces(
       ({ spec }) => spec?.names?.kind === kind && apiVersion.startsWith(`${spec?.group}/`),
     );
     const served = findServedKind(kinds, object);
-    if (!served && !defined)
+    if (!served && !defined) {
       throw new Error(
         `${kind} ${metadata.name}: no matches for kind "${kind}" in version "${apiVersion}". Add its CustomResourceDefinition to the manifests`,
       );
+    }
 
     const isNamespaced = served?.namespaced ?? defined?.spec.scope === "Namespaced";
     const scope = isNamespaced ? { namespace: namespace || defaultNamespace } : {};

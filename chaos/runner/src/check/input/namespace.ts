@@ -46,8 +46,12 @@ export async function readNamespace(
 
 function isGenerated(object: KubeObject, all: readonly KubeObject[]): boolean {
   const { kind, metadata } = object;
-  if (metadata.deletionTimestamp || metadata.ownerReferences?.some(({ controller }) => controller))
+  if (
+    metadata.deletionTimestamp ||
+    metadata.ownerReferences?.some(({ controller }) => controller)
+  ) {
     return true;
+  }
   if (kind === "ConfigMap") return metadata.name === "kube-root-ca.crt";
   if (kind === "Secret") return GENERATED_SECRET.test((object as { type?: string }).type ?? "");
 

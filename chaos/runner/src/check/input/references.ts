@@ -63,19 +63,22 @@ export async function readPrerequisites(
     [CustomResourceDefinitions, [...new Set(definitions)]],
     [ClusterRoles, findNames(roleRefs, "name")],
   ]);
-  for (const [field, type] of Object.entries(CLASS_FIELDS))
+  for (const [field, type] of Object.entries(CLASS_FIELDS)) {
     references.set(type, findNames(objects, field));
+  }
 
   const prerequisites: KubeObject[] = [];
   for (const [type, names] of references) {
     for (const name of names) {
-      if (objects.some(({ kind, metadata }) => kind === type.kind && metadata.name === name))
+      if (objects.some(({ kind, metadata }) => kind === type.kind && metadata.name === name)) {
         continue;
+      }
       const found = await api.get(type as ResourceType<KubeObject>, name).catch(ignoreNotFound);
-      if (found)
+      if (found) {
         prerequisites.push(
           toManifest({ ...found, apiVersion: formatApiVersion(type), kind: type.kind }),
         );
+      }
     }
   }
   return prerequisites;

@@ -141,8 +141,9 @@ export class Recorder {
     const serves = isReady(pod) && !isGone;
     const last = record.readyPeriods.at(-1);
     if (last?.toMs === Infinity && (!serves || restarts > tracked.restarts)) last.toMs = atMs;
-    if (serves && last?.toMs !== Infinity)
+    if (serves && last?.toMs !== Infinity) {
       record.readyPeriods.push({ fromMs: atMs, toMs: Infinity });
+    }
     tracked.restarts = restarts;
   }
 
@@ -167,8 +168,9 @@ export class Recorder {
       try {
         for (const { uid, ports } of await control.listListeningPorts(refs)) {
           const { termination } = this.pods.get(uid)?.record ?? {};
-          if (termination && ports.every(({ loopbackOnly }) => loopbackOnly))
+          if (termination && ports.every(({ loopbackOnly }) => loopbackOnly)) {
             termination.portClosedMs = clock.monotonic();
+          }
         }
       } catch (error) {
         log.debug("can't list the ports of pods", { error: errorMessage(error) });
@@ -227,15 +229,17 @@ export class Recorder {
 
       const connection = this.open.get(key);
       if (!connection) continue;
-      if (type === "accepted") connection.isAccepted = true;
-      else {
+      if (type === "accepted") {
+        connection.isAccepted = true;
+      } else {
         connection.end = { atMs, how: type as NonNullable<RawConnection["end"]>["how"] };
         this.open.delete(key);
       }
     }
 
-    if (this.connections.length > MAX_CONNECTIONS)
+    if (this.connections.length > MAX_CONNECTIONS) {
       for (const { key } of this.connections.splice(0, MAX_CONNECTIONS / 2)) this.open.delete(key);
+    }
   }
 }
 

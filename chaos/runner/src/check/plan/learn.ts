@@ -68,13 +68,15 @@ export async function tryRequest(
     const status = await send(request, placement, deps);
     // A proxy's redirect, as to HTTPS, never reaches the application.
     const isSuccess = typeof status === "number" && status < (isProxied ? 300 : 400);
-    if (request.status ? status === request.status : isSuccess)
+    if (request.status ? status === request.status : isSuccess) {
       return { ...request, status: Number(status) };
+    }
 
     const mayChange =
       typeof status === "string" || status >= 500 || (isProxied && status === NOT_FOUND);
-    if (!mayChange || clock.monotonic() > deadlineMs)
+    if (!mayChange || clock.monotonic() > deadlineMs) {
       return `${describeRequest(request)}: ${typeof status === "number" ? `HTTP ${status}` : status}`;
+    }
   }
 }
 
@@ -166,13 +168,15 @@ async function guessRequests(objects: readonly KubeObject[], copy: Copy, deps: L
     );
   }
 
-  for (const route of unused)
+  for (const route of unused) {
     deps.note(
       `Not used, because the cluster's proxy doesn't lead it to a workload: ${describeObject(route)}`,
     );
+  }
   for (const problem of problems) deps.note(`Not used, because it fails: ${problem}`);
-  for (const request of requests.slice(MAX_REQUESTS))
+  for (const request of requests.slice(MAX_REQUESTS)) {
     deps.note(`Not used, because there are too many entry points: ${describeRequest(request)}`);
+  }
   return requests.slice(0, MAX_REQUESTS);
 }
 
@@ -191,8 +195,9 @@ async function resolveRequests(
   for (const config of given) {
     const request = resolveRequest(config, entryPoints, objects, copy.workloads);
     const result = await tryRequest({ ...request, status: config.status }, copy.placement, deps);
-    if (typeof result === "string")
+    if (typeof result === "string") {
       throw new Error(`this request fails without any fault: ${result}`);
+    }
     requests.push(result);
   }
   await warmUp(requests, copy, deps);
@@ -223,10 +228,11 @@ export async function learnBehavior(
     );
   }
   const unreached = copy.workloads.flatMap(({ id }) => (reached.includes(id) ? [] : id));
-  if (unreached.length > 0)
+  if (unreached.length > 0) {
     note(
       `No request was seen to reach ${unreached.join(", ")}, so outages there go unnoticed. Add one with --request`,
     );
+  }
 
   const startups = recorder
     .listPods([...copy.placement.namespaces.values()])

@@ -66,8 +66,9 @@ test("--request names a path, a Service or a host", () => {
 
   assert.throws(() => resolve("db/"), /has no HTTP port/);
   assert.throws(() => resolve("wbe/"), /use one of db, web, shop.test/);
-  for (const flag of ["", "get /", "//example.com/", "web:0/"])
+  for (const flag of ["", "get /", "//example.com/", "web:0/"]) {
     assert.throws(() => resolve(flag), /write it as/, flag);
+  }
 });
 
 test("the file rejects unknown fields, causes and limits", () => {
@@ -119,8 +120,9 @@ test("every scenario is a valid experiment that needs no access to the host", as
     const experiment = readExperiment(text, scenario.name);
     assert.doesNotMatch(text, /shop/);
     assert.deepEqual(await findHostAccess(experiment, "e.yaml", async () => []), []);
-    if (scenario.type === "dependency-down")
+    if (scenario.type === "dependency-down") {
       assert.equal(experiment.spec.faults.templates[0]?.deadline, "33s", "for the liveness probe");
+    }
   }
 });
 

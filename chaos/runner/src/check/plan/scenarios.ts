@@ -74,9 +74,10 @@ export function listScenarios(workloads: readonly Workload[], behavior: Behavior
 export function selectScenarios(all: readonly Scenario[], wanted: readonly string[]): Scenario[] {
   const matches = ({ name, type }: Scenario, word: string) => word === name || word === type;
   const missing = wanted.find((word) => !all.some((scenario) => matches(scenario, word)));
-  if (missing !== undefined)
+  if (missing !== undefined) {
     throw new Error(
       `--scenario ${missing} doesn't apply to this application, which has ${all.map(({ name }) => name).join(", ")}`,
     );
+  }
   return all.filter((each) => wanted.length === 0 || wanted.some((word) => matches(each, word)));
 }

@@ -22,7 +22,8 @@ export function writeCheckReport(parent: string, report: Report): string {
   write("report.md", toMarkdown(report));
   write("report.html", toHtml(report));
   for (const file of report.findings.flatMap(listPatchFiles)) write(file.path, formatPatch(file));
-  for (const { scenario, experiment } of report.results)
+  for (const { scenario, experiment } of report.results) {
     if (experiment) write(`experiments/${scenario.name}.yaml`, experiment);
+  }
   return directory;
 }

@@ -82,10 +82,11 @@ export function toJUnit({ name, verdict, results }: Report): string {
   const cases = results.map((result) => toTestCase(name, result));
   const count = (wanted: string) => results.filter((result) => result.verdict === wanted).length;
   const isAborted = verdict === "aborted";
-  if (isAborted)
+  if (isAborted) {
     cases.push(
       `    <testcase classname="${e(name)}" name="check"><error message="aborted"/></testcase>\n`,
     );
+  }
 
   const counts = `tests="${cases.length}" failures="${count("failed")}" errors="${count("inconclusive") + Number(isAborted)}"`;
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${e(name)}" ${counts}>\n${cases.join("")}  </testsuite>\n</testsuites>\n`;

@@ -108,6 +108,8 @@ export function listDetails({ cause, proof, result, scenarios, wasHidden }: Find
     const change = `${formatFailures(result)} requests failed without the patches, and ${formatFailures(proof.after)} with them`;
     const isBlocked = result.outcome?.runs[0]?.findings.some(({ blocked }) => blocked);
     facts.push(["Proved", `${change}.${isBlocked ? " The operation now completes." : ""}`]);
-  } else if (proof) facts.push(["Not proved", `${proof.problem}.`]);
+  } else if (proof) {
+    facts.push(["Not proved", `${proof.problem}.`]);
+  }
   return facts.filter(([, text]) => text);
 }

@@ -177,8 +177,9 @@ test("a patch isn't handed out if its cause stays, it breaks something, or the r
     (of: Scenario) => result(of, cause("operation-blocked")),
     (of: Scenario): ScenarioResult => ({ ...result(of), verdict: "inconclusive" }),
   ];
-  for (const rerun of reruns)
+  for (const rerun of reruns) {
     assert.deepEqual(await prove((_, of) => rerun(of)), [["single-replica-web", 0]]);
+  }
 });
 
 test("JUnit tells failures from scenarios without a verdict, and an interruption from a pass", () => {

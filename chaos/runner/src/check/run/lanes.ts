@@ -94,8 +94,9 @@ export class Lanes {
       return { isExtra: true, state: { is: "empty" } };
     });
     // Every lane must have healed its faults before an error ends the check.
-    for (const result of await Promise.allSettled([this.main, ...extras].map(work)))
+    for (const result of await Promise.allSettled([this.main, ...extras].map(work))) {
       if (result.status === "rejected") throw result.reason;
+    }
   }
 
   private async tryPrepare(lane: Lane): Promise<boolean> {

@@ -38,8 +38,9 @@ function judge(
 
   const problems = affected.flatMap((result) => {
     const { name } = result.scenario;
-    if (result.verdict === "inconclusive" && finding.scenarios.includes(name))
+    if (result.verdict === "inconclusive" && finding.scenarios.includes(name)) {
       return `${name} is inconclusive: ${result.remark}`;
+    }
     if (listFindingIds(result).includes(finding.id)) return `${name} still has it`;
 
     const harm = listFlaws(result).find((cause) => {

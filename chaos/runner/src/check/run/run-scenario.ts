@@ -117,8 +117,9 @@ export function findDoubt(
   causes: ScenarioResult["causes"],
 ): string | undefined {
   // For example, a pod that no request reaches was never replaced.
-  if (!hasRecovered && listFlaws({ causes }).length === 0)
+  if (!hasRecovered && listFlaws({ causes }).length === 0) {
     return "the application didn't recover, and nothing explains why";
+  }
 
   const unproven = findings.find(({ kind }) => kind === "unproven");
   if (unproven) return unproven.reason;
@@ -149,8 +150,9 @@ export async function runScenario(
   const outcome = await deps.runExperiment(readExperiment(text, scenario.name), saved);
   const ran = { experiment: saved, outcome };
   const [run] = outcome.runs;
-  if (!run || run.aborted)
+  if (!run || run.aborted) {
     return { ...nothing, ...ran, verdict: "inconclusive", remark: outcome.reasons.join("; ") };
+  }
 
   const samples = run.observations.series
     .filter(({ kind }) => kind === "http")
@@ -167,8 +169,9 @@ export async function runScenario(
   const certain = causes.filter(
     ({ name }) => !excuse || !["unknown", "operation-blocked"].includes(name),
   );
-  if (listFlaws({ causes: certain }).some(({ accepted }) => !accepted))
+  if (listFlaws({ causes: certain }).some(({ accepted }) => !accepted)) {
     return { ...result, causes: certain, verdict: "failed" };
+  }
 
   const doubt = (certain.length < causes.length && excuse) || findDoubt(scenario, run, causes);
   if (doubt) return { ...result, causes: certain, verdict: "inconclusive", remark: doubt };

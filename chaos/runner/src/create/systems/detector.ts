@@ -125,12 +125,13 @@ export class Detector {
         : only,
     );
 
-    if (secret)
+    if (secret) {
       return this.reference(
         "password",
         { secret, variable: "" },
         isAsked ? "as you chose" : "the only one that the server has",
       );
+    }
 
     this.notes.push(
       isAsked
@@ -162,10 +163,11 @@ export class Detector {
     what: string,
   ): Promise<Route> {
     this.decided.add("service");
-    if (routes.length === 0)
+    if (routes.length === 0) {
       throw new AnswerError(
         `no Service leads to ${what}; create one, or wait until the pods are ready`,
       );
+    }
     const endpointsText = ({ endpoints }: Route) =>
       endpoints.map(({ metadata }) => metadata.name).join(", ");
     const choices = Object.fromEntries(

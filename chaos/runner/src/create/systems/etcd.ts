@@ -14,8 +14,9 @@ export const etcd: System = {
   port: PORT,
   async propose(servers, detector) {
     const [server] = servers;
-    if (/listen.client.urls[=: ]+"?https/i.test(server.configuration))
+    if (/listen.client.urls[=: ]+"?https/i.test(server.configuration)) {
       refuseUnsupported("the server uses TLS");
+    }
     const endpoints = await detector.addresses(servers, detector.port(server, PORT));
     const password = await detector.password(server, server.setting("ETCD_ROOT_PASSWORD"));
     if (password) detector.notes.push("Clients log in as root.");

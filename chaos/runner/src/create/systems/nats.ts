@@ -13,10 +13,12 @@ export const nats: System = {
   port: PORT,
   async propose(servers, detector) {
     const [server] = servers;
-    if (!/\bjetstream\b|\s--?js\b/.test(server.configuration))
+    if (!/\bjetstream\b|\s--?js\b/.test(server.configuration)) {
       refuseUnsupported("neither its arguments nor its ConfigMaps enable JetStream");
-    if (/--tls|\btls"?\s*:?\s*\{/.test(server.configuration))
+    }
+    if (/--tls|\btls"?\s*:?\s*\{/.test(server.configuration)) {
       refuseUnsupported("the server uses TLS");
+    }
     const addresses = await detector.addresses(servers, detector.port(server, PORT));
     return {
       workload: {

@@ -17,10 +17,11 @@ export const postgres: System = {
     const { imageName, configuration } = server;
     const hasPatroni =
       /patroni|spilo/.test(imageName) || /\bpatroni\b|^PATRONI_/m.test(configuration);
-    if (hasPatroni)
+    if (hasPatroni) {
       detector.notes.push(
         "Patroni manages it, according to the image, the command or the variables.",
       );
+    }
 
     const { service, port } = await detector.routeToPrimary(servers, detector.port(server, PORT));
     const login = await (server.pod.metadata.labels?.["cnpg.io/cluster"]
@@ -31,10 +32,11 @@ export const postgres: System = {
     // certificate.
     const needsTls =
       imageName.startsWith("spilo") && !server.container.command && !server.value("ALLOW_NOSSL");
-    if (needsTls)
+    if (needsTls) {
       detector.notes.push(
         "Clients use TLS, which Spilo requires, and don't verify its certificate.",
       );
+    }
 
     return {
       workload: {
@@ -70,10 +72,11 @@ async function loginOf(server: Server, detector: Detector) {
     "POSTGRES_PASSWORD",
     "POSTGRESQL_PASSWORD",
   );
-  if (!user)
+  if (!user) {
     detector.notes.push(
       "Clients log in as postgres, because the server's variables name no other user.",
     );
+  }
   return {
     username: user && detector.reference("username", user),
     password: await detector.password(server, password),
@@ -87,8 +90,9 @@ async function loginOf(server: Server, detector: Detector) {
  */
 async function cloudNativeLogin(server: Server, detector: Detector) {
   const name = `${server.pod.metadata.labels?.["cnpg.io/cluster"]}-app`;
-  if (!server.inventory.secretKeys.has(name))
+  if (!server.inventory.secretKeys.has(name)) {
     refuseUnsupported(`CloudNativePG's Secret ${name} doesn't exist`);
+  }
   const field = (what: string, key: string) =>
     detector.reference(
       what,

@@ -25,10 +25,12 @@ export const redis: System = {
   async propose(servers, detector) {
     const [server] = servers;
     const { imageName, configuration } = server;
-    if (imageName.endsWith("-cluster") || /cluster-enabled\s+"?yes/.test(configuration))
+    if (imageName.endsWith("-cluster") || /cluster-enabled\s+"?yes/.test(configuration)) {
       refuseUnsupported("the client doesn't support Redis Cluster");
-    if (/_TLS_ENABLED=(yes|true)|tls-port\s+"?[1-9]/.test(configuration))
+    }
+    if (/_TLS_ENABLED=(yes|true)|tls-port\s+"?[1-9]/.test(configuration)) {
       refuseUnsupported("the server uses TLS");
+    }
 
     // redis-ha calls it AUTH.
     const setting = server.setting(...PASSWORD_VARIABLES, "AUTH");
@@ -44,10 +46,11 @@ export const redis: System = {
       };
     }
 
-    if (password && !setting)
+    if (password && !setting) {
       refuseUnsupported(
         "no variable of the server has the password, with which redis-cli could ask for its role",
       );
+    }
 
     const { host, sentinel, failoverSeconds } = await proposeSentinel(sentinels, detector);
     const primary = {

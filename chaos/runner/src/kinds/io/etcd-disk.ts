@@ -15,8 +15,9 @@ const ENOSPC = 28;
 export function etcdDiskFault(spec: IoChaos, pod: Pod, component: Component): Injection {
   const { action, delay, errno, percent } = spec;
   const unsupported = (why: string) => new NoTargetError(`${getPodId(pod)}: ${why}`);
-  if (component.component !== "etcd")
+  if (component.component !== "etcd") {
     throw unsupported("of the control plane's components, only etcd has a disk that can fail");
+  }
 
   const full = action === "full" || errno === ENOSPC;
   if (!full && delay === undefined && errno !== EIO) {
@@ -25,14 +26,17 @@ export function etcdDiskFault(spec: IoChaos, pod: Pod, component: Component): In
     );
   }
   const method = full ? "write" : "fsync";
-  if (getMethods(spec).some((each) => each !== method))
+  if (getMethods(spec).some((each) => each !== method)) {
     throw unsupported(`an etcd member only supports this fault in the method ${method}`);
-  if (spec.path)
+  }
+  if (spec.path) {
     throw unsupported("path is not supported, because the fault hits all files of an etcd member");
-  if (errno !== EIO && percent !== 100)
+  }
+  if (errno !== EIO && percent !== 100) {
     throw unsupported(
       `percent must be 100, because the fault hits every ${method} of an etcd member`,
     );
+  }
 
   const syncDelayMs = delay === undefined ? 0 : Math.round(durationToMs(delay));
   const disk = {

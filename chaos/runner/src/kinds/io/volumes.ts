@@ -84,8 +84,9 @@ function faultFsProblem(
   container: Container,
   volumePath: string,
 ): string | undefined {
-  if (pod.spec?.hostUsers === false)
+  if (pod.spec?.hostUsers === false) {
     return "pods with hostUsers: false can't have FUSE mounts; use the action corrupt or truncate";
+  }
   const isAnnotated = pod.metadata.annotations?.[ANNOTATION]
     ?.split(",")
     .map(normalize)

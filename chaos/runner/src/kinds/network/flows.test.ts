@@ -165,8 +165,9 @@ test("a partition also has rules at a target behind a Service, which may have ot
 
 test("externalTargets can name Services and the pods of headless ones", () => {
   const to = (name: string) => flows("web", undefined, "to", [name]).join();
-  for (const name of ["db", "db.default", "db.default.svc", "db.default.svc.cluster.local."])
+  for (const name of ["db", "db.default", "db.default.svc", "db.default.svc.cluster.local."]) {
     assert.equal(to(name), "uid-web: pod > 10.96.0.5:");
+  }
   assert.equal(to("shared.shop.svc.cluster.local:80"), "uid-web: pod > 10.96.0.6:80");
   assert.equal(to("set.shop"), "uid-web: pod > 10.244.7.0+10.244.7.1:");
   assert.equal(to("set-1.set.shop.svc.cluster.local"), "uid-web: pod > 10.244.7.1:");

@@ -34,8 +34,9 @@ export function getPeer({ pod, component }: PodTarget, { nodeStatuses }: FaultCo
   const { nodeName = "", hostNetwork = false } = pod.spec ?? {};
   if (component) {
     const address = nodeStatuses.find((node) => node.name === component.node)?.address;
-    if (address === undefined)
+    if (address === undefined) {
       throw new NoTargetError(`${id} runs on the unknown node ${component.node}`);
+    }
     return {
       kind: "component",
       id,
@@ -45,10 +46,11 @@ export function getPeer({ pod, component }: PodTarget, { nodeStatuses }: FaultCo
       ports: PORTS[component.component] ?? [],
     };
   }
-  if (hostNetwork)
+  if (hostNetwork) {
     throw new NoTargetError(
       `${id} uses the host network; target ${nodeName} with a PhysicalMachineChaos instead`,
     );
+  }
   const addresses = (pod.status?.podIPs ?? []).flatMap(({ ip }) => ip ?? []);
   if (addresses.length === 0) throw new NoTargetError(`${id} has no IP address yet`);
   return { kind: "pod", id, name, podRef: locatePod(pod), addresses };

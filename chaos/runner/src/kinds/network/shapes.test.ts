@@ -30,8 +30,9 @@ test("in a ring of any size, each member reaches a different majority, but not e
   for (let count = 4; count <= 9; count++) {
     const views = reachable("ring", count);
     assert.equal(new Set(views).size, count);
-    for (const view of views)
+    for (const view of views) {
       assert.ok(view.length > count / 2 && view.length < count, `${view} of ${count}`);
+    }
   }
 });
 

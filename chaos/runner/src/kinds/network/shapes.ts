@@ -110,10 +110,11 @@ export function partition<T>(
   const { membersMin, minority, isCut, describe } = SHAPES[shape];
   const names = members.map(nameOf);
   const count = members.length;
-  if (count < membersMin)
+  if (count < membersMin) {
     throw new NoTargetError(
       `the shape ${shape} needs at least ${membersMin} targets, but has ${group(names)}`,
     );
+  }
   return {
     members: members.map((member, a) => ({
       member,
@@ -136,8 +137,9 @@ export function holderFirst<T>(
   isHolder: (member: T) => boolean,
 ): T[] {
   const holder = members.find(isHolder);
-  if (holder === undefined)
+  if (holder === undefined) {
     throw new NoTargetError(`the holder of the role ${role} is not among the targets`);
+  }
   return [holder, ...members.filter((member) => member !== holder)];
 }
 

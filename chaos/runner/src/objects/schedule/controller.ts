@@ -129,13 +129,14 @@ export class ScheduleController {
   ): Promise<Stored<Child> | undefined> {
     const { dueMs, lateMs, tooMany } = plan;
     const latestMs = dueMs ?? lateMs;
-    if (tooMany && latestMs !== undefined)
+    if (tooMany && latestMs !== undefined) {
       this.warnOnce(
         schedule,
         latestMs,
         "MissSchedule",
         "more than 100 starts were missed; is a clock wrong?",
       );
+    }
 
     if (lateMs !== undefined) {
       const limit = `${schedule.spec.startingDeadlineSeconds} s, the startingDeadlineSeconds`;
@@ -184,8 +185,9 @@ export class ScheduleController {
       events.event(schedule, "Normal", "Spawned", `Create new object: ${name}`);
       return created;
     } catch (error) {
-      if (isAlreadyExists(error))
+      if (isAlreadyExists(error)) {
         return api.get(typeOf(spec.type), name, { namespace: metadata.namespace });
+      }
       events.event(
         schedule,
         "Warning",
@@ -230,8 +232,9 @@ export class ScheduleController {
     const { api, events } = this.deps;
     const { type } = schedule.spec;
     if (type === Workflows.kind) {
-      if (paused && active.length > 0)
+      if (paused && active.length > 0) {
         events.event(schedule, "Warning", "NotSupported", "a running workflow can't be paused");
+      }
       return;
     }
     for (const { metadata } of active) {

@@ -227,10 +227,11 @@ export class WorkflowController {
       if (!created) continue;
       const { kind, metadata } = created;
       const type = KINDS.find((each) => each.kind === (kind ?? node.status?.chaosResource?.kind))!;
-      if (!metadata.deletionTimestamp)
+      if (!metadata.deletionTimestamp) {
         await api
           .delete(type, metadata.name, { namespace: metadata.namespace })
           .catch(ignoreMissing);
+      }
     }
   }
 

@@ -147,8 +147,9 @@ function withEnd(conditions: NodeCondition[], end: EndReason | undefined): NodeC
     !end ||
     end === "Accomplished" ||
     conditions.some(({ type, status }) => type === end && status === "True")
-  )
+  ) {
     return conditions;
+  }
   return [...conditions.filter(({ type }) => type !== end), condition(end, true, REASONS[end])];
 }
 

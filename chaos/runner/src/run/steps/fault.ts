@@ -42,12 +42,13 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
   const failure = results.find((each) => each.status === "rejected");
 
   const stopped = AbortSignal.any(injected.flatMap((fault) => fault.stopped ?? []));
-  if (deadline && !failure)
+  if (deadline && !failure) {
     await sleep(
       deps.clock,
       durationToMs(deadline),
       AbortSignal.any([deps.signal, stopped, over.signal]),
     );
+  }
   over.abort();
   const proofs = await Promise.all(injected.map(({ end }) => end()));
 
@@ -96,8 +97,9 @@ export async function searchTargets<T>(
       if (!mayRestart || clock.monotonic() > endMs) return targets;
       if (signal.aborted) return [];
     } catch (error) {
-      if (!(error instanceof NoTargetError) || signal.aborted || clock.monotonic() > endMs)
+      if (!(error instanceof NoTargetError) || signal.aborted || clock.monotonic() > endMs) {
         throw error;
+      }
     }
   }
 }
@@ -133,8 +135,9 @@ async function inject(
   const end = async () => {
     const endMs = clock.monotonic();
     const { effect, tookEffect, lostBecause } = await fault.release();
-    if (lostBecause)
+    if (lostBecause) {
       deps.report({ kind: "unproven", reason: `the fault on ${what} ended early: ${lostBecause}` });
+    }
     const healMs = clock.monotonic() - endMs;
     watched.healed();
     progress(`healed ${what}: ${effect}`);

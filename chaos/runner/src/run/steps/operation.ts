@@ -81,8 +81,9 @@ function choosePods({ selector = {}, ...choice }: Operation, context: FaultConte
 
 function chooseNodes(operation: Operation, context: FaultContext): string[] {
   if (operation.nodes) return operation.nodes;
-  if (operation.selector)
+  if (operation.selector) {
     return [...new Set(choosePods(operation, context).flatMap(({ spec }) => spec.nodeName ?? []))];
+  }
 
   const workers = context.nodeStatuses.filter(({ name, role, state }) => {
     const node = context.nodes.find(({ metadata }) => metadata.name === name);
@@ -140,8 +141,9 @@ async function planApply(files: readonly string[], deps: Deps): Promise<Part> {
         { type: "apply", body: object },
         { ...options, force: true },
       );
-      if (type.group === "apps" && isWorkloadKind(type.kind))
+      if (type.group === "apps" && isWorkloadKind(type.kind)) {
         changed.push({ kind: type.kind, namespace, name });
+      }
     }
     for (const ref of changed) await waitForRollout(ref, deps);
   }

@@ -33,10 +33,11 @@ export async function runSchedule(
   for (let lastMs = clock.now(); !signal.aborted && !failure; ) {
     const { dueMs, nextMs, lateMs } = planSchedule(spec, lastMs, clock.now());
     if (dueMs === undefined) {
-      if (lateMs !== undefined)
+      if (lateMs !== undefined) {
         progress(
           `${spec.type} is not started, because it would be later than startingDeadlineSeconds allows`,
         );
+      }
       if (nextMs === undefined) throw new Error(`the schedule "${spec.schedule}" has no start`);
       await sleep(clock, nextMs - clock.now(), signal);
       continue;

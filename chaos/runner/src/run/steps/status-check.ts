@@ -43,8 +43,9 @@ export async function runStatusCheck(
     !isCompleted &&
     spec.mode === "Continuous" &&
     status.records.some(({ outcome }) => outcome === "Success");
-  if (hasHeld || isTrue(status, "SuccessThresholdExceed"))
+  if (hasHeld || isTrue(status, "SuccessThresholdExceed")) {
     return progress(`status check ${name} succeeded`);
+  }
 
   const reason = `status check ${name} failed: ${lastFailure?.why ?? "it ended before it reached its successThreshold"}`;
   progress(reason);
@@ -53,6 +54,7 @@ export async function runStatusCheck(
     reason,
     ...(lastFailure?.output ? { output: lastFailure.output } : {}),
   });
-  if (isCompleted && abortWithStatusCheck)
+  if (isCompleted && abortWithStatusCheck) {
     throw new Error(`the status check ${name} aborted the workflow`);
+  }
 }

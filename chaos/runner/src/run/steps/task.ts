@@ -46,13 +46,14 @@ export async function runTask(
   try {
     const outcome = await waitForTask(pod, deadline ? Infinity : START_TIMEOUT_MINUTES, deps);
     if (outcome.state !== "exited") {
-      if (outcome.state === "lost")
+      if (outcome.state === "lost") {
         report({ kind: "unavailable", reason: `task ${name} did not finish: ${outcome.why}` });
-      else if (hasTimedOut(signal))
+      } else if (hasTimedOut(signal)) {
         report({
           kind: "unavailable",
           reason: `task ${name} missed its deadline: ${outcome.lastSeen}`,
         });
+      }
       return [];
     }
 
@@ -70,15 +71,17 @@ export async function runTask(
 
     const taken = conditionalBranches.filter((branch) => holds(branch, { exitCode, stdout }));
     const isHandled = taken.some(({ expression }) => expression);
-    if (exitCode !== 0 && !isHandled)
+    if (exitCode !== 0 && !isHandled) {
       report({ kind: "wrong", reason: summary, output: boundedOutput(stdout) });
+    }
     return taken.map(({ target }) => target);
   } finally {
     await requests.api
       .delete(Pods, pod, { namespace: NAMESPACE, gracePeriodSeconds: 0 })
       .catch((error) => {
-        if (!isNotFound(error))
+        if (!isNotFound(error)) {
           progress(`the pod ${pod} could not be deleted: ${errorMessage(error)}`);
+        }
       });
   }
 }
@@ -98,11 +101,12 @@ async function waitForTask(
       const { containerStatuses, phase, message, reason } = pod.status ?? {};
       const exitCode = containerStatuses?.[0]?.state?.terminated?.exitCode;
       if (exitCode !== undefined) return { state: "exited", exitCode };
-      if (phase === "Failed")
+      if (phase === "Failed") {
         return {
           state: "lost",
           why: `its pod failed: ${message ?? reason ?? "no reason is given"}`,
         };
+      }
 
       lastSeen = phase === "Running" ? "it was still running" : unreadyPod(pod);
       if ((phase ?? "Pending") === "Pending" && clock.monotonic() > startByMs) {

@@ -121,8 +121,11 @@ export async function repeatInterruptedRestore(context: Context, startup: Startu
 
   const gate = context.createGate(`snapshot restore ${name} (resumed)`, steps);
   const command = { ...startup, gate, canceled: signal };
-  if (namespace) await restoreNamespace(context, restore, namespace, command);
-  else await restoreWithReboot(context, restore, command);
+  if (namespace) {
+    await restoreNamespace(context, restore, namespace, command);
+  } else {
+    await restoreWithReboot(context, restore, command);
+  }
 }
 
 async function replace(

@@ -138,9 +138,14 @@ export async function abandonRestore(
   }
 
   let outcome = "unchanged";
-  if (isRestoredInPlace) outcome = "restored, but not ready";
-  else if (pending?.kind === "failed-restore") outcome = "partly restored; repeat the restore";
+  if (isRestoredInPlace) {
+    outcome = "restored, but not ready";
+  } else if (pending?.kind === "failed-restore") {
+    outcome = "partly restored; repeat the restore";
+  }
   // The client says that nothing was erased.
-  else if (error instanceof DataLossError) throw error;
+  else if (error instanceof DataLossError) {
+    throw error;
+  }
   throw new UsageError(`${errorMessage(error)}. The cluster is ${outcome}`, { cause: error });
 }

@@ -69,15 +69,18 @@ export async function upgradeCluster(
 ): Promise<void> {
   const upstream = requireUpgradable(cluster);
   const release = await installTarget(cluster, deps, upstream, { source, steps });
-  if (upstream.release.restoreTool && !release.restoreTool)
+  if (upstream.release.restoreTool && !release.restoreTool) {
     steps.info(
       "These binaries lack etcdutl, which snapshots need. To add it later, repeat the command",
     );
+  }
 
   // An upgrade that is resumed may have to repair the API first.
-  if (upstream.release.hasNodePrograms && !upstream.upgrade)
-    for (const { name } of cluster.all())
+  if (upstream.release.hasNodePrograms && !upstream.upgrade) {
+    for (const { name } of cluster.all()) {
       await requireDrainable(cluster.apiClient(), name, "upgraded");
+    }
+  }
 
   const permit = await gate.pass(listLosses(cluster.spec, upstream, release), { signal });
   const options = { steps, timeoutMs, signal, permit };
@@ -88,9 +91,11 @@ export async function upgradeCluster(
     await upgradeStaticPods(cluster, deps, release, options);
     cluster.change(withUpgraded(cluster.spec, release, ["kube-proxy"]));
     await upgradeAddons(cluster, deps, { ...cluster.spec, upstream: upgraded }, options);
-    if (release.hasNodePrograms)
-      for (const { name } of cluster.all())
+    if (release.hasNodePrograms) {
+      for (const { name } of cluster.all()) {
         await upgradeKubelet(cluster, deps, release, { ...options, node: name });
+      }
+    }
   } catch (error) {
     if (signal.aborted || !cluster.spec.upstream?.upgrade) throw error;
     throw new Error(
@@ -160,8 +165,11 @@ async function upgradeStaticPods(
     const earlier = spec.upstream?.upgrade?.instances[formatInstance(pod.component, pod.node)];
     if (!earlier || earlier.directory === release.directory) continue;
 
-    if (!(await isRunning(cluster, pod))) await replace(pod);
-    else if (pod === lastEtcd && (await isOnlyUnserving(cluster, pod, pods))) await replace(pod);
+    if (!(await isRunning(cluster, pod))) {
+      await replace(pod);
+    } else if (pod === lastEtcd && (await isOnlyUnserving(cluster, pod, pods))) {
+      await replace(pod);
+    }
   }
 
   for (const pod of pods) {
@@ -193,8 +201,9 @@ async function upgradeKubelet(
 
   // An earlier attempt may have failed while it waited for this node.
   const instance = formatInstance("kubelet", node);
-  if (cluster.spec.upstream?.upgrade?.instances[instance]?.directory === release.directory)
+  if (cluster.spec.upstream?.upgrade?.instances[instance]?.directory === release.directory) {
     return void (await waitUntilReady());
+  }
 
   const wasCordoned = (await client.get(Nodes, node)).spec?.unschedulable === true;
   try {
@@ -240,8 +249,9 @@ function requireUpgradable(cluster: Cluster): UpstreamSpec {
   if (blank) {
     throw new UsageError("kubeadm has built this cluster; upgrade it with kubeadm on its nodes");
   }
-  if (!upstream)
+  if (!upstream) {
     throw new UsageError("only a cluster that was created with --upstream can be upgraded");
+  }
 
   const down = cluster.all().find(({ state }) => state !== "running");
   if (down) throw new UsageError(`all nodes must be running, but ${down.name} is ${down.state}`);
@@ -265,11 +275,13 @@ function installTarget(
   const check = async (release: Release) => {
     const target = describeRelease(release);
     // Another patch release may replace one that has failed.
-    if (upgrade && !hasSameMinors(release, upgrade.release))
+    if (upgrade && !hasSameMinors(release, upgrade.release)) {
       throw new UsageError(`finish the upgrade to ${describeRelease(upgrade.release)} first`);
+    }
     const addsRestoreTool = release.restoreTool && !current.restoreTool;
-    if (!upgrade && target === describeRelease(current) && !addsRestoreTool)
+    if (!upgrade && target === describeRelease(current) && !addsRestoreTool) {
       throw new UsageError(`the cluster already runs ${target}`);
+    }
 
     requireAllowedUpgrade(current, release);
     await checkFlags({ ...spec, upstream: { sources: [], release } }, deps.install, layout);
@@ -295,8 +307,9 @@ async function waitForControlPlane(
     );
     if (down) throw new Error(`${down.component} on ${down.node} is ${down.state}`);
 
-    for (const { address } of listControlPlanes(cluster.spec))
+    for (const { address } of listControlPlanes(cluster.spec)) {
       await readyzOnNode(cluster.layout.forwardSocket, address, cluster.ca);
+    }
     return true;
   };
 
@@ -316,8 +329,9 @@ async function waitForStaticPod(
     const { spec, status } = await cluster
       .apiClient()
       .get(Pods, name, { namespace: "kube-system" });
-    if (spec?.containers[0]?.image === image && isConditionTrue(status?.conditions, "Ready"))
+    if (spec?.containers[0]?.image === image && isConditionTrue(status?.conditions, "Ready")) {
       return true;
+    }
     throw new Error(`${name} is not Ready`);
   };
 

@@ -42,10 +42,11 @@ export async function killAll(clock: Clock, find: () => ProcessId[]): Promise<vo
   for (let found = findOthers(); found.length > 0; found = findOthers()) {
     for (const id of found) signal(id, "SIGKILL");
     do {
-      if (clock.monotonic() > deadlineMs)
+      if (clock.monotonic() > deadlineMs) {
         throw new Error(
           `these processes can't be killed: ${found.map(({ pid }) => pid).join(", ")}`,
         );
+      }
       await sleep(clock, POLL_INTERVAL_MS);
       found = found.filter(isAlive);
     } while (found.length > 0);
@@ -66,8 +67,9 @@ export function findDaemon(layout: Layout, log: Logger): ProcessId[] {
 function isDaemon(pid: number, state: string): boolean {
   const argv = inspect(() => readFileSync(`/proc/${pid}/cmdline`, "utf8"))?.split("\0") ?? [];
   const script = argv.slice(1).find((arg) => !arg.startsWith("-"));
-  if (script === undefined || basename(script) !== "flotillad.mjs" || argv.includes("--remove"))
+  if (script === undefined || basename(script) !== "flotillad.mjs" || argv.includes("--remove")) {
     return false;
+  }
   const path = argv.find((arg) => arg.startsWith("--state-dir="))?.slice("--state-dir=".length);
   return path !== undefined && seesDirectory(pid, path, state);
 }

@@ -135,7 +135,8 @@ async function removeDockerContainers(
     await removeContainers({ ...deps, docker }, labels);
     return spec && docker;
   }
-  if (spec)
+  if (spec) {
     deps.log.warn("Docker is not running, so the containers with these labels remain", { labels });
+  }
   return undefined;
 }

@@ -12,10 +12,11 @@ export function forContainers(
   cluster: Pick<Cluster, "spec" | "node"> | undefined,
 ): ChangeRequest {
   const { workers, file, cloud, nodeResources = {} } = request;
-  if (cloud)
+  if (cloud) {
     throw new SpecError(
       "--cloud: the cloud can't create containers. Use `docker run` instead (see docs/guides/docker.md)",
     );
+  }
   if (request.hollowNodes || file?.hollowPools?.some(({ count }) => count > 0)) {
     throw new SpecError(
       "a cluster whose nodes are containers can't have hollow nodes. Use `docker run` instead (see docs/guides/docker.md)",
@@ -36,9 +37,10 @@ export function forContainers(
         (name) => cluster.node(name)?.container === "absent",
       )
     : workers === 0;
-  if (!isPossible)
+  if (!isPossible) {
     throw new SpecError(
       `--workers: these nodes are containers; run: docker compose up --wait --no-recreate --scale worker=${workers}`,
     );
+  }
   return request;
 }

@@ -71,8 +71,9 @@ export async function createSpec(
   checkResources(spec, thisHost(layout));
   await chooseDistribution(layout, deps, spec, options);
 
-  if (spec.registryPort)
+  if (spec.registryPort) {
     await ensureRegistryBinary(layout, deps, { noInstall: requested.noInstall, steps });
+  }
   if (!driver.capabilities.managesNodes) await waitForControlPlaneContainers(layout, spec, clock);
   claimSharedImages(layout);
 
@@ -115,8 +116,9 @@ async function chooseDistribution(
   if (!source) return checkFlags(spec, deps.install, layout);
 
   // Without it, nft lists protocols by number, and a restarted kube-proxy deletes its own rules.
-  if (!existsSync("/etc/protocols"))
+  if (!existsSync("/etc/protocols")) {
     throw new SpecError("upstream's kube-proxy needs /etc/protocols: sudo apt-get install netbase");
+  }
 
   const sources = [source];
   const check = (release: Release) => {

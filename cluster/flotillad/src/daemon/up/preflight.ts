@@ -130,8 +130,9 @@ export async function warnAboutHost(
 }
 
 export function reportProblems(findings: readonly Finding[], steps: Steps): void {
-  for (const finding of findings.filter(isProblem))
+  for (const finding of findings.filter(isProblem)) {
     steps.info(`Warning: ${formatFinding(finding)}`);
+  }
 }
 
 async function dockerFor(

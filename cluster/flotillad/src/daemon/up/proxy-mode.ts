@@ -82,8 +82,9 @@ export async function replaceProxies(
 
   const reconcile = async () => {
     const { metadata, spec, status } = await client.get(DaemonSets, "kube-proxy", SYSTEM);
-    if (status?.observedGeneration !== metadata.generation)
+    if (status?.observedGeneration !== metadata.generation) {
       throw new Error("the controller manager has not seen the new DaemonSet kube-proxy");
+    }
     const mode = parseMode(spec?.template.spec);
 
     const all = await client.list(Pods, { ...SYSTEM, labelSelector: "k8s-app=kube-proxy" });
@@ -91,18 +92,21 @@ export async function replaceProxies(
       ({ metadata: { deletionTimestamp, ownerReferences } }) =>
         !deletionTimestamp && ownerReferences?.some(({ uid }) => uid === metadata.uid),
     );
-    for (const pod of pods.filter((pod) => parseMode(pod.spec) !== mode))
+    for (const pod of pods.filter((pod) => parseMode(pod.spec) !== mode)) {
       await client.delete(Pods, pod.metadata.name, SYSTEM).catch(ignoreNotFound);
+    }
 
     const ready = pods.filter((pod) => parseMode(pod.spec) === mode && isPodReady(pod));
     for (const node of (await client.list(Nodes, { labelSelector: REAL_NODES })).items) {
       const { name } = node.metadata;
       const handle = cluster.node(name);
-      if (handle?.state !== "running" || !isConditionTrue(node.status?.conditions, "Ready"))
+      if (handle?.state !== "running" || !isConditionTrue(node.status?.conditions, "Ready")) {
         continue;
+      }
 
-      if (!ready.some((pod) => pod.spec?.nodeName === name))
+      if (!ready.some((pod) => pod.spec?.nodeName === name)) {
         throw new Error(`kube-proxy on ${name} is not running in ${mode} mode`);
+      }
       await cluster.checkProxy(handle.context.node);
     }
     return true;

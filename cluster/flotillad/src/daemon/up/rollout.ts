@@ -85,9 +85,11 @@ export async function rollOut(
     await configureAll();
     for (const name of touched) cluster.prepare(name, false);
     for (const node of rebooted) await node.power(PowerRequest_Action.REBOOT);
-    for (const node of running)
-      if (settings.get(node) !== node.kubeletSettings)
+    for (const node of running) {
+      if (settings.get(node) !== node.kubeletSettings) {
         await node.call(NodeAgentService.services, RESTART_KUBELET);
+      }
+    }
     if (running.length > 0) await cluster.setFixedPorts(before);
     throw new Error(`${(error as Error).message}. The change was rolled back`, { cause: error });
   }

@@ -45,14 +45,16 @@ export async function updateSpec(
   });
   checkResources(spec, thisHost(layout));
 
-  if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort)
+  if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort) {
     steps.info(`The API stays on port ${spec.apiPort}`);
+  }
   await Promise.all([
     checkFlags(spec, deps.install, layout, cluster.spec),
     warnAboutHost(cluster, deps, steps),
   ]);
-  if (spec.registryPort)
+  if (spec.registryPort) {
     await ensureRegistryBinary(layout, deps, { noInstall: requested.noInstall, steps });
+  }
 
   const joining = spec.nodes.length - cluster.spec.nodes.length;
   if (joining > 0) steps.info(`Adding ${joining} worker(s)`);

@@ -22,10 +22,11 @@ export async function waitForHollowNodes(
   const deps = { clock, signal };
   const deadlineMs = clock.monotonic() + timeoutMs;
   const { leavingHollow: leaving } = cluster.state;
-  if (leaving)
+  if (leaving) {
     await steps.step("hollow-leave", `Removing ${leaving.length} hollow node(s)`, () =>
       deleteObjects(cluster, deps, deadlineMs),
     );
+  }
   const count = cluster.hollow.list().filter(({ state }) => state === "running").length;
   if (count === 0) return;
   const progress = (ready: number) => `Hollow nodes Ready: ${ready} of ${count}`;
@@ -44,10 +45,11 @@ export async function hollowNodesReady(
   const attempt = async () => {
     const starting = await cluster.hollow.starting();
     report(starting);
-    if (starting > 0)
+    if (starting > 0) {
       throw new Error(
         `${starting} hollow node(s) not Ready; see: flotilla logs ${HOLLOW_COMPONENT}`,
       );
+    }
     return true;
   };
   await pollUntil(deps.clock, deadlineMs, POLL_INTERVAL_MS, attempt, abortCheck(deps));
@@ -75,8 +77,9 @@ async function deleteObjects(cluster: Cluster, deps: WaitDeps, deadlineMs: numbe
   // A real node may have taken one of the names since.
   const names = (cluster.state.leavingHollow ?? []).filter((name) => !cluster.node(name)).values();
   const worker = async () => {
-    for (const name of names)
+    for (const name of names) {
       await retryUnavailable(deps.clock, deadlineMs, () => remove(name), abortCheck(deps));
+    }
   };
   await allOrFirstError(Array.from({ length: CONCURRENT_DELETIONS }, worker));
   cluster.state.leavingHollow = undefined;

@@ -58,10 +58,11 @@ export async function waitForPods(
           .filter(isPending)
           .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
         report(`Pods that are Ready again: ${present.filter(isReady).length} of ${awaited.size}`);
-        if (names.length > 0)
+        if (names.length > 0) {
           throw new Error(
             `not Ready: ${names.slice(0, MAX_NAMES).join(", ")}${names.length > MAX_NAMES ? ", …" : ""}`,
           );
+        }
         return true;
       };
       return pollUntil(deps.clock, deadlineMs, POLL_INTERVAL_MS, poll, async () =>

@@ -154,10 +154,11 @@ async function applyAddons(wait: Wait, client: ApiClient, _install: Install): Pr
   );
 
   for (const message of kept) steps.info(message);
-  if (kept.length > 0)
+  if (kept.length > 0) {
     steps.info(
       `To restore the defaults: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`,
     );
+  }
 }
 
 /** Resolves to false if nodes wait for a pod network. */
@@ -189,8 +190,9 @@ async function addRoleLabels(
 
     const addMissing = async () => {
       const { metadata } = await client.get(Nodes, node.name);
-      if (Object.entries(labels).some(([key, value]) => metadata.labels?.[key] !== value))
+      if (Object.entries(labels).some(([key, value]) => metadata.labels?.[key] !== value)) {
         await client.patch(Nodes, node.name, { type: "merge", body: { metadata: { labels } } });
+      }
     };
     await retryUnavailable(clock, deadlineMs, addMissing, checkAbort);
   }
@@ -245,7 +247,7 @@ export async function waitForNode(
   const checkAbort = abortCheck(cluster, signal);
   const node = listNodes(spec).find((each) => each.name === name)!;
   const role = getRole(spec, node);
-  if (role === "control-plane")
+  if (role === "control-plane") {
     await pollUntil(
       clock,
       deadlineMs,
@@ -253,5 +255,6 @@ export async function waitForNode(
       () => readyzOnNode(layout.forwardSocket, node.address, ca),
       checkAbort,
     );
+  }
   if (isMember(role)) await nodesReady(cluster, clock, [name], deadlineMs, () => {}, checkAbort);
 }

@@ -69,13 +69,15 @@ export async function retryUnavailable<T>(
     try {
       return { value: await send() };
     } catch (error) {
-      if (isApiError(error, "ServiceUnavailable", "Timeout", "ServerTimeout", "TooManyRequests"))
+      if (isApiError(error, "ServiceUnavailable", "Timeout", "ServerTimeout", "TooManyRequests")) {
         throw error;
+      }
       if (
         isApiError(error) &&
         /^(etcdserver|rpc error): |failed calling webhook/.test(error.message)
-      )
+      ) {
         throw error;
+      }
       return { error };
     }
   };
@@ -101,8 +103,11 @@ export function readyz(
       { ...tls, port, path: "/readyz", timeout: 2000, ...(through ?? { agent: false }) },
       (response) => {
         response.resume();
-        if (response.statusCode === 200) resolve(true);
-        else reject(new Error(`/readyz returned ${response.statusCode}`));
+        if (response.statusCode === 200) {
+          resolve(true);
+        } else {
+          reject(new Error(`/readyz returned ${response.statusCode}`));
+        }
       },
     );
     req.on("timeout", () => req.destroy(new Error("/readyz: no response in 2 s")));

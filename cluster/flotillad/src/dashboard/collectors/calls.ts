@@ -31,8 +31,11 @@ export function calls({ clock, live }: Sources): Collector<Cluster> {
     if (!client || !destination) return;
     const key = `${node} ${client.host} ${client.port} ${destination.host} ${destination.port}`;
     const ends = { client: client.host, destination: destination.host };
-    if (type === "opened") pending.set(key, { ...ends, openedMs: clock.monotonic() });
-    else finish(key, type !== "reset");
+    if (type === "opened") {
+      pending.set(key, { ...ends, openedMs: clock.monotonic() });
+    } else {
+      finish(key, type !== "reset");
+    }
   };
 
   const suspend = () => {
@@ -60,8 +63,9 @@ export function calls({ clock, live }: Sources): Collector<Cluster> {
         });
       }
 
-      for (const [key, { openedMs }] of pending)
+      for (const [key, { openedMs }] of pending) {
         if (clock.monotonic() - openedMs > CONNECT_TIMEOUT_MS) finish(key, false);
+      }
       graph.publish(live, clock.monotonic());
     },
     suspend,

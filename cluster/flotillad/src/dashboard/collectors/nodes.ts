@@ -29,8 +29,9 @@ export function nodeRecorder({ clock, live, nodes }: Sources): (cluster: Cluster
     const key: Key<"node"> = `node/${name}`;
     live.set(key, { address: "", ...fromApi, ...managed });
     // Hollow nodes fail by the thousand, and the fault or the action has an event already.
-    if (before && before.state !== state && !managed.pool)
+    if (before && before.state !== state && !managed.pool) {
       live.report({ type: "node-changed", at: clock.now(), node: key, state });
+    }
   };
 
   return (cluster) => {
@@ -40,10 +41,12 @@ export function nodeRecorder({ clock, live, nodes }: Sources): (cluster: Cluster
       const { address } = context.node;
       record(name, { role: isControlPlane ? "control-plane" : "worker", address, state });
     }
-    for (const { name, state, pool, zone } of cluster.hollow.list())
+    for (const { name, state, pool, zone } of cluster.hollow.list()) {
       record(name, { role: "worker", state, pool, zone: zone || undefined });
-    for (const name of nodes.keys())
+    }
+    for (const name of nodes.keys()) {
       if (recorded.get(name)?.round !== round) record(name, { role: "worker", state: "running" });
+    }
 
     for (const [name, node] of recorded) {
       if (node.round === round) continue;

@@ -83,8 +83,9 @@ function record(
     before.state !== state ||
     before.restarts !== now.restarts ||
     before.pid !== entry.pid
-  )
+  ) {
     live.set(key, entry);
+  }
   if (state !== "exited" && !isSame && now.startedMs >= sinceMs) {
     live.report({ type: "process-started", at: now.startedMs, process: key, pid: now.pid });
   }

@@ -78,8 +78,9 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
       if (caHash !== cluster.spec.blank?.caHash) closeReaders();
       caHash = cluster.spec.blank?.caHash;
 
-      for (const { name } of listControlPlanes(cluster.spec))
+      for (const { name } of listControlPlanes(cluster.spec)) {
         runner.run(name, () => scrape(cluster, name));
+      }
     },
     suspend: closeReaders,
     close: closeReaders,

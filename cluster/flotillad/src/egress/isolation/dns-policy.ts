@@ -77,8 +77,9 @@ function parseQuery(bytes: Buffer): Query | undefined {
 
   const { id, type, flags = 0, questions = [], additionals = [] } = packet;
   const [question] = questions;
-  if (type !== "query" || flags & OPCODE_MASK || !question || questions.length > 1)
+  if (type !== "query" || flags & OPCODE_MASK || !question || questions.length > 1) {
     return undefined;
+  }
   return { id, question, hasEdns: additionals.some((record) => record.type === "OPT") };
 }
 

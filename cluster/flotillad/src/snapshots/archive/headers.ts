@@ -43,9 +43,10 @@ export function encodeHeader({
     const bytes = encodePath(path);
     if (!isUtf8(bytes)) pax[key] = bytes.toString("base64");
   }
-  for (const [name, value] of xattrs)
+  for (const [name, value] of xattrs) {
     pax[XATTR_PREFIX + Buffer.from(name, "latin1").toString("base64url")] =
       value.toString("base64");
+  }
 
   return { ...header, mode: header.mode | MODE_IS_SET, mtime: new Date(0), pax };
 }
@@ -79,7 +80,8 @@ function formatTime(timeNs: bigint): string {
 
 function parseTime(text: string): bigint {
   const [, seconds, fraction = ""] = /^(-?\d{1,19})(?:\.(\d{1,9}))?$/.exec(text) ?? [];
-  if (seconds === undefined)
+  if (seconds === undefined) {
     throw new Error(`it has a file with the invalid time ${JSON.stringify(text.slice(0, 40))}`);
+  }
   return BigInt(seconds + fraction.padEnd(9, "0"));
 }

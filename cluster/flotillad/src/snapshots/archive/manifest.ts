@@ -45,8 +45,9 @@ const chunk = Buffer.alloc(CHUNK_BYTES);
 /** Adds a manifest to a directory. It appears when it is complete. */
 export async function writeManifest({ directory, coversAttributes }: ManifestJob): Promise<void> {
   function* lines() {
-    for (const path of walk(directory))
+    for (const path of walk(directory)) {
       yield `${formatLine(path, checksumFile(join(directory, path), coversAttributes))}\n`;
+    }
   }
 
   await pipeline(lines(), createWriteStream(join(directory, PARTIAL_MANIFEST), { flush: true }));
@@ -82,8 +83,9 @@ export async function verifyManifest({
       const found = paths.next().value;
       if (found === undefined || isWalkedBefore(listed, found)) return report(listed, "is missing");
       if (found !== listed) return report(found, "is not in the manifest");
-      if (line !== formatLine(found, checksumFile(join(directory, found), coversAttributes)))
+      if (line !== formatLine(found, checksumFile(join(directory, found), coversAttributes))) {
         return report(found, "has changed");
+      }
     }
   } finally {
     input.destroy();
@@ -115,8 +117,9 @@ export function checksumFile(path: string, coversAttributes: boolean): string {
  */
 export function checksumContents(type: number, data = Buffer.alloc(0)): string {
   const hash = startHash(type, data.length);
-  for (let offset = 0; offset < data.length; offset += CHUNK_BYTES)
+  for (let offset = 0; offset < data.length; offset += CHUNK_BYTES) {
     hashChunk(hash, offset, data.subarray(offset, offset + CHUNK_BYTES));
+  }
   return hash.digest("hex");
 }
 

@@ -136,12 +136,15 @@ class Packer {
   async add(entry: Entry): Promise<void> {
     const { path, source, stats } = entry;
     if (stats.isSocket()) return;
-    if (stats.isCharacterDevice() || stats.isBlockDevice())
+    if (stats.isCharacterDevice() || stats.isBlockDevice()) {
       return void this.omitted.push(`the device file ${path}`);
-    if (getZone(path) !== "content" && !stats.isFile() && !stats.isDirectory())
+    }
+    if (getZone(path) !== "content" && !stats.isFile() && !stats.isDirectory()) {
       return void this.omitted.push(`the ${stats.isFIFO() ? "FIFO" : "symlink"} ${path}`);
-    if (encodePath(path).length > MAX_PATH_BYTES)
+    }
+    if (encodePath(path).length > MAX_PATH_BYTES) {
       throw new Error(`${path.slice(0, 200)}… is longer than ${MAX_PATH_BYTES} bytes`);
+    }
 
     const header = this.readHeader(entry);
     const first = this.findFirstLink(entry);
@@ -149,8 +152,9 @@ class Packer {
 
     if (first) return this.addHeader({ ...header, type: "link", linkname: first });
     if (stats.isDirectory()) return this.addHeader({ ...header, type: "directory" });
-    if (stats.isSymbolicLink())
+    if (stats.isSymbolicLink()) {
       return this.addHeader({ ...header, type: "symlink", linkname: readLink(source) });
+    }
     if (stats.isFIFO()) return this.addHeader({ ...header, type: "fifo" });
 
     const size = Number(stats.size);
@@ -165,8 +169,9 @@ class Packer {
     const xattrs = readXattrs(encodePath(source));
     for (const [name] of xattrs) {
       // With SELinux, every file has a label, and gets a new one wherever it is unpacked.
-      if (!isPortableXattr(name) && name !== "security.selinux")
+      if (!isPortableXattr(name) && name !== "security.selinux") {
         this.omitted.push(`the attribute ${name} of ${path}`);
+      }
     }
 
     return {

@@ -71,13 +71,15 @@ export async function unpackArchive(job: UnpackJob): Promise<UnpackResult> {
     archive as NodeJS.WritableStream,
   );
   const add = async () => {
-    for await (const entry of archive)
+    for await (const entry of archive) {
       await unpacker.add(decodeHeader(entry.header), entry as AsyncIterable<Buffer>);
+    }
   };
   // If an entry is rejected, reading fails too, with a message that says nothing.
   const [added, read] = await Promise.allSettled([add(), reading]);
-  if (read.status === "rejected" && hasErrorCode(read.reason, "ZSTD_error_prefix_unknown"))
+  if (read.status === "rejected" && hasErrorCode(read.reason, "ZSTD_error_prefix_unknown")) {
     throw new Error("it is not a file of `flotilla snapshot export`", { cause: read.reason });
+  }
   for (const result of [added, read]) if (result.status === "rejected") throw result.reason;
   return unpacker.finish();
 }
@@ -97,16 +99,18 @@ class Unpacker {
 
   count(bytes: number): void {
     this.sizeBytes += bytes;
-    if (this.sizeBytes > this.job.maxBytes)
+    if (this.sizeBytes > this.job.maxBytes) {
       throw new Error(
         `it needs more than the ${siBytes(this.job.maxBytes)} that the disk has room for`,
       );
+    }
   }
 
   async add(header: FileHeader, data: AsyncIterable<Buffer>): Promise<void> {
     const path = header.type === "directory" ? header.name.replace(/\/$/, "") : header.name;
-    if (++this.entries > this.job.maxEntries)
+    if (++this.entries > this.job.maxEntries) {
       throw new Error(`it has more than ${this.job.maxEntries} files`);
+    }
     this.count(BLOCK_BYTES);
     const problem = this.problemOf(path, header);
     if (problem) throw new Error(`${JSON.stringify(path.slice(0, 200))} ${problem}`);
@@ -120,9 +124,13 @@ class Unpacker {
       this.directories.set(path, header);
       return;
     }
-    if (header.type === "symlink") symlinkSync(encodePath(header.linkname), full);
-    else if (header.type === "fifo") createFifo(full);
-    else await writeSparse(full, data);
+    if (header.type === "symlink") {
+      symlinkSync(encodePath(header.linkname), full);
+    } else if (header.type === "fifo") {
+      createFifo(full);
+    } else {
+      await writeSparse(full, data);
+    }
     if (zone === "content") this.content.files.add(path);
     if (zone !== "unknown") setAttributes(full, header);
   }
@@ -144,13 +152,16 @@ class Unpacker {
     { type, size, linkname, xattrs }: FileHeader,
   ): string | undefined {
     const isNormal = path.split("/").every((name) => name !== "" && name !== "." && name !== "..");
-    if (!isNormal || path.includes("\0") || encodePath(path).length > MAX_PATH_BYTES)
+    if (!isNormal || path.includes("\0") || encodePath(path).length > MAX_PATH_BYTES) {
       return "is not a valid relative path";
-    if (path.includes("/") && !this.directories.has(dirname(path)))
+    }
+    if (path.includes("/") && !this.directories.has(dirname(path))) {
       return "is not in a directory of the archive";
+    }
     if (type !== "file" && size > 0) return "has data, but is not a regular file";
-    if (!xattrs.every(([name]) => isPortableXattr(name)))
+    if (!xattrs.every(([name]) => isPortableXattr(name))) {
       return "has an extended attribute that belongs to the host";
+    }
 
     switch (getZone(path)) {
       case "unknown": {
@@ -171,10 +182,11 @@ class Unpacker {
           : "must be a regular file or a directory";
       case "content":
         if (!path.startsWith(`${this.content.root}/`)) return "is out of order";
-        if (type === "link")
+        if (type === "link") {
           return this.content.files.has(linkname)
             ? undefined
             : "is a hard link to a file outside of its volume";
+        }
         return ["directory", "file", "symlink", "fifo"].includes(type)
           ? undefined
           : `is a ${type ?? "special file"}`;
@@ -215,8 +227,11 @@ function findDataRanges(chunk: Buffer, offset: number): { start: number; end: nu
     if (ZEROS.compare(chunk, start, end, 0, end - start) === 0) continue;
 
     const last = ranges.at(-1);
-    if (last?.end === start) last.end = end;
-    else ranges.push({ start, end });
+    if (last?.end === start) {
+      last.end = end;
+    } else {
+      ranges.push({ start, end });
+    }
   }
   return ranges;
 }

@@ -22,8 +22,9 @@ export function startNodeController(context: CloudContext): Reconciler {
       const instance = findInstance(node, await cloud.list("instances"));
       // The lifecycle controller removes it.
       if (!instance && !isUninitialized(node)) return undefined;
-      if (!instance)
+      if (!instance) {
         throw new Error(`failed to get instance metadata for node ${name}: instance not found`);
+      }
       const current = isUninitialized(node) ? await initialize(node, instance) : node;
       const addresses = planAddresses(current, instance);
       if (addresses) {

@@ -30,8 +30,9 @@ export function startRouteController(context: CloudContext): Reconciler {
           if (object) recorder.event(object, "Warning", "FailedToCreateRoute", message);
         });
       }
-      for (const node of withoutCondition(existing))
+      for (const node of withoutCondition(existing)) {
         await report(node, failed.get(node.metadata.name));
+      }
       return { requeueAfterMs: config.routeReconciliationPeriodMs };
     },
   });

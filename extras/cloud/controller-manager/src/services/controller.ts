@@ -80,11 +80,13 @@ class Balancers {
 
       const isOnlyHosts =
         before !== undefined && jsonEqual({ ...before, instances: [] }, { ...spec, instances: [] });
-      if (!isOnlyHosts)
+      if (!isOnlyHosts) {
         this.recorder.event(service, "Normal", "EnsuringLoadBalancer", "Ensuring load balancer");
+      }
       // Add the finalizer first, or the load balancer could leak if the Service is deleted now.
-      if (!finalizers.includes(FINALIZER))
+      if (!finalizers.includes(FINALIZER)) {
         await this.setFinalizers(service, [...finalizers, FINALIZER]);
+      }
 
       // After a failure from here on, the cloud's state is unknown.
       this.forget(key);
@@ -97,18 +99,21 @@ class Balancers {
       // The load balancer terminates connections and opens new ones to the node ports, so the
       // ipMode is Proxy.
       const ingress = addresses.map((ip) => ({ ip, ipMode: "Proxy" }));
-      if (!jsonEqual(service.status?.loadBalancer?.ingress, ingress))
+      if (!jsonEqual(service.status?.loadBalancer?.ingress, ingress)) {
         await this.setIngress(service, ingress);
+      }
       this.applied.set(key, spec);
 
-      if (isOnlyHosts)
+      if (isOnlyHosts) {
         this.recorder.event(
           service,
           "Normal",
           "UpdatedLoadBalancer",
           "Updated load balancer with new hosts",
         );
-      else this.recorder.event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");
+      } else {
+        this.recorder.event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");
+      }
     });
   }
 

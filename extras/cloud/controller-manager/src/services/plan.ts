@@ -32,12 +32,14 @@ export const wantsLoadBalancer = ({ metadata, spec }: Service): boolean =>
 export function buildBalancerSpec(service: Service, nodes: readonly Node[]): LoadBalancerSpec {
   const { spec = {} } = service;
   const listeners = (spec.ports ?? []).map(({ port = 0, protocol = "TCP", nodePort }) => {
-    if (protocol !== "TCP" && protocol !== "UDP")
+    if (protocol !== "TCP" && protocol !== "UDP") {
       throw new Error(`load balancers forward TCP and UDP, but not ${protocol}`);
-    if (!nodePort)
+    }
+    if (!nodePort) {
       throw new Error(
         "load balancers forward to node ports, so each port needs one: set allocateLoadBalancerNodePorts to true",
       );
+    }
     return { protocol, port, instancePort: nodePort } as const;
   });
 

@@ -35,8 +35,9 @@ export function startDiskAttacher(context: CloudContext): Reconciler {
       if (attachment?.spec?.attacher !== DISK_DRIVER) return undefined;
       const disk = volumes.lister.get(attachment.spec.source?.persistentVolumeName ?? "")?.spec?.csi
         ?.volumeHandle;
-      if (!disk)
+      if (!disk) {
         throw new Error(`the volume ${attachment.spec.source?.persistentVolumeName} doesn't exist`);
+      }
       if (attachment.metadata.deletionTimestamp) return disks.detach(attachment, disk);
       const instance = parseInstanceId(
         nodes.lister.get(attachment.spec.nodeName)?.spec?.providerID,
@@ -64,11 +65,13 @@ class DiskAttacher {
     instance: string | undefined,
   ): Promise<void> {
     const finalizers = attachment.metadata.finalizers ?? [];
-    if (!finalizers.includes(FINALIZER))
+    if (!finalizers.includes(FINALIZER)) {
       await this.setFinalizers(attachment, [...finalizers, FINALIZER]);
+    }
     try {
-      if (!instance)
+      if (!instance) {
         throw new Error(`the node ${attachment.spec.nodeName} is not an instance of this cloud`);
+      }
       await this.deps.cloud.act("volumes", disk, "attach", { instance });
     } catch (error) {
       await this.setStatus(attachment, { attached: false, attachError: this.volumeError(error) });
@@ -100,8 +103,9 @@ class DiskAttacher {
       if (after && after.state !== "available") {
         const message = `the volume ${disk} is still ${after.state} from ${after.instance}`;
         const isKnown = attachment.status?.detachError?.message === message;
-        if (!isKnown)
+        if (!isKnown) {
           await this.setStatus(attachment, { detachError: this.volumeError(new Error(message)) });
+        }
         return { requeueAfterMs: DETACH_POLL_INTERVAL_MS };
       }
     } catch (error) {

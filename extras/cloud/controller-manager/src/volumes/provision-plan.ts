@@ -34,21 +34,24 @@ export function planProvision(
   const requested = STORAGE_PROVISIONER.some(
     (name) => metadata.annotations?.[name] === DISK_DRIVER,
   );
-  if (!requested || spec?.volumeName || metadata.deletionTimestamp || !storageClass)
+  if (!requested || spec?.volumeName || metadata.deletionTimestamp || !storageClass) {
     return { kind: "none" };
+  }
 
   const rejectRequest = (why: string): Provision => ({ kind: "refuse", why });
   if (spec?.selector) return rejectRequest("claim.Spec.Selector is not supported");
   if (spec?.volumeMode === "Block") return rejectRequest("block volumes are not supported");
-  if (spec?.dataSource ?? spec?.dataSourceRef)
+  if (spec?.dataSource ?? spec?.dataSourceRef) {
     return rejectRequest("volumes cannot be filled from a data source");
+  }
   const shared = (spec?.accessModes ?? []).find(
     (mode) => mode !== "ReadWriteOnce" && mode !== "ReadWriteOncePod",
   );
-  if (shared)
+  if (shared) {
     return rejectRequest(
       `${shared} is not supported: a disk is attached to one instance at a time`,
     );
+  }
 
   const selected = metadata.annotations?.[SELECTED_NODE];
   if (selected && !node) return rejectRequest(`node "${selected}" not found`);
@@ -109,9 +112,11 @@ export type Removal = "none" | "remove-finalizer" | "delete";
  * reclaim policy is Delete.
  */
 export function planRemoval({ metadata, spec, status }: PersistentVolume): Removal {
-  if (metadata.annotations?.[PROVISIONED_BY] !== DISK_DRIVER || spec?.csi?.driver !== DISK_DRIVER)
+  if (metadata.annotations?.[PROVISIONED_BY] !== DISK_DRIVER || spec?.csi?.driver !== DISK_DRIVER) {
     return "none";
-  if (spec.persistentVolumeReclaimPolicy !== "Delete")
+  }
+  if (spec.persistentVolumeReclaimPolicy !== "Delete") {
     return metadata.finalizers?.includes(FINALIZER) ? "remove-finalizer" : "none";
+  }
   return status?.phase === "Released" || status?.phase === "Failed" ? "delete" : "none";
 }

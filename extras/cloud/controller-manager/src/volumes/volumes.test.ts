@@ -87,9 +87,11 @@ test("a disk is attached for a VolumeAttachment, which keeps its finalizer until
   let isStuck = true;
   c.cloud.act = async (_resource, _id, action, body: { instance?: string } = {}) => {
     requested.push(`${action} ${body.instance ?? ""}`);
-    if (action === "attach") Object.assign(disk, { state: "attached", instance: body.instance });
-    else
+    if (action === "attach") {
+      Object.assign(disk, { state: "attached", instance: body.instance });
+    } else {
       Object.assign(disk, isStuck ? { state: "detaching" } : { state: "available", instance: "" });
+    }
     return { ...disk } as never;
   };
 

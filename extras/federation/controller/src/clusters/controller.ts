@@ -94,29 +94,32 @@ export function startClusterController(context: FederationContext): Reconciler {
       const finalizers = cluster.metadata.finalizers ?? [];
       if (!cluster.metadata.deletionTimestamp) {
         const executionNamespace = worksNamespace(name);
-        if (!namespaces.lister.get(executionNamespace))
+        if (!namespaces.lister.get(executionNamespace)) {
           await client
             .create(Namespaces, { metadata: { name: executionNamespace } })
             .catch(tolerateExisting);
+        }
         if (finalizers.includes(CLUSTER_FINALIZER)) return observe(cluster);
         const metadata = { ...cluster.metadata, finalizers: [...finalizers, CLUSTER_FINALIZER] };
         return observe(await client.update(Clusters, { ...cluster, metadata }));
       }
 
       // Wait until the other controllers have removed all Works.
-      if (works.lister.list({ namespace: worksNamespace(name) }).length > 0)
+      if (works.lister.list({ namespace: worksNamespace(name) }).length > 0) {
         return observe(cluster);
+      }
       const member = members.get(name);
       // An unreachable cluster keeps its imports.
       if (member) await removeImports(member).catch(tolerateOutage);
 
       await client.delete(Namespaces, worksNamespace(name)).catch(ignoreNotFound);
       const left = finalizers.filter((one) => one !== CLUSTER_FINALIZER);
-      if (left.length < finalizers.length)
+      if (left.length < finalizers.length) {
         await client.update(Clusters, {
           ...cluster,
           metadata: { ...cluster.metadata, finalizers: left },
         });
+      }
       return undefined;
     },
   });

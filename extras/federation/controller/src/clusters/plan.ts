@@ -134,8 +134,9 @@ export function computeTaints(
   const has = (key: string, effect: string) =>
     taints.some((taint) => taint.key === key && taint.effect === effect);
   const remove = (key: string, effect: string) => {
-    if (has(key, effect))
+    if (has(key, effect)) {
       taints = taints.filter((taint) => taint.key !== key || taint.effect !== effect);
+    }
   };
 
   const add = (taint: { key: string; value?: string; effect: string }) => {
@@ -144,8 +145,11 @@ export function computeTaints(
     if (!has(taint.key, taint.effect)) taints = [...taints, { ...taint, ...since }];
   };
 
-  if (isConditionTrue(conditions, "Ready")) remove(NOT_READY, "NoSchedule");
-  else add({ key: NOT_READY, effect: "NoSchedule" });
+  if (isConditionTrue(conditions, "Ready")) {
+    remove(NOT_READY, "NoSchedule");
+  } else {
+    add({ key: NOT_READY, effect: "NoSchedule" });
+  }
 
   const matches = (desired: ClusterTaintPolicy["spec"]["addOnConditions"] = []) =>
     desired.length > 0 &&
@@ -157,8 +161,9 @@ export function computeTaints(
     matchesCluster(cluster, policy.spec.targetClusters),
   )) {
     if (matches(spec.addOnConditions)) spec.taints.forEach(add);
-    if (matches(spec.removeOnConditions))
+    if (matches(spec.removeOnConditions)) {
       for (const { key, effect } of spec.taints) remove(key, effect);
+    }
   }
   return taints;
 }

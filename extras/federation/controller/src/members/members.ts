@@ -65,11 +65,12 @@ export class Member {
     ]);
     done.abort();
     const unsynced = caches.find((cache) => !cache.hasSynced());
-    if (unsynced)
+    if (unsynced) {
       throw apiError(
         "ServiceUnavailable",
         `cluster ${this.name} has not listed its ${unsynced.type.resource} yet`,
       );
+    }
   }
 
   close(): void {
@@ -113,16 +114,18 @@ export class Members {
    */
   async connect({ metadata, spec }: Stored<Cluster>): Promise<Member> {
     const name = metadata.name;
-    if (!spec.apiEndpoint || !spec.secretRef)
+    if (!spec.apiEndpoint || !spec.secretRef) {
       throw new Error("spec.apiEndpoint and spec.secretRef are needed");
+    }
 
     const secret = await this.deps.client.get(Secrets, spec.secretRef.name, {
       namespace: spec.secretRef.namespace,
     });
     const read = (key: string) => Buffer.from(secret.data?.[key] ?? "", "base64").toString("utf8");
     const token = read("token");
-    if (!token)
+    if (!token) {
       throw new Error(`Secret ${spec.secretRef.namespace}/${spec.secretRef.name} has no token`);
+    }
 
     const config: ClientConfig = {
       server: spec.apiEndpoint,

@@ -27,11 +27,12 @@ type Status = NonNullable<ResourceBinding["status"]>;
 /** Returns the policy recorded in a binding's annotations. */
 export function getPolicy(binding: ResourceBinding | undefined): PolicyRef | undefined {
   const bindingAnnotations = binding?.metadata.annotations ?? {};
-  if (bindingAnnotations[POLICY_NAME])
+  if (bindingAnnotations[POLICY_NAME]) {
     return {
       name: bindingAnnotations[POLICY_NAME],
       namespace: bindingAnnotations[POLICY_NAMESPACE],
     };
+  }
   return bindingAnnotations[CLUSTER_POLICY_NAME]
     ? { name: bindingAnnotations[CLUSTER_POLICY_NAME] }
     : undefined;

@@ -38,17 +38,19 @@ export function startPlacementController(context: FederationContext): Reconciler
     reconcile: async (key): Promise<Result> => {
       const { ref, meta } = parseKey(key);
       // A key without a name stands for a kind, whose CRD may be installed later.
-      if (!meta.name)
+      if (!meta.name) {
         return (await templates.watch(ref)) ? undefined : { requeueAfterMs: MISSING_KIND_MS };
+      }
       if (meta.namespace && isReserved(meta.namespace)) return undefined;
 
       const object = await templates.findByKey(key);
       const binding = bindings.get(bindingName({ ...ref, ...meta }), meta.namespace);
       if (!object || object.metadata.deletionTimestamp) {
-        if (binding)
+        if (binding) {
           await client
             .delete(bindingType(meta.namespace), binding.metadata.name, meta)
             .catch(ignoreNotFound);
+        }
         return undefined;
       }
 

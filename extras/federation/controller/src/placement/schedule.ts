@@ -20,10 +20,12 @@ const has = (spec: Spec, name: string): boolean =>
 function filterReason(cluster: Stored<Cluster>, spec: Spec): string | undefined {
   const { placement = {}, resource } = spec;
   const name = cluster.metadata.name;
-  if (!matchesCluster(cluster, placement.clusterAffinity))
+  if (!matchesCluster(cluster, placement.clusterAffinity)) {
     return "cluster(s) did not match the placement cluster affinity constraint";
-  if (spec.gracefulEvictionTasks?.some(({ fromCluster }) => fromCluster === name))
+  }
+  if (spec.gracefulEvictionTasks?.some(({ fromCluster }) => fromCluster === name)) {
     return "cluster(s) is in the process of eviction";
+  }
   // A cluster that already has the object keeps it until it is evicted.
   if (has(spec, name)) return undefined;
   const taint = findUntoleratedTaint(cluster.spec.taints, placement.clusterTolerations, [
@@ -67,8 +69,9 @@ export function schedule(
     .filter(({ metadata }) => !metadata.deletionTimestamp)
     .map((cluster) => ({ cluster, why: filterReason(cluster, spec) }));
   const feasible = filtered.filter(({ why }) => why === undefined).map(({ cluster }) => cluster);
-  if (feasible.length === 0)
+  if (feasible.length === 0) {
     return { kind: "no-fit", message: fitError(filtered.flatMap(({ why }) => why ?? [])) };
+  }
 
   const { replicas = 0, placement } = spec;
   const strategy = placement?.replicaScheduling;
@@ -130,13 +133,14 @@ function divideByCapacity(
   const existing = fromScratch ? [] : before;
   const placed = existing.reduce((sum, target) => sum + (target.replicas ?? 0), 0);
   if (placed === replicas) return scheduled(existing);
-  if (placed > replicas)
+  if (placed > replicas) {
     return scheduled(
       divideByWeight(
         replicas,
         existing.map(({ name, replicas: weight = 0 }) => ({ name, weight })),
       ),
     );
+  }
 
   const missing = replicas - placed;
   const countIn = (list: readonly TargetCluster[], name: string) =>
@@ -156,14 +160,16 @@ function divideByCapacity(
     .sort((a, b) => b.weight - a.weight);
 
   const total = capacities.reduce((sum, { weight }) => sum + weight, 0);
-  if (total < missing)
+  if (total < missing) {
     return {
       kind: "no-capacity",
       message: `Clusters available replicas ${total} are not enough to schedule.`,
     };
+  }
 
-  if (placement?.replicaScheduling?.replicaDivisionPreference === "Aggregated")
+  if (placement?.replicaScheduling?.replicaDivisionPreference === "Aggregated") {
     capacities = fewest(capacities, missing, (name) => countIn(existing, name) > 0);
+  }
   const added = divideByWeight(missing, capacities);
   return scheduled(
     [...names].map((name) => ({ name, replicas: countIn(existing, name) + countIn(added, name) })),

@@ -29,8 +29,9 @@ export function matchesCluster(
   const name = metadata.name;
   if (affinity.exclude?.includes(name)) return false;
   if (affinity.clusterNames?.length && !affinity.clusterNames.includes(name)) return false;
-  if (affinity.labelSelector && !matchesLabelSelector(affinity.labelSelector, metadata.labels))
+  if (affinity.labelSelector && !matchesLabelSelector(affinity.labelSelector, metadata.labels)) {
     return false;
+  }
 
   const fields: Record<string, string[]> = {
     provider: spec.provider ? [spec.provider] : [],
@@ -44,8 +45,9 @@ export function matchesCluster(
       if (!selectorOperator) return false;
 
       // A cluster may have several zones. All of them have to be in the list.
-      if (found.length === 0)
+      if (found.length === 0) {
         return matchesRequirement({ key, operator: selectorOperator, values }, {});
+      }
       return found.every((value) =>
         matchesRequirement({ key, operator: selectorOperator, values }, { [key]: value }),
       );

@@ -254,13 +254,15 @@ async function syncMember(
   try {
     const exported = exports.lister.get(name, namespace);
     const status = { conditions: conditions.get(member.name) ?? [] };
-    if (exported && conditions.has(member.name) && !jsonEqual(exported.status, status))
+    if (exported && conditions.has(member.name) && !jsonEqual(exported.status, status)) {
       await client.updateStatus(ServiceExports, { ...exported, status });
+    }
 
     const existingSlices = slices.lister.byIndex("service", `${namespace}/${derivedName(name)}`);
     const kept = new Set(imported?.slices.map(({ metadata }) => metadata.name));
-    for (const slice of existingSlices)
+    for (const slice of existingSlices) {
       if (!kept.has(slice.metadata.name)) await deleteImported(client, EndpointSlices, slice);
+    }
 
     if (!imported) {
       if (keepsImport) return "done";
@@ -293,8 +295,9 @@ async function syncMember(
     for (const slice of imported.slices) await put(slices as Informer<any>, slice);
     const applied = await put(imports, serviceImport(name, namespace, imported.ports, derived));
     const members = { clusters: imported.clusters.map((cluster) => ({ cluster })) };
-    if (!jsonEqual(applied.status, members))
+    if (!jsonEqual(applied.status, members)) {
       await client.updateStatus(ServiceImports, { ...applied, status: members });
+    }
     return "done";
   } catch (error) {
     // The namespace may not have been propagated yet, and an unreachable cluster is synced when it

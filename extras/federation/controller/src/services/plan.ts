@@ -37,13 +37,15 @@ type Port = ServiceImport["spec"]["ports"][number];
 /** Returns why a Service can't be exported, or undefined. */
 function invalid(service: Service | undefined): { reason: string; message: string } | undefined {
   if (!service) return { reason: "NoService", message: "there is no Service of this name" };
-  if (service.spec?.type === "ExternalName")
+  if (service.spec?.type === "ExternalName") {
     return {
       reason: "InvalidServiceType",
       message: "a Service of type ExternalName can't be exported",
     };
-  if (service.spec?.clusterIP === "None")
+  }
+  if (service.spec?.clusterIP === "None") {
     return { reason: "InvalidServiceType", message: "headless Services can't be exported here" };
+  }
   return undefined;
 }
 
@@ -90,11 +92,13 @@ export function planService(
       valid.push(source);
       for (const port of portsOf(source.service)) {
         const known = ports.find((other) => (other.name ?? "") === (port.name ?? ""));
-        if (!known) ports.push(port);
-        else if (!samePort(known, port))
+        if (!known) {
+          ports.push(port);
+        } else if (!samePort(known, port)) {
           conflicts.push(
             `port "${port.name ?? ""}" is ${known.port}/${known.protocol} in an older export`,
           );
+        }
       }
     }
 
@@ -199,12 +203,13 @@ export const serviceImport = (
 export function covers(live: unknown, desired: unknown): boolean {
   if (typeof desired !== "object" || desired === null) return live === desired;
   if (typeof live !== "object" || live === null) return Object.keys(desired).length === 0;
-  if (Array.isArray(desired))
+  if (Array.isArray(desired)) {
     return (
       Array.isArray(live) &&
       live.length === desired.length &&
       desired.every((each, i) => covers(live[i], each))
     );
+  }
   return Object.entries(desired).every(
     ([key, value]) => value === undefined || covers((live as KubeObject)[key], value),
   );

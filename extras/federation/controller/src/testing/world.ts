@@ -88,8 +88,9 @@ export class FakeMember implements ApiAccess {
       if (
         one.status?.observedGeneration === observedGeneration &&
         one.status?.replicas === replicas
-      )
+      ) {
         continue;
+      }
       const status = {
         observedGeneration,
         replicas,
@@ -215,8 +216,9 @@ export function startFederation(capacities: Record<string, number>) {
     });
     rejoin(name);
   }
-  for (const type of [ServiceExports, ServiceImports])
+  for (const type of [ServiceExports, ServiceImports]) {
     api.seed(CustomResourceDefinitions, definitionOf(type));
+  }
 
   const running = federation.run(stop.signal);
 

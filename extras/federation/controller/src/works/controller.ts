@@ -36,12 +36,15 @@ export function startWorkController(context: FederationContext): Reconciler {
   ];
 
   const act = async ({ kind, work }: WorkAction): Promise<void> => {
-    if (kind === "delete")
+    if (kind === "delete") {
       await client
         .delete(Works, work.metadata.name, { namespace: work.metadata.namespace })
         .catch(ignoreNotFound);
-    else if (kind === "create") await client.create(Works, work);
-    else await client.update(Works, work);
+    } else if (kind === "create") {
+      await client.create(Works, work);
+    } else {
+      await client.update(Works, work);
+    }
   };
   const controller = new Reconciler(context, {
     name: "work-controller",

@@ -55,11 +55,12 @@ export function startExecutionController(context: FederationContext): Reconciler
       if (!work || !cluster) return executor.forget(key);
 
       const isReady = isConditionTrue(clusters.lister.get(cluster)?.status?.conditions, "Ready");
-      if (work.metadata.deletionTimestamp)
+      if (work.metadata.deletionTimestamp) {
         return executor.remove(work, members.get(cluster), {
           isReady,
           isTerminating: isTerminating(cluster),
         });
+      }
 
       const member = members.get(cluster);
       if (!member) return undefined; // requeued when it connects
@@ -123,8 +124,11 @@ class Executor {
         continue;
       }
       const result = await this.applyOne(work, manifest, type, member, enqueue);
-      if ("refused" in result) failure = result.refused;
-      else statuses.push(statusOf(ordinal, type, result.live));
+      if ("refused" in result) {
+        failure = result.refused;
+      } else {
+        statuses.push(statusOf(ordinal, type, result.live));
+      }
     }
     await this.writeStatus(work, statuses, failure);
     return failure === undefined;
@@ -213,8 +217,9 @@ class Executor {
         };
     const conditions = replaceCondition(work.status?.conditions, applied, this.context.clock.now());
     const status = { conditions, ...(manifestStatuses.length > 0 ? { manifestStatuses } : {}) };
-    if (!jsonEqual(work.status, status))
+    if (!jsonEqual(work.status, status)) {
       await this.context.client.updateStatus(Works, { ...work, status });
+    }
   }
 
   /**
@@ -231,8 +236,9 @@ class Executor {
     if (isReady || !isTerminating) {
       if (!member) return { requeueAfterMs: RETRY_MS };
       try {
-        for (const manifest of work.spec.workload.manifests)
+        for (const manifest of work.spec.workload.manifests) {
           await removeFrom(member, manifest, objectKey(work.metadata), isTerminating);
+        }
       } catch (error) {
         if (isApiError(error, "ServiceUnavailable")) return { requeueAfterMs: RETRY_MS };
         throw error;

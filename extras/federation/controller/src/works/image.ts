@@ -35,8 +35,9 @@ export function overrideImage(image: string, { component, operator, value = "" }
         : sign === "@" && operator === "replace"
           ? ":"
           : sign) + text;
-  } else
+  } else {
     parts[component] =
       operator === "remove" ? "" : operator === "add" ? parts[component] + value : value;
+  }
   return [parts.Registry, parts.Repository].filter((part) => part !== "").join("/") + parts.Tag;
 }

@@ -45,8 +45,9 @@ export function manifestFor(
 ): KubeObject {
   const pruned = withoutServerFields(object);
   const target = (spec.clusters ?? []).find(({ name }) => name === cluster);
-  if (isDivided(spec) && target?.replicas !== undefined)
+  if (isDivided(spec) && target?.replicas !== undefined) {
     rulesFor(object).setReplicas?.(pruned, target.replicas);
+  }
   const manifest = override(pruned);
   manifest.metadata.labels = { ...manifest.metadata.labels, [MANAGED.label]: MANAGED.value };
   manifest.metadata.annotations = {

@@ -25,10 +25,11 @@ class Budget {
 
   spend(cost: number): void {
     this.left -= cost;
-    if (this.left < 0)
+    if (this.left < 0) {
       throw new OverrideError(
         "the overrides of this object are too expensive; use fewer or smaller rules",
       );
+    }
   }
 }
 
@@ -78,8 +79,9 @@ function overrideImages(
     };
     if (predicate) {
       const image = valueAt(object, predicate.path);
-      if (typeof image !== "string")
+      if (typeof image !== "string") {
         throw new OverrideError(`there is no image at ${predicate.path}`);
+      }
       applyJsonPatch(object, [{ op: "replace", path: predicate.path, value: override(image) }]);
       continue;
     }
@@ -120,8 +122,11 @@ function overrideMap(
     object.metadata[field] ??= {};
     const map = object.metadata[field];
     for (const [key, text] of Object.entries(value)) {
-      if (operator === "remove") delete map[key];
-      else if (operator === "add" || Object.hasOwn(map, key)) map[key] = text;
+      if (operator === "remove") {
+        delete map[key];
+      } else if (operator === "add" || Object.hasOwn(map, key)) {
+        map[key] = text;
+      }
     }
   }
 }

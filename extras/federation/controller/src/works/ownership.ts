@@ -23,8 +23,9 @@ export function withOrigin(
   work: string,
 ): KubeObject {
   const { [CREATED]: _, ...annotations } = manifest.metadata.annotations ?? {};
-  if (!existing || (belongsTo(existing, work) && wasCreated(existing)))
+  if (!existing || (belongsTo(existing, work) && wasCreated(existing))) {
     annotations[CREATED] = "true";
+  }
   return { ...manifest, metadata: { ...manifest.metadata, annotations } };
 }
 

@@ -53,13 +53,14 @@ export function planWorks({
 
     const before = works.find((work) => work.metadata.namespace === at.namespace);
     const next = { workload: { manifests: [manifest] } };
-    if (!before)
+    if (!before) {
       return [
         {
           kind: "create",
           work: { metadata: { ...at, annotations, finalizers: [WORK_FINALIZER] }, spec: next },
         },
       ];
+    }
     return before.metadata.deletionTimestamp || jsonEqual(before.spec, next)
       ? []
       : [{ kind: "update", work: { ...before, spec: next } }];

@@ -110,15 +110,17 @@ export function startStatusController(context: FederationContext): Reconciler {
       const binding = bindings.byKey(key);
       if (!binding || binding.metadata.deletionTimestamp) return;
       const status = withAggregated(binding, works.lister.byIndex("binding", key), clock.now());
-      if (!jsonEqual(binding.status, status))
+      if (!jsonEqual(binding.status, status)) {
         await client.updateStatus(bindingType(binding.metadata.namespace), { ...binding, status });
+      }
 
       const object = await templates.findByBinding(binding);
       const desired = object && templateStatus(object, binding, status.aggregatedStatus ?? []);
       if (!object || !desired || jsonEqual(object["status"] ?? {}, desired)) return;
       const type = await templates.typeOf(binding.spec.resource);
-      if (type)
+      if (type) {
         await client.updateStatus(type, { ...object, status: desired }).catch(ignoreNotFound);
+      }
     },
   });
 

@@ -37,8 +37,9 @@ test("one component of an image reference is overridden", () => {
     ["nginx@sha256:ab", { component: "Tag", operator: "replace", value: "2" }, "nginx:2"],
   ];
 
-  for (const [image, change, expected] of cases)
+  for (const [image, change, expected] of cases) {
     assert.equal(overrideImage(image, change), expected, `${image} ${JSON.stringify(change)}`);
+  }
 });
 
 const madrid: Stored<Cluster> = asStored<Cluster>({
@@ -173,8 +174,9 @@ test("an image override only follows the object's own fields", () => {
       madrid,
     );
   assert.match(JSON.stringify(change("/spec/template/spec/containers/0/image")), /"web:2"/);
-  for (const path of ["/__proto__/polluted", "/constructor/name", "/spec/replicas"])
+  for (const path of ["/__proto__/polluted", "/constructor/name", "/spec/replicas"]) {
     assert.throws(() => change(path), /no image at/);
+  }
 });
 
 test("overrides don't modify the cached policy", () => {

@@ -20,8 +20,9 @@ function changed({ x, y, width, height }: Area, color: (x: number, y: number) =>
   const copy = new PNG({ width: image.width, height: image.height });
   copy.data.set(image.data);
   for (let row = y; row < y + height; row++) {
-    for (let column = x; column < x + width; column++)
+    for (let column = x; column < x + width; column++) {
       copy.data.set(color(column, row), (row * image.width + column) * 4);
+    }
   }
   return copy;
 }

@@ -36,8 +36,9 @@ function shrink({ width, height, data }: PNG): PNG {
     for (let left = 0; left < width; left += SHRINK) {
       const columns = Math.min(SHRINK, width - left);
       const corner = (top * width + left) * 4;
-      for (let channel = 0; channel < 4; channel++)
+      for (let channel = 0; channel < 4; channel++) {
         small.data[to++] = average(data, corner + channel, width, columns, rows);
+      }
     }
   }
   return small;
@@ -54,7 +55,8 @@ function average(
   rows: number,
 ): number {
   let sum = 0;
-  for (let y = 0; y < rows; y++)
+  for (let y = 0; y < rows; y++) {
     for (let x = 0; x < columns; x++) sum += data[first + (y * width + x) * 4]!;
+  }
   return sum / (rows * columns);
 }

@@ -60,11 +60,12 @@ function choose(counts: ReadonlyMap<number, number>): number[] {
   while (chosen.length < Math.min(COLORS, counts.size)) {
     const [best] = [...scores].reduce((a, b) => (b[1] > a[1] ? b : a));
     chosen.push(best);
-    for (const [color, count] of counts)
+    for (const [color, count] of counts) {
       scores.set(
         color,
         Math.sqrt(count) * Math.min(...chosen.map((other) => distance(color, other))),
       );
+    }
   }
   return chosen;
 }

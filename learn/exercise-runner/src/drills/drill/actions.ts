@@ -9,10 +9,16 @@ const UNAUTHORIZED = 401;
  */
 export const actionsIn = (events: readonly ClusterEvent[]): Action[] =>
   events.flatMap((event): Action[] => {
-    if (event.type === "acted")
+    if (event.type === "acted") {
       return [{ atMs: event.at, text: `${event.action} ${event.targets.join(" ")}` }];
-    if (event.type !== "request" || event.client === USER_AGENT || event.user.startsWith("system:"))
+    }
+    if (
+      event.type !== "request" ||
+      event.client === USER_AGENT ||
+      event.user.startsWith("system:")
+    ) {
       return [];
+    }
     // A component whose credentials are rejected has no user name.
     if (event.code === UNAUTHORIZED) return [];
     const [resource, subresource] = event.resource.split("/");

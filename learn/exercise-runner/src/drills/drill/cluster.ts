@@ -112,8 +112,9 @@ async function checkHealth(lab: LabEnvironment, clusterUid: string | undefined):
   const [registered, pods] = await Promise.all([list(lab, Nodes), list(lab, Pods, "kube-system")]);
   const notReady = [...registered, ...pods.filter(isSystemPod)].find((object) => !isReady(object));
   if (notReady) throw new Error(`${notReady.metadata.name}: NotReady`);
-  if (clusterUid !== undefined && clusterUid !== (await readClusterUid(lab)))
+  if (clusterUid !== undefined && clusterUid !== (await readClusterUid(lab))) {
     throw new Error("etcd has lost its data");
+  }
 }
 
 /**

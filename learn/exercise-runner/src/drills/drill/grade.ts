@@ -91,8 +91,9 @@ export async function grade(
   const afterRestart = async (): Promise<Finding[]> => {
     for (const fixture of fixtures) {
       const outcome = await scripts.run(fixture, fixture.restart);
-      if (!outcome.passed)
+      if (!outcome.passed) {
         return [{ stage: "restart", text: localize((messages) => messages.restarts), ...outcome }];
+      }
     }
     return runChecks("restart", getHealthChecks(drill), getRecoveryTimeout(drill));
   };

@@ -60,8 +60,9 @@ export async function checkSize(env: DrillEnvironment, { causes }: Selection): P
   const { size } = await describeCluster(env);
   if (fits(needs, size)) return;
   if (!size.realNodes) throw new DrillError((messages) => messages.needsRealCluster);
-  if (needs.snapshots && !size.snapshots)
+  if (needs.snapshots && !size.snapshots) {
     throw new DrillError((messages) => messages.needsSnapshot);
+  }
   throw new DrillError((messages) =>
     needs.nodeDisks && !size.nodeDisks ? messages.needsDisks : messages.needsNodes(needs),
   );
@@ -82,8 +83,9 @@ export async function saveCluster(
   const [inventory, namespaces] = await Promise.all([takeInventory(lab), lab.namespaces()]);
   const [own] = findUserObjects(inventory);
   // Without snapshots, as in the playground, nothing of the user's can be lost.
-  if (own !== undefined && snapshots && !force)
+  if (own !== undefined && snapshots && !force) {
     throw new ConsentError("force", (messages) => messages.clusterInUse(own));
+  }
 
   await lab.makeImages(catalog.application.images, lab.scripts("default", {}), () => {});
   if (!snapshots) return { inventory, namespaces };
@@ -108,8 +110,9 @@ export async function reserve(
 ): Promise<Preparing> {
   const { nodes } = await describeCluster(env);
   const { namespace, causes } = drillFor(env, { ...selection, nodes });
-  if (computeNeeds(causes).snapshots && !before.snapshot)
+  if (computeNeeds(causes).snapshots && !before.snapshot) {
     throw new DrillError((messages) => messages.needsSnapshot);
+  }
 
   // Some causes create and delete a second namespace, such as NAMESPACE-preview.
   const taken = Object.keys(before.inventory.objects)
@@ -185,8 +188,9 @@ export async function deploy(
   const scripts = new DrillScripts(env, drill);
 
   await createNamespace(env.lab, drill.namespace);
-  for (const fixture of [drill.application, ...drill.symptoms, ...drill.causes])
+  for (const fixture of [drill.application, ...drill.symptoms, ...drill.causes]) {
     await scripts.mustRun(fixture, "setUp", fixture.setUp);
+  }
   await waitForApplication(scripts, drill);
 
   return listProtectedObjects(env, before);
@@ -200,8 +204,9 @@ async function waitForApplication(scripts: DrillScripts, drill: Drill): Promise<
   await Promise.all(
     checks.map(async (each) => {
       const { passed, output } = await scripts.until(each, "passes", APPLICATION_TIMEOUT_MS);
-      if (!passed)
+      if (!passed) {
         throw new ScriptError(`"${each.check.en}" fails before anything is broken:\n${output}`);
+      }
     }),
   );
 }
@@ -318,10 +323,11 @@ export async function tearDown(
   const altered = changes.filter((key) => Object.hasOwn(inventory.objects, key));
   if (failures.length === 0 && altered.length === 0) return { problems, outcome: "reverted" };
 
-  if (snapshot)
+  if (snapshot) {
     notify((messages) =>
       messages.notRestored(formatCommand(env, `snapshot restore ${snapshot.name}`)),
     );
+  }
   return { problems, outcome: "changed" };
 }
 

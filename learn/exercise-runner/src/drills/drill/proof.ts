@@ -84,8 +84,9 @@ export function planTrials(
   );
   const causes = requested.filter(({ needs }) => fits(needs, cluster));
   const skipped = requested.filter((cause) => !causes.includes(cause)).map(({ name }) => name);
-  if (combinations !== undefined)
+  if (combinations !== undefined) {
     return { trials: planCombinations(catalog, cluster, causes, seed, combinations), skipped };
+  }
 
   const trials = causes.flatMap(({ name, level, shortcuts }): Trial[] => {
     const selection = { draw: { seed, level }, causes: [name], isChosen: true };
@@ -192,10 +193,14 @@ export function runTrial(
       await inject(env, drill);
       endPhase("break");
 
-      if (plan.kind === "shortcut") await proof.shortcutFails(plan.name);
-      else {
-        if (plan.kind === "combination") await proof.ticketStaysTrue();
-        else await proof.textsAreTrue();
+      if (plan.kind === "shortcut") {
+        await proof.shortcutFails(plan.name);
+      } else {
+        if (plan.kind === "combination") {
+          await proof.ticketStaysTrue();
+        } else {
+          await proof.textsAreTrue();
+        }
         await proof.solutionsPass();
       }
     } catch (error) {
@@ -207,9 +212,11 @@ export function runTrial(
     await release(env, active.before);
     endPhase("teardown");
 
-    if (outcome === "restored") result.restoredFor = problems.join(", ");
-    else if (problems.length > 0)
+    if (outcome === "restored") {
+      result.restoredFor = problems.join(", ");
+    } else if (problems.length > 0) {
       result.problem ??= `the cluster isn't as before after cleanUp: ${problems.join(", ")}`;
+    }
     return result;
   });
 }
@@ -236,10 +243,11 @@ class Proof {
   async expectDetected(expected: boolean, when: string, causes = this.drill.causes): Promise<void> {
     for (const cause of causes.filter((each) => !isTask(each))) {
       const { passed, output } = await this.scripts.attempt(cause, cause.detect);
-      if (passed !== expected)
+      if (passed !== expected) {
         throw new Error(
           `detect of ${cause.name} must ${expected ? "pass" : "fail"} ${when}:\n${output}`,
         );
+      }
     }
   }
 
@@ -250,8 +258,9 @@ class Proof {
       ...this.drill.causes.flatMap((owner) =>
         owner.claims.map(async (check) => {
           const outcome = await this.scripts.until({ owner, check }, "passes", CLAIM_TIMEOUT_MS);
-          if (!outcome.passed)
+          if (!outcome.passed) {
             throw new Error(`the claim "${check.says}" is false:\n${outcome.output}`);
+          }
         }),
       ),
     ]);
@@ -269,8 +278,9 @@ class Proof {
         "passes",
         timeoutMs,
       );
-      if (passed)
+      if (passed) {
         throw new Error(`the symptom ${symptom.name} disappears although nothing was repaired`);
+      }
     }
   }
 
@@ -311,10 +321,11 @@ class Proof {
           this.healthy,
           fails === "symptoms" ? this.symptomTimeoutMs : getRecoveryTimeout(this.drill),
         );
-        if (result.failed !== fails)
+        if (result.failed !== fails) {
           throw new Error(
             `the shortcut must fail at the stage ${fails}, but it ${verdictOf(result)}`,
           );
+        }
       }
     }
   }

@@ -104,8 +104,9 @@ export class DrillScripts {
       if (
         outcome.passed === (expected === "passes") ||
         (waitedMs >= timeoutMs && attempts >= minAttempts)
-      )
+      ) {
         return outcome;
+      }
       await sleep(clock, Math.min(Math.max(waitedMs / 8, MIN_INTERVAL_MS), MAX_INTERVAL_MS));
     }
   }

@@ -127,20 +127,23 @@ export class DrillSession {
 
   start(command: StartCommand): Promise<void> {
     return this.exclusively(async (active) => {
-      if (active && this.isUnfinished(active))
+      if (active && this.isUnfinished(active)) {
         throw new DrillError((messages) => messages.alreadyOpen);
+      }
       await this.begin(await this.select(command), command);
     });
   }
 
   next({ force = false, discard = false }: Consents): Promise<void> {
     return this.exclusively(async (active) => {
-      if (active?.phase !== "finished")
+      if (active?.phase !== "finished") {
         throw new DrillError((messages) => (active ? messages.alreadyOpen : messages.noDrill));
+      }
       const { exam, draw } = active;
       const attempt = this.attempt(active.journal);
-      if (exam && this.isExamOver(exam, attempt))
+      if (exam && this.isExamOver(exam, attempt)) {
         throw new DrillError((messages) => messages.examOver);
+      }
 
       if (exam) {
         const selection = this.selectFromExam(advanceExam(exam, attempt, this.now()));
@@ -166,8 +169,9 @@ export class DrillSession {
       const { draw, causes, isChosen, exam, journal } = active;
       const state = journal === undefined ? "broken" : this.attempt(journal).progress.state;
       if (state === "repaired") throw new DrillError((messages) => messages.alreadyRepaired);
-      if (state === "finished" && exam)
+      if (state === "finished" && exam) {
         throw new DrillError((messages) => messages.noSecondAttempt);
+      }
       await this.resume(
         active,
         { draw, causes, isChosen, ...(exam && { exam }) },
@@ -216,8 +220,9 @@ export class DrillSession {
       this.record(active.journal, { type: "checked", sinceMs, ...(failed && { failed }) });
 
       // A task has no causes to name.
-      if (!failed && drill.causes.some(isTask))
+      if (!failed && drill.causes.some(isTask)) {
         await this.finish({ ...active, lastCheck }, { type: "answered", causes: active.causes });
+      }
     });
   }
 
@@ -225,8 +230,9 @@ export class DrillSession {
   answer(choices: readonly number[]): Promise<void> {
     return this.whileIn("repaired", async (active, drill) => {
       const causes = choices.flatMap((number) => drill.choices[number - 1]?.name ?? []);
-      if (causes.length === 0 || causes.length < choices.length)
+      if (causes.length === 0 || causes.length < choices.length) {
         throw new DrillError((messages) => messages.noChoice(drill.choices.length));
+      }
       await this.finish(active, { type: "answered", causes });
     });
   }
@@ -247,8 +253,9 @@ export class DrillSession {
   private exclusively<T>(work: (active: ActiveDrill | undefined) => Promise<T>): Promise<T> {
     return this.env.lab.withLock(async () => {
       const active = this.env.active();
-      if (active?.phase === "open" && this.isOver(active))
+      if (active?.phase === "open" && this.isOver(active)) {
         await this.finish(active, { type: "timed-out" });
+      }
       return work(this.env.active());
     });
   }
@@ -262,10 +269,11 @@ export class DrillSession {
       if (active.phase === "preparing") throw new DrillError((messages) => messages.incomplete);
       if (active.phase === "finished") throw new DrillError((messages) => messages.alreadyFinished);
       const attempt = this.attempt(active.journal);
-      if (state !== "either" && attempt.progress.state !== state)
+      if (state !== "either" && attempt.progress.state !== state) {
         throw new DrillError((messages) =>
           state === "broken" ? messages.alreadyRepaired : messages.repairFirst,
         );
+      }
       await work(active, drillFor(this.env, active), attempt);
     });
   }
@@ -295,8 +303,9 @@ export class DrillSession {
     // A check that began in time may have ended after the deadline, and a journal's times must not
     // go backward.
     const lastMs = this.journal(active.journal).read().at(-1)?.atMs ?? atMs;
-    if (attempt.progress.state !== "finished")
+    if (attempt.progress.state !== "finished") {
       this.record(active.journal, event, Math.max(atMs, lastMs));
+    }
     await leaveNamespace(this.env, active);
     // The recording that has the learner's actions is locked until the drill is finished.
     this.env.setActive({ ...active, phase: "finished", actions: [] });
@@ -315,10 +324,12 @@ export class DrillSession {
     exam,
   }: StartCommand): Promise<Selection> {
     const { catalog, lab } = this.env;
-    if (topic !== undefined && !isTopic(topic))
+    if (topic !== undefined && !isTopic(topic)) {
       throw new DrillError((messages) => messages.noTopic(topic));
-    if (!LEVELS.includes(level) || !Number.isSafeInteger(seed ?? 0))
+    }
+    if (!LEVELS.includes(level) || !Number.isSafeInteger(seed ?? 0)) {
       throw new DrillError((messages) => messages.invalidDraw);
+    }
     const requested: Draw = {
       seed: seed ?? randomInt(lab.deps.random, MAX_SEED + 1),
       level,
@@ -434,8 +445,9 @@ export class DrillSession {
   }
 
   private async end(active: ActiveDrill, result: TearDown): Promise<void> {
-    if (active.journal !== undefined && active.phase !== "finished")
+    if (active.journal !== undefined && active.phase !== "finished") {
       this.record(active.journal, { type: "gave-up" });
+    }
     await release(this.env, active.before, result);
   }
 

@@ -50,8 +50,9 @@ export function drillShell({
       const files = new FileTree();
       for (const dir of ["/tmp", "/root/.kube", "/root/manifests"]) files.mkdirAll(dir);
       files.write(KUBECONFIG, kubeconfig(namespace));
-      for (const [name, text] of Object.entries(manifests))
+      for (const [name, text] of Object.entries(manifests)) {
         files.write(`/root/manifests/${name}`, text);
+      }
 
       return runScript(
         { ...deps, hostname: "localhost", files, processes: new Processes(), program },

@@ -88,8 +88,9 @@ export class HostDrillEnvironment implements DrillEnvironment {
     if (!locks(active)) rmSync(lockFile, { force: true });
     if (!active) return rmSync(this.activeFile, { force: true });
     mkdirSync(getDrillDir(this.stateDir), { recursive: true });
-    if (active.phase === "preparing" && active.journal === undefined)
+    if (active.phase === "preparing" && active.journal === undefined) {
       rmSync(getCommandLog(this.stateDir), { force: true });
+    }
     replaceFile(this.activeFile, JSON.stringify(active));
     if (locks(active)) writeFileSync(lockFile, "");
   }

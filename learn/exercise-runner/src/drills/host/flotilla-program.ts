@@ -17,8 +17,9 @@ export const flotillaProgram = (clock: Clock, control: Channel, config: HostConf
   names: ["flotilla"],
   async run(process) {
     const [subcommand, node, ...words] = process.args;
-    if (subcommand !== "ssh" || node === undefined || words.length === 0)
+    if (subcommand !== "ssh" || node === undefined || words.length === 0) {
       return runCli(process, config);
+    }
     const { agentSocket } = await control.call(
       ControlService.nodeShell,
       { node },
@@ -42,8 +43,9 @@ export const flotillaProgram = (clock: Clock, control: Channel, config: HostConf
 
 /** The shell's pipes carry text, so a script must encode binary data. */
 async function* readInput({ input }: Process): AsyncGenerator<Buffer> {
-  for (let text = await input.read(); text !== undefined; text = await input.read())
+  for (let text = await input.read(); text !== undefined; text = await input.read()) {
     yield Buffer.from(text);
+  }
 }
 
 function runCli(

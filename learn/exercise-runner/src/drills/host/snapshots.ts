@@ -19,11 +19,13 @@ export function hostSnapshots(clock: Clock, control: Channel): Snapshots {
         for await (const _ of control.replies(ControlService.saveSnapshot, {
           name,
           skipExternalVolumes: true,
-        })); // the stream closes when it is done
+        })) {
+        } // the stream closes when it is done
         return { name };
       } catch (error) {
-        if (error instanceof RpcError && error.code === Code.FAILED_PRECONDITION)
+        if (error instanceof RpcError && error.code === Code.FAILED_PRECONDITION) {
           return { refusal: error.message };
+        }
         throw error;
       }
     },
@@ -54,8 +56,9 @@ export function hostSnapshots(clock: Clock, control: Channel): Snapshots {
 
     async remove(name) {
       const { snapshots } = await list();
-      if (snapshots.some((each) => each.name === name))
+      if (snapshots.some((each) => each.name === name)) {
         await control.call(ControlService.removeSnapshot, { name });
+      }
     },
   };
 }

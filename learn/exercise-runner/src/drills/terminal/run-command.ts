@@ -45,8 +45,9 @@ export async function runDrillCommand(
     terminal.print(`${terminal.json ? JSON.stringify(json, null, 2) : text}\n`);
 
   try {
-    if (command.action === "results" || command.action === "student")
+    if (command.action === "results" || command.action === "student") {
       throw new Error(`there is no command "${command.action}"`);
+    }
     if (command.action === "topics") {
       const rows = await session.topics();
       const cells = rows.map(({ name, causes, available, solved, title }) =>

@@ -140,8 +140,11 @@ function printProgress(
   run: Run,
 ): void {
   for (let step = before.step; step < run.step; step++) screen.done(found, step, run);
-  if (run.step < found.lab.spec.steps.length) screen.step(found, run);
-  else screen.finished(run, nextLab(getProgress(labEnv), found.lab.name));
+  if (run.step < found.lab.spec.steps.length) {
+    screen.step(found, run);
+  } else {
+    screen.finished(run, nextLab(getProgress(labEnv), found.lab.name));
+  }
 }
 
 /** Answers questions of the current step: `flotilla lab answer leader=cp2 seconds=1`. */
@@ -154,13 +157,14 @@ export const answer: Command = async ({ labEnv, screen }) => {
   for (const argument of labEnv.config.args) {
     const [, name = argument, value = ""] = /^(\w+)=(.*)$/s.exec(argument) ?? [];
     const question = [...predict, ...ask].find((each) => each.name === name);
-    if (!question || value.trim() === "")
+    if (!question || value.trim() === "") {
       throw new LabError(
         screen.messages.noQuestion(
           name,
           [...predict, ...ask].map((each) => `${each.name}=…`).join(" "),
         ),
       );
+    }
     journal.append([{ atMs: labEnv.deps.clock.now(), type: "answered", question: name, value }]);
     if (ask.includes(question)) submitted.push({ question, value });
   }

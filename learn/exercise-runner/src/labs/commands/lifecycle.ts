@@ -43,8 +43,9 @@ async function runLab(deps: CommandDeps, dir: string): Promise<number> {
   }
   screen.printMarkdown(screen.messages.secondTerminal);
   const finished = await watch({ labEnv, screen, input, signal }, found, journal);
-  if (!finished)
+  if (!finished) {
     screen.printMarkdown(labEnv.activeLab() ? screen.messages.watchAgain : screen.messages.stopped);
+  }
   return 0;
 }
 

@@ -25,8 +25,9 @@ export const verify: Command = async ({ labEnv, screen }) => {
   const reports = verifyResults(files, allLabs(labEnv));
   const drills = verifyDrills(files);
   const { reportHead, drillReportHead, outcome, verdict, limits } = screen.messages;
-  if (labEnv.config.json) screen.raw(`${JSON.stringify([...reports, ...drills], null, 2)}\n`);
-  else {
+  if (labEnv.config.json) {
+    screen.raw(`${JSON.stringify([...reports, ...drills], null, 2)}\n`);
+  } else {
     const rows = reports.map(({ student, lab, steps, predictions, hints, minutes, problem }) => [
       student,
       lab,

@@ -18,13 +18,16 @@ const COMMANDS = { etcd: "etcd", etcdutl: "etcd", etcdctl: "etcdctl" };
 export async function writeEtcdFiles(root: string, dist: string, path: string): Promise<void> {
   await writeRootfs(root, ["app", "data"], path);
   await copyBinary(root, process.execPath);
-  for (const bundle of ["etcd", "bcrypt-worker", "etcdctl", "grpc-js"])
-    for (const file of [`${bundle}.mjs`, `${bundle}.js`])
+  for (const bundle of ["etcd", "bcrypt-worker", "etcdctl", "grpc-js"]) {
+    for (const file of [`${bundle}.mjs`, `${bundle}.js`]) {
       copyFileSync(join(dist, file), join(root, "app", file));
-  for (const [name, bundle] of Object.entries(COMMANDS))
+    }
+  }
+  for (const [name, bundle] of Object.entries(COMMANDS)) {
     writeFileSync(
       join(root, "bin", name),
       `#!/bin/sh\nexec node ${NODE_FLAGS} /app/${bundle}.mjs "$@"\n`,
       { mode: 0o755 },
     );
+  }
 }

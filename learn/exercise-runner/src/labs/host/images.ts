@@ -46,14 +46,16 @@ export async function makeImages(names: LabSpec["images"], deps: ImageDeps): Pro
   const isMissing = (name: string) =>
     !existing.some((known) => known === name || known === `docker.io/${name}`);
   for (const image of images.filter(({ name }) => names.includes(name))) {
-    if (image.tags.some((tag) => isMissing(`lab/${image.name}:${tag}`)))
+    if (image.tags.some((tag) => isMissing(`lab/${image.name}:${tag}`))) {
       await buildScriptImage(image, runtime, deps);
+    }
   }
   if (
     names.includes("dockercoins") &&
     DOCKERCOINS.some((service) => isMissing(`dockercoins/${service}:v0.1`))
-  )
+  ) {
     await buildDockercoinsImages(runtime, deps);
+  }
 }
 
 async function dockerImages(images: ScriptImage[], env: Record<string, string>): Promise<string[]> {
@@ -132,13 +134,14 @@ async function buildScriptImage(
         `tar -C '${root}' --numeric-owner --owner=0 --group=0 -c . | docker import ${changes} - ${name}`,
         scripts,
       );
-    } else
+    } else {
       await addRootfs(
         runtime,
         deps,
         { name, cmd: [...image.cmd], env: { PATH: "/bin", VERSION } },
         root,
       );
+    }
   }
 }
 

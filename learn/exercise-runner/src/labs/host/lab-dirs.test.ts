@@ -18,16 +18,19 @@ for (const dir of labDirs(LABS)) {
         ),
       );
     assert.deepEqual(commands(es), commands(en), "the commands differ");
-    for (const { guide } of [en, es])
-      for (const { title, hints } of guide.sections)
+    for (const { guide } of [en, es]) {
+      for (const { title, hints } of guide.sections) {
         assert.ok(hints.length > 0, `"${title}" has no hints`);
+      }
+    }
   });
 }
 
 test("a lab is found by number, name and directory", () => {
   const expected = findLab(LABS, "leader-election");
-  for (const query of ["13", "13-leader-election", expected])
+  for (const query of ["13", "13-leader-election", expected]) {
     assert.equal(findLab(LABS, query), expected);
+  }
   assert.equal(findLab(LABS, "4"), findLab(LABS, "04"));
   assert.throws(() => findLab(LABS, "99"), /lab "99" not found/);
 });

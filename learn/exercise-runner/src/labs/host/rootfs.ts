@@ -16,14 +16,16 @@ export async function writeRootfs(
   path: string,
 ): Promise<void> {
   rmSync(root, { recursive: true, force: true });
-  for (const name of ["bin", "etc", "tmp", "proc", "sys", "dev", ...dirs])
+  for (const name of ["bin", "etc", "tmp", "proc", "sys", "dev", ...dirs]) {
     mkdirSync(join(root, name), { recursive: true });
+  }
   const busybox = path
     .split(delimiter)
     .map((dir) => join(dir, "busybox"))
     .find(existsSync);
-  if (!busybox)
+  if (!busybox) {
     throw new LabError((messages) => messages.needsProgram("busybox", "busybox-static"));
+  }
   await copyBinary(root, busybox);
   const stdout = await run([busybox, "--list"]);
   for (const applet of stdout.trim().split("\n")) {

@@ -37,10 +37,11 @@ const nameOf = (dir: string): string => afterLast(dir, "/");
 
 /** Validates that the guide has a section for each step and a text for each question. */
 function checked(guide: Guide, { spec }: Lab): Guide {
-  if (guide.sections.length !== spec.steps.length)
+  if (guide.sections.length !== spec.steps.length) {
     throw new Error(
       `it has ${guide.sections.length} sections (## …), and lab.yaml has ${spec.steps.length} steps`,
     );
+  }
   for (const [i, { title, questions }] of guide.sections.entries()) {
     const { predict = [], ask = [] } = spec.steps[i] ?? {};
     const inSpec = [...predict, ...ask].map(({ name }) => name);
@@ -49,10 +50,11 @@ function checked(guide: Guide, { spec }: Lab): Guide {
       ...inSpec.filter((name) => !inGuide.includes(name)),
       ...inGuide.filter((name) => !inSpec.includes(name)),
     ][0];
-    if (unmatched !== undefined)
+    if (unmatched !== undefined) {
       throw new Error(
         `"${title}": the question "${unmatched}" must be both here (- \`${unmatched}\`: …) and in lab.yaml`,
       );
+    }
   }
   return guide;
 }

@@ -77,14 +77,16 @@ export function createControlClient(channel: Channel): Control {
       for await (const _ of channel.replies(ControlService.start, {
         node,
         timeoutMs: START_TIMEOUT_MS,
-      })); // the stream closes when the node is ready
+      })) {
+      } // the stream closes when the node is ready
     },
     async changeFlags(flags) {
       const config = ClusterConfig.create({ workers: UNCHANGED, flags: [...flags] });
       for await (const _ of channel.replies(ControlService.up, {
         config,
         timeoutMs: START_TIMEOUT_MS,
-      })); // the stream closes when all components are running
+      })) {
+      } // the stream closes when all components are running
     },
     images: async () => (await channel.call(ControlService.listImages, {}, options)).images,
     async addImage(image, path) {

@@ -66,8 +66,9 @@ async function prepare(
   const { config, failoverShortcuts } = await control.status();
   const flagsBefore = config?.flags ?? [];
   const namespace = getNamespace(name);
-  if ((await removeNamespace(labEnv, namespace, true)) === "foreign")
+  if ((await removeNamespace(labEnv, namespace, true)) === "foreign") {
     throw new LabError((messages) => messages.namespaceTaken(namespace));
+  }
 
   const values = valuesFor(name, spec, student);
   const scripts = labEnv.scripts(namespace, values);
@@ -129,8 +130,9 @@ async function checkSize(labEnv: LabEnvironment, { lab }: FoundLab): Promise<voi
   const { nodes } = await labEnv.control.status();
   const count = (role: string) => nodes.filter((node) => node.role === role).length;
   const { controlPlanes, workers, realNodes } = lab.spec.needs;
-  if (realNodes && nodes.some(({ runtime }) => runtime === SIMULATED))
+  if (realNodes && nodes.some(({ runtime }) => runtime === SIMULATED)) {
     throw new LabError((messages) => messages.needsRealNodes);
+  }
   if (count("control-plane") >= controlPlanes && count("worker") >= workers) return;
   throw new LabError((messages) => messages.needsNodes(controlPlanes, workers));
 }
@@ -192,8 +194,9 @@ export async function removeNamespace(
 
   const endMs = deps.clock.monotonic() + TIMEOUT_MS;
   while (wait && (await ifFound(() => api.get(Namespaces, name)))) {
-    if (deps.clock.monotonic() > endMs)
+    if (deps.clock.monotonic() > endMs) {
       throw new LabError((messages) => messages.namespaceStuck(name));
+    }
     await sleep(deps.clock, POLL_INTERVAL_MS);
   }
   return "removed";

@@ -16,9 +16,10 @@ export interface Scripts {
  */
 export async function mustRun(what: string, script: string, scripts: Scripts): Promise<string> {
   const { code, output, errors } = await scripts.run(script);
-  if (code !== 0)
+  if (code !== 0) {
     throw new Error(
       `${what} failed:\n${(errors || output).trim().split("\n").slice(-8).join("\n")}`,
     );
+  }
   return output;
 }

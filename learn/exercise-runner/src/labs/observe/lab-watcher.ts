@@ -117,16 +117,19 @@ export class LabWatcher {
         return { etcdLeader, ...(term && { term: Number(term) }) };
       });
     }
-    if (uses("schedulerLeader"))
+    if (uses("schedulerLeader")) {
       poll("schedulerLeader", LEASES_MS, async () => ({
         schedulerLeader: nodeOf(await control.leader("kube-scheduler")),
       }));
-    if (uses("controllerManagerLeader"))
+    }
+    if (uses("controllerManagerLeader")) {
       poll("controllerManagerLeader", LEASES_MS, async () => ({
         controllerManagerLeader: nodeOf(await control.leader("kube-controller-manager")),
       }));
-    if (uses("nodeStatuses") || uses("components"))
+    }
+    if (uses("nodeStatuses") || uses("components")) {
       poll("nodeStatuses", STATUS_MS, async () => observeStatus(await control.status()));
+    }
     if (uses("cuts") || uses("slowDisks")) poll("faults", STATUS_MS, () => control.faults());
     if (step.command) {
       const { command } = step;

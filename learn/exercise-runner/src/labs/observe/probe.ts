@@ -56,8 +56,9 @@ export class ProbeRun {
     this.lastOkMs = atMs;
     this.first ??= { atMs, text };
     this.last = { atMs, text };
-    if (this.answers.size < MAX_BODIES || this.answers.has(text))
+    if (this.answers.size < MAX_BODIES || this.answers.has(text)) {
       this.answers.set(text, (this.answers.get(text) ?? 0) + 1);
+    }
   }
 
   get result(): ProbeResult {

@@ -34,8 +34,9 @@ export function isIntact(lines: readonly string[], publicKey: string): boolean {
   for (const text of lines) {
     try {
       const { after, entry, signature } = JSON.parse(text) as Line;
-      if (!known.has(after) || !isSigned(signedText(after, entry), signature, publicKey))
+      if (!known.has(after) || !isSigned(signedText(after, entry), signature, publicKey)) {
         return false;
+      }
     } catch {
       return false; // a malformed line is an edited one
     }

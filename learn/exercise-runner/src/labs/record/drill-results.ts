@@ -46,7 +46,7 @@ function reportOf(
   lines: readonly string[],
 ): Omit<DrillReport, "attempt"> {
   const entries = isIntact(lines, key) && isWellFormed(lines) ? lines.map(entryIn<DrillEntry>) : [];
-  if (entries[0]?.type !== "drill-started")
+  if (entries[0]?.type !== "drill-started") {
     return {
       student,
       drill: "?",
@@ -57,6 +57,7 @@ function reportOf(
       minutes: 0,
       problem: "changed",
     };
+  }
 
   const attempt = replayDrill(entries);
   const { started, progress, hinted } = attempt;

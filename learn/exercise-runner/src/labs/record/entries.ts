@@ -55,7 +55,8 @@ export function isWellFormed(lines: readonly string[]): boolean {
 export function readJournalLines(archive: Archive, path: string): string[] {
   const text = archive.read(path).trim();
   const lines = text === "" ? [] : text.split("\n");
-  if (!isWellFormed(lines))
+  if (!isWellFormed(lines)) {
     throw new Error(`the journal ${path} is damaged; restore it from a backup, or delete it`);
+  }
   return lines;
 }

@@ -116,8 +116,9 @@ function reportOf(
   const run = replay(lab, entries);
   const report = { ...statistics(lab, run), student, lab: lab.name, run: first.run };
   const values = valuesFor(lab.name, lab.spec, student);
-  if (first.student !== student || JSON.stringify(values) !== JSON.stringify(first.values))
+  if (first.student !== student || JSON.stringify(values) !== JSON.stringify(first.values)) {
     return { ...report, problem: "other-values" };
+  }
   return isInOrder(entries) ? report : { ...report, problem: "impossible-times" };
 }
 

@@ -63,8 +63,11 @@ export class LabServer {
       const run = open && runOf(open);
       this.publish(current);
       const isReady = open && run && !this.working && !current?.preparing && !isDone(open, run);
-      if (isReady) await this.track(open, signal);
-      else await sleep(this.clock, POLL_INTERVAL_MS, signal);
+      if (isReady) {
+        await this.track(open, signal);
+      } else {
+        await sleep(this.clock, POLL_INTERVAL_MS, signal);
+      }
     }
     this.load.stop();
     await this.mutex.drained();
@@ -205,10 +208,11 @@ const isDone = ({ found }: OpenLab, run: Run): boolean => run.step === found.lab
 /** Cached: this is called after every check, and the journal changes much less often. */
 function cachedView(open: OpenLab, language: Language): LabView {
   const entries = open.journal.read();
-  if (open.cached?.entries !== entries)
+  if (open.cached?.entries !== entries) {
     open.cached = {
       entries,
       lab: buildLabView(open.found.lab, open.found.guide, runOf(open), language),
     };
+  }
   return open.cached.lab;
 }

@@ -85,8 +85,9 @@ async function runSteps(
       stepFinished.abort();
       await watching;
 
-      if (code !== 0)
+      if (code !== 0) {
         return `the solution of step "${name}" exited with code ${code}: ${(errors || output).trim()}`;
+      }
       if (!isDone(tracker.run)) {
         const unrecorded = record
           .map((one) => one.name)
@@ -143,8 +144,9 @@ async function waitForFirstPoll(
   signal: AbortSignal,
 ): Promise<void> {
   const endMs = clock.now() + FIRST_POLL_TIMEOUT_MS;
-  while (!tracker.hasStarted && clock.now() < endMs && !signal.aborted)
+  while (!tracker.hasStarted && clock.now() < endMs && !signal.aborted) {
     await sleep(clock, POLL_INTERVAL_MS, signal);
+  }
 }
 
 /** Lets solutions answer questions without spawning the CLI. */
@@ -174,8 +176,9 @@ function findTextErrors(
     const unknown = allCaptures(/\{\{(\w+)\}\}/g, text, 1)
       .map(([name]) => name)
       .find((name) => !(name in run.values) && !(name in run.recorded));
-    if (unknown)
+    if (unknown) {
       return `${language}.md names {{${unknown}}}, which is neither a value nor recorded`;
+    }
 
     for (const question of lab.spec.steps.flatMap(({ predict, ask }) => [...predict, ...ask])) {
       const { choices } = parseChoices(
@@ -188,8 +191,9 @@ function findTextErrors(
       const right = choices.filter((choice) =>
         isCorrect(choice, getCorrectAnswer(question, run), question),
       );
-      if (choices.length > 0 && right.length !== 1)
+      if (choices.length > 0 && right.length !== 1) {
         return `${language}.md: ${right.length} choices of "${question.name}" are right, instead of one`;
+      }
     }
   }
 

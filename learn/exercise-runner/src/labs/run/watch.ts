@@ -37,9 +37,13 @@ export async function watch(
     const step = lab.spec.steps[run.step];
     if (!step || line === "") return;
     const question = openQuestion(lab, run, tracker);
-    if (line === "?") write({ type: "hinted", step: step.name });
-    else if (question) write({ type: "answered", question, value: line });
-    else screen.printMarkdown(screen.messages.secondTerminal);
+    if (line === "?") {
+      write({ type: "hinted", step: step.name });
+    } else if (question) {
+      write({ type: "answered", question, value: line });
+    } else {
+      screen.printMarkdown(screen.messages.secondTerminal);
+    }
   };
 
   /** Host load during the current step. */
@@ -54,8 +58,9 @@ export async function watch(
     for (let step = before?.step ?? run.step; step < run.step; step++) {
       screen.done(found, step, run);
       const summary = load.summary();
-      if (summary.isBusy && lab.spec.steps[step]?.probes.length)
+      if (summary.isBusy && lab.spec.steps[step]?.probes.length) {
         screen.printMarkdown(screen.messages.busy(summary));
+      }
       load.stop();
       load = new HostLoad(labEnv.deps.clock);
     }
@@ -67,13 +72,16 @@ export async function watch(
     if (before?.step !== run.step) {
       screen.step(found, run);
       if (input) screen.printMarkdown(screen.messages.askHint);
-    } else if (hintsRead(run) > hintsRead(before)) screen.hints(found, run, "last");
-    else if (
+    } else if (hintsRead(run) > hintsRead(before)) {
+      screen.hints(found, run, "last");
+    } else if (
       tries(run) > tries(before) &&
       tracker.missing().some(({ kind }) => kind === "wrong-answer")
-    )
+    ) {
       screen.printMarkdown(screen.messages.wrong);
-    else if (tries(run) === tries(before)) return false;
+    } else if (tries(run) === tries(before)) {
+      return false;
+    }
 
     const question = input && openQuestion(lab, run, tracker);
     if (question) screen.raw(`${question}> `);

@@ -78,9 +78,13 @@ function wrapped(text: string, indent: string): string {
   const lines: string[] = [];
   for (const word of text.split(" ")) {
     const longer = lines.length > 0 ? `${lines.at(-1)} ${word}` : word;
-    if (lines.length === 0) lines.push(word);
-    else if (stripVTControlCharacters(longer).length <= WIDTH) lines[lines.length - 1] = longer;
-    else lines.push(indent + word);
+    if (lines.length === 0) {
+      lines.push(word);
+    } else if (stripVTControlCharacters(longer).length <= WIDTH) {
+      lines[lines.length - 1] = longer;
+    } else {
+      lines.push(indent + word);
+    }
   }
   return lines.join("\n").replaceAll(NO_BREAK, " ");
 }

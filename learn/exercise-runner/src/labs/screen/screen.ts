@@ -67,18 +67,20 @@ export class Screen {
     const questionLines = Object.entries(questions).map(
       ([name, question]) => `- ${name}: ${question}`,
     );
-    if (questionLines.length > 0)
+    if (questionLines.length > 0) {
       this.printLabText(lab, this.filled(questionLines.join("\n"), run));
+    }
   }
 
   /** Prints a completed step's title, the predictions that it resolved, and its explanation. */
   done({ lab, guide }: FoundLab, step: number, run: Run): void {
     const { title, explanation } = guide.sections[step]!;
     this.printMarkdown(`✓ **${title}**`);
-    for (const { question, answer, actual, right } of verdictsOfStep(lab, run, step))
+    for (const { question, answer, actual, right } of verdictsOfStep(lab, run, step)) {
       this.printMarkdown(
         `${this.questionText(guide.sections, question.name, run)} ${this.messages.compared(answer, formatValue(actual, this.language), right)}`,
       );
+    }
     if (explanation) this.printLabText(lab, this.filled(explanation, run));
   }
 
@@ -104,11 +106,12 @@ export class Screen {
     const first = only === "last" ? Math.min(count, hints.length) : 1;
     for (let number = first; number <= Math.min(count, hints.length); number++) {
       const hint = hints[number - 1];
-      if (hint !== undefined)
+      if (hint !== undefined) {
         this.printLabText(
           lab,
           `${this.messages.hint(number, hints.length)}: ${this.filled(hint, run)}`,
         );
+      }
     }
   }
 

@@ -78,8 +78,9 @@ function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
     variableInFile: async (volume, path, key) =>
       parseEnvFile(disk.read(`${volume}/${path}`), key).get(key),
     async subPath(_pod, _container, _mount, volume, subPath) {
-      if (subPath.split("/").includes(".."))
+      if (subPath.split("/").includes("..")) {
         throw new Error(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
+      }
       const path = `${volume}/${subPath}`;
       if (!disk.find(path)) disk.mkdirAll(path);
       return { path, mustCheck: false };
@@ -93,10 +94,11 @@ function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
       )?.state;
 
       const log = state && state.kind !== "created" ? state.task.log : undefined;
-      if (!log)
+      if (!log) {
         throw Object.assign(new Error(`open ${path}: no such file or directory`), {
           code: "ENOENT",
         });
+      }
       await streamFrom(log, options, deps, signal);
     },
     async linkLog() {},
@@ -118,8 +120,9 @@ const statsOf = (disk: FileTree): HostStats => ({
 });
 
 function sizeOf(entry: File | Directory | undefined, unit: "bytes" | "inodes"): number {
-  if (entry instanceof Directory)
+  if (entry instanceof Directory) {
     return [...entry.entries.values()].reduce((sum, child) => sum + sizeOf(child, unit), 0);
+  }
   if (!entry) return 0;
   return unit === "bytes" ? Buffer.byteLength(entry.text) : 1;
 }

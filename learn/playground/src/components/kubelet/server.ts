@@ -78,10 +78,11 @@ export function kubeletServer(
       const container = containers.find(id)!;
       const argv = query.getAll("command");
       const why = container.startError(argv[0]);
-      if (why)
+      if (why) {
         return client.finish(
           apiError("InternalError", `failed to create task for container: ${why}`).status,
         );
+      }
       client.finish(exitStatus(await runFor(client, container, argv, query.get("tty") === "1")));
     } catch (error) {
       client.finish(

@@ -75,10 +75,12 @@ export class SimulatedMounter implements VolumeMounter {
   private write(directory: string, files: ReadonlyMap<string, { data: Buffer }>): void {
     const { disk } = this;
     const dir = disk.mkdirAll(directory);
-    for (const name of this.written.get(dir) ?? [])
+    for (const name of this.written.get(dir) ?? []) {
       if (disk.find(`${directory}/${name}`)) disk.remove(`${directory}/${name}`);
-    for (const [name, { data }] of files)
+    }
+    for (const [name, { data }] of files) {
       disk.put(`${directory}/${name}`, new File(data.toString()));
+    }
     this.written.set(dir, [...files.keys()]);
   }
 }

@@ -14,8 +14,9 @@ type Subcommand = (process: Process, api: ContainerApi) => Promise<number>;
 function portOf({ args }: Process, flag: string, fallback: number): number {
   const text = args.slice(1).join("=");
   const port = text === "" ? String(fallback) : new RegExp(`^--${flag}=(\\d+)$`).exec(text)?.[1];
-  if (port === undefined)
+  if (port === undefined) {
     throw new UsageError(`the playground only simulates: agnhost ${args[0]} [--${flag}=PORT]`);
+  }
   return Number(port);
 }
 
@@ -86,10 +87,11 @@ const agnhost: ContainerProgram = {
   names: ["agnhost", "/agnhost"],
   run(process, api) {
     const subcommand = SUBCOMMANDS.get(process.args[0] ?? "");
-    if (!subcommand)
+    if (!subcommand) {
       throw new UsageError(
         `the playground only simulates these subcommands: ${[...SUBCOMMANDS.keys()].join(", ")}`,
       );
+    }
     return subcommand(process, api);
   },
 };

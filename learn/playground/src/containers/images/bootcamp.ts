@@ -6,8 +6,9 @@ import { bootcampSource, PORT } from "./bootcamp-source.ts";
 const node = (version: number): ContainerProgram => ({
   names: ["node"],
   run(process, api) {
-    if (process.path(process.args[0] ?? "") !== "/server.js")
+    if (process.path(process.args[0] ?? "") !== "/server.js") {
       throw new UsageError("this simulated Node.js can only run /server.js");
+    }
     const { clock, hostname } = process.system;
     const startedMs = clock.now();
     const timeOf = (ms: number) => new Date(ms).toISOString();

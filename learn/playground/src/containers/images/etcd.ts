@@ -89,8 +89,11 @@ const server: ContainerProgram = {
 function dataIn(dir: Directory, prefix: string): Record<string, string> {
   const found: Record<string, string> = {};
   for (const [name, entry] of dir.entries) {
-    if (entry instanceof File) found[`${prefix}/${name}`] = entry.text;
-    else if (entry instanceof Directory) Object.assign(found, dataIn(entry, `${prefix}/${name}`));
+    if (entry instanceof File) {
+      found[`${prefix}/${name}`] = entry.text;
+    } else if (entry instanceof Directory) {
+      Object.assign(found, dataIn(entry, `${prefix}/${name}`));
+    }
   }
   return found;
 }

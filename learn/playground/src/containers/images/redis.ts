@@ -118,8 +118,9 @@ const server: ContainerProgram = {
         const command = COMMANDS[name.toUpperCase()];
         if (!command) return `(error) ERR unknown command '${name}'`;
         // A command's parameters without a default value are required, except that of PING.
-        if (rest.length === 0 && command.length > 1 && command !== COMMANDS["PING"])
+        if (rest.length === 0 && command.length > 1 && command !== COMMANDS["PING"]) {
           return `(error) ERR wrong number of arguments for '${name.toLowerCase()}' command`;
+        }
         return formatReply(
           command(data, ...(rest as [string])),
           LISTS.includes(name.toUpperCase()),

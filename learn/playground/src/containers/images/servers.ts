@@ -7,11 +7,12 @@ import type { Process } from "@flotilla/shell";
 export function untilStopped(process: Process, onStop = () => {}): Promise<number> {
   return process.unlessKilled(
     new Promise((resolve) => {
-      for (const signal of ["TERM", "INT", "QUIT"] as const)
+      for (const signal of ["TERM", "INT", "QUIT"] as const) {
         process.traps.set(signal, () => {
           onStop();
           process.system.clock.setTimeout(() => resolve(0), SHUTDOWN_MS);
         });
+      }
     }),
   );
 }

@@ -24,8 +24,9 @@ export const dd: ContainerProgram = {
       operands.get("of") !== "/dev/null" ||
       size === undefined ||
       !/^\d+$/.test(count)
-    )
+    ) {
       throw new UsageError("only dd if=/dev/zero of=/dev/null bs=SIZE count=N is possible here");
+    }
     api.setMemory(process, Number(size) * (UNITS[unit] ?? 1));
     await process.sleep(1);
     process.errors.write(`${count}+0 records in\n${count}+0 records out\n`);

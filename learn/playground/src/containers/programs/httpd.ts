@@ -19,10 +19,11 @@ export const httpd: ContainerProgram = {
     const { files } = process.system;
     const root = process.path(flags.get("h") ?? ".");
     const port = Number((flags.get("p") ?? "80").split(":").at(-1));
-    if (!(files.find(root) instanceof Directory))
+    if (!(files.find(root) instanceof Directory)) {
       throw new UsageError(
         `can't change directory to '${flags.get("h")}': No such file or directory`,
       );
+    }
     api.listen(process, port, {
       http(request, client) {
         const name = `${root}${beforeFirst(request.path, "?")}`;

@@ -14,8 +14,9 @@ export const ping: ContainerProgram = {
     const { given, rest } = parseOptions(process, "4nqc:i:W:w:");
     const numberOf = (letter: string, fallback: number) => {
       const text = given.get(letter);
-      if (text !== undefined && !(Number(text) > 0 && Number(text) <= MAX_SECONDS))
+      if (text !== undefined && !(Number(text) > 0 && Number(text) <= MAX_SECONDS)) {
         throw new UsageError(`invalid number '${text}'`);
+      }
       return Number(text ?? fallback);
     };
     const count = numberOf("c", Number.POSITIVE_INFINITY);
@@ -23,10 +24,11 @@ export const ping: ContainerProgram = {
     const lingerMs = numberOf("W", LINGER_SECONDS) * 1000;
     const deadlineMs = numberOf("w", 0) * 1000;
     const [host] = rest;
-    if (host === undefined)
+    if (host === undefined) {
       throw new UsageError(
         "usage: ping [-q] [-c COUNT] [-i SECONDS] [-W SECONDS] [-w SECONDS] HOST",
       );
+    }
     const [address] = api.resolve(host);
     const { output, system } = process;
     const { clock } = system;
@@ -47,10 +49,11 @@ export const ping: ContainerProgram = {
         stats.minMs = Math.min(stats.minMs, timeMs);
         stats.maxMs = Math.max(stats.maxMs, timeMs);
         stats.sumMs += timeMs;
-        if (!given.has("q"))
+        if (!given.has("q")) {
           output.write(
             `64 bytes from ${address}: seq=${sequence} ttl=64 time=${timeMs.toFixed(3)} ms\n`,
           );
+        }
         if (++stats.received >= count) stop();
       });
       await process.unlessKilled(

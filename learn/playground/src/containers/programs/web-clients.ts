@@ -124,15 +124,18 @@ export const wget: ContainerProgram = {
       );
     }
 
-    if (response.status >= 400)
+    if (response.status >= 400) {
       return fail(
         `server returned error: HTTP/1.1 ${response.status} ${REASONS[response.status] ?? ""}`,
       );
+    }
 
     const file = flags.get("O") ?? (path.split("/").at(-1) || "index.html");
-    if (flags.has("s")) log("remote file exists\n");
-    else if (file === "-") process.output.write(response.body);
-    else {
+    if (flags.has("s")) {
+      log("remote file exists\n");
+    } else if (file === "-") {
+      process.output.write(response.body);
+    } else {
       process.system.files.write(process.path(file), response.body);
       log(`saving to '${file}'\n'${file}' saved\n`);
     }
@@ -198,8 +201,9 @@ export const curl: ContainerProgram = {
       if (flags.has("L") && location !== undefined) response = await send(location);
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
-      if (error instanceof RequestTimeoutError)
+      if (error instanceof RequestTimeoutError) {
         return fail(28, `Connection timed out after ${took().replace("ms", "milliseconds")}`);
+      }
       return fail(
         7,
         `Failed to connect to ${host} port ${port} after ${took()}: Could not connect to server`,
@@ -207,8 +211,9 @@ export const curl: ContainerProgram = {
     }
 
     const { status, headers = {}, body } = response;
-    if (status >= 400 && flags.has("f"))
+    if (status >= 400 && flags.has("f")) {
       return fail(22, `The requested URL returned error: ${status}`);
+    }
 
     const lines = Object.entries({
       "content-length": String(Buffer.byteLength(body)),
@@ -243,8 +248,9 @@ export const nslookup: ContainerProgram = {
     if (name === undefined) throw new UsageError("usage: nslookup HOST");
     process.output.write(`Server:\t\t${NAME_SERVER}\nAddress:\t${NAME_SERVER}:53\n\n`);
     try {
-      for (const address of api.resolve(name))
+      for (const address of api.resolve(name)) {
         process.output.write(`Name:\t${name}\nAddress: ${address}\n`);
+      }
       process.output.write("\n");
       return 0;
     } catch (error) {

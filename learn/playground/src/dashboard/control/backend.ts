@@ -57,11 +57,13 @@ export function controlBackend(playground: Playground): ControlBackend {
       });
     },
     async *logs({ target: text, tailLines, previous }) {
-      if (previous)
+      if (previous) {
         throw new UsageError("here a component's log has all earlier runs; omit --previous");
+      }
       const target = findTarget(cluster, live, text);
-      if (target.kind !== "components")
+      if (target.kind !== "components") {
         throw new UsageError(`specify a component, such as kubelet@${text}`);
+      }
 
       const lines = target.components.flatMap((component) =>
         simulator.linesOf(getLogName(component)),

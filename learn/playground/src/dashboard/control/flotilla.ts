@@ -39,11 +39,12 @@ export const flotillaProgram = (playground: Playground): Program => ({
   names: ["flotilla", "./flotilla"],
   async run(process) {
     const { args, input, output, errors } = process;
-    if (args[0] === "etcdctl")
+    if (args[0] === "etcdctl") {
       return etcdctl(process, dialEtcd(playground), [
         `--endpoints=${endpointsOf(playground)}`,
         ...args.slice(1),
       ]);
+    }
 
     let code = 0;
     const context = {
@@ -75,8 +76,9 @@ export const flotillaProgram = (playground: Playground): Program => ({
       });
 
       drillCommands(program, async (command, options) => {
-        if (!playground.drills)
+        if (!playground.drills) {
           throw new UsageError("a saved file has no drills; open the playground itself");
+        }
         const { print, printErr } = context;
         const terminal = {
           json: options["output"] === "json",

@@ -39,13 +39,15 @@ export const shellContainer = (
  */
 export function nodeContainer(playground: Playground, name: string): Container {
   const node = playground.cluster.node(name);
-  if (node?.state !== "running")
+  if (node?.state !== "running") {
     throw new UsageError(`there is no running node "${name}"; see them with: flotilla status`);
+  }
   const data = new FileTree();
   for (const [path, text] of Object.entries(
     playground.cluster.members.get(name)?.disk.save() ?? {},
-  ))
+  )) {
     data.put(path, new File(text));
+  }
   return shellContainer(
     playground,
     name,

@@ -20,10 +20,11 @@ export async function urlOfService(
   const node = playground.cluster.nodes.find(
     ({ facts, state }) => facts.role === "worker" && state === "running",
   );
-  if (!port || !node)
+  if (!port || !node) {
     throw new UsageError(
       `${name} is only reachable from outside with type NodePort and a running worker node`,
     );
+  }
   return `http://${node.facts.address}:${port}/`;
 }
 

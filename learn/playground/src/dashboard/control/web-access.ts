@@ -33,8 +33,9 @@ export async function loadPage(playground: Playground, url: string): Promise<Pre
     if (!response) return { problem: "Connection timed out" };
     return { status: response.status, headers: { ...response.headers }, body: response.body };
   } catch (error) {
-    if (error instanceof NetworkError || error instanceof UsageError)
+    if (error instanceof NetworkError || error instanceof UsageError) {
       return { problem: error.message };
+    }
     throw error;
   }
 }

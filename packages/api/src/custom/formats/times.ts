@@ -24,8 +24,9 @@ const UNIT = /^(?:ns|us|µs|ms|s|m|h|hr|d|w|wk|(?:nano|micro|milli|sec|min|hour|
 
 export function isDuration(text: string): boolean {
   // Twenty digits are enough to see whether a number is too large.
-  for (const [digits] of text.matchAll(/[1-9]\d{18,19}/g))
+  for (const [digits] of text.matchAll(/[1-9]\d{18,19}/g)) {
     if (BigInt(digits) >= 2n ** 63n) return false;
+  }
   if (parseDuration(text) !== undefined) return true;
   return (
     SCALA_DURATION.test(text) && [...text.matchAll(/[A-Za-zµ]+/g)].some(([unit]) => UNIT.test(unit))

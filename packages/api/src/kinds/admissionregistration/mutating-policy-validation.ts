@@ -23,14 +23,17 @@ export function validateMutatingPolicy(
   validatePolicySpec(spec, errors);
   validateOperations(spec.matchConstraints, "spec.matchConstraints", errors);
   const { mutations = [], reinvocationPolicy } = spec;
-  if (mutations.length === 0)
+  if (mutations.length === 0) {
     errors.required("spec.mutations", "mutations must contain at least one item");
+  }
   mutations.forEach((mutation, index) => {
     validateMutation(mutation, `spec.mutations[${index}]`, errors);
   });
-  if (!reinvocationPolicy) errors.required("spec.reinvocationPolicy");
-  else if (!REINVOCATION_POLICIES.includes(reinvocationPolicy))
+  if (!reinvocationPolicy) {
+    errors.required("spec.reinvocationPolicy");
+  } else if (!REINVOCATION_POLICIES.includes(reinvocationPolicy)) {
     errors.notSupported("spec.reinvocationPolicy", reinvocationPolicy, REINVOCATION_POLICIES);
+  }
 }
 
 export function validateMutatingPolicyBinding(
@@ -46,9 +49,13 @@ function validateOperations(
   field: string,
   errors: FieldErrors,
 ): void {
-  for (const operation of (match?.resourceRules ?? []).flatMap(({ operations = [] }) => operations))
-    if (!OPERATIONS.includes(operation))
+  for (const operation of (match?.resourceRules ?? []).flatMap(
+    ({ operations = [] }) => operations,
+  )) {
+    if (!OPERATIONS.includes(operation)) {
       errors.notSupported(`${field}.resourceRules.operations`, operation, OPERATIONS);
+    }
+  }
 }
 
 /** The field that belongs to the patchType must be set, and the other one must not be set. */
@@ -58,20 +65,24 @@ function validateMutation(
   errors: FieldErrors,
 ): void {
   if (!patchType) return errors.required(`${field}.patchType`);
-  if (!PATCH_TYPES.includes(patchType))
+  if (!PATCH_TYPES.includes(patchType)) {
     return errors.notSupported(`${field}.patchType`, patchType, PATCH_TYPES);
+  }
   const parts = { applyConfiguration, jsonPatch };
   const [selected, other] =
     patchType === "JSONPatch"
       ? (["jsonPatch", "applyConfiguration"] as const)
       : (["applyConfiguration", "jsonPatch"] as const);
-  if (!parts[selected])
+  if (!parts[selected]) {
     errors.required(`${field}.${selected}`, `must be specified when patchType is ${patchType}`);
-  else if (!parts[selected].expression?.trim()) errors.required(`${field}.${selected}.expression`);
-  if (parts[other])
+  } else if (!parts[selected].expression?.trim()) {
+    errors.required(`${field}.${selected}.expression`);
+  }
+  if (parts[other]) {
     errors.invalid(
       `${field}.${other}`,
       `{${other}}`,
       `must not be specified when patchType is ${patchType}`,
     );
+  }
 }

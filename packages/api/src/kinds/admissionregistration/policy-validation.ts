@@ -27,15 +27,19 @@ const RESERVED = new Set(
 );
 
 export function validatePolicySpec(spec: PolicySpec, errors: FieldErrors): void {
-  if (spec.failurePolicy === undefined) errors.required("spec.failurePolicy");
-  else if (!FAILURE_POLICIES.includes(spec.failurePolicy))
+  if (spec.failurePolicy === undefined) {
+    errors.required("spec.failurePolicy");
+  } else if (!FAILURE_POLICIES.includes(spec.failurePolicy)) {
     errors.notSupported("spec.failurePolicy", spec.failurePolicy, FAILURE_POLICIES);
+  }
   if (spec.paramKind) validateParamKind(spec.paramKind, errors);
-  if (!spec.matchConstraints) errors.required("spec.matchConstraints");
-  else {
+  if (!spec.matchConstraints) {
+    errors.required("spec.matchConstraints");
+  } else {
     validateMatchResources(spec.matchConstraints, "spec.matchConstraints", errors);
-    if ((spec.matchConstraints.resourceRules ?? []).length === 0)
+    if ((spec.matchConstraints.resourceRules ?? []).length === 0) {
       errors.required("spec.matchConstraints.resourceRules");
+    }
   }
   validateMatchConditions(spec.matchConditions ?? [], "spec.matchConditions", errors);
   validateVariables(spec.variables ?? [], errors);
@@ -46,29 +50,32 @@ function validateParamKind(
   errors: FieldErrors,
 ): void {
   const at = "spec.paramKind";
-  if (!apiVersion) errors.required(`${at}.apiVersion`);
-  else {
+  if (!apiVersion) {
+    errors.required(`${at}.apiVersion`);
+  } else {
     const parts = apiVersion.split("/");
     const version = afterLast(apiVersion, "/");
-    if (parts.length > 2)
+    if (parts.length > 2) {
       errors.invalid(
         `${at}.apiVersion`,
         apiVersion,
         `unexpected GroupVersion string: ${apiVersion}`,
       );
-    else {
+    } else {
       const group = hasLength(parts, 2) ? parts[0] : "";
       const problems = group === "" ? [] : dns1123SubdomainErrors(group);
       if (problems.length > 0) errors.invalid(`${at}.apiVersion`, group, problems.join(","));
-      if (version === "")
+      if (version === "") {
         errors.invalid(`${at}.apiVersion`, apiVersion, "version must be specified");
-      else if (dns1035LabelErrors(version).length > 0)
+      } else if (dns1035LabelErrors(version).length > 0) {
         errors.invalid(`${at}.apiVersion`, version, dns1035LabelErrors(version).join(","));
+      }
     }
   }
 
-  if (!kind) errors.required(`${at}.kind`);
-  else if (dns1035LabelErrors(kind.toLowerCase()).length > 0) {
+  if (!kind) {
+    errors.required(`${at}.kind`);
+  } else if (dns1035LabelErrors(kind.toLowerCase()).length > 0) {
     const problems = dns1035LabelErrors(kind.toLowerCase()).join(",");
     errors.invalid(
       `${at}.kind`,
@@ -84,20 +91,25 @@ function validateVariables(
 ): void {
   variables.forEach(({ name, expression }, index) => {
     const at = `spec.variables[${index}]`;
-    if (!name?.trim()) errors.required(`${at}.name`, "name is not specified");
-    else if (!IDENTIFIER.test(name) || RESERVED.has(name))
+    if (!name?.trim()) {
+      errors.required(`${at}.name`, "name is not specified");
+    } else if (!IDENTIFIER.test(name) || RESERVED.has(name)) {
       errors.invalid(`${at}.name`, name, "must be a valid CEL identifier");
+    }
     if (!expression?.trim()) errors.required(`${at}.expression`, "expression is not specified");
   });
 }
 
 export function validateBindingSpec(spec: BindingSpec, errors: FieldErrors): void {
-  if (!spec.policyName) errors.required("spec.policyName");
-  else
+  if (!spec.policyName) {
+    errors.required("spec.policyName");
+  } else {
     errors.invalidEach("spec.policyName", spec.policyName, dns1123SubdomainErrors(spec.policyName));
+  }
   if (spec.paramRef) validateParamRef(spec.paramRef, "spec.paramRef", errors);
-  if (spec.matchResources)
+  if (spec.matchResources) {
     validateMatchResources(spec.matchResources, "spec.matchResources", errors);
+  }
 }
 
 function validateParamRef(
@@ -114,10 +126,13 @@ function validateParamRef(
     validateLabelSelector(ref.selector, `${field}.selector`, errors);
     if (ref.name) errors.forbidden(`${field}.selector`, exclusive);
   }
-  if (!ref.name && !ref.selector)
+  if (!ref.name && !ref.selector) {
     errors.required(field, "one of name or selector must be specified");
+  }
   const action = ref.parameterNotFoundAction;
-  if (!action) errors.required(`${field}.parameterNotFoundAction`);
-  else if (action !== "Allow" && action !== "Deny")
+  if (!action) {
+    errors.required(`${field}.parameterNotFoundAction`);
+  } else if (action !== "Allow" && action !== "Deny") {
     errors.notSupported(`${field}.parameterNotFoundAction`, action, ["Deny", "Allow"]);
+  }
 }

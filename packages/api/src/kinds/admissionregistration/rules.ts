@@ -53,8 +53,9 @@ export function validateRule(rule: AdmissionRule, field: string, errors: FieldEr
   const { operations = [], apiGroups = [], apiVersions = [], resources = [], scope } = rule;
   validateWildcardExclusive(operations, `${field}.operations`, "operations", errors);
   operations.forEach((operation, index) => {
-    if (!OPERATIONS.includes(operation))
+    if (!OPERATIONS.includes(operation)) {
       errors.notSupported(`${field}.operations[${index}]`, operation, OPERATIONS);
+    }
   });
   validateWildcardExclusive(apiGroups, `${field}.apiGroups`, "API groups", errors);
   validateWildcardExclusive(apiVersions, `${field}.apiVersions`, "API versions", errors);
@@ -62,8 +63,9 @@ export function validateRule(rule: AdmissionRule, field: string, errors: FieldEr
     if (version === "") errors.required(`${field}.apiVersions[${index}]`);
   });
   validateResources(resources, `${field}.resources`, errors);
-  if (scope !== undefined && !SCOPES.includes(scope))
+  if (scope !== undefined && !SCOPES.includes(scope)) {
     errors.notSupported(`${field}.scope`, scope, SCOPES);
+  }
 }
 
 function validateWildcardExclusive(
@@ -72,8 +74,9 @@ function validateWildcardExclusive(
   what: string,
   errors: FieldErrors,
 ): void {
-  if (values.length === 0) errors.required(field);
-  else if (values.length > 1 && values.includes("*")) {
+  if (values.length === 0) {
+    errors.required(field);
+  } else if (values.length > 1 && values.includes("*")) {
     errors.invalid(field, values, `if '*' is present, must not specify other ${what}`);
   }
 }
@@ -129,8 +132,9 @@ export function validateMatchConditions(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (conditions.length > MAX_MATCH_CONDITIONS)
+  if (conditions.length > MAX_MATCH_CONDITIONS) {
     errors.tooMany(field, conditions.length, MAX_MATCH_CONDITIONS);
+  }
   const names = new Set<string>();
   for (const [index, { name, expression }] of conditions.entries()) {
     const at = `${field}[${index}]`;
@@ -148,12 +152,17 @@ export function validateMatchResources(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (match.matchPolicy === undefined) errors.required(`${field}.matchPolicy`);
-  else if (!MATCH_POLICIES.includes(match.matchPolicy))
+  if (match.matchPolicy === undefined) {
+    errors.required(`${field}.matchPolicy`);
+  } else if (!MATCH_POLICIES.includes(match.matchPolicy)) {
     errors.notSupported(`${field}.matchPolicy`, match.matchPolicy, MATCH_POLICIES);
+  }
   for (const name of ["namespaceSelector", "objectSelector"] as const) {
-    if (match[name] === undefined) errors.required(`${field}.${name}`);
-    else validateLabelSelector(match[name], `${field}.${name}`, errors);
+    if (match[name] === undefined) {
+      errors.required(`${field}.${name}`);
+    } else {
+      validateLabelSelector(match[name], `${field}.${name}`, errors);
+    }
   }
   for (const name of ["resourceRules", "excludeResourceRules"] as const) {
     (match[name] ?? []).forEach((rule, index) => {

@@ -50,12 +50,14 @@ function validateValidation(
       "must be non-empty if specified",
     );
   }
-  if (message && !message.trim())
+  if (message && !message.trim()) {
     errors.invalid(`${field}.message`, message, "must be non-empty if specified");
-  else if (/[\r\n]/.test(message?.trim() ?? ""))
+  } else if (/[\r\n]/.test(message?.trim() ?? "")) {
     errors.invalid(`${field}.message`, message, "must not contain line breaks");
-  if (reason !== undefined && !REASONS.includes(reason))
+  }
+  if (reason !== undefined && !REASONS.includes(reason)) {
     errors.notSupported(`${field}.reason`, reason, REASONS);
+  }
 }
 
 function validateAuditAnnotations(
@@ -77,16 +79,19 @@ function validateAuditAnnotations(
     // The annotation of the audit event is called <policy>/<key>, so both together must be a valid
     // name.
     const name = `${policy}/${key}`;
-    if (policy === "")
+    if (policy === "") {
       errors.invalid(`${at}[${index}].key`, key, "requires metadata.name be non-empty");
-    else errors.invalidEach(`${at}[${index}].key`, name, qualifiedNameErrors(name));
-    if (!valueExpression?.trim())
+    } else {
+      errors.invalidEach(`${at}[${index}].key`, name, qualifiedNameErrors(name));
+    }
+    if (!valueExpression?.trim()) {
       errors.required(`${at}[${index}].valueExpression`, "valueExpression is not specified");
-    else if (byteLength(valueExpression.trim()) > MAX_VALUE_EXPRESSION_BYTES)
+    } else if (byteLength(valueExpression.trim()) > MAX_VALUE_EXPRESSION_BYTES) {
       errors.required(
         `${at}[${index}].valueExpression`,
         `must not exceed ${MAX_VALUE_EXPRESSION_BYTES} bytes in length`,
       );
+    }
 
     if (keys.has(key)) errors.duplicate(`${at}[${index}].key`, key);
     keys.add(key);

@@ -68,10 +68,11 @@ function validateWebhook(webhook: Webhook, field: string, errors: FieldErrors): 
   });
   optionalOneOf(`${field}.failurePolicy`, webhook.failurePolicy, FAILURE_POLICIES, errors);
   optionalOneOf(`${field}.matchPolicy`, webhook.matchPolicy, MATCH_POLICIES, errors);
-  if (webhook.sideEffects === undefined)
+  if (webhook.sideEffects === undefined) {
     errors.required(`${field}.sideEffects`, `must specify one of ${SIDE_EFFECTS.join(", ")}`);
-  else if (!SIDE_EFFECTS.includes(webhook.sideEffects))
+  } else if (!SIDE_EFFECTS.includes(webhook.sideEffects)) {
     errors.notSupported(`${field}.sideEffects`, webhook.sideEffects, SIDE_EFFECTS);
+  }
 
   const timeoutSeconds = webhook.timeoutSeconds;
   if (
@@ -106,13 +107,15 @@ function validateWebhook(webhook: Webhook, field: string, errors: FieldErrors): 
 function validateQualifiedName(name: string, field: string, errors: FieldErrors): void {
   if (name === "") return errors.required(field);
   const problems = dns1123SubdomainErrors(name);
-  if (problems.length > 0) errors.invalid(field, name, problems.join(","));
-  else if (name.split(".").length < 3)
+  if (problems.length > 0) {
+    errors.invalid(field, name, problems.join(","));
+  } else if (name.split(".").length < 3) {
     errors.invalid(
       field,
       name,
       "should be a domain with at least three segments separated by dots",
     );
+  }
 }
 
 /**
@@ -124,12 +127,16 @@ export function validateReviewVersions(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (versions.length === 0)
+  if (versions.length === 0) {
     return errors.required(field, `must specify one of ${REVIEW_VERSIONS.join(", ")}`);
+  }
   const repeated = repeatedIndexes(versions);
   versions.forEach((version, index) => {
-    if (repeated.has(index)) errors.invalid(`${field}[${index}]`, version, "duplicate version");
-    else errors.invalidEach(`${field}[${index}]`, version, dns1035LabelErrors(version));
+    if (repeated.has(index)) {
+      errors.invalid(`${field}[${index}]`, version, "duplicate version");
+    } else {
+      errors.invalidEach(`${field}[${index}]`, version, dns1035LabelErrors(version));
+    }
   });
   if (!versions.some((version) => REVIEW_VERSIONS.includes(version))) {
     errors.invalid(field, versions, `must include at least one of ${REVIEW_VERSIONS.join(", ")}`);

@@ -83,8 +83,9 @@ function validateApiService(service: APIService, errors: FieldErrors): void {
     errors.insert(found, ({ field }) => !/^metadata\.(generateName|name)$/.test(field));
   }
 
-  if (group === "" && version !== "v1")
+  if (group === "" && version !== "v1") {
     errors.required("spec.group", "only v1 may have an empty group and it better be legacy kube");
+  }
   if (group !== "") errors.invalidEach("spec.group", group, dns1123SubdomainErrors(group));
   errors.invalidEach("spec.version", version, dns1035LabelErrors(version));
   if (groupPriorityMinimum <= 0 || groupPriorityMinimum > MAX_GROUP_PRIORITY) {
@@ -105,20 +106,23 @@ function validateApiService(service: APIService, errors: FieldErrors): void {
   const insecure = spec.insecureSkipTLSVerify ?? false;
   if (!spec.service) {
     const bytes = `${Math.floor((caBundle.replace(/=+$/, "").length * 3) / 4)} bytes`;
-    if (caBundle !== "")
+    if (caBundle !== "") {
       errors.invalid("spec.caBundle", bytes, "local APIServices may not have a caBundle");
-    if (insecure)
+    }
+    if (insecure) {
       errors.invalid(
         "spec.insecureSkipTLSVerify",
         true,
         "local APIServices may not have insecureSkipTLSVerify",
       );
+    }
     return;
   }
 
   if (!spec.service.namespace) errors.required("spec.service.namespace");
   if (!spec.service.name) errors.required("spec.service.name");
   validateServicePort(spec.service.port ?? 0, "spec.service.port", errors);
-  if (insecure && caBundle !== "")
+  if (insecure && caBundle !== "") {
     errors.invalid("spec.insecureSkipTLSVerify", true, "may not be true if caBundle is present");
+  }
 }

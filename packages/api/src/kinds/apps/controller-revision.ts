@@ -16,8 +16,11 @@ export const controllerRevisions = defineResource(ControllerRevisions, {
   strategy: {
     validate: ({ revision }, errors) => nonNegative("revision", revision, errors),
     validateCreate({ data }, errors) {
-      if (data === undefined || data === null) errors.required("data", "data is mandatory");
-      else if (!isObject(data)) errors.required("data", "data must be a valid JSON object");
+      if (data === undefined || data === null) {
+        errors.required("data", "data is mandatory");
+      } else if (!isObject(data)) {
+        errors.required("data", "data must be a valid JSON object");
+      }
     },
     validateUpdate: (revision, old, errors) => immutable("data", revision.data, old.data, errors),
   },

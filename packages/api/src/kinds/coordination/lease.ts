@@ -8,10 +8,12 @@ export const leases = defineResource(Leases, {
     allowCreateOnUpdate: true,
     validate({ spec = {} }, errors) {
       const { leaseDurationSeconds: duration, leaseTransitions: transitions } = spec;
-      if (duration !== undefined && duration <= 0)
+      if (duration !== undefined && duration <= 0) {
         errors.invalid("spec.leaseDurationSeconds", duration, "must be greater than 0");
-      if (transitions !== undefined && transitions < 0)
+      }
+      if (transitions !== undefined && transitions < 0) {
         errors.invalid("spec.leaseTransitions", transitions, "must be greater than or equal to 0");
+      }
     },
   },
 });

@@ -22,11 +22,13 @@ export const configMaps = defineResource(ConfigMaps, {
     validate(map, errors) {
       for (const key of Object.keys(map.data ?? {})) {
         errors.invalidEach(`data[${key}]`, key, configKeyErrors(key));
-        if (Object.hasOwn(map.binaryData ?? {}, key))
+        if (Object.hasOwn(map.binaryData ?? {}, key)) {
           errors.invalid(`data[${key}]`, key, "duplicate of key present in binaryData");
+        }
       }
-      for (const key of Object.keys(map.binaryData ?? {}))
+      for (const key of Object.keys(map.binaryData ?? {})) {
         errors.invalidEach(`binaryData[${key}]`, key, configKeyErrors(key));
+      }
       const texts = Object.values(map.data ?? {}).map(byteLength);
       const size = [...texts, ...Object.values(map.binaryData ?? {}).map(decodedLength)].reduce(
         (sum, length) => sum + length,
@@ -56,7 +58,9 @@ export function validateImmutable<T extends { immutable?: boolean }>(
 ): void {
   if (!old.immutable) return;
   if (!obj.immutable) errors.forbidden("immutable", "field is immutable when `immutable` is set");
-  for (const field of fields)
-    if (!jsonEqual(obj[field], old[field]) || sentNullBytes(obj[field]))
+  for (const field of fields) {
+    if (!jsonEqual(obj[field], old[field]) || sentNullBytes(obj[field])) {
       errors.forbidden(field, `${FIELD_IMMUTABLE} when \`immutable\` is set`);
+    }
+  }
 }

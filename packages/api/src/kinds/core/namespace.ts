@@ -21,8 +21,9 @@ export const namespaces = defineResource(Namespaces, {
           if (old.status) namespace.status = old.status;
         },
         validateUpdate({ spec }: Namespace, _old, errors) {
-          for (const [index, name] of (spec?.finalizers ?? []).entries())
+          for (const [index, name] of (spec?.finalizers ?? []).entries()) {
             validateFinalizerNames([name], `spec.finalizers[${index}]`, errors);
+          }
         },
       },
     },

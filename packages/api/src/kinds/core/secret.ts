@@ -61,16 +61,20 @@ function validateType(
 ): void {
   const registry = REGISTRY_KEYS.get(type);
   if (registry !== undefined) validateRegistries(data[registry], `data[${registry}]`, errors);
-  if (type === "kubernetes.io/ssh-auth" && !data["ssh-privatekey"])
+  if (type === "kubernetes.io/ssh-auth" && !data["ssh-privatekey"]) {
     errors.required("data[ssh-privatekey]");
-  if (type === "kubernetes.io/tls")
-    for (const key of ["tls.crt", "tls.key"])
+  }
+  if (type === "kubernetes.io/tls") {
+    for (const key of ["tls.crt", "tls.key"]) {
       if (data[key] === undefined) errors.required(`data[${key}]`);
+    }
+  }
   if (
     type === "kubernetes.io/service-account-token" &&
     !metadata.annotations?.["kubernetes.io/service-account.name"]
-  )
+  ) {
     errors.required("metadata.annotations[kubernetes.io/service-account.name]");
+  }
   if (
     type === "kubernetes.io/basic-auth" &&
     data["username"] === undefined &&
@@ -87,10 +91,11 @@ function validateRegistries(encoded: string | undefined, field: string, errors: 
   const reject = (why: string) => errors.invalid(field, "<secret contents redacted>", why);
   try {
     const value = parseJson(bodyText(fromBase64(encoded)));
-    if (value !== null && !isObject(value))
+    if (value !== null && !isObject(value)) {
       reject(
         `json: cannot unmarshal ${goKind(value)} into Go value of type map[string]interface {}`,
       );
+    }
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     reject(error.message);

@@ -24,8 +24,9 @@ export const serviceAccounts = defineResource(ServiceAccounts, {
  * own namespace.
  */
 function namesOnly(account: ServiceAccount): void {
-  if (account.secrets)
+  if (account.secrets) {
     account.secrets = account.secrets.map(({ name }) => (name === undefined ? {} : { name }));
+  }
 }
 
 /** Only the client that adds the annotation is warned. */

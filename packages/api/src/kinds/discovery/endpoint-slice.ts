@@ -61,8 +61,9 @@ export const endpointSlices = defineResource(EndpointSlices, {
     validateCreate: validateEndpoints,
     validateUpdate(slice, old, errors) {
       // Unchanged endpoints aren't revalidated, since older versions had fewer rules.
-      if (!jsonEqual(withoutTopology(slice), withoutTopology(old)))
+      if (!jsonEqual(withoutTopology(slice), withoutTopology(old))) {
         validateEndpoints(slice, errors);
+      }
       immutable("addressType", slice.addressType, old.addressType, errors);
     },
     finish(slice, old) {
@@ -100,16 +101,20 @@ function validateTypeAndPorts(
   errors: FieldErrors,
 ): void {
   oneOf("addressType", addressType, ["FQDN", "IPv4", "IPv6"], errors);
-  if (ports.length > MAX_PORTS) errors.tooMany("ports", ports.length, MAX_PORTS);
-  else validatePorts(ports, errors);
+  if (ports.length > MAX_PORTS) {
+    errors.tooMany("ports", ports.length, MAX_PORTS);
+  } else {
+    validatePorts(ports, errors);
+  }
 }
 
 function validateEndpoints(
   { endpoints = [], addressType }: EndpointSlice,
   errors: FieldErrors,
 ): void {
-  if (endpoints.length > MAX_ENDPOINTS)
+  if (endpoints.length > MAX_ENDPOINTS) {
     return errors.tooMany("endpoints", endpoints.length, MAX_ENDPOINTS);
+  }
   endpoints.forEach((endpoint, index) => {
     validateEndpoint(endpoint, addressType, `endpoints[${index}]`, errors);
   });
@@ -123,10 +128,12 @@ function validatePorts(ports: NonNullable<EndpointSlice["ports"]>, errors: Field
     if (name !== "") errors.invalidEach(`${at}.name`, name, dns1123LabelErrors(name));
     if (names.has(name)) errors.duplicate(`${at}.name`, name);
     names.add(name);
-    if (!PROTOCOLS.includes(protocol ?? ""))
+    if (!PROTOCOLS.includes(protocol ?? "")) {
       errors.notSupported(`${at}.protocol`, protocol ?? "", PROTOCOLS);
-    if (appProtocol !== undefined)
+    }
+    if (appProtocol !== undefined) {
       errors.invalidEach(`${at}.appProtocol`, appProtocol, qualifiedNameErrors(appProtocol));
+    }
   });
 }
 
@@ -137,17 +144,21 @@ function validateEndpoint(
   errors: FieldErrors,
 ): void {
   const { addresses = [], nodeName, hostname, hints } = endpoint;
-  if (addresses.length === 0)
+  if (addresses.length === 0) {
     errors.required(`${field}.addresses`, "must contain at least 1 address");
-  if (addresses.length > MAX_ADDRESSES)
+  }
+  if (addresses.length > MAX_ADDRESSES) {
     errors.tooMany(`${field}.addresses`, addresses.length, MAX_ADDRESSES);
+  }
   addresses.forEach((address, index) => {
     validateAddress(address, type, `${field}.addresses`, index, errors);
   });
-  if (nodeName !== undefined)
+  if (nodeName !== undefined) {
     errors.invalidEach(`${field}.nodeName`, nodeName, dns1123SubdomainErrors(nodeName));
-  if (hostname !== undefined)
+  }
+  if (hostname !== undefined) {
     errors.invalidEach(`${field}.hostname`, hostname, dns1123LabelErrors(hostname));
+  }
   if (hints) validateHints(hints, `${field}.hints`, errors);
 }
 
@@ -162,8 +173,9 @@ function validateHints(
     forNodes: [forNodes, dns1123SubdomainErrors],
   } as const;
   for (const [list, [hints, problems]] of Object.entries(lists)) {
-    if (hints.length > MAX_HINTS)
+    if (hints.length > MAX_HINTS) {
       return errors.tooMany(`${field}.${list}`, hints.length, MAX_HINTS);
+    }
     hints.forEach(({ name }, index) => {
       const at = `${field}.${list}[${index}].name`;
       if (hints.findIndex((hint) => hint.name === name) < index) errors.duplicate(at, name);
@@ -194,8 +206,9 @@ function validateAddress(
   if (!IP_BITS.has(type)) return;
   const problems = type === "IPv6" ? canonicalIpErrors(address) : ipErrors(address);
   if (problems.length > 0) return errors.invalidIfNew(at, address, problems);
-  if (parseIp(address)?.bits !== IP_BITS.get(type))
+  if (parseIp(address)?.bits !== IP_BITS.get(type)) {
     errors.invalid(field, address, `must be an ${type} address`);
+  }
   errors.invalidEach(at, address, specialIpErrors(address));
 }
 
@@ -203,12 +216,13 @@ function validateDomain(address: string, field: string, errors: FieldErrors): vo
   const name = address.replace(/\.$/, "");
   const problems = dns1123SubdomainErrors(name);
   if (problems.length > 0) return errors.invalidEach(field, name, problems);
-  if (!name.includes("."))
+  if (!name.includes(".")) {
     return errors.invalid(
       field,
       name,
       "should be a domain with at least two segments separated by dots",
     );
+  }
   const wrong = name.split(".").find((label) => dns1123LabelErrors(label).length > 0);
   if (wrong !== undefined) errors.invalidEach(field, wrong, dns1123LabelErrors(wrong));
 }

@@ -27,16 +27,19 @@ function validateParent(reference: Reference | undefined, errors: FieldErrors): 
   const { group, namespace } = reference;
   if (group) errors.invalidEach("spec.parentRef.group", group, dns1123SubdomainErrors(group));
   for (const name of ["resource", "name"] as const) {
-    if (!reference[name]) errors.required(`spec.parentRef.${name}`);
-    else
+    if (!reference[name]) {
+      errors.required(`spec.parentRef.${name}`);
+    } else {
       errors.invalidEach(
         `spec.parentRef.${name}`,
         reference[name],
         pathSegmentErrors(reference[name]),
       );
+    }
   }
-  if (namespace)
+  if (namespace) {
     errors.invalidEach("spec.parentRef.namespace", namespace, pathSegmentErrors(namespace));
+  }
 }
 
 /**

@@ -24,11 +24,13 @@ export const serviceCIDRs = defineResource(ServiceCIDRs, {
       const cidrs = spec?.cidrs ?? [];
       const before = old.spec?.cidrs ?? [];
       const extended = before.length === 1 && cidrs.length === 2;
-      if (cidrs.length !== before.length && !extended)
+      if (cidrs.length !== before.length && !extended) {
         return errors.invalid("spec.cidrs", cidrs, FIELD_IMMUTABLE);
+      }
       before.forEach((cidr, index) => {
-        if (cidrs[index] !== cidr)
+        if (cidrs[index] !== cidr) {
           errors.invalid(`spec.cidrs[${index}]`, cidrs[index], FIELD_IMMUTABLE);
+        }
       });
       if (extended) validateCidrs(cidrs, errors);
     },
@@ -44,8 +46,9 @@ function familyOf(cidr: string): number | undefined {
 
 function validateCidrs(cidrs: string[], errors: FieldErrors): void {
   if (cidrs.length === 0) return errors.required("spec.cidrs", "at least one CIDR required");
-  if (cidrs.length > 2)
+  if (cidrs.length > 2) {
     return errors.invalid("spec.cidrs", { cidrs }, "may only hold up to 2 values");
+  }
   cidrs.forEach((cidr, index) => {
     errors.invalidEach(`spec.cidrs[${index}]`, cidr, canonicalCidrErrors(cidr));
   });

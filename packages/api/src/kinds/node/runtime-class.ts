@@ -18,10 +18,14 @@ export const runtimeClasses = defineResource(RuntimeClasses, {
     allowCreateOnUpdate: true,
     allowUnconditionalUpdate: false,
     validate({ handler = "", overhead, scheduling }, errors) {
-      if (handler === "") errors.required("handler");
-      else errors.invalidEach("handler", handler, dns1123LabelErrors(handler));
-      if (overhead?.podFixed)
+      if (handler === "") {
+        errors.required("handler");
+      } else {
+        errors.invalidEach("handler", handler, dns1123LabelErrors(handler));
+      }
+      if (overhead?.podFixed) {
         validateRequirements({ limits: overhead.podFixed }, "overhead", errors);
+      }
       validateLabels(scheduling?.nodeSelector, "scheduling.nodeSelector", errors);
       const { tolerations = [] } = scheduling ?? {};
       validateTolerations(tolerations, "scheduling.tolerations", errors);
@@ -29,11 +33,12 @@ export const runtimeClasses = defineResource(RuntimeClasses, {
       tolerations.forEach((toleration, index) => {
         const { key, operator, value, effect } = toleration;
         const id = JSON.stringify([key, operator, value, effect]);
-        if (seen.has(id))
+        if (seen.has(id)) {
           errors.duplicate(
             `scheduling.tolerations[${index}]`,
             internalForm("core/v1.Toleration", toleration),
           );
+        }
         seen.add(id);
       });
     },

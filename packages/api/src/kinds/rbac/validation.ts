@@ -16,17 +16,19 @@ export function validateRules(
 ): void {
   (rules ?? []).forEach((rule, index) => {
     const at = `rules[${index}]`;
-    if ((rule.verbs ?? []).length === 0)
+    if ((rule.verbs ?? []).length === 0) {
       errors.required(`${at}.verbs`, "verbs must contain at least one value");
+    }
 
     const urls = rule.nonResourceURLs ?? [];
     if (urls.length > 0) {
-      if (namespaced)
+      if (namespaced) {
         errors.invalid(
           `${at}.nonResourceURLs`,
           urls,
           "namespaced rules cannot apply to non-resource URLs",
         );
+      }
       if (
         (rule.apiGroups ?? []).length > 0 ||
         (rule.resources ?? []).length > 0 ||
@@ -41,10 +43,12 @@ export function validateRules(
       return;
     }
 
-    if ((rule.apiGroups ?? []).length === 0)
+    if ((rule.apiGroups ?? []).length === 0) {
       errors.required(`${at}.apiGroups`, "resource rules must supply at least one api group");
-    if ((rule.resources ?? []).length === 0)
+    }
+    if ((rule.resources ?? []).length === 0) {
       errors.required(`${at}.resources`, "resource rules must supply at least one resource");
+    }
   });
 }
 
@@ -56,20 +60,23 @@ export function validateAggregation(
   if (!rule) return;
   const at = "aggregationRule.clusterRoleSelectors";
   const selectors = rule.clusterRoleSelectors ?? [];
-  if (selectors.length === 0)
+  if (selectors.length === 0) {
     errors.required(at, "at least one clusterRoleSelector required if aggregationRule is non-nil");
+  }
   selectors.forEach((selector, index) => {
     validateLabelSelector(selector, `${at}[${index}]`, errors);
-    if (!isUsableSelector(selector))
+    if (!isUsableSelector(selector)) {
       errors.invalid(`${at}[${index}]`, null, "invalid label selector.");
+    }
   });
 }
 
 /** Fills in the API group of the role reference, and of subjects that are users or groups. */
 export function defaultBinding(binding: RoleBinding): void {
   if (binding.roleRef) binding.roleRef.apiGroup ||= RBAC_GROUP;
-  for (const subject of binding.subjects ?? [])
+  for (const subject of binding.subjects ?? []) {
     if (subject.kind !== "ServiceAccount") subject.apiGroup ||= RBAC_GROUP;
+  }
 }
 
 export function validateBinding(
@@ -78,24 +85,31 @@ export function validateBinding(
   errors: FieldErrors,
 ): void {
   const { roleRef } = binding;
-  if (roleRef?.apiGroup !== RBAC_GROUP)
+  if (roleRef?.apiGroup !== RBAC_GROUP) {
     errors.notSupported("roleRef.apiGroup", roleRef?.apiGroup ?? "", [RBAC_GROUP]);
-  if (!roleKinds.includes(roleRef?.kind ?? ""))
+  }
+  if (!roleKinds.includes(roleRef?.kind ?? "")) {
     errors.notSupported("roleRef.kind", roleRef?.kind ?? "", roleKinds);
-  if (!roleRef?.name) errors.required("roleRef.name");
-  else errors.invalidEach("roleRef.name", roleRef.name, pathSegmentErrors(roleRef.name));
+  }
+  if (!roleRef?.name) {
+    errors.required("roleRef.name");
+  } else {
+    errors.invalidEach("roleRef.name", roleRef.name, pathSegmentErrors(roleRef.name));
+  }
   (binding.subjects ?? []).forEach((subject, index) => {
     const at = `subjects[${index}]`;
     if (!subject.name) errors.required(`${at}.name`);
-    if (!SUBJECT_KINDS.includes(subject.kind))
+    if (!SUBJECT_KINDS.includes(subject.kind)) {
       errors.notSupported(`${at}.kind`, subject.kind ?? "", SUBJECT_KINDS);
-    else if (subject.kind === "ServiceAccount") {
-      if (subject.name)
+    } else if (subject.kind === "ServiceAccount") {
+      if (subject.name) {
         errors.invalidEach(`${at}.name`, subject.name, dns1123SubdomainErrors(subject.name));
+      }
       if (subject.apiGroup) errors.notSupported(`${at}.apiGroup`, subject.apiGroup, [""]);
       if (!subject.namespace && roleKinds.length === 1) errors.required(`${at}.namespace`);
-    } else if (subject.apiGroup !== RBAC_GROUP)
+    } else if (subject.apiGroup !== RBAC_GROUP) {
       errors.notSupported(`${at}.apiGroup`, subject.apiGroup ?? "", [RBAC_GROUP]);
+    }
   });
 }
 

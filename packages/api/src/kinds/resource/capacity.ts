@@ -42,13 +42,17 @@ export function validateRequestPolicy(
       'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time';
     errors.forbidden(field, message);
   } else if (validValues.length > 0) {
-    if (defaultValue === undefined)
+    if (defaultValue === undefined) {
       errors.required(`${field}.default`, "required when validValues is defined");
-    else validateValues(validValues, defaultValue, total, `${field}.validValues`, errors);
+    } else {
+      validateValues(validValues, defaultValue, total, `${field}.validValues`, errors);
+    }
   } else if (validRange) {
-    if (defaultValue === undefined)
+    if (defaultValue === undefined) {
       errors.required(`${field}.default`, "required when validRange is defined");
-    else validateRange(validRange, defaultValue, total, `${field}.validRange`, errors);
+    } else {
+      validateRange(validRange, defaultValue, total, `${field}.validRange`, errors);
+    }
   }
 }
 
@@ -60,20 +64,23 @@ function validateValues(
   errors: FieldErrors,
 ): void {
   values.forEach((value, index) => {
-    if (index > 0 && isGreater(values[index - 1], value))
+    if (index > 0 && isGreater(values[index - 1], value)) {
       errors.invalid(`${field}[${index}]`, value, "values must be sorted in ascending order");
+    }
   });
   const check = (value: string, at: string) => {
-    if (isGreater(value, total))
+    if (isGreater(value, total)) {
       errors.invalid(at, value, `option is larger than capacity value: ${total}`);
+    }
   };
   validateList(values, field, MAX_VALUES, errors, check, (value) => String(roundedInteger(value)));
-  if (!values.some((value) => compareQuantity(quantity(value), quantity(defaultValue)) === 0))
+  if (!values.some((value) => compareQuantity(quantity(value), quantity(defaultValue)) === 0)) {
     errors.invalid(
       field,
       defaultValue,
       "default value is not valid according to the requestPolicy",
     );
+  }
 }
 
 function validateRange(
@@ -83,29 +90,35 @@ function validateRange(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (min === undefined)
+  if (min === undefined) {
     return errors.required(`${field}.min`, "required when validRange is defined");
+  }
 
-  if (isGreater(min, total))
+  if (isGreater(min, total)) {
     errors.invalid(`${field}.min`, min, `min is larger than capacity value: ${total}`);
-  if (isGreater(min, defaultValue))
+  }
+  if (isGreater(min, defaultValue)) {
     errors.invalid(`${field}.min`, defaultValue, `default is less than min: ${min}`);
+  }
   if (max !== undefined) {
     if (isGreater(min, max)) errors.invalid(`${field}.max`, min, `min is larger than max: ${max}`);
-    if (isGreater(max, total))
+    if (isGreater(max, total)) {
       errors.invalid(`${field}.max`, max, `max is larger than capacity value: ${total}`);
-    if (isGreater(defaultValue, max))
+    }
+    if (isGreater(defaultValue, max)) {
       errors.invalid(`${field}.max`, defaultValue, `default is more than max: ${max}`);
+    }
   }
 
   if (step === undefined) return;
   const first = addQuantity(quantity(min), quantity(step));
-  if (compareQuantity(first, quantity(total)) > 0)
+  if (compareQuantity(first, quantity(total)) > 0) {
     errors.invalid(
       `${field}.step`,
       step,
       `one step ${formatQuantity(first)} is larger than capacity value: ${total}`,
     );
+  }
 
   for (const value of max === undefined ? [defaultValue] : [defaultValue, max]) {
     const size = roundedInteger(step);

@@ -58,8 +58,9 @@ export function validateStatus(
   const { allocation, reservedFor = [], devices = [] } = status;
 
   const consumer = (one: (typeof reservedFor)[number], at: string) => {
-    for (const name of ["resource", "name", "uid"] as const)
+    for (const name of ["resource", "name", "uid"] as const) {
       if (!one[name]) errors.required(`${at}.${name}`);
+    }
   };
   validateList(
     reservedFor,
@@ -83,7 +84,7 @@ export function validateStatus(
   validateConsumers(claim, old, errors);
 
   const before = old.status?.allocation;
-  if (before && allocation)
+  if (before && allocation) {
     immutableStruct(
       "resource/v1.AllocationResult",
       "status.allocation",
@@ -91,8 +92,9 @@ export function validateStatus(
       before,
       errors,
     );
-  else if (allocation)
+  } else if (allocation) {
     validateAllocation(allocation, requestNames(spec?.devices ?? {}), "status.allocation", errors);
+  }
 }
 
 function validateDeviceStatus(
@@ -105,11 +107,13 @@ function validateDeviceStatus(
   poolName(one.pool, `${at}.pool`, errors);
   dnsLabel(one.device, `${at}.device`, errors);
   if (one.shareID !== undefined) validateShareId(one.shareID, `${at}.shareID`, errors);
-  if (!allocatedDevices.has(formatDeviceKey(one)))
+  if (!allocatedDevices.has(formatDeviceKey(one))) {
     errors.invalid(at, shownKey(one), "must be an allocated device in the claim");
+  }
   const { conditions = [], data, networkData } = one;
-  if (conditions.length > MAX_CONDITIONS)
+  if (conditions.length > MAX_CONDITIONS) {
     errors.tooMany(`${at}.conditions`, conditions.length, MAX_CONDITIONS);
+  }
   validateConditions(conditions, `${at}.conditions`, errors);
   if (data !== undefined && data !== null) validateDriverData(data, `${at}.data`, errors);
   if (networkData) validateNetwork(networkData, `${at}.networkData`, errors);
@@ -120,10 +124,12 @@ function validateNetwork(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (byteLength(interfaceName) > MAX_INTERFACE_BYTES)
+  if (byteLength(interfaceName) > MAX_INTERFACE_BYTES) {
     errors.tooLong(`${field}.interfaceName`, MAX_INTERFACE_BYTES);
-  if (byteLength(hardwareAddress) > MAX_HARDWARE_ADDRESS_BYTES)
+  }
+  if (byteLength(hardwareAddress) > MAX_HARDWARE_ADDRESS_BYTES) {
     errors.tooLong(`${field}.hardwareAddress`, MAX_HARDWARE_ADDRESS_BYTES);
+  }
   const address = (text: string, at: string) =>
     errors.invalidEach(at, text, interfaceAddressErrors(text));
   validateList(ips, `${field}.ips`, MAX_ADDRESSES, errors, address, (text) => text);
@@ -137,12 +143,12 @@ function validateConsumers(
   const { allocation, reservedFor = [] } = status;
   if (reservedFor.length === 0) return;
   const isNew = (one: object) => !old.status?.reservedFor?.some((before) => jsonEqual(before, one));
-  if (!allocation)
+  if (!allocation) {
     errors.forbidden(
       "status.reservedFor",
       "may not be specified when `getAllocatedDevices` is not set",
     );
-  else if (metadata.deletionTimestamp && reservedFor.some(isNew)) {
+  } else if (metadata.deletionTimestamp && reservedFor.some(isNew)) {
     const problem =
       "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set";
     errors.forbidden("status.reservedFor", problem);
@@ -178,9 +184,11 @@ function validateAllocation(
     2 * MAX_ITEMS,
     errors,
     (config, at) => {
-      if (!config.source) errors.required(`${at}.source`);
-      else if (!SOURCES.includes(config.source))
+      if (!config.source) {
+        errors.required(`${at}.source`);
+      } else if (!SOURCES.includes(config.source)) {
         errors.notSupported(`${at}.source`, config.source, SOURCES);
+      }
       validateReferences(config.requests, names, `${at}.requests`, errors);
       validateConfiguration(config, at, errors);
     },
@@ -196,8 +204,11 @@ const NORMALIZED =
 
 /** Other forms of a UUID are well-formed, too, but only one of them is accepted. */
 function validateShareId(id: string, field: string, errors: FieldErrors): void {
-  if (!UUID_LENGTHS.includes(id.length))
+  if (!UUID_LENGTHS.includes(id.length)) {
     errors.invalid(field, id, `error validating uid: invalid UUID length: ${id.length}`);
-  else if (!UUID.test(id)) errors.invalid(field, id, "error validating uid: invalid UUID format");
-  else if (id.length !== 36 || id !== id.toLowerCase()) errors.invalid(field, id, NORMALIZED);
+  } else if (!UUID.test(id)) {
+    errors.invalid(field, id, "error validating uid: invalid UUID format");
+  } else if (id.length !== 36 || id !== id.toLowerCase()) {
+    errors.invalid(field, id, NORMALIZED);
+  }
 }

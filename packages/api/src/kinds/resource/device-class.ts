@@ -18,8 +18,9 @@ export const deviceClasses = defineResource(DeviceClasses, {
       if (
         name !== undefined &&
         (!isExtendedResourceName(name) || qualifiedNameErrors(`requests.${name}`).length > 0)
-      )
+      ) {
         errors.invalid("spec.extendedResourceName", name, "must be a valid extended resource name");
+      }
     },
   },
 });

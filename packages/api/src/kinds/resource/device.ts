@@ -51,12 +51,13 @@ export function validateDevice(
   }
 
   const values = Object.keys(attributes).length;
-  if (values > MAX_VALUES)
+  if (values > MAX_VALUES) {
     errors.invalid(
       field,
       values,
       `the total number of attribute values must not exceed ${MAX_VALUES}`,
     );
+  }
 
   for (const [key, attribute] of Object.entries(attributes)) {
     attributeName(key, `${field}.attributes`, errors);
@@ -66,9 +67,11 @@ export function validateDevice(
     const at = `${field}.capacity[${key}]`;
     attributeName(key, `${field}.capacity`, errors);
     if (!requestPolicy) continue;
-    if (allowMultipleAllocations)
+    if (allowMultipleAllocations) {
       validateRequestPolicy(requestPolicy, value, `${at}.requestPolicy`, errors);
-    else errors.forbidden(`${at}.requestPolicy`, "allowMultipleAllocations must be true");
+    } else {
+      errors.forbidden(`${at}.requestPolicy`, "allowMultipleAllocations must be true");
+    }
   }
   validateTaints(taints, `${field}.taints`, errors);
 
@@ -96,15 +99,20 @@ export function validateCounters(
   errors: FieldErrors,
 ): void {
   const names = Object.keys(counters ?? {});
-  if (names.length === 0) errors.required(field);
-  else if (names.length > MAX_COUNTERS) errors.tooMany(field, names.length, MAX_COUNTERS);
-  else for (const name of names) dnsLabel(name, field, errors);
+  if (names.length === 0) {
+    errors.required(field);
+  } else if (names.length > MAX_COUNTERS) {
+    errors.tooMany(field, names.length, MAX_COUNTERS);
+  } else {
+    for (const name of names) dnsLabel(name, field, errors);
+  }
 }
 
 function validateAttribute(attribute: Attribute, field: string, errors: FieldErrors): void {
   const { string, version } = attribute;
-  if (byteLength(string ?? "") > MAX_VALUE_BYTES)
+  if (byteLength(string ?? "") > MAX_VALUE_BYTES) {
     errors.tooLong(`${field}.string`, MAX_VALUE_BYTES);
+  }
   if (version !== undefined && !SEMVER.test(version)) {
     errors.invalid(
       `${field}.version`,
@@ -112,16 +120,19 @@ function validateAttribute(attribute: Attribute, field: string, errors: FieldErr
       "must be a string compatible with semver.org spec 2.0.0",
     );
   }
-  if (byteLength(version ?? "") > MAX_VALUE_BYTES)
+  if (byteLength(version ?? "") > MAX_VALUE_BYTES) {
     errors.tooLong(`${field}.version`, MAX_VALUE_BYTES);
+  }
   const values = Object.values(attribute).filter((value) => value !== undefined).length;
-  if (values === 0) errors.invalid(field, "", "exactly one value must be specified");
-  else if (values > 1)
+  if (values === 0) {
+    errors.invalid(field, "", "exactly one value must be specified");
+  } else if (values > 1) {
     errors.invalid(
       field,
       internalForm("resource/v1.DeviceAttribute", attribute),
       "exactly one value must be specified",
     );
+  }
 }
 
 function validateNodes(
@@ -137,17 +148,23 @@ function validateNodes(
     if (given > 0) errors.invalid(field, null, rule);
     return;
   }
-  if (nodeName === "") errors.invalid(`${field}.nodeName`, "", "must not be empty");
-  else if (nodeName !== undefined)
+  if (nodeName === "") {
+    errors.invalid(`${field}.nodeName`, "", "must not be empty");
+  } else if (nodeName !== undefined) {
     errors.invalidEach(`${field}.nodeName`, nodeName, dns1123SubdomainErrors(nodeName));
+  }
   if (nodeSelector) validateNodeSelector(nodeSelector, `${field}.nodeSelector`, errors);
-  if (allNodes === false)
+  if (allNodes === false) {
     errors.invalid(`${field}.allNodes`, allNodes, "must be either unset or set to true");
+  }
   const rule =
     "exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when `perDeviceNodeSelection` is set to true in the ResourceSlice spec";
   const given = namesOfSet({ nodeName, nodeSelector, allNodes });
-  if (given.length === 0) errors.required(field, rule);
-  else if (given.length > 1) errors.invalid(field, `{${given.join(", ")}}`, rule);
+  if (given.length === 0) {
+    errors.required(field, rule);
+  } else if (given.length > 1) {
+    errors.invalid(field, `{${given.join(", ")}}`, rule);
+  }
 }
 
 /**
@@ -168,8 +185,9 @@ export function validateBindingConditions(
   const conditions = new Set(bindingConditions);
   const lists = Object.entries({ bindingConditions, bindingFailureConditions });
 
-  for (const [list, names] of lists)
+  for (const [list, names] of lists) {
     validateList(names, `${field}.${list}`, MAX_BINDING_CONDITIONS, errors, check);
+  }
 
   for (const [list, names] of lists) {
     const repeated = repeatedIndexes(names);
@@ -177,25 +195,28 @@ export function validateBindingConditions(
       const at = `${field}.${list}[${index}]`;
       if (repeated.has(index)) errors.duplicate(at, name);
       const overlaps = list === "bindingFailureConditions" && conditions.has(name);
-      if (overlaps)
+      if (overlaps) {
         errors.invalid(
           at,
           name,
           "bindingFailureConditions must not overlap with bindingConditions",
         );
+      }
     });
   }
 
-  if (bindingConditions.length === 0 && bindingFailureConditions.length > 0)
+  if (bindingConditions.length === 0 && bindingFailureConditions.length > 0) {
     errors.invalid(
       `${field}.bindingConditions`,
       asSent(device, "bindingConditions"),
       "bindingConditions are required to use bindingFailureConditions",
     );
-  if (bindingFailureConditions.length === 0 && bindingConditions.length > 0)
+  }
+  if (bindingFailureConditions.length === 0 && bindingConditions.length > 0) {
     errors.invalid(
       `${field}.bindingFailureConditions`,
       asSent(device, "bindingFailureConditions"),
       "bindingFailureConditions are required to use bindingConditions",
     );
+  }
 }

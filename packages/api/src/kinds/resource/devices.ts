@@ -57,15 +57,16 @@ export function validateDeviceClaim(
   validateList(constraints, `${field}.constraints`, MAX_ITEMS, errors, (constraint, at) => {
     refer(constraint.requests, at);
     const { matchAttribute, distinctAttribute } = constraint;
-    if (matchAttribute !== undefined)
+    if (matchAttribute !== undefined) {
       attributeName(matchAttribute, `${at}.matchAttribute`, errors, true);
-    else if (distinctAttribute !== undefined)
+    } else if (distinctAttribute !== undefined) {
       attributeName(distinctAttribute, `${at}.distinctAttribute`, errors, true);
-    else
+    } else {
       errors.required(
         at,
         'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set',
       );
+    }
   });
 
   validateList(config, `${field}.config`, MAX_ITEMS, errors, (one, at) => {
@@ -121,8 +122,9 @@ function validateRequest(
   errors: FieldErrors,
 ): void {
   dnsLabel(name, `${field}.name`, errors);
-  if (exactly && firstAvailable.length > 0)
+  if (exactly && firstAvailable.length > 0) {
     return errors.invalid(field, null, `${EXACTLY_ONE}, but multiple fields are set`);
+  }
   if (!exactly && firstAvailable.length === 0) return errors.required(field, EXACTLY_ONE);
   if (exactly) return validateOne(exactly, `${field}.exactly`, errors);
   const alternative = (one: Wire<k8s.V1DeviceSubRequest>, at: string) => {
@@ -141,20 +143,23 @@ function validateRequest(
 
 function validateOne(request: OneRequest, field: string, errors: FieldErrors): void {
   const { deviceClassName, selectors = [], allocationMode: mode, count = 0 } = request;
-  if (!deviceClassName) errors.required(`${field}.deviceClassName`);
-  else
+  if (!deviceClassName) {
+    errors.required(`${field}.deviceClassName`);
+  } else {
     errors.invalidEach(
       `${field}.deviceClassName`,
       deviceClassName,
       dns1123SubdomainErrors(deviceClassName),
     );
+  }
   validateSelectors(selectors, `${field}.selectors`, errors);
-  if (mode === "All" && count !== 0)
+  if (mode === "All" && count !== 0) {
     errors.invalid(`${field}.count`, count, "must not be specified when allocationMode is 'All'");
-  else if (mode === "ExactCount" && count <= 0)
+  } else if (mode === "ExactCount" && count <= 0) {
     errors.invalid(`${field}.count`, count, "must be greater than zero");
-  else if (mode !== "All" && mode !== "ExactCount")
+  } else if (mode !== "All" && mode !== "ExactCount") {
     errors.notSupported(`${field}.allocationMode`, mode, ["All", "ExactCount"]);
+  }
   validateTolerations(request.tolerations ?? [], `${field}.tolerations`, errors);
 }
 
@@ -168,9 +173,11 @@ export function validateSelectors(
   errors: FieldErrors,
 ): void {
   validateList(selectors, field, MAX_ITEMS, errors, ({ cel }, at) => {
-    if (!cel) errors.required(`${at}.cel`);
-    else if (byteLength(cel.expression ?? "") > MAX_EXPRESSION_BYTES)
+    if (!cel) {
+      errors.required(`${at}.cel`);
+    } else if (byteLength(cel.expression ?? "") > MAX_EXPRESSION_BYTES) {
       errors.tooLong(`${at}.cel.expression`, MAX_EXPRESSION_BYTES);
+    }
   });
 }
 
@@ -187,7 +194,11 @@ export function validateConfiguration(
 
 /** Validates opaque, driver-specific JSON. */
 export function validateDriverData(data: unknown, field: string, errors: FieldErrors): void {
-  if (data === undefined || data === null) errors.required(field);
-  else if (byteLength(JSON.stringify(data)) > MAX_DATA_BYTES) errors.tooLong(field, MAX_DATA_BYTES);
-  else if (!isObject(data)) errors.invalid(field, "<value omitted>", "must be a valid JSON object");
+  if (data === undefined || data === null) {
+    errors.required(field);
+  } else if (byteLength(JSON.stringify(data)) > MAX_DATA_BYTES) {
+    errors.tooLong(field, MAX_DATA_BYTES);
+  } else if (!isObject(data)) {
+    errors.invalid(field, "<value omitted>", "must be a valid JSON object");
+  }
 }

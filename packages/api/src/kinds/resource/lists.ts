@@ -44,8 +44,11 @@ export const dnsLabel = (name: string | undefined, field: string, errors: FieldE
   errors.invalidEach(field, name ?? "", dns1123LabelErrors(name ?? ""));
 
 export function labelName(name: string | undefined, field: string, errors: FieldErrors): void {
-  if (!name) errors.required(field);
-  else errors.invalidEach(field, name, dns1123LabelErrors(name));
+  if (!name) {
+    errors.required(field);
+  } else {
+    errors.invalidEach(field, name, dns1123LabelErrors(name));
+  }
 }
 
 export function poolName(name: string | undefined, field: string, errors: FieldErrors): void {
@@ -66,17 +69,22 @@ export function attributeName(
 ): void {
   const [first = "", second] = name.split("/");
   const id = second ?? first;
-  if (second !== undefined && !first) errors.invalid(field, "", "the domain must not be empty");
-  else if (second !== undefined) driverName(first, field, errors);
-  if (!id && second !== undefined) errors.invalid(field, "", "the name must not be empty");
-  else {
+  if (second !== undefined && !first) {
+    errors.invalid(field, "", "the domain must not be empty");
+  } else if (second !== undefined) {
+    driverName(first, field, errors);
+  }
+  if (!id && second !== undefined) {
+    errors.invalid(field, "", "the name must not be empty");
+  } else {
     if (byteLength(id) > MAX_IDENTIFIER_BYTES) errors.tooLong(field, MAX_IDENTIFIER_BYTES);
     if (!C_IDENTIFIER.test(id)) errors.invalid(field, id, C_IDENTIFIER_RULE);
   }
-  if (full && second === undefined)
+  if (full && second === undefined) {
     errors.invalid(
       field,
       name,
       "a fully qualified name must be a domain and a name separated by a slash",
     );
+  }
 }

@@ -47,8 +47,9 @@ export const resourceClaimTemplates = defineResource(ResourceClaimTemplates, {
       validateLabels(spec?.metadata?.labels, "spec.metadata.labels", errors);
       for (const name of UNUSED) {
         // Upstream's message spells uid in this way.
-        if (isSet(spec?.metadata, name))
+        if (isSet(spec?.metadata, name)) {
           errors.forbidden(`spec.metadata.${name === "uid" ? "uID" : name}`, "cannot be set");
+        }
       }
       validateDeviceClaim(spec?.spec?.devices ?? {}, "spec.spec.devices", errors);
     },

@@ -22,8 +22,9 @@ export const resourceClaims = defineResource(ResourceClaims, {
   table: [nameColumn(), column("State", state), ageColumn()],
   defaults({ spec, status }) {
     defaultRequests(spec?.devices);
-    for (const { tolerations } of status?.allocation?.devices?.results ?? [])
+    for (const { tolerations } of status?.allocation?.devices?.results ?? []) {
       defaultTolerations(tolerations);
+    }
   },
   strategy: {
     // The spec can't change, so it isn't checked again.

@@ -78,17 +78,19 @@ function validate({ spec }: ResourceSlice, errors: FieldErrors): void {
       "must be greater than zero",
     );
   }
-  if ((pool?.generation ?? 0) < 0)
+  if ((pool?.generation ?? 0) < 0) {
     errors.invalid(
       "spec.pool.generation",
       pool?.generation,
       "must be greater than or equal to zero",
     );
+  }
 
-  if (nodeName === "")
+  if (nodeName === "") {
     errors.invalid("spec.nodeName", "", "must be either unset or set to a non-empty string");
-  else if (nodeName !== undefined)
+  } else if (nodeName !== undefined) {
     errors.invalidEach("spec.nodeName", nodeName, dns1123SubdomainErrors(nodeName));
+  }
   if (nodeSelector) {
     validateNodeSelector(nodeSelector, "spec.nodeSelector", errors);
     const { nodeSelectorTerms: terms } = nodeSelector;
@@ -103,19 +105,24 @@ function validate({ spec }: ResourceSlice, errors: FieldErrors): void {
       );
     }
   }
-  for (const [name, value] of Object.entries({ allNodes, perDeviceNodeSelection }))
-    if (value === false)
+  for (const [name, value] of Object.entries({ allNodes, perDeviceNodeSelection })) {
+    if (value === false) {
       errors.invalid(`spec.${name}`, false, "must be either unset or set to true");
+    }
+  }
 
   const given = namesOfSet({ nodeName, nodeSelector, allNodes, perDeviceNodeSelection });
   const rule =
     "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
-  if (given.length === 0) errors.required("spec", rule);
-  else if (given.length > 1)
+  if (given.length === 0) {
+    errors.required("spec", rule);
+  } else if (given.length > 1) {
     errors.invalid("spec", `{${given.join(", ")}}`, `${rule}, but multiple fields are set`);
+  }
 
-  if (isSent(spec, "sharedCounters") && isSent(spec, "devices"))
+  if (isSent(spec, "sharedCounters") && isSent(spec, "devices")) {
     errors.invalid("spec", "", "only one of `sharedCounters` or `devices` is allowed");
+  }
 
   const large = devices?.some(
     ({ taints, consumesCounters }) => taints?.length || consumesCounters?.length,

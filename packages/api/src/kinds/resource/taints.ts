@@ -22,16 +22,20 @@ const EFFECTS = ["NoExecute", "NoSchedule", "None"];
  * it.
  */
 export function stampTaints({ spec }: ResourceSlice, nowMs: number): void {
-  for (const taint of (spec?.devices ?? []).flatMap(({ taints = [] }) => taints))
+  for (const taint of (spec?.devices ?? []).flatMap(({ taints = [] }) => taints)) {
     taint.timeAdded ??= rfc3339(nowMs);
+  }
 }
 
 export function validateTaints(taints: readonly Taint[], field: string, errors: FieldErrors): void {
   validateList(taints, field, MAX_TAINTS, errors, ({ key, value, effect }, at) => {
     errors.invalidEach(`${at}.key`, key ?? "", qualifiedNameErrors(key ?? ""));
     if (value) errors.invalidEach(`${at}.value`, value, labelValueErrors(value));
-    if (!effect) errors.required(`${at}.effect`);
-    else if (!EFFECTS.includes(effect)) errors.notSupported(`${at}.effect`, effect, EFFECTS);
+    if (!effect) {
+      errors.required(`${at}.effect`);
+    } else if (!EFFECTS.includes(effect)) {
+      errors.notSupported(`${at}.effect`, effect, EFFECTS);
+    }
   });
 }
 
@@ -49,9 +53,11 @@ export function validateTolerations(
     if (key) errors.invalidEach(`${at}.key`, key, qualifiedNameErrors(key));
     if (operator === "Exists") {
       if (value) errors.invalid(`${at}.value`, value, "must be empty for operator `Exists`");
-    } else if (operator === "Equal")
+    } else if (operator === "Equal") {
       errors.invalidEach(`${at}.value`, value ?? "", labelValueErrors(value ?? ""));
-    else errors.notSupported(`${at}.operator`, operator, ["Equal", "Exists"]);
+    } else {
+      errors.notSupported(`${at}.operator`, operator, ["Equal", "Exists"]);
+    }
     if (effect && !EFFECTS.includes(effect)) errors.notSupported(`${at}.effect`, effect, EFFECTS);
   });
 }

@@ -33,11 +33,12 @@ export const priorityClasses = defineResource(PriorityClasses, {
         const reserved =
           "priority class names with 'system-' prefix are reserved for system use only. error: ";
         if (problem !== undefined) errors.forbidden("metadata.name", reserved + problem);
-      } else if (value > MAX_USER)
+      } else if (value > MAX_USER) {
         errors.forbidden(
           "value",
           `maximum allowed value of a user defined priority is ${MAX_USER}`,
         );
+      }
       oneOf(
         "preemptionPolicy",
         priority.preemptionPolicy,
@@ -46,8 +47,9 @@ export const priorityClasses = defineResource(PriorityClasses, {
       );
     },
     validateUpdate(priority, old, errors) {
-      if ((priority.value ?? 0) !== (old.value ?? 0))
+      if ((priority.value ?? 0) !== (old.value ?? 0)) {
         errors.forbidden("value", "may not be changed in an update.");
+      }
       immutable("preemptionPolicy", priority.preemptionPolicy, old.preemptionPolicy, errors);
     },
   },
@@ -56,8 +58,9 @@ export const priorityClasses = defineResource(PriorityClasses, {
 /** Returns why this isn't a valid system priority class. */
 function systemProblem({ metadata, value = 0, globalDefault }: PriorityClass): string | undefined {
   const { name } = metadata;
-  if (name === undefined || !Object.hasOwn(SYSTEM, name))
+  if (name === undefined || !Object.hasOwn(SYSTEM, name)) {
     return `${name} is not a known system priority class`;
+  }
   if (value !== SYSTEM[name]) return `value of ${name} PriorityClass must be ${SYSTEM[name]}`;
   return globalDefault ? `globalDefault of ${name} PriorityClass must be false` : undefined;
 }

@@ -25,12 +25,13 @@ export const csiNodes = defineResource(CSINodes, {
       const byName = groupBy(spec?.drivers ?? [], ({ name }) => name);
       for (const { allocatable: _, ...before } of old.spec?.drivers ?? []) {
         for (const { allocatable: __, ...driver } of byName.get(before.name) ?? []) {
-          if (!jsonEqual({ topologyKeys: [], ...driver }, { topologyKeys: [], ...before }))
+          if (!jsonEqual({ topologyKeys: [], ...driver }, { topologyKeys: [], ...before })) {
             errors.invalid(
               "spec.drivers",
               internalForm("storage/v1.CSINodeDriver", driver),
               FIELD_IMMUTABLE,
             );
+          }
         }
       }
     },
@@ -42,8 +43,9 @@ function validate({ spec }: CSINode, errors: FieldErrors): void {
   (spec?.drivers ?? []).forEach((driver, index) => {
     const at = `spec.drivers[${index}]`;
     csiDriverName(driver.name, `${at}.name`, errors);
-    if (!driver.nodeID) errors.required(`${at}.nodeID`);
-    else if (byteLength(driver.nodeID) > MAX_NODE_ID_BYTES) {
+    if (!driver.nodeID) {
+      errors.required(`${at}.nodeID`);
+    } else if (byteLength(driver.nodeID) > MAX_NODE_ID_BYTES) {
       errors.invalid(
         `${at}.nodeID`,
         driver.nodeID,

@@ -12,8 +12,9 @@ export const csiStorageCapacities = defineResource(CSIStorageCapacities, {
       const { storageClassName: name = "", capacity } = object;
       validateLabelSelector(object.nodeTopology, "nodeTopology", errors);
       errors.invalidEach("storageClassName", name, dns1123SubdomainErrors(name));
-      if (capacity !== undefined && parseQuantity(capacity).nanos < 0n)
+      if (capacity !== undefined && parseQuantity(capacity).nanos < 0n) {
         errors.invalid("capacity", capacity, NON_NEGATIVE);
+      }
     },
     validateUpdate(object, old, errors) {
       immutable("nodeTopology", object.nodeTopology, old.nodeTopology, errors);

@@ -10,15 +10,19 @@ export function validateProvisioner(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (!name) errors.required(field);
-  else errors.invalidEach(field, name.toLowerCase(), qualifiedNameErrors(name.toLowerCase()));
+  if (!name) {
+    errors.required(field);
+  } else {
+    errors.invalidEach(field, name.toLowerCase(), qualifiedNameErrors(name.toLowerCase()));
+  }
 }
 
 export function validateParameters(parameters: Record<string, string>, errors: FieldErrors): void {
   const entries = Object.entries(parameters);
   if (entries.length > MAX_COUNT) return errors.tooLong("parameters", MAX_COUNT);
-  for (const [key] of entries)
+  for (const [key] of entries) {
     if (key === "") errors.invalid("parameters", key, "field can not be empty.");
+  }
   if (
     entries.reduce((sum, [key, value]) => sum + byteLength(key) + byteLength(value), 0) > MAX_BYTES
   ) {

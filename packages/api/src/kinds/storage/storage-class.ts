@@ -33,10 +33,12 @@ export const storageClasses = defineResource(StorageClasses, {
         ),
       ),
     validateUpdate(storageClass, old, errors) {
-      if (!jsonEqual(storageClass.parameters, old.parameters))
+      if (!jsonEqual(storageClass.parameters, old.parameters)) {
         errors.invalid("parameters", asSent(storageClass, "parameters"), FIELD_IMMUTABLE);
-      for (const name of ["provisioner", "reclaimPolicy", "volumeBindingMode"] as const)
+      }
+      for (const name of ["provisioner", "reclaimPolicy", "volumeBindingMode"] as const) {
         immutable(name, storageClass[name], old[name], errors);
+      }
     },
   },
 });

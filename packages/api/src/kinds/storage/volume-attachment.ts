@@ -40,22 +40,27 @@ export const volumeAttachments = defineResource(VolumeAttachments, {
     validate({ spec, status }, errors) {
       csiDriverName(spec?.attacher, "spec.attacher", errors);
       const { inlineVolumeSpec: inline, persistentVolumeName: name } = spec?.source ?? {};
-      if (!inline && name === undefined) errors.required("spec.source", ONE_SOURCE);
-      else if (inline && name !== undefined) errors.forbidden("spec.source", ONE_SOURCE);
-      else if (inline) validateInlineVolume(inline, "spec.source.inlineVolumeSpec", errors);
-      else if (name === "")
+      if (!inline && name === undefined) {
+        errors.required("spec.source", ONE_SOURCE);
+      } else if (inline && name !== undefined) {
+        errors.forbidden("spec.source", ONE_SOURCE);
+      } else if (inline) {
+        validateInlineVolume(inline, "spec.source.inlineVolumeSpec", errors);
+      } else if (name === "") {
         errors.required(
           "spec.source.persistentVolumeName",
           "must specify non empty persistentVolumeName",
         );
+      }
       errors.invalidEach(
         "spec.nodeName",
         spec?.nodeName ?? "",
         dns1123SubdomainErrors(spec?.nodeName ?? ""),
       );
       validateStatus(status, errors);
-      if (name !== undefined)
+      if (name !== undefined) {
         errors.invalidEach("spec.source.persistentVolumeName", name, dns1123SubdomainErrors(name));
+      }
     },
     validateUpdate: (attachment, old, errors) =>
       immutableStruct("storage/v1.VolumeAttachmentSpec", "spec", attachment.spec, old.spec, errors),
@@ -70,18 +75,21 @@ function validateStatus(
     (sum, [key, value]) => sum + byteLength(key) + byteLength(value),
     0,
   );
-  if (sizeBytes > MAX_METADATA_BYTES)
+  if (sizeBytes > MAX_METADATA_BYTES) {
     errors.tooLong("status.attachmentMetadata", MAX_METADATA_BYTES);
+  }
   for (const name of ["attachError", "detachError"] as const) {
     const { message = "", errorCode = 0 } = status[name] ?? {};
     // The limit that upstream's message names is not the one for this field.
-    if (byteLength(message) > MAX_MESSAGE_BYTES)
+    if (byteLength(message) > MAX_MESSAGE_BYTES) {
       errors.tooLong(`status.${name}.message`, MAX_METADATA_BYTES);
-    if (errorCode < 0)
+    }
+    if (errorCode < 0) {
       errors.invalid(
         `status.${name}.errorCode`,
         errorCode,
         "must be between 0 and 2147483647, inclusive",
       );
+    }
   }
 }

@@ -12,13 +12,16 @@ export const volumeAttributesClasses = defineResource(VolumeAttributesClasses, {
     validate({ driverName, parameters = {} }, errors) {
       validateProvisioner(driverName, "driverName", errors);
       validateParameters(parameters, errors);
-      if (Object.keys(parameters).length === 0)
+      if (Object.keys(parameters).length === 0) {
         errors.required("parameters", "must contain at least one key/value pair");
+      }
     },
     validateUpdate(next, old, errors) {
-      for (const name of ["driverName", "parameters"] as const)
-        if (!jsonEqual(next[name], old[name]))
+      for (const name of ["driverName", "parameters"] as const) {
+        if (!jsonEqual(next[name], old[name])) {
           errors.forbidden(name, `updates to ${name} are forbidden.`);
+        }
+      }
     },
   },
 });

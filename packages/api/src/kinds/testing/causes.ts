@@ -50,8 +50,9 @@ export function collectCauses(act: () => unknown): string[] {
   try {
     act();
   } catch (error) {
-    if (isApiError(error, "Invalid"))
+    if (isApiError(error, "Invalid")) {
       return error.status.details!.causes!.map(({ field, message }) => `${field}: ${message}`);
+    }
     throw error;
   }
   return [];
@@ -65,8 +66,9 @@ export function rejects(
   kind: string,
   rows: readonly (readonly [body: Tree, causes: string[]])[],
 ): void {
-  for (const [body, causes] of rows)
+  for (const [body, causes] of rows) {
     test(`${kind}: ${causes[0]}`, () => assert.deepEqual(createCauses(kind, body), causes));
+  }
 }
 
 /**

@@ -27,8 +27,9 @@ test("every type and field that explain can show has a description", () => {
     "meta/v1.Status",
     "autoscaling/v1.Scale",
     "policy/v1.Eviction",
-  ])
+  ]) {
     visit(type);
+  }
   visit("authentication/v1.TokenRequest");
 
   assert.deepEqual(undocumented, []);

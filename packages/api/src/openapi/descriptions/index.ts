@@ -21,8 +21,11 @@ function parse(texts: string): Map<string, TypeText> {
   for (const line of texts.split("\n")) {
     const [, indent, name, like, text] = LINE.exec(line) ?? [];
     if (name === undefined || text === undefined) continue;
-    if (indent) current?.fields.set(name, text);
-    else types.set(name, (current = { text, like, fields: new Map() }));
+    if (indent) {
+      current?.fields.set(name, text);
+    } else {
+      types.set(name, (current = { text, like, fields: new Map() }));
+    }
   }
   return types;
 }
@@ -32,8 +35,9 @@ const COMMON = parse(common);
 
 function typesOf(group: string): Map<string, TypeText> {
   let types = groups.get(group);
-  if (!types)
+  if (!types) {
     groups.set(group, (types = parse(group === "meta" ? meta : (DESCRIPTIONS[group] ?? ""))));
+  }
   return types;
 }
 

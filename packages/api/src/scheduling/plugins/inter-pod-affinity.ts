@@ -115,18 +115,21 @@ function affinity(args: Args): Plugin["begin"] {
       instance.filter = (node) => {
         const missing = affinityTerms.some((t) => !(t.key in node.labels));
         const unmatched = required.some((domains) => domains.sumAt(node) === 0);
-        if (missing || (unmatched && !first))
+        if (missing || (unmatched && !first)) {
           return reject("node(s) didn't match pod affinity rules", true);
+        }
         if (avoided.sumAt(node) > 0) return reject("node(s) didn't match pod anti-affinity rules");
-        if (excluded.sumAt(node) > 0)
+        if (excluded.sumAt(node) > 0) {
           return reject("node(s) didn't satisfy existing pods anti-affinity rules");
+        }
         return undefined;
       };
     }
 
     const scores = preferredDomains(cycle, args);
-    if (!scores.isEmpty)
+    if (!scores.isEmpty) {
       Object.assign(instance, { score: (node: NodeInfo) => scores.sumAt(node), normalize });
+    }
     return instance;
   };
 }
@@ -179,8 +182,9 @@ const podsMatching = ({ snapshot, listers }: Cycle, term: Term): ReadonlyMap<Nod
 function existingAntiAffinityDomains({ pod, snapshot, listers }: Cycle): Domains {
   const domains = new Domains();
   for (const { pod: other, counts } of snapshot.podsWithAffinity()) {
-    for (const term of termsOf(other).antiAffinity)
+    for (const term of termsOf(other).antiAffinity) {
       if (term.matches(pod, listers)) domains.add(term.key, counts);
+    }
   }
   return domains;
 }
@@ -198,10 +202,12 @@ function preferredDomains(cycle: Cycle, args: Args): Domains {
   for (const { term, weight } of own) domains.add(term.key, podsMatching(cycle, term), weight);
   for (const { pod: other, counts } of snapshot.podsWithAffinity()) {
     const { preferred, affinity: required } = termsOf(other);
-    for (const { term, weight } of preferred)
+    for (const { term, weight } of preferred) {
       if (term.matches(pod, listers)) domains.add(term.key, counts, weight);
-    for (const term of required)
+    }
+    for (const term of required) {
       if (term.matches(pod, listers)) domains.add(term.key, counts, args.hardPodAffinityWeight);
+    }
   }
   return domains;
 }

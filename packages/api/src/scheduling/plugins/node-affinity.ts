@@ -43,8 +43,9 @@ function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
     const instance: Instance = { nodeNames };
     if (added || spec.nodeSelector || podAffinity?.requiredDuringSchedulingIgnoredDuringExecution) {
       instance.filter = ({ node }) => {
-        if (added && !matchesNodeAffinity(added, node))
+        if (added && !matchesNodeAffinity(added, node)) {
           return reject("node(s) didn't match scheduler-enforced node affinity", true);
+        }
         return matchesNodeAffinity(spec, node)
           ? undefined
           : reject("node(s) didn't match Pod's node affinity/selector", true);

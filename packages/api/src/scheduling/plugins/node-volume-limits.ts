@@ -73,8 +73,9 @@ function volumesByDriver(pods: readonly Pod[], catalog: VolumeCatalog): Map<stri
     for (const { name } of listClaimNames(pod)) {
       const claim = catalog.claim(namespace, name);
       const volume = catalog.volume(claim?.spec?.volumeName ?? "");
-      if (volume?.spec?.csi) add(volume.spec.csi.driver, volume.spec.csi.volumeHandle);
-      else if (claim && !volume) {
+      if (volume?.spec?.csi) {
+        add(volume.spec.csi.driver, volume.spec.csi.volumeHandle);
+      } else if (claim && !volume) {
         const provisioner = catalog.storageClass(getStorageClass(claim) ?? "")?.provisioner;
         if (provisioner) add(provisioner, `${namespace}/${name}`);
       }

@@ -96,10 +96,11 @@ function constraintsOf(
   { defaultingType, defaultConstraints = [] }: Args,
 ): Constraint[] {
   const podConstraints = pod.spec.topologySpreadConstraints ?? [];
-  if (podConstraints.length > 0)
+  if (podConstraints.length > 0) {
     return podConstraints.map((c) =>
       toConstraint(c, withLabelKeys(c.labelSelector, c.matchLabelKeys ?? [], pod)),
     );
+  }
   const matcher = defaultMatcher(pod, listers);
   if (!matcher) return [];
   if (defaultingType === "List") return defaultConstraints.map((c) => toConstraint(c, matcher));
@@ -220,14 +221,16 @@ function hardFilter(cycle: Cycle, constraints: Constraint[]): NonNullable<Instan
   return (node) => {
     for (const { constraint, domains, minCount, self } of states) {
       const domain = node.labels[constraint.key];
-      if (domain === undefined)
+      if (domain === undefined) {
         return reject(
           "node(s) didn't match pod topology spread constraints (missing required label)",
           true,
         );
+      }
       const skew = (domains.get(domain) ?? 0) + self - (Number.isFinite(minCount) ? minCount : 0);
-      if (skew > constraint.maxSkew)
+      if (skew > constraint.maxSkew) {
         return reject("node(s) didn't match pod topology spread constraints");
+      }
     }
 
     return undefined;
@@ -296,8 +299,9 @@ function domainScorer(
       before !== undefined &&
       isCounted(node) &&
       matchesInclusionPolicies(node, constraint, cycle.pod)
-    )
+    ) {
       counts.set(domain, before + count);
+    }
   }
 
   const weight = Math.log(counts.size + 2);

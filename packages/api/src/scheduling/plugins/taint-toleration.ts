@@ -18,9 +18,11 @@ export const taintToleration: Plugin = {
       },
       score({ taints }) {
         let untolerated = 0;
-        for (const taint of taints)
-          if (taint.effect === "PreferNoSchedule" && !soft.some((s) => toleratesTaint(s, taint)))
+        for (const taint of taints) {
+          if (taint.effect === "PreferNoSchedule" && !soft.some((s) => toleratesTaint(s, taint))) {
             untolerated++;
+          }
+        }
         return untolerated;
       },
       normalize: (scores) => normalizeByMax(scores).map((score) => MAX_SCORE - score),

@@ -100,8 +100,9 @@ function choose(
 
     const storageClass = catalog.storageClass(getStorageClass(claim) ?? "");
     if (!storageClass || !canProvision(storageClass, node)) return reject(NO_VOLUME, true);
-    if (!catalog.hasCapacity(storageClass, storageRequest(claim), node.node))
+    if (!catalog.hasCapacity(storageClass, storageRequest(claim), node.node)) {
       return reject("node(s) did not have enough free storage", true);
+    }
     choice.provisions.push(claim);
   }
 

@@ -19,8 +19,9 @@ export const volumeRestrictions: Plugin = {
     if (disks.length === 0 && !inUse) return {};
     return {
       filter(node) {
-        if ([...node.pods.values()].some(({ pod }) => conflictsWith(disks, pod)))
+        if ([...node.pods.values()].some(({ pod }) => conflictsWith(disks, pod))) {
           return reject(NO_DISK);
+        }
         return inUse ? reject(IN_USE) : undefined;
       },
     };

@@ -27,8 +27,9 @@ export const volumeZone: Plugin = {
     // As in upstream, the missing volume of an ephemeral claim is reported by the VolumeBinding
     // plugin instead.
     const missing = volumes.find(({ volume, ephemeral }) => !volume && !ephemeral);
-    if (missing)
+    if (missing) {
       return { preFilterRejection: `persistentvolume "${missing.volumeName}" not found` };
+    }
 
     const requested = volumes.flatMap(({ volume }) => {
       const labels = volume?.metadata.labels ?? {};

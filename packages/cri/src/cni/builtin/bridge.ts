@@ -259,9 +259,10 @@ async function ip(
 
 async function runIp(argv: string[], options?: RunOptions): Promise<void> {
   const output = await run(argv, options);
-  if (output.code !== 0)
+  if (output.code !== 0) {
     throw new Error(
       output.stderr.toString().trim().replaceAll("\n", "; ") ||
         `ip exited with code ${output.code}`,
     );
+  }
 }

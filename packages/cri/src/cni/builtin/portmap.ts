@@ -38,8 +38,9 @@ export const portmapPlugin: PluginRunner = async (command, conf, attachment) => 
   for (const { address } of result.ips ?? []) {
     const [pod = ""] = address.split("/");
     const rules = portRules(mappings, pod);
-    if (rules.length > 0)
+    if (rules.length > 0) {
       await forward(TABLES[getIpFamily(pod)], rules, { address, bridge, attachment });
+    }
   }
   return result;
 };
@@ -135,7 +136,8 @@ const natOf =
   (binary: "iptables" | "ip6tables"): Nat =>
   async (...args) => {
     const output = await run([tool(binary), "-w", "-t", "nat", ...args]);
-    if (output.code !== 0)
+    if (output.code !== 0) {
       throw new Error(`${binary} ${args.join(" ")}: ${output.stderr.toString().trim()}`);
+    }
   };
 const TABLES: Record<IpFamily, Nat> = { IPv4: natOf("iptables"), IPv6: natOf("ip6tables") };

@@ -51,8 +51,9 @@ export const apply = command({
 
     const pruned = flags.prune ? await prunedKinds(call) : [];
     const { found, errors } = await readFiles(env, kinds, flags, context, flags.selector);
-    if (found.length === 0 && errors.length === 0)
+    if (found.length === 0 && errors.length === 0) {
       throw new CommandError("no objects passed to apply");
+    }
 
     const report = await resultPrinter({
       ...call,
@@ -62,10 +63,11 @@ export const apply = command({
     for (const each of found) {
       try {
         const { object, outcome } = await applyOne(call, each);
-        if (object.metadata.deletionTimestamp)
+        if (object.metadata.deletionTimestamp) {
           call.printErr(
             `Warning: Detected changes to resource ${each.name} which is currently being deleted.\n`,
           );
+        }
         objects.push(object);
         if (!printsObjects(call)) report(object, outcome);
       } catch (error) {
@@ -96,25 +98,29 @@ export const apply = command({
 });
 
 function check({ flags }: ApplyCall): void {
-  if (flags["force-conflicts"] && !flags["server-side"])
+  if (flags["force-conflicts"] && !flags["server-side"]) {
     throw new CommandError("--force-conflicts only works with --server-side");
-  if (flags["dry-run"] === "client" && flags["server-side"])
+  }
+  if (flags["dry-run"] === "client" && flags["server-side"]) {
     throw new CommandError(
       "--dry-run=client doesn't work with --server-side (did you mean --dry-run=server instead?)",
     );
+  }
   checkPrune(flags);
 }
 
 async function applyOne(call: ApplyCall, found: Parameters<typeof applyObject>[1]) {
   const { flags, given } = call;
-  if (found.name === "" && found.object.metadata.generateName)
+  if (found.name === "" && found.object.metadata.generateName) {
     throw new CommandError(
       `from ${found.object.metadata.generateName}: cannot use generate name with apply`,
     );
+  }
   const query = writeQuery(call);
-  if (!flags["server-side"])
+  if (!flags["server-side"]) {
     // It needs no flags.
     return applyObject(call as unknown as Call, found, query, flags["dry-run"] === "client");
+  }
   const fieldManager = given("field-manager") ? flags["field-manager"] : "kubectl";
   return {
     object: await applyOnServer(call, found, { ...query, fieldManager }, flags["force-conflicts"]),

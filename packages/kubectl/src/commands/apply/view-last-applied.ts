@@ -33,18 +33,20 @@ export const viewLastApplied = command({
         `${prettyJson(value).replace(/^( +)/gm, (space) => space.slice(space.length / 2))}\n`,
     };
     const format = write[flags.output as keyof typeof write];
-    if (!format)
+    if (!format) {
       throw usageError(
         path,
         `Unexpected -o output mode: ${flags.output}, the flag 'output' must be one of yaml|json`,
       );
+    }
 
     for (const { object, name } of found) {
       const text = object.metadata.annotations?.[LAST_APPLIED];
-      if (text === undefined)
+      if (text === undefined) {
         throw new CommandError(
           `no last-applied-configuration annotation found on resource: ${name}`,
         );
+      }
       call.print(format(readJson(text)));
     }
   },

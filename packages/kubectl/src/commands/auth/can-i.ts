@@ -38,14 +38,16 @@ export const canI = command({
 
 async function checkAccess(call: CanICall): Promise<void> {
   const { args, flags, server, namespace, print, printErr } = call;
-  if (!hasLength(args, 2))
+  if (!hasLength(args, 2)) {
     throw new CommandError(
       "you must specify two arguments: verb resource or verb resource/resourceName.\nSee 'kubectl auth can-i -h' for help and examples.",
     );
+  }
   const [verb, subject] = args;
   const isPath = subject.startsWith("/");
-  if (isPath && flags.subresource !== "")
+  if (isPath && flags.subresource !== "") {
     throw new CommandError("--subresource can not be used with NonResourceURL");
+  }
 
   const attributes = isPath
     ? { nonResourceAttributes: { verb, path: subject } }
@@ -56,10 +58,12 @@ async function checkAccess(call: CanICall): Promise<void> {
           ...(await resourceOf(call, subject)),
         },
       };
-  if (!(isPath ? PATH_VERBS : RESOURCE_VERBS).includes(verb) && !flags["all-namespaces"])
+  if (!(isPath ? PATH_VERBS : RESOURCE_VERBS).includes(verb) && !flags["all-namespaces"]) {
     printErr(`Warning: verb '${verb}' is not a known verb\n\n`);
-  if (flags["no-headers"])
+  }
+  if (flags["no-headers"]) {
     throw new CommandError("--no-headers cannot be set without --list specified");
+  }
 
   const review = {
     apiVersion: "authorization.k8s.io/v1",
@@ -91,13 +95,15 @@ async function resourceOf({ kinds, flags, printErr }: CanICall, subject: string)
   if (!kind) {
     const [resource, ...group] = type.toLowerCase().split(".");
     const where = group.length === 0 ? "" : ` in group '${group.join(".")}'`;
-    if (!NON_STANDARD_RESOURCES.includes(type))
+    if (!NON_STANDARD_RESOURCES.includes(type)) {
       printErr(`Warning: the server doesn't have a resource type '${resource}'${where}\n\n`);
+    }
     return { resource: type, ...more };
   }
   const where = kind.group === "" ? "" : ` in group '${kind.group}'`;
-  if (!kind.namespaced && !flags["all-namespaces"])
+  if (!kind.namespaced && !flags["all-namespaces"]) {
     printErr(`Warning: resource '${kind.resource}' is not namespace scoped${where}\n\n`);
+  }
   return { group: kind.group, resource: kind.resource, ...more };
 }
 
@@ -117,10 +123,11 @@ async function listAll({
   printErr,
 }: CanICall): Promise<void> {
   if (args.length > 0) throw new CommandError("list option must be specified with no arguments");
-  if (flags.quiet || flags["all-namespaces"] || flags.subresource !== "")
+  if (flags.quiet || flags["all-namespaces"] || flags.subresource !== "") {
     throw new CommandError(
       "list option can't be specified with neither quiet, all-namespaces nor subresource options",
     );
+  }
   const review = {
     apiVersion: "authorization.k8s.io/v1",
     kind: "SelfSubjectRulesReview",

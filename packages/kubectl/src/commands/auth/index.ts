@@ -22,8 +22,9 @@ const whoAmI = command({
       method: "POST",
       body: REVIEW,
     });
-    if (flags.output !== "")
+    if (flags.output !== "") {
       return print((await createPrinter(flags, env.files, [], "declared"))(response));
+    }
     const { username, uid, groups = [], extra = {} }: UserInfo = response.status.userInfo;
     const rows = [
       ["ATTRIBUTE", "VALUE"],

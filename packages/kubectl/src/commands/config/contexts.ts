@@ -30,18 +30,20 @@ export const getContexts = command({
   },
   async run(call) {
     const { args, flags, print } = call;
-    if (!["", "name"].includes(flags.output))
+    if (!["", "name"].includes(flags.output)) {
       throw new CommandError(
         `--output ${flags.output} is not available in kubectl config get-contexts; resetting to default output format`,
       );
+    }
 
     const { contexts, "current-context": current } = await readConfig(call);
     const all = contexts ?? [];
     const missing = args.filter((name) => !all.some((each) => each.name === name));
     const shown = all.filter(({ name }) => args.length === 0 || args.includes(name));
 
-    if (flags.output === "name") for (const { name } of shown) print(`${name}\n`);
-    else {
+    if (flags.output === "name") {
+      for (const { name } of shown) print(`${name}\n`);
+    } else {
       const head = flags["no-headers"]
         ? []
         : [["CURRENT", "NAME", "CLUSTER", "AUTHINFO", "NAMESPACE"]];
@@ -76,8 +78,9 @@ export const useContext = command({
     const [name = ""] = call.args;
     checkCount(call, call.args.length === 1);
     const config = await readConfig(call);
-    if (!config.contexts?.some((each) => each.name === name))
+    if (!config.contexts?.some((each) => each.name === name)) {
       throw new CommandError(`no context exists with the name: ${JSON.stringify(name)}`);
+    }
     await writeConfig(call, { ...config, "current-context": name });
     call.print(`Switched to context ${JSON.stringify(name)}.\n`);
   },
@@ -105,14 +108,16 @@ export const setContext = command({
     checkCount(call, args.length <= 1);
     const config = await readConfig(call);
     const name = flags.current ? config["current-context"] : (args[0] ?? "");
-    if (flags.current && args.length > 0)
+    if (flags.current && args.length > 0) {
       throw new CommandError("you cannot specify both a context name and --current");
-    if (name === "")
+    }
+    if (name === "") {
       throw new CommandError(
         flags.current
           ? "no current context is set"
           : "you must specify a non-empty context name or --current",
       );
+    }
     const before = config.contexts?.find((each) => each.name === name);
     const changes = Object.fromEntries(
       (["cluster", "user", "namespace"] as const).flatMap((key) =>
@@ -137,12 +142,14 @@ export const renameContext = command({
     const config = await readConfig(call);
     const contexts = config.contexts ?? [];
     const failed = `cannot rename the context ${JSON.stringify(from)}`;
-    if (!contexts.some(({ name }) => name === from))
+    if (!contexts.some(({ name }) => name === from)) {
       throw new CommandError(`${failed}, it's not in ${getKubeconfigPath(call)}`);
-    if (contexts.some(({ name }) => name === to))
+    }
+    if (contexts.some(({ name }) => name === to)) {
       throw new CommandError(
         `${failed}, the context ${JSON.stringify(to)} already exists in ${getKubeconfigPath(call)}`,
       );
+    }
     const renamed = contexts.map((each) => (each.name === from ? { ...each, name: to } : each));
     const current = config["current-context"] === from ? to : config["current-context"];
     await writeConfig(call, { ...config, contexts: renamed, "current-context": current });
@@ -179,12 +186,14 @@ const deleteCommand = (what: "cluster" | "context" | "user") =>
       const config = await readConfig(call);
       const list = `${what}s` as const;
       const left = (config[list] ?? []).filter((each) => each.name !== name);
-      if (left.length === (config[list]?.length ?? 0))
+      if (left.length === (config[list]?.length ?? 0)) {
         throw new CommandError(`cannot delete ${what} ${name}, not in ${getKubeconfigPath(call)}`);
-      if (what === "context" && config["current-context"] === name)
+      }
+      if (what === "context" && config["current-context"] === name) {
         call.printErr(
           'warning: this removed your active context, use "kubectl config use-context" to select a different one\n',
         );
+      }
       await writeConfig(call, { ...config, [list]: left });
       call.print(`deleted ${what} ${name} from ${getKubeconfigPath(call)}\n`);
     },

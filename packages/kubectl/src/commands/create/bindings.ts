@@ -25,8 +25,9 @@ const subjectsOf = ({ user, group, serviceaccount }: Subjects): object => {
     ...group.map((name) => ({ kind: "Group", apiGroup: GROUP, name })),
     ...serviceaccount.map((account) => {
       const [namespace = "", name = "", ...more] = account.split(":");
-      if (namespace === "" || name === "" || more.length > 0)
+      if (namespace === "" || name === "" || more.length > 0) {
         throw new CommandError("serviceaccount must be <namespace>:<name>");
+      }
       return { kind: "ServiceAccount", name, namespace };
     }),
   ];
@@ -46,8 +47,9 @@ export const roleBinding = generator({
   },
   failure: "rolebinding: ",
   make({ flags }, name) {
-    if ((flags.clusterrole === "") === (flags.role === ""))
+    if ((flags.clusterrole === "") === (flags.role === "")) {
       throw new CommandError("exactly one of clusterrole or role must be specified");
+    }
     const roleRef = {
       apiGroup: GROUP,
       kind: flags.role === "" ? "ClusterRole" : "Role",

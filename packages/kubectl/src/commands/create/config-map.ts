@@ -21,8 +21,11 @@ export const configMap = generator({
     const binaryData: Record<string, string> = {};
     for (const [key, bytes] of await readValues(env, flags, checkKey(name))) {
       const text = textOf(bytes);
-      if (text === undefined) binaryData[key] = toBase64(bytes);
-      else data[key] = text;
+      if (text === undefined) {
+        binaryData[key] = toBase64(bytes);
+      } else {
+        data[key] = text;
+      }
     }
     return {
       kind: "ConfigMap",
@@ -41,16 +44,18 @@ const checkKey =
   (name: string): CheckKey =>
   (key, taken) => {
     const problems = configKeyErrors(key);
-    if (problems.length > 0)
+    if (problems.length > 0) {
       throw new CommandError(
         `${quote(key)} is not a valid key name for a ConfigMap: ${problems.join(",")}`,
       );
+    }
     const existing = taken.get(key);
     const field = existing && textOf(existing) === undefined ? "BinaryData" : "Data";
-    if (taken.has(key))
+    if (taken.has(key)) {
       throw new CommandError(
         `cannot add key ${quote(key)}, another key by that name already exists in ${field} for ConfigMap ${quote(name)}`,
       );
+    }
   };
 
 /** Returns undefined if the bytes aren't valid UTF-8. */

@@ -20,8 +20,9 @@ export const deployment = generator({
   required: ["image"],
   failure: "deployment: ",
   make({ flags, env }, name, command) {
-    if (flags.image.length > 1 && command.length > 0)
+    if (flags.image.length > 1 && command.length > 0) {
       throw new CommandError("cannot specify multiple --image options and command");
+    }
     const labels = { app: name };
     const containers = flags.image.map((image, at) => ({
       name: containerName(image, () => randomName(env.random)),

@@ -28,14 +28,18 @@ export const disruptionBudget = generator({
     const min = flags["min-available"];
     const max = flags["max-unavailable"];
     if (flags.selector === "") throw new CommandError("a selector must be specified");
-    if (min === "" && max === "")
+    if (min === "" && max === "") {
       throw new CommandError("one of min-available or max-unavailable must be specified");
-    if (min !== "" && max !== "")
+    }
+    if (min !== "" && max !== "") {
       throw new CommandError("min-available and max-unavailable cannot be both specified");
-    if (min !== "" && !NUMBER.test(min))
+    }
+    if (min !== "" && !NUMBER.test(min)) {
       throw new CommandError("invalid format specified for min-available");
-    if (max !== "" && !NUMBER.test(max))
+    }
+    if (max !== "" && !NUMBER.test(max)) {
       throw new CommandError("invalid format specified for max-unavailable");
+    }
 
     const spec = {
       ...(min === "" ? {} : { minAvailable: numberOrPercent(min) }),

@@ -41,8 +41,9 @@ export function generator<const F extends Flags>({
     async run(call) {
       const named = call.dash < 0 ? call.args.length : call.dash;
       const [name, ...command] = call.args;
-      if (named !== 1 || name === undefined)
+      if (named !== 1 || name === undefined) {
         throw usageError(call.path, `exactly one NAME is required, got ${named}`);
+      }
 
       const generated = await make(call, name, command);
       const { explicitNamespace } = call.context;
@@ -77,10 +78,11 @@ async function send(
 ): Promise<KubeObject> {
   if (call.flags["dry-run"] === "client") return object;
   const kind = await call.kinds.ofObject(object.apiVersion!, object.kind!);
-  if (!kind)
+  if (!kind) {
     throw new CommandError(
       `no matches for kind "${object.kind}" in version "${object.apiVersion}"`,
     );
+  }
   try {
     return await call.server.request(resourcePath(kind, global ? undefined : call.namespace), {
       method: "POST",

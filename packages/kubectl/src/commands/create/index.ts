@@ -63,8 +63,9 @@ export const create = command({
     if (args.length > 0) throw usageError(path, `Unexpected args: [${args.join(" ")}]`);
     if (!hasFileArguments(flags)) throw new CommandError("must specify one of -f and -k");
     if (flags.raw !== "") {
-      if (flags.filename.length !== 1)
+      if (flags.filename.length !== 1) {
         throw new CommandError("--raw can only use a single local file or stdin");
+      }
       const [file] = await readTexts(env, flags);
       return call.print(await server.requestText(flags.raw, { method: "POST", body: file?.text }));
     }

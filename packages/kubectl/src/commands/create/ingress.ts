@@ -36,18 +36,22 @@ export const ingress = generator({
   failure: "ingress: ",
   make({ flags }, name) {
     const fallback = flags["default-backend"];
-    if (fallback === "" && flags.rule.length === 0)
+    if (fallback === "" && flags.rule.length === 0) {
       throw new CommandError(
         "not enough information provided: every ingress has to either specify a default-backend (which catches all traffic) or a list of rules (which catch specific paths)",
       );
+    }
     const rules = flags.rule.map(ruleOf);
-    for (const annotation of flags.annotation)
-      if (!annotation.includes("="))
+    for (const annotation of flags.annotation) {
+      if (!annotation.includes("=")) {
         throw new CommandError(
           `annotation ${annotation} is invalid and should be in format key=[value]`,
         );
-    if (fallback !== "" && fallback.split(":").length !== 2)
+      }
+    }
+    if (fallback !== "" && fallback.split(":").length !== 2) {
       throw new CommandError("default-backend should be in format servicename:serviceport");
+    }
 
     const annotations = Object.fromEntries(flags.annotation.map(parsePair));
     const tls = tlsOf(rules);
@@ -71,10 +75,11 @@ export const ingress = generator({
 
 function ruleOf(text: string): Rule {
   const [matched, host = "", path = "", backend = "", tls, secret = ""] = RULE.exec(text) ?? [];
-  if (matched === undefined)
+  if (matched === undefined) {
     throw new CommandError(
       `rule ${text} is invalid and should be in format host/path=svcname:svcport[,tls[=secret]]`,
     );
+  }
   return { host, path, backend, tls: tls !== undefined, secret };
 }
 
@@ -106,12 +111,14 @@ function tlsOf(rules: readonly Rule[]): { hosts?: string[]; secretName?: string 
     if (!tls || seen.has(host)) continue;
     seen.add(host);
     const same = entries.find(({ secretName = "" }) => secretName === secret);
-    if (same) same.hosts = [...(same.hosts ?? []), host];
-    else if (host !== "" || secret !== "")
+    if (same) {
+      same.hosts = [...(same.hosts ?? []), host];
+    } else if (host !== "" || secret !== "") {
       entries.push({
         ...(host === "" ? {} : { hosts: [host] }),
         ...(secret === "" ? {} : { secretName: secret }),
       });
+    }
   }
   return entries;
 }

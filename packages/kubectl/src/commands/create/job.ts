@@ -19,10 +19,12 @@ export const job = generator({
   failure: "job: ",
   async make(call, name, command): Promise<KubeObject> {
     const { image, from } = call.flags;
-    if ((image === "") === (from === ""))
+    if ((image === "") === (from === "")) {
       throw new CommandError("either --image or --from must be specified");
-    if (command.length > 0 && from !== "")
+    }
+    if (command.length > 0 && from !== "") {
       throw new CommandError("cannot specify --from and command");
+    }
 
     const type = { kind: "Job", apiVersion: "batch/v1" };
     if (image !== "") {
@@ -38,8 +40,9 @@ export const job = generator({
     throwAll(errors);
     const [source] = found;
     if (!source) throw new CommandError("from must be an existing cronjob");
-    if (source.kind.kind !== "CronJob")
+    if (source.kind.kind !== "CronJob") {
       throw new CommandError(`unknown object type *v1.${source.kind.kind}`);
+    }
 
     const cronJob = source.object as CronJob;
     const { metadata: template, spec } = cronJob.spec.jobTemplate;

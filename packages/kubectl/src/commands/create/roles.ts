@@ -41,8 +41,9 @@ async function resourceOf(kinds: Kinds, text: string): Promise<Resource> {
   const [name, subresource] =
     slash < 0 ? [text, ""] : [text.slice(0, slash), text.slice(slash + 1)];
   const [resource = "", ...group] = name.split(".");
-  if (resource === "")
+  if (resource === "") {
     throw new CommandError("resource must be specified if apiGroup/subresource specified");
+  }
   const kind = resource === "*" ? undefined : await kinds.find(name);
   return {
     group: kind?.group ?? group.join("."),
@@ -57,13 +58,16 @@ function checkResources(resources: readonly Resource[], verbs: readonly string[]
   for (const { group, resource, kind } of resources) {
     if (resource === "*") return;
     const special = verbs.filter((verb) => SPECIAL_VERBS[verb]);
-    for (const verb of special)
-      if (!SPECIAL_VERBS[verb]?.includes(`${resource}.${group}`))
+    for (const verb of special) {
+      if (!SPECIAL_VERBS[verb]?.includes(`${resource}.${group}`)) {
         throw new CommandError(`can not perform '${verb}' on '${resource}' in group '${group}'`);
-    if (!kind && special.length === 0)
+      }
+    }
+    if (!kind && special.length === 0) {
       throw new PlainError(
         `the server doesn't have a resource type ${JSON.stringify(resource)}${group ? ` in group ${JSON.stringify(group)}` : ""}`,
       );
+    }
   }
 }
 
@@ -76,10 +80,13 @@ async function rulesOf(
   const resources = await Promise.all(
     (flags.resource.includes("*") ? ["*"] : flags.resource).map((text) => resourceOf(kinds, text)),
   );
-  if (resources.length > 0)
-    for (const verb of verbs)
-      if (!RESOURCE_VERBS.includes(verb))
+  if (resources.length > 0) {
+    for (const verb of verbs) {
+      if (!RESOURCE_VERBS.includes(verb)) {
         printErr(`Warning: '${verb}' is not a standard resource verb\n`);
+      }
+    }
+  }
   checkResources(resources, verbs);
   const names = distinct(flags["resource-name"]);
   const groups = distinct(resources.map(({ group }) => group)).sort();
@@ -105,8 +112,9 @@ export const role = generator({
   flags: RULE_FLAGS,
   async make(call, name) {
     if (call.flags.verb.length === 0) throw new CommandError("at least one verb must be specified");
-    if (call.flags.resource.length === 0)
+    if (call.flags.resource.length === 0) {
       throw new CommandError("at least one resource must be specified");
+    }
     return {
       kind: "Role",
       apiVersion: `${RBAC}/v1`,
@@ -148,10 +156,11 @@ export const clusterRole = generator({
         [paths, flags.verb, flags.resource, flags["resource-name"]].some(
           (given) => given.length > 0,
         )
-      )
+      ) {
         throw new CommandError(
           "aggregation rule must be specified without nonResourceURLs, verbs, resources or resourceNames",
         );
+      }
       return {
         ...type,
         rules: null,
@@ -160,8 +169,9 @@ export const clusterRole = generator({
     }
 
     if (flags.verb.length === 0) throw new CommandError("at least one verb must be specified");
-    if (flags.resource.length === 0 && paths.length === 0)
+    if (flags.resource.length === 0 && paths.length === 0) {
       throw new CommandError("one of resource or nonResourceURL must be specified");
+    }
     const rules = await rulesOf(call, paths);
     checkPaths(paths, verbsOf(flags.verb));
     return { ...type, rules };
@@ -170,15 +180,18 @@ export const clusterRole = generator({
 
 function checkPaths(paths: readonly string[], verbs: readonly string[]): void {
   if (paths.length === 0) return;
-  for (const verb of verbs)
-    if (!PATH_VERBS.includes(verb))
+  for (const verb of verbs) {
+    if (!PATH_VERBS.includes(verb)) {
       throw new CommandError(`invalid verb: '${verb}' for nonResourceURL`);
+    }
+  }
   for (const path of paths) {
     if (path === "*") continue;
     if (!path.startsWith("/")) throw new CommandError("nonResourceURL should start with /");
-    if (path.slice(0, -1).includes("*"))
+    if (path.slice(0, -1).includes("*")) {
       throw new CommandError(
         "nonResourceURL only supports wildcard matches when '*' is at the end",
       );
+    }
   }
 }

@@ -29,12 +29,14 @@ const secretOf = (
 
 const checkKey: CheckKey = (key, taken) => {
   const problems = configKeyErrors(key);
-  if (problems.length > 0)
+  if (problems.length > 0) {
     throw new CommandError(
       `${quote(key)} is not valid key name for a Secret ${problems.join(";")}`,
     );
-  if (taken.has(key))
+  }
+  if (taken.has(key)) {
     throw new CommandError(`cannot add key ${key}, another key by that name already exists`);
+  }
 };
 
 const generic = generator({
@@ -73,10 +75,11 @@ const registry = generator({
     const username = flags["docker-username"];
     const password = flags["docker-password"];
     const email = flags["docker-email"];
-    if (username === "" || password === "" || flags["docker-server"] === "")
+    if (username === "" || password === "" || flags["docker-server"] === "") {
       throw new CommandError(
         "either --from-file or the combination of --docker-username, --docker-password and --docker-server is required",
       );
+    }
     const bytes = (value: string) => new TextEncoder().encode(value);
     const auth = {
       username,
@@ -101,20 +104,23 @@ const tls = generator({
   flags: { cert: text("The file with the certificate."), key: text("The file with its key.") },
   failure: FAILURE,
   async make({ env, flags }, name) {
-    if (flags.cert === "" || flags.key === "")
+    if (flags.cert === "" || flags.key === "") {
       throw new CommandError("key and cert must be specified");
+    }
     const read = async (path: string) => {
       const bytes = await env.files.read(path);
-      if (!bytes)
+      if (!bytes) {
         throw new CommandError(`Cannot read file ${path}, open ${path}: no such file or directory`);
+      }
       return bytes;
     };
     const cert = await read(flags.cert);
     const key = await read(flags.key);
     const isPem = (bytes: Uint8Array) =>
       /-----BEGIN [^-]+-----/.test(new TextDecoder().decode(bytes));
-    if (!isPem(cert))
+    if (!isPem(cert)) {
       throw new CommandError("tls: failed to find any PEM data in certificate input");
+    }
     if (!isPem(key)) throw new CommandError("tls: failed to find any PEM data in key input");
     return secretOf(
       name,

@@ -22,10 +22,12 @@ function serviceOf(
   type: string,
   { tcp, clusterIP = "", nodePort = 0, externalName }: ServiceOptions,
 ): KubeObject {
-  if (clusterIP === "None" && type !== "ClusterIP")
+  if (clusterIP === "None" && type !== "ClusterIP") {
     throw new CommandError("ClusterIP=None can only be used with ClusterIP service type");
-  if (clusterIP !== "None" && tcp.length === 0 && type !== "ExternalName")
+  }
+  if (clusterIP !== "None" && tcp.length === 0 && type !== "ExternalName") {
     throw new CommandError("at least one tcp port specifier must be provided");
+  }
 
   const labels = { app: name };
   const ports = tcp.map((spec) => ({
@@ -53,8 +55,9 @@ function serviceOf(
 
 function portsOf(spec: string): { port: number; targetPort: number | string } {
   const [first = "", second] = spec.split(":");
-  if (!/^\d+$/.test(first))
+  if (!/^\d+$/.test(first)) {
     throw new CommandError(`strconv.ParseUint: parsing ${JSON.stringify(first)}: invalid syntax`);
+  }
   const port = Number(first);
   if (second === undefined) return { port, targetPort: port };
   const number = /^-?\d+$/.test(second);
@@ -103,8 +106,9 @@ const externalName = generator({
   failure: "ExternalName service: ",
   make({ flags }, name) {
     const host = flags["external-name"];
-    if (dns1123SubdomainErrors(host).length > 0)
+    if (dns1123SubdomainErrors(host).length > 0) {
       throw new CommandError(`invalid service external name ${host}`);
+    }
     return serviceOf(name, "ExternalName", { tcp: flags.tcp, externalName: host });
   },
 });

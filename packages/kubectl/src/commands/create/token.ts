@@ -21,13 +21,16 @@ export const token = command({
     "bound-object-uid": text("The UID of that object."),
   },
   async run({ args, path, flags, server, namespace, print, env }) {
-    if (args.length !== 1)
+    if (args.length !== 1) {
       throw usageError(path, `exactly one NAME is required, got ${args.length}`);
+    }
     if (flags.duration < 0) throw new CommandError("--duration must be greater than or equal to 0");
-    if (flags.duration % 1000 !== 0)
+    if (flags.duration % 1000 !== 0) {
       throw new CommandError("--duration cannot be expressed in units less than seconds");
-    if (flags.audience.includes(""))
+    }
+    if (flags.audience.includes("")) {
       throw new CommandError("--audience must not be an empty string");
+    }
 
     const spec = {
       audiences: flags.audience.length > 0 ? flags.audience : null,
@@ -54,8 +57,9 @@ export const token = command({
           cause: error,
         });
       });
-    if (!response.status?.token)
+    if (!response.status?.token) {
       throw new CommandError("failed to create token: no token in server response");
+    }
 
     print(show ? show(response) : `${response.status.token}\n`);
   },
@@ -72,22 +76,26 @@ function boundObject(flags: BoundFlags): object {
   const name = flags["bound-object-name"];
   const uid = flags["bound-object-uid"];
   if (kind === "") {
-    if (name !== "")
+    if (name !== "") {
       throw new CommandError(
         "--bound-object-name can only be set if --bound-object-kind is provided",
       );
-    if (uid !== "")
+    }
+    if (uid !== "") {
       throw new CommandError(
         "--bound-object-uid can only be set if --bound-object-kind is provided",
       );
+    }
     return {};
   }
   const apiVersion = BOUND_KINDS[kind];
-  if (!apiVersion)
+  if (!apiVersion) {
     throw new CommandError(
       `supported --bound-object-kind values are ${Object.keys(BOUND_KINDS).join(", ")}`,
     );
-  if (name === "")
+  }
+  if (name === "") {
     throw new CommandError("--bound-object-name is required if --bound-object-kind is provided");
+  }
   return { boundObjectRef: { kind, apiVersion, name, ...(uid === "" ? {} : { uid }) } };
 }

@@ -31,10 +31,12 @@ export async function resolveNodes(
   usage: string,
 ): Promise<readonly ResourceInfo[]> {
   const { args, flags, path } = call;
-  if (args.length === 0 && !call.given("selector"))
+  if (args.length === 0 && !call.given("selector")) {
     throw usageError(path, `USAGE: ${usage} [flags]`);
-  if (args.length > 0 && flags.selector !== "")
+  }
+  if (args.length > 0 && flags.selector !== "") {
     throw usageError(path, "error: cannot specify both a node name and a --selector option");
+  }
   const names = args.map((name) => (name.includes("/") ? name : `nodes/${name}`));
   const { found, errors } = await findTargets(
     { ...call, flags: { filename: [], recursive: false } },

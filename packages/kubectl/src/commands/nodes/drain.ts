@@ -65,14 +65,16 @@ export const drain = command({
 async function drainNode(call: DrainCall, node: ResourceInfo): Promise<void> {
   const { flags, print, printErr } = call;
   const { pods, warnings, errors } = await podsForDeletion(call, node.name);
-  if (errors.length > 0)
+  if (errors.length > 0) {
     throw new AggregateCommandError(errors.map((error) => new CommandError(error)));
+  }
   if (warnings.length > 0) printErr(`Warning: ${warnings.join("; ")}\n`);
-  if (flags["dry-run"] === "client")
+  if (flags["dry-run"] === "client") {
     return pods.forEach(
       ({ metadata }) =>
         void print(`evicting pod ${metadata.namespace}/${metadata.name} (dry run)\n`),
     );
+  }
   const remainingMs = deadline(call.env, flags.timeout);
   const results = await Promise.allSettled(pods.map((pod) => remove(call, pod, remainingMs)));
   const failed = results.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
@@ -101,24 +103,28 @@ async function remove(call: DrainCall, pod: Pod, remainingMs: () => number): Pro
 
   for (;;) {
     if (evicts) print(`evicting pod ${namespace}/${name}${dry ? " (server dry run)" : ""}\n`);
-    if (remainingMs() <= 0)
+    if (remainingMs() <= 0) {
       throw new CommandError(
         `error when evicting ${id}: global timeout reached: ${flags.timeout / 1000}s`,
       );
+    }
     try {
-      if (evicts) await server.request(`${path}/eviction`, { method: "POST", body: eviction });
-      else
+      if (evicts) {
+        await server.request(`${path}/eviction`, { method: "POST", body: eviction });
+      } else {
         await server.request(path, {
           method: "DELETE",
           body: { apiVersion: "v1", kind: "DeleteOptions", ...deleteOptions },
         });
+      }
       break;
     } catch (error) {
       if (isNotFound(error)) return;
-      if (!isApiError(error, "TooManyRequests"))
+      if (!isApiError(error, "TooManyRequests")) {
         throw new CommandError(`error when evicting ${id}: ${formatError(error)}`, 1, {
           cause: error,
         });
+      }
       printErr(`error when evicting ${id} (will retry after 5s): ${formatError(error)}\n`);
       await sleep(env.clock, RETRY_MS, env.signal);
     }
@@ -132,10 +138,11 @@ async function remove(call: DrainCall, pod: Pod, remainingMs: () => number): Pro
     return now?.metadata.uid !== uid;
   };
   while (!(await isDeleted())) {
-    if (remainingMs() <= 0)
+    if (remainingMs() <= 0) {
       throw new CommandError(
         `error when waiting for pod ${JSON.stringify(name)} in namespace ${JSON.stringify(namespace)} to terminate: global timeout reached: ${flags.timeout / 1000}s`,
       );
+    }
     await sleep(env.clock, POLL_MS, env.signal);
   }
 

@@ -62,22 +62,25 @@ async function deleteStatusOf(pod: Pod, { flags, server }: DrainCall): Promise<P
       () => undefined,
       (error) => error,
     );
-    if (missing)
+    if (missing) {
       return isNotFound(missing) && flags.force
         ? { remove: true, warning: formatError(missing) }
         : { remove: false, error: formatError(missing) };
-    if (!flags["ignore-daemonsets"])
+    }
+    if (!flags["ignore-daemonsets"]) {
       return { remove: false, error: "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)" };
+    }
     return { remove: false, warning: "ignoring DaemonSet-managed Pods" };
   }
 
   if (metadata.annotations?.["kubernetes.io/config.mirror"] !== undefined) return { remove: false };
   if (isTerminal) return REMOVE;
-  if (spec?.volumes?.some(({ emptyDir }) => emptyDir) && !flags["delete-emptydir-data"])
+  if (spec?.volumes?.some(({ emptyDir }) => emptyDir) && !flags["delete-emptydir-data"]) {
     return {
       remove: false,
       error: "Pods with local storage (use --delete-emptydir-data to override)",
     };
+  }
 
   if (owner) return REMOVE;
   if (flags.force) return { remove: true, warning: "deleting Pods that declare no controller" };

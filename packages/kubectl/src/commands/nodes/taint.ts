@@ -45,10 +45,12 @@ export const taint = command({
     const resources = first < 0 ? args : args.slice(0, first);
     const specs = args.slice(resources.length);
     const stray = specs.find((arg) => !isTaint(arg));
-    if (stray !== undefined)
+    if (stray !== undefined) {
       throw new CommandError(`all resources must be specified before taint changes: ${stray}`);
-    if (!isNonEmpty(resources))
+    }
+    if (!isNonEmpty(resources)) {
       throw new CommandError("one or more resources must be specified as <resource> <name>");
+    }
     if (specs.length === 0) throw new CommandError("at least one taint update is required");
 
     const changes = parseTaints(specs, call.path);
@@ -68,12 +70,14 @@ export const taint = command({
         ...each.object,
         spec: { ...(each.object["spec"] as object), taints },
       };
-      if (flags["dry-run"] === "client") report(object, outcome);
-      else
+      if (flags["dry-run"] === "client") {
+        report(object, outcome);
+      } else {
         report(
           await patchObject(server, each, "strategic", differences(each, object), writeQuery(call)),
           outcome,
         );
+      }
     }
     throwAll(errors);
   },
@@ -91,21 +95,25 @@ async function check(
 ): Promise<void> {
   const type = resources[0].toLowerCase();
   const { kind } = await kinds.named(type);
-  if (kind !== "Node")
+  if (kind !== "Node") {
     throw new CommandError(`invalid resource type ${type}, only node types are supported`);
+  }
   const both = add
     .flatMap((taint) => remove.filter((each) => matches(taint, each)))
     .map(({ key, effect }) => `${key}=${effect}`);
-  if (both.length > 0)
+  if (both.length > 0) {
     throw new CommandError(
       `can not both modify and remove the following taint(s) in the same command: ${both.join(", ")}`,
     );
-  if (flags.all && flags.selector !== "")
+  }
+  if (flags.all && flags.selector !== "") {
     throw new CommandError("setting 'all' parameter with a non empty selector is prohibited");
-  if (!flags.all && flags.selector === "" && resources.length < 2)
+  }
+  if (!flags.all && flags.selector === "" && resources.length < 2) {
     throw new CommandError(
       "at least one resource name must be specified since 'all' parameter is not set",
     );
+  }
 }
 
 /** Whether the second taint, whose effect is optional, matches the first. */
@@ -122,11 +130,12 @@ function parseTaints(specs: readonly string[], path: string): Changes {
     }
     const taint = parseTaint(spec, path);
     if (taint.effect === "") throw usageError(path, `invalid taint spec: ${spec}`);
-    if (add.some((each) => matches(each, taint)))
+    if (add.some((each) => matches(each, taint))) {
       throw usageError(
         path,
         `duplicated taints with the same key and effect: {${taint.key} ${taint.value ?? ""} ${taint.effect} <nil>}`,
       );
+    }
     add.push(taint);
   }
   return { add, remove };
@@ -137,8 +146,9 @@ function parseTaint(spec: string, path: string): Taint {
   const [key = "", value = "", ...rest] = spec.includes(":") ? pair.split("=") : [pair];
   const invalid = (why = "") => usageError(path, `invalid taint spec: ${spec}${why}`);
   if (more.length > 0 || rest.length > 0) throw invalid();
-  if (spec.includes(":") && !EFFECTS.includes(effect))
+  if (spec.includes(":") && !EFFECTS.includes(effect)) {
     throw usageError(path, `invalid taint effect: ${effect}, unsupported taint effect`);
+  }
   const problems = [...labelValueErrors(value), ...qualifiedNameErrors(key)];
   if (problems.length > 0) throw invalid(`, ${problems.join("; ")}`);
   return { key, effect, ...(value === "" ? {} : { value }) };
@@ -153,10 +163,11 @@ function reorganized(
   const taken = add
     .filter((taint) => before.some((each) => matches(each, taint)))
     .map(({ key }) => key);
-  if (taken.length > 0 && !overwrite)
+  if (taken.length > 0 && !overwrite) {
     throw new CommandError(
       `node ${metadata.name} already has ${taken.join(",")} taint(s) with same effect(s) and --overwrite is false`,
     );
+  }
 
   let taints: Taint[] = [
     ...add,

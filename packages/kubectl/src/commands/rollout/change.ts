@@ -42,14 +42,16 @@ export const changeCommand = ({
   flags: FLAGS,
   async run(call) {
     const { args, flags, server, namespace } = call;
-    if (args.length === 0 && !hasFileArguments(flags))
+    if (args.length === 0 && !hasFileArguments(flags)) {
       throw new CommandError("required resource not specified");
+    }
     const { found, errors } = await findTargets(call, args, {
       selector: flags.selector,
       selectAllByDefault: true,
     });
-    if (found.length === 0 && errors.length === 0)
+    if (found.length === 0 && errors.length === 0) {
       return call.printErr(`No resources found in ${namespace} namespace.\n`);
+    }
 
     // As upstream, -o is only validated after the object has been patched.
     const report = async (object: KubeObject, what: string) =>
@@ -62,14 +64,16 @@ export const changeCommand = ({
     for (const each of found) {
       try {
         const change = patchFor(each, (object) => patch(object, call));
-        if (!change && already) await report(each.object, already);
-        else if (change)
+        if (!change && already) {
+          await report(each.object, already);
+        } else if (change) {
           await report(
             await patchObject(server, each, "strategic", change, {
               fieldManager: "kubectl-rollout",
             }),
             done,
           );
+        }
       } catch (error) {
         failed.push(error);
       }

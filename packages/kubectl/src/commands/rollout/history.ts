@@ -24,10 +24,12 @@ export const history = command({
   },
   async run(call) {
     const { args, flags, env, server } = call;
-    if (args.length === 0 && !hasFileArguments(flags))
+    if (args.length === 0 && !hasFileArguments(flags)) {
       throw new CommandError("required resource not specified");
-    if (flags.revision < 0)
+    }
+    if (flags.revision < 0) {
       throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
+    }
 
     const print =
       flags.output === "" ? undefined : await createPrinter(flags, env.files, [], "declared");
@@ -38,8 +40,9 @@ export const history = command({
         const chosen = revisions.filter(
           ({ number }) => flags.revision === 0 || number === flags.revision,
         );
-        if (flags.revision > 0 && chosen.length === 0)
+        if (flags.revision > 0 && chosen.length === 0) {
           throw new CommandError("unable to find the specified revision");
+        }
         if (print) return chosen.forEach(({ source }) => void call.print(print(source)));
 
         const title = flags.revision > 0 ? `with revision #${flags.revision}` : "";

@@ -50,10 +50,12 @@ const restart = changeCommand({
   ],
   done: "restarted",
   patch(object, { env }) {
-    if (!["Deployment", "DaemonSet", "StatefulSet"].some((kind) => kind === object.kind))
+    if (!["Deployment", "DaemonSet", "StatefulSet"].some((kind) => kind === object.kind)) {
       throw new CommandError("restarting is not supported");
-    if (isPaused(object))
+    }
+    if (isPaused(object)) {
       throw new CommandError("can't restart paused deployment (run rollout resume first)");
+    }
     const annotations = { "kubectl.kubernetes.io/restartedAt": rfc3339(env.clock.now()) };
     return { spec: { template: { metadata: { annotations } } } };
   },

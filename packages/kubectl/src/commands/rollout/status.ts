@@ -21,10 +21,12 @@ export const status = command({
   },
   async run(call) {
     const { args, flags, namespace } = call;
-    if (args.length === 0 && !hasFileArguments(flags))
+    if (args.length === 0 && !hasFileArguments(flags)) {
       throw new CommandError("required resource not specified");
-    if (flags.revision < 0)
+    }
+    if (flags.revision < 0) {
       throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
+    }
     const { found, errors } = await findTargets(call, args, {
       selector: flags.selector,
       selectAllByDefault: true,

@@ -31,15 +31,17 @@ export const undo = command({
   flags: FLAGS,
   async run(call) {
     const { args, flags } = call;
-    if (args.length === 0 && !hasFileArguments(flags))
+    if (args.length === 0 && !hasFileArguments(flags)) {
       throw new CommandError("required resource not specified");
+    }
     await forEach(
       await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true }),
       async (found) => {
-        if (found.object.metadata.annotations?.[LAST_APPLIED] !== undefined)
+        if (found.object.metadata.annotations?.[LAST_APPLIED] !== undefined) {
           call.printErr(
             `Warning: resource ${found.kind.resource}/${found.name} was previously managed with 'kubectl apply'. Rolling back will not update the ${LAST_APPLIED} annotation, which may cause unexpected behavior on future 'kubectl apply' operations. Consider using 'kubectl apply' with your previous configuration file instead.\n`,
           );
+        }
         const done = await rollBack(call, found);
         (await resultPrinter(call, "declared"))(found.object, done);
       },
@@ -55,8 +57,9 @@ async function rollBack(call: UndoCall, found: ResourceInfo): Promise<string> {
   const target =
     requested === 0 ? revisions.at(-2) : revisions.find(({ number }) => number === requested);
   if (!target) {
-    if (requested !== 0)
+    if (requested !== 0) {
       throw new CommandError(`unable to find specified revision ${requested} in history`);
+    }
     const isDeployment = found.kind.kind === "Deployment";
     throw new CommandError(
       isDeployment
@@ -70,12 +73,14 @@ async function rollBack(call: UndoCall, found: ResourceInfo): Promise<string> {
     describePodTemplate(out, target.template);
     return out.raw;
   }
-  if ((found.object as Deployment).spec?.paused)
+  if ((found.object as Deployment).spec?.paused) {
     throw new CommandError(
       "you cannot rollback a paused deployment; resume it first with 'kubectl rollout resume' and try again",
     );
-  if (target.current)
+  }
+  if (target.current) {
     return `skipped rollback (current template already matches revision ${requested})`;
+  }
 
   await restore(call, found, target).catch((error) => {
     throw new CommandError(`failed restoring revision ${requested}: ${formatError(error)}`, 1, {
@@ -102,8 +107,9 @@ async function restore(
   { source }: Revision,
 ): Promise<void> {
   const query = flags["dry-run"] === "server" ? { dryRun: "All" } : {};
-  if (found.kind.kind !== "Deployment")
+  if (found.kind.kind !== "Deployment") {
     return void (await patchObject(server, found, "strategic", source["data"], query));
+  }
   const { spec, metadata } = source as Deployment;
   const pick = (annotations: Record<string, string> | undefined, keepOwned: boolean) =>
     Object.entries(annotations ?? {}).filter(

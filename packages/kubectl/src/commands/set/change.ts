@@ -27,10 +27,11 @@ export const ONE_RESOURCE =
   "one or more resources must be specified as <resource> <name> or <resource>/<name>";
 
 export function checkLocal({ flags }: SetCall): void {
-  if (flags.local && flags["dry-run"] === "server")
+  if (flags.local && flags["dry-run"] === "server") {
     throw new CommandError(
       "cannot specify --local and --dry-run=server - did you mean --dry-run=client?",
     );
+  }
 }
 
 export async function resolveTargets(
@@ -115,10 +116,11 @@ export function getPodSpec(object: KubeObject): PodSpec {
   const { spec } = object as Templated;
   if (object.kind === "Pod" && spec) return spec;
   const template = (spec?.jobTemplate ?? (object as Templated)).spec?.template?.spec;
-  if (!template)
+  if (!template) {
     throw new PlainError(
       `error: ${object.kind?.toLowerCase()}s/${object.metadata.name} the object is not a pod or does not have a pod template: ${object.kind}\n`,
     );
+  }
   return template;
 }
 

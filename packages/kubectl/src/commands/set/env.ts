@@ -52,19 +52,22 @@ export const env = command({
     const resources = first < 0 ? args : args.slice(0, first);
     const changes = first < 0 ? [] : args.slice(first);
     const stray = changes.find((arg) => !isVariable(arg));
-    if (stray !== undefined)
+    if (stray !== undefined) {
       throw new CommandError(
         `all resources must be specified before environment changes: ${stray}`,
       );
+    }
 
     checkLocal(call);
     if (!hasFileArguments(flags) && resources.length === 0) throw new CommandError(ONE_RESOURCE);
-    if (flags.list && flags.output !== "")
+    if (flags.list && flags.output !== "") {
       throw new CommandError("--list and --output may not be specified together");
-    if (flags.keys.length > 0 && flags.from === "")
+    }
+    if (flags.keys.length > 0 && flags.from === "") {
       throw new CommandError(
         "when specifying --keys, a configmap or secret must be provided with --from",
       );
+    }
 
     const { added, removed } = readVariables([...flags.env, ...changes]);
     added.push(...(await variablesFrom(call)));
@@ -80,20 +83,24 @@ export const env = command({
           ...matching(initContainers, flags.containers),
         ];
         const id = `${object.kind}/${object.metadata.name}`;
-        if (chosen.length === 0)
+        if (chosen.length === 0) {
           call.printErr(
             `Warning: ${id} does not have any containers matching ${JSON.stringify(flags.containers)}\n`,
           );
+        }
 
         for (const container of chosen) {
           if (!flags.overwrite) rejectDuplicates(container, added);
           const variables = changed(container.env ?? [], added, removed);
-          if (flags.list)
+          if (flags.list) {
             print(
               `# ${object.kind} ${object.metadata.name}, container ${container.name}\n${listed(variables)}`,
             );
-          else if (variables.length > 0) container.env = variables;
-          else delete container.env;
+          } else if (variables.length > 0) {
+            container.env = variables;
+          } else {
+            delete container.env;
+          }
         }
       },
     });
@@ -106,18 +113,23 @@ function readVariables(texts: readonly string[]): { added: EnvVar[]; removed: st
   for (const each of texts) {
     const at = each.indexOf("=");
     const name = at < 0 ? each.slice(0, -1) : each.slice(0, at);
-    if (at >= 0 && envVarNameErrors(name).length > 0)
+    if (at >= 0 && envVarNameErrors(name).length > 0) {
       throw new CommandError(
         `${JSON.stringify(name)} is not a valid key name: ${envVarNameErrors(name).join(";")}`,
       );
-    if (at < 0) removed.push(name);
-    else added.set(name, { name, value: each.slice(at + 1) });
+    }
+    if (at < 0) {
+      removed.push(name);
+    } else {
+      added.set(name, { name, value: each.slice(at + 1) });
+    }
   }
   const both = removed.find((name) => added.has(name));
-  if (both !== undefined)
+  if (both !== undefined) {
     throw new CommandError(
       "can not both modify and remove the same environment variable in the same command",
     );
+  }
   return { added: [...added.values()], removed };
 }
 
@@ -143,10 +155,11 @@ function rejectDuplicates({ env = [] }: Container, added: readonly EnvVar[]): vo
   const taken = env.find(({ name, value }) =>
     added.some((each) => each.name === name && each.value !== value),
   );
-  if (taken)
+  if (taken) {
     throw new CommandError(
       `'${taken.name}' already has a value (${taken.value ?? ""}), and --overwrite is false`,
     );
+  }
 }
 
 /** Variables that exist stay where they are. */
@@ -178,7 +191,8 @@ function sourceText({
   if (map) return `configmap ${map.name}, key ${map.key}`;
   if (secret) return `secret ${secret.name}, key ${secret.key}`;
   if (fieldRef) return `field path ${fieldRef.fieldPath}`;
-  if (resource)
+  if (resource) {
     return `resource field ${resource.containerName ? `${resource.containerName}/` : ""}${resource.resource}`;
+  }
   return "invalid valueFrom";
 }

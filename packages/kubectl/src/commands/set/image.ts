@@ -60,12 +60,13 @@ export const image = command({
           return found.length === 0;
         });
 
-        if (missing.length > 0)
+        if (missing.length > 0) {
           throw new PartialUpdateError(
             missing
               .map(([name]) => `error: unable to find container named ${JSON.stringify(name)}`)
               .join("\n"),
           );
+        }
       },
     });
   },

@@ -31,12 +31,14 @@ export const resources = command({
     const { args, flags } = call;
     const targets = await resolveTargets(call, args);
     checkLocal(call);
-    if (flags.all && flags.selector !== "")
+    if (flags.all && flags.selector !== "") {
       throw new CommandError("cannot set --all and --selector at the same time");
-    if (flags.limits === "" && flags.requests === "")
+    }
+    if (flags.limits === "" && flags.requests === "") {
       throw new CommandError(
         "you must specify an update to requests or limits (in the form of --requests/--limits)",
       );
+    }
 
     const limits = parseLimits(flags.limits);
     const requests = parseLimits(flags.requests);
@@ -50,8 +52,9 @@ export const resources = command({
           ...matching(containers, flags.containers),
           ...matching(initContainers, flags.containers),
         ];
-        if (chosen.length === 0)
+        if (chosen.length === 0) {
           throw new CommandError(`error: unable to find container named ${flags.containers}`);
+        }
 
         for (const container of chosen) {
           const { resources: before = {} } = container;

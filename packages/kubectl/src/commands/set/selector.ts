@@ -26,10 +26,12 @@ export const selector = command({
       failure: "",
       always: true,
       change(object) {
-        if (object.kind !== "Service")
+        if (object.kind !== "Service") {
           throw new CommandError("setting a selector is only supported for Services");
-        if (matchExpressions)
+        }
+        if (matchExpressions) {
           throw new CommandError("match expression not supported on this object");
+        }
         const { "resource-version": resourceVersion } = flags;
         if (resourceVersion !== "") object.metadata.resourceVersion = resourceVersion;
         object["spec"] = { ...(object["spec"] as object), selector: matchLabels };

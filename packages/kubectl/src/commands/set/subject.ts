@@ -23,21 +23,25 @@ export const subject = command({
     const { args, flags, namespace } = call;
     const targets = await resolveTargets(call, args);
     checkLocal(call);
-    if (flags.all && flags.selector !== "")
+    if (flags.all && flags.selector !== "") {
       throw new CommandError("cannot set --all and --selector at the same time");
-    if (flags.user.length + flags.group.length + flags.serviceaccount.length === 0)
+    }
+    if (flags.user.length + flags.group.length + flags.serviceaccount.length === 0) {
       throw new CommandError(
         "you must specify at least one value of user, group or serviceaccount",
       );
+    }
 
     const accounts = sorted(flags.serviceaccount).map((account) => {
       const [where, name, ...more] = account.split(":");
-      if (!name || more.length > 0)
+      if (!name || more.length > 0) {
         throw new CommandError("serviceaccount must be <namespace>:<name>");
-      if (!where && targets.some(({ kind }) => kind.kind === "ClusterRoleBinding"))
+      }
+      if (!where && targets.some(({ kind }) => kind.kind === "ClusterRoleBinding")) {
         throw new CommandError(
           "serviceaccount must be <namespace>:<name>, namespace must be specified",
         );
+      }
       return { kind: "ServiceAccount", name, namespace: where || namespace };
     });
     const subjects = [
@@ -50,10 +54,11 @@ export const subject = command({
       done: "subjects updated",
       failure: "failed to patch subjects to rolebinding:",
       change(object) {
-        if (!object.kind?.endsWith("RoleBinding"))
+        if (!object.kind?.endsWith("RoleBinding")) {
           throw new CommandError(
             "setting subjects is only supported for RoleBinding/ClusterRoleBinding",
           );
+        }
 
         const binding = object as RoleBinding;
         const before = binding.subjects ?? [];

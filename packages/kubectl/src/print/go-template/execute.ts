@@ -57,11 +57,12 @@ export function executeGoTemplate(template: Template, root: unknown, strict: boo
   } catch (error) {
     if (error instanceof TemplateError) return { text: run.text, failure: error.message };
     // Infinite recursion overflows the stack.
-    if (error instanceof RangeError)
+    if (error instanceof RangeError) {
       return {
         text: run.text,
         failure: `template: ${NAME}: exceeded maximum template depth (${MAX_DEPTH})`,
       };
+    }
     throw error;
   }
 }
@@ -100,16 +101,18 @@ class Run {
         return undefined;
       case "print": {
         const { data } = this.pipe(node.pipe, dot, variables);
-        if (node.pipe.variables.length === 0)
+        if (node.pipe.variables.length === 0) {
           this.text += data === undefined ? "<no value>" : sprint([data]);
+        }
         return undefined;
       }
       case "if":
       case "with": {
         const inner = [...variables];
         const value = this.pipe(node.pipe, dot, inner);
-        if (isTrue(value.data))
+        if (isTrue(value.data)) {
           return this.nodes(node.list, node.type === "with" ? value : dot, inner);
+        }
         return this.nodes(node.fallback, dot, inner);
       }
       case "range":
@@ -151,12 +154,14 @@ class Run {
 
   private entriesOf(data: unknown, variables: number): [Value, Value][] {
     if (data === undefined) return [];
-    if (Array.isArray(data))
+    if (Array.isArray(data)) {
       return data.map((item, at) => [rootValue(new GoNumber(at, "int")), member(item)]);
+    }
     const number = toGoNumber(data);
     if (number && number.type !== "float64") {
-      if (variables > 1)
+      if (variables > 1) {
         throw this.error(`can't use ${sprint([data])} to iterate over more than one variable`);
+      }
       return Array.from({ length: Math.max(0, Number(number.value)) }, (_, at) => [
         rootValue(undefined),
         rootValue(new GoNumber(at, number.type)),
@@ -176,11 +181,15 @@ class Run {
   private pipe(pipe: Pipe, dot: Value, variables: Variable[]): Value {
     this.errorNode = pipe;
     let last: Value | undefined;
-    for (const command of pipe.commands)
+    for (const command of pipe.commands) {
       last = rootValue(this.command(command, dot, variables, last).data ?? undefined);
+    }
     for (const name of pipe.variables) {
-      if (pipe.assigns) this.assign(variables, name, last!);
-      else variables.push({ name, value: last! });
+      if (pipe.assigns) {
+        this.assign(variables, name, last!);
+      } else {
+        variables.push({ name, value: last! });
+      }
     }
     return last!;
   }
@@ -194,8 +203,9 @@ class Run {
   ): Value {
     // The parser accepts no empty commands.
     const [first, ...rest] = command.words as [Operand, ...Operand[]];
-    if (first.type === "function")
+    if (first.type === "function") {
       return this.call(first.name, command, first, rest, dot, variables, last);
+    }
     const hasArguments = rest.length > 0 || last !== undefined;
     if (first.type === "nil") {
       this.errorNode = first;
@@ -236,8 +246,9 @@ class Run {
         return this.fieldChain(operand.names, value, hasArguments);
       }
       case "chain": {
-        if (operand.from.type === "nil")
+        if (operand.from.type === "nil") {
           throw this.error(`indirection through explicit nil in ${formatNode(operand)}`);
+        }
         return this.fieldChain(
           operand.names,
           this.operand(operand.from, dot, variables),
@@ -261,8 +272,9 @@ class Run {
     }
     const type = isMember ? "interface {}" : getGoType(data);
     if (data === null) throw this.error(`nil pointer evaluating ${type}.${name}`);
-    if (!isObject(data) || data instanceof GoNumber)
+    if (!isObject(data) || data instanceof GoNumber) {
       throw this.error(`can't evaluate field ${name} in type ${type}`);
+    }
     if (hasArguments) throw this.error(`${name} is not a method but has arguments`);
     if (Object.hasOwn(data, name)) return member(data[name]);
     if (this.strict) throw this.error(`map has no entry for key ${quote(name)}`);

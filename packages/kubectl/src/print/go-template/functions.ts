@@ -90,8 +90,9 @@ export function callFunction(
   if (name === "and" || name === "or") return firstThat(name === "or", given, last);
   const values = given.map((argument, at) => argumentOf(argument, typeAt(at), errors));
   if (last) values.push(converted(last, typeAt(given.length), errors));
-  if (name === "call")
+  if (name === "call") {
     throw errors.failed(uncallable(values[0], given[0]?.text ?? sprint([values[0]])));
+  }
   try {
     const data = run(...values);
     return { data, isMember: name === "index" };
@@ -121,8 +122,9 @@ const uncallable = (value: unknown, text: string): string =>
 function argumentOf(argument: Argument, type: Parameter, errors: CallErrors): unknown {
   const value = argument.read();
   if (type === "string" && argument.isNil) throw errors.error("cannot assign nil to string");
-  if (type === "string" && argument.isConstant && typeof value.data !== "string")
+  if (type === "string" && argument.isConstant && typeof value.data !== "string") {
     throw errors.error(`expected string; found ${argument.text}`);
+  }
   return argument.isNil ? (type === "any" ? null : undefined) : converted(value, type, errors);
 }
 
@@ -140,13 +142,15 @@ const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const ON_ZERO_VALUE = "on zero Value";
 
 function length(value: unknown): GoNumber {
-  if (value === undefined)
+  if (value === undefined) {
     throw new FunctionError(`reflect: call of reflect.Value.Type ${ON_ZERO_VALUE}`);
+  }
   if (value === null) throw new FunctionError("len of nil pointer");
   if (typeof value === "string") return new GoNumber(bytesOf(value).length, "int");
   if (Array.isArray(value)) return new GoNumber(value.length, "int");
-  if (isObject(value) && !(value instanceof GoNumber))
+  if (isObject(value) && !(value instanceof GoNumber)) {
     return new GoNumber(Object.keys(value).length, "int");
+  }
   throw new FunctionError(`len of type ${getGoType(value)}`);
 }
 
@@ -165,22 +169,27 @@ function index(value: unknown, ...keys: unknown[]): unknown {
       if (at === from.length) throw new FunctionError("reflect: slice index out of range");
       return from[at];
     }
-    if (!isObject(from) || from instanceof GoNumber)
+    if (!isObject(from) || from instanceof GoNumber) {
       throw new FunctionError(`can't index item of type ${getGoType(from)}`);
-    if (key === undefined || key === null)
+    }
+    if (key === undefined || key === null) {
       throw new FunctionError("value is nil; should be of type string");
-    if (typeof key !== "string")
+    }
+    if (typeof key !== "string") {
       throw new FunctionError(`value has type ${getGoType(key)}; should be string`);
+    }
     return Object.hasOwn(from, key) ? from[key] : null;
   }, value);
 }
 
 function positionOf(key: unknown, length: number): number {
   const number = toGoNumber(key);
-  if (key === undefined || key === null)
+  if (key === undefined || key === null) {
     throw new FunctionError("cannot index slice/array with nil");
-  if (!number || number.type === "float64")
+  }
+  if (!number || number.type === "float64") {
     throw new FunctionError(`cannot index slice/array with type ${getGoType(key)}`);
+  }
   const at = Number(number.value);
   if (at < 0 || at > length) throw new FunctionError(`index out of range: ${at}`);
   return at;
@@ -189,10 +198,12 @@ function positionOf(key: unknown, length: number): number {
 function slice(value: unknown, ...ends: unknown[]): unknown {
   if (value === undefined || value === null) throw new FunctionError("slice of untyped nil");
   if (ends.length > 3) throw new FunctionError(`too many slice indexes: ${ends.length}`);
-  if (typeof value === "string" && ends.length === 3)
+  if (typeof value === "string" && ends.length === 3) {
     throw new FunctionError("cannot 3-index slice a string");
-  if (typeof value !== "string" && !Array.isArray(value))
+  }
+  if (typeof value !== "string" && !Array.isArray(value)) {
     throw new FunctionError(`can't slice item of type ${getGoType(value)}`);
+  }
   const all = typeof value === "string" ? bytesOf(value) : value;
   const [from = 0, to = all.length, limit = Number.POSITIVE_INFINITY] = ends.map((end) =>
     positionOf(end, all.length),
@@ -221,13 +232,14 @@ function equal(value: unknown, ...others: unknown[]): boolean {
     const otherKind = comparableKind(other);
     const isNullish = (one: unknown) => one === undefined || one === null;
     if (isNullish(value) || isNullish(other)) return isNullish(value) && isNullish(other);
-    if (kind !== otherKind && !(isInteger(kind) && isInteger(otherKind)))
+    if (kind !== otherKind && !(isInteger(kind) && isInteger(otherKind))) {
       throw new FunctionError(
         `incompatible types for comparison: ${getGoType(value)} and ${getGoType(other)}`,
       );
+    }
 
     if (kind === undefined) {
-      if (getGoType(value) !== getGoType(other))
+      if (getGoType(value) !== getGoType(other)) {
         throw new FunctionError(
           printf(
             "non-comparable types %s: %v, %s: %v",
@@ -237,6 +249,7 @@ function equal(value: unknown, ...others: unknown[]): boolean {
             other,
           ),
         );
+      }
       throw new FunctionError(printf("non-comparable type %s: %v", other, getGoType(other)));
     }
 
@@ -249,12 +262,14 @@ const plain = (value: unknown): unknown => toGoNumber(value)?.value ?? value;
 function less(value: unknown, other: unknown): boolean {
   const kind = comparableKind(value);
   const otherKind = comparableKind(other);
-  if (kind === undefined || otherKind === undefined)
+  if (kind === undefined || otherKind === undefined) {
     throw new FunctionError("invalid type for comparison");
-  if (kind !== otherKind && !(isInteger(kind) && isInteger(otherKind)))
+  }
+  if (kind !== otherKind && !(isInteger(kind) && isInteger(otherKind))) {
     throw new FunctionError(
       `incompatible types for comparison: ${getGoType(value)} and ${getGoType(other)}`,
     );
+  }
   if (kind === "boolean") throw new FunctionError("invalid type for comparison");
   return (plain(value) as number) < (plain(other) as number);
 }
@@ -266,12 +281,20 @@ function exists(value: unknown, ...path: unknown[]): boolean {
     if (typeof found === "string" || Array.isArray(found)) {
       const at = toGoNumber(key);
       const items = typeof found === "string" ? bytesOf(found) : found;
-      if (!at || at.type === "float64" || Number(at.value) < 0 || Number(at.value) >= items.length)
+      if (
+        !at ||
+        at.type === "float64" ||
+        Number(at.value) < 0 ||
+        Number(at.value) >= items.length
+      ) {
         return false;
+      }
       found = items[Number(at.value)];
-    } else if (isObject(found) && !(found instanceof GoNumber) && typeof key === "string")
+    } else if (isObject(found) && !(found instanceof GoNumber) && typeof key === "string") {
       found = Object.hasOwn(found, key) ? found[key] : null;
-    else return false;
+    } else {
+      return false;
+    }
   }
   return found !== null && found !== undefined;
 }
@@ -280,10 +303,11 @@ function decoded(text: string): string {
   const clean = text.replace(/[\r\n]/g, "");
   const wrong = clean.search(/[^A-Za-z0-9+/]/);
   const padded = /^[A-Za-z0-9+/]*={0,2}$/.test(clean) && clean.length % 4 === 0;
-  if (!padded)
+  if (!padded) {
     throw new FunctionError(
       `base64 decode failed: illegal base64 data at input byte ${wrong < 0 ? clean.length - (clean.length % 4) : wrong}`,
     );
+  }
   return new TextDecoder().decode(fromBase64(clean));
 }
 

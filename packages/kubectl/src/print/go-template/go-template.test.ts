@@ -59,12 +59,13 @@ const CASES: readonly (readonly [template: string, printed: string])[] = [
 ];
 
 test("templates print what the real kubectl prints", () => {
-  for (const [template, printed] of CASES)
+  for (const [template, printed] of CASES) {
     assert.deepEqual(
       executeGoTemplate(parseGoTemplate(template), POD, false),
       { text: printed },
       template,
     );
+  }
 });
 
 test("parse errors match Go's messages", () => {
@@ -78,12 +79,13 @@ test("parse errors match Go's messages", () => {
     ["{{.a+b}}", "bad character U+002B '+'"],
     ["{{1 | 2}}", "non executable command in pipeline stage 2"],
   ] as const;
-  for (const [template, why] of wrong)
+  for (const [template, why] of wrong) {
     assert.throws(
       () => parseGoTemplate(template),
       { message: `template: output:1: ${why}` },
       template,
     );
+  }
 });
 
 test("an execution error reports its position and keeps the earlier output", () => {

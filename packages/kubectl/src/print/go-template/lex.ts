@@ -158,12 +158,13 @@ function tokenAt(input: string, at: number): { type: TokenType; end: number } | 
     if (!text) continue;
 
     const end = at + text.length;
-    if (type === "space")
+    if (type === "space") {
       return {
         type,
         end:
           /^[ \t\r\n]-\}\}/.test(input.slice(end - 1, end + 3)) && text.length > 1 ? end - 1 : end,
       };
+    }
     if (type === "number") {
       WORD_HERE.lastIndex = end;
       const [next] = WORD_HERE.exec(input) ?? [];

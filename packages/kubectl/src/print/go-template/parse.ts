@@ -57,9 +57,9 @@ class Parser {
       if (
         this.peek().type === "open" &&
         this.isKeyword("define", this.token(this.afterSpace(this.next + 1)))
-      )
+      ) {
         this.define();
-      else {
+      } else {
         const node = this.textOrAction();
         if (node === "end" || node === "else") throw this.error(`unexpected {{${node}}}`);
         if (node) nodes.push(node);
@@ -86,8 +86,9 @@ class Parser {
     const isEmpty = (list: readonly Node[]) =>
       list.every((node) => node.type === "text" && node.text.trim() === "");
     const before = this.defined.get(name);
-    if (before && !isEmpty(before) && !isEmpty(nodes))
+    if (before && !isEmpty(before) && !isEmpty(nodes)) {
       throw this.error(`template: multiple definition of template ${quote(name)}`);
+    }
     if (!before || isEmpty(before)) this.defined.set(name, nodes);
   }
 
@@ -132,8 +133,9 @@ class Parser {
         if (
           !this.isKeyword("if", this.peekNonSpace()) &&
           !this.isKeyword("with", this.peekNonSpace())
-        )
+        ) {
           this.expectClose("else");
+        }
         return text;
       case "break":
       case "continue": {
@@ -202,8 +204,9 @@ class Parser {
     for (;;) {
       const token = this.nextNonSpace();
       if (token.type === end || (end === ")" && token.text === end)) break;
-      if (!OPERANDS.includes(token.type) && token.text !== "(" && token.text !== "nil")
+      if (!OPERANDS.includes(token.type) && token.text !== "(" && token.text !== "nil") {
         throw this.unexpected(token, context);
+      }
       this.back();
       commands.push(this.command());
     }
@@ -232,11 +235,13 @@ class Parser {
       variables.push(text);
       this.variables.push(text);
       if (after !== ",") return { variables, assigns: after === "=" };
-      if (context !== "range" || variables.length > 1)
+      if (context !== "range" || variables.length > 1) {
         throw this.error(`too many declarations in ${context}`);
+      }
       const next = this.peekNonSpace();
-      if (next.type !== "variable" && next.type !== "close" && next.text !== ")")
+      if (next.type !== "variable" && next.type !== "close" && next.text !== ")") {
         throw this.error("range can only initialize variables");
+      }
     }
   }
 
@@ -249,8 +254,11 @@ class Parser {
       if (operand) words.push(operand);
       const token = this.take();
       if (token.type === "space") continue;
-      if (token.type === "close" || token.text === ")") this.back();
-      else if (token.text !== "|") throw this.unexpected(token, "operand");
+      if (token.type === "close" || token.text === ")") {
+        this.back();
+      } else if (token.text !== "|") {
+        throw this.unexpected(token, "operand");
+      }
       if (words.length === 0) throw this.error("empty command");
       return { type: "command", at, words };
     }
@@ -262,12 +270,14 @@ class Parser {
     const { at } = this.peek();
     const names: string[] = [];
     while (this.peek().type === "field") names.push(this.take().text.slice(1));
-    if (LITERALS.includes(term.type))
+    if (LITERALS.includes(term.type)) {
       throw this.error(
         `unexpected . after term ${quote("text" in term ? term.text : term.type === "dot" ? "." : "nil")}`,
       );
-    if (term.type === "field" || term.type === "variable")
+    }
+    if (term.type === "field" || term.type === "variable") {
       return { ...term, at, names: [...term.names, ...names] };
+    }
     return { type: "chain", at, from: term, names };
   }
 
@@ -311,16 +321,18 @@ class Parser {
     if (text.startsWith("'")) {
       const value = unquote(text);
       const code = value?.codePointAt(0);
-      if (code === undefined || value !== String.fromCodePoint(code))
+      if (code === undefined || value !== String.fromCodePoint(code)) {
         throw this.error(`malformed character constant: ${text}`);
+      }
       return new GoNumber(code, "int");
     }
     const value = Number(text.replaceAll("_", "").replace(/^([-+]?)0(\d+)$/, "$10o$2"));
     const signed = /^[-+]0[xob]/i.test(text)
       ? Number(text.slice(1)) * (text[0] === "-" ? -1 : 1)
       : value;
-    if (Number.isNaN(signed) || !/\d/.test(text))
+    if (Number.isNaN(signed) || !/\d/.test(text)) {
       throw this.error(`illegal number syntax: ${quote(text)}`);
+    }
     return new GoNumber(signed, /^[-+]?0x/i.test(text) || !/[.eE]/.test(text) ? "int" : "float64");
   }
 

@@ -40,10 +40,11 @@ const RELAXED = /^\{\.?([^{}]+)\}$|^\.?([^{}]+)$/;
 export function relaxedPath(text: string): string {
   if (text === "") return text;
   const [, braced, bare] = RELAXED.exec(text) ?? [];
-  if (braced === undefined && bare === undefined)
+  if (braced === undefined && bare === undefined) {
     throw new Error(
       "unexpected path string, expected a 'name1.name2' or '.name1.name2' or '{name1.name2}' or '{.name1.name2}'",
     );
+  }
   return `{.${braced ?? bare}}`;
 }
 

@@ -33,8 +33,9 @@ test("all conditions must be true; a false one decides even if others fail", () 
         ignorable: true,
       },
     ],
-  ] as const)
+  ] as const) {
     assert.deepEqual(check(...expressions), expected, expressions.join());
+  }
 });
 
 test("conditions share a cost budget", () => {

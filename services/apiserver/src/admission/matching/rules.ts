@@ -121,7 +121,8 @@ export function namespaceMatches(
 ): boolean {
   if (selector.empty) return true;
   const { definition } = attributes;
-  if (definition.group === "" && definition.resource === "namespaces")
+  if (definition.group === "" && definition.resource === "namespaces") {
     return selector.matches((object ?? old)?.metadata?.labels);
+  }
   return !definition.namespaced || selector.matches(namespace?.metadata.labels);
 }

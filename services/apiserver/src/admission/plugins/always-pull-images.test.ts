@@ -27,8 +27,9 @@ test("an update only sets the pull policy if it adds a new image", async () => {
     buildPod({ containers: [{ name: "c", image, imagePullPolicy: "Never" }] });
   const same = pod("a");
   const other = pod("b");
-  for (const object of [same, other])
+  for (const object of [same, other]) {
     await admit(alwaysPullImages(), { ...PODS, operation: "UPDATE" }, object, pod("a"));
+  }
   assert.deepEqual(same, pod("a"));
   assert.deepEqual(other.spec.containers, [{ name: "c", image: "b", imagePullPolicy: "Always" }]);
 });

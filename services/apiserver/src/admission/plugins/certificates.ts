@@ -21,10 +21,12 @@ export function certificateApproval({ authorizer }: { authorizer: Authorizer }):
         !isCsr(attributes) ||
         attributes.operation !== "UPDATE" ||
         attributes.subresource !== "approval"
-      )
+      ) {
         return;
-      if (object && old)
+      }
+      if (object && old) {
         authorizeSigner(authorizer, attributes, "approve", asCsr(old).spec.signerName);
+      }
     },
   };
 }
@@ -44,15 +46,17 @@ export function certificateSigning({ authorizer }: { authorizer: Authorizer }): 
         attributes.subresource !== "status" ||
         !object ||
         !old
-      )
+      ) {
         return;
+      }
       const updated = asCsr(object);
       const before = asCsr(old);
       if (
         updated.status?.certificate === before.status?.certificate &&
         jsonEqual(conditions(updated), conditions(before))
-      )
+      ) {
         return;
+      }
       authorizeSigner(authorizer, attributes, "sign", before.spec.signerName);
     },
   };
@@ -71,8 +75,9 @@ export function certificateSubjectRestriction(): AdmissionPlugin {
         attributes.operation !== "CREATE" ||
         attributes.subresource !== "" ||
         !object
-      )
+      ) {
         return;
+      }
       const { signerName, request } = asCsr(object).spec;
       if (signerName !== CLIENT_SIGNER || !requestsMastersGroup(request)) return;
       throw forbidden(
@@ -103,12 +108,13 @@ function authorizeSigner(
         buildCheckAttributes(user, verb, { group: GROUP, resource: "signers", name: signerName }),
       ).allowed,
   );
-  if (!allowed)
+  if (!allowed) {
     throw forbidden(
       definition,
       name,
       `user not permitted to ${verb} requests with signerName ${JSON.stringify(signer)}`,
     );
+  }
 }
 
 /**

@@ -16,8 +16,9 @@ export function defaultIngressClass({ store }: { store: CacheReader }): Admissio
         !ingress.spec ||
         ingress.spec.ingressClassName !== undefined ||
         object.metadata.annotations?.[OLD_CLASS] !== undefined
-      )
+      ) {
         return;
+      }
       const found = newestDefault(
         cachedObjects(store, "ingressclasses", ""),
         DEFAULT_INGRESS_CLASS,

@@ -23,8 +23,9 @@ export function defaultStorageClass({ store }: { store: CacheReader }): Admissio
         !spec ||
         spec.storageClassName !== undefined ||
         object.metadata.annotations?.[BETA_CLASS] !== undefined
-      )
+      ) {
         return;
+      }
       const found = findDefaultStorageClass(cachedObjects(store, "storageclasses", ""));
       if (found) spec.storageClassName = found.metadata.name;
     },

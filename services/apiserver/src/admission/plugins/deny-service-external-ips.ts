@@ -12,12 +12,14 @@ export function denyServiceExternalIPs(): AdmissionPlugin {
         definition.resource !== "services" ||
         subresource !== "" ||
         !object
-      )
+      ) {
         return;
+      }
       const ips = (service: unknown) => (service as Service | undefined)?.spec?.externalIPs ?? [];
       const before = new Set(ips(old));
-      if (ips(object).some((ip) => !before.has(ip)))
+      if (ips(object).some((ip) => !before.has(ip))) {
         throw forbidden(definition, name, "Use of external IPs is denied by admission control.");
+      }
     },
   };
 }

@@ -36,8 +36,9 @@ function isSuperset(wide: Toleration, narrow: Toleration): boolean {
   if (
     wide.effect === "NoExecute" &&
     (narrow.tolerationSeconds ?? Infinity) > (wide.tolerationSeconds ?? Infinity)
-  )
+  ) {
     return false;
+  }
   if (anyValue) return true;
   return (
     (wide.operator || "Equal") === "Equal" &&

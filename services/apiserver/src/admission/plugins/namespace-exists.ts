@@ -8,8 +8,9 @@ export function namespaceExists({ store }: { store: CacheReader }): AdmissionPlu
     async validate({ namespace, definition }) {
       if (namespace === "" || !definition.namespaced || cachedNamespace(store, namespace)) return;
       await store.waitUntilFresh();
-      if (!cachedNamespace(store, namespace))
+      if (!cachedNamespace(store, namespace)) {
         throw notFound({ group: "", resource: "namespaces" }, namespace);
+      }
     },
   };
 }

@@ -40,11 +40,12 @@ export function ownerReferencesPermission({
         if (!decision.allowed) throw reject(`${why}: ${decision.reason}, <nil>`);
       };
 
-      if (attributes.operation !== "CREATE")
+      if (attributes.operation !== "CREATE") {
         checkAccess(
           deleteCheck(attributes),
           "cannot set an ownerRef on a resource you can't delete",
         );
+      }
 
       const blocking = newlyBlocking(owners, ownersOf(old));
       // A user who may update all finalizers can also reference an owner of an unknown kind, such
@@ -53,8 +54,9 @@ export function ownerReferencesPermission({
         blocking.length === 0 ||
         authorizer.authorize(buildCheckAttributes(attributes.user, "update", ALL_FINALIZERS))
           .allowed
-      )
+      ) {
         return;
+      }
 
       for (const owner of blocking) {
         const kinds = kindsOf(definitions, owner);
@@ -64,11 +66,12 @@ export function ownerReferencesPermission({
             `cannot set blockOwnerDeletion in this case because cannot find RESTMapping for ${what}: no matches for kind`,
           );
         }
-        for (const kind of kinds)
+        for (const kind of kinds) {
           checkAccess(
             finalizersCheck(attributes, kind, owner),
             "cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on",
           );
+        }
       }
     },
   };

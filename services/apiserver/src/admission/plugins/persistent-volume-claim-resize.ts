@@ -15,8 +15,9 @@ export function persistentVolumeClaimResize({ store }: { store: CacheReader }): 
       const claim = object as PersistentVolumeClaim;
       const before = old as PersistentVolumeClaim;
       if (bytesOf(claim) <= bytesOf(before)) return;
-      if (before.status?.phase !== "Bound")
+      if (before.status?.phase !== "Bound") {
         throw forbidden(definition, name, "Only bound persistent volume claims can be expanded");
+      }
       const className = classOf(claim);
       // A claim without a class may get one later, but that class hasn't provisioned its volume.
       const found =

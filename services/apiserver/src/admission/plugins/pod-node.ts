@@ -41,8 +41,9 @@ function boundPodPlugin(
         definition.group !== "" ||
         definition.resource !== "pods" ||
         !appliesTo(subresource)
-      )
+      ) {
         return;
+      }
 
       const pod = object as Pod;
       const old = before as Pod;
@@ -108,10 +109,11 @@ export const podResizeValidator = ({ store }: { store: CacheReader }): Admission
           ? [`${name}, requested: ${requested}, allocatable: ${allocatable}`]
           : [];
       });
-      if (insufficient.length > 0)
+      if (insufficient.length > 0) {
         reject(
           `node didn't have enough allocatable resources: ${insufficient.join("; ")}`,
           "NodeCapacity",
         );
+      }
     },
   );

@@ -16,15 +16,17 @@ export function podTopologyLabels({ store }: { store: CacheReader }): AdmissionP
     const known = TOPOLOGY.flatMap((name) =>
       labels[name] === undefined ? [] : [[name, labels[name]]],
     );
-    if (known.length > 0)
+    if (known.length > 0) {
       object.metadata.labels = { ...object.metadata.labels, ...Object.fromEntries(known) };
+    }
   };
   return {
     name: "PodTopologyLabels",
     mutate(attributes, object) {
       const { definition, subresource, operation } = attributes;
-      if (operation !== "CREATE" || definition.group !== "" || definition.resource !== "pods")
+      if (operation !== "CREATE" || definition.group !== "" || definition.resource !== "pods") {
         return;
+      }
       // When a pod is bound to a node, it gets the labels of the binding.
       const target = object["target"] as { kind?: string; name?: string } | undefined;
       if (subresource === "binding" && target?.kind === "Node") return copy(target.name, object);

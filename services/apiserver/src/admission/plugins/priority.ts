@@ -29,12 +29,13 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
       let found: PriorityClass | undefined;
       if (spec.priorityClassName) {
         found = cachedObject(store, "priorityclasses", "", spec.priorityClassName);
-        if (!found && !SYSTEM.has(spec.priorityClassName))
+        if (!found && !SYSTEM.has(spec.priorityClassName)) {
           throw forbiddenError(
             attributes,
             object,
             `no PriorityClass with name ${spec.priorityClassName} was found`,
           );
+        }
       } else {
         // Two default classes may have been created concurrently. The one with the lowest value
         // wins.
@@ -61,17 +62,20 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
       spec.preemptionPolicy = policy;
     },
     validate({ definition, operation, name }, object) {
-      if (definition.resource !== "priorityclasses" || definition.group !== "scheduling.k8s.io")
+      if (definition.resource !== "priorityclasses" || definition.group !== "scheduling.k8s.io") {
         return;
+      }
 
-      if (operation === "DELETE" && SYSTEM.has(name))
+      if (operation === "DELETE" && SYSTEM.has(name)) {
         throw forbidden(definition, name, "this is a system priority class and cannot be deleted");
+      }
 
       if (
         (operation !== "CREATE" && operation !== "UPDATE") ||
         !(object as PriorityClass | undefined)?.globalDefault
-      )
+      ) {
         return;
+      }
       const other = defaults().find(
         ({ metadata }) => operation === "CREATE" || metadata.name !== object?.metadata.name,
       );

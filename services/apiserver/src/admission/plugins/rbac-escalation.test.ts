@@ -169,8 +169,11 @@ const TABLE: [string, Promise<string>, RegExp | ""][] = [
 
 for (const [name, response, expected] of TABLE) {
   test(`${expected === "" ? "allowed" : "refused"}: ${name}`, async () => {
-    if (expected === "") assert.equal(await response, "");
-    else assert.match(await response, expected);
+    if (expected === "") {
+      assert.equal(await response, "");
+    } else {
+      assert.match(await response, expected);
+    }
   });
 }
 

@@ -36,10 +36,12 @@ export function rbacEscalation({
       const attributes = { ...original, name: old ? original.name : (object.metadata.name ?? "") };
       if (old && isOnlyMutatingGcFields(object, old)) return;
       const { resource } = attributes.definition;
-      if (resource === "roles" || resource === "clusterroles")
+      if (resource === "roles" || resource === "clusterroles") {
         checkRole(authorizer, attributes, object, old);
-      if (resource === "rolebindings" || resource === "clusterrolebindings")
+      }
+      if (resource === "rolebindings" || resource === "clusterrolebindings") {
         return checkBinding(store, authorizer, attributes, object as RoleBinding);
+      }
     },
   };
 }
@@ -75,8 +77,9 @@ function checkRole(
   const { definition, name, requestedName } = attributes;
   // A request to create a role has no name in its path, so permissions for certain names don't
   // apply to it.
-  if (allows(authorizer, attributes, "escalate", definition.resource, old ? name : requestedName))
+  if (allows(authorizer, attributes, "escalate", definition.resource, old ? name : requestedName)) {
     return;
+  }
   checkCovered(authorizer, attributes, rulesOf(object));
   if (!isAggregated(object) && !(old && isAggregated(old))) return;
   // An aggregated role can get any permission later, so its author must have them all.
@@ -84,12 +87,13 @@ function checkRole(
     authorizer.rulesFor(attributes.user, attributes.namespace),
     ALL_RULES,
   );
-  if (missing.length > 0)
+  if (missing.length > 0) {
     throw forbidden(
       definition,
       name,
       "must have cluster-admin privileges to use the aggregationRule",
     );
+  }
 }
 
 const isAggregated = (role: KubeObject): boolean =>
@@ -106,8 +110,9 @@ async function checkBinding(
   if (kind !== "ClusterRole" && kind !== "Role") return;
   const resource = kind === "ClusterRole" ? "clusterroles" : "roles";
   if (allows(authorizer, attributes, "bind", resource, name)) return;
-  if (kind === "Role" && !attributes.definition.namespaced)
+  if (kind === "Role" && !attributes.definition.namespaced) {
     throw apiError("BadRequest", "Namespace parameter required.");
+  }
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
   const find = () =>
     cachedObject(store, resource, kind === "ClusterRole" ? "" : attributes.namespace, name);

@@ -37,12 +37,13 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
 
       if (!find(name)) await store.waitUntilFresh();
       const found = find(name);
-      if (!found)
+      if (!found) {
         throw forbiddenError(
           attributes,
           object,
           `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`,
         );
+      }
 
       const conflict = conflictOf(spec, found);
       if (conflict) throw forbiddenError(attributes, object, conflict);
@@ -52,10 +53,12 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
       if (!isPod(attributes) || attributes.operation !== "CREATE") return;
       const spec = (object as Pod).spec;
       const overhead = spec.runtimeClassName ? find(spec.runtimeClassName)?.overhead : undefined;
-      if (overhead && !sameResources(spec.overhead, overhead.podFixed))
+      if (overhead && !sameResources(spec.overhead, overhead.podFixed)) {
         throw forbiddenError(attributes, object, OTHER_OVERHEAD);
-      if (!overhead && isSent(spec, "overhead"))
+      }
+      if (!overhead && isSent(spec, "overhead")) {
         throw forbiddenError(attributes, object, NO_OVERHEAD);
+      }
     },
   };
 }
@@ -69,8 +72,9 @@ function conflictOf(
     overhead &&
     Object.keys(podOverhead).length > 0 &&
     !sameResources(podOverhead, overhead.podFixed)
-  )
+  ) {
     return OTHER_OVERHEAD;
+  }
   for (const [key, value] of Object.entries(scheduling?.nodeSelector ?? {})) {
     if (!Object.hasOwn(nodeSelector, key) || nodeSelector[key] === value) continue;
     return `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${nodeSelector[key]}`;
@@ -81,8 +85,9 @@ function conflictOf(
 function copyClass(spec: PodSpec, { overhead, scheduling }: RuntimeClass): void {
   if (overhead?.podFixed) spec.overhead = { ...overhead.podFixed };
   if (!scheduling) return;
-  if (scheduling.nodeSelector)
+  if (scheduling.nodeSelector) {
     spec.nodeSelector = { ...spec.nodeSelector, ...scheduling.nodeSelector };
+  }
   const tolerations = mergeTolerations(spec.tolerations ?? [], scheduling.tolerations ?? []);
   if (tolerations.length > 0) spec.tolerations = tolerations;
 }

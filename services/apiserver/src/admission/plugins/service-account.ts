@@ -63,12 +63,13 @@ export function serviceAccount({
 
   const checkAccount = async (attributes: AdmissionAttributes, pod: Pod, ephemeral: boolean) => {
     const name = pod.spec?.serviceAccountName;
-    if (!name)
+    if (!name) {
       throw forbiddenError(
         attributes,
         pod,
         `no service account specified for pod ${attributes.namespace}/${pod.metadata.name}`,
       );
+    }
     checkSecrets(attributes, pod, await accountOf(attributes, pod, name), ephemeral);
   };
 
@@ -85,8 +86,9 @@ export function serviceAccount({
       pod.spec.serviceAccount = name;
 
       const account = await accountOf(attributes, pod, name);
-      if (pod.spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true)
+      if (pod.spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true) {
         mountToken(pod, random);
+      }
       if ((pod.spec.imagePullSecrets ?? []).length === 0 && account.imagePullSecrets?.length) {
         pod.spec.imagePullSecrets = account.imagePullSecrets.map((secret) => ({ ...secret }));
       }
@@ -97,8 +99,9 @@ export function serviceAccount({
       if (definition.group !== "" || definition.resource !== "pods") return;
 
       const pod = object as Pod;
-      if (operation === "UPDATE" && subresource === "ephemeralcontainers")
+      if (operation === "UPDATE" && subresource === "ephemeralcontainers") {
         return checkAccount(attributes, pod, true);
+      }
       if (operation !== "CREATE" || subresource !== "") return;
 
       // A webhook may have changed the pod after `mutate` ran.
@@ -124,8 +127,9 @@ function checkMirror(attributes: AdmissionAttributes, pod: Pod): void {
   if (pod.spec?.serviceAccountName) throw reject("reference service accounts");
   if (pod.spec && listSecretNames(pod.spec).length > 0) throw reject("reference secrets");
   const sources = (pod.spec?.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
-  if (sources.some(({ serviceAccountToken }) => serviceAccountToken))
+  if (sources.some(({ serviceAccountToken }) => serviceAccountToken)) {
     throw reject("use ServiceAccountToken volume projections");
+  }
 }
 
 function mountToken(pod: Pod, random: Random): void {

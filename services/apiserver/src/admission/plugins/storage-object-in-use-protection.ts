@@ -21,8 +21,9 @@ export function storageObjectInUseProtection(): AdmissionPlugin {
         operation !== "CREATE" ||
         subresource !== "" ||
         metadata.finalizers?.includes(finalizer)
-      )
+      ) {
         return;
+      }
       metadata.finalizers = [...(metadata.finalizers ?? []), finalizer];
     },
   };

@@ -16,12 +16,14 @@ export function taintNodesByCondition(): AdmissionPlugin {
         definition.resource !== "nodes" ||
         operation !== "CREATE" ||
         subresource !== ""
-      )
+      ) {
         return;
+      }
       const node = object as Node;
       const taints = node.spec?.taints ?? [];
-      if (taints.some(({ key, effect }) => key === NOT_READY.key && effect === NOT_READY.effect))
+      if (taints.some(({ key, effect }) => key === NOT_READY.key && effect === NOT_READY.effect)) {
         return;
+      }
       node.spec = { ...node.spec, taints: [...taints, { ...NOT_READY }] };
     },
   };

@@ -228,11 +228,12 @@ export const BASELINE: Check[] = [
     id: "seccompProfile_baseline",
     since: 0,
     find({ metadata, spec }, minor) {
-      if (minor < 19)
+      if (minor < 19) {
         return seccompAnnotations(
           metadata.annotations ?? {},
           listContainers(spec).map(({ name }) => name),
         );
+      }
       const bad = (profile: { type?: string } | undefined) =>
         profile !== undefined && !VALID_SECCOMP.has(profile.type ?? "");
       const podProfile = spec.securityContext?.seccompProfile;

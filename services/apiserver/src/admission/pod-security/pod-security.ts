@@ -45,7 +45,7 @@ export function podSecurity({
 
       const core = definition.group === "";
       if (core && definition.resource === "namespaces") {
-        if (subresource === "")
+        if (subresource === "") {
           checkNamespace(
             store,
             config,
@@ -53,6 +53,7 @@ export function podSecurity({
             object as Namespace,
             old as Namespace | undefined,
           );
+        }
         return;
       }
 
@@ -60,8 +61,9 @@ export function podSecurity({
         core && definition.resource === "pods" && !IGNORED_SUBRESOURCES.has(subresource);
       if (!isPodWrite && (subresource !== "" || templatePath(definition) === undefined)) return;
       const subject = isPodWrite ? (object as Pod as Subject) : getTemplate(definition, object);
-      if (!subject || (isPodWrite && old && !isSignificantUpdate(object as Pod, old as Pod)))
+      if (!subject || (isPodWrite && old && !isSignificantUpdate(object as Pod, old as Pod))) {
         return;
+      }
 
       const exemption = findExemption(config, attributes, subject);
       if (exemption) {
@@ -101,10 +103,12 @@ function evaluatePod(
   };
   const violates = (levelVersion: LevelVersion) =>
     `PodSecurity ${JSON.stringify(formatLevel(levelVersion))}: ${formatDetails(findings(levelVersion))}`;
-  if (findings(audit).length > 0)
+  if (findings(audit).length > 0) {
     annotations[`${AUDIT}audit-violations`] = `would violate ${violates(audit)}`;
-  if (enforced && findings(enforce).length > 0)
+  }
+  if (enforced && findings(enforce).length > 0) {
     throw forbidden(attributes.definition, attributes.name, `violates ${violates(enforce)}`);
+  }
   if (findings(warn).length > 0) attributes.warnings.push(`would violate ${violates(warn)}`);
 }
 
@@ -133,9 +137,11 @@ function checkNamespace(
   }
   if (before && !mayRejectMore(policy.enforce, before.policy.enforce)) return;
   const { name, warnings } = attributes;
-  if (settings.exemptions.namespaces.includes(name))
+  if (settings.exemptions.namespaces.includes(name)) {
     warnings.push(...ignoredLabels(settings, name, policy, namespace.metadata.labels));
-  else if (before) warnings.push(...existingViolations(store, settings, name, policy.enforce));
+  } else if (before) {
+    warnings.push(...existingViolations(store, settings, name, policy.enforce));
+  }
 }
 
 const mayRejectMore = (next: LevelVersion, old: LevelVersion): boolean =>

@@ -53,8 +53,9 @@ export function parsePolicy(
     const out = { ...defaults[mode] };
 
     if (level !== undefined) {
-      if ((LEVELS as readonly string[]).includes(level)) out.level = level as Level;
-      else {
+      if ((LEVELS as readonly string[]).includes(level)) {
+        out.level = level as Level;
+      } else {
         errors.invalid(`metadata.labels[${key}]`, level, `must be one of ${LEVELS.join(", ")}`);
         out.level = mode === "enforce" ? "restricted" : "privileged";
       }
@@ -65,8 +66,9 @@ export function parsePolicy(
         version === "latest" ||
         (VERSION.test(version) && BigInt(version.slice("v1.".length)) < 2n ** 63n);
       out.minor = isValid ? parseLevelVersion(out.level, version).minor : "latest";
-      if (!isValid)
+      if (!isValid) {
         errors.invalid(`metadata.labels[${key}-version]`, version, 'must be "latest" or "v1.x"');
+      }
     }
 
     return out;

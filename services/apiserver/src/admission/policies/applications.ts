@@ -132,8 +132,9 @@ function viewOfMatch(
   { attributes, object, old }: PolicyRequest,
 ): ResourceDefinition | undefined {
   const { rules, excluded, matchPolicy, namespaceSelector, objectSelector } = constraints;
-  if (excluded.length > 0 && matchedView(deps.definitions, excluded, matchPolicy, attributes))
+  if (excluded.length > 0 && matchedView(deps.definitions, excluded, matchPolicy, attributes)) {
     return undefined;
+  }
   const view =
     rules.length === 0
       ? attributes.definition

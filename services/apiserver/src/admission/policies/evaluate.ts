@@ -95,8 +95,9 @@ async function findingsOf(
     await pace();
     try {
       const found = run(value, bindings, budget);
-      if (typeof found === "string" && found.trim() !== "")
+      if (typeof found === "string" && found.trim() !== "") {
         annotations.push({ key, value: found.trim().slice(0, MAX_ANNOTATION_LENGTH) });
+      }
     } catch (error) {
       if (error instanceof CostBudgetError) throw error;
       failures.push({

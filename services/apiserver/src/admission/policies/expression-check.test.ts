@@ -10,8 +10,11 @@ function problems(kind: string, object: object, old?: object): string[] {
   const errors = new FieldErrors();
   definition.defaults(object);
   definition.strategy.validate?.(object, errors);
-  if (old) definition.strategy.validateUpdate?.(object, old, errors, {} as never);
-  else definition.strategy.validateCreate?.(object, errors);
+  if (old) {
+    definition.strategy.validateUpdate?.(object, old, errors, {} as never);
+  } else {
+    definition.strategy.validateCreate?.(object, errors);
+  }
   return errors.list.map(({ field, message }) => `${field}: ${message.split("\n")[0]}`);
 }
 
@@ -125,12 +128,13 @@ test("a policy's expressions are checked when it is created", () => {
         "authorizer.group('').resource('pods').namespace('x').fieldSelector('a=b').labelSelector('c').check('list').allowed()",
       ),
     ],
-  ] as [object, ...string[]][])
+  ] as [object, ...string[]][]) {
     assert.deepEqual(
       problems("ValidatingAdmissionPolicy", policy(spec)),
       expected,
       JSON.stringify(spec),
     );
+  }
 });
 
 test("an invalid expression that is stored already is only rejected when the spec changes", () => {

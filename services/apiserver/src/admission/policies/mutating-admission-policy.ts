@@ -111,21 +111,23 @@ async function mutate(
   request: MutatedRequest,
   reinvocation: Reinvocation,
 ): Promise<{ found: Problem[]; applied: number }> {
-  if ("error" in application)
+  if ("error" in application) {
     return {
       found: [{ message: application.error, reason: "Forbidden", ignorable: true }],
       applied: 0,
     };
+  }
 
   const { policy, binding, compiled, param } = application;
   const names = compiled.conditions.empty ? {} : await namesFor(deps, request, application);
   const verdict = compiled.conditions.check(() => names);
   if (verdict === "no match") return { found: [], applied: 0 };
-  if (verdict !== "match")
+  if (verdict !== "match") {
     return {
       found: [{ message: verdict.error, reason: "Invalid", ignorable: verdict.ignorable }],
       applied: 0,
     };
+  }
 
   const id = [policy, binding, param]
     .map((one) => `${one?.metadata.namespace ?? ""}/${one?.metadata.name ?? ""}`)

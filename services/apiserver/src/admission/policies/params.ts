@@ -68,15 +68,17 @@ function namespaceOf(
   attributes: AdmissionAttributes,
 ): string {
   if (!definition.namespaced) {
-    if (reference.namespace)
+    if (reference.namespace) {
       throw new Error("paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
+    }
     return "";
   }
   const namespace = reference.namespace || requestNamespace(attributes);
-  if (namespace === "")
+  if (namespace === "") {
     throw new Error(
       "cannot use namespaced paramRef in policy binding that matches cluster-scoped resources",
     );
+  }
   return namespace;
 }
 

@@ -331,8 +331,9 @@ test("failurePolicy Ignore doesn't apply to exceeded limits", async () => {
       { variables: named, validations: [{ expression: "variables.v" }] },
       { ...SMALL, matchConditions: named },
       { auditAnnotations: [{ key: "k", valueExpression: `string(${expression})` }] },
-    ])
+    ]) {
       assert.match(await run(spec), /cost limit exceeded/, JSON.stringify(spec));
+    }
 
     assert.equal(await run({ validations: [{ expression }] }, { validationActions: ["Warn"] }), "");
   }

@@ -78,8 +78,9 @@ async function validateAll(
       });
     }
   }
-  for (const [key, values] of collected)
+  for (const [key, values] of collected) {
     request.attributes.annotations[key] = [...values].join(", ");
+  }
   publish(request.attributes, decisions);
 }
 

@@ -78,11 +78,12 @@ export class QuotaLedger {
     const attempt = async (entry: Entry | undefined): Promise<Attempt<Rejection[]>> => {
       if (!entry) return { result: [] };
       const { object, rejections, changed } = apply(entry, batch);
-      if (!changed)
+      if (!changed) {
         return {
           result: rejections,
           unchanged: rejections.some((rejection) => rejection !== undefined),
         };
+      }
       const written = await this.store.swap(
         key,
         entry.revision,

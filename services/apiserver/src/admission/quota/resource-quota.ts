@@ -67,8 +67,9 @@ export function resourceQuota({
           affectsQuota(attributes) ||
           (attributes.subresource === "" && changesScope(attributes, object, old))
         )
-      )
+      ) {
         return;
+      }
 
       const quotas = cachedObjects(store, "resourcequotas", attributes.namespace);
       if (quotas.length === 0) return;
@@ -99,8 +100,9 @@ const isClaimStatus = ({ definition, subresource }: AdmissionAttributes): boolea
 function affectsQuota(attributes: AdmissionAttributes): boolean {
   const { operation, definition, namespace, subresource } = attributes;
   if (isClaimStatus(attributes)) return true;
-  if (definition.group === "" && definition.resource === "pods" && subresource === "resize")
+  if (definition.group === "" && definition.resource === "pods" && subresource === "resize") {
     return true;
+  }
   if (namespace === "" || subresource !== "" || !definition.storage) return false;
   if (!definition.custom && UNCOUNTED.has(definition.resource)) return false;
   return (
@@ -133,14 +135,16 @@ function chargesOf(
     if (!names) continue;
 
     const missing = missingRequirements(names, target, object);
-    if (missing)
+    if (missing) {
       throw forbidden(definition, name, `failed quota: ${quota.metadata.name}: ${missing}`);
-    if (names.some((one) => quota.status?.used?.[one] === undefined))
+    }
+    if (names.some((one) => quota.status?.used?.[one] === undefined)) {
       throw forbidden(
         definition,
         name,
         `status unknown for quota: ${quota.metadata.name}, resources: ${names.join(",")}`,
       );
+    }
 
     matching.push({ quota, names });
   }
@@ -148,12 +152,13 @@ function chargesOf(
 
   const usage = quotaUsage(target, object, nowMs, devices);
   const negative = negativeNames(usage);
-  if (negative.length > 0)
+  if (negative.length > 0) {
     throw forbidden(
       definition,
       name,
       `quota usage is negative for resource(s): ${negative.join(",")}`,
     );
+  }
 
   const before = old ? quotaUsage(target, old, nowMs, devices) : {};
   return matching

@@ -48,10 +48,12 @@ export async function admit(
 ): Promise<string> {
   const attributes = attributesFor(what);
   try {
-    if (object)
+    if (object) {
       await plugin.mutate?.(attributes, object as KubeObject, old as KubeObject | undefined);
-    if (object)
+    }
+    if (object) {
       await plugin.precheck?.(attributes, object as KubeObject, old as KubeObject | undefined);
+    }
     await plugin.validate?.(
       attributes,
       object as KubeObject | undefined,

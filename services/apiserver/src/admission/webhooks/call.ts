@@ -147,11 +147,12 @@ async function postReview(
   const version = webhook.admissionReviewVersions.find(
     (known): known is ReviewVersion => known === "v1" || known === "v1beta1",
   );
-  if (!version)
+  if (!version) {
     throw new WebhookError(
       "response",
       "webhook does not accept known AdmissionReview versions (v1, v1beta1)",
     );
+  }
   const uid = uuid(deps.random);
   const timeoutMs = (webhook.timeoutSeconds ?? TIMEOUT_DEFAULT_SECONDS) * 1000;
   const response = await deps.webhooks.post(

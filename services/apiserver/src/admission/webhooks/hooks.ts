@@ -104,8 +104,9 @@ export function selects(
   const namespace = attributes.definition.namespaced
     ? cachedNamespace(deps.store, attributes.namespace)
     : undefined;
-  if (!namespaceMatches(hook.namespaceSelector, attributes, namespace, object, old))
+  if (!namespaceMatches(hook.namespaceSelector, attributes, namespace, object, old)) {
     return undefined;
+  }
   return toVersionedObjects(attributes, view, object, old).then((versioned) => {
     const verdict = hook.conditions.check(() =>
       buildBindings(deps.authorizer, attributes, versioned),

@@ -54,8 +54,9 @@ export function readReview(
 ): AdmissionResponse {
   const review = (body ?? {}) as RawReview;
   const { response } = review;
-  if (typeof response !== "object" || response === null)
+  if (typeof response !== "object" || response === null) {
     throw new Error("received invalid webhook response: webhook response was absent");
+  }
   const problem = problemOf(version, uid, mutating, review, response);
   if (problem) throw new Error(`received invalid webhook response: ${problem}`);
   const allowed = response.allowed === true;
@@ -77,18 +78,20 @@ function problemOf(
   response: RawResponse,
 ): string | undefined {
   if (version === "v1beta1") return undefined;
-  if (response.uid !== uid)
+  if (response.uid !== uid) {
     return `expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(response.uid ?? "")}`;
+  }
   if (kind !== "AdmissionReview" || apiVersion !== "admission.k8s.io/v1") {
     const group = String(apiVersion).includes("/") ? apiVersion : `/${apiVersion ?? ""}`;
     return `expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got ${group}, Kind=${kind ?? ""}`;
   }
   const { patch, patchType } = response;
   const hasType = typeof patchType === "string";
-  if (!mutating)
+  if (!mutating) {
     return patch || hasType
       ? `validating webhook may not return response.${patch ? "patch" : "patchType"}`
       : undefined;
+  }
   if (patch && !hasType) return "webhook returned response.patch but not response.patchType";
   if (!patch && hasType) return "webhook returned response.patchType but not response.patch";
   return patchType === "" ? 'webhook returned invalid response.patchType of ""' : undefined;
@@ -105,13 +108,15 @@ function patchOf(version: ReviewVersion, { patch, patchType }: RawResponse): unk
   } catch (error) {
     throw undecodable((error as Error).message);
   }
-  if (!Array.isArray(operations))
+  if (!Array.isArray(operations)) {
     throw undecodable(
       `json: cannot unmarshal ${isObject(operations) ? "object" : typeof operations} into Go value of type jsonpatch.Patch`,
     );
+  }
   if (operations.length === 0) return undefined;
-  if (version === "v1" && patchType !== "JSONPatch")
+  if (version === "v1" && patchType !== "JSONPatch") {
     throw new Error(`unsupported patch type ${JSON.stringify(patchType)}`);
+  }
   return operations;
 }
 

@@ -92,11 +92,12 @@ export class JwtAuthenticator {
 
   private use(document: AuthenticationDocument): void {
     const errors = validateAuthentication(document, this.ownIssuers);
-    if (document.anonymous && this.settings.anonymous !== undefined)
+    if (document.anonymous && this.settings.anonymous !== undefined) {
       errors.forbidden(
         "anonymous",
         "--anonymous-auth flag cannot be set when anonymous field is configured in authentication configuration file",
       );
+    }
     if (!errors.empty) throw new ConfigFileError(WHAT, errors);
     const algorithms = this.settings.oidc?.algorithms ?? ALGORITHMS;
     this.providers = (document.jwt ?? []).map((one) => ({

@@ -21,8 +21,9 @@ export const getJson: GetJson = async (url, certificateAuthority) => {
     const chunks: Uint8Array[] = [];
     let size = 0;
     for await (const chunk of body) {
-      if ((size += chunk.length) > MAX_BYTES)
+      if ((size += chunk.length) > MAX_BYTES) {
         throw new Error(`the response is longer than ${MAX_BYTES} bytes`);
+      }
       chunks.push(chunk);
     }
 

@@ -75,8 +75,9 @@ export class Issuer {
   async verify(token: string): Promise<Claims> {
     const claims =
       (await this.payload(token)) ?? (await this.fetchKeys().then(() => this.payload(token)));
-    if (!claims)
+    if (!claims) {
       throw new Error("failed to verify signature: no key of the issuer has signed the token");
+    }
     const now = this.clock.now() / 1000;
     const {
       exp = 0,
@@ -86,20 +87,22 @@ export class Issuer {
     if (issuerOf(claims) !== this.document.url) throw new Error("the token has another issuer");
     if (exp <= now) throw new Error("token is expired");
     if (nbf > now + CLOCK_SKEW_SECONDS) throw new Error("the token is not valid yet");
-    if (![aud].flat().some((audience) => this.document.audiences.includes(audience)))
+    if (![aud].flat().some((audience) => this.document.audiences.includes(audience))) {
       throw new Error(
         `expected audience in ${JSON.stringify(this.document.audiences)} got ${JSON.stringify(aud)}`,
       );
+    }
     return claims;
   }
 
   /** Returns undefined if none of the known keys has signed the token. */
   private async payload(token: string): Promise<Claims | undefined> {
     const { alg = "", kid } = decodeProtectedHeader(token);
-    if (!this.algorithms.includes(alg))
+    if (!this.algorithms.includes(alg)) {
       throw new Error(
         `id token signed with unsupported algorithm, expected ${this.algorithms} got ${alg}`,
       );
+    }
     for (const { id, key } of this.keys) {
       if (kid && id !== kid) continue;
       const payload = await compactVerify(token, key, { algorithms: [alg] }).then(
@@ -125,10 +128,11 @@ export class Issuer {
       issuer?: unknown;
       jwks_uri?: unknown;
     };
-    if (issuer !== url)
+    if (issuer !== url) {
       throw new Error(
         `issuer did not match the issuer returned by provider, expected "${url}" got "${issuer}"`,
       );
+    }
     const { keys = [] } = (await this.getJson(String(jwks_uri), certificateAuthority)) as {
       keys?: JsonWebKey[];
     };

@@ -152,8 +152,9 @@ test("an invalid configuration is rejected, listing every invalid field", () => 
     ],
   ];
 
-  for (const [text, message] of cases)
+  for (const [text, message] of cases) {
     assert.throws(() => createAuthenticator(text), message, text);
+  }
   createAuthenticator(
     jwt(
       "url: https://a",

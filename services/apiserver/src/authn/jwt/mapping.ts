@@ -57,8 +57,9 @@ export function userMapper({
     };
 
     for (const check of checks) check(claims);
-    for (const check of userChecks)
+    for (const check of userChecks) {
       check({ username: name, uid: id ?? "", groups: user.groups, extra: values });
+    }
     return user;
   };
 }
@@ -73,8 +74,9 @@ function stringClaim(claims: Claims, claim: string): string {
 function claimedName(claim: string): (claims: Claims) => string {
   return (claims) => {
     const verified = claims["email_verified"];
-    if (claim === "email" && verified !== undefined && verified !== true)
+    if (claim === "email" && verified !== undefined && verified !== true) {
       throw new Error("email not verified");
+    }
     return stringClaim(claims, claim);
   };
 }
@@ -91,11 +93,13 @@ function groupReader({
       claim &&
       groups === undefined &&
       claim in ((claims["_claim_names"] as object | undefined) ?? {})
-    )
+    ) {
       throw new Error(`claim ${claim} is a distributed claim, which this server does not resolve`);
+    }
     const list = [groups ?? []].flat();
-    if (!list.every((group) => typeof group === "string"))
+    if (!list.every((group) => typeof group === "string")) {
       throw new Error(`claim ${claim} must be a string or a list of strings`);
+    }
     return list.map((group) => prefix + group);
   };
 }
@@ -103,10 +107,11 @@ function groupReader({
 function requiredClaim(claim: string, expected: string): (claims: Claims) => void {
   return (claims) => {
     const value = stringClaim(claims, claim);
-    if (value !== expected)
+    if (value !== expected) {
       throw new Error(
         `required claim ${claim} value does not match. Got = ${value}, want = ${expected}`,
       );
+    }
   };
 }
 
@@ -116,8 +121,9 @@ function condition(
   message = "",
 ): (value: object) => void {
   return (value) => {
-    if (run(compiled, variable, value) !== true)
+    if (run(compiled, variable, value) !== true) {
       throw new Error(`validation expression '${compiled.expression}' failed: ${message}`);
+    }
   };
 }
 
@@ -135,8 +141,9 @@ function stringListExpression(what: string, expression: string): (claims: Claims
   const compiled = compileForClaims(expression);
   return (claims) => {
     const values = [run(compiled, "claims", claims) ?? []].flat();
-    if (!values.every((value) => typeof value === "string"))
+    if (!values.every((value) => typeof value === "string")) {
       throw new Error(`${what} claim expression must return a string or a list of strings`);
+    }
     return values.filter((value) => value !== "");
   };
 }

@@ -28,12 +28,13 @@ export function validateAuthentication(
     validateMappings(one, `jwt[${i}].claimMappings`, errors);
   }
   const { enabled, conditions = [] } = anonymous ?? {};
-  if (!enabled && conditions.length > 0)
+  if (!enabled && conditions.length > 0) {
     errors.invalid(
       "anonymous.conditions",
       conditions,
       "enabled should be set to true when conditions are defined",
     );
+  }
   return errors;
 }
 
@@ -45,27 +46,33 @@ function validateIssuer(
 ): void {
   const { url, discoveryURL, certificateAuthority, audiences, audienceMatchPolicy = "" } = issuer;
 
-  if (url === "") errors.required(`${field}.url`);
-  else validateUrl(url, `${field}.url`, errors);
-  if (ownIssuers.includes(url))
+  if (url === "") {
+    errors.required(`${field}.url`);
+  } else {
+    validateUrl(url, `${field}.url`, errors);
+  }
+  if (ownIssuers.includes(url)) {
     errors.invalid(
       `${field}.url`,
       url,
       `URL must not overlap with disallowed issuers: [${ownIssuers.join(" ")}]`,
     );
+  }
 
   if (discoveryURL) {
-    if (url.replace(/\/+$/, "") === discoveryURL.replace(/\/+$/, ""))
+    if (url.replace(/\/+$/, "") === discoveryURL.replace(/\/+$/, "")) {
       errors.invalid(
         `${field}.discoveryURL`,
         discoveryURL,
         "discoveryURL must be different from URL",
       );
+    }
     validateUrl(discoveryURL, `${field}.discoveryURL`, errors);
   }
 
-  if (audiences.length === 0)
+  if (audiences.length === 0) {
     errors.required(`${field}.audiences`, `at least one ${field}.audiences is required`);
+  }
   const unique = uniqueness(errors);
   for (const [i, audience] of audiences.entries()) {
     if (audience === "") errors.required(`${field}.audiences[${i}]`);
@@ -73,27 +80,30 @@ function validateIssuer(
   }
 
   const many = audiences.length > 1;
-  if (audienceMatchPolicy !== "MatchAny" && (many || audienceMatchPolicy !== ""))
+  if (audienceMatchPolicy !== "MatchAny" && (many || audienceMatchPolicy !== "")) {
     errors.invalid(
       `${field}.audienceMatchPolicy`,
       audienceMatchPolicy,
       `audienceMatchPolicy must be ${many ? "MatchAny for multiple audiences" : "empty or MatchAny for single audience"}`,
     );
+  }
 
-  if (certificateAuthority && !isCertificate(certificateAuthority))
+  if (certificateAuthority && !isCertificate(certificateAuthority)) {
     errors.invalid(
       `${field}.certificateAuthority`,
       "<omitted>",
       "data does not contain any valid RSA or ECDSA certificates",
     );
+  }
 }
 
 function validateUrl(text: string, field: string, errors: FieldErrors): void {
   const url = URL.parse(text);
   if (!url) return errors.invalid(field, text, "not a URL");
   if (url.protocol !== "https:") errors.invalid(field, text, "URL scheme must be https");
-  if (url.username || url.password)
+  if (url.username || url.password) {
     errors.invalid(field, text, "URL must not contain a username or password");
+  }
   if (url.search) errors.invalid(field, text, "URL must not contain a query");
   if (url.hash) errors.invalid(field, text, "URL must not contain a fragment");
 }
@@ -115,27 +125,35 @@ function validateRules(
   const unique = uniqueness(errors);
   for (const [i, { claim, requiredValue, expression, message }] of claimValidationRules.entries()) {
     const at = `${field}.claimValidationRules[${i}]`;
-    if (claim && expression) errors.invalid(at, claim, "claim and expression can't both be set");
-    else if (claim) {
-      if (message)
+    if (claim && expression) {
+      errors.invalid(at, claim, "claim and expression can't both be set");
+    } else if (claim) {
+      if (message) {
         errors.invalid(`${at}.message`, message, "may not be specified when claim is set");
+      }
       unique("claim", `${at}.claim`, claim);
     } else if (expression) {
-      if (requiredValue)
+      if (requiredValue) {
         errors.invalid(
           `${at}.requiredValue`,
           requiredValue,
           "may not be specified when expression is set",
         );
+      }
       unique("claim expression", `${at}.expression`, expression);
       validateExpression(compileForClaims(expression, ["bool"]), `${at}.expression`, errors);
-    } else errors.required(at, "claim or expression is required");
+    } else {
+      errors.required(at, "claim or expression is required");
+    }
   }
 
   for (const [i, { expression }] of userValidationRules.entries()) {
     const at = `${field}.userValidationRules[${i}].expression`;
-    if (expression === "") errors.required(at);
-    else validateExpression(compileForUser(expression), at, errors);
+    if (expression === "") {
+      errors.required(at);
+    } else {
+      validateExpression(compileForUser(expression), at, errors);
+    }
     unique("user expression", at, expression);
   }
 }
@@ -147,10 +165,12 @@ function validateMappings(
 ): void {
   const { username, groups = {}, uid = {}, extra = [] } = claimMappings;
 
-  if (!username.claim && !username.expression)
+  if (!username.claim && !username.expression) {
     errors.required(`${field}.username`, "claim or expression is required");
-  for (const [name, mapping] of Object.entries({ username, groups }))
+  }
+  for (const [name, mapping] of Object.entries({ username, groups })) {
     validatePrefixed(mapping, `${field}.${name}`, errors);
+  }
   validateSource(uid, `${field}.uid`, errors);
 
   const unique = uniqueness(errors);
@@ -158,20 +178,29 @@ function validateMappings(
     const at = `${field}.extra[${i}]`;
     validateDomainPath(key, `${at}.key`, errors);
     if (key !== key.toLowerCase()) errors.invalid(`${at}.key`, key, "must be lowercase");
-    if (/^([^/]*\.)?(kubernetes|k8s)\.io\//.test(key))
+    if (/^([^/]*\.)?(kubernetes|k8s)\.io\//.test(key)) {
       errors.invalid(
         `${at}.key`,
         key,
         "k8s.io, kubernetes.io and their subdomains are reserved for Kubernetes use",
       );
+    }
     unique("key", `${at}.key`, key);
-    if (valueExpression === "") errors.required(`${at}.valueExpression`);
-    else validateExpression(compileForClaims(valueExpression), `${at}.valueExpression`, errors);
+    if (valueExpression === "") {
+      errors.required(`${at}.valueExpression`);
+    } else {
+      validateExpression(compileForClaims(valueExpression), `${at}.valueExpression`, errors);
+    }
   }
 
   // Expressions with errors can't be examined.
-  if (!errors.empty || !username.expression || !readsField(username.expression, "claims", "email"))
+  if (
+    !errors.empty ||
+    !username.expression ||
+    !readsField(username.expression, "claims", "email")
+  ) {
     return;
+  }
 
   // Many issuers let users enter any email address. An unverified one must not be usable to assume
   // another user's name.
@@ -182,12 +211,13 @@ function validateMappings(
   ];
   if (
     !checks.some((expression) => expression && readsField(expression, "claims", "email_verified"))
-  )
+  ) {
     errors.invalid(
       `${field}.username.expression`,
       username.expression,
       "claims.email_verified must be used in claimMappings.username.expression or claimMappings.extra[*].valueExpression or claimValidationRules[*].expression when claims.email is used in claimMappings.username.expression",
     );
+  }
 }
 
 function validatePrefixed(
@@ -197,13 +227,15 @@ function validatePrefixed(
 ): void {
   const { claim, expression, prefix } = mapping;
   validateSource(mapping, field, errors);
-  if (expression && !claim && prefix !== undefined)
+  if (expression && !claim && prefix !== undefined) {
     errors.invalid(`${field}.prefix`, prefix, "may not be specified when expression is set");
-  if (claim && !expression && prefix === undefined)
+  }
+  if (claim && !expression && prefix === undefined) {
     errors.required(
       `${field}.prefix`,
       "prefix is required when claim is set. It can be set to an empty string to disable prefixing",
     );
+  }
 }
 
 function validateSource(
@@ -211,9 +243,11 @@ function validateSource(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (claim && expression) errors.invalid(field, "", "claim and expression can't both be set");
-  else if (expression)
+  if (claim && expression) {
+    errors.invalid(field, "", "claim and expression can't both be set");
+  } else if (expression) {
     validateExpression(compileForClaims(expression), `${field}.expression`, errors);
+  }
 }
 
 function validateExpression(compiled: Compiled, field: string, errors: FieldErrors): void {

@@ -33,14 +33,16 @@ export function findLegacy(
     !secret ||
     secret.metadata.deletionTimestamp ||
     !constantTimeEqual(secret.data?.["token"] ?? "", token)
-  )
+  ) {
     return undefined;
+  }
   if (
     !account ||
     account.metadata.deletionTimestamp ||
     account.metadata.uid !== claim("service-account.uid")
-  )
+  ) {
     return undefined;
+  }
   return claims.sub === `system:serviceaccount:${namespace}:${name}`
     ? { secret, account }
     : undefined;

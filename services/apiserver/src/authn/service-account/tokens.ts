@@ -52,8 +52,9 @@ export class ServiceAccountTokens {
     this.deps = deps;
     this.keys = verify.map(verifyingKey);
     this.signer = sign === undefined ? undefined : signingKey(sign);
-    if (sign !== undefined && !this.keys.some((key) => key.id === this.signer?.id))
+    if (sign !== undefined && !this.keys.some((key) => key.id === this.signer?.id)) {
       this.keys.push(verifyingKey(sign));
+    }
     this.issuers = issuers;
     this.issuer = issuers[0]!;
     this.audiences = audiences;
@@ -148,7 +149,9 @@ export class ServiceAccountTokens {
       const text = `subject: ${claims.sub}, seconds after warning threshold: ${lateSeconds}`;
       output.annotations["authentication.k8s.io/stale-token"] = text;
       metrics.stale.inc();
-    } else metrics.valid.inc();
+    } else {
+      metrics.valid.inc();
+    }
     return user;
   }
 

@@ -101,8 +101,9 @@ function* sitesOf(
     const step: Path = { one: [], list: [0], map: ["k"], "map-of-lists": ["k", 0] }[
       field.container
     ];
-    if (field.ref !== undefined)
+    if (field.ref !== undefined) {
       yield* sitesOf(def, getStruct(field.ref), seen, [...path, field.json, ...step]);
+    }
   }
 }
 
@@ -139,8 +140,9 @@ function itemOf(
   depth = 0,
 ): unknown {
   if (field.ref === undefined) {
-    if (field.scalar === "int32" || field.scalar === "int64" || field.scalar === "intstr")
+    if (field.scalar === "int32" || field.scalar === "int64" || field.scalar === "intstr") {
       return text === "a" ? 1 : index + 1;
+    }
     return field.scalar === "bool"
       ? true
       : field.scalar === "quantity"
@@ -219,15 +221,16 @@ function objectInput(random: Random): Input {
 
   const build = (size: number): Request[] => {
     let object: unknown = sample;
-    for (const [index, { path }] of sites.entries())
+    for (const [index, { path }] of sites.entries()) {
       object = withValueAt(object, path, fillers[index]!.fill(size / sites.length));
+    }
     const body = JSON.stringify(object);
     const create = { method: "POST", uri, body };
     const createSample = { ...create, body: JSON.stringify(sample) };
     const named = `${uri}/${sample.metadata.name}`;
 
     if (writeMode === "create") return [create];
-    if (writeMode === "protobuf")
+    if (writeMode === "protobuf") {
       return [
         {
           ...create,
@@ -235,12 +238,14 @@ function objectInput(random: Random): Input {
           body: encodeProtobuf(def.schema, object as object),
         },
       ];
-    if (writeMode === "status")
+    }
+    if (writeMode === "status") {
       return times(3, (i) =>
         i === 0
           ? createSample
           : { method: "PATCH", uri: `${named}/status`, contentType: MEDIA.merge, body },
       );
+    }
 
     // If the large object is rejected, the sample is there to be updated.
     if (writeMode === "update") return [create, createSample, { method: "PUT", uri: named, body }];

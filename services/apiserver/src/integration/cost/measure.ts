@@ -78,8 +78,9 @@ function createServerContext(validationThread: ValidationThread | undefined): Se
 
   const swap = store.swap.bind(store);
   store.swap = async (key, revision, value, ...rest) => {
-    if (value.length > MAX_STORED_BYTES)
+    if (value.length > MAX_STORED_BYTES) {
       throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: request is too large");
+    }
     return swap(key, revision, value, ...rest);
   };
   clock.monotonic = cpuTimeMs;

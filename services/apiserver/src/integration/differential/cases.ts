@@ -96,14 +96,18 @@ export function classify(
   flotilla: ApiResponse,
   allowances = ALLOWED,
 ): Verdict {
-  if (upstream.body === NO_RESPONSE)
+  if (upstream.body === NO_RESPONSE) {
     return { kind: undefined, allowed: [CRASHES], differences: [], upstream, flotilla };
+  }
   const left: string[] = [];
   const allowed = new Set<string>();
   for (const line of differences(upstream, flotilla)) {
     const reason = allowances.find(({ difference }) => difference?.test(line));
-    if (reason) allowed.add(reason.name);
-    else left.push(line);
+    if (reason) {
+      allowed.add(reason.name);
+    } else {
+      left.push(line);
+    }
   }
   return {
     kind: kindOf(left, upstream, flotilla),
@@ -121,10 +125,11 @@ function kindOf(
 ): DifferenceKind | undefined {
   if (found.length === 0) return undefined;
   if (upstream.status !== flotilla.status) return "only one accepts it";
-  if (upstream.status < 400)
+  if (upstream.status < 400) {
     return found.every((line) => line.startsWith(".warning"))
       ? "other words"
       : "stored or shown differently";
+  }
   return fields(upstream) === fields(flotilla) ? "other words" : "other fields are named";
 }
 

@@ -62,14 +62,17 @@ export class Client {
       call.on("error", (error: NodeJS.ErrnoException) => {
         // A server may close an idle connection just as it is reused. It hasn't received the
         // request in that case.
-        if (call.reusedSocket && error.code === "ECONNRESET") resolve(this.send(step));
+        if (call.reusedSocket && error.code === "ECONNRESET") {
+          resolve(this.send(step));
+        }
         // A Go server closes the connection if a request makes it panic.
-        else if (error.code === "ECONNRESET")
+        else if (error.code === "ECONNRESET") {
           resolve({ status: 500, type: "", warning: "", body: NO_RESPONSE });
-        else
+        } else {
           reject(
             new Error(`${method} ${path} at port ${this.port}: ${error.message}`, { cause: error }),
           );
+        }
       });
       call.end(sent);
     });

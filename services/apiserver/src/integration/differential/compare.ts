@@ -55,8 +55,9 @@ const LISTS: Record<string, (items: Item[]) => Item[]> = {
 
 export function normal(value: unknown, key = ""): unknown {
   if (typeof value === "string") {
-    if ((key === "resourceVersion" || key === "continue") && value !== "")
+    if ((key === "resourceVersion" || key === "continue") && value !== "") {
       return `<${key === "continue" ? key : "version"}>`;
+    }
     return GENERATED.reduce((text, [pattern, name]) => text.replace(pattern, name), value);
   }
   if (ALLOCATED_PORT_FIELDS.has(key) && isNodePort(value)) return "<port>";
@@ -83,13 +84,16 @@ const isMap = (value: unknown): value is Record<string, unknown> =>
 function walk(expected: unknown, actual: unknown, path: string, found: string[]): void {
   if (JSON.stringify(expected) === JSON.stringify(actual)) return;
   if (isMap(expected) && isMap(actual)) {
-    for (const name of new Set([...Object.keys(expected), ...Object.keys(actual)]))
+    for (const name of new Set([...Object.keys(expected), ...Object.keys(actual)])) {
       walk(expected[name], actual[name], `${path}.${name}`, found);
+    }
   } else if (
     Array.isArray(expected) &&
     Array.isArray(actual) &&
     expected.length === actual.length
   ) {
     for (const [at, item] of expected.entries()) walk(item, actual[at], `${path}[${at}]`, found);
-  } else found.push(`${path}: theirs=${JSON.stringify(expected)} ours=${JSON.stringify(actual)}`);
+  } else {
+    found.push(`${path}: theirs=${JSON.stringify(expected)} ours=${JSON.stringify(actual)}`);
+  }
 }

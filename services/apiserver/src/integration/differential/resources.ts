@@ -36,8 +36,9 @@ export async function discover(client: Client): Promise<Map<string, Resource>> {
   };
   await add("v1", "/api/v1");
   const { groups } = (await get("/apis")) as { groups: { versions: { groupVersion: string }[] }[] };
-  for (const { versions } of groups)
+  for (const { versions } of groups) {
     for (const { groupVersion } of versions) await add(groupVersion, `/apis/${groupVersion}`);
+  }
   return found;
 }
 

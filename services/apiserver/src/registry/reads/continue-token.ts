@@ -27,14 +27,17 @@ export function encodeContinue({ revision, after }: ContinueToken): string {
 export function decodeContinue(text: string): ContinueToken {
   const { v, rv, start } = parse(text);
   if (v !== VERSION) throw invalid(`server does not recognize this encoded version ${v ?? ""}`);
-  if (!Number.isSafeInteger(rv) || rv === 0 || (rv as number) < LATEST)
+  if (!Number.isSafeInteger(rv) || rv === 0 || (rv as number) < LATEST) {
     throw invalid(`incorrect encoded start resourceVersion (version ${VERSION})`);
-  if (typeof start !== "string" || start === "")
+  }
+  if (typeof start !== "string" || start === "") {
     throw invalid(`encoded start key empty (version ${VERSION})`);
+  }
   // A name, such as a role's, may contain two dots, so only entire path segments are rejected.
   const segments = start.replace(/^\//, "").split("/");
-  if (segments.some((segment) => segment === "" || segment === "." || segment === ".."))
+  if (segments.some((segment) => segment === "" || segment === "." || segment === "..")) {
     throw invalid(start);
+  }
   return { revision: rv as number, after: start };
 }
 
@@ -47,17 +50,19 @@ const MEMBERS = [
 
 function parse(text: string): Record<string, unknown> {
   const token = decodeJson(text) ?? {};
-  if (goKind(token) !== "object")
+  if (goKind(token) !== "object") {
     throw invalid(
       `json: cannot unmarshal ${goKind(token)} into Go value of type storage.continueToken`,
     );
+  }
   const members = token as Record<string, unknown>;
   for (const [name, requested, goType] of MEMBERS) {
     const found = goKind(members[name] ?? undefined);
-    if (found !== requested && found !== "undefined")
+    if (found !== requested && found !== "undefined") {
       throw invalid(
         `json: cannot unmarshal ${found} into Go struct field continueToken.${name} of type ${goType}`,
       );
+    }
   }
   return members;
 }
@@ -65,8 +70,9 @@ function parse(text: string): Record<string, unknown> {
 function decodeJson(text: string): unknown {
   const wrong = text.search(/[^\w-]/);
   // A single character at the end is too short for a byte.
-  if (wrong >= 0 || text.length % 4 === 1)
+  if (wrong >= 0 || text.length % 4 === 1) {
     throw invalid(`illegal base64 data at input byte ${wrong >= 0 ? wrong : text.length - 1}`);
+  }
   try {
     return parseJson(Buffer.from(text, "base64url").toString());
   } catch (error) {

@@ -81,8 +81,9 @@ export function findCandidates(
   { key, lookup, prefix }: Filter,
   after = "",
 ): Iterable<Entry> {
-  if (key === undefined)
+  if (key === undefined) {
     return lookup ? cache.lookUp(lookup, prefix, after) : cache.scan(prefix, after);
+  }
   const entry = key > after && cache.get(key);
   return entry ? [entry] : [];
 }

@@ -32,8 +32,11 @@ export async function getEntry(
   resourceVersion?: string | null,
 ): Promise<Entry> {
   const revision = parseRevision(resourceVersion);
-  if (revision === undefined || !ctx.store.hasLeader) await ctx.store.waitUntilFresh();
-  else if (revision > 0) await ctx.store.waitForRevision(revision);
+  if (revision === undefined || !ctx.store.hasLeader) {
+    await ctx.store.waitUntilFresh();
+  } else if (revision > 0) {
+    await ctx.store.waitForRevision(revision);
+  }
   const entry = getCache(ctx, def).get(getStorageKey(def, namespace, name));
   if (!entry) throw notFound(def, name);
   return toServedEntry(def, entry);

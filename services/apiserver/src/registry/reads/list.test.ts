@@ -90,8 +90,9 @@ test("options that contradict each other are rejected", async () => {
     ["resourceVersion=x", /^BadRequest: invalid resource version/],
     ["continue=x", /^BadRequest: invalid continue token/],
     ["labelSelector=%3D%3D", /^BadRequest/],
-  ] as const)
+  ] as const) {
     assert.match(await send("GET", `${MAPS}?${query}`), error);
+  }
 });
 
 test("a token expires with its revision, even if no object has changed, and the error has one for the latest revision", async () => {

@@ -67,8 +67,9 @@ export async function list(
  * list at the latest revision.
  */
 function tooOld(filter: Filter, plan: Plan): ApiError {
-  if (plan.after === "")
+  if (plan.after === "") {
     return apiError("Expired", "The resourceVersion for the provided list is too old.");
+  }
   const message = [
     "The provided continue parameter is too old to display a consistent list result.",
     "You can start a new list without the continue parameter, or use the continue token in this response to retrieve the remainder of the results.",
@@ -96,11 +97,12 @@ async function planOf(
   const revision = parseRevision(query.get("resourceVersion"));
 
   if (token) {
-    if (revision)
+    if (revision) {
       throw apiError(
         "BadRequest",
         "specifying resource version is not allowed when using continue",
       );
+    }
     const { revision: at, after } = decodeContinue(token);
     if (at !== LATEST) return { revision: at, exact: true, after: filter.prefix + after, limit };
     await ctx.store.waitUntilFresh();
@@ -109,12 +111,16 @@ async function planOf(
 
   // While its cache isn't ready, upstream passes only the cheap lists on to etcd.
   if (limit === 0 || !filter.empty) ctx.store.requireLeader();
-  if (revision === undefined || !ctx.store.hasLeader) await ctx.store.waitUntilFresh();
-  else if (revision > 0) await ctx.store.waitForRevision(revision);
+  if (revision === undefined || !ctx.store.hasLeader) {
+    await ctx.store.waitUntilFresh();
+  } else if (revision > 0) {
+    await ctx.store.waitForRevision(revision);
+  }
   // resourceVersion=0 means that any version will do. As in upstream's watch cache, such a list
   // comes in one page.
-  if (revision === 0)
+  if (revision === 0) {
     return { revision: 0, exact: false, after: "", limit: def.strategy.isUncached ? limit : 0 };
+  }
 
   const exact = match === "Exact" || (match === "" && limit > 0 && revision !== undefined);
   return { revision: revision ?? 0, exact, after: "", limit };
@@ -125,17 +131,22 @@ function checkMatch(query: URLSearchParams, match: string): void {
   const errors = new FieldErrors();
   const forbid = (why: string) => errors.forbidden("resourceVersionMatch", why);
   if (match !== "") {
-    if (!query.get("resourceVersion"))
+    if (!query.get("resourceVersion")) {
       forbid("resourceVersionMatch is forbidden unless resourceVersion is provided");
-    if (query.get("continue"))
+    }
+    if (query.get("continue")) {
       forbid("resourceVersionMatch is forbidden when continue is provided");
-    if (match !== "Exact" && match !== "NotOlderThan")
+    }
+    if (match !== "Exact" && match !== "NotOlderThan") {
       errors.notSupported("resourceVersionMatch", match, ["Exact", "NotOlderThan", ""]);
-    if (match === "Exact" && query.get("resourceVersion") === "0")
+    }
+    if (match === "Exact" && query.get("resourceVersion") === "0") {
       forbid('resourceVersionMatch "exact" is forbidden for resourceVersion "0"');
+    }
   }
-  if (query.get("sendInitialEvents") !== null)
+  if (query.get("sendInitialEvents") !== null) {
     errors.forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list");
+  }
   if (!errors.empty) throw invalidOptions("ListOptions", errors);
 }
 

@@ -50,8 +50,11 @@ async function planOf(ctx: ServerContext, call: Call, def: ResourceDefinition): 
   const filter = createFilter(def, call.info.namespace, call.info.name, query);
 
   ctx.store.requireLeader();
-  if (revision === undefined) await ctx.store.waitUntilFresh();
-  else if (revision > 0 && isTrue(sendInitial)) await ctx.store.waitForRevision(revision);
+  if (revision === undefined) {
+    await ctx.store.waitUntilFresh();
+  } else if (revision > 0 && isTrue(sendInitial)) {
+    await ctx.store.waitForRevision(revision);
+  }
   const initial = sendInitial !== null ? isTrue(sendInitial) : !revision;
   if (!initial && revision) await backfillHistory(ctx, def, revision);
   return {
@@ -72,15 +75,19 @@ function checkMatch(query: URLSearchParams, sendInitial: string | null): void {
   const errors = new FieldErrors();
   const forbid = (why: string) => errors.forbidden("resourceVersionMatch", why);
   const match = query.get("resourceVersionMatch") ?? "";
-  if (sendInitial !== null && match !== "NotOlderThan")
+  if (sendInitial !== null && match !== "NotOlderThan") {
     forbid("sendInitialEvents requires setting resourceVersionMatch to NotOlderThan");
+  }
   if (match !== "") {
-    if (sendInitial === null)
+    if (sendInitial === null) {
       forbid("resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided");
-    if (match !== "NotOlderThan")
+    }
+    if (match !== "NotOlderThan") {
       errors.notSupported("resourceVersionMatch", match, ["NotOlderThan"]);
-    if (query.get("continue"))
+    }
+    if (query.get("continue")) {
       forbid("resourceVersionMatch is forbidden when continue is provided");
+    }
   }
   if (!errors.empty) throw invalidOptions("ListOptions", errors);
 }
@@ -137,11 +144,12 @@ function startWatch(
   const views = new ViewQueue(def, {
     flush: () => sink.flush(),
     end(error) {
-      if (error !== undefined)
+      if (error !== undefined) {
         ctx.log.warn("closing a watch because its objects can't be converted", {
           resource: def.resource,
           error,
         });
+      }
       closeWatch();
     },
   });

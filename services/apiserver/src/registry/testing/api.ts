@@ -178,8 +178,9 @@ export function serveHosts({
     rules: () => undefined,
     converter: (): Convert => (objects, version) => webhook.convert(objects, version),
   };
-  for (const definition of customDefinitions(crd as unknown as CustomResourceDefinition, deps))
+  for (const definition of customDefinitions(crd as unknown as CustomResourceDefinition, deps)) {
     ctx.definitions.add(definition);
+  }
   return webhook;
 }
 

@@ -43,8 +43,9 @@ export async function create(
   call: Call,
   def: ResourceDefinition,
 ): Promise<Reply> {
-  if (call.info.name !== "" || (def.namespaced && call.info.namespace === ""))
+  if (call.info.name !== "" || (def.namespaced && call.info.namespace === "")) {
     throw methodNotAllowed();
+  }
   const options = writeOptions(call);
   const body = await call.body();
   const pace = pacer(ctx.clock);
@@ -83,10 +84,11 @@ export function createInstead(
 
 /** @throws ApiError without a reason if the version isn't a number */
 export function checkVersion({ resourceVersion }: ObjectMeta): void {
-  if (resourceVersion && !/^\d+$/.test(resourceVersion))
+  if (resourceVersion && !/^\d+$/.test(resourceVersion)) {
     throw errorWithoutReason(
       `strconv.ParseUint: parsing ${JSON.stringify(resourceVersion)}: invalid syntax`,
     );
+  }
 }
 
 /** Creates an object that is already decoded. */
@@ -138,9 +140,11 @@ async function createOnce(
   // This comes before admission and the strategy, so that the fields they add belong to no field
   // manager.
   const write = { manager: options.manager, nowMs: context.nowMs };
-  if (!options.applied && spansVersions(def, object))
+  if (!options.applied && spansVersions(def, object)) {
     await trackAcrossVersions(def, object, undefined, write, pace);
-  else if (!options.applied) await runWithPauses(trackInSteps(def, object, undefined, write), pace);
+  } else if (!options.applied) {
+    await runWithPauses(trackInSteps(def, object, undefined, write), pace);
+  }
 
   await ctx.admission.mutate(attributes, object, undefined);
   await pace();
@@ -162,8 +166,9 @@ async function createOnce(
       getCache(ctx, def).get(
         getStorageKey(def, object.metadata.namespace ?? "", object.metadata.name!),
       )
-    )
+    ) {
       throw existsError(ctx, def, object);
+    }
     await findHook(ctx.hooks, def)?.beforeDryRun?.(object, undefined);
     return { type: "object", code: 201, definition: def, object: withNulls(def, object) };
   }
@@ -189,7 +194,8 @@ function existsError(
   if (
     getCache(ctx, def).get(getStorageKey(def, metadata.namespace ?? "", name))?.object.metadata
       .deletionTimestamp
-  )
+  ) {
     error.status.message = `object is being deleted: ${error.status.message}`;
+  }
   return error;
 }

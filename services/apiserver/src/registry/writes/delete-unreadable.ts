@@ -50,12 +50,13 @@ export async function removeUnreadable(
   const decision = ctx.authorizer.authorize(
     buildCheckAttributes(call.user, VERB, { group, resource, namespace, name }),
   );
-  if (!decision.allowed)
+  if (!decision.allowed) {
     throw forbidden(
       def,
       name,
       `not permitted to do ${JSON.stringify(VERB)}, reason: ${decision.reason}`,
     );
+  }
 
   await ctx.store.waitUntilFresh();
   const value = getCache(ctx, def).unreadableValues.get(getStorageKey(def, namespace, name));

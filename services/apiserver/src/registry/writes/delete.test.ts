@@ -63,8 +63,9 @@ test("the option that ignores read errors needs a separate permission, and never
 
 test("a collection is deleted in one namespace, never in all of them", async () => {
   const { store, request: send } = apiFixture();
-  for (const namespace of ["ns", "other"])
+  for (const namespace of ["ns", "other"]) {
     store.seed("secrets", { ...secret("a"), metadata: { name: "a", namespace } });
+  }
   assert.match(await send("DELETE", "/api/v1/secrets"), /^MethodNotAllowed/);
   await send("DELETE", SECRETS);
   assert.deepEqual(
@@ -77,8 +78,9 @@ test("a collection is deleted in one namespace, never in all of them", async () 
 
 test("with a limit, only one page of a collection is deleted", async () => {
   const { store, request: send } = apiFixture();
-  for (const name of ["a", "b", "c"])
+  for (const name of ["a", "b", "c"]) {
     store.seed("secrets", { ...secret(name), metadata: { name, namespace: "ns" } });
+  }
   assert.equal((await send("DELETE", `${SECRETS}?limit=2`)).length, 2);
   assert.deepEqual(
     (await send("GET", SECRETS)).map(

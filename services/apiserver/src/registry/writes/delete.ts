@@ -76,8 +76,9 @@ export async function remove(
   const deletion = await deleteObject(ctx, call, def, namespace, name, options, dryRun);
   // With 202 Accepted, the object stays until its dependents are deleted.
   const code = !deletion.removed && options.orphanDependents === false ? 202 : 200;
-  if (!deletion.removed || RETURNS_OBJECT.has(def.resource))
+  if (!deletion.removed || RETURNS_OBJECT.has(def.resource)) {
     return { type: "object", code, definition: def, object: deletion.object };
+  }
   return {
     type: "object",
     code: 200,
@@ -113,8 +114,9 @@ export async function deleteOptions(
   ];
   checkDeleteOptions({ ...options, dryRun });
   const { deletionWarning } = def.strategy;
-  if (deletionWarning && !options.propagationPolicy && options.orphanDependents === undefined)
+  if (deletionWarning && !options.propagationPolicy && options.orphanDependents === undefined) {
     call.warnings.push(deletionWarning);
+  }
   return { options, dryRun: dryRun.length > 0 };
 }
 
@@ -155,8 +157,9 @@ export function checkDeleteOptions(options: DeleteOptionsBody): void {
       "orphanDependents and deletionPropagation cannot be both set",
     );
   }
-  if (policy !== undefined && !POLICIES.includes(policy))
+  if (policy !== undefined && !POLICIES.includes(policy)) {
     errors.notSupported("propagationPolicy", policy, [...POLICIES, "nil"]);
+  }
   checkDryRun(options.dryRun ?? [], errors);
   checkIgnoreReadError(options, errors);
   if (!errors.empty) throw invalidOptions("DeleteOptions", errors);
@@ -204,10 +207,11 @@ export async function deleteObject(
         ctx.signal,
       );
       if (!marked.ok) return { newer: marked.current };
-      if (action === "mark")
+      if (action === "mark") {
         return {
           result: { object: (await toServedEntry(def, marked.entry)).object, removed: false },
         };
+      }
       entry = marked.entry;
     }
 

@@ -19,8 +19,9 @@ function withSmallStore() {
   const api = apiFixture();
   const swap = api.store.swap.bind(api.store);
   api.store.swap = async (key, revision, value, ...rest) => {
-    if (value.length > 2000)
+    if (value.length > 2000) {
       throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: request is too large");
+    }
     return swap(key, revision, value, ...rest);
   };
   return api;

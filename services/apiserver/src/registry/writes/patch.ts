@@ -102,8 +102,9 @@ async function apply(
     modify(ctx, call, def, options, (current) => {
       const timed = { ...request, nowMs: ctx.clock.now() };
       const pace = pacer(ctx.clock);
-      if (spansVersions(def, current))
+      if (spansVersions(def, current)) {
         return applyAcrossVersions(def, current, timed, pace).then(accepted);
+      }
       return runWithPauses(applyInSteps(def, current, timed), pace).then(accepted);
     });
   if (subresource !== "") return update();
@@ -117,12 +118,13 @@ async function apply(
 
     // An apply with a UID targets one specific object, which must not be recreated.
     const { uid } = object.metadata;
-    if (uid)
+    if (uid) {
       throw conflict(
         def,
         name,
         `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`,
       );
+    }
 
     checkIdentity(def, object, { namespace, name });
     return createInstead(ctx, call, def, { object }, { ...options, applied: true });

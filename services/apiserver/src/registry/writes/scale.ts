@@ -61,10 +61,11 @@ export async function scale(
       throw isNotFound(error) && !def.custom ? notFound(scaleOf(def), call.info.name) : error;
     });
     const problem = view.whyUnreadable?.(entry.object);
-    if (problem)
+    if (problem) {
       throw apiError("InternalError", `Internal error occurred: ${problem}`, {
         causes: [{ message: problem }],
       });
+    }
     return asScale(view.get(entry.object));
   }
 
@@ -84,11 +85,12 @@ export async function scale(
     // An apply would conflict with this placeholder.
     if (!isApply && view.whyUnreadable?.(current)) currentScale["spec"] = { replicas: NO_REPLICAS };
     const desired = change(currentScale);
-    if (def.custom && replicasOf(desired) === NO_REPLICAS)
+    if (def.custom && replicasOf(desired) === NO_REPLICAS) {
       throw apiError(
         "BadRequest",
         `the spec replicas field ${JSON.stringify(`.${view.path.join(".")}`)} cannot be empty`,
       );
+    }
 
     // The validation of a custom resource checks the number where it is stored.
     if (!def.custom) checkScale(def, desired, current, call.info.verb);
@@ -125,9 +127,10 @@ async function changeOf(
   };
 
   const contentType = mediaType(call.contentType);
-  if (contentType === APPLY)
+  if (contentType === APPLY) {
     return (current) =>
       accepted(applyServerSide(scales, current, { body, force, fieldValidation, ...written() }));
+  }
 
   const sent =
     call.info.verb === "update"
@@ -165,8 +168,9 @@ function checkScale(
   validateMeta(scales, scale.metadata, errors);
   nonNegative("spec.replicas", replicasOf(scale), errors);
   if (!errors.empty) throw invalidError(SCALE.group, SCALE.kind, name, errors);
-  if (verb === "patch" && uid && uid !== current.metadata.uid)
+  if (verb === "patch" && uid && uid !== current.metadata.uid) {
     throw conflict(scaleOf(def), name, describeMismatch("UID", uid, current.metadata.uid!));
+  }
 }
 
 /** Names the subresource for error messages. */

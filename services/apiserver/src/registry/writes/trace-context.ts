@@ -27,6 +27,7 @@ export function recordTrace(
   old?: KubeObject,
 ): void {
   if (!tracer || !TRACED.has(`${def.group}/${def.resource}`)) return;
-  if (!old || !jsonEqual(object["spec"], old["spec"]))
+  if (!old || !jsonEqual(object["spec"], old["spec"])) {
     setTraceparent(object, tracer.traceparent(), clock.now());
+  }
 }

@@ -158,8 +158,9 @@ async function withAuxiliaryWrites<T extends Outcome>(
       if (revision === 0) records.add(() => store.remove(key, swapped.entry.revision));
     }
     const result = await confirming(records, write(auxiliaryWrites.slice(0, MAX_AUXILIARY_WRITES)));
-    if (result.ok)
+    if (result.ok) {
       for (const { key, revision, value } of others) if (!value) await store.remove(key, revision);
+    }
     return result;
   });
 }

@@ -134,8 +134,9 @@ test("the first update of a claim is written even if it changes nothing, as in u
     spec,
   });
   const versions = [created.metadata.resourceVersion];
-  for (let i = 0; i < 2; i++)
+  for (let i = 0; i < 2; i++) {
     versions.push((await send("PATCH", `${claims}/a`, {}, MERGE)).metadata.resourceVersion);
+  }
   assert.notEqual(versions[1], versions[0]);
   assert.equal(versions[2], versions[1]);
 });

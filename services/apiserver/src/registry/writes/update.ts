@@ -92,7 +92,7 @@ export async function update(
   return upsert(write, () => {
     const decoded = next();
     const { uid } = decoded.object.metadata;
-    if (uid)
+    if (uid) {
       throw uidMismatch(
         def,
         name,
@@ -100,6 +100,7 @@ export async function update(
         uid,
         "",
       );
+    }
     return createInstead(ctx, call, def, decoded, options);
   });
 }
@@ -168,9 +169,11 @@ async function attemptUpdate(
     ...(subresource === "" ? {} : { subresource }),
   };
   // As in create, fields that admission and the strategy add belong to no field manager.
-  if (!applied && spansVersions(def, object, old))
+  if (!applied && spansVersions(def, object, old)) {
     await trackAcrossVersions(def, object, old, write, pace);
-  else if (!applied) await runWithPauses(trackInSteps(def, object, old, write), pace);
+  } else if (!applied) {
+    await runWithPauses(trackInSteps(def, object, old, write), pace);
+  }
 
   await ctx.admission.mutate(attributes, object, old);
   await pace();
@@ -181,8 +184,9 @@ async function attemptUpdate(
     dryRun &&
     old.metadata.managedFields &&
     equalIgnoringTimestamps(withoutUnset(def, object), withoutUnset(def, entry.object))
-  )
+  ) {
     object.metadata.managedFields = old.metadata.managedFields;
+  }
 
   dedupOwners(object, call.warnings, true);
   const validate = () => prepareAndValidate(ctx, def, { object, old, subresource }, context);

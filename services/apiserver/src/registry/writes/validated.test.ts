@@ -38,10 +38,11 @@ test("validating admission sees the address, the IP family and the node port tha
 test("a Service gets another address if the chosen one is taken during admission", async () => {
   let taken: string | undefined;
   const { request: send, reserved } = fixture(async ({ metadata, spec }) => {
-    if (metadata.name === "a")
+    if (metadata.name === "a") {
       taken = (
         (await send("POST", SERVICES, service("b", { clusterIP: spec?.clusterIP }))) as Service
       ).spec?.clusterIP;
+    }
   });
   const { spec } = (await send("POST", SERVICES, service("a"))) as Service;
   assert.notEqual(spec?.clusterIP, taken);

@@ -83,7 +83,9 @@ export async function prepareAndValidate(
       (await validationThread.validate(createJob(def, write, context), signal));
     for (const text of verdict.warnings) context.warn?.(text);
     if (verdict.rejection) throw new ApiError(verdict.rejection);
-  } else validateWithinLimits(def, write, context);
+  } else {
+    validateWithinLimits(def, write, context);
+  }
 
   return [...warnings, ...finishWrite(def, write)];
 }

@@ -49,9 +49,11 @@ export function createEncryption(
  * contains the group. Unknown names without a group are assigned to the core group.
  */
 function groupResourceOf(storageResource: string): GroupResource {
-  for (const { storage } of BUILTIN_RESOURCES)
-    if (storage?.resource === storageResource)
+  for (const { storage } of BUILTIN_RESOURCES) {
+    if (storage?.resource === storageResource) {
       return { group: storage.group, resource: storage.resource };
+    }
+  }
   const [resource = "", group = ""] = storageResource.split("/").reverse();
   return { group, resource };
 }

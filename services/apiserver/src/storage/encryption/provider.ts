@@ -41,8 +41,9 @@ export function aesGcm(name: string, key: Buffer, random: Random): Provider {
       return Buffer.concat([nonce, head, tail, cipher.getAuthTag()]);
     },
     open(sealed, context) {
-      if (sealed.length < NONCE_BYTES + TAG_BYTES)
+      if (sealed.length < NONCE_BYTES + TAG_BYTES) {
         throw new Error("the stored data was shorter than the required size");
+      }
       const end = sealed.length - TAG_BYTES;
       const decipher = createDecipheriv(algorithm, key, sealed.subarray(0, NONCE_BYTES), {
         authTagLength: TAG_BYTES,
@@ -81,8 +82,9 @@ export const IDENTITY: Provider = {
   prefix: "",
   seal: (value) => value,
   open(value) {
-    if (value.subarray(0, SEALED.length).equals(SEALED))
+    if (value.subarray(0, SEALED.length).equals(SEALED)) {
       throw new Error("identity transformer tried to read encrypted data");
+    }
     return value;
   },
 };

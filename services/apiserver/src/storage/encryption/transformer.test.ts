@@ -121,6 +121,7 @@ test("the error for an invalid configuration names the field, but contains no se
       /"REDACTED": secret is not of the expected length, got 5/,
     ],
   ];
-  for (const [text, message] of wrong)
+  for (const [text, message] of wrong) {
     assert.throws(() => parseEncryptionConfig(text, random), message, text);
+  }
 });

@@ -58,8 +58,9 @@ export class Transformer {
         provider === IDENTITY &&
         providers.length > 1 &&
         value.subarray(0, SEALED.length).equals(SEALED)
-      )
+      ) {
         continue;
+      }
 
       // The prefix is compared as bytes, since a key's name may contain characters of more than one
       // byte.
@@ -73,8 +74,9 @@ export class Transformer {
       } catch (error) {
         // While a key is being replaced, the old and the new one may have
         // the same name. So the next provider with this prefix is tried.
-        if (!providers.slice(index + 1).some(({ prefix }) => prefix === provider.prefix))
+        if (!providers.slice(index + 1).some(({ prefix }) => prefix === provider.prefix)) {
           throw unreadable(key, error as Error);
+        }
       }
     }
 

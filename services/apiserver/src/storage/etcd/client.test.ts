@@ -215,8 +215,9 @@ test("once a member was connected, attempts to reconnect back off as in gRPC", a
     target = "http://127.0.0.1:1";
     dials.splice(0).at(-1)?.connection.close();
     const startMs = clock.monotonic();
-    for (; clock.monotonic() < startMs + durationMs; clock.advance(100))
+    for (; clock.monotonic() < startMs + durationMs; clock.advance(100)) {
       await new Promise((resolve) => client.watch({}, () => {}, resolve));
+    }
     return dials.map(({ atMs }) => atMs - startMs);
   };
   assert.deepEqual(await listAttempts(300), [0, 100, 200]);

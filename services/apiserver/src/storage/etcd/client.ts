@@ -205,8 +205,9 @@ export class EtcdClient {
    * `address`.
    */
   failOver(address: string): void {
-    if (this.endpoint.address === address)
+    if (this.endpoint.address === address) {
       this.current = (this.current + 1) % this.endpoints.length;
+    }
   }
 
   close(): void {
@@ -219,8 +220,9 @@ export class EtcdClient {
    * but not for every request.
    */
   private report(attempts: number, endpoint: string, why: string): void {
-    if (attempts < this.endpoints.length) this.log.debug("etcd request failed", { endpoint, why });
-    else if (this.clock.monotonic() - this.warnedMs >= WARN_PERIOD_MS) {
+    if (attempts < this.endpoints.length) {
+      this.log.debug("etcd request failed", { endpoint, why });
+    } else if (this.clock.monotonic() - this.warnedMs >= WARN_PERIOD_MS) {
       this.warnedMs = this.clock.monotonic();
       this.log.warn("all etcd endpoints failed, retrying", { endpoint, why });
     }
@@ -270,8 +272,9 @@ export class EtcdClient {
         this.report(++failures, address, (error as RpcError).message);
       }
 
-      if (failures % endpoints.length === 0)
+      if (failures % endpoints.length === 0) {
         await sleep(clock, Math.min(ROUND_DELAY_MS * 2 ** round, MAX_ROUND_DELAY_MS));
+      }
     }
   }
 }

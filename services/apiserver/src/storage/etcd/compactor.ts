@@ -41,8 +41,9 @@ export class Compactor {
   }
 
   start(): void {
-    if (this.intervalMs > 0)
+    if (this.intervalMs > 0) {
       this.timer = this.clock.setInterval(() => void this.run(), this.intervalMs);
+    }
   }
 
   stop(): void {

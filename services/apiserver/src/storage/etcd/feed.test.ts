@@ -83,11 +83,12 @@ async function startedWithWrite(t: TestContext) {
     async range({ revision }) {
       const header = { revision: etcd.revision };
       if (revision === 0) return RangeResponse.create({ header });
-      if (etcd.write === "compacted")
+      if (etcd.write === "compacted") {
         throw new RpcError(
           Code.OUT_OF_RANGE,
           "etcdserver: mvcc: required revision has been compacted",
         );
+      }
       return RangeResponse.create({ header, kvs: etcd.write ? [etcd.write] : [] });
     },
     watch(_, data, ended) {

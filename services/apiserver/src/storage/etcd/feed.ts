@@ -111,8 +111,9 @@ export class Feed {
       }
     }
     void this.run();
-    if (!this.stopped)
+    if (!this.stopped) {
       this.probes = this.clock.setInterval(() => void this.probe(), PROBE_PERIOD_MS);
+    }
   }
 
   stop(): void {
@@ -176,8 +177,9 @@ export class Feed {
       await this.client.range(RangeRequest.create({ key: FIRST_KEY, countOnly: true })),
     );
 
-    if (revision < seen && this.sink.rolledBack)
+    if (revision < seen && this.sink.rolledBack) {
       throw this.rollBack(`etcd is at revision ${revision}, but the cache is at ${seen}`);
+    }
     return revision;
   }
 
@@ -227,8 +229,9 @@ export class Feed {
     }
     if (this.revision === 0 && (await this.sink.migrate?.(values))) return;
 
-    for (const kv of values)
+    for (const kv of values) {
       if (kv.modRevision > (this.lastWrite?.modRevision ?? 0)) this.lastWrite = kv;
+    }
     this.sink.load(revision, values);
     this.lastSyncedMs = this.clock.monotonic();
     this.advance(revision);
@@ -247,11 +250,12 @@ export class Feed {
         this.log.debug("etcd watch closed", { error: (error as Error).message });
       }
       if (this.revision > before) failures = 0;
-      if (!this.stopped)
+      if (!this.stopped) {
         await sleep(
           this.clock,
           Math.min(RECONNECT_MS * 2 ** Math.min(failures, 8), MAX_RECONNECT_MS),
         );
+      }
     }
   }
 
@@ -310,8 +314,11 @@ export class Feed {
       last = kv.modRevision;
       if (event.type !== Event_EventType.DELETE) this.lastWrite = kv;
       if (!isRegistryKey(kv.key)) continue;
-      if (event.type === Event_EventType.DELETE) this.sink.remove(kv.key, kv.modRevision);
-      else this.sink.put(kv);
+      if (event.type === Event_EventType.DELETE) {
+        this.sink.remove(kv.key, kv.modRevision);
+      } else {
+        this.sink.put(kv);
+      }
     }
     if (last > 0) this.advance(last);
   }

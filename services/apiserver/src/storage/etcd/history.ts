@@ -47,8 +47,11 @@ export function replay(
     const finish = (outcome: PastChange[] | Error) => {
       limit.cancel();
       watch.cancel();
-      if (Array.isArray(outcome)) resolve(outcome);
-      else reject(outcome);
+      if (Array.isArray(outcome)) {
+        resolve(outcome);
+      } else {
+        reject(outcome);
+      }
     };
     const limit = clock.setTimeout(() => finish(expired()), MAX_REPLAY_MS);
 

@@ -53,8 +53,9 @@ const unchanged = (key: Buffer, { revision }: Step): Compare => ({
 });
 
 function change(key: Buffer, { value, lease }: Step): RequestOp {
-  if (!value)
+  if (!value) {
     return { request: { $case: "requestDeleteRange", value: DeleteRangeRequest.create({ key }) } };
+  }
   return {
     request: { $case: "requestPut", value: { ...PUT, key, value, lease: lease ?? PUT.lease } },
   };

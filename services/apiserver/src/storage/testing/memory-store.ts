@@ -71,8 +71,9 @@ export class MemoryStore implements Used {
   }
 
   async checkKept(revision: number): Promise<void> {
-    if (revision < this.oldestKept)
+    if (revision < this.oldestKept) {
       throw apiError("Expired", `revision ${revision} has been compacted`);
+    }
   }
 
   async read(key: string): Promise<Entry | undefined> {
@@ -87,8 +88,9 @@ export class MemoryStore implements Used {
     lease?: string,
     auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): Promise<WriteResult> {
-    if (!(await this.change([{ key, revision, value }, ...auxiliaryWrites], lease)))
+    if (!(await this.change([{ key, revision, value }, ...auxiliaryWrites], lease))) {
       return { ok: false, current: this.current(key) };
+    }
     return { ok: true, entry: this.current(key)! };
   }
 
@@ -101,8 +103,9 @@ export class MemoryStore implements Used {
     revision = this.current(key)?.revision ?? 0,
     auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): ReturnType<EtcdStore["remove"]> {
-    if (!(await this.change([{ key, revision, value: undefined }, ...auxiliaryWrites])))
+    if (!(await this.change([{ key, revision, value: undefined }, ...auxiliaryWrites]))) {
       return { ok: false, current: this.current(key) };
+    }
     return { ok: true, revision: this.revision };
   }
 
@@ -150,8 +153,9 @@ export class MemoryStore implements Used {
   private async change(changes: readonly AuxiliaryWrite[], lease?: string): Promise<boolean> {
     await new Promise(setImmediate);
     const keys = new Set(changes.map(({ key }) => key));
-    if (keys.size < changes.length)
+    if (keys.size < changes.length) {
       throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request");
+    }
     const fault = this.faults(changes[0]!.key);
     if (fault === "not written") throw new RpcError(Code.RESOURCE_EXHAUSTED, "etcd is unavailable");
     if (changes.some(({ key, revision }) => this.revisionOf(key) !== revision)) return false;

@@ -45,14 +45,16 @@ export function ifCreatedAt(key: Bytes, revision: number, { yes, no = [] }: Bran
 const bytesOf = (text: Bytes): Buffer => Buffer.from(text, "latin1");
 
 function requestOf(step: Step): DeepPartial<RequestOp["request"]> {
-  if ("put" in step)
+  if ("put" in step) {
     return {
       $case: "requestPut",
       value: { key: bytesOf(step.put), value: bytesOf(step.value), lease: step.lease },
     };
+  }
   if ("get" in step) return { $case: "requestRange", value: { key: bytesOf(step.get) } };
-  if ("delete" in step)
+  if ("delete" in step) {
     return { $case: "requestDeleteRange", value: { key: bytesOf(step.delete) } };
+  }
   return {
     $case: "requestRange",
     value: {

@@ -93,8 +93,11 @@ export class Session {
       const done = (event: Version | "compacted" | undefined) => {
         watch.cancel(watcher);
         this.watching.delete(cancel);
-        if (event) resolve(event);
-        else reject(new CanceledError());
+        if (event) {
+          resolve(event);
+        } else {
+          reject(new CanceledError());
+        }
       };
       const cancel = () => done(undefined);
       const watcher = watch.watch(

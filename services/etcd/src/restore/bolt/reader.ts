@@ -84,8 +84,9 @@ export class BoltReader {
     depth: number,
     visit: (key: Buffer, value: Buffer, flags: number) => void,
   ): void {
-    if (depth > MAX_DEPTH || ++this.seen > this.data.length / this.pageBytes)
+    if (depth > MAX_DEPTH || ++this.seen > this.data.length / this.pageBytes) {
       throw new Error("the tree of pages has a loop");
+    }
     for (let i = 0; i < page.count; i++) {
       if (page.flags === FLAGS.branch) {
         const at = elementAt(page, i, BRANCH_ELEMENT_BYTES);
@@ -104,12 +105,14 @@ export class BoltReader {
 
   private page(id: number): Page {
     const at = id * this.pageBytes;
-    if (at + this.pageBytes > this.data.length)
+    if (at + this.pageBytes > this.data.length) {
       throw new Error(`page ${id} lies beyond the end of the file`);
+    }
     const overflow = this.data.readUInt32LE(at + 12);
     const end = at + (overflow + 1) * this.pageBytes;
-    if (Number(this.data.readBigUInt64LE(at)) !== id || end > this.data.length)
+    if (Number(this.data.readBigUInt64LE(at)) !== id || end > this.data.length) {
       throw new Error(`page ${id} is corrupt`);
+    }
     return pageIn(this.data.subarray(at, end), `page ${id}`);
   }
 }
@@ -117,8 +120,9 @@ export class BoltReader {
 function pageIn(bytes: Buffer, name: string): Page {
   if (bytes.length < PAGE_HEADER_BYTES) throw new Error(`${name} is truncated`);
   const flags = bytes.readUInt16LE(8);
-  if (flags !== FLAGS.branch && flags !== FLAGS.leaf)
+  if (flags !== FLAGS.branch && flags !== FLAGS.leaf) {
     throw new Error(`${name} is neither branch nor leaf`);
+  }
   return { flags, count: bytes.readUInt16LE(10), bytes };
 }
 
@@ -137,8 +141,9 @@ function metaAt(
     meta.length < META_BYTES ||
     meta.readUInt32LE(0) !== MAGIC ||
     meta.readUInt32LE(4) !== VERSION
-  )
+  ) {
     return undefined;
+  }
   if (meta.readBigUInt64LE(META_SUM_AT) !== fnv64(meta.subarray(0, META_SUM_AT))) return undefined;
   return {
     pageBytes: meta.readUInt32LE(8),

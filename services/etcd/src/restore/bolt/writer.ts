@@ -145,8 +145,9 @@ function* writeBucket({ bucket, leaves, branches }: Plan): Generator<Buffer> {
   for (const run of leaves) yield* keep(leafPage(bucket, run));
   for (const [level, runs] of branches.entries()) {
     const children = level === 0 ? leaves : branches[level - 1]!;
-    for (const run of runs)
+    for (const run of runs) {
       yield* keep(branchPage(run, children, (i) => firstKey(bucket, leaves, branches, level, i)));
+    }
   }
   if (bytes > 0) yield Buffer.concat(pages);
 }

@@ -41,17 +41,20 @@ export async function parseLogQuery(params: URLSearchParams): Promise<LogQuery |
 
   if (names.length === 0) errors.required("query", "cannot be empty with options");
   for (const name of services) {
-    if (name.length > MAX_NAME_LENGTH)
+    if (name.length > MAX_NAME_LENGTH) {
       errors.invalid("query", name, "length must be less than 100");
-    else if (/[^\w@-]/.test(name))
+    } else if (/[^\w@-]/.test(name)) {
       errors.invalid("query", name, "input contains unsupported characters");
+    }
   }
   if (services.length > MAX_SERVICES) errors.tooMany("query", services.length, MAX_SERVICES);
-  if (files.length > 0 && services.length > 0)
+  if (files.length > 0 && services.length > 0) {
     errors.invalid("query", names.join(", "), "cannot specify a file and service");
-  else if (files.length > 1) errors.invalid("query", files, "cannot specify more than one file");
-  else if (files.length === 1 && specified.length > 0)
+  } else if (files.length > 1) {
+    errors.invalid("query", files, "cannot specify more than one file");
+  } else if (files.length === 1 && specified.length > 0) {
     errors.invalid("query", files, "cannot specify file with options");
+  }
 
   const query = {
     services,
@@ -79,18 +82,21 @@ function optionsOf(
   };
   const sinceMs = time("sinceTime", Number.NEGATIVE_INFINITY);
   const untilMs = time("untilTime", Number.POSITIVE_INFINITY);
-  if (sinceMs > untilMs)
+  if (sinceMs > untilMs) {
     errors.invalid("untilTime", params.get("untilTime"), "must be after `sinceTime`");
+  }
   const tail = Number(params.get("tailLines") || MAX_TAIL_LINES);
-  if (!Number.isInteger(tail) || tail < 0 || tail > MAX_TAIL_LINES)
+  if (!Number.isInteger(tail) || tail < 0 || tail > MAX_TAIL_LINES) {
     errors.invalid(
       "tailLines",
       params.get("tailLines"),
       `must be between 0 and ${MAX_TAIL_LINES}, inclusive`,
     );
+  }
   const boot = params.get("boot");
-  if (boot && boot !== "0")
+  if (boot && boot !== "0") {
     errors.invalid("boot", boot, "log files don't tell which boot their lines are from");
+  }
   return { sinceMs, untilMs, tailLines: tail };
 }
 
@@ -154,8 +160,9 @@ export async function* logLines(
       (sinceMs > Number.NEGATIVE_INFINITY && atMs < sinceMs) ||
       atMs > untilMs ||
       (pattern && !pattern.test(line))
-    )
+    ) {
       continue;
+    }
     last.push(line);
     // Removing one line at a time would be slow in long logs.
     if (last.length > 2 * tailLines) last = last.slice(last.length - tailLines);

@@ -24,11 +24,12 @@ export const containerLogsHandler =
 
     const pod = findPod(components, params);
     const container = params.container!;
-    if (!allContainers(pod).some(({ name }) => name === container))
+    if (!allContainers(pod).some(({ name }) => name === container)) {
       throw new HttpError(
         404,
         `container ${JSON.stringify(container)} not found in pod ${JSON.stringify(params.pod)}`,
       );
+    }
 
     const id = logContainerId(
       pod,
@@ -105,8 +106,9 @@ export function logOptions(query: URLSearchParams, nowMs: number): LogOptions {
   const sinceMs = sinceTime ? Date.parse(sinceTime) : sinceSeconds && nowMs - sinceSeconds * 1000;
   const stream = query.get("stream") || "All";
   if (Number.isNaN(sinceMs)) throw new HttpError(400, '{"message": "Unable to decode query."}');
-  if ((sinceTime && sinceSeconds) || !Object.hasOwn(STREAMS, stream))
+  if ((sinceTime && sinceSeconds) || !Object.hasOwn(STREAMS, stream)) {
     throw new HttpError(422, '{"message": "Invalid request."}');
+  }
   return {
     follow: isTrue(query.get("follow")),
     timestamps: isTrue(query.get("timestamps")),

@@ -16,7 +16,8 @@ export const runHandler =
       0,
     );
     const output = Buffer.concat([stdout, stderr]);
-    if (exitCode !== 0)
+    if (exitCode !== 0) {
       throw new HttpError(500, `command '${command}' exited with ${exitCode}: ${output}`);
+    }
     response.writeHead(200, { "Content-Type": TEXT }).end(output);
   };

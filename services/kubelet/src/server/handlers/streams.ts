@@ -22,8 +22,9 @@ export const commandHandler =
       stderr: requested("error") && !tty,
       tty,
     };
-    if (!streams.stdin && !streams.stdout && !streams.stderr)
+    if (!streams.stdin && !streams.stdout && !streams.stderr) {
       throw new HttpError(400, "you must specify at least 1 of stdin, stdout, stderr");
+    }
     const { id } = await findRunning(components, params);
     const { runtime } = components.workerDeps;
     const url = await (kind === "exec"
@@ -54,8 +55,9 @@ function portsOf(query: URLSearchParams): number[] {
   if (texts.length === 0) throw new HttpError(400, 'query parameter "port" is required');
   return texts.map((text) => {
     const port = Number(text);
-    if (!/^\d+$/.test(text) || port > 65_535)
+    if (!/^\d+$/.test(text) || port > 65_535) {
       throw new HttpError(400, `unable to parse ${JSON.stringify(text)} as a port`);
+    }
     if (port < 1) throw new HttpError(400, `port ${JSON.stringify(text)} must be > 0`);
     return port;
   });

@@ -17,8 +17,9 @@ async function serveLogQuery(
 ): Promise<void> {
   const { files, missing } = findLogs(dir, query);
   response.writeHead(200, { "Content-Type": TEXT });
-  for (const file of files)
+  for (const file of files) {
     for await (const line of logLines(file, query)) response.write(`${line}\n`);
+  }
   response.end(missing.map((name) => `\nlog not found for ${name}\n`).join(""));
 }
 
@@ -38,10 +39,11 @@ export const systemLogsHandler =
     if (!found) throw new HttpError(404, "404 page not found");
 
     if (found.isDirectory()) {
-      if (!path.endsWith("/"))
+      if (!path.endsWith("/")) {
         return void response
           .writeHead(301, { Location: `${path.slice(path.lastIndexOf("/") + 1)}/` })
           .end();
+      }
       const entries = await readdir(file, { withFileTypes: true });
       const names = entries.map((entry) => `${entry.name}${entry.isDirectory() ? "/" : ""}`).sort();
       const links = names

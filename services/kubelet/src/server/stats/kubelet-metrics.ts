@@ -183,8 +183,9 @@ export class KubeletMetrics {
       registers,
       collect() {
         this.reset();
-        for (const [state, count] of Object.entries(running().containers))
+        for (const [state, count] of Object.entries(running().containers)) {
           this.set({ container_state: state }, count);
+        }
       },
     });
   }
@@ -236,8 +237,9 @@ export class KubeletMetrics {
   relisted(tookMs: number): void {
     const nowMs = this.clock.monotonic();
     this.relistSeconds.observe(tookMs / 1000);
-    if (this.relistedMs !== undefined)
+    if (this.relistedMs !== undefined) {
       this.relistInterval.observe((nowMs - this.relistedMs) / 1000);
+    }
     this.relistedMs = nowMs;
   }
 

@@ -97,7 +97,9 @@ export class UsageSource {
     if (ageMs > MAX_SAMPLE_MS) {
       this.advance(await this.listStats());
       await sleep(clock, SAMPLE_MS);
-    } else if (ageMs < SAMPLE_MS) await sleep(clock, SAMPLE_MS - ageMs);
+    } else if (ageMs < SAMPLE_MS) {
+      await sleep(clock, SAMPLE_MS - ageMs);
+    }
 
     const stats = await this.listStats();
     const rates = this.advance(stats);
@@ -229,8 +231,9 @@ export class UsageSource {
       });
 
       // All containers of a pod share its network namespace. A hostNetwork pod has no pod IP.
-      if (main && cgroup && sandbox && sandbox.ips.length > 0)
+      if (main && cgroup && sandbox && sandbox.ips.length > 0) {
         pod.interfaces = await readNetwork(main);
+      }
     };
 
     await Promise.all(stats.map(add));

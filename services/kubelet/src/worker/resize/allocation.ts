@@ -61,8 +61,11 @@ export function withAllocation(pod: Pod, allocated: AllocatedResources | undefin
     allocated.has(c.name) ? { ...c, resources: allocated.get(c.name) } : c;
   const spec = { ...pod.spec, containers: mainContainers(pod).map(apply) };
   if (pod.spec?.initContainers) spec.initContainers = initContainers(pod).map(apply);
-  if (allocated.has(POD_LEVEL)) spec.resources = allocated.get(POD_LEVEL);
-  else delete spec.resources;
+  if (allocated.has(POD_LEVEL)) {
+    spec.resources = allocated.get(POD_LEVEL);
+  } else {
+    delete spec.resources;
+  }
   return { ...pod, spec };
 }
 

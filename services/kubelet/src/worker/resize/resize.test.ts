@@ -120,8 +120,9 @@ test("a resize is infeasible if the node is too small, and deferred if other pod
     "it keeps its current resources",
   );
 
-  for (const name of ["neighbor", "stubborn", "grows"])
+  for (const name of ["neighbor", "stubborn", "grows"]) {
     await h.api.delete(Pods, name, { namespace: "default", gracePeriodSeconds: 0 });
+  }
   await eventually("the deferred resize", () =>
     h.runtime.calls.includes("update wants 150000 67108864"),
   );

@@ -85,8 +85,9 @@ export class PodResources {
 
     const rejection = checkResize(desired, others(), deps.node.allocatable());
     if (rejection) {
-      if (!jsonEqual(rejection, this.pending))
+      if (!jsonEqual(rejection, this.pending)) {
         recordResizeEvent(deps, desired, "Warning", rejection.reason, rejection.message);
+      }
       if (!this.pending) this.sinceMs = deps.clock.monotonic();
       this.pending = rejection;
       return false;
@@ -115,8 +116,9 @@ export class PodResources {
     try {
       const sandboxId = observed.sandboxes.find((s) => s.ready)?.id;
       const podLevel = this.unappliedPodLevelResources(sandboxId);
-      if (podLevel)
+      if (podLevel) {
         await validateMemoryResize(deps, running, this.applied.get(POD_LEVEL), podLevel);
+      }
 
       const target = { runtime: deps.runtime, sandboxId, isNeeded: podLevel !== undefined };
       await this.cgroup.widen(target, pod);
@@ -127,8 +129,9 @@ export class PodResources {
         if (!container || !requested) continue;
 
         // After a kubelet restart, the container's actual resources are taken from its status.
-        if (!this.applied.has(current.id) && !this.progress)
+        if (!this.applied.has(current.id) && !this.progress) {
           this.applied.set(current.id, requested);
+        }
         // A container without a limit inherits that of the pod, which has changed.
         const inherits =
           podLevel !== undefined && !(requested.limits?.["cpu"] && requested.limits["memory"]);
@@ -144,8 +147,9 @@ export class PodResources {
     } catch (error) {
       const message = formatError(error);
       const isFirst = this.progress?.error === undefined;
-      if (this.progress?.error !== message)
+      if (this.progress?.error !== message) {
         recordResizeEvent(deps, pod, "Warning", "error", message);
+      }
       this.progress = { generation: pod.metadata.generation, ...this.progress, error: message };
       return changed || isFirst;
     }
@@ -164,8 +168,9 @@ export class PodResources {
     if (!requested) return undefined;
     // A new sandbox gets the allocated resources. After a kubelet restart they come from the
     // status.
-    if (sandboxId === undefined || (!this.applied.has(POD_LEVEL) && !this.progress))
+    if (sandboxId === undefined || (!this.applied.has(POD_LEVEL) && !this.progress)) {
       this.applied.set(POD_LEVEL, requested);
+    }
     return jsonEqual(this.applied.get(POD_LEVEL), requested) ? undefined : requested;
   }
 
@@ -252,15 +257,17 @@ async function validateMemoryResize(
   let used = 0;
   for (const { id, name } of containers) {
     const usage = stats.find(({ attributes }) => attributes?.id === id)?.memory?.workingSetBytes;
-    if (!usage)
+    if (!usage) {
       throw new Error(`cannot decrease memory limits: missing container "${name}" memory usage`);
+    }
     used += Number(usage.value);
   }
 
-  if (used >= limit)
+  if (used >= limit) {
     throw new Error(
       `cannot decrease memory limits: attempting to set container memory limit (${limit}) below current usage (${used})`,
     );
+  }
 }
 
 const REASONS = {

@@ -70,8 +70,9 @@ function addCleanupFinalizer(crd: CustomResourceDefinition): void {
       ? conditions
       : [...conditions, terminating],
   };
-  if (!metadata.finalizers?.includes(INSTANCES_FINALIZER))
+  if (!metadata.finalizers?.includes(INSTANCES_FINALIZER)) {
     metadata.finalizers = [...(metadata.finalizers ?? []), INSTANCES_FINALIZER];
+  }
 }
 
 type Status = NonNullable<CustomResourceDefinition["status"]>;

@@ -42,12 +42,13 @@ export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors):
   if (
     spec.preserveUnknownFields &&
     versions.some(({ schema }) => hasDefaults(schema?.openAPIV3Schema))
-  )
+  ) {
     errors.invalid(
       "spec.preserveUnknownFields",
       true,
       "must be false in order to use defaults in the schema",
     );
+  }
 
   zip(versions, parts).forEach(([version, versionParts], index) => {
     validateVersion(version, `spec.versions[${index}]`, errors);
@@ -55,23 +56,26 @@ export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors):
   });
   validateVersions(versions, spec.versions, errors);
 
-  for (const name of ["plural", "singular", "kind", "listKind"] as const)
+  for (const name of ["plural", "singular", "kind", "listKind"] as const) {
     if (!names[name]) errors.required(`spec.names.${name}`);
+  }
   validateNames(names, "spec.names", errors);
   validateParts(parts.at(-1)!, errors);
 
   const strategy = spec.conversion?.strategy ?? "None";
-  if (strategy !== "None" && spec.preserveUnknownFields)
+  if (strategy !== "None" && spec.preserveUnknownFields) {
     errors.invalid(
       "spec.conversion.strategy",
       strategy,
       "must be None if spec.preserveUnknownFields is true",
     );
+  }
   validateConversion(spec.conversion, errors);
 
   validateStoredVersions(crd, errors);
-  if (PROTECTED_GROUP.test(group))
+  if (PROTECTED_GROUP.test(group)) {
     validateApproval(crd.metadata.annotations?.[APPROVAL_ANNOTATION], errors);
+  }
   if (spec.preserveUnknownFields) {
     errors.invalid(
       "spec.preserveUnknownFields",
@@ -91,8 +95,9 @@ export function validateNewCrd(
   for (const name of ["generateName", "name"] as const) {
     checked.push(`metadata.${name}`);
     const found = new FieldErrors();
-    if (metadata[name] && metadata[name] !== requested)
+    if (metadata[name] && metadata[name] !== requested) {
       found.invalid(`metadata.${name}`, metadata[name], WRONG_NAME);
+    }
     errors.insert(found, ({ field }) => !checked.includes(field));
   }
 }
@@ -128,9 +133,11 @@ function hasDefaults(schema: unknown): boolean {
 function validateGroup(group: string, errors: FieldErrors): void {
   if (group === "") return errors.required("spec.group");
   const problems = dns1123SubdomainErrors(group);
-  if (problems.length > 0) errors.invalid("spec.group", group, problems.join(","));
-  else if (!group.includes("."))
+  if (problems.length > 0) {
+    errors.invalid("spec.group", group, problems.join(","));
+  } else if (!group.includes(".")) {
     errors.invalid("spec.group", group, "should be a domain with at least one dot");
+  }
 }
 
 /**
@@ -140,12 +147,12 @@ function validateGroup(group: string, errors: FieldErrors): void {
 function validateApproval(value: string | undefined, errors: FieldErrors): void {
   const field = `metadata.annotations[${APPROVAL_ANNOTATION}]`;
   const see = "see https://github.com/kubernetes/enhancements/pull/1111";
-  if (!value)
+  if (!value) {
     errors.required(
       field,
       `protected groups must have approval annotation "${APPROVAL_ANNOTATION}", ${see}`,
     );
-  else if (!value.startsWith("unapproved") && !(isRequestUri(value) && WITH_HOST.test(value))) {
+  } else if (!value.startsWith("unapproved") && !(isRequestUri(value) && WITH_HOST.test(value))) {
     errors.invalid(
       field,
       value,
@@ -160,8 +167,9 @@ function validateVersion(version: Spec["versions"][number], at: string, errors: 
   if (warning === undefined) return;
   const problem = (text: string) => errors.invalid(`${at}.deprecationWarning`, warning, text);
   if (!deprecated) return problem("can only be set for deprecated versions");
-  if (byteLength(warning) > MAX_WARNING_BYTES)
+  if (byteLength(warning) > MAX_WARNING_BYTES) {
     problem(`must be <= ${MAX_WARNING_BYTES} characters long`);
+  }
   if (warning === "") problem("must not be an empty string");
   const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(warning);
   if (!unprintable) return;
@@ -218,8 +226,9 @@ export function validateCrdStatus(
 
 function validateNames(names: Spec["names"], field: string, errors: FieldErrors): void {
   for (const name of ["plural", "singular"] as const) {
-    if (names[name])
+    if (names[name]) {
       joined(`${field}.${name}`, names[name], dns1035LabelErrors(names[name]), errors);
+    }
   }
   for (const name of ["kind", "listKind"] as const) {
     const problems = names[name] ? dns1035LabelErrors(names[name].toLowerCase()) : [];
@@ -232,8 +241,9 @@ function validateNames(names: Spec["names"], field: string, errors: FieldErrors)
     }
   }
   const labels = (list: "shortNames" | "categories") => {
-    for (const [index, name] of (names[list] ?? []).entries())
+    for (const [index, name] of (names[list] ?? []).entries()) {
       joined(`${field}.${list}[${index}]`, name, dns1035LabelErrors(name), errors);
+    }
   };
   labels("shortNames");
   if (names.kind && names.kind === names.listKind) {
@@ -257,17 +267,23 @@ function validateConversion(conversion: Spec["conversion"], errors: FieldErrors)
   oneOf(`${at}.strategy`, conversion?.strategy, ["None", "Webhook"], errors);
   const { clientConfig, conversionReviewVersions = [] } = conversion?.webhook ?? {};
   if (conversion?.strategy === "Webhook") {
-    if (!clientConfig)
+    if (!clientConfig) {
       errors.required(`${at}.webhookClientConfig`, "required when strategy is set to Webhook");
-    else validateWebhookClient(clientConfig, `${at}.webhookClientConfig`, errors);
-    if (conversionReviewVersions.length === 0) errors.required(`${at}.conversionReviewVersions`);
-    else validateReviewVersions(conversionReviewVersions, `${at}.conversionReviewVersions`, errors);
+    } else {
+      validateWebhookClient(clientConfig, `${at}.webhookClientConfig`, errors);
+    }
+    if (conversionReviewVersions.length === 0) {
+      errors.required(`${at}.conversionReviewVersions`);
+    } else {
+      validateReviewVersions(conversionReviewVersions, `${at}.conversionReviewVersions`, errors);
+    }
     return;
   }
   const problem = "should not be set when strategy is not set to Webhook";
   if (clientConfig) errors.forbidden(`${at}.webhookClientConfig`, problem);
-  if (conversionReviewVersions.length > 0)
+  if (conversionReviewVersions.length > 0) {
     errors.forbidden(`${at}.conversionReviewVersions`, problem);
+  }
 }
 
 export function validateCrdUpdate(
@@ -287,12 +303,13 @@ function validateChanges(spec: Spec, old: CustomResourceDefinition, errors: Fiel
     const bundle = caBundleOf(spec);
     const problem = bundleProblem(bundle);
     // An existing placeholder is tolerated, since another component is expected to replace it.
-    if (problem && !bundleProblem(caBundleOf(before)))
+    if (problem && !bundleProblem(caBundleOf(before))) {
       errors.invalid(
         "spec.conversion.webhookClientConfig.caBundle",
         bundle,
         `unable to load root certificates: ${problem}`,
       );
+    }
     immutable("spec.scope", spec.scope, before.scope, errors);
     immutable("spec.names.kind", spec.names?.kind, before.names?.kind, errors);
   }
@@ -321,22 +338,24 @@ function validateStoredVersions(
   errors: FieldErrors,
 ): void {
   const { storedVersions = [] } = status ?? {};
-  if (storedVersions.length === 0)
+  if (storedVersions.length === 0) {
     return errors.invalid(
       "status.storedVersions",
       undefined,
       "must have at least one stored version",
     );
+  }
 
   // A name counts once, so a second version of the same name counts as missing.
   const left = new Set(storedVersions);
   for (const { name, storage } of spec.versions) {
-    if (!left.delete(name) && storage)
+    if (!left.delete(name) && storage) {
       errors.invalid(
         "status.storedVersions",
         storedVersions,
         `must have the storage version ${name}`,
       );
+    }
   }
 
   const names = new Set(spec.versions.map(({ name }) => name));

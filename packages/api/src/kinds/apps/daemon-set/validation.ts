@@ -23,8 +23,9 @@ export function validateDaemonSet(set: DaemonSet, errors: FieldErrors): void {
   const { selector, template } = spec;
   validateLabelSelector(selector, "spec.selector", errors);
   if (!selector || isUsableSelector(selector)) requireMatch(selector, template, errors);
-  if (selector && isEmptySelector(selector))
+  if (selector && isEmptySelector(selector)) {
     errors.invalid("spec.selector", selector, "empty selector is invalid for daemonset");
+  }
   validateWorkloadTemplate("DaemonSet", { ...(template ? { template } : {}) }, errors);
   nonNegative("spec.minReadySeconds", spec.minReadySeconds, errors);
   validateStrategy(spec.updateStrategy, errors);
@@ -35,12 +36,13 @@ export function validateDaemonSet(set: DaemonSet, errors: FieldErrors): void {
 function validateStrategy(strategy: Spec["updateStrategy"], errors: FieldErrors): void {
   const at = "spec.updateStrategy.rollingUpdate";
   if (strategy?.type === "OnDelete") return;
-  if (strategy?.type !== "RollingUpdate")
+  if (strategy?.type !== "RollingUpdate") {
     return errors.notSupported(
       "spec.updateStrategy",
       internalForm("apps/v1.DaemonSetUpdateStrategy", strategy ?? {}),
       ["RollingUpdate", "OnDelete"],
     );
+  }
   const rolling = strategy.rollingUpdate;
   if (!rolling) return errors.required(at);
   const [maxUnavailable, maxSurge] = [rolling.maxUnavailable, rolling.maxSurge] as [
@@ -51,10 +53,11 @@ function validateStrategy(strategy: Spec["updateStrategy"], errors: FieldErrors)
   const surge = countOrPercent(`${at}.maxSurge`, maxSurge, errors);
   atMostHundredPercent(`${at}.maxUnavailable`, maxUnavailable, unavailable, errors);
   atMostHundredPercent(`${at}.maxSurge`, maxSurge, surge, errors);
-  if (surge !== 0 && unavailable !== 0)
+  if (surge !== 0 && unavailable !== 0) {
     errors.invalid(`${at}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero");
-  else if (surge === 0 && unavailable === 0)
+  } else if (surge === 0 && unavailable === 0) {
     errors.required(`${at}.maxUnavailable`, "cannot be 0 when maxSurge is 0");
+  }
 }
 
 const COUNTS = [

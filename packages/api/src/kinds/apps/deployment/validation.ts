@@ -49,12 +49,13 @@ function validateStrategy(strategy: Spec["strategy"], errors: FieldErrors): void
     if (rolling) errors.forbidden(at, "may not be specified when strategy `type` is 'Recreate'");
     return;
   }
-  if (strategy?.type !== "RollingUpdate")
+  if (strategy?.type !== "RollingUpdate") {
     return errors.notSupported(
       "spec.strategy",
       internalForm("apps/v1.DeploymentStrategy", strategy ?? {}),
       ["Recreate", "RollingUpdate"],
     );
+  }
 
   const unavailable = countOrPercent(
     `${at}.maxUnavailable`,
@@ -63,12 +64,13 @@ function validateStrategy(strategy: Spec["strategy"], errors: FieldErrors): void
   );
   const surge = countOrPercent(`${at}.maxSurge`, rolling?.maxSurge as IntOrString, errors);
 
-  if (unavailable === 0 && surge === 0)
+  if (unavailable === 0 && surge === 0) {
     errors.invalid(
       `${at}.maxUnavailable`,
       rolling?.maxUnavailable,
       "may not be 0 when `maxSurge` is 0",
     );
+  }
   atMostHundredPercent(
     `${at}.maxUnavailable`,
     rolling?.maxUnavailable as IntOrString,

@@ -52,12 +52,13 @@ export function validateStatefulSet(
   nonNegative("spec.replicas", given.replicas, errors);
   nonNegative("spec.minReadySeconds", given.minReadySeconds, errors);
   nonNegative("spec.ordinals.start", given.ordinals?.start, errors);
-  if (isNew && given.serviceName)
+  if (isNew && given.serviceName) {
     errors.invalidEach(
       "spec.serviceName",
       given.serviceName,
       dns1123LabelErrors(given.serviceName),
     );
+  }
 
   const template = templateOfPods(given);
   validateSelectorAndTemplate(
@@ -92,30 +93,34 @@ function templateOfPods({
 }
 
 function validateManagement(policy: string | undefined, errors: FieldErrors): void {
-  if (!policy) errors.required("spec.podManagementPolicy");
-  else if (policy !== "OrderedReady" && policy !== "Parallel") {
+  if (!policy) {
+    errors.required("spec.podManagementPolicy");
+  } else if (policy !== "OrderedReady" && policy !== "Parallel") {
     errors.invalid("spec.podManagementPolicy", policy, "must be 'OrderedReady' or 'Parallel'");
   }
 }
 
 function validateStrategy(strategy: Spec["updateStrategy"], errors: FieldErrors): void {
   const { type, rollingUpdate } = strategy ?? {};
-  if (!type) errors.required("spec.updateStrategy");
-  else if (type === "OnDelete") {
-    if (rollingUpdate)
+  if (!type) {
+    errors.required("spec.updateStrategy");
+  } else if (type === "OnDelete") {
+    if (rollingUpdate) {
       errors.invalid(
         "spec.updateStrategy.rollingUpdate",
         internalForm("apps/v1.RollingUpdateStatefulSetStrategy", rollingUpdate),
         "only allowed for updateStrategy 'RollingUpdate'",
       );
-  } else if (type === "RollingUpdate")
+    }
+  } else if (type === "RollingUpdate") {
     nonNegative("spec.updateStrategy.rollingUpdate.partition", rollingUpdate?.partition, errors);
-  else
+  } else {
     errors.invalid(
       "spec.updateStrategy",
       internalForm("apps/v1.StatefulSetUpdateStrategy", strategy ?? {}),
       "must be 'RollingUpdate' or 'OnDelete'",
     );
+  }
 }
 
 export function validateStatefulSetUpdate(
@@ -155,12 +160,13 @@ export function validateStatefulSetStatus(
   }
 
   for (const name of COUNTS) {
-    if ((status?.[name] ?? 0) > replicas)
+    if ((status?.[name] ?? 0) > replicas) {
       errors.invalid(
         `status.${name}`,
         status?.[name] ?? 0,
         "cannot be greater than status.replicas",
       );
+    }
   }
   if ((status?.availableReplicas ?? 0) > (status?.readyReplicas ?? 0)) {
     errors.invalid(

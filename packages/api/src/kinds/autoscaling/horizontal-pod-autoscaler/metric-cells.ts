@@ -44,14 +44,16 @@ const format = (current: Current | undefined, name: "value" | "averageValue"): s
   current === undefined ? UNKNOWN : (current[name] ?? "<nil>");
 
 function valueOrAverage(target: Target | undefined, current: Current | undefined): string {
-  if (target?.averageValue !== undefined)
+  if (target?.averageValue !== undefined) {
     return `${current?.averageValue ?? UNKNOWN}/${target.averageValue} (avg)`;
+  }
   return `${format(current, "value")}/${target?.value ?? "<nil>"}`;
 }
 
 function usage(target: Target | undefined, current: Current | undefined): string {
-  if (target?.averageValue !== undefined)
+  if (target?.averageValue !== undefined) {
     return `${format(current, "averageValue")}/${target.averageValue}`;
+  }
   const percent = (value: number | undefined, without: string): string =>
     value === undefined ? without : `${value}%`;
   return `${percent(current?.averageUtilization, UNKNOWN)}/${percent(target?.averageUtilization, "<auto>")}`;

@@ -26,18 +26,22 @@ export function fromV2(autoscaler: HorizontalPodAutoscaler): HorizontalPodAutosc
   const percent = current.findLast(showsCpuUtilization)?.resource?.current.averageUtilization;
 
   const annotations: Record<string, string> = { ...metadata.annotations };
-  if (others.length > 0)
+  if (others.length > 0) {
     annotations[ANNOTATIONS.metrics] = jsonText(ordered("MetricSpec", others).map(metricToV1));
-  if (current.length > 0)
+  }
+  if (current.length > 0) {
     annotations[ANNOTATIONS.currentMetrics] = jsonText(
       ordered("MetricStatus", current).map(statusToV1),
     );
-  if (status?.conditions?.length)
+  }
+  if (status?.conditions?.length) {
     annotations[ANNOTATIONS.conditions] = jsonText(
       ordered("HorizontalPodAutoscalerCondition", status.conditions),
     );
-  if (spec?.behavior)
+  }
+  if (spec?.behavior) {
     annotations[ANNOTATIONS.behavior] = JSON.stringify(behaviorToV1(spec.behavior));
+  }
 
   const result: Json = {
     ...autoscaler,

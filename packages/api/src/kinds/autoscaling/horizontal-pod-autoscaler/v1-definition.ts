@@ -37,9 +37,11 @@ function keepAnnotations(
   const kept = Object.entries(old?.metadata.annotations ?? {}).filter(([key]) =>
     keys.includes(key),
   );
-  if (userAnnotations.length + kept.length > 0)
+  if (userAnnotations.length + kept.length > 0) {
     metadata.annotations = Object.fromEntries([...userAnnotations, ...kept]);
-  else delete metadata.annotations;
+  } else {
+    delete metadata.annotations;
+  }
 }
 
 /**
@@ -87,8 +89,9 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
     const { spec } = autoscaler;
     if (!spec) return;
     spec.minReplicas ??= 1;
-    if (!v2(autoscaler).spec?.metrics)
+    if (!v2(autoscaler).spec?.metrics) {
       spec.targetCPUUtilizationPercentage = CPU_UTILIZATION_PERCENT;
+    }
   },
   strategy: {
     prepareForCreate(autoscaler) {

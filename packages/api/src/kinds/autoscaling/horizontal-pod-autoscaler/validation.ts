@@ -38,27 +38,34 @@ export function validateAutoscaler(
 ): void {
   const spec: Partial<Spec> = autoscaler.spec ?? {};
   const { minReplicas: min, maxReplicas: max = 0, metrics = [] } = spec;
-  if (min !== undefined && min < 1)
+  if (min !== undefined && min < 1) {
     errors.invalid("spec.minReplicas", min, "must be greater than or equal to 1");
-  if (max === 0) errors.required("spec.maxReplicas", "must be set and greater than 0");
-  else if (max < 0) errors.invalid("spec.maxReplicas", max, "must be greater than or equal to 1");
-  if (min !== undefined && max < min)
+  }
+  if (max === 0) {
+    errors.required("spec.maxReplicas", "must be set and greater than 0");
+  } else if (max < 0) {
+    errors.invalid("spec.maxReplicas", max, "must be greater than or equal to 1");
+  }
+  if (min !== undefined && max < min) {
     errors.invalid("spec.maxReplicas", max, "must be greater than or equal to `minReplicas`");
+  }
 
   validateReference(spec.scaleTargetRef, "spec.scaleTargetRef", errors);
   const target = spec.scaleTargetRef;
   const before = old?.spec?.scaleTargetRef;
-  if (!before || target?.kind !== before.kind || target.apiVersion !== before.apiVersion)
+  if (!before || target?.kind !== before.kind || target.apiVersion !== before.apiVersion) {
     validateTargetVersion(target, errors);
+  }
 
   metrics.forEach((metric, index) => {
     validateMetric(metric, `spec.metrics[${index}]`, errors);
   });
-  if (min === 0 && !metrics.some(({ type }) => type === "Object" || type === "External"))
+  if (min === 0 && !metrics.some(({ type }) => type === "Object" || type === "External")) {
     errors.forbidden(
       "spec.metrics",
       "must specify at least one Object or External metric to support scaling to zero replicas",
     );
+  }
 
   for (const direction of ["scaleUp", "scaleDown"] as const) {
     const rules = spec.behavior?.[direction];
@@ -82,8 +89,11 @@ function validateReference(
 ): void {
   for (const name of ["kind", "name"] as const) {
     const value = reference?.[name];
-    if (!value) errors.required(`${field}.${name}`);
-    else errors.invalidEach(`${field}.${name}`, value, pathSegmentErrors(value));
+    if (!value) {
+      errors.required(`${field}.${name}`);
+    } else {
+      errors.invalidEach(`${field}.${name}`, value, pathSegmentErrors(value));
+    }
   }
 }
 
@@ -113,14 +123,18 @@ function validateMetric(metric: MetricSpec, field: string, errors: FieldErrors):
   if (!metric.type) errors.required(`${field}.type`, "must specify a metric source type");
   if (!source) errors.notSupported(`${field}.type`, metric.type ?? "", Object.keys(SOURCES));
   const specified = CHECKED.filter((name) => metric[name] !== undefined);
-  if (isNonEmpty(specified))
+  if (isNonEmpty(specified)) {
     validateSource(metric, specified[0], `${field}.${specified[0]}`, errors);
-  if (source && !specified.includes(source))
+  }
+  if (source && !specified.includes(source)) {
     errors.required(`${field}.${source}`, "must populate information for the given metric source");
+  }
   if (specified.length > 1) {
-    for (const name of specified)
-      if (name !== source)
+    for (const name of specified) {
+      if (name !== source) {
         errors.forbidden(`${field}.${name}`, "must populate the given metric source only");
+      }
+    }
   }
 }
 
@@ -132,14 +146,17 @@ function validateSource(
 ): void {
   if (source === "resource" || source === "containerResource") {
     const { name, target } = metric[source] ?? {};
-    if (!name) errors.required(`${field}.name`, "must specify a resource name");
-    else if (source === "containerResource")
+    if (!name) {
+      errors.required(`${field}.name`, "must specify a resource name");
+    } else if (source === "containerResource") {
       validateContainerResourceName(name, `${field}.name`, errors);
+    }
     const container = metric.containerResource?.container;
-    if (source === "containerResource" && !container)
+    if (source === "containerResource" && !container) {
       errors.required(`${field}.container`, "must specify a container");
-    else if (source === "containerResource" && container)
+    } else if (source === "containerResource" && container) {
       errors.invalidEach(`${field}.container`, container, dns1123LabelErrors(container));
+    }
     validateTarget(target, `${field}.target`, errors);
     return validateUtilization(target, `${field}.target`, errors);
   }
@@ -148,8 +165,9 @@ function validateSource(
     const { describedObject } = metric.object;
     validateReference(describedObject, `${field}.describedObject`, errors);
     const problem = versionProblem(describedObject?.apiVersion ?? "");
-    if (problem)
+    if (problem) {
       errors.invalid(`${field}.describedObject.apiVersion`, describedObject.apiVersion, problem);
+    }
   }
 
   const { metric: identifier, target } = metric[source] ?? {};
@@ -158,11 +176,12 @@ function validateSource(
 
   const { value, averageValue } = target ?? {};
   if (source === "pods") {
-    if (averageValue === undefined)
+    if (averageValue === undefined) {
       errors.required(
         `${field}.target.averageValue`,
         "must specify a positive target averageValue",
       );
+    }
   } else if (value === undefined && averageValue === undefined) {
     errors.required(
       `${field}.target.averageValue`,
@@ -203,12 +222,14 @@ function validateTarget(target: Target | undefined, field: string, errors: Field
   }
   for (const name of ["value", "averageValue"] as const) {
     const text = target?.[name];
-    if (text !== undefined && parseQuantity(text).nanos <= 0n)
+    if (text !== undefined && parseQuantity(text).nanos <= 0n) {
       errors.invalid(`${field}.${name}`, text, "must be positive");
+    }
   }
   const percent = target?.averageUtilization;
-  if (percent !== undefined && percent < 1)
+  if (percent !== undefined && percent < 1) {
     errors.invalid(`${field}.averageUtilization`, percent, "must be greater than 0");
+  }
 }
 
 function validateIdentifier(
@@ -216,8 +237,11 @@ function validateIdentifier(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (!metric?.name) errors.required(`${field}.name`, "must specify a metric name");
-  else errors.invalidEach(`${field}.name`, metric.name, pathSegmentErrors(metric.name));
+  if (!metric?.name) {
+    errors.required(`${field}.name`, "must specify a metric name");
+  } else {
+    errors.invalidEach(`${field}.name`, metric.name, pathSegmentErrors(metric.name));
+  }
 }
 
 function validateRules(rules: Rules, field: string, errors: FieldErrors): void {
@@ -230,24 +254,29 @@ function validateRules(rules: Rules, field: string, errors: FieldErrors): void {
 
   if (windowSeconds !== undefined) {
     const at = `${field}.stabilizationWindowSeconds`;
-    if (windowSeconds < 0)
+    if (windowSeconds < 0) {
       errors.invalid(at, windowSeconds, "must be greater than or equal to zero");
-    if (windowSeconds > MAX_WINDOW_SECONDS)
+    }
+    if (windowSeconds > MAX_WINDOW_SECONDS) {
       errors.invalid(at, windowSeconds, `must be less than or equal to ${MAX_WINDOW_SECONDS}`);
+    }
   }
   if (selectPolicy !== undefined && !["Max", "Min", "Disabled"].includes(selectPolicy)) {
     errors.notSupported(`${field}.selectPolicy`, selectPolicy, ["Disabled", "Max", "Min"]);
   }
 
-  if (policies.length === 0)
+  if (policies.length === 0) {
     errors.required(`${field}.policies`, "must specify at least one Policy");
+  }
   policies.forEach(({ type, value, periodSeconds }, index) => {
     const at = `${field}.policies[${index}]`;
-    if (type !== "Pods" && type !== "Percent")
+    if (type !== "Pods" && type !== "Percent") {
       errors.notSupported(`${at}.type`, type ?? "", ["Percent", "Pods"]);
+    }
     if (!(value > 0)) errors.invalid(`${at}.value`, value ?? 0, "must be greater than zero");
-    if (!(periodSeconds > 0))
+    if (!(periodSeconds > 0)) {
       errors.invalid(`${at}.periodSeconds`, periodSeconds ?? 0, "must be greater than zero");
+    }
     if (periodSeconds > MAX_PERIOD_SECONDS) {
       errors.invalid(
         `${at}.periodSeconds`,
@@ -257,6 +286,7 @@ function validateRules(rules: Rules, field: string, errors: FieldErrors): void {
     }
   });
 
-  if (tolerance !== undefined && parseQuantity(tolerance).nanos < 0n)
+  if (tolerance !== undefined && parseQuantity(tolerance).nanos < 0n) {
     errors.invalid(`${field}.tolerance`, tolerance, NON_NEGATIVE);
+  }
 }

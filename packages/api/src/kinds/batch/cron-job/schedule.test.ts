@@ -12,8 +12,9 @@ const VALID: [string, string][] = [
   ["@daily", "0 0 * * *"],
   ["TZ=Europe/Berlin 0 0 ? * 6", "0 0 * * 6"],
 ];
-for (const [text, expected] of VALID)
+for (const [text, expected] of VALID) {
   test(`cron ${text}`, () => assert.equal(show(parseCron(text) as CronSchedule), expected));
+}
 
 const BAD: [string, string][] = [
   ["", "empty spec string"],

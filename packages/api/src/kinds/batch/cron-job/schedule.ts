@@ -109,8 +109,9 @@ export function parseCron(text: string, options: CronOptions = {}): CronSchedule
 function withoutZone(text: string): string {
   const blank = text.indexOf(" ");
   const zone = text.slice(text.indexOf("=") + 1, blank < 0 ? undefined : blank);
-  if (!isTimeZone(zone))
+  if (!isTimeZone(zone)) {
     throw new CronError(`provided bad location ${zone}: unknown time zone ${zone}`);
+  }
   return blank < 0 ? "" : text.slice(blank).trim();
 }
 
@@ -126,8 +127,9 @@ const SHORT_ZONES = "CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET".split(
  */
 export function isTimeZone(name: string): boolean {
   if (name === FACTORY_ZONE) return true;
-  if (/(^|\/)[^A-Z]|^SystemV\//.test(name) || (name.length === 3 && !SHORT_ZONES.includes(name)))
+  if (/(^|\/)[^A-Z]|^SystemV\//.test(name) || (name.length === 3 && !SHORT_ZONES.includes(name))) {
     return false;
+  }
   try {
     const { timeZone } = new Intl.DateTimeFormat("en", { timeZone: name }).resolvedOptions();
     // If it isn't the same name in another case, it is an alias.
@@ -174,16 +176,19 @@ function addRange(expression: string, bounds: Bounds, values: Set<number>): bool
   if (more.length > 0) throw new CronError(`too many slashes: ${expression}`);
   const stride = step === undefined ? 1 : parseNumber(step);
   if (step !== undefined && high === undefined) end = bounds.max; // "5/15" means "5-max/15"
-  if (start < bounds.min)
+  if (start < bounds.min) {
     throw new CronError(
       `beginning of range (${start}) below minimum (${bounds.min}): ${expression}`,
     );
-  if (end > bounds.max)
+  }
+  if (end > bounds.max) {
     throw new CronError(`end of range (${end}) above maximum (${bounds.max}): ${expression}`);
-  if (start > end)
+  }
+  if (start > end) {
     throw new CronError(
       `beginning of range (${start}) beyond end of range (${end}): ${expression}`,
     );
+  }
   if (stride === 0) throw new CronError(`step of range should be a positive number: ${expression}`);
   for (let value = start; value <= end; value += stride) values.add(value);
   return star && stride === 1;

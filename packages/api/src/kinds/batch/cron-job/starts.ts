@@ -36,11 +36,15 @@ export class Schedule {
     for (let local = first; local.year <= first.year + MAX_YEARS; local = this.zone.local(atMs)) {
       const { year, month, day, hour, minute } = local;
       const second = Math.floor((atMs % MINUTE_MS) / SECOND_MS);
-      if (!rule.months.has(month)) atMs = this.zone.startOfDayMs(year, month + 1, 1);
-      else if (!dayMatches(rule, local)) atMs = this.zone.startOfDayMs(year, month, day + 1);
-      else if (!rule.hours.has(hour)) atMs += (60 - minute) * MINUTE_MS - second * SECOND_MS;
-      else if (!rule.minutes.has(minute)) atMs += MINUTE_MS - second * SECOND_MS;
-      else {
+      if (!rule.months.has(month)) {
+        atMs = this.zone.startOfDayMs(year, month + 1, 1);
+      } else if (!dayMatches(rule, local)) {
+        atMs = this.zone.startOfDayMs(year, month, day + 1);
+      } else if (!rule.hours.has(hour)) {
+        atMs += (60 - minute) * MINUTE_MS - second * SECOND_MS;
+      } else if (!rule.minutes.has(minute)) {
+        atMs += MINUTE_MS - second * SECOND_MS;
+      } else {
         const next = [...rule.seconds].filter((each) => each >= second).sort((a, b) => a - b)[0];
         if (next !== undefined) return atMs + (next - second) * SECOND_MS;
         atMs += MINUTE_MS - second * SECOND_MS;
@@ -56,11 +60,13 @@ export class Schedule {
   latest(afterMs: number, nowMs: number): { dueMs?: number; tooMany: boolean } {
     const { last, count } = this.scan(afterMs, nowMs, MAX_MISSED + 1);
     const tooMany = count > MAX_MISSED;
-    if (!tooMany || last === undefined)
+    if (!tooMany || last === undefined) {
       return { ...(last === undefined ? {} : { dueMs: last }), tooMany };
+    }
     const rule = this.rule;
-    if ("everyMs" in rule)
+    if ("everyMs" in rule) {
       return { dueMs: last + Math.floor((nowMs - last) / rule.everyMs) * rule.everyMs, tooMany };
+    }
     // Only the last one counts, so search backwards from now with a window that doubles each time.
     for (let backMs = MINUTE_MS; nowMs - backMs > last; backMs *= 2) {
       const near = this.scan(nowMs - backMs, nowMs, Number.POSITIVE_INFINITY);

@@ -26,10 +26,12 @@ export function validateCronJob(job: CronJob, errors: FieldErrors): void {
     spec.jobTemplate?.spec ?? {};
   const at = "spec.jobTemplate.spec";
   validateJobSpec(template ?? {}, at, errors);
-  if (template?.selector)
+  if (template?.selector) {
     errors.invalid(`${at}.selector`, template.selector, "`selector` will be auto-generated");
-  if (template?.manualSelector)
+  }
+  if (template?.manualSelector) {
     errors.notSupported(`${at}.manualSelector`, template.manualSelector, ["nil", "false"]);
+  }
   nonNegative("spec.successfulJobsHistoryLimit", spec.successfulJobsHistoryLimit, errors);
   nonNegative("spec.failedJobsHistoryLimit", spec.failedJobsHistoryLimit, errors);
   if (byteLength(job.metadata.name ?? "") > MAX_NAME_BYTES) {
@@ -58,8 +60,9 @@ function validateTimeZone(zone: string | undefined, field: string, errors: Field
       "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones",
     );
   }
-  if (!zone.split("/").every((part) => ZONE_PART.test(part)) || !isTimeZone(zone))
+  if (!zone.split("/").every((part) => ZONE_PART.test(part)) || !isTimeZone(zone)) {
     errors.invalidIfNew(field, zone, [`unknown time zone ${zone}`]);
+  }
 }
 
 /**

@@ -18,8 +18,9 @@ export function defaultJob({ metadata, spec }: Job): void {
   // appear on the job, too.
   // If upstream has to generate the job's name, it works on a copy in which they are no longer the
   // same.
-  if (Object.keys(labels).length > 0 && Object.keys(metadata.labels ?? {}).length === 0)
+  if (Object.keys(labels).length > 0 && Object.keys(metadata.labels ?? {}).length === 0) {
     metadata.labels = metadata.name ? labels : { ...labels };
+  }
   spec.completionMode ??= "NonIndexed";
   spec.suspend ??= false;
   spec.manualSelector ??= false;

@@ -30,8 +30,11 @@ export function firstShared(one: string, other: string, completions: number): nu
   let j = 0;
   for (let left = a[i], right = b[j]; left && right; left = a[i], right = b[j]) {
     if (left.low <= right.high && right.low <= left.high) return Math.max(left.low, right.low);
-    if (left.low <= right.low) i++;
-    else j++;
+    if (left.low <= right.low) {
+      i++;
+    } else {
+      j++;
+    }
   }
   return undefined;
 }
@@ -50,11 +53,13 @@ const intervalsOf = (text: string, completions: number): Interval[] =>
 /** Parses an interval such as "0-2" or "5", or returns an error message. */
 function parseInterval(part: string, completions: number): Interval | string {
   const limits = part.split("-");
-  if (limits.length > 2)
+  if (limits.length > 2) {
     return `the fragment ${JSON.stringify(part)} violates the requirement that an index interval can have at most two parts separated by '-'`;
+  }
   for (const limit of limits) {
-    if (!/^[+]?\d+$/.test(limit))
+    if (!/^[+]?\d+$/.test(limit)) {
       return `cannot convert string to integer for index: ${JSON.stringify(limit)}`;
+    }
     if (Number(limit) >= completions) return `too large index: ${JSON.stringify(limit)}`;
   }
   const [low, high = low] = limits.map(Number) as [number, number?];

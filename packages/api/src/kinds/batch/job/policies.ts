@@ -30,8 +30,11 @@ function requiredOneOf(
   supported: readonly string[],
   errors: FieldErrors,
 ): void {
-  if (!value) errors.required(field, `valid values: ${list(supported)}`);
-  else if (!supported.includes(value)) errors.notSupported(field, value, supported);
+  if (!value) {
+    errors.required(field, `valid values: ${list(supported)}`);
+  } else if (!supported.includes(value)) {
+    errors.notSupported(field, value, supported);
+  }
 }
 
 export function validatePodFailurePolicy(spec: JobSpec, field: string, errors: FieldErrors): void {
@@ -59,8 +62,9 @@ function validateRule(
   }
   const patterns = rule.onPodConditions ?? [];
   if (rule.onExitCodes) validateExitCodes(rule.onExitCodes, names, `${field}.onExitCodes`, errors);
-  if (patterns.length > MAX_PATTERNS)
+  if (patterns.length > MAX_PATTERNS) {
     errors.tooMany(`${field}.onPodConditions`, patterns.length, MAX_PATTERNS);
+  }
   patterns.forEach(({ type, status }, index) => {
     const at = `${field}.onPodConditions[${index}]`;
     errors.invalidEach(`${at}.type`, type ?? "", qualifiedNameErrors(type ?? ""));
@@ -95,35 +99,40 @@ function validateExitCodes(
       "must be one of the container or initContainer names in the pod template",
     );
   }
-  if (values.length === 0)
+  if (values.length === 0) {
     errors.invalid(`${field}.values`, asSent(codes, "values"), "at least one value is required");
-  else if (values.length > MAX_EXIT_CODES)
+  } else if (values.length > MAX_EXIT_CODES) {
     errors.tooMany(`${field}.values`, values.length, MAX_EXIT_CODES);
+  }
   const repeated = repeatedIndexes(values);
   values.forEach((value, index) => {
-    if (operator === "In" && value === 0)
+    if (operator === "In" && value === 0) {
       errors.invalid(`${field}.values[${index}]`, value, "must not be 0 for the In operator");
+    }
     if (repeated.has(index)) errors.duplicate(`${field}.values[${index}]`, value);
   });
-  if (zip(values, values.slice(1)).some(([value, next]) => value > next))
+  if (zip(values, values.slice(1)).some(([value, next]) => value > next)) {
     errors.invalid(`${field}.values`, values, "must be ordered");
+  }
 }
 
 export function validateSuccessPolicy(spec: JobSpec, field: string, errors: FieldErrors): void {
-  if (spec.completionMode !== "Indexed")
+  if (spec.completionMode !== "Indexed") {
     return errors.invalid(
       field,
       internalForm("batch/v1.SuccessPolicy", spec.successPolicy),
       "requires indexed completion mode",
     );
+  }
 
   const rules = spec.successPolicy?.rules ?? [];
   const completions = spec.completions ?? 0;
-  if (rules.length === 0)
+  if (rules.length === 0) {
     errors.required(
       `${field}.rules`,
       "at least one rules must be specified when the successPolicy is specified",
     );
+  }
   if (rules.length > MAX_RULES) errors.tooMany(`${field}.rules`, rules.length, MAX_RULES);
 
   rules.forEach(({ succeededCount: count, succeededIndexes: indexes }, index) => {

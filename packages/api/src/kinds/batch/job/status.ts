@@ -50,23 +50,27 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
   validateCounts(transition, errors);
   validateSuccess(transition, errors);
 
-  for (const type of TERMINAL)
-    if (before[type] && !now[type])
+  for (const type of TERMINAL) {
+    if (before[type] && !now[type]) {
       errors.invalidOmitValue(
         "status.conditions",
         `cannot disable the terminal ${type}=True condition`,
       );
+    }
+  }
   validateProgress(transition, old.status ?? {}, errors);
-  if (before.SuccessCriteriaMet && !now.SuccessCriteriaMet)
+  if (before.SuccessCriteriaMet && !now.SuccessCriteriaMet) {
     errors.invalidOmitValue(
       "status.conditions",
       "cannot disable the SuccessCriteriaMet=True condition",
     );
-  if (before.Complete && !before.SuccessCriteriaMet && now.SuccessCriteriaMet)
+  }
+  if (before.Complete && !before.SuccessCriteriaMet && now.SuccessCriteriaMet) {
     errors.invalidOmitValue(
       "status.conditions",
       "cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions",
     );
+  }
 }
 
 function conditionsOf({ status }: Job): Conditions {
@@ -89,8 +93,11 @@ function validateUncounted({ uncountedTerminatedPods: pods }: Status, errors: Fi
   for (const name of ["succeeded", "failed"] as const) {
     for (const [index, uid] of (pods?.[name] ?? []).entries()) {
       const at = `status.uncountedTerminatedPods.${name}[${index}]`;
-      if (uid === "") errors.invalid(at, uid, "must not be empty");
-      else if (seen.has(uid)) errors.duplicate(at, uid);
+      if (uid === "") {
+        errors.invalid(at, uid, "must not be empty");
+      } else if (seen.has(uid)) {
+        errors.duplicate(at, uid);
+      }
       seen.add(uid);
     }
   }
@@ -99,53 +106,63 @@ function validateUncounted({ uncountedTerminatedPods: pods }: Status, errors: Fi
 function validateCompletion({ status, now, changed }: Transition, errors: FieldErrors): void {
   const { startTime, completionTime } = status;
   const reject = (problem: string) => errors.invalidOmitValue("status.conditions", problem);
-  if (now.Complete && now.Failed && changed("Complete", "Failed"))
+  if (now.Complete && now.Failed && changed("Complete", "Failed")) {
     reject("cannot set Complete=True and Failed=true conditions");
-  if (now.Complete && now.FailureTarget && changed("Complete", "FailureTarget"))
+  }
+  if (now.Complete && now.FailureTarget && changed("Complete", "FailureTarget")) {
     reject("cannot set Complete=True and FailureTarget=true conditions");
+  }
 
   if (changed("Complete", "completionTime")) {
-    if (completionTime && !now.Complete)
+    if (completionTime && !now.Complete) {
       errors.invalid(
         "status.completionTime",
         completionTime,
         "cannot set completionTime when there is no Complete=True condition",
       );
-    if (!completionTime && now.Complete)
+    }
+    if (!completionTime && now.Complete) {
       errors.required("status.completionTime", "completionTime is required for Complete jobs");
+    }
   }
   if (
     startTime &&
     completionTime &&
     Date.parse(completionTime) < Date.parse(startTime) &&
     changed("startTime", "completionTime")
-  )
+  ) {
     errors.invalid(
       "status.completionTime",
       completionTime,
       "must be equal to or after `startTime`",
     );
+  }
 
-  if (now.Failed && !now.FailureTarget && changed("Failed", "failedIndexes"))
+  if (now.Failed && !now.FailureTarget && changed("Failed", "failedIndexes")) {
     reject("cannot set Failed=True condition without the FailureTarget=true condition");
-  if (now.Complete && !now.SuccessCriteriaMet && changed("Complete", "SuccessCriteriaMet"))
+  }
+  if (now.Complete && !now.SuccessCriteriaMet && changed("Complete", "SuccessCriteriaMet")) {
     reject("cannot set Complete=True condition without the SuccessCriteriaMet=true condition");
+  }
 }
 
 /** A finished job has no pods left that run or that must still be counted. */
 function validatePods({ spec, status, now, changed }: Transition, errors: FieldErrors): void {
   if (!now.finished) return;
   const { active = 0, startTime, uncountedTerminatedPods: uncounted } = status;
-  if (active > 0 && changed("finished", "active"))
+  if (active > 0 && changed("finished", "active")) {
     errors.invalid("status.active", active, "active>0 is invalid for finished job");
+  }
   const neverStarts = spec.suspend === true && spec.completions === 0;
-  if (!startTime && !neverStarts && changed("finished", "startTime"))
+  if (!startTime && !neverStarts && changed("finished", "startTime")) {
     errors.required("status.startTime", "startTime is required for finished job");
+  }
   if (
     (uncounted?.failed?.length || uncounted?.succeeded?.length) &&
     changed("finished", "uncountedTerminatedPods")
-  )
+  ) {
     errors.invalid("status.uncountedTerminatedPods", uncounted, "must be empty for finished job");
+  }
 }
 
 function validateIndexes({ spec, status, changed }: Transition, errors: FieldErrors): void {
@@ -155,77 +172,91 @@ function validateIndexes({ spec, status, changed }: Transition, errors: FieldErr
   const parse = (name: "completedIndexes" | "failedIndexes", text: string) => {
     if (completions === undefined) return;
     const total = countIndexes(text, completions);
-    if (typeof total === "string")
+    if (typeof total === "string") {
       errors.invalid(`status.${name}`, text, `error parsing ${name}: ${total}`);
+    }
   };
 
   const isCompletedNew = changed("completedIndexes");
   const isFailedNew = changed("failedIndexes");
   if (isCompletedNew) parse("completedIndexes", completed);
-  if (isFailedNew && backoffLimitPerIndex !== undefined && failed !== undefined)
+  if (isFailedNew && backoffLimitPerIndex !== undefined && failed !== undefined) {
     parse("failedIndexes", failed);
+  }
 
-  if (isCompletedNew && completed !== "" && completionMode !== "Indexed")
+  if (isCompletedNew && completed !== "" && completionMode !== "Indexed") {
     errors.invalid(
       "status.completedIndexes",
       completed,
       "cannot set non-empty completedIndexes when non-indexed completion mode",
     );
-  if (isFailedNew && failed !== undefined && backoffLimitPerIndex === undefined)
+  }
+  if (isFailedNew && failed !== undefined && backoffLimitPerIndex === undefined) {
     errors.invalid(
       "status.failedIndexes",
       failed,
       "cannot set non-null failedIndexes when backoffLimitPerIndex is null",
     );
+  }
 
   if ((isCompletedNew || isFailedNew) && completions !== undefined && failed !== undefined) {
     const both = firstShared(completed, failed, completions);
-    if (both !== undefined)
+    if (both !== undefined) {
       errors.invalid(
         "status.failedIndexes",
         failed,
         `failedIndexes and completedIndexes overlap at index: ${both}`,
       );
+    }
   }
 }
 
 function validateCounts({ status, now, changed }: Transition, errors: FieldErrors): void {
   const { active = 0, ready, terminating = 0 } = status;
-  if (terminating > 0 && now.finished && changed("finished", "terminating"))
+  if (terminating > 0 && now.finished && changed("finished", "terminating")) {
     errors.invalid("status.terminating", terminating, "terminating>0 is invalid for finished job");
-  if (ready !== undefined && ready > active && changed("ready", "active"))
+  }
+  if (ready !== undefined && ready > active && changed("ready", "active")) {
     errors.invalid("status.ready", ready, "cannot set more ready pods than active");
+  }
 }
 
 function validateSuccess({ spec, now }: Transition, errors: FieldErrors): void {
   const reject = (problem: string) => errors.invalidOmitValue("status.conditions", problem);
-  if (now.SuccessCriteriaMet && now.Failed)
+  if (now.SuccessCriteriaMet && now.Failed) {
     reject("cannot set SuccessCriteriaMet=True and Failed=true conditions");
-  if (now.SuccessCriteriaMet && now.FailureTarget)
+  }
+  if (now.SuccessCriteriaMet && now.FailureTarget) {
     reject("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions");
-  if (spec.successPolicy && now.Complete && !now.SuccessCriteriaMet)
+  }
+  if (spec.successPolicy && now.Complete && !now.SuccessCriteriaMet) {
     reject("cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True");
+  }
 }
 
 /** The succeeded and failed counters never decrease, and a Job's timestamps are set only once. */
 function validateProgress({ spec, status }: Transition, before: Status, errors: FieldErrors): void {
   const { failed = 0, succeeded = 0, startTime, completionTime } = status;
-  if (failed < (before.failed ?? 0))
+  if (failed < (before.failed ?? 0)) {
     errors.invalid("status.failed", failed, "cannot decrease the failed counter");
+  }
   // An indexed job can be scaled down, which removes indexes that have succeeded.
   const isScalable = spec.completionMode === "Indexed" && spec.completions === spec.parallelism;
-  if (succeeded < (before.succeeded ?? 0) && !isScalable)
+  if (succeeded < (before.succeeded ?? 0) && !isScalable) {
     errors.invalid("status.succeeded", succeeded, "cannot decrease the succeeded counter");
-  if (completionTime && before.completionTime && completionTime !== before.completionTime)
+  }
+  if (completionTime && before.completionTime && completionTime !== before.completionTime) {
     errors.invalid("status.completionTime", completionTime, FIELD_IMMUTABLE);
+  }
   const wasSuspended = isConditionTrue(before.conditions, "Suspended");
   const isResuming =
     wasSuspended &&
     status.conditions?.some(({ type, status: value }) => type === "Suspended" && value === "False");
-  if (before.startTime && startTime !== before.startTime && spec.suspend !== true && !isResuming)
+  if (before.startTime && startTime !== before.startTime && spec.suspend !== true && !isResuming) {
     errors.invalid(
       "status.startTime",
       startTime ?? null,
       "field is immutable for unsuspended job once set",
     );
+  }
 }

@@ -51,8 +51,11 @@ export function validateJob(job: Job, errors: FieldErrors): void {
   const spec: Partial<JobSpec> = job.spec ?? {};
   validateGeneratedLabels(job, errors);
   validateJobSpec(spec, "spec", errors);
-  if (spec.selector) validateLabelSelector(spec.selector, "spec.selector", errors);
-  else errors.required("spec.selector");
+  if (spec.selector) {
+    validateLabelSelector(spec.selector, "spec.selector", errors);
+  } else {
+    errors.required("spec.selector");
+  }
   const usable = !spec.selector || isUsableSelector(spec.selector);
   if (usable && !matchesLabelSelector(spec.selector, spec.template?.metadata?.labels ?? {})) {
     errors.invalid(
@@ -72,12 +75,13 @@ function validateHostNames({ metadata: { name = "" }, spec }: Job, errors: Field
   const { completionMode, completions = 0 } = spec ?? {};
   if (completionMode !== "Indexed" || completions <= 0) return;
   const longest = `${name}-${completions - 1}`;
-  if (dns1123LabelErrors(longest).length > 0)
+  if (dns1123LabelErrors(longest).length > 0) {
     errors.invalid(
       "metadata.name",
       name,
       `will not able to create pod with invalid DNS label: ${longest}`,
     );
+  }
 }
 
 function validateGeneratedLabels({ metadata, spec }: Job, errors: FieldErrors): void {
@@ -92,9 +96,11 @@ function validateGeneratedLabels({ metadata, spec }: Job, errors: FieldErrors): 
   };
   for (const [key, value] of Object.entries(expected)) {
     const field = `spec.template.metadata.labels[${key}]`;
-    if (labels[key] === undefined) errors.required(field, `must be '${value}'`);
-    else if (labels[key] !== value)
+    if (labels[key] === undefined) {
+      errors.required(field, `must be '${value}'`);
+    } else if (labels[key] !== value) {
       errors.invalid(field, asSent(spec.template?.metadata, "labels"), `must be '${value}'`);
+    }
   }
   if (isUsableSelector(spec.selector) && !matchesLabelSelector(spec.selector, expected)) {
     errors.invalid("spec.selector", spec.selector, "`selector` not auto-generated");
@@ -106,8 +112,9 @@ function validateGeneratedLabels({ metadata, spec }: Job, errors: FieldErrors): 
  * CronJob.
  */
 export function validateJobSpec(spec: Partial<JobSpec>, field: string, errors: FieldErrors): void {
-  for (const name of [...COUNTS, ...INDEX_COUNTS])
+  for (const name of [...COUNTS, ...INDEX_COUNTS]) {
     nonNegative(`${field}.${name}`, spec[name], errors);
+  }
   if (spec.maxFailedIndexes !== undefined && spec.backoffLimitPerIndex === undefined) {
     errors.required(`${field}.backoffLimitPerIndex`, "when maxFailedIndexes is specified");
   }
@@ -135,14 +142,16 @@ function validateCompletionMode(spec: Partial<JobSpec>, field: string, errors: F
   }
   if (mode !== "Indexed") {
     for (const name of INDEX_COUNTS) {
-      if ((mode === undefined || mode === "NonIndexed") && spec[name] !== undefined)
+      if ((mode === undefined || mode === "NonIndexed") && spec[name] !== undefined) {
         errors.invalid(`${field}.${name}`, spec[name], "requires indexed completion mode");
+      }
     }
     return;
   }
 
-  if (completions === undefined)
+  if (completions === undefined) {
     errors.required(`${field}.completions`, "when completion mode is Indexed");
+  }
   if (parallelism > MAX_INDEXED_PARALLELISM) {
     const problem = `must be less than or equal to ${MAX_INDEXED_PARALLELISM} when completion mode is Indexed`;
     errors.invalid(`${field}.parallelism`, parallelism, problem);
@@ -164,29 +173,32 @@ function validateCompletionMode(spec: Partial<JobSpec>, field: string, errors: F
   if (spec.backoffLimitPerIndex === undefined || (completions ?? 0) <= MAX_COMPLETIONS_SOFT) return;
 
   const above = `completions are above ${MAX_COMPLETIONS_SOFT} and used with backoff limit per index`;
-  if (failed === undefined)
+  if (failed === undefined) {
     errors.required(
       `${field}.maxFailedIndexes`,
       `must be specified when completions is above ${MAX_COMPLETIONS_SOFT}`,
     );
+  }
   const counts = { parallelism, maxFailedIndexes: failed ?? 0 };
   for (const [name, count] of Object.entries(counts)) {
-    if (count > MAX_PARALLELISM_ABOVE_SOFT)
+    if (count > MAX_PARALLELISM_ABOVE_SOFT) {
       errors.invalid(
         `${field}.${name}`,
         count,
         `must be less than or equal to ${MAX_PARALLELISM_ABOVE_SOFT} when ${above}`,
       );
+    }
   }
 }
 
 function validateRestartPolicy(spec: Partial<JobSpec>, field: string, errors: FieldErrors): void {
   const policy = spec.template?.spec?.restartPolicy;
   // Defaulting turns an empty policy into "Always", so both mean that the user gave none.
-  if (!policy || policy === "Always") errors.required(field, 'valid values: "OnFailure", "Never"');
-  else if (policy !== "OnFailure" && policy !== "Never")
+  if (!policy || policy === "Always") {
+    errors.required(field, 'valid values: "OnFailure", "Never"');
+  } else if (policy !== "OnFailure" && policy !== "Never") {
     errors.notSupported(field, policy, ["OnFailure", "Never"]);
-  else if (spec.podFailurePolicy && policy !== "Never") {
+  } else if (spec.podFailurePolicy && policy !== "Never") {
     errors.invalid(field, policy, 'only "Never" is supported when podFailurePolicy is specified');
   }
 }
@@ -197,7 +209,7 @@ export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void
   validateCompletionsUpdate(spec, before, errors);
   immutable("spec.selector", spec.selector, before.selector, errors);
 
-  if (!isSuspendedWithoutPods(old))
+  if (!isSuspendedWithoutPods(old)) {
     immutableStruct(
       "core/v1.PodTemplateSpec",
       "spec.template",
@@ -205,7 +217,7 @@ export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void
       before.template,
       errors,
     );
-  else if (
+  } else if (
     !semanticEqual(
       "core/v1.PodSpec",
       maskMutableFields(spec.template.spec!, before.template.spec!),
@@ -221,9 +233,11 @@ export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void
 
   for (const name of Object.keys(IMMUTABLE) as (keyof typeof IMMUTABLE)[]) {
     const type = IMMUTABLE[name];
-    if (type === undefined) immutable(`spec.${name}`, spec[name], before[name], errors);
-    else
+    if (type === undefined) {
+      immutable(`spec.${name}`, spec[name], before[name], errors);
+    } else {
       immutableStruct(type, `spec.${name}`, spec[name] as object | undefined, before[name], errors);
+    }
   }
 }
 
@@ -233,8 +247,9 @@ export function validateJobUpdate(job: Job, old: Job, errors: FieldErrors): void
  */
 function validateCompletionsUpdate(spec: JobSpec, before: JobSpec, errors: FieldErrors): void {
   if (jsonEqual(spec.completions, before.completions)) return;
-  if (spec.completionMode !== "Indexed")
+  if (spec.completionMode !== "Indexed") {
     return immutable("spec.completions", spec.completions, before.completions, errors);
+  }
   if (spec.completions !== undefined && spec.completions !== spec.parallelism) {
     errors.invalid(
       "spec.completions",

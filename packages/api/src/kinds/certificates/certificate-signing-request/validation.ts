@@ -18,16 +18,18 @@ const ALWAYS_TRUE = [...DECISIONS, "Failed"];
  */
 export function validateRequest(request: string | undefined, errors: FieldErrors): void {
   const [first] = parsePemBlocks(request ?? "");
-  if (first?.label !== "CERTIFICATE REQUEST")
+  if (first?.label !== "CERTIFICATE REQUEST") {
     errors.invalid("spec.request", request, "PEM block type must be CERTIFICATE REQUEST");
+  }
 }
 
 /** Validates the PEM blocks of an issued certificate. Returns the error, if any. */
 function certificateProblem(certificate: string): string | undefined {
   const blocks = parsePemBlocks(certificate);
   for (const { label, headers, content } of blocks) {
-    if (label !== "CERTIFICATE")
+    if (label !== "CERTIFICATE") {
       return `only CERTIFICATE PEM blocks are allowed, found ${JSON.stringify(label)}`;
+    }
     if (headers) return "no PEM block headers are permitted";
     if (!content) return "found CERTIFICATE PEM block containing 0 certificates";
   }
@@ -46,12 +48,14 @@ export function validateSignerName(name: string | undefined, errors: FieldErrors
       "must be a fully qualified domain and path of the form 'example.com/signer-name'",
     );
   }
-  if (name === "kubernetes.io/legacy-unknown")
+  if (name === "kubernetes.io/legacy-unknown") {
     errors.invalid(at, name, "the legacy signerName is not allowed via this API version");
+  }
   if (byteLength(domain) > MAX_SUBDOMAIN_BYTES) errors.tooLong(at, MAX_SUBDOMAIN_BYTES);
   validateLabels(at, domain, dns1123LabelErrors, errors);
-  if (!domain.includes("."))
+  if (!domain.includes(".")) {
     errors.invalid(at, domain, "should be a domain with at least two segments separated by dots");
+  }
   validateLabels(at, path, dns1123SubdomainErrors, errors);
   if (byteLength(name) > MAX_SIGNER_BYTES) errors.tooLong(at, MAX_SIGNER_BYTES);
 }
@@ -68,8 +72,9 @@ function validateLabels(
 ): void {
   for (const label of segment.split(".")) {
     const wrong = check(label);
-    for (const problem of wrong)
+    for (const problem of wrong) {
       errors.invalid(at, segment, `validating label ${JSON.stringify(label)}: ${problem}`);
+    }
     if (wrong.length > 0) return;
   }
 }
@@ -86,8 +91,11 @@ export function validateConditions(csr: CertificateSigningRequest, errors: Field
     const at = `status.conditions[${i}]`;
     if (!type) errors.required(`${at}.type`);
     const supported = ALWAYS_TRUE.includes(type) ? ["True"] : ["False", "True", "Unknown"];
-    if (!status) errors.required(`${at}.status`);
-    else if (!supported.includes(status)) errors.notSupported(`${at}.status`, status, supported);
+    if (!status) {
+      errors.required(`${at}.status`);
+    } else if (!supported.includes(status)) {
+      errors.notSupported(`${at}.status`, status, supported);
+    }
     if (DECISIONS.includes(type) && DECISIONS.some((other) => other !== type && seen.has(other))) {
       errors.invalid(
         "status.conditions",
@@ -122,10 +130,13 @@ export function validateStatusChange(
       "status.conditions",
       `updates may not ${what} a condition of type ${JSON.stringify(type)}`,
     );
-  for (const type of ALWAYS_TRUE)
+  for (const type of ALWAYS_TRUE) {
     if (of(csr, type).length < of(old, type).length) forbid("remove", type);
-  for (const type of may === "approve" ? [] : DECISIONS)
+  }
+  for (const type of may === "approve" ? [] : DECISIONS) {
     if (of(csr, type).length > of(old, type).length) forbid("add", type);
-  if (before && after !== before)
+  }
+  if (before && after !== before) {
     errors.forbidden("status.certificate", "updates may not modify existing certificate content");
+  }
 }

@@ -19,8 +19,9 @@ export const PROTOCOLS = ["SCTP", "TCP", "UDP"];
 export function validateEndpoints({ subsets = [] }: Endpoints, errors: FieldErrors): void {
   subsets.forEach(({ addresses = [], notReadyAddresses = [], ports = [] }, index) => {
     const at = `subsets[${index}]`;
-    if (addresses.length === 0 && notReadyAddresses.length === 0)
+    if (addresses.length === 0 && notReadyAddresses.length === 0) {
       errors.required(at, "must specify `addresses` or `notReadyAddresses`");
+    }
     for (const [name, list] of Object.entries({ addresses, notReadyAddresses })) {
       list.forEach((address, i) => {
         validateAddress(address, `${at}.${name}[${i}]`, errors);
@@ -39,8 +40,9 @@ function validateAddress(
 ): void {
   errors.invalidIfNew(`${field}.ip`, ip, ipErrors(ip));
   if (hostname) errors.invalidEach(`${field}.hostname`, hostname, dns1123LabelErrors(hostname));
-  if (nodeName !== undefined)
+  if (nodeName !== undefined) {
     errors.invalidEach(`${field}.nodeName`, nodeName, dns1123SubdomainErrors(nodeName));
+  }
   errors.invalidEach(`${field}.ip`, ip, specialIpErrors(ip));
 }
 
@@ -50,10 +52,14 @@ function validatePort(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (name) errors.invalidEach(`${field}.name`, name, dns1123LabelErrors(name));
-  else if (needsName) errors.required(`${field}.name`);
+  if (name) {
+    errors.invalidEach(`${field}.name`, name, dns1123LabelErrors(name));
+  } else if (needsName) {
+    errors.required(`${field}.name`);
+  }
   errors.invalidEach(`${field}.port`, port, portNumberErrors(port));
   oneOf(`${field}.protocol`, protocol, PROTOCOLS, errors);
-  if (appProtocol !== undefined)
+  if (appProtocol !== undefined) {
     errors.invalidEach(`${field}.appProtocol`, appProtocol, qualifiedNameErrors(appProtocol));
+  }
 }

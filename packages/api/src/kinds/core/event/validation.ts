@@ -24,8 +24,9 @@ export function validateEvent(
 ): void {
   const { namespace = "" } = event.involvedObject ?? {};
   if (event.eventTime === undefined) {
-    if (event.metadata.namespace !== (namespace || "default"))
+    if (event.metadata.namespace !== (namespace || "default")) {
       errors.invalid("involvedObject.namespace", namespace, OTHER_NAMESPACE);
+    }
     return;
   }
 
@@ -33,8 +34,9 @@ export function validateEvent(
     namespace === "" &&
     event.metadata.namespace !== "default" &&
     event.metadata.namespace !== "kube-system"
-  )
+  ) {
     errors.invalid("involvedObject.namespace", namespace, OTHER_NAMESPACE);
+  }
 
   const {
     reportingComponent: controller = "",
@@ -48,8 +50,9 @@ export function validateEvent(
   requireUpTo("reportingInstance", instance, MAX_INSTANCE, errors);
   requireUpTo("action", action, MAX_ACTION, errors);
   requireUpTo("reason", reason, MAX_REASON, errors);
-  if (byteLength(message) > MAX_NOTE)
+  if (byteLength(message) > MAX_NOTE) {
     errors.invalid("message", "", `can have at most ${MAX_NOTE} characters`);
+  }
 }
 
 function requireUpTo(field: string, text: string, max: number, errors: FieldErrors): void {
@@ -63,10 +66,12 @@ function requireUpTo(field: string, text: string, max: number, errors: FieldErro
 export function validateNewEvent(event: Event, errors: FieldErrors): void {
   validateSeries(event, errors);
   if (event.eventTime === undefined) errors.required("eventTime");
-  if (event.type !== "Normal" && event.type !== "Warning")
+  if (event.type !== "Normal" && event.type !== "Warning") {
     errors.invalid("type", "", `has invalid value: ${event.type ?? ""}`);
-  for (const name of ["firstTimestamp", "lastTimestamp", "count"] as const)
+  }
+  for (const name of ["firstTimestamp", "lastTimestamp", "count"] as const) {
     if (event[name]) errors.invalid(name, "", UNSET);
+  }
   if (event.source?.component || event.source?.host) errors.invalid("source", "", UNSET);
 }
 
@@ -97,9 +102,11 @@ export function validateNewEventUpdate(event: Event, old: Event, errors: FieldEr
   for (const [name, shown] of Object.entries(IMMUTABLE_FIELDS)) {
     const value = event[name as keyof Event];
     const before = old[name as keyof Event];
-    if (typeof shown === "object" && shown !== null)
+    if (typeof shown === "object" && shown !== null) {
       immutableStruct(shown.type, name, value as object | undefined, before, errors);
-    else immutable(name, value ?? shown, before ?? shown, errors);
+    } else {
+      immutable(name, value ?? shown, before ?? shown, errors);
+    }
   }
   immutable(
     "reportingController",

@@ -31,11 +31,14 @@ export function validateLimitRange(range: LimitRange, errors: FieldErrors): void
 
     for (const list of LISTS) {
       if (limit.type === "Pod" && (list === "default" || list === "defaultRequest")) {
-        if (size(limit[list]) > 0)
+        if (size(limit[list]) > 0) {
           errors.forbidden(`${at}.${list}`, "may not be specified when `type` is 'Pod'");
-      } else
-        for (const name of Object.keys(limit[list] ?? {}))
+        }
+      } else {
+        for (const name of Object.keys(limit[list] ?? {})) {
           validateName(limit.type, name, `${at}.${list}[${name}]`, errors);
+        }
+      }
     }
     if (
       limit.type === "PersistentVolumeClaim" &&
@@ -60,14 +63,19 @@ const size = (list: ResourceList | undefined): number => Object.keys(list ?? {})
 
 function validateType(type: string, field: string, errors: FieldErrors): void {
   const problems = qualifiedNameErrors(type);
-  if (problems.length > 0) errors.invalidEach(field, type, problems);
-  else if (!type.includes("/") && !TYPES.includes(type))
+  if (problems.length > 0) {
+    errors.invalidEach(field, type, problems);
+  } else if (!type.includes("/") && !TYPES.includes(type)) {
     errors.invalid(field, type, "must be a standard limit type or fully qualified");
+  }
 }
 
 function validateName(type: string, name: string, field: string, errors: FieldErrors): void {
-  if (type === "Container" || type === "Pod") validateContainerResourceName(name, field, errors);
-  else validateResourceName(name, field, errors);
+  if (type === "Container" || type === "Pod") {
+    validateContainerResourceName(name, field, errors);
+  } else {
+    validateResourceName(name, field, errors);
+  }
 }
 
 /** Checks that min ≤ default request ≤ default limit ≤ max. Values that are not set are skipped. */
@@ -84,8 +92,9 @@ function validateOrder(limit: Limit, name: string, field: string, errors: FieldE
   const report = (list: string, badValue: Quantity, problem: string) =>
     errors.invalid(`${field}.${list}[${name}]`, text(badValue), problem);
 
-  if (min && max && above(min, max))
+  if (min && max && above(min, max)) {
     report("min", min, `min value ${text(min)} is greater than max value ${text(max)}`);
+  }
   if (min && requested && above(min, requested)) {
     report(
       "defaultRequest",
@@ -108,13 +117,16 @@ function validateOrder(limit: Limit, name: string, field: string, errors: FieldE
     );
   }
 
-  if (min && limited && above(min, limited))
+  if (min && limited && above(min, limited)) {
     report("default", min, `min value ${text(min)} is greater than default value ${text(limited)}`);
-  if (limited && max && above(limited, max))
+  }
+  if (limited && max && above(limited, max)) {
     report("default", max, `default value ${text(limited)} is greater than max value ${text(max)}`);
+  }
 
-  if (ratio && ratio.nanos < ONE)
+  if (ratio && ratio.nanos < ONE) {
     report("maxLimitRequestRatio", ratio, `ratio ${text(ratio)} is less than 1`);
+  }
   if (ratio && min && max && min.nanos !== 0n) {
     const maxRatio = Number(max.nanos) / Number(min.nanos);
     if (Number(ratio.nanos) / Number(ONE) > maxRatio) {

@@ -32,8 +32,9 @@ export function validateNode(node: Node, errors: FieldErrors): void {
 
   const swap = node.status?.nodeInfo?.swap?.capacity;
   // Upstream's message names a field that doesn't exist.
-  if (swap !== undefined && swap <= 0)
+  if (swap !== undefined && swap <= 0) {
     errors.invalid("metadata.nodeSwapStatus.capacity", swap, "must be greater than zero");
+  }
 
   const cidrs = node.spec?.podCIDRs ?? [];
   cidrs.forEach((cidr, index) => {
@@ -71,9 +72,11 @@ function validateOldAnnotations(
   );
   for (const [index, { podSignature }] of (read?.preferAvoidPods ?? []).entries()) {
     const at = `${field}.${AVOID_PODS}[${index}].PodSignature`;
-    if (!podSignature?.podController) errors.required(at);
-    else if (!podSignature.podController.controller)
+    if (!podSignature?.podController) {
+      errors.required(at);
+    } else if (!podSignature.podController.controller) {
       errors.invalid(`${at}.PodController.Controller`, false, "must point to a controller");
+    }
   }
 }
 
@@ -86,12 +89,13 @@ function validateTaints(taints: readonly Taint[], field: string, errors: FieldEr
     const problems = labelValueErrors(value);
     if (problems.length > 0) errors.invalid(`${at}.value`, value, problems.join(";"));
     oneOf(`${at}.effect`, effect, EFFECTS, errors);
-    if (seen.has(`${effect}/${key}`))
+    if (seen.has(`${effect}/${key}`)) {
       errors.duplicate(
         at,
         internalForm("core/v1.Taint", taint),
         "taints must be unique by key and effect pair",
       );
+    }
     seen.add(`${effect}/${key}`);
   });
 }
@@ -112,8 +116,9 @@ export function validateNodeUpdate(node: Node, old: Node, errors: FieldErrors): 
       'node updates may not change providerID except from "" to valid',
     );
   }
-  if ((spec.externalID ?? "") !== (before.externalID ?? ""))
+  if ((spec.externalID ?? "") !== (before.externalID ?? "")) {
     errors.forbidden("spec.externalID", "may not be updated");
+  }
 }
 
 /**
@@ -125,8 +130,9 @@ export function validateNodeStatus({ status = {} }: Node, _old: Node, errors: Fi
   const seen = new Set<string>();
   for (const [index, address] of (status.addresses ?? []).entries()) {
     const text = `${address.type} ${address.address}`;
-    if (seen.has(text))
+    if (seen.has(text)) {
       errors.duplicate(`status.addresses[${index}]`, internalForm("core/v1.NodeAddress", address));
+    }
     seen.add(text);
   }
 }
@@ -136,20 +142,25 @@ function validateResources(
   errors: FieldErrors,
 ): void {
   for (const [field, list] of Object.entries({ capacity, allocatable })) {
-    for (const [name, text] of Object.entries(list))
+    for (const [name, text] of Object.entries(list)) {
       validateAmount(name, text, `status.${field}.${name}`, errors);
+    }
   }
   for (const [index, name] of declaredFeatures.entries()) {
     const at = `status.declaredFeatures[${index}]`;
     const before = declaredFeatures[index - 1];
-    if (before === name) errors.duplicate(at, name);
-    else if (before !== undefined && before > name)
+    if (before === name) {
+      errors.duplicate(at, name);
+    } else if (before !== undefined && before > name) {
       errors.invalid(at, name, "list must be sorted alphabetically");
+    }
     const reject = (why: string) =>
       errors.invalid(at, name, `invalid feature name ${JSON.stringify(name)}: ${why}`);
-    if (byteLength(name) > MAX_FEATURE_BYTES)
+    if (byteLength(name) > MAX_FEATURE_BYTES) {
       reject(`must be no more than ${MAX_FEATURE_BYTES} characters`);
-    else if (!FEATURE.test(name)) reject(FEATURE_FORM);
+    } else if (!FEATURE.test(name)) {
+      reject(FEATURE_FORM);
+    }
   }
 }
 
@@ -158,6 +169,9 @@ function validateResources(
  * so if they differ, only podCIDR counts.
  */
 export function syncPodCidrs({ spec }: Node): void {
-  if (spec?.podCIDR && spec.podCIDRs?.[0] !== spec.podCIDR) spec.podCIDRs = [spec.podCIDR];
-  else if (spec?.podCIDRs?.[0]) spec.podCIDR = spec.podCIDRs[0];
+  if (spec?.podCIDR && spec.podCIDRs?.[0] !== spec.podCIDR) {
+    spec.podCIDRs = [spec.podCIDR];
+  } else if (spec?.podCIDRs?.[0]) {
+    spec.podCIDR = spec.podCIDRs[0];
+  }
 }

@@ -88,8 +88,9 @@ function dropSources({ spec }: PersistentVolumeClaim): void {
  * mean the same. Only the newer one can name another namespace.
  */
 function alignSources({ spec }: PersistentVolumeClaim): void {
-  if (spec?.dataSource && !spec.dataSourceRef) spec.dataSourceRef = { ...spec.dataSource };
-  else if (spec?.dataSourceRef && !spec.dataSource && !spec.dataSourceRef.namespace) {
+  if (spec?.dataSource && !spec.dataSourceRef) {
+    spec.dataSourceRef = { ...spec.dataSource };
+  } else if (spec?.dataSourceRef && !spec.dataSource && !spec.dataSourceRef.namespace) {
     const { namespace: _, ...source } = spec.dataSourceRef;
     spec.dataSource = source;
   }

@@ -53,22 +53,26 @@ export function validateClaimSpec(
   allowsAnyGroup = false,
 ): void {
   const { accessModes = [], storageClassName, dataSource, dataSourceRef } = spec;
-  if (accessModes.length === 0)
+  if (accessModes.length === 0) {
     errors.required(`${field}.accessModes`, "at least 1 access mode is required");
+  }
   validateLabelSelector(spec.selector, `${field}.selector`, errors);
   validateModes(accessModes, `${field}.accessModes`, errors);
 
   const storage = spec.resources?.requests?.["storage"];
-  if (storage === undefined) errors.required(`${field}.resources[storage]`);
-  else if (quantityValue(storage) <= 0)
+  if (storage === undefined) {
+    errors.required(`${field}.resources[storage]`);
+  } else if (quantityValue(storage) <= 0) {
     errors.invalid(`${field}.resources[storage]`, storage, "must be greater than zero");
+  }
 
-  if (storageClassName)
+  if (storageClassName) {
     errors.invalidEach(
       `${field}.storageClassName`,
       storageClassName,
       dns1123SubdomainErrors(storageClassName),
     );
+  }
   optionalOneOf(`${field}.volumeMode`, spec.volumeMode, VOLUME_MODES, errors);
 
   for (const [name, source] of Object.entries({ dataSource, dataSourceRef })) {
@@ -82,31 +86,35 @@ export function validateClaimSpec(
         "must be 'PersistentVolumeClaim' when referencing the default apiGroup",
       );
     }
-    if (source.apiGroup && !allowsAnyGroup)
+    if (source.apiGroup && !allowsAnyGroup) {
       errors.invalidEach(
         `${field}.${name}.apiGroup`,
         source.apiGroup,
         dns1123SubdomainErrors(source.apiGroup),
       );
+    }
 
     const { namespace } = source as NonNullable<ClaimSpec["dataSourceRef"]>;
-    if (namespace)
+    if (namespace) {
       errors.invalidEach(`${field}.${name}.namespace`, namespace, dns1123LabelErrors(namespace));
+    }
   }
 
   const named = (source: ClaimSpec["dataSource"]) => [source?.apiGroup, source?.kind, source?.name];
-  if (dataSource && dataSourceRef?.namespace)
+  if (dataSource && dataSourceRef?.namespace) {
     errors.invalid(field, {}, "may not be specified when dataSourceRef.namespace is specified");
-  else if (dataSource && dataSourceRef && !jsonEqual(named(dataSource), named(dataSourceRef)))
+  } else if (dataSource && dataSourceRef && !jsonEqual(named(dataSource), named(dataSourceRef))) {
     errors.invalid(field, {}, "must match dataSourceRef");
+  }
 
   const { volumeAttributesClassName: attributes } = spec;
-  if (attributes)
+  if (attributes) {
     errors.invalidEach(
       `${field}.volumeAttributesClassName`,
       attributes,
       dns1123SubdomainErrors(attributes),
     );
+  }
 }
 
 export function validateClaimUpdate(
@@ -142,14 +150,16 @@ export function validateClaimUpdate(
 
   // The class may move from the old annotation to the field, if it stays the same.
   const moved = setsClass && newClass === undefined;
-  if (!moved)
+  if (!moved) {
     immutable(`metadata.annotations.${OLD_CLASS}`, newClass ?? "", oldClass ?? "", errors);
+  }
 
-  if (!jsonEqual(withParsedQuantities(restored), withParsedQuantities(expected)))
+  if (!jsonEqual(withParsedQuantities(restored), withParsedQuantities(expected))) {
     errors.forbidden(
       "spec",
       `${CLAIM_MUTABLE}\n${internalDifference("core/v1.PersistentVolumeClaimSpec", expected, restored)}`,
     );
+  }
 
   const capacity = old.status?.capacity?.["storage"] ?? "0";
   const smaller = (a: string, b: string) => compareQuantity(parseQuantity(a), parseQuantity(b)) < 0;
@@ -198,8 +208,9 @@ export function validateClaimStatus(
     const amount = quantityValue(text);
     if (amount < 0) errors.invalid(field, Number(amount), "must be a valid resource quantity");
   };
-  for (const [name, text] of Object.entries(status?.capacity ?? {}))
+  for (const [name, text] of Object.entries(status?.capacity ?? {})) {
     checkQuantity(text, `status.capacity[${name}]`);
+  }
   for (const [name, state] of Object.entries(status?.allocatedResourceStatuses ?? {})) {
     const field = "status.allocatedResourceStatuses";
     validateResourceName(name, field, errors);

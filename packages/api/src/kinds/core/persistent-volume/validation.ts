@@ -51,17 +51,20 @@ export function validatePersistentVolume(
 
   const { capacity = {} } = spec;
   if (Object.keys(capacity).length === 0) errors.required("spec.capacity");
-  if (capacity["storage"] === undefined || Object.keys(capacity).length > 1)
+  if (capacity["storage"] === undefined || Object.keys(capacity).length > 1) {
     errors.notSupported("spec.capacity", asSent(spec, "capacity"), ["storage"]);
+  }
   for (const [name, text] of Object.entries(capacity)) {
-    if (quantityValue(text) < 0)
+    if (quantityValue(text) < 0) {
       errors.invalid(
         `spec.capacity[${name}]`,
         Number(quantityValue(text)),
         "must be a valid resource quantity",
       );
-    if (quantityValue(text) <= 0)
+    }
+    if (quantityValue(text) <= 0) {
       errors.invalid(`spec.capacity[${name}]`, text, "must be greater than zero");
+    }
   }
 
   optionalOneOf(
@@ -72,18 +75,20 @@ export function validatePersistentVolume(
   );
 
   const { nodeAffinity } = spec;
-  if (nodeAffinity?.required)
+  if (nodeAffinity?.required) {
     validateNodeSelector(nodeAffinity.required, "spec.nodeAffinity.required", errors);
-  else if (nodeAffinity)
+  } else if (nodeAffinity) {
     errors.required("spec.nodeAffinity.required", "must specify required node constraints");
+  }
 
   validateSource(spec, "spec", errors, metadata.name);
-  if (spec.storageClassName)
+  if (spec.storageClassName) {
     errors.invalidEach(
       "spec.storageClassName",
       spec.storageClassName,
       dns1123SubdomainErrors(spec.storageClassName),
     );
+  }
   optionalOneOf("spec.volumeMode", spec.volumeMode, VOLUME_MODES, errors);
   validateAttributesClass(spec, "spec", errors);
 
@@ -141,29 +146,37 @@ function validateAttributesClass(
 ): void {
   const field = `${at}.volumeAttributesClassName`;
   if (name === undefined) return;
-  if (name === "") errors.required(field, "an empty string is disallowed");
-  else errors.invalidEach(field, name, dns1123SubdomainErrors(name));
-  if (!csi)
+  if (name === "") {
+    errors.required(field, "an empty string is disallowed");
+  } else {
+    errors.invalidEach(field, name, dns1123SubdomainErrors(name));
+  }
+  if (!csi) {
     errors.required(`${at}.csi`, "has to be specified when using volumeAttributesClassName");
+  }
 }
 
 function validateSource(spec: VolumeSpec, at: string, errors: FieldErrors, volume = ""): void {
   const [first, ...others] = sourcesOf(spec);
   if (first === undefined) return errors.required(at, "must specify a volume type");
   const source = spec[first as keyof VolumeSpec];
-  if (first === "iscsi" && spec.iscsi)
+  if (first === "iscsi" && spec.iscsi) {
     portalName(volume, spec.iscsi, `${at}.iscsi.targetportal`, spec.iscsi.targetPortal, errors);
+  }
   (PV_SOURCES[first] ?? COMMON_SOURCES[first])?.(source, `${at}.${first}`, errors);
-  if (first === "local" && !spec.nodeAffinity)
+  if (first === "local" && !spec.nodeAffinity) {
     errors.required(`${at}.nodeAffinity`, "Local volume requires node affinity");
+  }
   for (const extra of others) {
     // Upstream doesn't count a FlexVolume as an extra source, and spells cephfs differently.
-    if (extra === "flexVolume") COMMON_SOURCES[extra]?.(spec.flexVolume, `${at}.${extra}`, errors);
-    else
+    if (extra === "flexVolume") {
+      COMMON_SOURCES[extra]?.(spec.flexVolume, `${at}.${extra}`, errors);
+    } else {
       errors.forbidden(
         `${at}.${extra === "cephfs" ? "cephFS" : extra}`,
         "may not specify more than 1 volume type",
       );
+    }
   }
   if (isRoot(spec.hostPath?.path ?? "") && spec.persistentVolumeReclaimPolicy === "Recycle") {
     errors.forbidden(
@@ -177,8 +190,11 @@ function validateSource(spec: VolumeSpec, at: string, errors: FieldErrors, volum
 function isRoot(path: string): boolean {
   const names: string[] = [];
   for (const name of path.split("/")) {
-    if (name === "..") names.pop();
-    else if (name !== "" && name !== ".") names.push(name);
+    if (name === "..") {
+      names.pop();
+    } else if (name !== "" && name !== ".") {
+      names.push(name);
+    }
   }
   return path.startsWith("/") && names.length === 0;
 }
@@ -188,8 +204,9 @@ const withNamespace =
   (name: string): SourceCheck =>
   (source, field, errors) => {
     COMMON_SOURCES[name]?.(source, field, errors);
-    if (source.secretRef && !source.secretRef.namespace)
+    if (source.secretRef && !source.secretRef.namespace) {
       errors.required(`${field}.secretRef.namespace`);
+    }
   };
 
 /** Rules for sources that pods don't have, or have in another form. */
@@ -233,15 +250,20 @@ function validateCsi(csi: CsiSource, field: string, errors: FieldErrors): void {
   for (const name of SECRETS) {
     const ref = csi[name];
     if (!ref) continue;
-    if (!ref.name) errors.required(`${field}.${name}.name`);
-    else errors.invalidEach(`${field}.${name}.name`, ref.name, dns1123SubdomainErrors(ref.name));
-    if (!ref.namespace) errors.required(`${field}.${name}.namespace`);
-    else
+    if (!ref.name) {
+      errors.required(`${field}.${name}.name`);
+    } else {
+      errors.invalidEach(`${field}.${name}.name`, ref.name, dns1123SubdomainErrors(ref.name));
+    }
+    if (!ref.namespace) {
+      errors.required(`${field}.${name}.namespace`);
+    } else {
       errors.invalidEach(
         `${field}.${name}.namespace`,
         ref.namespace,
         dns1123LabelErrors(ref.namespace),
       );
+    }
   }
 }
 
@@ -271,12 +293,13 @@ export function validatePersistentVolumeUpdate(
 
   immutable("volumeMode", spec?.volumeMode, old.spec?.volumeMode, errors);
   const affinity = old.spec?.nodeAffinity;
-  if (affinity && !jsonEqual(spec?.nodeAffinity, withRenamedLabels(affinity, spec?.nodeAffinity)))
+  if (affinity && !jsonEqual(spec?.nodeAffinity, withRenamedLabels(affinity, spec?.nodeAffinity))) {
     errors.invalid(
       "nodeAffinity",
       internalForm("core/v1.VolumeNodeAffinity", spec?.nodeAffinity),
       `${FIELD_IMMUTABLE}, except for updating from beta label to GA`,
     );
+  }
 
   if (
     old.spec?.volumeAttributesClassName !== undefined &&

@@ -49,16 +49,18 @@ function defaultContainer(container: Container): void {
     if (valueFrom?.resourceFieldRef) valueFrom.resourceFieldRef.divisor ??= "0";
     if (valueFrom?.fileKeyRef) valueFrom.fileKeyRef.optional ??= false;
   }
-  for (const probe of [container.livenessProbe, container.readinessProbe, container.startupProbe])
+  for (const probe of [container.livenessProbe, container.readinessProbe, container.startupProbe]) {
     if (probe) defaultProbe(probe);
+  }
   const unused = container.lifecycle && sentDisabledFields(container.lifecycle);
   if (container.lifecycle && unused && Object.keys(container.lifecycle).length === 0) {
     // Drop a lifecycle whose only field is behind a disabled feature gate.
     recordDisabledField(container, "lifecycle", unused);
     delete container.lifecycle;
   }
-  for (const handler of [container.lifecycle?.postStart, container.lifecycle?.preStop])
+  for (const handler of [container.lifecycle?.postStart, container.lifecycle?.preStop]) {
     if (handler?.httpGet) defaultHttpGet(handler.httpGet);
+  }
 }
 
 const HOST = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
@@ -114,23 +116,26 @@ function defaultVolume(volume: Volume): void {
 
   // A template may leave out the reference, so that it can be filled in later. "Always" would be a
   // wrong guess then.
-  if (volume.image)
+  if (volume.image) {
     volume.image.pullPolicy ||= volume.image.reference
       ? pullPolicyOf(volume.image.reference)
       : "IfNotPresent";
+  }
 
   if (volume.projected) {
     volume.projected.defaultMode ??= DEFAULT_MODE;
     for (const source of volume.projected.sources ?? []) {
-      if (source.serviceAccountToken)
+      if (source.serviceAccountToken) {
         source.serviceAccountToken.expirationSeconds ??= TOKEN_EXPIRATION_SECONDS;
+      }
       defaultDownwardItems(source.downwardAPI?.items);
     }
   }
 
   defaultVolumeSources(volume);
-  if (volume.ephemeral?.volumeClaimTemplate)
+  if (volume.ephemeral?.volumeClaimTemplate) {
     volume.ephemeral.volumeClaimTemplate.spec.volumeMode ??= "Filesystem";
+  }
 }
 
 interface DownwardItem {

@@ -47,8 +47,9 @@ function podResources(spec: PodSpec, which: "requests" | "limits"): ResourceList
  */
 export function containerResources(spec: PodSpec, which: "requests" | "limits"): ResourceList {
   let running: ResourceList = {};
-  for (const container of spec.containers ?? [])
+  for (const container of spec.containers ?? []) {
     running = addResourceLists(running, container.resources?.[which] ?? {});
+  }
   let sidecars: ResourceList = {};
   let starting: ResourceList = {};
   for (const container of spec.initContainers ?? []) {

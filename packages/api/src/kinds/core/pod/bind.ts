@@ -9,10 +9,12 @@ export function bindingProblem({
   spec,
 }: Pod): string | undefined {
   if (deletionTimestamp) return `pod ${name} is being deleted, cannot be assigned to a host`;
-  if (spec?.nodeName)
+  if (spec?.nodeName) {
     return `pod ${name} is already assigned to node ${JSON.stringify(spec.nodeName)}`;
-  if ((spec?.schedulingGates ?? []).length > 0)
+  }
+  if ((spec?.schedulingGates ?? []).length > 0) {
     return `pod ${name} has non-empty .spec.schedulingGates`;
+  }
   return undefined;
 }
 

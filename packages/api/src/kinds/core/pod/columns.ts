@@ -24,8 +24,9 @@ export function summarizePod(pod: Pod, nowMs: number): PodSummary {
     status?.conditions?.some(
       ({ type, reason: why }) => type === "PodScheduled" && why === "SchedulingGated",
     )
-  )
+  ) {
     reason = "SchedulingGated";
+  }
 
   const init = initProgress(
     status?.initContainerStatuses ?? [],
@@ -48,8 +49,11 @@ export function summarizePod(pod: Pod, nowMs: number): PodSummary {
   }
 
   if (pod.metadata.deletionTimestamp !== undefined) {
-    if (status?.reason === "NodeLost") reason = "Unknown";
-    else if (status?.phase !== "Succeeded" && status?.phase !== "Failed") reason = "Terminating";
+    if (status?.reason === "NodeLost") {
+      reason = "Unknown";
+    } else if (status?.phase !== "Succeeded" && status?.phase !== "Failed") {
+      reason = "Terminating";
+    }
   }
 
   const total = (spec?.containers?.length ?? 0) + sidecars.size;
@@ -109,10 +113,13 @@ function initProgress(
       if (status.ready) progress.ready++;
       continue;
     }
-    if (terminated) progress.reason = `Init:${terminated.reason || exitText(terminated)}`;
-    else if (waiting?.reason && waiting.reason !== "PodInitializing")
+    if (terminated) {
+      progress.reason = `Init:${terminated.reason || exitText(terminated)}`;
+    } else if (waiting?.reason && waiting.reason !== "PodInitializing") {
       progress.reason = `Init:${waiting.reason}`;
-    else progress.reason = `Init:${index}/${declared.length}`;
+    } else {
+      progress.reason = `Init:${index}/${declared.length}`;
+    }
     break;
   }
   return progress;
@@ -134,8 +141,9 @@ function mainProgress(
   for (const status of [...statuses].reverse()) {
     restarts = countRestart(restarts, status);
     const { waiting, terminated, running: up } = status.state ?? {};
-    if (waiting?.reason) reason = waiting.reason;
-    else if (terminated) {
+    if (waiting?.reason) {
+      reason = waiting.reason;
+    } else if (terminated) {
       reason = terminated.reason || exitText(terminated);
       if (terminated.exitCode) failure = reason;
     } else if (status.ready && up) {
@@ -144,7 +152,8 @@ function mainProgress(
     }
   }
   // One container that has completed must not hide that another one still runs or has failed.
-  if (reason === "Completed")
+  if (reason === "Completed") {
     reason = running && podReady ? "Running" : (failure ?? (running ? "NotReady" : reason));
+  }
   return { reason, ready, restarts };
 }

@@ -120,8 +120,9 @@ export const pods = defineResource(Pods, {
   defaults(pod) {
     pod.spec ??= { containers: [] };
     syncAddresses(pod);
-    if ((pod.spec.terminationGracePeriodSeconds ?? 0) < 0)
+    if ((pod.spec.terminationGracePeriodSeconds ?? 0) < 0) {
       pod.spec.terminationGracePeriodSeconds = 1;
+    }
     defaultPodOnly(pod.spec);
     defaultPodTemplate(pod);
   },
@@ -133,8 +134,9 @@ export const pods = defineResource(Pods, {
       const { annotations = {} } = pod.metadata;
       for (const text of listContainers(pod.spec).flatMap((each) =>
         appArmorWarnings(each, pod.spec, annotations, ""),
-      ))
+      )) {
         warn(text);
+      }
       applyAppArmorAnnotations(pod.spec, annotations);
       pod.status = { phase: "Pending", qosClass: podQosClass(pod.spec) };
       const gated = (pod.spec?.schedulingGates?.length ?? 0) > 0;
@@ -181,9 +183,11 @@ export const pods = defineResource(Pods, {
  * podIP is the first of podIPs. If they differ, podIP wins, since old kubelets only know that one.
  */
 function syncAddresses({ status }: Pod): void {
-  if (status?.podIP && status.podIPs?.[0]?.ip !== status.podIP)
+  if (status?.podIP && status.podIPs?.[0]?.ip !== status.podIP) {
     status.podIPs = [{ ip: status.podIP }];
-  else if (status?.podIPs?.[0]?.ip) status.podIP = status.podIPs[0].ip;
+  } else if (status?.podIPs?.[0]?.ip) {
+    status.podIP = status.podIPs[0].ip;
+  }
 }
 
 function addressWarnings({ status }: Pod): string[] {

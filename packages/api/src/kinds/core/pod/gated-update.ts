@@ -34,12 +34,13 @@ export function maskGated(
   const kept = Object.entries(before.nodeSelector ?? {}).every(
     ([key, value]) => spec.nodeSelector?.[key] === value,
   );
-  if (!kept)
+  if (!kept) {
     errors.invalid(
       "spec.nodeSelector",
       spec.nodeSelector,
       "only additions to spec.nodeSelector are allowed (no mutations or deletions)",
     );
+  }
   masked.nodeSelector = before.nodeSelector;
   const { nodeAffinity, ...others } = spec.affinity ?? {};
   const previous = before.affinity?.nodeAffinity;
@@ -66,19 +67,21 @@ function validateNarrower(
     (each) => each?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms,
   );
   if (previous.length === 0) return;
-  if (terms.length !== previous.length)
+  if (terms.length !== previous.length) {
     return errors.invalid(
       field,
       terms,
       "no additions/deletions to non-empty NodeSelectorTerms list are allowed",
     );
+  }
   zip(terms, previous).forEach(([term, old], index) => {
-    if (!hasOnlyAdditions(term, old))
+    if (!hasOnlyAdditions(term, old)) {
       errors.invalid(
         `${field}[${index}]`,
         term,
         "only additions are allowed (no mutations or deletions)",
       );
+    }
   });
 }
 

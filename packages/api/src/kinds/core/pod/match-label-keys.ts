@@ -22,8 +22,9 @@ export function mergeLabelKeys({ spec, metadata: { labels = {} } }: Pod): void {
       ...requirements(matchLabelKeys, "In"),
       ...requirements(mismatchLabelKeys, "NotIn"),
     ];
-    if (added.length > 0)
+    if (added.length > 0) {
       labelSelector.matchExpressions = [...(labelSelector.matchExpressions ?? []), ...added];
+    }
   }
 }
 

@@ -25,11 +25,13 @@ export function keepAllButResources(pod: Pod, old: Pod): void {
   for (const list of LISTS) {
     const requested = pod.spec?.[list] ?? [];
     const before = old.spec?.[list] ?? [];
-    if (!haveSameNames(requested, before)) spec[list] = requested;
-    else if (before.length > 0)
+    if (!haveSameNames(requested, before)) {
+      spec[list] = requested;
+    } else if (before.length > 0) {
       spec[list] = zip(requested, before).map(([expected, c]) =>
         withMembersOf(expected, c, ["resources", "resizePolicy"]),
       );
+    }
   }
   pod.spec = withMembersOf(pod.spec, spec, ["resources"]);
   keepMetadata(pod, old);
@@ -56,8 +58,11 @@ export function keepMetadata(pod: Pod, old: Pod): void {
 function withMembersOf<T extends object>(source: T, base: T, names: readonly (keyof T)[]): T {
   const copy = { ...base };
   for (const name of names) {
-    if (source[name] === undefined) delete copy[name];
-    else copy[name] = source[name];
+    if (source[name] === undefined) {
+      delete copy[name];
+    } else {
+      copy[name] = source[name];
+    }
   }
   return copy;
 }
@@ -70,16 +75,18 @@ function checkOrder(pod: Pod, old: Pod, errors: FieldErrors): boolean {
   for (const list of LISTS) {
     const requested = pod.spec?.[list] ?? [];
     const before = old.spec?.[list] ?? [];
-    if (requested.length !== before.length)
+    if (requested.length !== before.length) {
       errors.forbidden(`spec.${list}`, `${list} may not be added or removed on resize`);
-    else
+    } else {
       before.forEach(({ name }, i) => {
-        if (requested[i]?.name !== name)
+        if (requested[i]?.name !== name) {
           errors.forbidden(
             `spec.${list}[${i}].name`,
             `${list} may not be renamed or reordered on resize`,
           );
+        }
       });
+    }
   }
   return LISTS.every((list) => haveSameNames(pod.spec?.[list] ?? [], old.spec?.[list] ?? []));
 }
@@ -88,24 +95,28 @@ export function validatePodResize(pod: Pod, old: Pod, errors: FieldErrors): void
   const spec = pod.spec;
   const before = old.spec;
   if (isMirrorPod(old)) return errors.forbidden("[]", "static pods cannot be resized");
-  if (before.os?.name === "windows")
+  if (before.os?.name === "windows") {
     return errors.forbidden("[]", "windows pods cannot be resized");
+  }
 
   validatePod(pod, errors);
   const qosClass = podQosClass(before);
-  if (podQosClass(spec) !== qosClass)
+  if (podQosClass(spec) !== qosClass) {
     errors.invalid("spec", qosClass, "Pod QOS Class may not change as a result of resizing");
+  }
   if (!isSupported(old)) errors.forbidden("spec", "Pod running on node without support for resize");
 
   checkPodLevel(spec, before, errors);
   if (!checkOrder(pod, old, errors)) return;
 
-  for (const list of LISTS.toReversed())
+  for (const list of LISTS.toReversed()) {
     for (const [index, [container, previous]] of zip(
       spec[list] ?? [],
       before[list] ?? [],
-    ).entries())
+    ).entries()) {
       checkNoneRemoved(container, previous, `spec.${list}[${index}].resources`, "resource", errors);
+    }
+  }
 
   zip(spec.containers, before.containers).forEach(([container, previous]) => {
     if (!isOnlyResized(container, previous)) errors.forbidden("spec", ONLY_RESIZABLE);
@@ -130,11 +141,12 @@ function checkPodLevel(spec: PodSpec, before: PodSpec, errors: FieldErrors): voi
   const isEmpty = ({ resources }: PodSpec) =>
     Object.keys({ ...resources?.requests, ...resources?.limits }).length === 0;
   if (isEmpty(spec) && isEmpty(before)) {
-    if (errors.empty && !jsonEqual(spec.resources, before.resources))
+    if (errors.empty && !jsonEqual(spec.resources, before.resources)) {
       errors.forbidden("spec", ONLY_RESIZABLE);
-  } else if (!spec.resources)
+    }
+  } else if (!spec.resources) {
     errors.forbidden("spec.resources", "pod-level resources cannot be removed");
-  else {
+  } else {
     checkNoneRemoved(spec, before, "spec.resources", "pod-level resource", errors);
     if (!isOnlyResized(spec, before)) errors.forbidden("spec", `${ONLY_RESIZABLE} at pod-level`);
   }
@@ -146,19 +158,21 @@ function checkInitContainer(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (!isOnlyResized(container, old))
+  if (!isOnlyResized(container, old)) {
     errors.forbidden(
       field,
       "only cpu and memory resources for init or sidecar containers are mutable",
     );
+  }
   const restarts = container.resizePolicy?.some(
     ({ restartPolicy }) => restartPolicy === "RestartContainer",
   );
-  if (restarts && !isSidecar(container) && !jsonEqual(container, old))
+  if (restarts && !isSidecar(container) && !jsonEqual(container, old)) {
     errors.forbidden(
       field,
       "non-sidecar init containers with a resize policy of RestartContainer cannot be resized",
     );
+  }
 }
 
 /** A container, or the pod spec for pod-level resources. */

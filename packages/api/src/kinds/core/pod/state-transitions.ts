@@ -54,8 +54,9 @@ function compare(
       !same ||
       same.state?.terminated ||
       mayRestart(name, state.terminated.exitCode ?? 0)
-    )
+    ) {
       return;
+    }
     errors.forbidden(`${field}[${index}].state`, "may not be transitioned to non-terminated state");
   });
 }

@@ -29,8 +29,9 @@ export function validatePodStatusUpdate(pod: Pod, old: Pod, errors: FieldErrors)
     ({ type = "", observedGeneration: generation = 0 }, index) => {
       const at = `status.conditions[${index}]`;
       if (generation < 0) errors.invalid(`${at}.observedGeneration`, generation, NOT_NEGATIVE);
-      if (!SYSTEM_CONDITIONS.includes(type))
+      if (!SYSTEM_CONDITIONS.includes(type)) {
         errors.invalidEach(`${at}.Type`, type, qualifiedNameErrors(type));
+      }
     },
   );
 
@@ -40,23 +41,26 @@ export function validatePodStatusUpdate(pod: Pod, old: Pod, errors: FieldErrors)
       nominatedNodeName,
       dns1123SubdomainErrors(nominatedNodeName),
     );
-    if (old.spec?.nodeName)
+    if (old.spec?.nodeName) {
       errors.forbidden(
         "status.nominatedNodeName",
         "may not be set on pods that are already bound to a node",
       );
+    }
   }
 
-  if (observedGeneration < 0)
+  if (observedGeneration < 0) {
     errors.invalid("status.observedGeneration", observedGeneration, NOT_NEGATIVE);
+  }
   immutable("status.qosClass", pod.status?.qosClass, old.status?.qosClass, errors);
   validateStateTransitions(pod, old, errors);
   validateClaimStatuses(pod, errors);
   validateExtendedClaim(pod, errors);
 
   validateAddresses("podIPs", podIPs, errors);
-  if (isNonEmpty(hostIPs) && (hostIPs[0].ip ?? "") !== hostIP)
+  if (isNonEmpty(hostIPs) && (hostIPs[0].ip ?? "") !== hostIP) {
     errors.invalid("status.hostIPs[0].ip", hostIPs[0].ip ?? "", "must be equal to `hostIP`");
+  }
   validateAddresses("hostIPs", hostIPs, errors);
   validateContainerStatuses(pod, errors);
 }
@@ -68,16 +72,18 @@ function validateClaimStatuses({ spec, status }: Pod, errors: FieldErrors): void
   (status?.resourceClaimStatuses ?? []).forEach(
     ({ name = "", resourceClaimName: claim }, index) => {
       const at = `status.resourceClaimStatuses[${index}]`;
-      if (!claims.has(name))
+      if (!claims.has(name)) {
         errors.invalid(
           `${at}.name`,
           name,
           "must match the name of an entry in `spec.resourceClaims`",
         );
+      }
       if (seen.has(name)) errors.duplicate(`${at}.name`, name);
       seen.add(name);
-      if (claim !== undefined)
+      if (claim !== undefined) {
         errors.invalidEach(`${at}.resourceClaimName`, claim, dns1123SubdomainErrors(claim));
+      }
     },
   );
 }
@@ -97,8 +103,9 @@ function validateExtendedClaim({ spec, status }: Pod, errors: FieldErrors): void
 
   const field = "status.extendedResourceClaimStatus";
   const { requestMappings = [], resourceClaimName: claim } = extended;
-  if (requestMappings.length === 0)
+  if (requestMappings.length === 0) {
     errors.required(`${field}.requestMappings`, "at least one request mapping is required");
+  }
 
   const seen = new Set<string>();
   const containers = firstByName([...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]);
@@ -108,20 +115,26 @@ function validateExtendedClaim({ spec, status }: Pod, errors: FieldErrors): void
   ] of requestMappings.entries()) {
     const at = `${field}.requestMappings[${index}]`;
     const container = containers.get(containerName);
-    if (!container) errors.invalid(`${at}.containerName`, containerName, NO_CONTAINER);
-    else if (container.resources?.requests?.[resourceName] === undefined)
+    if (!container) {
+      errors.invalid(`${at}.containerName`, containerName, NO_CONTAINER);
+    } else if (container.resources?.requests?.[resourceName] === undefined) {
       errors.invalid(`${at}.resourceName`, resourceName, NO_RESOURCE);
+    }
     errors.invalidEach(`${field}.requestName`, requestName, dns1123LabelErrors(requestName));
 
     const mapping = { containerName, resourceName, requestName };
     const key = JSON.stringify(mapping);
-    if (seen.has(key))
+    if (seen.has(key)) {
       for (const [name, value] of Object.entries(mapping)) errors.duplicate(`${at}.${name}`, value);
+    }
     seen.add(key);
   }
 
-  if (!claim) errors.required(`${field}.resourceClaimName`);
-  else errors.invalidEach(`${field}.resourceClaimName`, claim, dns1123SubdomainErrors(claim));
+  if (!claim) {
+    errors.required(`${field}.resourceClaimName`);
+  } else {
+    errors.invalidEach(`${field}.resourceClaimName`, claim, dns1123SubdomainErrors(claim));
+  }
 }
 
 /** A pod has at most one address of each family. */
@@ -136,11 +149,12 @@ function validateAddresses(
   });
   if (ips.length < 2) return;
   const wrong = ips.findIndex((ip) => parseIp(ip) === undefined);
-  if (wrong >= 0)
+  if (wrong >= 0) {
     errors.internal(
       `status.${name}`,
       `failed to check for dual stack with error:invalid IP[${wrong}]: ${ips[wrong]}`,
     );
+  }
   if (wrong >= 0 || ips.length > 2 || ips[0]?.includes(":") === ips[1]?.includes(":")) {
     const badValue = ips.map((ip) => ({ IP: ip }));
     errors.invalid(
@@ -169,23 +183,28 @@ function validateContainerStatuses({ spec, status }: Pod, errors: FieldErrors): 
       const { uid = 0, gid = 0, supplementalGroups = [] } = user.linux;
       validateId(`${at}.uid`, uid, errors);
       validateId(`${at}.gid`, gid, errors);
-      for (const [i, group] of supplementalGroups.entries())
+      for (const [i, group] of supplementalGroups.entries()) {
         validateId(`${at}.supplementalGroups[${i}]`, group, errors);
+      }
     }
   }
 
   const withPaths = (name: (typeof LISTS)[number]) =>
     (status?.[name] ?? []).map((one, index) => [`status.${name}[${index}]`, one] as const);
-  for (const [at, one] of withPaths("containerStatuses"))
+  for (const [at, one] of withPaths("containerStatuses")) {
     validateResourceStatuses(at, one, spec?.containers ?? [], errors);
-  for (const [at, one] of withPaths("initContainerStatuses"))
+  }
+  for (const [at, one] of withPaths("initContainerStatuses")) {
     validateResourceStatuses(at, one, spec?.initContainers ?? [], errors);
-  for (const [at, { allocatedResourcesStatus }] of withPaths("ephemeralContainerStatuses"))
-    if (allocatedResourcesStatus?.length)
+  }
+  for (const [at, { allocatedResourcesStatus }] of withPaths("ephemeralContainerStatuses")) {
+    if (allocatedResourcesStatus?.length) {
       errors.forbidden(
         `${at}.allocatedResourcesStatus`,
         "must not be specified in container status",
       );
+    }
+  }
 }
 
 const HEALTH = ["Healthy", "Unhealthy", "Unknown"];
@@ -206,7 +225,7 @@ function validateResourceStatuses(
     status.allocatedResourcesStatus ?? []
   ).entries()) {
     const at = `${field}.allocatedResourcesStatus[${index}]`;
-    if (container && !isRequested(container, name))
+    if (container && !isRequested(container, name)) {
       errors.invalid(
         `${at}.name`,
         name,
@@ -214,14 +233,17 @@ function validateResourceStatuses(
           ? NO_CLAIM
           : "must match one of the container's resource requests",
       );
+    }
 
     const seen = new Set<string>();
     for (const [i, { resourceID = "", health = "", message }] of resources.entries()) {
       const one = `${at}.resources[${i}]`;
       if (!HEALTH.includes(health)) errors.notSupported(`${one}.health`, health, HEALTH);
-      if (message === "") errors.required(`${one}.message`, "must be non-empty if specified");
-      else if (message !== undefined && message.length > MAX_HEALTH_MESSAGE)
+      if (message === "") {
+        errors.required(`${one}.message`, "must be non-empty if specified");
+      } else if (message !== undefined && message.length > MAX_HEALTH_MESSAGE) {
         errors.tooLong(`${one}.message`, MAX_HEALTH_MESSAGE);
+      }
       if (seen.has(resourceID)) errors.duplicate(`${one}.resourceID`, resourceID);
       seen.add(resourceID);
     }

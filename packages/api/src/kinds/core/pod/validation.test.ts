@@ -225,8 +225,9 @@ const INVALID: [body: Tree, causes: string[]][] = [
   ],
 ];
 
-for (const [body, expected] of INVALID)
+for (const [body, expected] of INVALID) {
   test(`a pod: ${expected[0]}`, () => assert.deepEqual(createCauses("Pod", body), expected));
+}
 
 test("a pod without containers is rejected", () => {
   const { causes } = update("Pod", pod(), (object) => delete object.spec.containers);

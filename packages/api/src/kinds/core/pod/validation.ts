@@ -39,8 +39,9 @@ function forbidAccountTokens({ volumes = [] }: PodSpec, errors: FieldErrors): vo
   volumes.forEach(({ projected }, index) => {
     (projected?.sources ?? []).forEach(({ serviceAccountToken }, at) => {
       const field = `spec.volumes[${index}].projected.sources[${at}].serviceAccountToken`;
-      if (serviceAccountToken)
+      if (serviceAccountToken) {
         errors.forbidden(field, "must not be specified when serviceAccountName is not set");
+      }
     });
   });
 }
@@ -51,8 +52,9 @@ function forbidAccountTokens({ volumes = [] }: PodSpec, errors: FieldErrors): vo
  */
 export function validatePodCreate({ metadata, spec }: Pod, errors: FieldErrors): void {
   for (const list of ["containers", "initContainers"] as const) validateImages(spec, list, errors);
-  if (spec?.ephemeralContainers?.length)
+  if (spec?.ephemeralContainers?.length) {
     errors.forbidden("spec.ephemeralContainers", "cannot be set on create");
+  }
   if (spec?.nodeName && spec.schedulingGates?.length) {
     errors.forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared");
   }
@@ -64,8 +66,9 @@ function validateImages(
   list: "containers" | "initContainers",
   errors: FieldErrors,
 ): void {
-  for (const [index, container] of (spec?.[list] ?? []).entries())
+  for (const [index, container] of (spec?.[list] ?? []).entries()) {
     validateImage(container, `spec.${list}[${index}]`, errors);
+  }
 }
 
 export function validatePodUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
@@ -73,8 +76,9 @@ export function validatePodUpdate(pod: Pod, old: Pod, errors: FieldErrors): void
   const before = old.spec;
   validateFixedAnnotations(pod, old, errors);
   for (const list of ["containers", "initContainers"] as const) {
-    if ((spec[list] ?? []).length !== (before[list] ?? []).length)
+    if ((spec[list] ?? []).length !== (before[list] ?? []).length) {
       return errors.forbidden(`spec.${list}`, "pod updates may not add or remove containers");
+    }
     validateImages(spec, list, errors);
   }
   if (!validateDeadline(spec.activeDeadlineSeconds, before.activeDeadlineSeconds, errors)) return;
@@ -85,11 +89,12 @@ export function validatePodUpdate(pod: Pod, old: Pod, errors: FieldErrors): void
   if (
     !jsonEqual(masked, before) &&
     !semanticEqual("core/v1.PodSpec", withoutEmpties(masked), before)
-  )
+  ) {
     errors.forbidden(
       "spec",
       `${MUTABLE_TEXT}\n${internalDifference("core/v1.PodSpec", before, masked)}`,
     );
+  }
 }
 
 /** Clients may send empty lists, which upstream's comparison treats as equal to missing ones. */
@@ -126,15 +131,18 @@ function validateDeadline(
 ): boolean {
   const field = "spec.activeDeadlineSeconds";
   if (deadline === undefined) {
-    if (before !== undefined)
+    if (before !== undefined) {
       errors.invalid(field, undefined, "must not update from a positive integer to nil value");
+    }
     return true;
   }
-  if (deadline < 0 || deadline > MAX_INT32)
+  if (deadline < 0 || deadline > MAX_INT32) {
     errors.invalid(field, deadline, `must be between 0 and ${MAX_INT32}, inclusive`);
-  else if (before !== undefined && before < deadline)
+  } else if (before !== undefined && before < deadline) {
     errors.invalid(field, deadline, "must be less than or equal to previous value");
-  else return true;
+  } else {
+    return true;
+  }
   return false;
 }
 
@@ -149,8 +157,9 @@ function maskMutable(spec: PodSpec, before: PodSpec): PodSpec {
     tolerations: before.tolerations,
     schedulingGates: before.schedulingGates,
   });
-  if (spec.initContainers)
+  if (spec.initContainers) {
     masked.initContainers = restoreImages(spec.initContainers, before.initContainers ?? []);
+  }
   if ((before.terminationGracePeriodSeconds ?? 0) < 0 && spec.terminationGracePeriodSeconds === 1) {
     masked.terminationGracePeriodSeconds = before.terminationGracePeriodSeconds;
   }
@@ -169,11 +178,12 @@ function restoreImages(
 function validateTolerationsUpdate(spec: PodSpec, before: PodSpec, errors: FieldErrors): void {
   const existing = new Set(spec.tolerations?.map(withoutSeconds));
   const kept = (before.tolerations ?? []).every((known) => existing.has(withoutSeconds(known)));
-  if (!kept)
+  if (!kept) {
     errors.forbidden(
       "spec.tolerations",
       "existing toleration can not be modified except its tolerationSeconds",
     );
+  }
 }
 
 function withoutSeconds({
@@ -186,16 +196,17 @@ function withoutSeconds({
 }
 
 export function validateEphemeralUpdate(pod: Pod, old: Pod, errors: FieldErrors): void {
-  if (isMirrorPod(old))
+  if (isMirrorPod(old)) {
     return errors.forbidden("[]", "static pods do not support ephemeral containers");
+  }
   validatePod(pod, errors);
   const added = firstByName(pod.spec?.ephemeralContainers);
   (old.spec?.ephemeralContainers ?? []).forEach((container) => {
     const now = added.get(container.name);
     const what = `existing ephemeral containers ${JSON.stringify(container.name)}`;
-    if (now === undefined)
+    if (now === undefined) {
       errors.forbidden("spec.ephemeralContainers", `${what} may not be removed\n`);
-    else if (!jsonEqual(now, container)) {
+    } else if (!jsonEqual(now, container)) {
       const difference = internalDifference("core/v1.EphemeralContainer", container, now);
       errors.forbidden("spec.ephemeralContainers", `${what} may not be changed\n${difference}`);
     }

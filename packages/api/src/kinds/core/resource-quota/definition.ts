@@ -38,8 +38,9 @@ function warnings({ spec }: ResourceQuota): string[] {
     const name = isShort ? resource : `requests.${resource}`;
     const request = hard[name];
     const limit = hard[`limits.${resource}`];
-    if (!request || !limit || compareQuantity(parseQuantity(request), parseQuantity(limit)) <= 0)
+    if (!request || !limit || compareQuantity(parseQuantity(request), parseQuantity(limit)) <= 0) {
       return [];
+    }
     return [`ResourceQuota ${name} (${request}) should be less than limits.${resource} (${limit})`];
   });
 }

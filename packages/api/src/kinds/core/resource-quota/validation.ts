@@ -55,8 +55,9 @@ export function validateQuotaUpdate(
   old: ResourceQuota,
   errors: FieldErrors,
 ): void {
-  if (!sameMembers(quota.spec?.scopes ?? [], old.spec?.scopes ?? []))
+  if (!sameMembers(quota.spec?.scopes ?? [], old.spec?.scopes ?? [])) {
     errors.invalid("spec.scopes", asSent(quota.spec, "scopes"), FIELD_IMMUTABLE);
+  }
 }
 
 const sameMembers = (a: readonly string[], b: readonly string[]): boolean =>
@@ -74,10 +75,14 @@ export function validateQuotaStatus(
 function validateList(list: ResourceList | undefined, field: string, errors: FieldErrors): void {
   for (const [name, text] of Object.entries(list ?? {})) {
     const at = `${field}[${name}]`;
-    if (HUGE_PAGES.test(name)) errors.invalidEach(at, name, qualifiedNameErrors(name));
-    else validateResourceName(name, at, errors);
-    if (!name.includes("/") && !isStandard(name))
+    if (HUGE_PAGES.test(name)) {
+      errors.invalidEach(at, name, qualifiedNameErrors(name));
+    } else {
+      validateResourceName(name, at, errors);
+    }
+    if (!name.includes("/") && !isStandard(name)) {
       errors.invalid(at, name, "must be a standard resource for quota");
+    }
     validateAmount(name, text, at, errors);
   }
 }
@@ -91,8 +96,9 @@ export function validateAmount(
 ): void {
   const { nanos } = parseQuantity(text);
   if (nanos < 0n) errors.invalid(field, text, NON_NEGATIVE);
-  if (nanos % 1_000_000_000n !== 0n && isCounted(name))
+  if (nanos % 1_000_000_000n !== 0n && isCounted(name)) {
     errors.invalid(field, text, "must be an integer");
+  }
 }
 
 const isStandard = (name: string): boolean => STANDARD.has(name) || HUGE_PAGES.test(name);
@@ -111,15 +117,17 @@ function validateScopes(
   const unsupported = unsupportedCounts(hard);
   for (const scope of scopes) {
     if (!SCOPES.includes(scope)) errors.invalid(field, scopes, "unsupported scope");
-    for (let left = unsupported(scope); left > 0; left--)
+    for (let left = unsupported(scope); left > 0; left--) {
       errors.invalid(field, scopes, "unsupported scope applied to resource");
+    }
   }
   for (const [a, b] of [
     ["BestEffort", "NotBestEffort"],
     ["Terminating", "NotTerminating"],
   ] as const) {
-    if (scopes.includes(a) && scopes.includes(b))
+    if (scopes.includes(a) && scopes.includes(b)) {
       errors.invalid(field, scopes, "conflicting scopes");
+    }
   }
 }
 
@@ -152,8 +160,9 @@ function validateSelector({ scopes, scopeSelector, hard = {} }: Spec, errors: Fi
 
   for (const { scopeName, operator, values = [] } of scopeSelector?.matchExpressions ?? []) {
     names.push(scopeName);
-    if (!SCOPES.includes(scopeName))
+    if (!SCOPES.includes(scopeName)) {
       errors.invalid(`${at}.scopeName`, scopeName, "unsupported scope");
+    }
     for (let left = unsupported(scopeName); left > 0; left--) {
       badValue ??= internalForm("core/v1.ScopeSelector", scopeSelector);
       errors.invalid(at, badValue, "unsupported scope applied to resource");
@@ -165,14 +174,15 @@ function validateSelector({ scopes, scopeSelector, hard = {} }: Spec, errors: Fi
       errors.invalid(`${at}.operator`, operator, problem);
     }
 
-    if (!OPERATORS.includes(operator))
+    if (!OPERATORS.includes(operator)) {
       errors.invalid(`${at}.operator`, operator, "not a valid selector operator");
-    else if (operator.endsWith("In")) {
-      if (values.length === 0)
+    } else if (operator.endsWith("In")) {
+      if (values.length === 0) {
         errors.required(
           `${at}.values`,
           "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector",
         );
+      }
     } else if (values.length > 0) {
       errors.invalid(
         `${at}.values`,

@@ -35,19 +35,24 @@ function validateAddresses(spec: ServiceSpec, errors: FieldErrors): void {
     ipFamilyPolicy: policy,
   } = spec;
   if (!clusterIP) {
-    if (ips.length > 0)
+    if (ips.length > 0) {
       errors.invalid("spec.clusterIPs", ips, "must be empty when `clusterIP` is not specified");
-  } else if (ips.length === 0) errors.required("spec.clusterIPs");
-  else if (ips[0] !== clusterIP)
+    }
+  } else if (ips.length === 0) {
+    errors.required("spec.clusterIPs");
+  } else if (ips[0] !== clusterIP) {
     errors.invalid("spec.clusterIPs", ips, "first value must match `clusterIP`");
+  }
   const repeated = repeatedIndexes(families);
   families.forEach((family, index) => {
-    if (!FAMILIES.includes(family))
+    if (!FAMILIES.includes(family)) {
       errors.notSupported(`spec.ipFamilies[${index}]`, family, FAMILIES);
+    }
     if (repeated.has(index)) errors.duplicate(`spec.ipFamilies[${index}]`, family);
   });
-  if (policy !== undefined && !POLICIES.includes(policy))
+  if (policy !== undefined && !POLICIES.includes(policy)) {
     errors.notSupported("spec.ipFamilyPolicy", policy, POLICIES);
+  }
   if (validateEach(ips, errors)) validatePair(spec, ips, families, errors);
 }
 
@@ -67,8 +72,9 @@ function validateEach(ips: readonly string[], errors: FieldErrors): boolean {
       valid &&= parseIp(ip) !== undefined;
     }
   });
-  if (ips.length > MAX_ADDRESSES)
+  if (ips.length > MAX_ADDRESSES) {
     errors.invalid("spec.clusterIPs", ips, "may only hold up to 2 values");
+  }
   return valid;
 }
 
@@ -103,10 +109,12 @@ export function validateAddressesUpdate(
   errors: FieldErrors,
 ): void {
   if (spec.type === "ExternalName" || before.type === "ExternalName") return;
-  if (!isHeadless(spec) || !isHeadless(before))
+  if (!isHeadless(spec) || !isHeadless(before)) {
     validateImmutableEntries(["clusterIPs", "clusterIP"], spec, before, errors);
-  if (!isHeadless(spec) && !isHeadless(before))
+  }
+  if (!isHeadless(spec) && !isHeadless(before)) {
     validateImmutableEntries(["ipFamilies", "ipFamily"], spec, before, errors);
+  }
 }
 
 function validateImmutableEntries(
@@ -119,12 +127,14 @@ function validateImmutableEntries(
   const old = before[field] ?? [];
   old.forEach((value, index) => {
     const kept = values.length === old.length || (index === 0 && values.length > 0);
-    if (kept && values[index] !== value)
+    if (kept && values[index] !== value) {
       errors.invalid(`spec.${field}[${index}]`, values, "may not change once set");
+    }
   });
   if (old.length <= values.length) return;
-  if ((spec.clusterIPs ?? []).length === 0)
+  if ((spec.clusterIPs ?? []).length === 0) {
     errors.invalid(`spec.${field}[0]`, values, `primary ${one} can not be unset`);
+  }
   if (values.length === 1 && spec.ipFamilyPolicy !== "SingleStack") {
     errors.invalid(
       "spec.ipFamilyPolicy",

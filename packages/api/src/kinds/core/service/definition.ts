@@ -56,13 +56,15 @@ export const services = defineResource(Services, {
     if (isExternallyAccessible(spec)) spec.externalTrafficPolicy ||= "Cluster";
     if (spec.type === "LoadBalancer") {
       spec.allocateLoadBalancerNodePorts ??= true;
-      for (const ingress of service.status?.loadBalancer?.ingress ?? [])
+      for (const ingress of service.status?.loadBalancer?.ingress ?? []) {
         if (ingress.ip) ingress.ipMode ??= "VIP";
+      }
     }
     for (const port of spec.ports ?? []) {
       port.protocol ||= "TCP";
-      if (port.targetPort === undefined || port.targetPort === 0 || port.targetPort === "")
+      if (port.targetPort === undefined || port.targetPort === 0 || port.targetPort === "") {
         port.targetPort = port.port ?? 0;
+      }
     }
   },
   strategy: {
@@ -91,8 +93,9 @@ export const services = defineResource(Services, {
   // The policy means nothing for an ExternalName. It counts again if the Service gets another type
   // by a patch.
   withoutHidden(service) {
-    if (service.spec?.type !== "ExternalName" || service.spec.internalTrafficPolicy === undefined)
+    if (service.spec?.type !== "ExternalName" || service.spec.internalTrafficPolicy === undefined) {
       return service;
+    }
     const { internalTrafficPolicy: _, ...spec } = service.spec;
     return { ...service, spec };
   },

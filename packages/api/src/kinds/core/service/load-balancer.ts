@@ -41,8 +41,9 @@ export function validateLoadBalancing(service: Service, errors: FieldErrors): vo
   const isLoadBalancer = spec.type === "LoadBalancer";
   validateSourceRanges(service, isLoadBalancer, errors);
   const { allocateLoadBalancerNodePorts: allocate } = spec;
-  if (allocate !== undefined && !isLoadBalancer)
+  if (allocate !== undefined && !isLoadBalancer) {
     errors.forbidden("spec.allocateLoadBalancerNodePorts", ONLY_LOAD_BALANCER);
+  }
   if (allocate === undefined && isLoadBalancer) errors.required("allocateLoadBalancerNodePorts");
   validateClass(spec, errors);
 }
@@ -52,13 +53,15 @@ export function validateClass(
   errors: FieldErrors,
 ): void {
   if (loadBalancerClass === undefined) return;
-  if (type !== "LoadBalancer") errors.forbidden("spec.loadBalancerClass", ONLY_LOAD_BALANCER);
-  else
+  if (type !== "LoadBalancer") {
+    errors.forbidden("spec.loadBalancerClass", ONLY_LOAD_BALANCER);
+  } else {
     errors.invalidEach(
       "spec.loadBalancerClass",
       loadBalancerClass,
       qualifiedNameErrors(loadBalancerClass),
     );
+  }
 }
 
 /**
@@ -92,13 +95,14 @@ function validateSourceRanges(
       annotation.trim() !== "" &&
       annotation.split(",").some((range) => cidrErrors(range.trim()).length > 0);
     const problem = "must be a comma separated list of CIDRs e.g. 192.168.0.0/16,10.0.0.0/8";
-    if (bad)
+    if (bad) {
       errors.invalidIfNew(
         field,
         annotation,
         [problem],
         ["metadata", "annotations", SOURCE_RANGES_ANNOTATION],
       );
+    }
   }
 }
 
@@ -128,12 +132,14 @@ function validateIngressAddress(
   errors: FieldErrors,
 ): void {
   if (ip) errors.invalidIfNew(`${field}.ip`, ip, ipErrors(ip));
-  if (ip && mode === undefined)
+  if (ip && mode === undefined) {
     errors.required(`${field}.ipMode`, "must be specified when `ip` is set");
-  if (!ip && mode !== undefined)
+  }
+  if (!ip && mode !== undefined) {
     errors.forbidden(`${field}.ipMode`, "may not be specified when `ip` is not set");
-  else if (mode !== undefined && mode !== "VIP" && mode !== "Proxy")
+  } else if (mode !== undefined && mode !== "VIP" && mode !== "Proxy") {
     errors.notSupported(`${field}.ipMode`, mode, ["Proxy", "VIP"]);
+  }
 }
 
 /** Validates a hostname in a load balancer's status. */

@@ -18,8 +18,9 @@ type Spec = NonNullable<Service["spec"]>;
 export function keepAllocated(spec: Spec, before: Spec): void {
   if (needsClusterIp(spec) && needsClusterIp(before)) {
     if (!spec.clusterIP && before.clusterIP) spec.clusterIP = before.clusterIP;
-    if (isUnset(spec.clusterIPs) && spec.clusterIP === before.clusterIP && before.clusterIPs)
+    if (isUnset(spec.clusterIPs) && spec.clusterIP === before.clusterIP && before.clusterIPs) {
       spec.clusterIPs = before.clusterIPs;
+    }
 
     const keepsAddresses = jsonEqual(spec.clusterIPs, before.clusterIPs);
     if (
@@ -27,8 +28,9 @@ export function keepAllocated(spec: Spec, before: Spec): void {
       before.ipFamilies &&
       keepsAddresses &&
       !mayLoseFamily(spec, before)
-    )
+    ) {
       spec.ipFamilies = before.ipFamilies;
+    }
 
     spec.ipFamilyPolicy ??= before.ipFamilyPolicy as string;
     if (spec.ipFamilyPolicy === undefined) delete spec.ipFamilyPolicy;
@@ -84,9 +86,11 @@ export function normalizeClusterIps(spec: Spec, before: Spec | undefined): void 
   }
   if ((spec.clusterIP ?? "") === (before.clusterIP ?? "")) return;
   const untouched = jsonEqual(spec.clusterIPs ?? [], before.clusterIPs ?? []);
-  if (!spec.clusterIP && untouched) delete spec.clusterIPs;
-  else if (spec.clusterIP && (untouched || isUnset(spec.clusterIPs)))
+  if (!spec.clusterIP && untouched) {
+    delete spec.clusterIPs;
+  } else if (spec.clusterIP && (untouched || isUnset(spec.clusterIPs))) {
     spec.clusterIPs = [spec.clusterIP];
+  }
 }
 
 /**
@@ -100,20 +104,25 @@ export function dropTypeDependentFields(spec: Spec, before: Spec): void {
     if (same) delete spec.clusterIPs;
   }
   if (lost(needsClusterIp) && jsonEqual(spec.ipFamilies, before.ipFamilies)) delete spec.ipFamilies;
-  if (lost(needsClusterIp) && spec.ipFamilyPolicy === before.ipFamilyPolicy)
+  if (lost(needsClusterIp) && spec.ipFamilyPolicy === before.ipFamilyPolicy) {
     delete spec.ipFamilyPolicy;
+  }
   const allocated = new Set(nodePortsOf(before));
-  if (lost(hasNodePorts) && nodePortsOf(spec).every((port) => allocated.has(port)))
+  if (lost(hasNodePorts) && nodePortsOf(spec).every((port) => allocated.has(port))) {
     for (const port of spec.ports ?? []) delete port.nodePort;
-  if (lost(needsHealthCheck) && spec.healthCheckNodePort === before.healthCheckNodePort)
+  }
+  if (lost(needsHealthCheck) && spec.healthCheckNodePort === before.healthCheckNodePort) {
     delete spec.healthCheckNodePort;
+  }
   if (lost(isLoadBalancer)) {
-    if (spec.allocateLoadBalancerNodePorts === before.allocateLoadBalancerNodePorts)
+    if (spec.allocateLoadBalancerNodePorts === before.allocateLoadBalancerNodePorts) {
       delete spec.allocateLoadBalancerNodePorts;
+    }
     if (spec.loadBalancerClass === before.loadBalancerClass) delete spec.loadBalancerClass;
   }
-  if (lost(isExternallyAccessible) && spec.externalTrafficPolicy === before.externalTrafficPolicy)
+  if (lost(isExternallyAccessible) && spec.externalTrafficPolicy === before.externalTrafficPolicy) {
     delete spec.externalTrafficPolicy;
+  }
 
   function lost(has: (spec: Spec) => boolean): boolean {
     return has(before) && !has(spec);

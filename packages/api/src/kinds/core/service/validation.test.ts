@@ -76,8 +76,9 @@ const INVALID: [kind: string, body: Tree, causes: string[]][] = [
   ],
 ];
 
-for (const [kind, body, expected] of INVALID)
+for (const [kind, body, expected] of INVALID) {
   test(`${kind}: ${expected[0]}`, () => assert.deepEqual(createCauses(kind, body), expected));
+}
 
 const loadBalancerService = service({
   type: "LoadBalancer",
@@ -102,8 +103,9 @@ test("cluster IPs and IP families omitted from an update are kept", () => {
     ipFamilyPolicy: "SingleStack",
   });
   const { object, causes } = update("Service", dual, ({ spec }) => {
-    for (const name of ["clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"])
+    for (const name of ["clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"]) {
       delete spec[name];
+    }
   });
   assert.deepEqual(causes, []);
   assert.deepEqual(

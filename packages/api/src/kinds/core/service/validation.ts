@@ -49,8 +49,9 @@ export function validateService(service: Service, errors: FieldErrors): void {
     );
   }
 
-  if (ports.length === 0 && !isHeadless(spec) && spec.type !== "ExternalName")
+  if (ports.length === 0 && !isHeadless(spec) && spec.type !== "ExternalName") {
     errors.required("spec.ports");
+  }
   validateByType(spec, errors);
 
   const names = new Set<string>();
@@ -63,18 +64,20 @@ export function validateService(service: Service, errors: FieldErrors): void {
   (spec.externalIPs ?? []).forEach((ip, index) => {
     const problems = ipErrors(ip);
     errors.invalidIfNew(`spec.externalIPs[${index}]`, ip, problems);
-    if (problems.length === 0)
+    if (problems.length === 0) {
       errors.invalidEach(`spec.externalIPs[${index}]`, ip, specialIpErrors(ip));
+    }
   });
 
   oneOf("spec.type", spec.type, TYPES, errors);
   if (spec.type === "ClusterIP") {
     ports.forEach(({ nodePort }, index) => {
-      if (nodePort)
+      if (nodePort) {
         errors.forbidden(
           `spec.ports[${index}].nodePort`,
           "may not be used when `type` is 'ClusterIP'",
         );
+      }
     });
   }
 
@@ -92,16 +95,22 @@ function validateByType(spec: ServiceSpec, errors: FieldErrors): void {
     );
   }
   if (spec.type !== "ExternalName") return;
-  if ((spec.clusterIPs ?? []).length > 0)
+  if ((spec.clusterIPs ?? []).length > 0) {
     errors.forbidden("spec.clusterIPs", "may not be set for ExternalName services");
-  if ((spec.ipFamilies ?? []).length > 0)
+  }
+  if ((spec.ipFamilies ?? []).length > 0) {
     errors.forbidden("spec.ipFamilies", "may not be set for ExternalName services");
-  if (spec.ipFamilyPolicy !== undefined)
+  }
+  if (spec.ipFamilyPolicy !== undefined) {
     errors.forbidden("spec.ipFamilyPolicy", "may not be set for ExternalName services");
+  }
   // A fully qualified name may end in a dot.
   const name = (spec.externalName ?? "").replace(/\.$/, "");
-  if (name === "") errors.required("spec.externalName");
-  else errors.invalidEach("spec.externalName", name, dns1123SubdomainErrors(name));
+  if (name === "") {
+    errors.required("spec.externalName");
+  } else {
+    errors.invalidEach("spec.externalName", name, dns1123SubdomainErrors(name));
+  }
 }
 
 function validateServicePort(
@@ -115,13 +124,16 @@ function validateServicePort(
     errors.invalidEach(`${field}.name`, port.name, dns1123LabelErrors(port.name));
     if (names.has(port.name)) errors.duplicate(`${field}.name`, port.name);
     names.add(port.name);
-  } else if (needsName) errors.required(`${field}.name`);
+  } else if (needsName) {
+    errors.required(`${field}.name`);
+  }
   errors.invalidEach(`${field}.port`, port.port ?? 0, portNumberErrors(port.port ?? 0));
   oneOf(`${field}.protocol`, port.protocol, PROTOCOLS, errors);
   validatePort(port.targetPort as number | string | undefined, `${field}.targetPort`, errors);
   const { appProtocol } = port;
-  if (appProtocol !== undefined)
+  if (appProtocol !== undefined) {
     errors.invalidEach(`${field}.appProtocol`, appProtocol, qualifiedNameErrors(appProtocol));
+  }
 }
 
 function validateAffinity(
@@ -131,14 +143,16 @@ function validateAffinity(
   const at = "spec.sessionAffinityConfig";
   const seconds = config?.clientIP?.timeoutSeconds;
   oneOf("spec.sessionAffinity", sessionAffinity, ["ClientIP", "None"], errors);
-  if (sessionAffinity === "None" && config)
+  if (sessionAffinity === "None" && config) {
     errors.forbidden(at, "must not be set when session affinity is None");
+  }
   if (sessionAffinity !== "ClientIP") return;
-  if (seconds === undefined)
+  if (seconds === undefined) {
     return errors.required(
       `${at}.clientIP.timeoutSeconds`,
       "when session affinity type is ClientIP",
     );
+  }
   if (seconds > 0 && seconds <= MAX_AFFINITY_SECONDS) return;
   errors.invalid(
     `${at}.clientIP.timeoutSeconds`,
@@ -159,11 +173,12 @@ function validateUnique(ports: readonly ServicePort[], errors: FieldErrors): voi
   const numbers = new Set<string>();
   ports.forEach(({ protocol, port }, index) => {
     const key = `${protocol}/${port}`;
-    if (numbers.has(key))
+    if (numbers.has(key)) {
       errors.duplicate(
         `spec.ports[${index}]`,
         internalForm("core/v1.ServicePort", { port, protocol }),
       );
+    }
     numbers.add(key);
   });
 }
@@ -175,32 +190,36 @@ function validateTraffic(spec: ServiceSpec, errors: FieldErrors): void {
     trafficDistribution,
   } = spec;
 
-  if (isExternallyAccessible(spec))
+  if (isExternallyAccessible(spec)) {
     oneOf("spec.externalTrafficPolicy", external, TRAFFIC_POLICIES, errors);
-  else if (external)
+  } else if (external) {
     errors.invalid(
       "spec.externalTrafficPolicy",
       external,
       "may only be set for externally-accessible services",
     );
+  }
 
   if (spec.healthCheckNodePort) {
     const field = "spec.healthCheckNodePort";
     const problem =
       "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
-    if (!needsHealthCheck(spec)) errors.invalid(field, spec.healthCheckNodePort, problem);
-    else
+    if (!needsHealthCheck(spec)) {
+      errors.invalid(field, spec.healthCheckNodePort, problem);
+    } else {
       errors.invalidEach(
         field,
         spec.healthCheckNodePort,
         portNumberErrors(spec.healthCheckNodePort),
       );
+    }
   }
 
   if (internal === undefined) {
     if (needsInternalTrafficPolicy(spec)) errors.required("spec.internalTrafficPolicy");
-  } else if (!TRAFFIC_POLICIES.includes(internal))
+  } else if (!TRAFFIC_POLICIES.includes(internal)) {
     errors.notSupported("spec.internalTrafficPolicy", internal, TRAFFIC_POLICIES);
+  }
   if (trafficDistribution !== undefined && !DISTRIBUTIONS.includes(trafficDistribution)) {
     errors.notSupported("spec.trafficDistribution", trafficDistribution, DISTRIBUTIONS);
   }

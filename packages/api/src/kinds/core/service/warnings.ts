@@ -22,25 +22,28 @@ export function serviceWarnings({ metadata, spec = {} }: Service): string[] {
   } = spec;
   const isHeadless = type === "ClusterIP" && clusterIP === "None";
 
-  if (metadata.annotations?.[HINTS] !== undefined)
+  if (metadata.annotations?.[HINTS] !== undefined) {
     warnings.push(`annotation ${HINTS} is deprecated, please use ${TOPOLOGY_MODE} instead`);
+  }
   warnings.push(
     ...(spec.clusterIPs ?? []).flatMap((ip, index) => ipWarnings(ip, `spec.clusterIPs[${index}]`)),
   );
   if (isHeadless) {
     if (loadBalancerIP) warnings.push("spec.loadBalancerIP is ignored for headless services");
     if (externalIPs.length > 0) warnings.push("spec.externalIPs is ignored for headless services");
-    if (sessionAffinity === "ClientIP")
+    if (sessionAffinity === "ClientIP") {
       warnings.push("spec.SessionAffinity is ignored for headless services");
+    }
   }
 
   warnings.push(
     ...externalIPs.flatMap((ip, index) => ipWarnings(ip, `spec.externalIPs[${index}]`)),
   );
-  if (externalIPs.length > 0 && !isHeadless && type !== "ExternalName")
+  if (externalIPs.length > 0 && !isHeadless && type !== "ExternalName") {
     warnings.push(
       "spec.externalIPs is deprecated and may no longer be implemented in some clusters",
     );
+  }
   if (loadBalancerIP) warnings.push(...ipWarnings(loadBalancerIP, "spec.loadBalancerIP"));
 
   const ranges = spec.loadBalancerSourceRanges ?? [];
@@ -50,12 +53,15 @@ export function serviceWarnings({ metadata, spec = {} }: Service): string[] {
     ),
   );
 
-  if (externalIPs.length > 0 && type === "ExternalName")
+  if (externalIPs.length > 0 && type === "ExternalName") {
     warnings.push('spec.externalIPs is ignored when spec.type is "ExternalName"');
-  if (type !== "ExternalName" && externalName)
+  }
+  if (type !== "ExternalName" && externalName) {
     warnings.push('spec.externalName is ignored when spec.type is not "ExternalName"');
-  if (trafficDistribution === "PreferClose")
+  }
+  if (trafficDistribution === "PreferClose") {
     warnings.push('spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"');
+  }
 
   return warnings;
 }

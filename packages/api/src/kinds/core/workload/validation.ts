@@ -33,15 +33,18 @@ export function validateSelectorAndTemplate(
   errors: FieldErrors,
 ): void {
   const { selector, template } = spec;
-  if (!selector) errors.required("spec.selector");
-  else {
+  if (!selector) {
+    errors.required("spec.selector");
+  } else {
     validateLabelSelector(selector, "spec.selector", errors);
-    if (isEmptySelector(selector))
+    if (isEmptySelector(selector)) {
       errors.invalid("spec.selector", selector, `empty selector is invalid for ${kind}`);
+    }
   }
   if (selector && !isUsableSelector(selector)) {
-    if (kind !== "statefulset")
+    if (kind !== "statefulset") {
       return errors.invalid("spec.selector", selector, "invalid label selector");
+    }
     errors.invalid("spec.selector", selector, "");
     return validateRestarts(owner, template, errors);
   }
@@ -79,8 +82,9 @@ function validateRestarts(
   errors: FieldErrors,
 ): void {
   const { restartPolicy, activeDeadlineSeconds } = template?.spec ?? {};
-  if (restartPolicy && restartPolicy !== "Always")
+  if (restartPolicy && restartPolicy !== "Always") {
     errors.notSupported("spec.template.spec.restartPolicy", restartPolicy, ["Always"]);
+  }
   if (activeDeadlineSeconds !== undefined) {
     errors.forbidden(
       "spec.template.spec.activeDeadlineSeconds",
@@ -99,8 +103,9 @@ export function nonNegativeCounts(
   names: readonly string[],
   errors: FieldErrors,
 ): void {
-  for (const name of names)
+  for (const name of names) {
     nonNegative(`status.${name}`, status?.[name] as number | undefined, errors);
+  }
 }
 
 /**
@@ -120,23 +125,26 @@ export function atMostReplicas(
 ): void {
   for (const name of names) {
     const count = numberIn(status, name);
-    if (count > numberIn(status, "replicas"))
+    if (count > numberIn(status, "replicas")) {
       errors.invalid(`status.${name}`, count, "cannot be greater than status.replicas");
+    }
   }
 }
 
 export function availableAtMostReady(status: Counts, text: string, errors: FieldErrors): void {
   const available = numberIn(status, "availableReplicas");
-  if (available > numberIn(status, "readyReplicas"))
+  if (available > numberIn(status, "readyReplicas")) {
     errors.invalid("status.availableReplicas", available, text);
+  }
 }
 
 /** status.collisionCount must never decrease. */
 export function notDecremented(status: Counts, before: Counts, errors: FieldErrors): void {
   if (before?.["collisionCount"] === undefined) return;
   const count = numberIn(status, "collisionCount");
-  if (status?.["collisionCount"] === undefined || count < numberIn(before, "collisionCount"))
+  if (status?.["collisionCount"] === undefined || count < numberIn(before, "collisionCount")) {
     errors.invalid("status.collisionCount", count, "cannot be decremented");
+  }
 }
 
 const REPLICA_COUNTS = [

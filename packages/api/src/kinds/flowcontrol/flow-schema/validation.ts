@@ -28,14 +28,16 @@ export function validateFlowSchema(
   errors: FieldErrors,
 ): void {
   const precedence = spec?.matchingPrecedence ?? 0;
-  if (precedence <= 0)
+  if (precedence <= 0) {
     errors.invalid("spec.matchingPrecedence", precedence, "must be a positive value");
-  if (precedence > MAX_PRECEDENCE)
+  }
+  if (precedence > MAX_PRECEDENCE) {
     errors.invalid(
       "spec.matchingPrecedence",
       precedence,
       `must not be greater than ${MAX_PRECEDENCE}`,
     );
+  }
   if (precedence === 1 && metadata.name !== "exempt") {
     errors.invalid(
       "spec.matchingPrecedence",
@@ -53,36 +55,42 @@ export function validateFlowSchema(
   }
 
   const level = spec?.priorityLevelConfiguration?.name;
-  if (!level)
+  if (!level) {
     errors.required("spec.priorityLevelConfiguration.name", "must reference a priority level");
-  else
+  } else {
     errors.invalidEach(
       "spec.priorityLevelConfiguration.name",
       level,
       dns1123SubdomainErrors(level),
     );
+  }
 
   (spec?.rules ?? []).forEach((rule, index) => {
     validateRule(rule, `spec.rules[${index}]`, errors);
   });
 
   const fixed = MANDATORY_SCHEMAS.find((one) => one.metadata.name === metadata.name);
-  if (fixed && !jsonEqual(spec, fixed.spec))
+  if (fixed && !jsonEqual(spec, fixed.spec)) {
     errors.invalid("spec", spec, `spec of '${metadata.name}' must equal the fixed value`);
+  }
 
   validateConditions(status?.conditions ?? [], errors);
 }
 
 function validateRule(rule: Rule, field: string, errors: FieldErrors): void {
   const { subjects = [], resourceRules = [], nonResourceRules = [] } = rule;
-  if (subjects.length === 0)
+  if (subjects.length === 0) {
     errors.required(`${field}.subjects`, "subjects must contain at least one value");
+  }
 
   for (const [index, subject] of subjects.entries()) {
     const at = `${field}.subjects[${index}]`;
     const member = KINDS[subject.kind as keyof typeof KINDS];
-    if (!member) errors.notSupported(`${at}.kind`, subject.kind ?? "", Object.keys(KINDS));
-    else validateSubject(subject, member, `${at}.${member}`, errors);
+    if (!member) {
+      errors.notSupported(`${at}.kind`, subject.kind ?? "", Object.keys(KINDS));
+    } else {
+      validateSubject(subject, member, `${at}.${member}`, errors);
+    }
 
     for (const other of member ? MEMBERS : []) {
       if (other === member || !subject[other]) continue;
@@ -148,15 +156,18 @@ function validateSubject(
   errors: FieldErrors,
 ): void {
   const named = subject[member] as { name?: string; namespace?: string } | undefined;
-  if (!named)
+  if (!named) {
     return errors.required(field, `${member} is required when subject kind is '${subject.kind}'`);
+  }
   const { name, namespace } = named;
   if (!name) errors.required(`${field}.name`);
   if (member !== "serviceAccount") return;
   if (name && name !== "*") errors.invalidEach(`${field}.name`, name, dns1123SubdomainErrors(name));
-  if (!namespace)
+  if (!namespace) {
     errors.required(`${field}.namespace`, "must specify namespace for service account");
-  else errors.invalidEach(`${field}.namespace`, namespace, dns1123LabelErrors(namespace));
+  } else {
+    errors.invalidEach(`${field}.namespace`, namespace, dns1123LabelErrors(namespace));
+  }
 }
 
 /** "*" means every name, so it must be the only one in its list. */
@@ -167,9 +178,11 @@ function validateNames(
   others: string,
   errors: FieldErrors,
 ): void {
-  if (names.length === 0) errors.required(field, missing);
-  else if (names.length > 1 && names.includes("*"))
+  if (names.length === 0) {
+    errors.required(field, missing);
+  } else if (names.length > 1 && names.includes("*")) {
     errors.invalid(field, names, `if '*' is present, must not specify other ${others}`);
+  }
 }
 
 function validateNamespaces(
@@ -202,6 +215,7 @@ const kindOf = (member: string): string => member.charAt(0).toUpperCase() + memb
 
 function validateVerbs(verbs: readonly string[] = [], field: string, errors: FieldErrors): void {
   validateNames(verbs, field, "verbs must contain at least one value", "verbs", errors);
-  if (!verbs.includes("*") && verbs.some((verb) => !VERBS.includes(verb)))
+  if (!verbs.includes("*") && verbs.some((verb) => !VERBS.includes(verb))) {
     errors.notSupported(field, verbs, VERBS);
+  }
 }

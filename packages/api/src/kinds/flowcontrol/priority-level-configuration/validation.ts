@@ -19,22 +19,29 @@ export function validatePriorityLevel(
   { metadata, spec, status }: PriorityLevelConfiguration,
   errors: FieldErrors,
 ): void {
-  if (metadata.annotations?.[PRESERVE_ZERO] !== undefined)
+  if (metadata.annotations?.[PRESERVE_ZERO] !== undefined) {
     errors.forbidden("metadata.annotations", `annotation '${PRESERVE_ZERO}' is forbidden`);
-  if ((metadata.name === "exempt") !== (spec?.type === "Exempt"))
+  }
+  if ((metadata.name === "exempt") !== (spec?.type === "Exempt")) {
     errors.invalid(
       "spec.type",
       spec?.type ?? "",
       "must be 'Exempt' if and only if `name` is 'exempt'",
     );
+  }
   if (spec?.type === "Exempt") {
     if (spec.limited) errors.forbidden("spec.limited", "must be nil if the type is not Limited");
     if (spec.exempt) validateShares(spec.exempt, "spec.exempt", errors);
   } else if (spec?.type === "Limited") {
     if (spec.exempt) errors.forbidden("spec.exempt", "must be nil if the type is Limited");
-    if (!spec.limited) errors.required("spec.limited", "must not be empty when type is Limited");
-    else validateLimited(spec.limited, errors);
-  } else errors.notSupported("spec.type", spec?.type ?? "", ["Exempt", "Limited"]);
+    if (!spec.limited) {
+      errors.required("spec.limited", "must not be empty when type is Limited");
+    } else {
+      validateLimited(spec.limited, errors);
+    }
+  } else {
+    errors.notSupported("spec.type", spec?.type ?? "", ["Exempt", "Limited"]);
+  }
   validateMandatory(metadata.name, spec, errors);
   validateConditions(status?.conditions ?? [], errors);
 }
@@ -71,8 +78,9 @@ function validateNominal(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (nominal < 0)
+  if (nominal < 0) {
     errors.invalid(`${field}.nominalConcurrencyShares`, nominal, "must be a non-negative integer");
+  }
 }
 
 function validateLendable(
@@ -80,8 +88,9 @@ function validateLendable(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (lendable < 0 || lendable > 100)
+  if (lendable < 0 || lendable > 100) {
     errors.invalid(`${field}.lendablePercent`, lendable, "must be between 0 and 100, inclusive");
+  }
 }
 
 function validateLimited(limited: Limited, errors: FieldErrors): void {
@@ -102,12 +111,16 @@ function validateResponse(response: Limited["limitResponse"], errors: FieldError
   const at = "spec.limited.limitResponse";
   const { type, queuing } = response ?? {};
   if (type === "Reject") {
-    if (queuing)
+    if (queuing) {
       errors.forbidden(`${at}.queuing`, "must be nil if limited.limitResponse.type is not Limited");
-  } else if (type !== "Queue") errors.notSupported(`${at}.type`, type ?? "", ["Queue", "Reject"]);
-  else if (!queuing)
+    }
+  } else if (type !== "Queue") {
+    errors.notSupported(`${at}.type`, type ?? "", ["Queue", "Reject"]);
+  } else if (!queuing) {
     errors.required(`${at}.queuing`, "must not be empty if limited.limitResponse.type is Limited");
-  else validateQueuing(queuing, `${at}.queuing`, errors);
+  } else {
+    validateQueuing(queuing, `${at}.queuing`, errors);
+  }
 }
 
 type Queuing = NonNullable<NonNullable<Limited["limitResponse"]>["queuing"]>;
@@ -117,15 +130,19 @@ function validateQueuing(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (queueLengthLimit <= 0)
+  if (queueLengthLimit <= 0) {
     errors.invalid(`${field}.queueLengthLimit`, queueLengthLimit, "must be positive");
-  if (queues <= 0) errors.invalid(`${field}.queues`, queues, "must be positive");
-  else if (queues > MAX_QUEUES)
+  }
+  if (queues <= 0) {
+    errors.invalid(`${field}.queues`, queues, "must be positive");
+  } else if (queues > MAX_QUEUES) {
     errors.invalid(`${field}.queues`, queues, `must not be greater than ${MAX_QUEUES}`);
-  if (handSize <= 0) errors.invalid(`${field}.handSize`, handSize, "must be positive");
-  else if (handSize > queues)
+  }
+  if (handSize <= 0) {
+    errors.invalid(`${field}.handSize`, handSize, "must be positive");
+  } else if (handSize > queues) {
     errors.invalid(`${field}.handSize`, handSize, `should not be greater than queues (${queues})`);
-  else {
+  } else {
     const bits = entropyBits(queues, handSize);
     if (bits > MAX_ENTROPY_BITS) {
       const problem = `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${MAX_ENTROPY_BITS}`;

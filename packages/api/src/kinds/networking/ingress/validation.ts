@@ -31,12 +31,13 @@ export function validateIngress(ingress: Ingress, errors: FieldErrors): void {
   const spec: Spec = ingress.spec ?? {};
   const { rules = [], tls = [], defaultBackend, ingressClassName } = spec;
 
-  if (rules.length === 0 && !defaultBackend)
+  if (rules.length === 0 && !defaultBackend) {
     errors.invalid(
       "spec",
       asSent(spec, "rules"),
       "either `defaultBackend` or `rules` must be specified",
     );
+  }
   if (defaultBackend) validateBackend(defaultBackend, "spec.defaultBackend", errors);
 
   rules.forEach((rule, index) => {
@@ -53,20 +54,22 @@ export function validateIngress(ingress: Ingress, errors: FieldErrors): void {
     hosts.forEach((host, i) => {
       validateDnsHost(host, `spec.tls[${index}].hosts[${i}]`, errors);
     });
-    if (secretName)
+    if (secretName) {
       errors.invalidEach(
         `spec.tls[${index}].secretName`,
         secretName,
         dns1123SubdomainErrors(secretName),
       );
+    }
   });
 
-  if (ingressClassName !== undefined)
+  if (ingressClassName !== undefined) {
     errors.invalidEach(
       "spec.ingressClassName",
       ingressClassName,
       dns1123SubdomainErrors(ingressClassName),
     );
+  }
 }
 
 /** Checked on creation only, since stored objects may have both the annotation and the field. */
@@ -100,8 +103,9 @@ function validateHost(host: string, field: string, errors: FieldErrors): void {
 
 function validateDnsHost(host: string, field: string, errors: FieldErrors): void {
   if (!host.includes("*")) return errors.invalidEach(field, host, dns1123SubdomainErrors(host));
-  if (byteLength(host) > MAX_HOST_BYTES)
+  if (byteLength(host) > MAX_HOST_BYTES) {
     errors.invalid(field, host, `must be no more than ${MAX_HOST_BYTES} characters`);
+  }
   if (WILDCARD.test(host)) return;
   const text =
     "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character";
@@ -118,37 +122,52 @@ function validatePath(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (pathType === undefined)
+  if (pathType === undefined) {
     return errors.required(`${field}.pathType`, "pathType must be specified");
-  if (!PATH_TYPES.includes(pathType))
+  }
+  if (!PATH_TYPES.includes(pathType)) {
     errors.notSupported(`${field}.pathType`, pathType, PATH_TYPES);
-  else if (pathType === "ImplementationSpecific") {
-    if (path !== "" && !path.startsWith("/"))
+  } else if (pathType === "ImplementationSpecific") {
+    if (path !== "" && !path.startsWith("/")) {
       errors.invalid(`${field}.path`, path, "must be an absolute path");
+    }
   } else {
     if (!path.startsWith("/")) errors.invalid(`${field}.path`, path, "must be an absolute path");
-    for (const part of BAD_SEQUENCES)
+    for (const part of BAD_SEQUENCES) {
       if (path.includes(part)) errors.invalid(`${field}.path`, path, `must not contain '${part}'`);
-    for (const suffix of INVALID_SUFFIXES)
-      if (path.endsWith(suffix))
+    }
+    for (const suffix of INVALID_SUFFIXES) {
+      if (path.endsWith(suffix)) {
         errors.invalid(`${field}.path`, path, `cannot end with '${suffix}'`);
+      }
+    }
   }
   validateBackend(backend ?? {}, `${field}.backend`, errors);
 }
 
 function validateBackend({ service, resource }: Backend, field: string, errors: FieldErrors): void {
-  if (service && resource)
+  if (service && resource) {
     errors.invalid(field, "", "cannot set both resource and service backends");
-  else if (resource) {
+  } else if (resource) {
     const { apiGroup, kind, name } = resource;
-    if (apiGroup !== undefined)
+    if (apiGroup !== undefined) {
       errors.invalidEach(`${field}.resource.apiGroup`, apiGroup, dns1123SubdomainErrors(apiGroup));
-    if (!kind) errors.required(`${field}.resource.kind`);
-    else errors.invalidEach(`${field}.resource.kind`, kind, pathSegmentErrors(kind));
-    if (!name) errors.required(`${field}.resource.name`);
-    else errors.invalidEach(`${field}.resource.name`, name, pathSegmentErrors(name));
-  } else if (service) validateService(service, field, errors);
-  else errors.invalid(field, "", "resource or service backend is required");
+    }
+    if (!kind) {
+      errors.required(`${field}.resource.kind`);
+    } else {
+      errors.invalidEach(`${field}.resource.kind`, kind, pathSegmentErrors(kind));
+    }
+    if (!name) {
+      errors.required(`${field}.resource.name`);
+    } else {
+      errors.invalidEach(`${field}.resource.name`, name, pathSegmentErrors(name));
+    }
+  } else if (service) {
+    validateService(service, field, errors);
+  } else {
+    errors.invalid(field, "", "resource or service backend is required");
+  }
 }
 
 function validateService(
@@ -156,39 +175,56 @@ function validateService(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (!name) errors.required(`${field}.service.name`);
-  else errors.invalidEach(`${field}.service.name`, name, dns1123LabelErrors(name));
-  if (port?.name && port.number)
+  if (!name) {
+    errors.required(`${field}.service.name`);
+  } else {
+    errors.invalidEach(`${field}.service.name`, name, dns1123LabelErrors(name));
+  }
+  if (port?.name && port.number) {
     errors.invalid(field, "", "cannot set both port name & port number");
-  else if (port?.name)
+  } else if (port?.name) {
     errors.invalidEach(`${field}.service.port.name`, port.name, portNameErrors(port.name));
-  else if (port?.number)
+  } else if (port?.number) {
     errors.invalidEach(`${field}.service.port.number`, port.number, portNumberErrors(port.number));
-  else errors.required(field, "port name or number is required");
+  } else {
+    errors.required(field, "port name or number is required");
+  }
 }
 
 export function validateIngressClass({ spec }: IngressClass, errors: FieldErrors): void {
   const controller = spec?.controller ?? "";
-  if (controller.length > MAX_CONTROLLER_BYTES)
+  if (controller.length > MAX_CONTROLLER_BYTES) {
     errors.tooLong("spec.controller", MAX_CONTROLLER_BYTES);
+  }
   validateDomainPath(controller, "spec.controller", errors);
   const { parameters } = spec ?? {};
   if (!parameters) return;
   const at = "spec.parameters";
   const { apiGroup, kind, name, scope, namespace } = parameters;
-  if (apiGroup !== undefined)
+  if (apiGroup !== undefined) {
     errors.invalidEach(`${at}.apiGroup`, apiGroup, dns1123SubdomainErrors(apiGroup));
-  if (!kind) errors.required(`${at}.kind`);
-  else errors.invalidEach(`${at}.kind`, kind, pathSegmentErrors(kind));
-  if (!name) errors.required(`${at}.name`);
-  else errors.invalidEach(`${at}.name`, name, pathSegmentErrors(name));
-  if (scope === undefined) errors.required(`${at}.scope`);
-  else if (scope !== "Cluster" && scope !== "Namespace")
+  }
+  if (!kind) {
+    errors.required(`${at}.kind`);
+  } else {
+    errors.invalidEach(`${at}.kind`, kind, pathSegmentErrors(kind));
+  }
+  if (!name) {
+    errors.required(`${at}.name`);
+  } else {
+    errors.invalidEach(`${at}.name`, name, pathSegmentErrors(name));
+  }
+  if (scope === undefined) {
+    errors.required(`${at}.scope`);
+  } else if (scope !== "Cluster" && scope !== "Namespace") {
     errors.notSupported(`${at}.scope`, scope, ["Cluster", "Namespace"]);
-  else if (scope === "Cluster") {
-    if (namespace !== undefined)
+  } else if (scope === "Cluster") {
+    if (namespace !== undefined) {
       errors.forbidden(`${at}.namespace`, "`parameters.scope` is set to 'Cluster'");
-  } else if (namespace === undefined)
+    }
+  } else if (namespace === undefined) {
     errors.required(`${at}.namespace`, "`parameters.scope` is set to 'Namespace'");
-  else errors.invalidEach(`${at}.namespace`, namespace, dns1123LabelErrors(namespace));
+  } else {
+    errors.invalidEach(`${at}.namespace`, namespace, dns1123LabelErrors(namespace));
+  }
 }

@@ -15,10 +15,12 @@ export const networkPolicies = defineResource(NetworkPolicies, {
   ],
   defaults({ spec }) {
     if (!spec) return;
-    for (const { ports } of [...(spec.ingress ?? []), ...(spec.egress ?? [])])
+    for (const { ports } of [...(spec.ingress ?? []), ...(spec.egress ?? [])]) {
       for (const port of ports ?? []) port.protocol ??= "TCP";
-    if ((spec.policyTypes ?? []).length === 0)
+    }
+    if ((spec.policyTypes ?? []).length === 0) {
       spec.policyTypes = (spec.egress ?? []).length > 0 ? ["Ingress", "Egress"] : ["Ingress"];
+    }
   },
   strategy: {
     tracksGeneration: true,

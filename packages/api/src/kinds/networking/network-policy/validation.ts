@@ -22,8 +22,9 @@ export function validateNetworkPolicy({ spec }: NetworkPolicy, errors: FieldErro
     validateRule(rule.ports, rule.to, `spec.egress[${index}]`, "to", errors);
   });
   const types = spec?.policyTypes ?? [];
-  if (types.length > TYPES.length)
+  if (types.length > TYPES.length) {
     return errors.invalid("spec.policyTypes", types, "may not specify more than two policyTypes");
+  }
   types.forEach((type, index) => {
     if (!TYPES.includes(type)) errors.notSupported(`spec.policyTypes[${index}]`, type, TYPES);
   });
@@ -45,8 +46,9 @@ function validateRule(
 }
 
 function validatePort({ protocol, port, endPort }: Port, field: string, errors: FieldErrors): void {
-  if (protocol !== undefined && !PROTOCOLS.includes(protocol))
+  if (protocol !== undefined && !PROTOCOLS.includes(protocol)) {
     errors.notSupported(`${field}.protocol`, protocol, PROTOCOLS);
+  }
   const at = `${field}.endPort`;
   if (typeof port === "number") {
     errors.invalidEach(`${field}.port`, port, portNumberErrors(port));
@@ -54,11 +56,13 @@ function validatePort({ protocol, port, endPort }: Port, field: string, errors: 
     if (endPort < port) errors.invalid(at, port, "must be greater than or equal to `port`");
     errors.invalidEach(at, endPort, portNumberErrors(endPort));
   } else if (typeof port === "string") {
-    if (endPort !== undefined)
+    if (endPort !== undefined) {
       errors.invalid(at, endPort, "may not be specified when `port` is non-numeric");
+    }
     errors.invalidEach(`${field}.port`, port, portNameErrors(port));
-  } else if (endPort !== undefined)
+  } else if (endPort !== undefined) {
     errors.invalid(at, endPort, "may not be specified when `port` is not specified");
+  }
 }
 
 function validatePeer(
@@ -72,9 +76,11 @@ function validatePeer(
   const count = [podSelector, namespaceSelector, ipBlock].filter(
     (part) => part !== undefined,
   ).length;
-  if (count === 0) errors.required(field, "must specify a peer");
-  else if (count > 1 && ipBlock)
+  if (count === 0) {
+    errors.required(field, "must specify a peer");
+  } else if (count > 1 && ipBlock) {
     errors.forbidden(field, "may not specify both ipBlock and another peer");
+  }
 }
 
 function validateBlock(
@@ -89,7 +95,8 @@ function validateBlock(
   except.forEach((text, index) => {
     const part = parseCidr(text);
     errors.invalidIfNew(`${field}.except[${index}]`, text, cidrErrors(text));
-    if (part && !isStrictSubset(part, block))
+    if (part && !isStrictSubset(part, block)) {
       errors.invalid(`${field}.except[${index}]`, text, "must be a strict subset of `cidr`");
+    }
   });
 }

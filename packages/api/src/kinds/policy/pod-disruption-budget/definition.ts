@@ -63,8 +63,9 @@ export const podDisruptionBudgets = defineResource(PodDisruptionBudgets, {
       ][]) {
         if (value === undefined) continue;
         const count = countOrPercent(`spec.${name}`, value, errors);
-        if (count > 100 && isPercent(value))
+        if (count > 100 && isPercent(value)) {
           errors.invalid(`spec.${name}`, value, "must not be greater than 100%");
+        }
       }
 
       validateLabelSelector(selector, "spec.selector", errors);

@@ -16,8 +16,9 @@ export function limitRanger({ store }: { store: CacheReader }): AdmissionPlugin 
     name: "LimitRanger",
     mutate(attributes, object, old) {
       if (attributes.definition.resource !== "pods" || !appliesTo(attributes, old)) return;
-      for (const range of rangesOf(attributes.namespace))
+      for (const range of rangesOf(attributes.namespace)) {
         applyContainerDefaults(range, object as Pod);
+      }
     },
     validate(attributes, object, old) {
       if (!object || !appliesTo(attributes, old)) return;
@@ -26,8 +27,9 @@ export function limitRanger({ store }: { store: CacheReader }): AdmissionPlugin 
           attributes.definition.resource === "pods"
             ? podViolations(range, object as Pod)
             : claimViolations(range, object as PersistentVolumeClaim);
-        if (found.length > 0)
+        if (found.length > 0) {
           throw forbidden(attributes.definition, attributes.name, aggregate(found));
+        }
       }
     },
   };
@@ -42,8 +44,9 @@ function appliesTo(
   old: KubeObject | undefined,
 ): boolean {
   if (definition.group !== "" || old?.metadata.deletionTimestamp) return false;
-  if (definition.resource === "pods")
+  if (definition.resource === "pods") {
     return operation === "CREATE" ? subresource === "" : subresource === "resize";
+  }
   return (
     subresource === "" &&
     definition.resource === "persistentvolumeclaims" &&

@@ -56,8 +56,11 @@ function check(
 ): void {
   test(name, async () => {
     const response = await admit(plugin, { user, ...what }, object, old);
-    if (typeof expected === "string") assert.equal(response, expected);
-    else assert.match(response, expected);
+    if (typeof expected === "string") {
+      assert.equal(response, expected);
+    } else {
+      assert.match(response, expected);
+    }
   });
 }
 
@@ -295,8 +298,9 @@ const forAudience = (...audiences: string[]) => ({
   ...token("mine", "u1"),
   spec: { ...token("mine", "u1").spec, audiences },
 });
-for (const audience of ["", "db", "store", "vault"])
+for (const audience of ["", "db", "store", "vault"]) {
   check(`a token for ${audience || "the API"}`, TOKEN, forAudience(audience), undefined, "");
+}
 check(
   "a token for something else",
   TOKEN,

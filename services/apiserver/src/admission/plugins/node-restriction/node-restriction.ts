@@ -68,16 +68,19 @@ const CHECKS: Record<string, (write: NodeWrite) => void | Promise<void>> = {
   "/persistentvolumeclaims": checkClaim,
   "/serviceaccounts": checkToken,
   "coordination.k8s.io/leases": ({ attributes, object, node, reject }) => {
-    if (attributes.namespace !== "kube-node-lease")
+    if (attributes.namespace !== "kube-node-lease") {
       reject(`can only access leases in the "kube-node-lease" system namespace`);
-    if ((attributes.name || object?.metadata.name) !== node)
+    }
+    if ((attributes.name || object?.metadata.name) !== node) {
       reject("can only access node lease with the same name as the requesting node");
+    }
   },
   "certificates.k8s.io/certificatesigningrequests": checkCertificateRequest,
   "resource.k8s.io/resourceslices": checkSlice,
   "storage.k8s.io/csinodes": ({ attributes, object, node, reject }) => {
-    if ((attributes.name || object?.metadata.name) !== node)
+    if ((attributes.name || object?.metadata.name) !== node) {
       reject("can only access CSINode with the same name as the requesting node");
+    }
   },
 };
 
@@ -93,21 +96,24 @@ function checkNode({ attributes, object, old, node, reject }: NodeWrite): void {
   if (operation === "CREATE") {
     if (source) reject(`${who} is not allowed to create pods with a non-nil configSource`);
     const labels = forbiddenLabels(object?.metadata.labels, undefined, true);
-    if (labels.length > 0)
+    if (labels.length > 0) {
       reject(`${who} is not allowed to set the following labels: ${labels.join(", ")}`);
+    }
     return;
   }
 
-  if (source && !jsonEqual(source, (old as Node).spec?.configSource))
+  if (source && !jsonEqual(source, (old as Node).spec?.configSource)) {
     reject(`${who} is not allowed to update configSource to a new non-nil configSource`);
+  }
   const taints = (one: KubeObject | undefined) => (one as Node | undefined)?.spec?.taints ?? [];
   if (!jsonEqual(taints(object), taints(old))) reject(`${who} is not allowed to modify taints`);
 
   // With an owner that doesn't exist, the garbage collector would delete the node, and the kubelet
   // could register it again with other labels (CVE-2025-5187).
   const owners = (one: KubeObject | undefined) => one?.metadata.ownerReferences ?? [];
-  if (!jsonEqual(owners(object), owners(old)))
+  if (!jsonEqual(owners(object), owners(old))) {
     reject(`${who} is not allowed to modify ownerReferences`);
+  }
 
   const labels = forbiddenLabels(object?.metadata.labels, old?.metadata.labels, false);
   if (labels.length > 0) reject(`is not allowed to modify labels: ${labels.join(", ")}`);
@@ -126,8 +132,9 @@ function checkClaim({ attributes, object, old, node, reject }: NodeWrite): void 
       withoutSize(object as PersistentVolumeClaim),
       withoutSize(old as PersistentVolumeClaim),
     )
-  )
+  ) {
     return;
+  }
   reject(
     `node ${JSON.stringify(node)} is not allowed to update fields other than status.quantity and status.conditions`,
   );
@@ -154,8 +161,9 @@ function checkSlice({ attributes, object, old, node, reject }: NodeWrite): void 
   if (operation !== "CREATE" && operation !== "DELETE") return;
   const slice = (operation === "CREATE" ? object : old) as ResourceSlice | undefined;
   const verb = operation.toLowerCase();
-  if (slice?.spec?.nodeName !== node)
+  if (slice?.spec?.nodeName !== node) {
     reject(`can only ${verb} ResourceSlice with the same NodeName as the requesting node`);
+  }
 }
 
 const KUBELET_SIGNERS = [
@@ -166,16 +174,19 @@ const KUBELET_SIGNERS = [
 /** A kubelet may not request certificates for another node's identity. */
 function checkCertificateRequest({ attributes, object, node, reject }: NodeWrite): void {
   const { signerName, request } = (object as CertificateSigningRequest | undefined)?.spec ?? {};
-  if (attributes.operation !== "CREATE" || !signerName || !KUBELET_SIGNERS.includes(signerName))
+  if (attributes.operation !== "CREATE" || !signerName || !KUBELET_SIGNERS.includes(signerName)) {
     return;
+  }
   const pem = Buffer.from(request ?? "", "base64").toString();
-  if (commonNameOf(pem, reject) !== NODE_USER + node)
+  if (commonNameOf(pem, reject) !== NODE_USER + node) {
     reject(`can only create a node CSR with CN=${NODE_USER}${node}`);
+  }
 }
 
 function commonNameOf(pem: string, reject: NodeWrite["reject"]): string | undefined {
-  if (!pem.includes("-----BEGIN CERTIFICATE REQUEST-----"))
+  if (!pem.includes("-----BEGIN CERTIFICATE REQUEST-----")) {
     reject("unable to parse csr: PEM block type must be CERTIFICATE REQUEST");
+  }
   try {
     return parseCsr(pem).subject.commonName;
   } catch (error) {

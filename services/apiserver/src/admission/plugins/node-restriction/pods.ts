@@ -15,17 +15,20 @@ export function checkPod(write: NodeWrite): void | Promise<void> {
   const who = `node ${JSON.stringify(node)}`;
   if (subresource === "eviction") return checkEviction(write);
   if (subresource === "status") return checkStatus(write, who);
-  if (subresource !== "")
+  if (subresource !== "") {
     reject(
       `unexpected pod subresource ${JSON.stringify(subresource)}, only 'status' and 'eviction' are allowed`,
     );
+  }
   if (operation === "CREATE") return checkMirror(write, who);
-  if (operation !== "DELETE")
+  if (operation !== "DELETE") {
     reject(
       `unexpected operation ${JSON.stringify(operation)}, ${who} can only create and delete mirror pods`,
     );
-  if ((old as Pod | undefined)?.spec?.nodeName !== node)
+  }
+  if ((old as Pod | undefined)?.spec?.nodeName !== node) {
     reject(`${who} can only delete pods with spec.nodeName set to itself`);
+  }
 }
 
 function checkStatus({ attributes, object, old, node, reject }: NodeWrite, who: string): void {
@@ -33,30 +36,36 @@ function checkStatus({ attributes, object, old, node, reject }: NodeWrite, who: 
   if (operation !== "UPDATE") reject(`unexpected operation ${JSON.stringify(operation)}`);
   const pod = object as Pod;
   const before = old as Pod;
-  if (before.spec?.nodeName !== node)
+  if (before.spec?.nodeName !== node) {
     reject(`${who} can only update pod status for pods with spec.nodeName set to itself`);
-  if (!jsonEqual(pod.metadata.labels ?? {}, before.metadata.labels ?? {}))
+  }
+  if (!jsonEqual(pod.metadata.labels ?? {}, before.metadata.labels ?? {})) {
     reject(`${who} cannot update labels through pod status`);
+  }
   // The Node authorizer lets a kubelet read the claims that the status names. So the kubelet must
   // not choose them.
   const claims = ({ status }: Pod) => status?.resourceClaimStatuses ?? [];
   // The misspelled word is upstream's.
-  if (!jsonEqual(claims(pod), claims(before)))
+  if (!jsonEqual(claims(pod), claims(before))) {
     reject(`${who} cannot update resource claim statues`);
+  }
   const extended = ({ status }: Pod) => status?.extendedResourceClaimStatus ?? null;
-  if (!jsonEqual(extended(pod), extended(before)))
+  if (!jsonEqual(extended(pod), extended(before))) {
     reject(`${who} cannot update extended resource claim status`);
+  }
 }
 
 async function checkMirror(write: NodeWrite, who: string): Promise<void> {
   const { object, node, reject } = write;
   const pod = object as Pod;
-  if (pod.metadata.annotations?.[MIRROR] === undefined)
+  if (pod.metadata.annotations?.[MIRROR] === undefined) {
     reject(
       `pod does not have ${JSON.stringify(MIRROR)} annotation, ${who} can only create mirror pods`,
     );
-  if (pod.spec?.nodeName !== node)
+  }
+  if (pod.spec?.nodeName !== node) {
     reject(`${who} can only create pods with spec.nodeName set to itself`);
+  }
   await checkOwner(write, pod, who);
   const reference = referencesOfStaticPod(pod);
   if (reference) reject(`${who} can not create pods that reference ${reference}`);
@@ -72,15 +81,19 @@ async function checkOwner(
   who: string,
 ): Promise<void> {
   const owners = pod.metadata.ownerReferences ?? [];
-  if (owners.length > 1)
+  if (owners.length > 1) {
     reject(`${who} can only create pods with a single owner reference set to itself`);
+  }
   const [owner] = owners;
-  if (owner?.apiVersion !== "v1" || owner.kind !== "Node" || owner.name !== node)
+  if (owner?.apiVersion !== "v1" || owner.kind !== "Node" || owner.name !== node) {
     return reject(`${who} can only create pods with an owner reference set to itself`);
-  if (owner.controller !== true)
+  }
+  if (owner.controller !== true) {
     reject(`${who} can only create pods with a controller owner reference set to itself`);
-  if (owner.blockOwnerDeletion)
+  }
+  if (owner.blockOwnerDeletion) {
     reject(`${who} must not set blockOwnerDeletion on an owner reference`);
+  }
   const find = () => cachedObject(store, "nodes", "", node);
   if (!find()) await store.waitUntilFresh();
   const found = find();
@@ -94,6 +107,7 @@ async function checkEviction({ attributes, node, store, reject }: NodeWrite): Pr
   if (!find()) await store.waitUntilFresh();
   const pod = find();
   if (!pod) throw notFound({ group: "", resource: "pod" }, attributes.name);
-  if (pod.spec?.nodeName !== node)
+  if (pod.spec?.nodeName !== node) {
     reject(`node ${node} can only evict pods with spec.nodeName set to itself`);
+  }
 }

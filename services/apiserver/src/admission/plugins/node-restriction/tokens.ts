@@ -18,8 +18,9 @@ export async function checkToken(write: NodeWrite): Promise<void> {
   if (attributes.subresource !== "token" || attributes.operation !== "CREATE") return;
   const { audiences = [], boundObjectRef: reference } =
     (object as { spec?: Spec } | undefined)?.spec ?? {};
-  if (reference?.apiVersion !== "v1" || reference.kind !== "Pod" || !reference.name)
+  if (reference?.apiVersion !== "v1" || reference.kind !== "Pod" || !reference.name) {
     return reject("node requested token not bound to a pod");
+  }
   if (!reference.uid) return reject("node requested token with a pod binding without a uid");
   const podName = reference.name;
   const find = () => cachedObject(store, "pods", attributes.namespace, podName);
@@ -30,8 +31,9 @@ export async function checkToken(write: NodeWrite): Promise<void> {
     const problem = `the UID in the bound object reference (${reference.uid}) does not match the UID in record`;
     reject(`${problem}. The object might have been deleted and then recreated`);
   }
-  if (pod.spec?.nodeName !== node)
+  if (pod.spec?.nodeName !== node) {
     reject("node requested token bound to a pod scheduled on a different node");
+  }
   checkAudience(write, pod, audiences);
 }
 

@@ -28,18 +28,22 @@ export function validateAffinity(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (affinity?.nodeAffinity)
+  if (affinity?.nodeAffinity) {
     validateNodeAffinity(affinity.nodeAffinity, `${field}.nodeAffinity`, errors);
-  if (affinity?.podAffinity)
+  }
+  if (affinity?.podAffinity) {
     validatePodAffinity(affinity.podAffinity, `${field}.podAffinity`, errors);
-  if (affinity?.podAntiAffinity)
+  }
+  if (affinity?.podAntiAffinity) {
     validatePodAffinity(affinity.podAntiAffinity, `${field}.podAntiAffinity`, errors);
+  }
 }
 
 function validateWeight(weight: number | undefined, field: string, errors: FieldErrors): void {
   const value = weight ?? 0;
-  if (value <= 0 || value > MAX_WEIGHT)
+  if (value <= 0 || value > MAX_WEIGHT) {
     errors.invalid(`${field}.weight`, value, "must be in the range 1-100");
+  }
 }
 
 function validateNodeAffinity(affinity: NodeAffinity, field: string, errors: FieldErrors): void {
@@ -59,8 +63,9 @@ export function validateNodeSelector(
   errors: FieldErrors,
 ): void {
   const terms = selector.nodeSelectorTerms ?? [];
-  if (terms.length === 0)
+  if (terms.length === 0) {
     errors.required(`${field}.nodeSelectorTerms`, "must have at least one node selector term");
+  }
   terms.forEach((term, index) => {
     validateNodeTerm(term, `${field}.nodeSelectorTerms[${index}]`, errors, true);
   });
@@ -80,8 +85,9 @@ function validateNodeTerm(
     const at = `${field}.matchExpressions[${index}]`;
     validateExpression(requirement, at, errors);
     if (!isRequired) return;
-    for (const [valueIndex, value] of (requirement.values ?? []).entries())
+    for (const [valueIndex, value] of (requirement.values ?? []).entries()) {
       errors.invalidIfNew(`${at}.values[${valueIndex}]`, value, labelValueErrors(value));
+    }
   });
   (term.matchFields ?? []).forEach((requirement, index) => {
     validateFieldRequirement(requirement, `${field}.matchFields[${index}]`, errors);
@@ -96,24 +102,27 @@ function validateExpression(
   switch (operator) {
     case "In":
     case "NotIn":
-      if (values.length === 0)
+      if (values.length === 0) {
         errors.required(`${field}.values`, "must be specified when `operator` is 'In' or 'NotIn'");
+      }
       break;
     case "Exists":
     case "DoesNotExist":
-      if (values.length > 0)
+      if (values.length > 0) {
         errors.forbidden(
           `${field}.values`,
           "may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
         );
+      }
       break;
     case "Gt":
     case "Lt":
-      if (values.length !== 1)
+      if (values.length !== 1) {
         errors.required(
           `${field}.values`,
           "must be specified single value when `operator` is 'Lt' or 'Gt'",
         );
+      }
       break;
     default:
       errors.invalid(`${field}.operator`, operator, NOT_AN_OPERATOR);
@@ -128,16 +137,17 @@ function validateFieldRequirement(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (operator !== "In" && operator !== "NotIn")
+  if (operator !== "In" && operator !== "NotIn") {
     errors.invalid(`${field}.operator`, operator, NOT_AN_OPERATOR);
-  else if (values.length !== 1) {
+  } else if (values.length !== 1) {
     errors.required(
       `${field}.values`,
       "must be only one value when `operator` is 'In' or 'NotIn' for node field selector",
     );
   }
-  if (key !== "metadata.name")
+  if (key !== "metadata.name") {
     return errors.invalid(`${field}.key`, key, "not a valid field selector key");
+  }
   values.forEach((value, index) => {
     errors.invalidEach(`${field}.values[${index}]`, value, dns1123SubdomainErrors(value));
   });
@@ -157,8 +167,9 @@ function validatePodAffinity(affinity: PodAffinity, field: string, errors: Field
 function validatePodTerm(term: Partial<PodTerm>, field: string, errors: FieldErrors): void {
   validateLabelSelector(term.labelSelector, `${field}.labelSelector`, errors);
   validateLabelSelector(term.namespaceSelector, `${field}.namespaceSelector`, errors);
-  for (const namespace of term.namespaces ?? [])
+  for (const namespace of term.namespaces ?? []) {
     errors.invalidEach(`${field}.namespace`, namespace, dns1123LabelErrors(namespace));
+  }
   const { topologyKey = "" } = term;
   validateLabelKeys(term, field, errors);
   if (topologyKey === "") errors.required(`${field}.topologyKey`, "can not be empty");
@@ -193,19 +204,23 @@ export function validateSpread(
     if (!ACTIONS.includes(action)) errors.notSupported(`${at}.whenUnsatisfiable`, action, ACTIONS);
 
     const isDuplicate = (lastIndexes.get(pairOf(topologyKey, action)) ?? -1) > index;
-    if (isDuplicate)
+    if (isDuplicate) {
       errors.duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`);
+    }
 
-    if (minDomains !== undefined && minDomains <= 0)
+    if (minDomains !== undefined && minDomains <= 0) {
       errors.invalid(`${at}.minDomains`, minDomains, POSITIVE);
-    if (minDomains !== undefined && action !== "DoNotSchedule")
+    }
+    if (minDomains !== undefined && action !== "DoNotSchedule") {
       errors.invalid(`${at}.minDomains`, minDomains, `${ONLY_HARD} ${action}`);
+    }
 
     for (const name of ["nodeAffinityPolicy", "nodeTaintsPolicy"] as const) {
       const policy = constraint[name];
       const known = ["Honor", "Ignore"];
-      if (policy !== undefined && !known.includes(policy))
+      if (policy !== undefined && !known.includes(policy)) {
         errors.notSupported(`${at}.${name}`, policy, known);
+      }
     }
 
     validateLabelKeys(constraint, at, errors);
@@ -229,11 +244,13 @@ function validateLabelKeys(
 ): void {
   for (const [name, keys] of Object.entries({ matchLabelKeys, mismatchLabelKeys })) {
     if (keys.length === 0) continue;
-    if (!labelSelector)
+    if (!labelSelector) {
       errors.forbidden(`${field}.${name}`, "must not be specified when labelSelector is not set");
-    else
-      for (const [index, key] of keys.entries())
+    } else {
+      for (const [index, key] of keys.entries()) {
         errors.invalidEach(`${field}.${name}[${index}]`, key, qualifiedNameErrors(key));
+      }
+    }
   }
 
   const keyIndexes = new Map(matchLabelKeys.map((key, index) => [key, index]));
@@ -241,17 +258,19 @@ function validateLabelKeys(
   const selected = new Set(Object.keys(labelSelector?.matchLabels ?? {}));
   for (const { key } of labelSelector?.matchExpressions ?? []) {
     const index = keyIndexes.get(key) ?? -1;
-    if (index >= 0 && selected.has(key))
+    if (index >= 0 && selected.has(key)) {
       errors.invalid(`${field}[${index}]`, key, "exists in both matchLabelKeys and labelSelector");
+    }
     selected.add(key);
   }
 
   matchLabelKeys.forEach((key, index) => {
-    if (mismatched.has(key))
+    if (mismatched.has(key)) {
       errors.invalid(
         `${field}.matchLabelKeys[${index}]`,
         key,
         "exists in both matchLabelKeys and mismatchLabelKeys",
       );
+    }
   });
 }

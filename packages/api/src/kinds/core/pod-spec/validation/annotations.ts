@@ -34,12 +34,13 @@ export function validatePodAnnotations(
     [DELETION_COST]: cost,
   } = annotations;
 
-  if (mirrors !== undefined && !spec.nodeName)
+  if (mirrors !== undefined && !spec.nodeName) {
     errors.invalid(
       `${fieldPath}[${MIRROR_ANNOTATION}]`,
       mirrors,
       "must set spec.nodeName if mirror pod annotation is set",
     );
+  }
 
   if (tolerations) {
     const list = annotatedList<Toleration>(tolerations, "Toleration", (why) =>
@@ -99,7 +100,7 @@ export function validateProfilesAgree(
     `${field}.securityContext.seccompProfile`,
     errors,
   );
-  for (const { name, containerContext, at } of contexts)
+  for (const { name, containerContext, at } of contexts) {
     compare(
       "seccomp",
       annotations[SECCOMP_CONTAINER_PREFIX + name],
@@ -107,6 +108,7 @@ export function validateProfilesAgree(
       `${at}.seccompProfile`,
       errors,
     );
+  }
 
   if (spec.os?.name === "windows") return;
   for (const { name, containerContext, at } of contexts) {
@@ -136,14 +138,15 @@ function compare(
     Localhost: annotation.startsWith(LOCALHOST),
   };
   // An unknown type has an error of its own.
-  if (fits[profile.type] === false)
+  if (fits[profile.type] === false) {
     errors.forbidden(`${field}.type`, `${kind} type in annotation and field must match`);
-  else if (
+  } else if (
     profile.type === "Localhost" &&
     annotation.slice(LOCALHOST.length) !== profile.localhostProfile
-  )
+  ) {
     errors.forbidden(
       `${field}.localhostProfile`,
       `${kind} profile in annotation and field must match`,
     );
+  }
 }

@@ -48,11 +48,14 @@ export function validateContainer(
   validateUniqueName(container.name ?? "", `${field}.name`, scope, errors);
   // Init containers run one after another, so two of them may use the same host port. Upstream's
   // message always has the index 0.
-  if (scope.kind === "init")
+  if (scope.kind === "init") {
     uniqueHostPorts([container], field.slice(0, field.lastIndexOf("[")), errors);
+  }
   if (scope.kind === "main" || (scope.kind === "init" && isSidecar(container))) {
     validateHandlers(container, scope.graceSeconds, field, errors);
-  } else if (scope.kind === "init") validateInit(container, field, errors);
+  } else if (scope.kind === "init") {
+    validateInit(container, field, errors);
+  }
   if (scope.kind === "main") validateRestartPolicy(container, field, errors);
 }
 
@@ -63,9 +66,11 @@ function validateCommon(
   scope: ContainerScope,
   errors: FieldErrors,
 ): void {
-  if (container.name)
+  if (container.name) {
     errors.invalidEach(`${field}.name`, container.name, dns1123LabelErrors(container.name));
-  else errors.required(`${field}.name`);
+  } else {
+    errors.required(`${field}.name`);
+  }
   if (!container.image) errors.required(`${field}.image`);
   oneOf(
     `${field}.terminationMessagePolicy`,
@@ -110,11 +115,12 @@ function validateUniqueName(
 
 function validateInit(container: Container, field: string, errors: FieldErrors): void {
   for (const name of ["lifecycle", "livenessProbe", "readinessProbe", "startupProbe"] as const) {
-    if (container[name])
+    if (container[name]) {
       errors.forbidden(
         `${field}.${name}`,
         "may not be set for init containers without restartPolicy=Always",
       );
+    }
   }
   for (const [index, { restartPolicy }] of (container.resizePolicy ?? []).entries()) {
     if (restartPolicy !== "RestartContainer") continue;
@@ -133,15 +139,18 @@ function validatePorts(container: Container, field: string, errors: FieldErrors)
       if (problems.length === 0 && names.has(port.name)) errors.duplicate(`${at}.name`, port.name);
       names.add(port.name);
     }
-    if (!port.containerPort) errors.required(`${at}.containerPort`);
-    else
+    if (!port.containerPort) {
+      errors.required(`${at}.containerPort`);
+    } else {
       errors.invalidEach(
         `${at}.containerPort`,
         port.containerPort,
         portNumberErrors(port.containerPort),
       );
-    if (port.hostPort)
+    }
+    if (port.hostPort) {
       errors.invalidEach(`${at}.hostPort`, port.hostPort, portNumberErrors(port.hostPort));
+    }
     oneOf(`${at}.protocol`, port.protocol, PROTOCOLS, errors);
   });
 }
@@ -167,6 +176,7 @@ export function uniqueHostPorts(
  * that they inject later.
  */
 export function validateImage({ image = "" }: Container, field: string, errors: FieldErrors): void {
-  if (image !== image.trim())
+  if (image !== image.trim()) {
     errors.invalid(`${field}.image`, image, "must not have leading or trailing whitespace");
+  }
 }

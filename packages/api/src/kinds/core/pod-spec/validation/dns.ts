@@ -18,39 +18,44 @@ export function validateDns(
 ): void {
   const { nameservers = [], searches = [], options = [] } = dnsConfig ?? {};
   if (dnsPolicy === "None") {
-    if (!dnsConfig)
+    if (!dnsConfig) {
       return errors.required(field, "must provide `dnsConfig` when `dnsPolicy` is None");
-    if (nameservers.length === 0)
+    }
+    if (nameservers.length === 0) {
       return errors.required(
         `${field}.nameservers`,
         "must provide at least one DNS nameserver when `dnsPolicy` is None",
       );
+    }
   }
 
-  if (nameservers.length > MAX_NAMESERVERS)
+  if (nameservers.length > MAX_NAMESERVERS) {
     errors.invalid(
       `${field}.nameservers`,
       nameservers,
       `must not have more than ${MAX_NAMESERVERS} nameservers`,
     );
+  }
   nameservers.forEach((server, index) => {
     errors.invalidIfNew(`${field}.nameservers[${index}]`, server, ipErrors(server));
   });
 
-  if (searches.length > MAX_SEARCHES)
+  if (searches.length > MAX_SEARCHES) {
     errors.invalid(
       `${field}.searches`,
       searches,
       `must not have more than ${MAX_SEARCHES} search paths`,
     );
+  }
   if (searches.join(" ").length > MAX_SEARCHES_LENGTH) {
     const problem = `must not have more than ${MAX_SEARCHES_LENGTH} characters (including spaces) in the search list`;
     errors.invalid(`${field}.searches`, searches, problem);
   }
   searches.forEach((search, index) => {
     const domain = search.replace(/\.$/, "");
-    if (search !== ".")
+    if (search !== ".") {
       errors.invalidEach(`${field}.searches[${index}]`, domain, searchDomainErrors(domain));
+    }
   });
 
   options.forEach(({ name }, index) => {
@@ -66,8 +71,9 @@ const MAX_HOSTNAME_BYTES = 64;
  */
 export function validateHostnameOverride(spec: PodSpec, field: string, errors: FieldErrors): void {
   const { hostnameOverride: name = "", setHostnameAsFQDN, hostNetwork } = spec;
-  if (setHostnameAsFQDN)
+  if (setHostnameAsFQDN) {
     errors.forbidden(field, "may not be specified when setHostnameAsFQDN is true");
+  }
   if (hostNetwork) errors.forbidden(field, "may not be specified when hostNetwork is true");
   if (name.length > MAX_HOSTNAME_BYTES) errors.tooLong(field, MAX_HOSTNAME_BYTES);
   errors.invalidEach(field, name, dns1123SubdomainErrors(name));

@@ -36,15 +36,17 @@ export function validateEphemeralFields(
     if (given) errors.forbidden(`${field}.${name}`, "cannot be set for an Ephemeral Container");
   }
   (container.volumeMounts ?? []).forEach(({ subPath, subPathExpr }, index) => {
-    if (subPath)
+    if (subPath) {
       errors.forbidden(
         `${field}.volumeMounts[${index}].subPath`,
         "cannot be set for an Ephemeral Container",
       );
-    if (subPathExpr)
+    }
+    if (subPathExpr) {
       errors.forbidden(
         `${field}.volumeMounts[${index}].subPathExpr`,
         "cannot be set for an Ephemeral Container",
       );
+    }
   });
 }

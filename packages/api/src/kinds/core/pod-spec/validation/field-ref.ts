@@ -62,12 +62,13 @@ export function validateFieldRef(
 ): void {
   if (!apiVersion) return errors.required(`${field}.apiVersion`);
   if (!fieldPath) return errors.required(`${field}.fieldPath`);
-  if (apiVersion !== "v1")
+  if (apiVersion !== "v1") {
     return errors.invalid(
       `${field}.fieldPath`,
       fieldPath,
       `error converting fieldPath: unsupported pod version: ${apiVersion}`,
     );
+  }
   const subscript = fieldPath.endsWith("']") && captures(SUBSCRIPTED, fieldPath, 2);
   if (subscript) return validateSubscript(subscript[0], subscript[1], fieldPath, field, errors);
   // "spec.host" is the name that spec.nodeName had before Kubernetes 1.0.
@@ -89,15 +90,17 @@ function validateSubscript(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (path === "metadata.annotations")
+  if (path === "metadata.annotations") {
     errors.invalidEach(field, key.toLowerCase(), qualifiedNameErrors(key.toLowerCase()));
-  else if (path === "metadata.labels") errors.invalidEach(field, key, qualifiedNameErrors(key));
-  else
+  } else if (path === "metadata.labels") {
+    errors.invalidEach(field, key, qualifiedNameErrors(key));
+  } else {
     errors.invalid(
       `${field}.fieldPath`,
       fieldPath,
       `error converting fieldPath: field label does not support subscript: ${fieldPath}`,
     );
+  }
 }
 
 interface ResourceRef {
@@ -117,10 +120,13 @@ export function validateResourceRef(
   errors: FieldErrors,
 ): void {
   const { resource = "" } = ref;
-  if (inFile && !ref.containerName) errors.required(`${field}.containerName`);
-  else if (resource === "") errors.required(`${field}.resource`);
-  else if (!RESOURCES.includes(resource) && !HUGE_PAGES.test(resource))
+  if (inFile && !ref.containerName) {
+    errors.required(`${field}.containerName`);
+  } else if (resource === "") {
+    errors.required(`${field}.resource`);
+  } else if (!RESOURCES.includes(resource) && !HUGE_PAGES.test(resource)) {
     errors.notSupported(`${field}.resource`, resource, RESOURCES);
+  }
   validateDivisor(resource, ref.divisor, `${field}.divisor`, errors);
 }
 
@@ -138,12 +144,13 @@ function validateDivisor(
     values.includes(canonicalQuantity(divisor));
 
   if (/\.cpu$/.test(resource)) {
-    if (!isOneOf(["1m", "1"]))
+    if (!isOneOf(["1m", "1"])) {
       errors.invalid(
         field,
         resource,
         "only divisor's values 1m and 1 are supported with the cpu resource",
       );
+    }
     return;
   }
 

@@ -86,8 +86,9 @@ export function validatePodSpec(
 
   validateHostProcesses(spec, field, errors);
   if (spec.hostUsers === false) validateHostUsers(spec, field, errors);
-  if (spec.hostnameOverride !== undefined)
+  if (spec.hostnameOverride !== undefined) {
     validateHostnameOverride(spec, `${field}.hostnameOverride`, errors);
+  }
   validateSettings(spec, field, errors);
   validateFileVolumes(spec, field, errors);
 }
@@ -198,16 +199,18 @@ function validateSettings(spec: PodSpec, field: string, errors: FieldErrors): vo
   validateHostAliases(spec.hostAliases, `${field}.hostAliases`, errors);
 
   named("priorityClassName");
-  if (spec.runtimeClassName !== undefined)
+  if (spec.runtimeClassName !== undefined) {
     errors.invalidEach(
       `${field}.runtimeClassName`,
       spec.runtimeClassName,
       dns1123SubdomainErrors(spec.runtimeClassName),
     );
+  }
 
   const preemption = spec.preemptionPolicy;
-  if (preemption !== undefined)
+  if (preemption !== undefined) {
     oneOf(`${field}.preemptionPolicy`, preemption, PREEMPTION_POLICIES, errors);
+  }
   if (spec.overhead) validateRequirements({ limits: spec.overhead }, `${field}.overhead`, errors);
   validateOs(spec, field, errors);
 }

@@ -31,12 +31,14 @@ export function validateMounts(
     if (!volumes.has(mount.name)) errors.notFound(`${at}.name`, mount.name ?? "");
 
     if (!mount.mountPath) errors.required(`${at}.mountPath`);
-    if (paths.has(mount.mountPath))
+    if (paths.has(mount.mountPath)) {
       errors.invalid(`${at}.mountPath`, mount.mountPath, "must be unique");
+    }
     paths.add(mount.mountPath);
 
-    if (devices.has(mount.name))
+    if (devices.has(mount.name)) {
       errors.invalid(`${at}.name`, mount.name, "must not already exist in volumeDevices");
+    }
     if (devicePaths.has(mount.mountPath)) {
       errors.invalid(
         `${at}.mountPath`,
@@ -60,12 +62,13 @@ function validateSubPaths(
 ): void {
   if (subPath) descendingPath(subPath, `${field}.subPath`, errors);
   if (!subPathExpr) return;
-  if (subPath)
+  if (subPath) {
     errors.invalid(
       `${at}.subPathExpr`,
       subPathExpr,
       "subPathExpr and subPath are mutually exclusive",
     );
+  }
   descendingPath(subPathExpr, `${field}.subPathExpr`, errors);
 }
 
@@ -97,8 +100,9 @@ function validateRecursion(
   if (mode === undefined || mode === "Disabled") return;
   if (!RECURSIONS.includes(mode)) return errors.notSupported(field, mode, RECURSIONS);
   if (!readOnly) errors.forbidden(field, "may only be specified when readOnly is true");
-  if (mountPropagation !== "None")
+  if (mountPropagation !== "None") {
     errors.forbidden(field, "may only be specified when mountPropagation is None or not specified");
+  }
 }
 
 export function validateDevices(
@@ -132,12 +136,15 @@ export function validateDevices(
 
     if (!path) errors.required(`${at}.devicePath`);
     if (paths.has(path)) errors.invalid(`${at}.devicePath`, path, "must be unique");
-    if (path.split("/").includes(".."))
+    if (path.split("/").includes("..")) {
       errors.invalid(`${at}.devicePath`, path, "can not contain backsteps ('..')");
-    else paths.add(path);
+    } else {
+      paths.add(path);
+    }
 
-    if (mounts.has(name))
+    if (mounts.has(name)) {
       errors.invalid(`${at}.name`, name, "must not already exist in volumeMounts");
+    }
     if (mountPaths.has(path)) {
       errors.invalid(`${at}.devicePath`, path, "must not already exist as a path in volumeMounts");
     }

@@ -40,8 +40,9 @@ export function validateOs(spec: PodSpec, field: string, errors: FieldErrors): v
   if (!spec.os) return;
   const { name } = spec.os;
   if (!name) return errors.required(`${field}.os.name`);
-  if (name !== "linux" && name !== "windows")
+  if (name !== "linux" && name !== "windows") {
     return errors.notSupported(`${field}.os`, name, SYSTEMS);
+  }
 
   const reject = (context: object | undefined, names: readonly string[], at: string): void => {
     const settings = (context ?? {}) as Record<string, unknown>;
@@ -51,9 +52,11 @@ export function validateOs(spec: PodSpec, field: string, errors: FieldErrors): v
       each.startsWith("host") && each !== "hostUsers"
         ? settings[each] === true
         : settings[each] !== undefined;
-    for (const each of names)
-      if (isSet(each) || (each === "supplementalGroups" && isSent(context, each)))
+    for (const each of names) {
+      if (isSet(each) || (each === "supplementalGroups" && isSent(context, each))) {
         errors.forbidden(`${at}.${each}`, MESSAGES[name]);
+      }
+    }
   };
 
   const isLinux = name === "linux";
@@ -64,13 +67,15 @@ export function validateOs(spec: PodSpec, field: string, errors: FieldErrors): v
     `${field}.securityContext`,
   );
 
-  for (const list of ["initContainers", "containers", "ephemeralContainers"] as const)
-    for (const [index, { securityContext }] of (spec[list] ?? []).entries())
+  for (const list of ["initContainers", "containers", "ephemeralContainers"] as const) {
+    for (const [index, { securityContext }] of (spec[list] ?? []).entries()) {
       reject(
         securityContext,
         isLinux ? ["windowsOptions"] : NOT_IN_WINDOWS.container,
         `${field}.${list}[${index}].securityContext`,
       );
+    }
+  }
 }
 
 const MESSAGES = {

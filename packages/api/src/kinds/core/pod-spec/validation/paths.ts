@@ -20,8 +20,9 @@ export function descendingPath(path: string, field: string, errors: FieldErrors)
  */
 export function nonReservedPath(path: string, field: string, errors: FieldErrors): void {
   descendingPath(path, field, errors);
-  if (path.startsWith("..") && !path.startsWith("../"))
+  if (path.startsWith("..") && !path.startsWith("../")) {
     errors.invalid(field, path, "must not start with '..'");
+  }
 }
 
 export function validateMode(mode: number | undefined, field: string, errors: FieldErrors): void {

@@ -11,25 +11,29 @@ const isMore = (a: string, b: string): boolean =>
   compareQuantity(parseQuantity(a), parseQuantity(b)) > 0;
 
 function podResource(name: string, field: string, errors: FieldErrors): void {
-  if (validateResourceName(name, field, errors) && !isPodLevelResource(name))
+  if (validateResourceName(name, field, errors) && !isPodLevelResource(name)) {
     errors.notSupported(field, name, ["cpu", "hugepages-", "memory"]);
+  }
 }
 
 export function validatePodResources(spec: PodSpec, field: string, errors: FieldErrors): void {
   const { claims, requests = {}, limits = {} } = spec.resources ?? {};
-  if (spec.os?.name === "windows")
+  if (spec.os?.name === "windows") {
     return errors.forbidden(field, "may not be set for a windows pod");
-  if (isSent(spec.resources, "claims"))
+  }
+  if (isSent(spec.resources, "claims")) {
     errors.forbidden(`${field}.claims`, "claims may not be set for Resources at pod-level");
+  }
 
   validateRequirements({ requests, limits }, field, errors, podResource);
-  if (claims)
+  if (claims) {
     validateUsedClaims(
       claims,
       new Set(spec.resourceClaims?.flatMap(({ name }) => name || [])),
       `${field}.claims`,
       errors,
     );
+  }
 
   for (const [name, sum] of Object.entries(containerResources(spec, "requests"))) {
     const podLevel = requests[name];
@@ -43,8 +47,9 @@ export function validatePodResources(spec: PodSpec, field: string, errors: Field
 
   for (const [name, sum] of Object.entries(containerResources(spec, "limits"))) {
     const podLevel = limits[name];
-    if (podLevel === undefined || !name.startsWith("hugepages-") || !isMore(sum, podLevel))
+    if (podLevel === undefined || !name.startsWith("hugepages-") || !isMore(sum, podLevel)) {
       continue;
+    }
     errors.invalid(
       `${field}.limits[${name}]`,
       podLevel,

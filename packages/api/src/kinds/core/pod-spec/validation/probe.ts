@@ -29,8 +29,9 @@ export function validateHandlers(
     if (!hook) continue;
     validateHandler(hook, `${field}.lifecycle.${name}`, errors);
     // Only a hook's first action is validated; the others are rejected.
-    if (hook.sleep && Object.keys(hook).length === 1)
+    if (hook.sleep && Object.keys(hook).length === 1) {
       validateSleep(hook.sleep.seconds, graceSeconds, `${field}.lifecycle.${name}.sleep`, errors);
+    }
   }
   for (const name of ["livenessProbe", "readinessProbe", "startupProbe"] as const) {
     const probe = container[name];
@@ -38,14 +39,16 @@ export function validateHandlers(
     validateProbe(probe, `${field}.${name}`, errors);
     if (name === "readinessProbe") {
       const grace = probe.terminationGracePeriodSeconds;
-      if (grace !== undefined)
+      if (grace !== undefined) {
         errors.invalid(
           `${field}.${name}.terminationGracePeriodSeconds`,
           grace,
           "must not be set for readinessProbes",
         );
-    } else if (probe.successThreshold !== 1)
+      }
+    } else if (probe.successThreshold !== 1) {
       errors.invalid(`${field}.${name}.successThreshold`, probe.successThreshold, "must be 1");
+    }
   }
 }
 
@@ -76,18 +79,23 @@ function validateProbe(probe: Probe, field: string, errors: FieldErrors): void {
   validateHandler(probe as Handler, field, errors);
   for (const name of NUMBERS) nonNegative(`${field}.${name}`, probe[name], errors);
   const grace = probe.terminationGracePeriodSeconds;
-  if (grace !== undefined && grace <= 0)
+  if (grace !== undefined && grace <= 0) {
     errors.invalid(`${field}.terminationGracePeriodSeconds`, grace, "must be greater than 0");
+  }
 }
 
 const KINDS = ["exec", "httpGet", "tcpSocket", "grpc", "sleep"] as const;
 
 function validateHandler(handler: Handler, field: string, errors: FieldErrors): void {
   const [first, ...more] = KINDS.filter((kind) => handler[kind] !== undefined);
-  if (first === undefined) errors.required(field, "must specify a handler type");
-  else validateAction(first, handler, `${field}.${first}`, errors);
-  for (const extra of more)
+  if (first === undefined) {
+    errors.required(field, "must specify a handler type");
+  } else {
+    validateAction(first, handler, `${field}.${first}`, errors);
+  }
+  for (const extra of more) {
     errors.forbidden(`${field}.${extra}`, "may not specify more than 1 handler type");
+  }
 }
 
 function validateAction(
@@ -104,10 +112,12 @@ function validateAction(
   const { path, port, scheme, httpHeaders = [] } = httpGet;
   if (!path) errors.required(`${field}.path`);
   validatePort(port, `${field}.port`, errors);
-  if (scheme !== "HTTP" && scheme !== "HTTPS")
+  if (scheme !== "HTTP" && scheme !== "HTTPS") {
     errors.notSupported(`${field}.scheme`, scheme, ["HTTP", "HTTPS"]);
-  for (const { name } of httpHeaders)
+  }
+  for (const { name } of httpHeaders) {
     errors.invalidEach(`${field}.httpHeaders`, name ?? "", headerNameErrors(name ?? ""));
+  }
 }
 
 /** Validates a port, which is a number or the name of a container's port. */
@@ -116,6 +126,9 @@ export function validatePort(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (typeof port === "string") errors.invalidEach(field, port, portNameErrors(port));
-  else errors.invalidEach(field, port ?? 0, portNumberErrors(port ?? 0));
+  if (typeof port === "string") {
+    errors.invalidEach(field, port, portNameErrors(port));
+  } else {
+    errors.invalidEach(field, port ?? 0, portNumberErrors(port ?? 0));
+  }
 }

@@ -26,15 +26,18 @@ function validateFile(file: DownwardFile, field: string, errors: FieldErrors): v
   nonReservedPath(file.path ?? "", `${field}.path`, errors);
   if (file.fieldRef) {
     validateFieldRef(file.fieldRef, FILE_FIELDS, `${field}.fieldRef`, errors);
-    if (file.resourceFieldRef)
+    if (file.resourceFieldRef) {
       errors.invalid(
         field,
         "resource",
         "fieldRef and resourceFieldRef can not be specified simultaneously",
       );
-  } else if (file.resourceFieldRef)
+    }
+  } else if (file.resourceFieldRef) {
     validateResourceRef(file.resourceFieldRef, true, `${field}.resourceFieldRef`, errors);
-  else errors.required(field, "one of fieldRef and resourceFieldRef is required");
+  } else {
+    errors.required(field, "one of fieldRef and resourceFieldRef is required");
+  }
   validateMode(file.mode, `${field}.mode`, errors);
 }
 
@@ -74,8 +77,9 @@ function validateProjection(
   }
   // As in upstream, a token may have the path of another file.
   if (source.serviceAccountToken) validateToken(source.serviceAccountToken, at, field, errors);
-  if (Object.keys(source).length > 1)
+  if (Object.keys(source).length > 1) {
     errors.forbidden(at, "may not specify more than 1 volume type per source");
+  }
 }
 
 function validateToken(
@@ -86,10 +90,15 @@ function validateToken(
 ): void {
   const seconds = token.expirationSeconds ?? 0;
   const expiration = `${at}.serviceAccountToken.expirationSeconds`;
-  if (seconds < MIN_TOKEN_SECONDS)
+  if (seconds < MIN_TOKEN_SECONDS) {
     errors.invalid(expiration, seconds, "may not specify a duration less than 10 minutes");
-  if (seconds > MAX_TOKEN_SECONDS)
+  }
+  if (seconds > MAX_TOKEN_SECONDS) {
     errors.invalid(expiration, seconds, "may not specify a duration larger than 2^32 seconds");
-  if (!token.path) errors.required(`${field}.path`);
-  else nonReservedPath(token.path, `${field}.path`, errors);
+  }
+  if (!token.path) {
+    errors.required(`${field}.path`);
+  } else {
+    nonReservedPath(token.path, `${field}.path`, errors);
+  }
 }

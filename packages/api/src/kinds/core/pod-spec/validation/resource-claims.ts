@@ -22,9 +22,13 @@ export function validateResourceClaims(
       return;
     }
 
-    if (!name) errors.required(`${at}.name`);
-    else if (names.has(name)) errors.duplicate(`${at}.name`, name);
-    else errors.invalidEach(`${at}.name`, name, dns1123LabelErrors(name));
+    if (!name) {
+      errors.required(`${at}.name`);
+    } else if (names.has(name)) {
+      errors.duplicate(`${at}.name`, name);
+    } else {
+      errors.invalidEach(`${at}.name`, name, dns1123LabelErrors(name));
+    }
     if (name) names.add(name);
 
     if (claimName !== undefined && template !== undefined) {
@@ -41,14 +45,16 @@ export function validateResourceClaims(
       );
     }
 
-    if (claimName !== undefined)
+    if (claimName !== undefined) {
       errors.invalidEach(`${at}.resourceClaimName`, claimName, dns1123SubdomainErrors(claimName));
-    if (template !== undefined)
+    }
+    if (template !== undefined) {
       errors.invalidEach(
         `${at}.resourceClaimTemplateName`,
         template,
         dns1123SubdomainErrors(template),
       );
+    }
   });
 
   return names;
@@ -78,12 +84,15 @@ export function validateUsedClaims(
     }
 
     const key = request ? `${name}/${request}` : name;
-    if (seen.has(name)) errors.duplicate(at, name);
-    else {
+    if (seen.has(name)) {
+      errors.duplicate(at, name);
+    } else {
       if (request) errors.invalidEach(`${at}.request`, request, dns1123LabelErrors(request));
-      if (seen.has(key)) errors.duplicate(at, key);
-      else if (!request)
+      if (seen.has(key)) {
+        errors.duplicate(at, key);
+      } else if (!request) {
         for (let left = counts.get(name) ?? 0; left > 0; left--) errors.duplicate(at, name);
+      }
       const claim = beforeFirst(key, "/");
       if (!seen.has(key)) counts.set(claim, (counts.get(claim) ?? 0) + 1);
       seen.add(key);

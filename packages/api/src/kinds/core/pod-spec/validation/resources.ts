@@ -49,9 +49,11 @@ export function validateRequirements(
   validateList(requests, `${field}.requests`, checkName, errors);
   for (const [name, request] of Object.entries(requests)) {
     const limit = limits[name];
-    if (limit !== undefined) compareWithLimit(name, request, limit, `${field}.requests`, errors);
-    else if (!mayOvercommit(name))
+    if (limit !== undefined) {
+      compareWithLimit(name, request, limit, `${field}.requests`, errors);
+    } else if (!mayOvercommit(name)) {
       errors.required(`${field}.limits`, "Limit must be set for non overcommitable resources");
+    }
   }
   const names = [...Object.keys(requests), ...Object.keys(limits)];
   if (names.some(isHugePages) && !names.includes("cpu") && !names.includes("memory")) {
@@ -87,8 +89,9 @@ function compareWithLimit(
 ): void {
   const order = compareQuantity(parseQuantity(request), parseQuantity(limit));
   if (mayOvercommit(name)) {
-    if (order > 0)
+    if (order > 0) {
       errors.invalid(field, request, `must be less than or equal to ${name} limit of ${limit}`);
+    }
   } else if (order !== 0) {
     errors.invalid(field, request, `must be equal to ${name} limit of ${limit}`);
   }
@@ -130,8 +133,9 @@ export function validateResourceName(name: string, field: string, errors: FieldE
     !name.includes("/") &&
     !STANDARD_RESOURCES.includes(name) &&
     !isHugePages(name)
-  )
+  ) {
     problems.push("must be a standard resource type or fully qualified");
+  }
   errors.invalidEach(field, name, problems);
   return problems.length === 0;
 }
@@ -143,8 +147,9 @@ export function validateContainerResourceName(
 ): void {
   validateResourceName(name, field, errors);
   if (!name.includes("/")) {
-    if (!CONTAINER_RESOURCES.includes(name) && !isHugePages(name))
+    if (!CONTAINER_RESOURCES.includes(name) && !isHugePages(name)) {
       errors.invalid(field, name, "must be a standard resource for containers");
+    }
   } else if (!name.includes("kubernetes.io/") && !isExtended(name)) {
     errors.invalid(field, name, "doesn't follow extended resource name standard");
   }
@@ -163,6 +168,7 @@ export function validateQuantity(
   const quantity = parseQuantity(text);
   if (quantity.nanos < 0n) errors.invalid(field, text, NON_NEGATIVE);
   const isInteger = quantity.nanos % 1_000_000_000n === 0n;
-  if (!isInteger && name.includes("/") && !name.includes("kubernetes.io/"))
+  if (!isInteger && name.includes("/") && !name.includes("kubernetes.io/")) {
     errors.invalid(field, text, "must be an integer");
+  }
 }

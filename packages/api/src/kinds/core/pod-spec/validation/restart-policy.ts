@@ -19,17 +19,22 @@ export function validateRestartPolicy(
   field: string,
   errors: FieldErrors,
 ): void {
-  if (restartPolicy !== undefined && !POLICIES.includes(restartPolicy))
+  if (restartPolicy !== undefined && !POLICIES.includes(restartPolicy)) {
     errors.notSupported(`${field}.restartPolicy`, restartPolicy, POLICIES);
+  }
   if (restartPolicyRules.length === 0) return;
   if (restartPolicy === undefined) errors.required(`${field}.restartPolicy`, NO_POLICY);
-  if (restartPolicyRules.length > MAX_RULES)
+  if (restartPolicyRules.length > MAX_RULES) {
     errors.tooMany(`${field}.restartPolicyRules`, restartPolicyRules.length, MAX_RULES);
+  }
   restartPolicyRules.forEach(({ action = "", exitCodes }, index) => {
     const at = `${field}.restartPolicyRules[${index}]`;
     if (!ACTIONS.includes(action)) errors.notSupported(`${at}.action`, action, ACTIONS);
-    if (exitCodes) validateExitCodes(exitCodes, `${at}.exitCodes`, errors);
-    else errors.required(`${at}.exitCodes`, "must be specified");
+    if (exitCodes) {
+      validateExitCodes(exitCodes, `${at}.exitCodes`, errors);
+    } else {
+      errors.required(`${at}.exitCodes`, "must be specified");
+    }
   });
 }
 
@@ -40,8 +45,11 @@ export function validateInitRestartPolicy(
   errors: FieldErrors,
 ): void {
   const { restartPolicy, restartPolicyRules = [] } = container;
-  if (restartPolicy !== undefined) validateRestartPolicy(container, field, errors);
-  else if (restartPolicyRules.length > 0) errors.required(`${field}.restartPolicy`, NO_POLICY);
+  if (restartPolicy !== undefined) {
+    validateRestartPolicy(container, field, errors);
+  } else if (restartPolicyRules.length > 0) {
+    errors.required(`${field}.restartPolicy`, NO_POLICY);
+  }
 }
 
 function validateExitCodes(
@@ -50,8 +58,9 @@ function validateExitCodes(
   errors: FieldErrors,
 ): void {
   if (!OPERATORS.includes(operator)) errors.notSupported(`${field}.operator`, operator, OPERATORS);
-  if (values.length > MAX_EXIT_CODES)
+  if (values.length > MAX_EXIT_CODES) {
     errors.tooMany(`${field}.values`, values.length, MAX_EXIT_CODES);
+  }
 }
 
 const RESIZABLE = ["cpu", "memory"];
@@ -76,8 +85,11 @@ export function validateResizePolicy(
       [resourceName, RESIZABLE],
       [restartPolicy, RESIZE_POLICIES],
     ] as const) {
-      if (value === "") errors.required(field);
-      else if (!known.includes(value)) errors.notSupported(field, value, known);
+      if (value === "") {
+        errors.required(field);
+      } else if (!known.includes(value)) {
+        errors.notSupported(field, value, known);
+      }
     }
     if (policy === "Never" && restartPolicy !== "NotRequired") {
       errors.invalid(

@@ -22,9 +22,10 @@ export function validateSeccompAnnotations(
   for (const key of [SECCOMP_OF_POD, ...containers]) {
     const profile = annotations[key];
     if (profile === undefined) continue;
-    if (profile.startsWith(LOCALHOST))
+    if (profile.startsWith(LOCALHOST)) {
       descendingPath(profile.slice(LOCALHOST.length), `${fieldPath}.${key}`, errors);
-    else if (!PROFILES.includes(profile))
+    } else if (!PROFILES.includes(profile)) {
       errors.invalid(`${fieldPath}.${key}`, profile, "must be a valid seccomp profile");
+    }
   }
 }

@@ -23,8 +23,9 @@ const IPC_SYSCTL =
 const MAX_PROFILE_BYTES = 4095;
 
 export function validateId(field: string, id: number | undefined, errors: FieldErrors): void {
-  if (id !== undefined && (id < 0 || id > MAX_ID))
+  if (id !== undefined && (id < 0 || id > MAX_ID)) {
     errors.invalid(field, id, `must be between 0 and ${MAX_ID}, inclusive`);
+  }
 }
 
 export function validatePodSecurity(spec: PodSpec, field: string, errors: FieldErrors): void {
@@ -49,8 +50,9 @@ export function validatePodSecurity(spec: PodSpec, field: string, errors: FieldE
 
   const change = context.fsGroupChangePolicy;
   const policies = ["Always", "OnRootMismatch"];
-  if (change !== undefined && !policies.includes(change))
+  if (change !== undefined && !policies.includes(change)) {
     errors.notSupported(`${at}.fsGroupChangePolicy`, change, policies);
+  }
 
   validateSeccomp(context.seccompProfile, `${at}.seccompProfile`, errors);
   validateWindowsOptions(context.windowsOptions, `${at}.windowsOptions`, errors);
@@ -97,10 +99,13 @@ export function validateHostUsers(spec: PodSpec, field: string, errors: FieldErr
   if (spec.hostNetwork) errors.forbidden(`${field}.hostNetwork`, why);
   if (spec.hostPID) errors.forbidden(`${field}.HostPID`, why);
   if (spec.hostIPC) errors.forbidden(`${field}.HostIPC`, why);
-  for (const list of ["initContainers", "containers", "ephemeralContainers"] as const)
-    for (const [index, { volumeDevices = [] }] of (spec[list] ?? []).entries())
-      if (volumeDevices.length > 0)
+  for (const list of ["initContainers", "containers", "ephemeralContainers"] as const) {
+    for (const [index, { volumeDevices = [] }] of (spec[list] ?? []).entries()) {
+      if (volumeDevices.length > 0) {
         errors.forbidden(`${field}.${list}[${index}].volumeDevices`, why);
+      }
+    }
+  }
 }
 
 function validateSysctls(
@@ -117,20 +122,25 @@ function validateSysctls(
     const normal = /^[^.]*\//.test(name ?? "")
       ? name.replace(/[./]/g, (mark) => (mark === "." ? "/" : "."))
       : (name ?? "");
-    if (!name) errors.required(at);
-    else if (byteLength(name) > MAX_SYSCTL_BYTES || !SYSCTL_RE.test(name)) {
+    if (!name) {
+      errors.required(at);
+    } else if (byteLength(name) > MAX_SYSCTL_BYTES || !SYSCTL_RE.test(name)) {
       errors.invalid(
         at,
         name,
         `must have at most ${MAX_SYSCTL_BYTES} characters and match regex ${SYSCTL}`,
       );
-    } else if (names.has(name)) errors.duplicate(at, name);
+    } else if (names.has(name)) {
+      errors.duplicate(at, name);
+    }
     names.add(name);
     // In a host namespace, these sysctls would affect the entire node.
-    if (hostNetwork && normal.startsWith("net."))
+    if (hostNetwork && normal.startsWith("net.")) {
       errors.invalidIfNew(at, name, ["may not be specified when 'hostNetwork' is true"]);
-    if (hostIPC && IPC_SYSCTL.test(normal))
+    }
+    if (hostIPC && IPC_SYSCTL.test(normal)) {
       errors.invalidIfNew(at, name, ["may not be specified when 'hostIPC' is true"]);
+    }
   });
 }
 
@@ -143,12 +153,17 @@ function validateSeccomp(
 ): void {
   if (!profile) return;
   const { type, localhostProfile: path } = profile;
-  if (!type) errors.required(`${field}.type`, "type is required when seccompProfile is set");
-  else if (!SECCOMP_TYPES.includes(type)) errors.notSupported(`${field}.type`, type, SECCOMP_TYPES);
+  if (!type) {
+    errors.required(`${field}.type`, "type is required when seccompProfile is set");
+  } else if (!SECCOMP_TYPES.includes(type)) {
+    errors.notSupported(`${field}.type`, type, SECCOMP_TYPES);
+  }
   if (type === "Localhost") {
-    if (path === undefined)
+    if (path === undefined) {
       errors.required(`${field}.localhostProfile`, "must be set when seccomp type is Localhost");
-    else descendingPath(path, `${field}.localhostProfile`, errors);
+    } else {
+      descendingPath(path, `${field}.localhostProfile`, errors);
+    }
   } else if (path !== undefined) {
     errors.invalid(
       `${field}.localhostProfile`,
@@ -165,24 +180,29 @@ function validateAppArmor(
 ): void {
   if (!profile) return;
   const { type, localhostProfile: path } = profile;
-  if (!type) errors.required(`${field}.type`, "type is required when appArmorProfile is set");
-  else if (!SECCOMP_TYPES.includes(type)) errors.notSupported(`${field}.type`, type, SECCOMP_TYPES);
-  else if (type !== "Localhost") {
-    if (path !== undefined)
+  if (!type) {
+    errors.required(`${field}.type`, "type is required when appArmorProfile is set");
+  } else if (!SECCOMP_TYPES.includes(type)) {
+    errors.notSupported(`${field}.type`, type, SECCOMP_TYPES);
+  } else if (type !== "Localhost") {
+    if (path !== undefined) {
       errors.invalid(
         `${field}.localhostProfile`,
         path,
         "can only be set when AppArmor type is Localhost",
       );
-  } else if (!path)
+    }
+  } else if (!path) {
     errors.required(`${field}.localhostProfile`, "must be set when AppArmor type is Localhost");
-  else {
-    if (path !== path.trim())
+  } else {
+    if (path !== path.trim()) {
       errors.invalidIfNew(`${field}.localhostProfile`, path, [
         "must not be padded with whitespace",
       ]);
-    if (byteLength(path) > MAX_PROFILE_BYTES)
+    }
+    if (byteLength(path) > MAX_PROFILE_BYTES) {
       errors.tooLong(`${field}.localhostProfile`, MAX_PROFILE_BYTES);
+    }
   }
 }
 
@@ -196,8 +216,9 @@ export function validateContainerSecurity(
   validateId(`${field}.runAsUser`, context.runAsUser, errors);
   validateId(`${field}.runAsGroup`, context.runAsGroup, errors);
   const mount = context.procMount;
-  if (mount !== undefined && mount !== "Default" && mount !== "Unmasked")
+  if (mount !== undefined && mount !== "Default" && mount !== "Unmasked") {
     errors.notSupported(`${field}.procMount`, mount, ["Default", "Unmasked"]);
+  }
   if (mount === "Unmasked" && hostUsers !== false) {
     errors.invalid(`${field}.procMount`, mount, "`hostUsers` must be false to use `Unmasked`");
   }

@@ -17,8 +17,11 @@ export function validateTolerations(
   tolerations.forEach((toleration, index) => {
     const at = `${field}[${index}]`;
     const { key, operator = "", effect = "", value = "" } = toleration;
-    if (key) errors.invalidEach(`${at}.key`, key, qualifiedNameErrors(key));
-    else if (operator !== "Exists") errors.invalid(`${at}.operator`, operator, KEYLESS);
+    if (key) {
+      errors.invalidEach(`${at}.key`, key, qualifiedNameErrors(key));
+    } else if (operator !== "Exists") {
+      errors.invalid(`${at}.operator`, operator, KEYLESS);
+    }
     if (toleration.tolerationSeconds !== undefined && effect !== "NoExecute") {
       errors.invalid(
         `${at}.effect`,
@@ -31,8 +34,9 @@ export function validateTolerations(
       const problems = labelValueErrors(value);
       if (problems.length > 0) errors.invalid(`${at}.operator`, value, problems.join(";"));
     } else if (operator === "Exists") {
-      if (value)
+      if (value) {
         errors.invalid(`${at}.operator`, value, "value must be empty when `operator` is 'Exists'");
+      }
     } else {
       // Upstream has two more operators, behind a disabled feature gate.
       const known = ["Equal", "Exists", "Lt", "Gt"];
@@ -43,7 +47,8 @@ export function validateTolerations(
       );
     }
 
-    if (effect !== "" && !EFFECTS.includes(effect))
+    if (effect !== "" && !EFFECTS.includes(effect)) {
       errors.notSupported(`${at}.effect`, effect, EFFECTS);
+    }
   });
 }

@@ -38,8 +38,9 @@ function require(
 ): void {
   for (const name of names) {
     const value = source[name];
-    if (value === undefined || value === "" || (Array.isArray(value) && value.length === 0))
+    if (value === undefined || value === "" || (Array.isArray(value) && value.length === 0)) {
       errors.required(`${field}.${name}`);
+    }
   }
 }
 
@@ -66,8 +67,9 @@ function nfs(source: Source, field: string, errors: FieldErrors): void {
 export function hostPath(source: Source, field: string, errors: FieldErrors): void {
   if (!source.path) return errors.required(`${field}.path`);
   noBacksteps(source.path, `${field}.path`, errors);
-  if (source.type && !HOST_PATH_TYPES.includes(source.type))
+  if (source.type && !HOST_PATH_TYPES.includes(source.type)) {
     errors.notSupported(`${field}.type`, source.type, HOST_PATH_TYPES);
+  }
 }
 
 function gitRepo(source: Source, field: string, errors: FieldErrors): void {
@@ -78,9 +80,11 @@ function gitRepo(source: Source, field: string, errors: FieldErrors): void {
 /** @param inVolume upstream's messages about PersistentVolumes are shorter */
 function initiator(name: string, field: string, errors: FieldErrors, inVolume: boolean): void {
   const form = "must be valid format";
-  if (!/^(iqn|eui|naa)/.test(name))
+  if (!/^(iqn|eui|naa)/.test(name)) {
     errors.invalid(field, name, inVolume ? form : `${form} starting with iqn, eui, or naa`);
-  else if (!INITIATOR.test(name)) errors.invalid(field, name, form);
+  } else if (!INITIATOR.test(name)) {
+    errors.invalid(field, name, form);
+  }
 }
 
 /** Upstream's length limit for the volume name and the portal combined. */
@@ -96,21 +100,28 @@ export function portalName(
 ): void {
   const rule =
     "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.";
-  if (initiatorName !== undefined && `${volume}:${targetPortal}`.length > MAX_PORTAL_NAME)
+  if (initiatorName !== undefined && `${volume}:${targetPortal}`.length > MAX_PORTAL_NAME) {
     errors.invalid(field, badValue, rule);
+  }
 }
 
 export function iscsi(source: Source, field: string, errors: FieldErrors, inVolume = false): void {
   require(source, ["targetPortal"], field, errors);
-  if (source.iqn) initiator(source.iqn, `${field}.iqn`, errors, inVolume);
-  else errors.required(`${field}.iqn`);
+  if (source.iqn) {
+    initiator(source.iqn, `${field}.iqn`, errors, inVolume);
+  } else {
+    errors.required(`${field}.iqn`);
+  }
   lun(source.lun ?? 0, `${field}.lun`, errors);
-  if ((source.chapAuthDiscovery || source.chapAuthSession) && !source.secretRef)
+  if ((source.chapAuthDiscovery || source.chapAuthSession) && !source.secretRef) {
     errors.required(`${field}.secretRef`);
-  if (inVolume && source.secretRef && !source.secretRef.name)
+  }
+  if (inVolume && source.secretRef && !source.secretRef.name) {
     errors.required(`${field}.secretRef.name`);
-  if (source.initiatorName !== undefined)
+  }
+  if (source.initiatorName !== undefined) {
     initiator(source.initiatorName, `${field}.initiatorname`, errors, inVolume);
+  }
 }
 
 function lun(value: number, field: string, errors: FieldErrors): void {
@@ -118,16 +129,19 @@ function lun(value: number, field: string, errors: FieldErrors): void {
 }
 
 function flocker({ datasetName, datasetUUID }: Source, field: string, errors: FieldErrors): void {
-  if (!datasetName && !datasetUUID)
+  if (!datasetName && !datasetUUID) {
     errors.required(field, "one of datasetName and datasetUUID is required");
-  if (datasetName && datasetUUID)
+  }
+  if (datasetName && datasetUUID) {
     errors.invalid(
       field,
       "resource",
       "datasetName and datasetUUID can not be specified simultaneously",
     );
-  if (datasetName?.includes("/"))
+  }
+  if (datasetName?.includes("/")) {
     errors.invalid(`${field}.datasetName`, datasetName, "must not contain '/'");
+  }
 }
 
 function withSecret(name: string): SourceCheck {
@@ -138,16 +152,20 @@ function withSecret(name: string): SourceCheck {
 }
 
 function quobyte({ registry, tenant, volume }: Source, field: string, errors: FieldErrors): void {
-  if (!registry) errors.required(`${field}.registry`, HOST_PORTS);
-  else if ((tenant ?? "").length > MAX_TENANT_LENGTH)
+  if (!registry) {
+    errors.required(`${field}.registry`, HOST_PORTS);
+  } else if ((tenant ?? "").length > MAX_TENANT_LENGTH) {
     errors.required(
       `${field}.tenant`,
       "must be a UUID and may not exceed a length of 64 characters",
     );
-  else
-    for (const pair of registry.split(","))
-      if (!/^([^:[\]]*|\[[^\]]*\]):[^:]*$/.test(pair))
+  } else {
+    for (const pair of registry.split(",")) {
+      if (!/^([^:[\]]*|\[[^\]]*\]):[^:]*$/.test(pair)) {
         errors.invalid(`${field}.registry`, registry, HOST_PORTS);
+      }
+    }
+  }
   if (!volume) errors.required(`${field}.volume`);
 }
 
@@ -157,14 +175,18 @@ function fc(
   errors: FieldErrors,
 ): void {
   const at = `${field}.targetWWNs`;
-  if (targetWWNs.length === 0 && wwids.length === 0)
+  if (targetWWNs.length === 0 && wwids.length === 0) {
     errors.required(at, "must specify either targetWWNs or wwids, but not both");
-  if (targetWWNs.length > 0 && wwids.length > 0)
+  }
+  if (targetWWNs.length > 0 && wwids.length > 0) {
     errors.invalid(at, targetWWNs, "targetWWNs and wwids can not be specified simultaneously");
+  }
   if (targetWWNs.length === 0) return;
-  if (number === undefined)
+  if (number === undefined) {
     errors.required(`${field}.lun`, "lun is required if targetWWNs is specified");
-  else lun(number, `${field}.lun`, errors);
+  } else {
+    lun(number, `${field}.lun`, errors);
+  }
 }
 
 const MANAGED_URI =
@@ -175,25 +197,30 @@ function azureDisk(source: Source, field: string, errors: FieldErrors): void {
   require(source, ["diskName", "diskURI"], field, errors);
   const { cachingMode, kind, diskURI = "" } = source;
   const oneOf = (name: string, value: string | undefined, supported: string[]): void => {
-    if (value !== undefined && !supported.includes(value))
+    if (value !== undefined && !supported.includes(value)) {
       errors.notSupported(`${field}.${name}`, value, supported);
+    }
   };
   oneOf("cachingMode", cachingMode, ["None", "ReadOnly", "ReadWrite"]);
   oneOf("kind", kind, ["Dedicated", "Managed", "Shared"]);
-  if (kind === "Managed" && !diskURI.startsWith("/subscriptions/"))
+  if (kind === "Managed" && !diskURI.startsWith("/subscriptions/")) {
     errors.notSupported(`${field}.diskURI`, diskURI, [MANAGED_URI]);
-  if (kind !== undefined && kind !== "Managed" && !diskURI.startsWith("https://"))
+  }
+  if (kind !== undefined && kind !== "Managed" && !diskURI.startsWith("https://")) {
     errors.notSupported(`${field}.diskURI`, diskURI, [BLOB_URI]);
+  }
 }
 
 function storageos(source: Source, field: string, errors: FieldErrors): void {
-  if (source.volumeName)
+  if (source.volumeName) {
     errors.invalidEach(
       `${field}.volumeName`,
       source.volumeName,
       dns1123LabelErrors(source.volumeName),
     );
-  else errors.required(`${field}.volumeName`);
+  } else {
+    errors.required(`${field}.volumeName`);
+  }
   if (source.volumeNamespace) {
     errors.invalidEach(
       `${field}.volumeNamespace`,
@@ -209,12 +236,13 @@ function flexVolume(source: Source, field: string, errors: FieldErrors): void {
   require(source, ["driver"], field, errors);
   for (const key of Object.keys(source.options ?? {})) {
     const domain = `.${beforeFirst(key, "/").toLowerCase()}`;
-    if (/\.(kubernetes|k8s)\.io$/.test(domain))
+    if (/\.(kubernetes|k8s)\.io$/.test(domain)) {
       errors.invalid(
         `${field}.options[${key}]`,
         key,
         "kubernetes.io and k8s.io namespaces are reserved",
       );
+    }
   }
 }
 

@@ -49,8 +49,11 @@ const csi: SourceCheck = (source: NonNullable<Volume["csi"]>, field, errors) => 
   csiDriverName(source.driver, `${field}.driver`, errors);
   const name = source.nodePublishSecretRef?.name;
   if (!source.nodePublishSecretRef) return;
-  if (!name) errors.required(`${field}.nodePublishSecretRef.name`);
-  else errors.invalidEach(`${field}.name`, name, dns1123SubdomainErrors(name));
+  if (!name) {
+    errors.required(`${field}.nodePublishSecretRef.name`);
+  } else {
+    errors.invalidEach(`${field}.name`, name, dns1123SubdomainErrors(name));
+  }
 };
 
 /**
@@ -88,8 +91,9 @@ const ephemeral: SourceCheck = (
   for (const name of [
     ...FIXED_VALUES.filter((each) => metadata?.[each]),
     ...FIXED_OPTIONS.filter((each) => isSent(metadata, each)),
-  ])
+  ]) {
     errors.forbidden(`${at}.metadata.${SPELLINGS[name] ?? name}`, "cannot be set");
+  }
   validateClaimSpec(template.spec ?? {}, `${at}.spec`, errors);
 };
 
@@ -99,8 +103,9 @@ const ephemeral: SourceCheck = (
  */
 const image: SourceCheck = ({ pullPolicy }: { pullPolicy?: string }, field, errors) => {
   const policies = ["Always", "IfNotPresent", "Never"];
-  if (pullPolicy && !policies.includes(pullPolicy))
+  if (pullPolicy && !policies.includes(pullPolicy)) {
     errors.notSupported(`${field}.pullPolicy`, pullPolicy, policies);
+  }
 };
 
 const CHECKS: Readonly<Record<string, SourceCheck>> = {
@@ -181,8 +186,9 @@ export function validateVolumes(
     const at = `${field}[${index}]`;
     const before = errors.list.length;
     const source = validateSource(volume, at, errors);
-    if (source === "image" && pod && !volume.image?.reference)
+    if (source === "image" && pod && !volume.image?.reference) {
       errors.required(`${at}.image.reference`);
+    }
     if (source === "ephemeral" && pod?.name && volume.name) {
       const claimed = `${pod.name}-${volume.name}`;
       const problems = dns1123SubdomainErrors(claimed).map(
@@ -191,8 +197,9 @@ export function validateVolumes(
       errors.invalidEach(`${at}.name`, volume.name, problems);
     }
 
-    if (!volume.name) errors.required(`${at}.name`);
-    else {
+    if (!volume.name) {
+      errors.required(`${at}.name`);
+    } else {
       errors.invalidEach(`${at}.name`, volume.name, dns1123LabelErrors(volume.name));
       if (valid.has(volume.name)) errors.duplicate(`${at}.name`, volume.name);
     }
@@ -216,14 +223,17 @@ function validateSource(volume: Volume, field: string, errors: FieldErrors): str
   for (const name of ORDER) {
     const source = volume[name as keyof Volume];
     if (source === undefined) continue;
-    if (found)
+    if (found) {
       errors.forbidden(
         `${field}.${SPELLINGS[name] ?? name}`,
         "may not specify more than 1 volume type",
       );
-    else CHECKS[name]!(source, `${field}.${name}`, errors);
-    if (name === "iscsi" && volume.iscsi)
+    } else {
+      CHECKS[name]!(source, `${field}.${name}`, errors);
+    }
+    if (name === "iscsi" && volume.iscsi) {
       portalName(volume.name ?? "", volume.iscsi, `${field}.name`, volume.name ?? "", errors);
+    }
     found ??= name;
   }
   if (!found) errors.required(field, "must specify a volume type");

@@ -15,8 +15,9 @@ test("Windows user names are local or domain-qualified", () => {
     "EXAMPLE\\jane",
     "example.com\\jane",
     "NT AUTHORITY\\SYSTEM",
-  ])
+  ]) {
     assert.deepEqual(problems({ runAsUserName: user }), [], user);
+  }
   const rejected: Record<string, string> = {
     "": "runAsUserName cannot be an empty string",
     "a\\b\\c": "runAsUserName cannot contain more than one backslash",
@@ -25,10 +26,11 @@ test("Windows user names are local or domain-qualified", () => {
     "a:b": "runAsUserName's User cannot contain the following characters: \"/\\:;|=,+*?<>@[]",
     "a\nb": "runAsUserName cannot contain control characters",
   };
-  for (const [user, why] of Object.entries(rejected))
+  for (const [user, why] of Object.entries(rejected)) {
     assert.deepEqual(problems({ runAsUserName: user }), [
       `w.runAsUserName: Invalid value: ${JSON.stringify(user)}: ${why}`,
     ]);
+  }
 });
 
 test("a credential spec is an object name, or a string of up to 64 KiB", () => {

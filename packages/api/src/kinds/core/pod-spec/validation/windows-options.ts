@@ -26,20 +26,22 @@ export function validateWindowsOptions(
     gmsaCredentialSpec: spec,
     runAsUserName: user,
   } = options ?? {};
-  if (name !== undefined)
+  if (name !== undefined) {
     errors.invalidEach(`${field}.gmsaCredentialSpecName`, name, dns1123SubdomainErrors(name));
-  if (spec === "")
+  }
+  if (spec === "") {
     errors.invalid(
       `${field}.gmsaCredentialSpec`,
       spec,
       "gmsaCredentialSpec cannot be an empty string",
     );
-  else if (spec !== undefined && byteLength(spec) > MAX_SPEC_KIB * 1024)
+  } else if (spec !== undefined && byteLength(spec) > MAX_SPEC_KIB * 1024) {
     errors.invalid(
       `${field}.gmsaCredentialSpec`,
       spec,
       `gmsaCredentialSpec size must be under ${MAX_SPEC_KIB} KiB`,
     );
+  }
   if (user !== undefined) errors.invalidEach(`${field}.runAsUserName`, user, userNameErrors(user));
 }
 
@@ -55,12 +57,13 @@ export function validateHostProcesses(spec: PodSpec, field: string, errors: Fiel
     for (const [index, { securityContext }] of (spec[list] ?? []).entries()) {
       const ofContainer = securityContext?.windowsOptions?.hostProcess;
       const at = `${field}.${list}[${index}].securityContext.windowsOptions.hostProcess`;
-      if (ofPod !== undefined && ofContainer !== undefined && ofContainer !== ofPod)
+      if (ofPod !== undefined && ofContainer !== undefined && ofContainer !== ofPod) {
         errors.invalid(
           at,
           ofContainer,
           `pod hostProcess value must be identical if both are specified, was ${ofPod}`,
         );
+      }
 
       count++;
       if (ofContainer ?? ofPod) hostProcesses++;
@@ -68,18 +71,20 @@ export function validateHostProcesses(spec: PodSpec, field: string, errors: Fiel
   }
 
   if (hostProcesses === 0) return;
-  if (hostProcesses < count)
+  if (hostProcesses < count) {
     errors.invalid(
       field,
       "",
       "If pod contains any hostProcess containers then all containers must be HostProcess containers",
     );
-  if (!spec.hostNetwork)
+  }
+  if (!spec.hostNetwork) {
     errors.invalid(
       `${field}.hostNetwork`,
       false,
       "hostNetwork must be true if pod contains any hostProcess containers",
     );
+  }
 }
 
 /** @param name a local user, such as "ContainerUser", or a domain user, such as "EXAMPLE\\jane" */
@@ -92,15 +97,21 @@ function userNameErrors(name: string): string[] {
   const domain = parts.length === 2 ? parts[0] : undefined;
   const errors: string[] = [];
   if (domain !== undefined) {
-    if (byteLength(domain) >= MAX_DOMAIN_BYTES)
+    if (byteLength(domain) >= MAX_DOMAIN_BYTES) {
       errors.push(`runAsUserName's Domain length must be under ${MAX_DOMAIN_BYTES} characters`);
-    if (!NET_BIOS.test(domain) && !domain.split(".").every((label) => DNS_LABEL.test(label)))
+    }
+    if (!NET_BIOS.test(domain) && !domain.split(".").every((label) => DNS_LABEL.test(label))) {
       errors.push("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
+    }
   }
-  if (user === "") errors.push("runAsUserName's User cannot be empty");
-  else if (byteLength(user) > MAX_USER_BYTES) errors.push(LONG_USER);
-  if (/^[. ]+$/.test(user))
+  if (user === "") {
+    errors.push("runAsUserName's User cannot be empty");
+  } else if (byteLength(user) > MAX_USER_BYTES) {
+    errors.push(LONG_USER);
+  }
+  if (/^[. ]+$/.test(user)) {
     errors.push("runAsUserName's User cannot contain only periods or spaces");
+  }
   if (/["/\\:;|=,+*?<>@[\]]/.test(user)) {
     errors.push("runAsUserName's User cannot contain the following characters: \"/\\:;|=,+*?<>@[]");
   }

@@ -16,8 +16,9 @@ const paths = (items: readonly { path?: string }[] | undefined, source?: string)
 export function overlappingFiles(volumes: readonly Volume[]): string[] {
   return volumes.flatMap(({ name, configMap, secret, downwardAPI, projected }) => {
     const named = (kind: string, of: string | undefined) => `${kind} ${JSON.stringify(of ?? "")}`;
-    if (configMap)
+    if (configMap) {
       return overlaps(name, named("ConfigMap", configMap.name), paths(configMap.items));
+    }
     if (secret) return overlaps(name, named("Secret", secret.secretName), paths(secret.items));
     if (downwardAPI) return overlaps(name, "DownwardAPI", paths(downwardAPI.items));
     const sources = projected?.sources ?? [];
@@ -72,10 +73,11 @@ function overlaps(volume: string, kind: string, files: readonly File[]): string[
   const earlier: File[] = [];
   for (const file of files.filter(({ path }) => path)) {
     if (warnings.length >= MAX_WARNINGS) break;
-    for (const other of earlier.filter((one) => isWithin(file, one) || isWithin(one, file)))
+    for (const other of earlier.filter((one) => isWithin(file, one) || isWithin(one, file))) {
       warnings.push(
         `volume ${JSON.stringify(volume)} (${kind}): overlapping paths: ${formatted(file)} with ${formatted(other)}`,
       );
+    }
     if (earlier.length < MAX_COMPARED) earlier.push(file);
   }
   return warnings;

@@ -29,10 +29,12 @@ function withoutHostPort({
 /** @param other an earlier port with the same number and protocol */
 function clash(port: Port, other: Port): string[] {
   const sameHostPort = port.hostPort === other.hostPort;
-  if (sameHostPort && port.hostIP === other.hostIP)
+  if (sameHostPort && port.hostIP === other.hostIP) {
     return [`${port.field}: duplicate port definition with ${other.field}`];
-  if (!port.hostPort || !other.hostPort)
+  }
+  if (!port.hostPort || !other.hostPort) {
     return [`${port.field}: overlapping port definition with ${other.field}`];
+  }
   // One of the two ports is opened on all addresses of the node, which includes the single address
   // of the other one.
   const isAmbiguous = sameHostPort && (port.hostIP === "") !== (other.hostIP === "");

@@ -107,9 +107,10 @@ const WARNED: [body: Tree, warnings: string[]][] = [
   ],
 ];
 
-for (const [body, expected] of WARNED)
+for (const [body, expected] of WARNED) {
   test(`a pod is warned about: ${expected[0] ?? "nothing"}`, () =>
     assert.deepEqual(created("Pod", body), expected));
+}
 
 test("a negative grace period becomes 1 in a pod, and is only warned about in a template", () => {
   const spec = { terminationGracePeriodSeconds: -1 };
