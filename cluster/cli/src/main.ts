@@ -4,6 +4,7 @@ import { isatty } from "node:tty";
 import { fileURLToPath } from "node:url";
 import { systemClock } from "@flotilla/process";
 import { exitOnUncaughtError } from "@flotilla/process/terminal.ts";
+import { isInstallDisabled } from "../bin/system-packages.mjs";
 import { isHostCommand } from "./commands/bootstrap.ts";
 import { confirm } from "./confirm.ts";
 import { runInDocker } from "./docker-cluster.ts";
@@ -62,6 +63,7 @@ const onHost = () =>
           ),
         ),
         dist,
+        noInstall: isInstallDisabled(),
         isTerminal: process.stderr.isTTY === true,
         confirm: process.stderr.isTTY && isatty(0) ? confirm : undefined,
         locale: env.LC_ALL || env.LC_MESSAGES || env.LANG || undefined,

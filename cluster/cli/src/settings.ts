@@ -24,6 +24,8 @@ export interface HostEnvironment {
   daemonFlags?: Record<string, string>;
   /** The directory with the bundles. */
   dist: string;
+  /** Whether the user has forbidden the installation of missing system packages. */
+  noInstall?: boolean;
   isTerminal: boolean;
   /** Asks the user a question that is answered with yes or no. Undefined without a terminal. */
   confirm?: (question: string) => Promise<boolean>;

@@ -18,7 +18,6 @@ import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { tryLock } from "@flotilla/process/file-lock.ts";
 import { claimDirectory } from "@flotilla/process/owned-directory.ts";
 import { ClusterConfig, ControlService } from "@flotilla/rpc/control";
-import { isInstallDisabled } from "../bin/system-packages.mjs";
 import { display } from "./command-context.ts";
 import type { Context } from "./context.ts";
 import type { Control } from "./control.ts";
@@ -210,7 +209,7 @@ async function bringUp(
     ...PORTS,
     name,
     runtime: "process",
-    noInstall: isInstallDisabled(),
+    noInstall: context.hostEnv.noInstall === true,
     allowHostAccess: cloneFrom?.allowHostAccess ?? false,
     isolated: true,
     allowedEgress: options.allowEgress ?? [],

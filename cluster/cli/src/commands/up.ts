@@ -2,7 +2,6 @@ import { resolve } from "node:path";
 import { resolveSource } from "@flotilla/cluster-spec/releases.ts";
 import { ControlService } from "@flotilla/rpc/control";
 import { type Command, Option } from "commander";
-import { isInstallDisabled } from "../../bin/system-packages.mjs";
 import { removeUnusedBuild } from "../cluster-build.ts";
 import { display } from "../command-context.ts";
 import { type Context, withControl } from "../context.ts";
@@ -170,7 +169,7 @@ export function buildUpConfig(
     servicesPort: options.servicesPort ?? 0,
     registry: options.registry === true ? "on" : (options.registry ?? ""),
     nodePorts: options.nodePorts ?? "",
-    noInstall: isInstallDisabled(),
+    noInstall: context.hostEnv.noInstall === true,
     isolated: false,
     allowedEgress: [],
     upstream: options.upstream ?? "",
