@@ -6,8 +6,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, statSync, utimesSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { installedNode, requireNode, runNode } from "../cluster/cli/bin/pinned-node.mjs";
-import { isInstallDisabled } from "../cluster/cli/bin/system-packages.mjs";
+import { installedNode, requireNode, runNode } from "../cli/bin/pinned-node.mjs";
+import { isInstallDisabled } from "../cli/bin/system-packages.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** npm writes this file at the end of each installation. */

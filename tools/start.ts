@@ -4,7 +4,7 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { installSystemPackages, onPath } from "../cluster/cli/bin/system-packages.mjs";
+import { installSystemPackages, onPath } from "../cli/bin/system-packages.mjs";
 import { buildComponents, formatError, type Log } from "./lib/command.ts";
 import { ROOT, workspaces } from "./lib/repository.ts";
 

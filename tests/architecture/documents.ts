@@ -3,7 +3,7 @@ import { marked } from "marked";
 
 /** A path that starts with one of these directories is relative to the repository root. */
 const FROM_ROOT =
-  /^(packages|services|cluster|chaos|learn|extras|tests|tools|docs|examples|proto|deploy)\//;
+  /^(packages|services|cluster|chaos|learn|extras|cli|tests|tools|docs|examples|proto|deploy)\//;
 /** Kubernetes writes the versions of its API groups like paths, and `apps` is one of the groups. */
 const API_VERSION = /^\w+\/v\d/;
 /** Abbreviated source paths are recognized by their extension. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { commandTree } from "../../cli/src/program.ts";
 import { hostCommands } from "../../cluster/bootstrap/src/host-commands.ts";
-import { commandTree } from "../../cluster/cli/src/program.ts";
 import { TARGETS } from "./targets.ts";
 
 type Command = ReturnType<typeof commandTree>;

@@ -6,7 +6,6 @@ import { dirname, join } from "node:path";
 import { zstdCompressSync } from "node:zlib";
 import { BUILTIN_RESOURCES } from "@flotilla/api";
 import { type Random, randomInt, randomItem } from "@flotilla/base";
-import { nodeEnvironment } from "@flotilla/cli/kubectl/environment.ts";
 import { loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
@@ -19,6 +18,7 @@ import {
   validateSpec,
 } from "@flotilla/cluster-spec";
 import { parseClusterFile } from "@flotilla/cluster-spec/cluster-file.ts";
+import { nodeEnvironment } from "@flotilla/cluster-tools/kubectl/environment.ts";
 import { kubectl } from "@flotilla/kubectl";
 import {
   dockerCredentials,
@@ -44,12 +44,12 @@ import { compare } from "../../chaos/runner/src/report/compare.ts";
 import { comparePage } from "../../chaos/runner/src/report/compare-page.ts";
 import { readReport, readReports } from "../../chaos/runner/src/reports/files.ts";
 import { listReports, trend } from "../../chaos/runner/src/reports/overview.ts";
+import { readConfigFile } from "../../cli/src/commands/component-options.ts";
+import { workloadFiles } from "../../cli/src/docker-cluster.ts";
 import { formatInitDefaults, toInitFlags } from "../../cluster/bootstrap/src/init-config.ts";
-import { readConfigFile } from "../../cluster/cli/src/commands/component-options.ts";
-import { addContext, removeContexts } from "../../cluster/cli/src/context-files.ts";
-import { workloadFiles } from "../../cluster/cli/src/docker-cluster.ts";
-import { dockerEndpoint } from "../../cluster/cli/src/docker-context.ts";
-import { currentContextIn, namespaceIn } from "../../cluster/cli/src/kubeconfig-file.ts";
+import { addContext, removeContexts } from "../../cluster/client/src/context-files.ts";
+import { dockerEndpoint } from "../../cluster/client/src/docker-context.ts";
+import { currentContextIn, namespaceIn } from "../../cluster/client/src/kubeconfig-file.ts";
 import { readState } from "../../cluster/flotillad/src/config/state-file.ts";
 import { unpackArchive } from "../../cluster/flotillad/src/snapshots/archive/unpack.ts";
 import { clonedKeys } from "../../cluster/flotillad/src/snapshots/cloned-keys.ts";

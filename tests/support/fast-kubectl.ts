@@ -1,4 +1,4 @@
-import { nodeEnvironment } from "@flotilla/cli/kubectl/environment.ts";
+import { nodeEnvironment } from "@flotilla/cluster-tools/kubectl/environment.ts";
 import { kubectl } from "@flotilla/kubectl";
 import { systemClock, systemRandom } from "@flotilla/process";
 import type { Result } from "./run.ts";

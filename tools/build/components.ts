@@ -5,7 +5,7 @@ import { utimesSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join } from "node:path";
 import type { BuildOptions, OnResolveArgs, Plugin } from "esbuild";
-import { installedNode } from "../../cluster/cli/bin/pinned-node.mjs";
+import { installedNode } from "../../cli/bin/pinned-node.mjs";
 import { ROOT, readCommit } from "../lib/repository.ts";
 import { addonNotice, copyHostAddon } from "./addon.ts";
 import { buildDashboard } from "./dashboard.ts";
@@ -34,13 +34,13 @@ const PROGRAMS = {
   dns: "services/dns/src/main.ts",
   ingress: "services/ingress/src/main.ts",
 
-  cli: "cluster/cli/src/main.ts",
-  etcdctl: "cluster/cli/src/etcdctl/main.ts",
-  crictl: "cluster/cli/src/crictl/main.ts",
+  cli: "cli/src/main.ts",
+  etcdctl: "cluster/tools/src/etcdctl/main.ts",
+  crictl: "cluster/tools/src/crictl/main.ts",
   kubeadm: "cluster/bootstrap/src/kubeadm/main.ts",
-  "node-tools": "cluster/cli/src/node-tools/main.ts",
-  kubectl: "cluster/cli/src/kubectl/main.ts",
-  envtest: "cluster/cli/src/envtest/main.ts",
+  "node-tools": "cluster/tools/src/node-tools/main.ts",
+  kubectl: "cluster/tools/src/kubectl/main.ts",
+  envtest: "cli/src/envtest/main.ts",
   flotillad: "cluster/flotillad/src/main.ts",
   "node-agent": "cluster/node-agent/src/main.ts",
   "snapshot-archive": "cluster/flotillad/src/snapshots/archive/main.ts",

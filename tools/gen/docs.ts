@@ -29,7 +29,7 @@ const FORMATS = "Required fields are marked with an asterisk. Unknown fields are
 export function referencePages(): Map<string, string> {
   const cli = page(
     "CLI reference",
-    "cluster/cli/src",
+    "cli/src",
     "In a clone of the repository, run `flotilla` as `./flotilla`. Every command accepts `--help`.",
     commandSections(),
   );

@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { chmodSync, chownSync, existsSync, openSync, statSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { installSystemPackages, isRoot, onPath } from "../../cluster/cli/bin/system-packages.mjs";
+import { installSystemPackages, isRoot, onPath } from "../../cli/bin/system-packages.mjs";
 import type { Log } from "./command.ts";
 
 /**

@@ -8,7 +8,7 @@ import { downloadOtherAddons } from "../build/addon.ts";
 import { ROOT, readManifest, readText } from "../lib/repository.ts";
 import { withoutRelativeLinks } from "./libraries.ts";
 
-const CONTENTS = [...RUNTIME_DIRECTORIES, "cluster/cli/bin", "SECURITY.md", "LICENSE"];
+const CONTENTS = [...RUNTIME_DIRECTORIES, "cli/bin", "SECURITY.md", "LICENSE"];
 
 /**
  * Writes the package below `staging`, ready for `npm pack`, and returns its directory. The
@@ -16,7 +16,7 @@ const CONTENTS = [...RUNTIME_DIRECTORIES, "cluster/cli/bin", "SECURITY.md", "LIC
  */
 export function stageCli(staging: string): string {
   const { version, license, engines, optionalDependencies = {} } = readManifest(".");
-  const { bin = {} } = readManifest("cluster/cli");
+  const { bin = {} } = readManifest("cli");
   const manifest = {
     name: "flotilla",
     version,
@@ -27,9 +27,7 @@ export function stageCli(staging: string): string {
     type: "module",
     os: ["linux"],
     engines,
-    bin: Object.fromEntries(
-      Object.entries(bin).map(([name, path]) => [name, `cluster/cli/${path}`]),
-    ),
+    bin: Object.fromEntries(Object.entries(bin).map(([name, path]) => [name, `cli/${path}`])),
     // The Node.js version that the components were tested with. npm installs only the package for
     // the host's platform.
     optionalDependencies: Object.fromEntries(

@@ -11,7 +11,7 @@ import {
   isRoot,
   onPath,
   SYSTEM_PACKAGES,
-} from "../../cluster/cli/bin/system-packages.mjs";
+} from "../../cli/bin/system-packages.mjs";
 import { formatError, type Log } from "../lib/command.ts";
 import { ensureDocker, isDockerReachable, lendTunToNobody, type Stop } from "../lib/host.ts";
 

@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { createInterface } from "node:readline/promises";
 import { fileURLToPath } from "node:url";
 import { hasLength, rfc3339 } from "@flotilla/base";
-import type { Clone, CloneRequest } from "@flotilla/cli/explore-messages.ts";
+import type { Clone, CloneRequest } from "@flotilla/cluster-client/explore-messages.ts";
 import { type BaseDeps, createTerminalMain, runMain } from "@flotilla/process";
 import { describeError } from "@flotilla/process/terminal.ts";
 import { connectApi, createChaos, createChaosController } from "./app.ts";

@@ -1,8 +1,8 @@
 // Formats the commands of the CLI as Markdown, from the same definitions as `--help`.
 import { type Command, Help } from "commander";
+import { commandTree } from "../../../cli/src/program.ts";
 import { hostCommands } from "../../../cluster/bootstrap/src/host-commands.ts";
 import { addVerbosityOption } from "../../../cluster/bootstrap/src/run-command.ts";
-import { commandTree } from "../../../cluster/cli/src/program.ts";
 import { createLogger, systemClock, systemRandom } from "../../../packages/process/src/index.ts";
 import { code, table } from "./markdown.ts";
 

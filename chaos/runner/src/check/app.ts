@@ -1,14 +1,14 @@
 import { basename, resolve } from "node:path";
 import { isApiError, type KubeObject } from "@flotilla/api";
 import { assert, errorMessage, raceAbort, retry, rfc3339, withTimeout } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
 import type {
   CheckCluster,
   CheckOptions,
   ClusterFiles,
   ClusterRequest,
-} from "@flotilla/cli/check-options.ts";
-import type { ApiClient } from "@flotilla/client";
-import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
+} from "@flotilla/cluster-client/check-options.ts";
 import type { Install } from "@flotilla/cluster-spec";
 import type { Environment } from "@flotilla/kubectl";
 import type { BaseDeps } from "@flotilla/process";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { seededRandom, silentLogger } from "@flotilla/base";
-import type { CloneRequest } from "@flotilla/cli/explore-messages.ts";
+import type { CloneRequest } from "@flotilla/cluster-client/explore-messages.ts";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { writeExperiment } from "../experiment/write.ts";
 import { createExplorer } from "./app.ts";

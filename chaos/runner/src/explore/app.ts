@@ -2,7 +2,7 @@ import { accessSync, constants, existsSync, readFileSync, writeFileSync } from "
 import { basename, dirname, relative, resolve } from "node:path";
 import { Pods } from "@flotilla/api";
 import { errorMessage, randomInt, rfc3339, untilAborted } from "@flotilla/base";
-import type { Clone, CloneRequest } from "@flotilla/cli/explore-messages.ts";
+import type { Clone, CloneRequest } from "@flotilla/cluster-client/explore-messages.ts";
 import type { Component } from "@flotilla/process";
 import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { readUserText } from "@flotilla/process/read-input.ts";

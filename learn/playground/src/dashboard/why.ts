@@ -1,4 +1,4 @@
-import { explainTarget, toJson } from "@flotilla/cli/why/index.ts";
+import { explainTarget, toJson } from "@flotilla/cluster-client/why/index.ts";
 import { formatKind } from "@flotilla/dashboard-server/core.ts";
 import type { RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
 import { createSession, explainDeps } from "./control/session.ts";

@@ -1,7 +1,7 @@
 import type { Clock } from "@flotilla/base";
-import { Control } from "@flotilla/cli/control.ts";
-import { explanationText, readSnapshot } from "@flotilla/cli/why/index.ts";
 import type { ApiClient } from "@flotilla/client";
+import { Control } from "@flotilla/cluster-client/control.ts";
+import { explanationText, readSnapshot } from "@flotilla/cluster-client/why/index.ts";
 import { explainCluster } from "@flotilla/explain";
 import { Channel } from "@flotilla/rpc";
 import { ControlService } from "@flotilla/rpc/control";

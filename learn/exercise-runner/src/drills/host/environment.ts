@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseSavedJson } from "@flotilla/base";
-import { fetchDashboard } from "@flotilla/cli/fetch-dashboard.ts";
-import { connection } from "@flotilla/cli/kubectl/environment.ts";
+import { fetchDashboard } from "@flotilla/cluster-client/fetch-dashboard.ts";
+import { connection } from "@flotilla/cluster-tools/kubectl/environment.ts";
 import { type Action, type Catalog, readCatalog } from "@flotilla/exercises/drills";
 import { readSavedFile } from "@flotilla/process/read-input.ts";
 import { replaceFile } from "@flotilla/process/replace-file.ts";

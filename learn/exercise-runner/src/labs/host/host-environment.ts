@@ -1,10 +1,14 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { findContextFile, namespaceIn, setNamespace } from "@flotilla/cli/kubeconfig-file.ts";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
+import {
+  findContextFile,
+  namespaceIn,
+  setNamespace,
+} from "@flotilla/cluster-client/kubeconfig-file.ts";
 import type { LabSpec, Language } from "@flotilla/exercises/labs";
 import { HostLoad, hostCpus } from "@flotilla/process";
 import { waitForLock } from "@flotilla/process/file-lock.ts";

@@ -1,6 +1,6 @@
 // A single-member etcd in a pod, running Flotilla's real etcd and etcdctl.
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { runEtcdctl } from "@flotilla/cli/etcdctl/program.ts";
+import { runEtcdctl } from "@flotilla/cluster-tools/etcdctl/program.ts";
 import { httpApi } from "@flotilla/etcd/http";
 import { SimMember } from "@flotilla/etcd/virtual";
 import type { Dial } from "@flotilla/rpc";

@@ -1,18 +1,19 @@
 import { isProgrammingError } from "@flotilla/base";
-import type { CommandSession, CommonOptions } from "@flotilla/cli/portable-commands.ts";
+import type { CommandSession } from "@flotilla/cluster-client/command-context.ts";
+import { resolveLanguage } from "@flotilla/cluster-client/language.ts";
+import type { CommonOptions } from "@flotilla/cluster-client/settings.ts";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { runInline } from "@flotilla/etcd/virtual";
 import {
   actCommands,
   drillCommands,
   faultCommands,
   powerCommands,
-  resolveLanguage,
   runCommands,
   serviceCommand,
   statusCommands,
   whyCommand,
-} from "@flotilla/cli/portable-commands.ts";
-import { UsageError } from "@flotilla/control/errors.ts";
-import { runInline } from "@flotilla/etcd/virtual";
+} from "@flotilla/portable-commands";
 import type { Dial } from "@flotilla/rpc";
 import { INTERNAL_ERROR, type Program } from "@flotilla/shell";
 import type { Command } from "commander";

@@ -1,6 +1,6 @@
-import { Control } from "@flotilla/cli/control.ts";
-import type { CommandSession } from "@flotilla/cli/portable-commands.ts";
-import type { ExplainDeps } from "@flotilla/cli/why/index.ts";
+import type { CommandSession } from "@flotilla/cluster-client/command-context.ts";
+import { Control } from "@flotilla/cluster-client/control.ts";
+import type { ExplainDeps } from "@flotilla/cluster-client/why/index.ts";
 import { getNamespace } from "../../terminal/kubeconfig.ts";
 import type { Playground } from "../playground.ts";
 import { connectControl } from "./connect.ts";

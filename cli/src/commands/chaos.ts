@@ -1,0 +1,432 @@
+import { spawn } from "node:child_process";
+import { existsSync, readFileSync, readlinkSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { Deployments } from "@flotilla/api";
+import { parseDuration, table, unlessErrorCode } from "@flotilla/base";
+import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
+import { formatFileHint } from "@flotilla/cluster-client/container-hints.ts";
+import { type Context, isMultiHost, withControl } from "@flotilla/cluster-client/context.ts";
+import { checkUnlocked } from "@flotilla/cluster-client/drill-lock.ts";
+import { UsageError } from "@flotilla/cluster-client/errors.ts";
+import {
+  type CommonOptions,
+  readSettings,
+  type Settings,
+} from "@flotilla/cluster-client/settings.ts";
+import type { TemporaryClusterFlags } from "@flotilla/cluster-client/temporary-cluster.ts";
+import { faultCommands } from "@flotilla/portable-commands";
+import {
+  common,
+  count,
+  DISCARD_HELP,
+  parseInteger,
+  temporaryClusterOptions,
+} from "@flotilla/portable-commands/common.ts";
+import { systemRandom } from "@flotilla/process";
+import { readProcessRecords } from "@flotilla/process/process-records.ts";
+import { createTerminalLogger } from "@flotilla/process/terminal.ts";
+import { type ActiveFault, ControlService } from "@flotilla/rpc/control";
+import { type Command, InvalidArgumentError } from "commander";
+import { experimentFile } from "../chaos/experiment-file.ts";
+import { exploreOnClone } from "../chaos/explore.ts";
+import { chaosObjects, waitForKinds } from "../chaos/objects.ts";
+
+/** All clusters share one report directory, so that their reports can be compared. */
+export function reportsOf({ stateDir }: Settings, dir?: string): string {
+  if (dir !== undefined) return resolve(dir);
+
+  // Under Docker Compose it is a link into the workspace, whose target may not exist yet.
+  const target = unlessErrorCode(["ENOENT", "EINVAL"], () =>
+    readlinkSync(join(stateDir, "../.reports")),
+  );
+  return resolve(stateDir, "..", target ?? ".reports");
+}
+
+export const kubeconfigOf = ({ stateDir }: Settings): string => join(stateDir, "admin.conf");
+/** The command that runs an experiment on this cluster, without the file argument. */
+const runCommand = ({ selectionFlags }: Settings, { hostEnv }: Context): string =>
+  [hostEnv.command, "chaos run", ...selectionFlags].join(" ");
+const examplesOf = ({ hostEnv }: Context): string => join(hostEnv.dist, "../examples/chaos");
+export const runningOf = ({ stateDir }: Settings): string => join(stateDir, "run/experiments");
+
+/** Adds `flotilla chaos` with its subcommands. */
+export function chaosCommands(program: Command, context: Context): void {
+  const chaos = program
+    .command("chaos")
+    .summary("Run chaos experiments and measure how the cluster recovers");
+  runCommands(chaos, context);
+  exploreCommand(chaos, context);
+  authoringCommands(chaos, context);
+  reportCommands(chaos, context);
+  objectCommands(chaos, context);
+  faultCommands(chaos, context);
+}
+
+const ALLOW_HOST_COMMANDS = [
+  "--allow-host-commands",
+  "trust the experiment to run commands on this host and to read its files",
+] as const;
+
+interface RunOptions {
+  discard?: boolean;
+  allowHostCommands?: boolean;
+  report?: string;
+  runs?: number;
+  seed?: number;
+}
+
+function positiveDuration(text: string): string {
+  if ((parseDuration(text) ?? 0) <= 0) {
+    throw new InvalidArgumentError("Use a duration such as 10m or 1h.");
+  }
+  return text;
+}
+
+const formatRunFlags = (options: RunOptions): string[] => [
+  ...(options.allowHostCommands ? ["--allow-host-commands"] : []),
+  ...(options.runs === undefined ? [] : [`--runs=${options.runs}`]),
+  ...(options.seed === undefined ? [] : [`--seed=${options.seed}`]),
+];
+
+/** Runs the chaos runner against a cluster. Resolves to its exit code. */
+async function runOnCluster(
+  context: Context,
+  settings: Settings,
+  args: readonly string[],
+  options: RunOptions,
+): Promise<number> {
+  const reports = reportsOf(settings, options.report);
+  const code = await runChaos(context.hostEnv.dist, [
+    ...args,
+    `--control-socket=${settings.controlSocket}`,
+    `--kubeconfig=${kubeconfigOf(settings)}`,
+    `--report-dir=${reports}`,
+    `--running-dir=${runningOf(settings)}`,
+    `--program=${[context.hostEnv.command, ...settings.selectionFlags].join(" ")}`,
+    ...(options.discard ? ["--discard"] : []),
+    ...formatRunFlags(options),
+  ]);
+  context.printErr(formatFileHint(context.hostEnv, reports));
+  return code;
+}
+
+function runCommands(chaos: Command, context: Context): void {
+  const withRunOptions = (command: Command) =>
+    common(command)
+      .option(...ALLOW_HOST_COMMANDS)
+      .option("--runs <n>", "number of runs per experiment", count(1, 1_000))
+      .option("--seed <n>", "random seed, to repeat the choices of an earlier run", parseInteger)
+      .option(
+        "--report <dir>",
+        "directory for reports (default: .reports next to the cluster directories)",
+      );
+  const runExperiments = (settings: Settings, files: readonly string[], options: RunOptions) =>
+    runOnCluster(
+      context,
+      settings,
+      files.map((file) => `--file=${experimentFile(file, examplesOf(context))}`),
+      options,
+    );
+
+  withRunOptions(chaos.command("run <files...>"))
+    .summary("Run experiments and report a verdict")
+    .option("--discard", DISCARD_HELP)
+    .description(
+      "Runs experiments and reports a verdict for each. An argument is a file, a directory of files, or the name of a built-in experiment such as etcd-leader. The exit code is 0 for passed, 1 for failed, 2 for inconclusive and 3 for aborted.",
+    )
+    .action((files: string[], options) =>
+      withControl(context, options, async ({ settings }) => {
+        process.exitCode = await runExperiments(settings, files, options);
+      }),
+    );
+
+  withRunOptions(chaos.command("suite"))
+    .summary("Run all built-in experiments")
+    .description(
+      "Runs all built-in experiments: the control plane experiments, and the DockerCoins experiments if it is running in the default namespace.",
+    )
+    .action((options) =>
+      withControl(context, options, async ({ settings }) => {
+        const onCluster = examplesOf(context);
+        const onApplication = join(onCluster, "dockercoins");
+        const hasApplication = await withApi(settings, context, async (api) =>
+          (await api.list(Deployments, { namespace: "default" })).items.some(
+            ({ metadata }) => metadata.name === "webui",
+          ),
+        );
+        if (!hasApplication) {
+          context.printErr(
+            "DockerCoins is not running, so its experiments are skipped. See examples/dockercoins/README.md\n",
+          );
+        }
+        process.exitCode = await runExperiments(
+          settings,
+          hasApplication ? [onCluster, onApplication] : [onCluster],
+          options,
+        );
+      }),
+    );
+}
+
+interface ExploreOptions extends CommonOptions, Omit<RunOptions, "discard">, TemporaryClusterFlags {
+  for: string;
+  parallel: number;
+  save?: string;
+  verbose?: boolean;
+}
+
+function exploreCommand(chaos: Command, context: Context): void {
+  temporaryClusterOptions(common(chaos.command("explore <file>")))
+    .summary("Search for faults that fail an experiment")
+    .description(
+      "Draws fault schedules for the roles and targets of an experiment file, and runs them in a temporary clone of the cluster, which itself is only paused while it is copied. It shrinks the first schedule that fails, writes it as an experiment file, and reports how often that reproduces. The exit code is 0 if none failed, 1 if one did, 2 if all were inconclusive or a failure stayed unconfirmed, and 3 for aborted.",
+    )
+    .option(
+      "--for <duration>",
+      "how long to search; shrinking and repeating a failure take additional time",
+      positiveDuration,
+      "10m",
+    )
+    .option("--seed <n>", "random seed, to draw the schedules of an earlier search", parseInteger)
+    .option(
+      "--runs <n>",
+      "how often to repeat the smallest failing schedule (default: 5)",
+      count(1, 100),
+    )
+    .option(
+      "--parallel <n>",
+      "number of copies that run schedules at once; 1 makes none",
+      count(1, 8),
+      4,
+    )
+    .option("--save <file>", "the experiment file to write (default: NAME-SEED.yaml)")
+    .option(...ALLOW_HOST_COMMANDS)
+    .option("--verbose", "print the events of each run")
+    .option(
+      "--report <dir>",
+      "directory for reports (default: .reports next to the cluster directories)",
+    )
+    .action((file: string, options: ExploreOptions) =>
+      withControl(context, options, async (session) => {
+        const { settings } = session;
+        if (isMultiHost(settings)) throw new UsageError("a multi-host cluster can't be cloned");
+        checkUnlocked(settings);
+
+        const reports = reportsOf(settings, options.report);
+        const args = [
+          `--explore=${file}`,
+          `--for=${options.for}`,
+          `--parallel=${options.parallel}`,
+          `--command=${runCommand(settings, context)}`,
+          `--kubeconfig=${kubeconfigOf(settings)}`,
+          `--report-dir=${reports}`,
+          ...formatRunFlags(options),
+          ...(options.save ? [`--output=${options.save}`] : []),
+          ...(options.verbose ? ["--verbose"] : []),
+        ];
+        const { keep = false, allowEgress = [] } = options;
+        process.exitCode = await exploreOnClone(context, session, args, { keep, allowEgress });
+        context.printErr(formatFileHint(context.hostEnv, reports));
+      }),
+    );
+}
+
+function authoringCommands(chaos: Command, context: Context): void {
+  common(chaos.command("new [file]"))
+    .summary("Create an experiment file")
+    .description(
+      "Prompts for a target, a fault and expectations, then writes an experiment file. It recognizes Redis, PostgreSQL, etcd and NATS in your application, and proposes a workload for them. In scripts, pass the values as flags.",
+    )
+    .option(
+      "--target <target>",
+      "fault target, such as etcd-leader, or app for your own application",
+    )
+    .option("--namespace <namespace>", "the namespace of your application")
+    .option("--app <name>", "the name of its Service or workload")
+    .option(
+      "--system <system>",
+      "what it runs, if that is ambiguous: redis, postgres, etcd, nats or none",
+    )
+    .option(
+      "--service <name>",
+      "the Service to which the clients of that system connect, if that is ambiguous",
+    )
+    .option(
+      "--secret <name/key>",
+      "the Secret with that system's password, if that is ambiguous, or none",
+    )
+    .option("--path <path>", "HTTP path to request, such as /")
+    .option("--gap <duration>", "longest acceptable outage for its clients")
+    .option("--action <action>", "fault to inject, such as kill")
+    .option("--for <duration>", "duration of the fault")
+    .option("--load <load>", "load to generate during the experiment: writes or etcd")
+    .option("--recovery <duration>", "maximum recovery time")
+    .option("--experiment <name>", "the name of the experiment")
+    .action(async (file: string | undefined, options: CommonOptions & Record<string, string>) => {
+      const settings = readSettings(options, context.hostEnv);
+      const promptFlags = [
+        "target",
+        "namespace",
+        "app",
+        "system",
+        "service",
+        "secret",
+        "path",
+        "action",
+        "for",
+        "load",
+        "gap",
+        "recovery",
+        "experiment",
+      ];
+
+      process.exitCode = await runChaos(context.hostEnv.dist, [
+        "--new",
+        ...(file ? [`--output=${resolve(file)}`] : []),
+        `--kubeconfig=${kubeconfigOf(settings)}`,
+        `--command=${runCommand(settings, context)}`,
+        ...promptFlags.flatMap((name) =>
+          options[name] === undefined ? [] : [`--${name}=${options[name]}`],
+        ),
+      ]);
+    });
+
+  chaos
+    .command("schema")
+    .summary("Print the JSON Schema of experiment files")
+    .description(
+      "Prints the JSON Schema of experiment files, with which editors complete and check their fields.",
+    )
+    .action(async () => {
+      process.exitCode = await runChaos(context.hostEnv.dist, ["--schema"]);
+    });
+}
+
+function reportCommands(chaos: Command, context: Context): void {
+  common(chaos.command("report [experiment]"))
+    .summary("List previous reports")
+    .description(
+      "Lists the reports of all experiments, or shows how the results of one have changed over time.",
+    )
+    .option(
+      "--report <dir>",
+      "directory of the reports (default: .reports next to the cluster directories)",
+    )
+    .option("--open", "open the latest HTML report in the browser")
+    .action(
+      async (
+        experiment: string | undefined,
+        options: CommonOptions & { report?: string; open?: boolean },
+      ) => {
+        const settings = readSettings(options, context.hostEnv);
+        const args = [`--report-dir=${reportsOf(settings, options.report)}`, "--list-reports"];
+        process.exitCode = await runChaos(context.hostEnv.dist, [
+          ...args,
+          ...(experiment ? [`--experiment=${experiment}`] : []),
+          ...(options.open ? ["--open"] : []),
+          ...(settings.output === "json" ? ["--json"] : []),
+        ]);
+      },
+    );
+
+  common(chaos.command("compare <a> <b>"))
+    .summary("Compare two reports")
+    .description(
+      "Compares two JSON reports, such as those of two versions, and shows the differences that are larger than the noise.",
+    )
+    .option(
+      "--report <dir>",
+      "directory for the HTML comparison (default: .reports next to the cluster directories)",
+    )
+    .action(async (a: string, b: string, options: CommonOptions & { report?: string }) => {
+      const missing = [a, b].find((report) => !existsSync(report));
+      if (missing) throw new UsageError(`${missing}: no such file`);
+      const dir = reportsOf(readSettings(options, context.hostEnv), options.report);
+      process.exitCode = await runChaos(context.hostEnv.dist, [
+        `--compare=${resolve(a)}`,
+        `--compare=${resolve(b)}`,
+        `--report-dir=${dir}`,
+      ]);
+    });
+}
+
+function objectCommands(chaos: Command, context: Context): void {
+  common(chaos.command("install"))
+    .summary("Install the Chaos Mesh CRDs and controller")
+    .action((options) =>
+      withControl(context, options, async ({ control, settings }) => {
+        await control.call(ControlService.installChaos, {});
+        await withApi(settings, context, (api) => waitForKinds(api, context.clock));
+        context.print(
+          "The Chaos Mesh CRDs are installed; see them with: kubectl api-resources --api-group=chaos-mesh.org\n",
+        );
+      }),
+    );
+
+  common(chaos.command("ls"))
+    .summary("List running experiments, active faults and Chaos Mesh objects")
+    .action((options) =>
+      withControl(context, options, async ({ control, settings }) => {
+        const { faults } = await control.call(ControlService.listFaults, {});
+        const experiments = readProcessRecords<{ experiment: string; since: string }>(
+          runningOf(settings),
+        );
+        // Faults can be listed and healed even if the API server is down.
+        const objects = await objectsOf(settings, context).catch((error: Error) => {
+          context.printErr(`Objects can't be listed: ${error.message}\n`);
+          return [];
+        });
+
+        if (settings.output === "json") {
+          return context.print(`${JSON.stringify({ experiments, faults, objects }, null, 2)}\n`);
+        }
+
+        const sections = [
+          experiments.length > 0
+            ? table([
+                ["EXPERIMENT", "SINCE"],
+                ...experiments.map((each) => [each.experiment, each.since]),
+              ])
+            : [],
+          faults.length > 0
+            ? table([["ID", "OWNER", "EFFECT"], ...faults.map(row)])
+            : "No faults.\n",
+          objects.length > 0
+            ? table([
+                ["KIND", "OBJECT", "STATE"],
+                ...objects.map(({ kind, name, state }) => [kind, name, state]),
+              ])
+            : [],
+        ];
+        context.print(sections.flat().join("\n"));
+      }),
+    );
+}
+
+const row = ({ id, owner, effect }: ActiveFault): string[] => [id, owner, effect];
+
+const objectsOf = (settings: Settings, context: Context) =>
+  withApi(settings, context, chaosObjects);
+
+/** Runs `use` with an admin client for the cluster. */
+async function withApi<T>(
+  settings: Settings,
+  { clock }: Context,
+  use: (api: ApiClient) => Promise<T>,
+): Promise<T> {
+  const readFile = (path: string) => readFileSync(path, "utf8");
+  const deps = { clock, random: systemRandom, log: createTerminalLogger(), readFile };
+  const api = createClient(deps, loadKubeconfig(kubeconfigOf(settings), readFile));
+  return use(api).finally(() => api.close());
+}
+
+/** Spawns the experiment runner. Resolves to its exit code. */
+function runChaos(dist: string, args: string[]): Promise<number> {
+  return new Promise((done, reject) => {
+    const child = spawn(process.execPath, [join(dist, "chaos.mjs"), ...args], { stdio: "inherit" });
+    // The terminal sends Ctrl-C to both processes. The runner then heals its faults and exits.
+    process.on("SIGINT", () => {});
+    child.on("error", reject);
+    child.on("exit", (code) => done(code ?? 3));
+  });
+}
