@@ -193,7 +193,7 @@ export const SNAPSHOT_DESCRIPTION = JSON.stringify({
   cluster:
     '{"apiVersion":"flotilla.dev/v1alpha1","kind":"Cluster","nodes":[{"role":"control-plane"}]}',
   chaos: false,
-  origin: { state: "/state", nodes: [{ name: "cp1", address: "172.30.0.11" }] },
+  origin: { nodes: [{ name: "cp1", address: "172.30.0.11" }] },
   images: [
     {
       name: "a:1",

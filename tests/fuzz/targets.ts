@@ -34,6 +34,7 @@ import {
 } from "@flotilla/oci/testing/images.ts";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { readUserText } from "@flotilla/process/read-input.ts";
+import { STATE_FORMAT } from "@flotilla/process/state-format.ts";
 import { relocate } from "../../chaos/runner/src/check/copies/relocate.ts";
 import { readConfig } from "../../chaos/runner/src/check/input/config.ts";
 import { assignNamespaces, readManifests } from "../../chaos/runner/src/check/input/manifests.ts";
@@ -256,7 +257,13 @@ export const TARGETS: Record<string, Target> = {
     inputs: ["--state-dir"],
     runs: 30,
     write: writeOneOf("cluster.json", [
-      JSON.stringify({ format: 2, spec: SPEC, desired: "running", down: [], forwards: [] }),
+      JSON.stringify({
+        format: STATE_FORMAT,
+        spec: SPEC,
+        desired: "running",
+        down: [],
+        forwards: [],
+      }),
     ]),
     read(path) {
       const { spec } = readState(path) ?? assert.fail("the file exists");
@@ -486,7 +493,7 @@ export const TARGETS: Record<string, Target> = {
       }));
       requireReadable(keys);
       validateObjects(keys);
-      clonedKeys(keys, { from: "/state", ca: "", hasDisks: false });
+      clonedKeys(keys, { ca: "", hasDisks: false });
     },
   },
 };

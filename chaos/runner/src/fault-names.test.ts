@@ -122,11 +122,6 @@ test("the faults of `chaos explore` keep their names through Chaos Mesh YAML", (
   }
 });
 
-test("files and scripts with former names still work", async () => {
-  const { explore } = readExplore({ actions: ["pod-kill", "container-kill", "pod-pause"] });
-  assert.deepEqual(explore.actions, ["pod-kill", "kill", "pause"]);
+test("an unknown fault is rejected with the names of the known ones", () => {
   assert.throws(() => readExplore({ actions: ["melt"] }), /actions\[0\]: .*"melt".*"isolate"/);
-
-  const { action, name } = await complete({ target: "worker1", action: "cut-off" }, undefined);
-  assert.deepEqual([action, name], ["isolate", "worker1-cut-off"]);
 });

@@ -15,13 +15,7 @@ import {
 } from "./network-objects.ts";
 import { readNode } from "./node-file.ts";
 import type { Terminal } from "./output.ts";
-import {
-  nodePaths,
-  OWNERSHIP_FILE,
-  type Ownership,
-  ownedPaths,
-  readOwnership,
-} from "./ownership.ts";
+import { OWNERSHIP_FILE, type Ownership, ownedPaths, readOwnership } from "./ownership.ts";
 import { leaveEtcd, removePods } from "./reset.ts";
 import { stopKubelet, stopRuntime } from "./supervisor.ts";
 
@@ -33,7 +27,7 @@ It does not remove kubeconfig files of users either, such as $HOME/.kube/config.
 /** Removes everything that `init` or `join` created on this host. */
 export async function resetHost(deps: HostDeps): Promise<void> {
   const { terminal } = deps;
-  const ownership = readOwnership() ?? ownershipOfOlderNode();
+  const ownership = readOwnership();
   if (!ownership) {
     terminal.print(
       `[reset] Nothing was changed: 'flotilla init' and 'flotilla join' have not run on this host (no ${OWNERSHIP_FILE})`,
@@ -43,24 +37,6 @@ export async function resetHost(deps: HostDeps): Promise<void> {
 
   await cleanUp(deps, ownership);
   terminal.print(HINT);
-}
-
-/**
- * Earlier versions wrote no ownership record. Their node file shows that this host is a node, but
- * not which files preexisted.
- */
-function ownershipOfOlderNode(): Ownership | undefined {
-  const node = readNode(hostLayout("").nodeFile);
-  if (!node) return undefined;
-  const layout = hostLayout(node.name);
-  const isControlPlane = existsSync(join(layout.host.manifests, "etcd.yaml"));
-  return {
-    node: node.name,
-    paths: nodePaths(layout, isControlPlane),
-    foreign: [],
-    foreignNetwork: [],
-    sysctls: { changes: [], links: [] },
-  };
 }
 
 async function cleanUp(deps: HostDeps, ownership: Ownership): Promise<void> {

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { type Clock, sleep, unlessErrorCode } from "@flotilla/base";
+import { type Clock, sleep } from "@flotilla/base";
 import type { Build } from "@flotilla/cluster-spec/build-copy.ts";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { capture } from "@flotilla/process/command.ts";
@@ -175,8 +175,7 @@ async function startDaemon(
   hostEnv: HostEnvironment,
   clock: Clock,
 ): Promise<void> {
-  // If the disk is full, a cluster from an earlier version must keep working without the marker.
-  unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(settings.stateDir, CLUSTER_DIRECTORY));
+  claimDirectory(settings.stateDir, CLUSTER_DIRECTORY);
 
   const build = await prepareBuild(settings, hostEnv, clock);
 

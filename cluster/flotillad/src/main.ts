@@ -2,7 +2,6 @@ import { readFileSync, realpathSync, writeSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { unlessErrorCode } from "@flotilla/base";
 import { SpecError } from "@flotilla/cluster-spec";
 import { type FlagSpecs, runMain, setSessionPriority } from "@flotilla/process";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
@@ -140,8 +139,7 @@ await runMain(
       process.exit(0);
     }
 
-    // On a full disk, a cluster from an earlier version must keep working without the marker.
-    unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(stateDir, CLUSTER_DIRECTORY));
+    claimDirectory(stateDir, CLUSTER_DIRECTORY);
     setSessionPriority(NICE);
 
     return createFlotillad(

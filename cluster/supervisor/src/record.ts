@@ -1,5 +1,5 @@
 import { closeSync, existsSync, openSync, readFileSync, writeSync } from "node:fs";
-import { parseSavedJson, unlessErrorCode } from "@flotilla/base";
+import { unlessErrorCode } from "@flotilla/base";
 import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
 
 /** A pid file: it lets the next flotillad adopt the process and keep its restart count. */
@@ -26,7 +26,7 @@ const NEVER = "";
  */
 export function readRecord(file: string): ProcessRecord | undefined {
   try {
-    const { pid, startTicks, restarts, boot } = parseSavedJson(readFileSync(file, "utf8")) ?? {};
+    const { pid, startTicks, restarts, boot } = JSON.parse(readFileSync(file, "utf8")) ?? {};
     if (!Number.isInteger(pid) || pid <= 0) return undefined;
     const isOfThisBoot = boot === undefined || boot === bootId();
     return { pid, startTicks: isOfThisBoot ? startTicks : NEVER, restarts };

@@ -18,7 +18,6 @@ export * from "./ip.ts";
 export { stringEnd } from "./json/exact.ts";
 export { incrementInt64, isInt64, normalizeInt64 } from "./json/int64.ts";
 export { readJson } from "./json/read.ts";
-export { parseSavedJson, upgradeFields } from "./json/saved.ts";
 export { decodeShape, type ObjectShape, type Shape, ShapeError } from "./json/shape.ts";
 export * from "./lists.ts";
 export * from "./logger.ts";

@@ -133,7 +133,6 @@ export {
   nodeLeaseDurationSeconds,
   type PortMapping,
   type Role,
-  readSpec,
   SpecError,
   validateSpec,
   withNode,

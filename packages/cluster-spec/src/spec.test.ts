@@ -7,7 +7,6 @@ import {
   defaultNodes,
   dnsAddress,
   listNodes,
-  readSpec,
   validateSpec,
   withNode,
 } from "./spec.ts";
@@ -59,12 +58,6 @@ test("node addresses follow the cluster's IP families", () => {
   assert.deepEqual(addresses(DEFAULT_NETWORK), ["172.30.0.11"]);
   assert.deepEqual(addresses({ ...DEFAULT_NETWORK, ipv6 }), ["172.30.0.11", "fd00:172:30::11"]);
   assert.deepEqual(addresses({ ...DEFAULT_NETWORK, ...ipv6 }), ["fd00:172:30::11"]);
-});
-
-test("rejects a spec written by an older version", () => {
-  const { nodes: _, ...old } = SPEC;
-  assert.throws(() => readSpec(old), /older version/);
-  assert.equal(readSpec(SPEC), SPEC);
 });
 
 for (const [name, message] of [

@@ -439,19 +439,3 @@ export function describeSpec(spec: ClusterSpec): string {
   const workers = spec.nodes.length - planes;
   return `${count(planes, "control plane node")} and ${count(workers, "worker")} (${spec.runtime} runtime)`;
 }
-
-/**
- * Checks the format of a stored spec.
- * @throws SpecError if an older version wrote it, whose state directory has another layout
- */
-export function readSpec(stored: ClusterSpec | Omit<ClusterSpec, "nodes">): ClusterSpec {
-  if (!("nodes" in stored)) {
-    throw new SpecError(
-      "it has no list of nodes; an older version of Flotilla may have written it",
-    );
-  }
-  if ("etcd" in stored) {
-    throw new SpecError("it was created with --etcd-binary, which --upstream has replaced");
-  }
-  return stored;
-}

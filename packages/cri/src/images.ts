@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { chmod, mkdir, mkdtemp, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { hasErrorCode, parseSavedJson } from "@flotilla/base";
+import { hasErrorCode } from "@flotilla/base";
 import { criErrors } from "./errors.ts";
 
 /**
@@ -168,7 +168,7 @@ export async function createUnpackDir(dir: string, name: string): Promise<string
 
 function readEntry(imageDir: string): StoredImage | undefined {
   try {
-    const { sizeBytes = 0, ...entry } = parseSavedJson(
+    const { sizeBytes = 0, ...entry } = JSON.parse(
       readFileSync(join(imageDir, "image.json"), "utf8"),
     );
     return { ...entry, rootfs: resolve(imageDir, entry.rootfs), sizeBytes, id: idOf(entry) };

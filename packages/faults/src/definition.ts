@@ -22,8 +22,6 @@ export interface FaultDefinition {
   summary: string;
   /** What a report says about the target: "was paused". */
   predicate?: string;
-  /** Still accepted as input, because links, scripts and recordings contain them. */
-  formerNames?: readonly string[];
   /** Whether it happens once, and so has neither a duration nor a `Fault` message. */
   isInstant?: boolean;
   /** Whether it harms nothing itself. Experiments hold it to prepare for other faults. */

@@ -6,7 +6,6 @@ export {
   FAULT_NAMES,
   FAULTS,
   type FaultName,
-  findFaultName,
   stopsTarget,
 } from "./registry.ts";
 export {

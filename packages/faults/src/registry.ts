@@ -18,19 +18,16 @@ const DEFINITIONS = {
   kill: {
     summary: "kill the processes of a component or pod",
     predicate: "was killed",
-    formerNames: ["container-kill"],
     isInstant: true,
   },
   "pod-kill": {
     summary: "delete a pod",
     predicate: "was deleted",
-    formerNames: ["kill"],
     isInstant: true,
   },
   pause: {
     summary: "freeze the target's processes",
     predicate: "was paused",
-    formerNames: ["pod-pause"],
     matches: ({ process, container }) => (process ?? container)?.state === PAUSED,
     command: defineCommand({
       targets: ["NODE|COMPONENT"],
@@ -85,7 +82,6 @@ const DEFINITIONS = {
   partition: {
     summary: "drop all packets between the target and its peers",
     predicate: "was partitioned",
-    formerNames: ["cut"],
     matches: ({ network }) => network && dropsAllPackets(network) && namesPeers(network),
     command: defineCommand({
       targets: ["NODE", "PEER..."],
@@ -105,7 +101,6 @@ const DEFINITIONS = {
   isolate: {
     summary: "drop all packets between the target and everything else",
     predicate: "was isolated",
-    formerNames: ["cut-off"],
     matches: ({ network }) => network && dropsAllPackets(network) && !namesPeers(network),
     command: defineCommand({
       targets: ["NODE"],
@@ -117,7 +112,6 @@ const DEFINITIONS = {
   delay: {
     summary: "add latency to packets",
     predicate: "had a network delay",
-    formerNames: ["slow-network"],
     matches: ({ network }) => network?.delayMs,
     formatAmount: ({ network }) => `${network?.delayMs}ms`,
     command: defineCommand({
@@ -291,21 +285,13 @@ export type FaultName = keyof Definitions;
 export const FAULTS: Readonly<Record<FaultName, FaultDefinition>> = DEFINITIONS;
 export const FAULT_NAMES = Object.keys(FAULTS) as readonly FaultName[];
 
-/** Returns the one of `names` that a word stands for, which may be a former name. */
-export const findFaultName = <Name extends FaultName>(
-  word: unknown,
-  names: readonly Name[],
-): Name | undefined =>
-  names.find((name) => name === word) ??
-  names.find((name) => FAULTS[name].formerNames?.some((former) => former === word));
-
 /** Whether the fault with this name lets no packet through. */
 export const cutsLinks = (name: string | undefined): boolean =>
-  findFaultName(name, ["partition", "isolate"]) !== undefined;
+  name === "partition" || name === "isolate";
 
 /** Whether the target of the fault with this name doesn't run. */
 export const stopsTarget = (name: string): boolean =>
-  findFaultName(name, ["pause", "down", "power-off", "zone-outage"]) !== undefined;
+  ["pause", "down", "power-off", "zone-outage"].includes(name);
 
 function toPercent(permille = 0): number {
   return permille / 10;

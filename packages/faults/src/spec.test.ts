@@ -22,10 +22,6 @@ test("every button sends a valid fault", () => {
   }
 });
 
-test("a former name is replaced", () => {
-  assert.equal(formatFault(parse("cut a b --one-way")), "partition a b --one-way");
-});
-
 test("a message that says more than a spec can has a label, but no spec", () => {
   const value = NetworkFault.create({
     flows: [{ from: "a", to: "b" }],

@@ -1,12 +1,6 @@
 import { parseDuration } from "@flotilla/base";
 import type { FaultArguments, FaultCommand, FaultParameters, ParameterName } from "./definition.ts";
-import {
-  type Definitions,
-  FAULT_NAMES,
-  FAULTS,
-  type FaultName,
-  findFaultName,
-} from "./registry.ts";
+import { type Definitions, FAULT_NAMES, FAULTS, type FaultName } from "./registry.ts";
 
 /**
  * A fault with its targets and parameters, as in `{ action: "delay", targets: ["cp1", "cp2"],
@@ -74,11 +68,11 @@ export const COMMAND_NAMES = FAULT_NAMES.filter(
 export const getCommand = (name: FaultSpec["action"]): FaultCommand => FAULTS[name].command!;
 
 /**
- * Validates untrusted input, replaces a former name, and fills in defaults.
+ * Validates untrusted input, and fills in defaults.
  * @throws InvalidFaultError
  */
 export function validateFault({ action, targets, ...given }: Record<string, unknown>): FaultSpec {
-  const name = findFaultName(action, COMMAND_NAMES);
+  const name = COMMAND_NAMES.find((each) => each === action);
   if (action === "kill") {
     throw new InvalidFaultError("kill has no duration; use: flotilla kill TARGET");
   }

@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { parseSavedJson } from "@flotilla/base";
 import { removeTree } from "@flotilla/process";
 
 /**
@@ -60,7 +59,7 @@ export async function removeLeftovers(dir: string, nowMs: number): Promise<void>
 
 function sizeIn(record: string): number {
   try {
-    return parseSavedJson(readFileSync(record, "utf8")).sizeBytes ?? 0;
+    return JSON.parse(readFileSync(record, "utf8")).sizeBytes ?? 0;
   } catch {
     return 0; // it was only partially written
   }

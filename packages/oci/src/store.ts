@@ -15,7 +15,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join } from "node:path";
-import { type Clock, hasErrorCode, parseSavedJson, unlessErrorCode } from "@flotilla/base";
+import { type Clock, hasErrorCode, unlessErrorCode } from "@flotilla/base";
 import { removeTree } from "@flotilla/process";
 import { tryLock, waitForLock } from "@flotilla/process/file-lock.ts";
 import type { Unpacked } from "./layer.ts";
@@ -400,7 +400,7 @@ function listRecords(dir: string): string[] {
 
 function readJson<T>(file: string): T | undefined {
   try {
-    return parseSavedJson(readFileSync(file, "utf8"));
+    return JSON.parse(readFileSync(file, "utf8"));
   } catch (error) {
     // After any other error, layers that are still in use would be collected.
     if (!hasErrorCode(error, "ENOENT") && !(error instanceof SyntaxError)) throw error;

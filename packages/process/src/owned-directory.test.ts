@@ -12,12 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { CLUSTER_DIRECTORY } from "./cluster-directory.ts";
-import {
-  claimDirectory,
-  ForeignDirectoryError,
-  readOwnership,
-  removeOwnedDirectory,
-} from "./owned-directory.ts";
+import { claimDirectory, ForeignDirectoryError, removeOwnedDirectory } from "./owned-directory.ts";
 
 const root = mkdtempSync(join(tmpdir(), "flotilla-owned-"));
 after(() => rmSync(root, { recursive: true }));
@@ -53,10 +48,4 @@ test("a fresh volume can be claimed, and keeps its lost+found", async () => {
   claimDirectory(path, CLUSTER_DIRECTORY);
   await removeOwnedDirectory(path, CLUSTER_DIRECTORY);
   assert.deepEqual(readdirSync(path), ["lost+found"]);
-});
-
-test("a cluster directory from before the marker is recognized, unless it contains foreign files", () => {
-  const names = ["cluster.json", "logs", "run", "page.json", "proxies.json", "machines"];
-  assert.equal(readOwnership(directoryWith(...names), CLUSTER_DIRECTORY), "owned");
-  assert.equal(readOwnership(directoryWith(...names, "thesis.tex"), CLUSTER_DIRECTORY), "foreign");
 });

@@ -13,8 +13,6 @@ export interface DirectoryKind {
    * it.
    */
   marker: string;
-  /** Recognizes a directory of a version that wrote no marker, by the names of all its entries. */
-  isUnmarked(names: readonly string[]): boolean;
 }
 
 /** "unused" means that nothing exists at the path, or an empty directory. */
@@ -49,7 +47,7 @@ export function readOwnership(path: string, kind: DirectoryKind): Ownership {
     throw error;
   }
   if (names.length === 0) return "unused";
-  return names.includes(kind.marker) || kind.isUnmarked(names) ? "owned" : "foreign";
+  return names.includes(kind.marker) ? "owned" : "foreign";
 }
 
 /**
@@ -70,9 +68,10 @@ export function claimDirectory(path: string, kind: DirectoryKind): void {
  * @throws ForeignDirectoryError
  */
 export async function removeOwnedDirectory(path: string, kind: DirectoryKind): Promise<void> {
-  if (readOwnership(path, kind) === "unused") return;
-  // A full disk may have no space for the marker, and the delete is what frees space.
-  unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(path, kind));
+  const ownership = readOwnership(path, kind);
+  if (ownership === "unused") return;
+  if (ownership === "foreign") throw new ForeignDirectoryError(path, kind);
+
   for (const name of entriesOf(path)) if (name !== kind.marker) await removeTree(join(path, name));
   rmSync(join(path, kind.marker), { force: true });
   // The directory itself stays if it is a mount point, or if this user can't change its parent.

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { hasErrorCode, parseSavedJson, unlessErrorCode } from "@flotilla/base";
+import { hasErrorCode, unlessErrorCode } from "@flotilla/base";
 import { isAlive, type ProcessId, readStat } from "./proc.ts";
 import { replaceVolatileFile } from "./replace-file.ts";
 
@@ -25,7 +25,7 @@ export function readProcessRecords<T>(directory: string): ProcessRecord<T>[] {
     .filter((name) => /^\d+\.json$/.test(name))
     .flatMap((name) => {
       try {
-        return [parseSavedJson(readFileSync(join(directory, name), "utf8")) as ProcessRecord<T>];
+        return [JSON.parse(readFileSync(join(directory, name), "utf8")) as ProcessRecord<T>];
       } catch (error) {
         // The process has just exited, or a power failure has corrupted its record.
         if (hasErrorCode(error, "ENOENT") || error instanceof SyntaxError) return [];

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { getSystemErrorMap } from "node:util";
-import { decodeShape, hasErrorCode, type Shape, ShapeError, upgradeFields } from "@flotilla/base";
+import { decodeShape, hasErrorCode, type Shape, ShapeError } from "@flotilla/base";
 
 /** Reports with logs are the largest files that commands read as a whole. */
 const MAX_BYTES = 64 * 2 ** 20;
@@ -59,7 +59,7 @@ export function readUserJson(path: string): unknown {
  */
 export function readSavedFile<T>(path: string, shape: Shape): T | undefined {
   try {
-    return decodeShape<T>(upgradeFields(readUserJson(path)), shape);
+    return decodeShape<T>(readUserJson(path), shape);
   } catch (error) {
     if (hasErrorCode(error, "ENOENT")) return undefined;
     const problem = `${error instanceof ShapeError ? `${path}: ` : ""}${(error as Error).message}`;

@@ -1,7 +1,3 @@
-// A text format for the current keys of etcd, without their history: one JSON object per line.
-// Unlike its database, it is easy to edit and to validate.
-import { parseSavedJson } from "@flotilla/base";
-
 /** A key, with the field names of mvccpb.KeyValue. */
 export interface KeyLine {
   key: Buffer;
@@ -48,7 +44,7 @@ export function parseKeyLines(data: Buffer): KeyLine[] {
 function parseLine(text: string): KeyLine | undefined {
   try {
     const { key, value, createRevision, modRevision, version, lease, ttlSeconds } =
-      parseSavedJson(text) ?? {};
+      JSON.parse(text) ?? {};
 
     const hasStrings =
       [key, value, lease].every((each) => typeof each === "string") &&

@@ -75,7 +75,13 @@ test("every application fault produces a valid experiment", async () => {
 
 test("an application experiment sends requests to its Service, targets one of its pods, and expects its Deployment to recover", async () => {
   for (const app of ["web", "frontend"]) {
-    const { spec } = await experiment({ ...web, app, action: "kill", path: "/cart", gap: "1s" });
+    const { spec } = await experiment({
+      ...web,
+      app,
+      action: "pod-kill",
+      path: "/cart",
+      gap: "1s",
+    });
     assert.deepEqual(spec.steadyState[0]!.ready, {
       kind: "Deployment",
       namespace: "shop",
@@ -96,7 +102,7 @@ test("an application experiment sends requests to its Service, targets one of it
 });
 
 test("if no known workload manages a Service's pods, the pods themselves must be ready", async () => {
-  const { spec } = await experiment({ ...web, app: "lonely", action: "kill" });
+  const { spec } = await experiment({ ...web, app: "lonely", action: "pod-kill" });
   assert.deepEqual(spec.steadyState[0]!.ready, {
     kind: "Pod",
     namespace: "shop",
@@ -112,20 +118,25 @@ test("the wizard only uses the named Service, and sends HTTP only to HTTP ports"
     backend: /several Services select its pods \(public, admin;/,
   };
   for (const [app, reason] of Object.entries(reasons)) {
-    const { spec, note } = await experiment({ ...web, app, action: "kill" });
+    const { spec, note } = await experiment({ ...web, app, action: "pod-kill" });
     assert.deepEqual(spec.load, []);
     assert.deepEqual(spec.expect, { rescheduling: "1m", recovery: "1m" });
     assert.match(note, reason);
-    await assert.rejects(experiment({ ...web, app, action: "kill", gap: "1s" }), reason);
+    await assert.rejects(experiment({ ...web, app, action: "pod-kill", gap: "1s" }), reason);
   }
 });
 
 test("the wizard reports which Service and port get the requests", async () => {
   assert.match(
-    (await experiment({ ...web, app: "frontend", action: "kill" })).note,
+    (await experiment({ ...web, app: "frontend", action: "pod-kill" })).note,
     /Deployment frontend.* port 80 of the Service web/,
   );
-  const { spec } = await experiment({ ...web, app: "lonely", action: "kill", path: "/metrics" });
+  const { spec } = await experiment({
+    ...web,
+    app: "lonely",
+    action: "pod-kill",
+    path: "/metrics",
+  });
   assert.deepEqual(spec.load[0]!.http!.service, {
     namespace: "shop",
     name: "lonely",
@@ -158,15 +169,15 @@ test("the wizard prompts for application settings that no flag provides", async 
 
 test("a script gets an error for an application that doesn't exist, and for flags that would be ignored", async () => {
   await assert.rejects(
-    experiment({ ...web, app: "shop", action: "kill" }),
+    experiment({ ...web, app: "shop", action: "pod-kill" }),
     /--app can't be "shop" here; use frontend, backend, db, web/,
   );
   await assert.rejects(
-    experiment({ target: "app", action: "kill" }),
+    experiment({ target: "app", action: "pod-kill" }),
     /the namespace default has no workload/,
   );
   await assert.rejects(
-    experiment({ ...web, action: "kill", load: "etcd" }),
+    experiment({ ...web, action: "pod-kill", load: "etcd" }),
     /--load cannot be used with --target app/,
   );
   await assert.rejects(
@@ -174,7 +185,7 @@ test("a script gets an error for an application that doesn't exist, and for flag
     /--namespace cannot be used with --target api-server/,
   );
   await assert.rejects(
-    experiment({ ...web, action: "kill", duration: "5s" }),
+    experiment({ ...web, action: "pod-kill", duration: "5s" }),
     /--for cannot be used with --action pod-kill, which is instantaneous/,
   );
 });

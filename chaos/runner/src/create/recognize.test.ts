@@ -321,7 +321,7 @@ test("an unknown image on a known port is asked about", async () => {
     "primary",
   );
   assert.equal(
-    (await namespace.create({ app: "db", system: "none", action: "kill" })).workload,
+    (await namespace.create({ app: "db", system: "none", action: "pod-kill" })).workload,
     undefined,
   );
 

@@ -1,5 +1,5 @@
 import { assert } from "@flotilla/base";
-import { FAULTS, type FaultName, findFaultName } from "@flotilla/faults";
+import { FAULTS, type FaultName } from "@flotilla/faults";
 import { AnswerError } from "./answer-error.ts";
 import { APP_ACTIONS, type App, type AppAnswers, composeApp, describeApp } from "./app.ts";
 import { type Answers, compose, LOADS, TARGETS } from "./compose.ts";
@@ -121,7 +121,7 @@ async function createForDatabase(
     provided.gap === undefined ? "" : await text("", FLAGS.gap, provided.gap, "", DURATION, prompt);
   const end = await completeRecoveryAndName(
     provided,
-    defaultNameOf(app, provided.action ?? fault.action),
+    defaultNameOf(app, fault.action),
     prompt,
     proposedRecovery(fault.duration),
   );
@@ -131,7 +131,6 @@ async function createForDatabase(
   return { name: end.name, text: composeDatabase(answers), note: isAsked ? plan : findings + plan };
 }
 
-/** @param action as the user wrote it, since a script with a former name expects the same file */
 const defaultNameOf = ({ name }: App, action: string): string =>
   `${name.replaceAll(".", "-").slice(0, MAX_NAME_STEM)}-${action}`;
 
@@ -196,11 +195,7 @@ async function completeApp(app: App, provided: FlagValues, prompt: Prompt): Prom
         prompt,
       );
 
-  const end = await completeRecoveryAndName(
-    provided,
-    defaultNameOf(app, provided.action ?? action),
-    prompt,
-  );
+  const end = await completeRecoveryAndName(provided, defaultNameOf(app, action), prompt);
   return { app, path, action, duration, gap, ...end };
 }
 
@@ -228,11 +223,7 @@ export async function complete(provided: FlagValues, prompt: Prompt): Promise<An
     target,
     ...fault,
     load,
-    ...(await completeRecoveryAndName(
-      provided,
-      `${target}-${provided.action ?? fault.action}`,
-      prompt,
-    )),
+    ...(await completeRecoveryAndName(provided, `${target}-${fault.action}`, prompt)),
   };
 }
 
@@ -246,8 +237,13 @@ async function completeFault(
   const possible = Object.fromEntries(
     actions.map((name) => [name, { text: FAULTS[name].summary }]),
   );
-  const requested = findFaultName(provided.action, actions) ?? provided.action;
-  const action = (await choose(question, FLAGS.action, requested, possible, prompt)) as FaultName;
+  const action = (await choose(
+    question,
+    FLAGS.action,
+    provided.action,
+    possible,
+    prompt,
+  )) as FaultName;
 
   const lasts = !FAULTS[action].isInstant;
   if (!lasts && provided.duration !== undefined) {

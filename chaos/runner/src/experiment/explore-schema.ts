@@ -1,6 +1,5 @@
 import { type FieldErrors, parseRequirements } from "@flotilla/api";
 import { text } from "@flotilla/api/custom/file-format.ts";
-import { FAULTS, findFaultName } from "@flotilla/faults";
 import * as z from "zod";
 import { durationToMs } from "../kinds/duration.ts";
 import { duration } from "./fields.ts";
@@ -25,16 +24,6 @@ export type ExploreAction = (typeof EXPLORE_ACTIONS)[number];
 /** What `flotilla chaos explore` may draw. */
 export type ExploreSpec = z.output<typeof EXPLORE>;
 
-const action = z
-  .enum([
-    ...new Set([
-      ...EXPLORE_ACTIONS,
-      ...EXPLORE_ACTIONS.flatMap((name) => FAULTS[name].formerNames ?? []),
-    ]),
-  ])
-  .transform((word) => findFaultName(word, EXPLORE_ACTIONS) ?? word)
-  .pipe(z.enum(EXPLORE_ACTIONS));
-
 const target = z.strictObject({
   namespace: text.default("default").describe("The namespace of the pods."),
   labelSelector: text.describe("Selects the pods, such as `app=nats`."),
@@ -47,10 +36,10 @@ export const EXPLORE = z.strictObject({
     .default([])
     .describe("Groups of pods to inject faults into, in addition to the candidates of each role."),
   actions: z
-    .array(action)
+    .array(z.enum(EXPLORE_ACTIONS))
     .min(1)
     .prefault([...EXPLORE_ACTIONS])
-    .describe("The kinds of faults to draw. The values after `drain` are former names."),
+    .describe("The kinds of faults to draw."),
   maxFaults: z
     .int()
     .min(1)

@@ -2,22 +2,13 @@ import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } 
 import { dirname, join } from "node:path";
 import type { Clock, Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterCas, createCa, createClusterCas, type IssueEnv, issue } from "@flotilla/pki";
+import { type ClusterCas, createClusterCas, type IssueEnv, issue } from "@flotilla/pki";
 import { replaceFile, syncDirectory } from "@flotilla/process";
 import { DamagedFileError } from "../errors.ts";
 
 /** Reads the cluster's CAs from `<state>/pki`. The first call creates them. */
 export function loadCas(layout: Layout, env: IssueEnv): ClusterCas {
-  const file = (name: string) => join(layout.pki, name);
-  const known = loadOrCreate(file("cas.json"), env, () => createClusterCas(env));
-  if (known.frontProxyCa) return known;
-  // Clusters created by early versions lack the front proxy CA, so it is added here.
-  return {
-    ...known,
-    frontProxyCa: loadOrCreate(file("front-proxy-ca.json"), env, () =>
-      createCa("front-proxy-ca", env),
-    ),
-  };
+  return loadOrCreate(join(layout.pki, "cas.json"), env, () => createClusterCas(env));
 }
 
 /** Replaces the cluster's CAs with those that kubeadm has created on a blank node. */

@@ -1,27 +1,14 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { DEFAULT_NETWORK, type Layout, nodeLayout } from "@flotilla/cluster-spec";
+import { DEFAULT_NETWORK, nodeLayout } from "@flotilla/cluster-spec";
 import { createClusterCas } from "@flotilla/pki";
-import { loadCas } from "./ca.ts";
 import { writeNodeCredentials } from "./node-files.ts";
 
 const env = { nowMs: Date.UTC(2026, 0, 1), random: seededRandom(1) };
-
-test("a cluster created before API aggregation gets the missing CA and keeps the existing ones", (t) => {
-  const root = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
-  t.after(() => rmSync(root, { recursive: true }));
-  const layout = { pki: join(root, "pki") } as Layout;
-  const { frontProxyCa: _, ...old } = createClusterCas(env);
-  mkdirSync(layout.pki);
-  writeFileSync(join(layout.pki, "cas.json"), JSON.stringify(old));
-  const cas = loadCas(layout, env);
-  assert.equal(cas.ca.cert, old.ca.cert);
-  assert.equal(loadCas(layout, env).frontProxyCa.cert, cas.frontProxyCa.cert, "made once");
-});
 
 test("a node gets missing credentials back only on request, and keeps all others", (t) => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-pki-"));

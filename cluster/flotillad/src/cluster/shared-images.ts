@@ -19,9 +19,6 @@ const LAB_IMAGE_LABEL = "flotilla.lab";
 const IMAGE_STORE: DirectoryKind = {
   description: "Flotilla's image store",
   marker: ".flotilla-images",
-  isUnmarked: (names) =>
-    names.includes("locks") &&
-    names.every((name) => /^(layers|images|uses|partial|locks|load-.*)$/.test(name)),
 };
 
 /**

@@ -1,11 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
-import { decodeShape, parseSavedJson } from "@flotilla/base";
-import { type ClusterSpec, readSpec } from "@flotilla/cluster-spec";
+import { basename, dirname } from "node:path";
+import { decodeShape } from "@flotilla/base";
+import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { replaceFile } from "@flotilla/process";
+import {
+  requireStateFormat,
+  STATE_FORMAT,
+  StateFormatError,
+} from "@flotilla/process/state-format.ts";
 import { DamagedFileError } from "../errors.ts";
-
-/** In format 2, each node has its own root file system. */
-const FORMAT = 2;
 
 /** A host port that forwards to a node port, or to the port of a Service that has none. */
 export type Forward = { port: number; nodePort: number } | { port: number; inside: ServicePort };
@@ -106,25 +109,28 @@ const STATE = {
 
 /**
  * Returns undefined if there is no such file.
- * @throws DamagedFileError
+ * @throws DamagedFileError, or StateFormatError
  */
 export function readState(file: string): ClusterState | undefined {
   if (!existsSync(file)) return undefined;
   const text = readFileSync(file, "utf8");
   try {
-    const saved = parseSavedJson(text);
+    const saved = JSON.parse(text);
     const { format, ...state } = decodeShape<ClusterState & { format?: number }>(saved, {
       "spec!": {},
     });
-    if (format !== FORMAT) {
-      throw new Error("another version of Flotilla has created it, whose nodes have other files");
-    }
-    return decodeShape({ ...state, spec: readSpec(state.spec) }, STATE);
+    const name = basename(dirname(file));
+    requireStateFormat(format, {
+      subject: `cluster "${name}"`,
+      remedy: `delete the cluster with: flotilla down --name ${name}`,
+    });
+    return decodeShape(state, STATE);
   } catch (error) {
+    if (error instanceof StateFormatError) throw error;
     throw new DamagedFileError(file, error as Error);
   }
 }
 
 export function writeState(file: string, state: ClusterState): void {
-  replaceFile(file, `${JSON.stringify({ format: FORMAT, ...state }, null, 2)}\n`);
+  replaceFile(file, `${JSON.stringify({ format: STATE_FORMAT, ...state }, null, 2)}\n`);
 }

@@ -243,8 +243,8 @@ export function kubeletFiles(
 
 /** Returns the settings with which a kubelet gets its certificates, and registers its node. */
 function identitySettings({ spec, node }: NodeContext): string[] {
-  // kubeadm marks control plane nodes through the API. The unit of an older node lacks this flag.
-  if (spec.blank) return [`--bootstrap-kubeconfig=${NODE_PATHS.kubernetes}/bootstrap-kubelet.conf`];
+  // kubeadm marks control plane nodes through the API.
+  if (spec.blank) return [];
 
   const pki = (name: string) => join(NODE_PATHS.kubelet, "pki", name);
   const taints =

@@ -34,7 +34,7 @@ import type { SnapshotDeps } from "./deps.ts";
 import { MAX_ETCD_BYTES } from "./etcd.ts";
 import { type ExportFile, parseExportFile } from "./export-file.ts";
 import { clusterHostAccess } from "./host-access.ts";
-import { requireReadable, upgradeKeys } from "./objects.ts";
+import { requireReadable } from "./objects.ts";
 import { runUnpack, runVerify } from "./run-archive.ts";
 import { usableSpaceBytes } from "./space.ts";
 import { type Snapshot, snapshotPaths } from "./store.ts";
@@ -120,11 +120,7 @@ export async function importSnapshot(
 
     const storage = spec.nodeStorage?.kind;
     const hasDisks = hasHostAccess && (storage === "disk" || storage === "volumes");
-    const relocated = clonedKeys(keys, {
-      from: exported.origin.state,
-      ca: ca.cert,
-      hasDisks,
-    });
+    const relocated = clonedKeys(keys, { ca: ca.cert, hasDisks });
     return await store.add(exported.name, async (paths) => {
       renameSync(unpacked.directory, paths.directory);
       writeFileSync(paths.keys, formatKeyLines(relocated));
@@ -175,7 +171,7 @@ async function unpack(
   rmSync(join(target, MANIFEST));
 
   const exported = parseExportFile(readFileSync(join(target, DESCRIPTION), "utf8"));
-  const keys = upgradeKeys(parseKeyLines(readFileSync(paths.keys)));
+  const keys = parseKeyLines(readFileSync(paths.keys));
   requireReadable(keys);
   // Loaded lazily, because nothing else in flotillad needs the validation of all kinds.
   (await import("./validate-objects.ts")).validateObjects(keys);

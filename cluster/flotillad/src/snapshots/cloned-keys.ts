@@ -1,9 +1,5 @@
-// Adapts the objects of an exported snapshot to a clone, which has other node addresses and new CAs.
-
-import { join } from "node:path";
 import {
   type ConfigMap,
-  type KubeObject,
   LOCAL_PATH_FS_TYPE,
   type Node,
   type PersistentVolume,
@@ -12,14 +8,11 @@ import {
   type Service,
   type StorageClass,
 } from "@flotilla/api";
-import { isWithin } from "@flotilla/base";
 import { ADDON_RECORD } from "@flotilla/cluster-spec/addons/index.ts";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
-import { decodeObject, editObjects, getItems, getKeyPath, podSpecsIn } from "./objects.ts";
+import { decodeObject, editObjects, getItems, getKeyPath } from "./objects.ts";
 
 export interface Relocation {
-  /** The state directory of the original. */
-  from: string;
   /** The clone's CA certificate. */
   ca: string;
   /** Whether the clone's nodes can mount volumes that have a size. */
@@ -33,8 +26,6 @@ export interface Relocation {
 const HOST_ADDONS = {
   "DaemonSet.kube-proxy": "daemonsets/kube-system/kube-proxy",
   "Deployment.coredns": "deployments/kube-system/coredns",
-  // Its name in older exports.
-  "Deployment.kube-dns": "deployments/kube-system/kube-dns",
   "Deployment.ingress": "deployments/kube-system/ingress",
   "StorageClass.standard": "storageclasses/standard",
 };
@@ -42,13 +33,7 @@ const HOST_ADDONS = {
 const AUTHENTICATION = "configmaps/kube-system/extension-apiserver-authentication";
 
 /** Pure. */
-export function clonedKeys(exported: readonly KeyLine[], relocation: Relocation): KeyLine[] {
-  const { from, ca, hasDisks } = relocation;
-  // Exports from before nodes had their own root name a node's files by their paths on the host.
-  const nodes = join(from, "nodes");
-  const move = (path: string) =>
-    isWithin(path, nodes) ? path.slice(nodes.length).replace(/^\/[^/]*/, "") || "/" : path;
-
+export function clonedKeys(exported: readonly KeyLine[], { ca, hasDisks }: Relocation): KeyLine[] {
   let keys = withoutHostAddons(exported).filter((line) => getKeyPath(line) !== AUTHENTICATION);
   const edit = <T>(prefix: string, change: (object: T) => unknown) => {
     keys = editObjects(keys, prefix, change);
@@ -57,20 +42,14 @@ export function clonedKeys(exported: readonly KeyLine[], relocation: Relocation)
   edit<Pod>("pods/", ({ metadata }) =>
     metadata.annotations?.["kubernetes.io/config.mirror"] === undefined ? "keep" : "delete",
   );
-  edit<KubeObject>("", (object) => {
-    for (const { hostPath } of podSpecsIn(object).flatMap(({ volumes }) => getItems(volumes))) {
-      if (typeof hostPath?.path === "string") hostPath.path = move(hostPath.path);
-    }
-  });
-  edit<PersistentVolume>("persistentvolumes/", ({ metadata, spec }) => {
-    for (const source of [spec?.hostPath, spec?.local]) if (source) source.path = move(source.path);
-    if (!hasDisks) delete metadata.annotations?.[LOCAL_PATH_FS_TYPE];
-  });
-  edit<StorageClass>("storageclasses/", ({ parameters }) => {
-    if (parameters?.["nodePath"] === undefined) return;
-    parameters["nodePath"] = move(parameters["nodePath"]);
-    if (!hasDisks) delete parameters["fsType"];
-  });
+  if (!hasDisks) {
+    edit<PersistentVolume>("persistentvolumes/", ({ metadata }) => {
+      delete metadata.annotations?.[LOCAL_PATH_FS_TYPE];
+    });
+    edit<StorageClass>("storageclasses/", ({ parameters }) => {
+      if (parameters?.["nodePath"] !== undefined) delete parameters["fsType"];
+    });
+  }
 
   edit<Node>("minions/", ({ status }) => delete status?.addresses);
   edit<Service>("services/specs/", ({ status }) => delete status?.loadBalancer?.ingress);

@@ -28,11 +28,8 @@ export interface ExportFile {
   /** The text of a cluster file. */
   cluster: string;
   chaos: boolean;
-  /**
-   * The original's state directory and its nodes' addresses, which are also in its objects and
-   * files.
-   */
-  origin: { state: string; nodes: { name: string; address: string }[] };
+  /** The addresses of the original's nodes, which are also in their files. */
+  origin: { nodes: { name: string; address: string }[] };
   /** In the order of their directories. */
   images: ImageSettings[];
   /** Whether a clone denies access to the host even if the file is trusted. */
@@ -51,7 +48,6 @@ const REQUIRED_FIELDS = {
   cluster: text,
   chaos: { type: "boolean" },
   origin: required({
-    state: { type: "string", pattern: "^(/[^/]+)+$" },
     nodes: list(
       required({
         name: text,
@@ -80,8 +76,7 @@ const SCHEMA = object(
 
 /** @throws ConfigFileError that lists every invalid field */
 export const parseExportFile = (json: string): ExportFile =>
-  // Earlier versions spelled this field with an underscore.
-  readConfigFile<ExportFile>(json.replace('"created_ms":', '"createdMs":'), SCHEMA, DESCRIPTION);
+  readConfigFile<ExportFile>(json, SCHEMA, DESCRIPTION);
 
 export function imageSettings({
   name,

@@ -112,7 +112,7 @@ export interface ArchiveTarget {
 
 /** Writes the file from which `importSnapshot` creates a clone. It appears when it is complete. */
 export async function writeArchive(
-  { clock, layout, install }: SnapshotDeps,
+  { clock, install }: SnapshotDeps,
   { name, createdMs, spec, chaos, deniesHostAccess, paths, sources }: ArchiveContents,
   { file, steps, canceled }: ArchiveTarget,
 ): Promise<void> {
@@ -124,7 +124,6 @@ export async function writeArchive(
     cluster: formatClusterFile(spec),
     chaos,
     origin: {
-      state: layout.state,
       nodes: spec.nodes.map(({ name, address }) => ({ name, address })),
     },
     images: sources.map(({ image }) => imageSettings(image)),

@@ -6,7 +6,7 @@ import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { clonedKeys } from "./cloned-keys.ts";
 import { clusterHostAccess } from "./host-access.ts";
 import { imageNames } from "./images.ts";
-import { decodeObject, getKeyPath, requireReadable, upgradeKeys } from "./objects.ts";
+import { decodeObject, getKeyPath, requireReadable } from "./objects.ts";
 import { readyPods, restoredKeys } from "./restored-keys.ts";
 import { externalVolumes, volumeImages } from "./volumes.ts";
 
@@ -38,8 +38,6 @@ const volume = (path: string, more: object = {}) => ({
   metadata: { annotations: { "flotilla.dev/fs-type": "ext4" } },
   spec: { hostPath: { path }, capacity: { storage: "1Mi" }, claimRef: {}, ...more },
 });
-/** As an older version named the files of a node. */
-const OWN = "/old/nodes/cp1/var/lib/volumes/a";
 
 test("restored keys get new revisions in their old order, which don't grow with the old ones", () => {
   const keys = restoredKeys([key("a", {}, 5, 9e12), key("b", {}, 7), key("c", {}, 7, 8)], 1000, 0);
@@ -76,7 +74,7 @@ test("after a restore no pod is Ready, and only the control plane's leases are r
 test("edits keep large integers and encrypted values", () => {
   const texts = ['{"metadata":{},"spec":{"big":9007199254740993}}', "k8s:enc:aesgcm:v1:k:\u0001"];
   const saved = [key("example.com.widgets/a", texts[0]), key("secrets/default/a", texts[1])];
-  const cloned = clonedKeys(saved, { from: "/old", ca: "", hasDisks: true });
+  const cloned = clonedKeys(saved, { ca: "", hasDisks: true });
   assert.deepEqual(
     cloned.map(({ value }) => value.toString()),
     texts,
@@ -136,25 +134,25 @@ test("a clone has its own volumes and CA, and installs the addons that the origi
     metadata: { uid, ownerReferences: [{ uid: owner }] },
   });
   const exported = [
-    key("deployments/kube-system/kube-dns", { metadata: { uid: "dns" } }),
-    key("pods/kube-system/kube-dns-1-a", owned("pod", "set")),
-    key("replicasets/kube-system/kube-dns-1", owned("set", "dns")),
+    key("deployments/kube-system/coredns", { metadata: { uid: "dns" } }),
+    key("pods/kube-system/coredns-1-a", owned("pod", "set")),
+    key("replicasets/kube-system/coredns-1", owned("set", "dns")),
     key("pods/kube-system/etcd-cp1", {
       metadata: { annotations: { "kubernetes.io/config.mirror": "x" } },
     }),
     key("configmaps/kube-system/flotilla-addons", {
-      data: { "Deployment.kube-dns": "{}", "Deployment.ingress": "{}" },
+      data: { "Deployment.coredns": "{}", "Deployment.ingress": "{}" },
     }),
     key("configmaps/default/kube-root-ca.crt", { data: { "ca.crt": "old" } }),
-    key("persistentvolumes/a", volume(OWN)),
+    key("persistentvolumes/a", volume("/var/lib/volumes/a")),
     key("secrets/default/token", {
       type: "kubernetes.io/service-account-token",
       data: { token: "old" },
     }),
   ];
 
-  const cloned = clonedKeys(exported, { from: "/old", ca: "new", hasDisks: false });
-  const [record, ca, moved, token] = cloned.map((line) =>
+  const cloned = clonedKeys(exported, { ca: "new", hasDisks: false });
+  const [record, ca, claimed, token] = cloned.map((line) =>
     decodeObject<{
       data?: object;
       metadata: { annotations?: object };
@@ -168,7 +166,7 @@ test("a clone has its own volumes and CA, and installs the addons that the origi
     [{ "Deployment.ingress": "{}" }, { "ca.crt": "new" }, undefined],
   );
   assert.deepEqual(
-    [moved?.spec?.hostPath, moved?.metadata.annotations],
+    [claimed?.spec?.hostPath, claimed?.metadata.annotations],
     [{ path: "/var/lib/volumes/a" }, {}],
   );
 });
@@ -193,10 +191,4 @@ test("a cluster's mounts and flags are reported", () => {
     "a writable mount of / at /host on cp1",
     "the kubelet of cp1: the flag --config",
   ]);
-});
-
-test("an earlier version's export gets the current keys, under which it is validated", () => {
-  const legacy = [key("nodes/a", {}), key("services/default/a", "k8s:enc:aesgcm:v1:key:data")];
-  assert.deepEqual(upgradeKeys(legacy).map(getKeyPath), ["minions/a", "services/default/a"]);
-  assert.throws(() => upgradeKeys([...legacy, key("minions/a", {})]), /it has both/);
 });

@@ -1,7 +1,7 @@
 // Reads and edits API objects in etcd's keys. The API server stores them as JSON.
 
 import { jsonText, type KubeObject, type PodSpec } from "@flotilla/api";
-import { ETCD_PREFIX, findLegacyKeys } from "@flotilla/api/etcd-keys.ts";
+import { ETCD_PREFIX } from "@flotilla/api/etcd-keys.ts";
 import { readJson } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
@@ -55,23 +55,6 @@ const hasPrefix = ({ value }: KeyLine, prefix: string): boolean =>
   value.toString("latin1", 0, prefix.length) === prefix;
 
 export const isEncrypted = (line: KeyLine): boolean => hasPrefix(line, ENCRYPTED);
-
-/**
- * Moves the objects of an earlier version's snapshot to their current keys. Encrypted ones are left
- * to the API server, which can encrypt them again.
- * @throws Error if an object has both keys
- */
-export function upgradeKeys(keys: readonly KeyLine[]): KeyLine[] {
-  const existing = new Set(keys.map(({ key }) => key.toString()));
-  const targets = findLegacyKeys([...existing]);
-
-  return keys.map((line) => {
-    const target = targets.get(line.key.toString());
-    if (target === undefined || isEncrypted(line)) return line;
-    if (existing.has(target)) throw new Error(`it has both ${line.key} and ${target}`);
-    return { ...line, key: Buffer.from(target) };
-  });
-}
 
 /** @throws UsageError if the objects that tell what a snapshot consists of can't be read */
 export function requireReadable(keys: readonly KeyLine[]): void {

@@ -82,7 +82,7 @@ test("an import keeps the snapshots in a state directory that has lost its clust
     createdMs: 0,
     cluster: `${HEADER}nodes: [{role: control-plane}]`,
     chaos: false,
-    origin: { state: "/old", nodes: [] },
+    origin: { nodes: [] },
     images: [],
   };
   const path = join(dir, "base.tar.zst");

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { errorMessage, unlessErrorCode, upgradeFields } from "@flotilla/base";
+import { errorMessage, unlessErrorCode } from "@flotilla/base";
 import { type ClusterSpec, type Install, SpecError } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ProcessImage } from "@flotilla/cri/images.ts";
@@ -128,14 +128,9 @@ export class SnapshotStore {
     const file = join(this.requireDirectory(name), SUMMARY);
     try {
       const { checksum, ...snapshot } = JSON.parse(readFileSync(file, "utf8"));
-      if (checksum === undefined) {
-        throw new Error(
-          "no checksum; if an earlier version of Flotilla saved it, that version can restore it",
-        );
-      }
       if (checksum !== checksumSummary(snapshot)) throw new Error("wrong checksum");
       // The directory may be a copy of another snapshot's.
-      return { ...upgradeFields(snapshot), name };
+      return { ...snapshot, name };
     } catch (error) {
       throw new DamagedSnapshotError(name, `${SUMMARY} can't be read (${errorMessage(error)})`, {
         cause: error,

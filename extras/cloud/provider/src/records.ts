@@ -1,5 +1,4 @@
 import { readFileSync } from "node:fs";
-import { parseSavedJson } from "@flotilla/base";
 import type { LoadBalancer, Route, Volume } from "@flotilla/cloud-api";
 import { replaceFile } from "@flotilla/process";
 
@@ -42,7 +41,7 @@ export interface RecordStore {
 export function fileStore(path: string): RecordStore {
   let records = emptyRecords();
   try {
-    records = { ...records, ...(parseSavedJson(readFileSync(path, "utf8")) as Records) };
+    records = { ...records, ...(JSON.parse(readFileSync(path, "utf8")) as Records) };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
   }

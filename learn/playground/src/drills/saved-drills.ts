@@ -1,4 +1,3 @@
-import { parseSavedJson } from "@flotilla/base";
 import type { ActiveDrill } from "@flotilla/exercise-runner/drills/core";
 import type { SavedCluster } from "../dashboard/saved.ts";
 import type { KeyValueStore } from "../labs/storage.ts";
@@ -39,7 +38,7 @@ export class SavedDrills {
   async read(link: string): Promise<SavedDrill | undefined> {
     const text = await this.storage.read(link);
     if (text === undefined) return undefined;
-    const { cluster, drill, savedMs } = parseSavedJson(text) as Stored;
+    const { cluster, drill, savedMs } = JSON.parse(text) as Stored;
     return { drill, cluster: { ...cluster, at: cluster.at + Math.max(0, this.nowMs() - savedMs) } };
   }
 

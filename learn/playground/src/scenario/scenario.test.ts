@@ -76,8 +76,7 @@ test("steps map to the dashboard's requests", () => {
   });
 });
 
-test("the steps of older links keep their meaning", () => {
-  assert.deepEqual(readStep("cut cp1, cp2"), readStep("partition cp1 cp2"));
+test("a step gets the fault's defaults", () => {
   assert.deepEqual(readStep("slow-disk cp1"), readStep("slow-disk cp1 --latency 500ms"));
 });
 

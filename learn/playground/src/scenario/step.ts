@@ -3,7 +3,6 @@ import {
   COMMAND_NAMES,
   encodeFault,
   type FaultSpec,
-  findFaultName,
   getCommand,
   InvalidFaultError,
   parseFault,
@@ -52,7 +51,7 @@ export function readStep(text: string): Step {
     return { afterMs, path: "act", request: { action, target: targets } };
   }
 
-  if (!findFaultName(verb, COMMAND_NAMES)) {
+  if (!COMMAND_NAMES.some((name) => name === verb)) {
     const verbs = [...new Set([...ACTIONS, ...COMMAND_NAMES.filter(isSimulated)])].join(", ");
     throw new UsageError(
       `invalid step "${text}". Use the form "kill etcd-leader" or "after 10s partition cp1 cp2 for 60s", with one of ${verbs}`,

@@ -1,4 +1,3 @@
-import { parseSavedJson } from "@flotilla/base";
 import type { ContainerMetadata, PodSandboxMetadata } from "@flotilla/cri/messages.ts";
 
 /**
@@ -68,7 +67,7 @@ export function hasCriData(labels: Record<string, string>): boolean {
 export function getCriData<T extends SandboxData | ContainerData>(
   labels: Record<string, string>,
 ): T {
-  return parseSavedJson(labels[CONFIG] ?? "null") as T;
+  return JSON.parse(labels[CONFIG] ?? "null") as T;
 }
 
 export type Kind = "sandbox" | "container";

@@ -1,6 +1,5 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { parseSavedJson } from "@flotilla/base";
 import type { ProcessImage } from "@flotilla/cri";
 import { replaceVolatileFile } from "@flotilla/process";
 import { assertNoMountsIn, mountsIn } from "@flotilla/process/mount-table.ts";
@@ -109,7 +108,7 @@ export class StateStore<T extends { id: string }> {
     const records: T[] = [];
     for (const id of readdirSync(this.dir)) {
       try {
-        records.push(parseSavedJson(readFileSync(this.path(id, "state.json"), "utf8")));
+        records.push(JSON.parse(readFileSync(this.path(id, "state.json"), "utf8")));
       } catch (error) {
         // Other errors, such as too many open files, say nothing about the container. It may still
         // run, so its state must stay.

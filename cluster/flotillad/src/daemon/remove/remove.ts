@@ -1,5 +1,5 @@
 import { basename, join } from "node:path";
-import { type Clock, ignoreErrorCodes, type Logger, unlessErrorCode } from "@flotilla/base";
+import { type Clock, ignoreErrorCodes, type Logger } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterSpec, DEFAULT_NETWORK, type Network } from "@flotilla/cluster-spec";
 import { deleteUnclaimedDevices, detachRange } from "@flotilla/linux/loop-range.ts";
@@ -7,7 +7,7 @@ import { ProcessNamespaces, readRangeOfInit } from "@flotilla/node-agent";
 import { removeTree } from "@flotilla/process";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import {
-  claimDirectory,
+  ForeignDirectoryError,
   readOwnership,
   removeOwnedDirectory,
 } from "@flotilla/process/owned-directory.ts";
@@ -62,10 +62,10 @@ const ANY_NETWORK: Network = {
  */
 export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<void> {
   const { clock, log } = deps;
-  if (readOwnership(layout.state, CLUSTER_DIRECTORY) === "unused") return;
-  // Mark a directory created by an earlier version, which would be unrecognizable once some of its
-  // files are deleted.
-  unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(layout.state, CLUSTER_DIRECTORY));
+  const ownership = readOwnership(layout.state, CLUSTER_DIRECTORY);
+  if (ownership === "unused") return;
+  if (ownership === "foreign") throw new ForeignDirectoryError(layout.state, CLUSTER_DIRECTORY);
+
   const spec = readSpecIfIntact(layout, log);
   const supervised = () => [...findDaemon(layout, log), ...findSupervised(layout, log)];
   const inNamespaces = findInNamespaces(layout, supervised());

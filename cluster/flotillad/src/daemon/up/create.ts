@@ -69,13 +69,14 @@ export async function createSpec(
 
   spec.nodeStorage = await chooseNodeStorage(layout, spec, driver.capabilities, log);
   checkResources(spec, thisHost(layout));
+  // Choosing an upstream release may already pull its images.
+  claimSharedImages(layout);
   await chooseDistribution(layout, deps, spec, options);
 
   if (spec.registryPort) {
     await ensureRegistryBinary(layout, deps, { noInstall: requested.noInstall, steps });
   }
   if (!driver.capabilities.managesNodes) await waitForControlPlaneContainers(layout, spec, clock);
-  claimSharedImages(layout);
 
   reportChoices(spec, runtimeNote, steps);
   reportProblems(findings, steps);

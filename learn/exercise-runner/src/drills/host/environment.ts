@@ -1,6 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSavedJson } from "@flotilla/base";
 import { fetchDashboard } from "@flotilla/cluster-client/fetch-dashboard.ts";
 import { connection } from "@flotilla/cluster-tools/kubectl/environment.ts";
 import { type Action, type Catalog, readCatalog } from "@flotilla/exercises/drills";
@@ -103,7 +102,7 @@ export class HostDrillEnvironment implements DrillEnvironment {
     const log = getCommandLog(this.stateDir);
     const lines = existsSync(log) ? readFileSync(log, "utf8").split("\n").filter(Boolean) : [];
     const commands = lines
-      .map((line) => parseSavedJson(line) as Action)
+      .map((line) => JSON.parse(line) as Action)
       .filter(({ atMs }) => atMs >= sinceMs);
     return [...actionsIn(events), ...commands];
   }

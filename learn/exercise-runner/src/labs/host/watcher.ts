@@ -1,6 +1,5 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseSavedJson } from "@flotilla/base";
 import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 
 /** This file identifies the process that watches the lab. */
@@ -9,7 +8,7 @@ const watcherFile = (dir: string): string => join(dir, "watcher.json");
 function watcher(dir: string): ProcessId | undefined {
   const file = watcherFile(dir);
   try {
-    const found = parseSavedJson(readFileSync(file, "utf8")) as ProcessId;
+    const found = JSON.parse(readFileSync(file, "utf8")) as ProcessId;
     return isAlive(found) ? found : undefined;
   } catch (error) {
     if (existsSync(file) && !(error instanceof SyntaxError)) throw error;

@@ -1,4 +1,3 @@
-import { parseSavedJson } from "@flotilla/base";
 import type { Entry } from "@flotilla/exercises/labs";
 import { digest, isSigned, type Signer } from "./signature.ts";
 
@@ -25,7 +24,7 @@ export function writeLine(entry: unknown, after: string, key: Signer): string {
 }
 
 /** @typeParam E the entries of this kind of journal */
-export const entryIn = <E = Entry>(line: string): E => (parseSavedJson(line) as Line).entry as E;
+export const entryIn = <E = Entry>(line: string): E => (JSON.parse(line) as Line).entry as E;
 
 /** Verifies the hash chain and all signatures. */
 export function isIntact(lines: readonly string[], publicKey: string): boolean {

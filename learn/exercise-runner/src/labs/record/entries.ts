@@ -1,5 +1,5 @@
 // Checks the entries of journals. A student can sign anything, and a disk can damage a line.
-import { decodeShape, type ObjectShape, parseSavedJson, ShapeError } from "@flotilla/base";
+import { decodeShape, type ObjectShape, ShapeError } from "@flotilla/base";
 import type { DrillEntry } from "@flotilla/exercises/drills/journal.ts";
 import type { Entry } from "@flotilla/exercises/labs";
 import type { Archive } from "./archive.ts";
@@ -36,7 +36,7 @@ export function isWellFormed(lines: readonly string[]): boolean {
   let shapes: Record<string, ObjectShape> | undefined;
   try {
     for (const line of lines) {
-      const { entry } = decodeShape<{ entry: { type: string } }>(parseSavedJson(line), LINE);
+      const { entry } = decodeShape<{ entry: { type: string } }>(JSON.parse(line), LINE);
       if (!shapes && !entry.type.endsWith("started")) return false;
 
       shapes ??= entry.type === "started" ? LAB_ENTRIES : DRILL_ENTRIES;
