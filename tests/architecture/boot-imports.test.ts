@@ -37,8 +37,8 @@ test("only the programs that run experiments, labs and drills load zod when they
   assert.deepEqual(
     programs,
     [
-      "chaos/runner/src/check/main.ts",
-      "chaos/runner/src/main.ts",
+      "chaos/check/src/chaos/main.ts",
+      "chaos/check/src/main.ts",
       "learn/exercise-runner/src/drills/main.ts",
       "learn/exercise-runner/src/labs/main.ts",
       "learn/playground/src/main.ts",

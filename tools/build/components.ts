@@ -49,8 +49,8 @@ const PROGRAMS = {
   bootstrap: "cluster/bootstrap/src/main.ts",
   overlay: "cluster/overlay/src/main.ts",
 
-  chaos: "chaos/runner/src/main.ts",
-  check: "chaos/runner/src/check/main.ts",
+  chaos: "chaos/check/src/chaos/main.ts",
+  check: "chaos/check/src/main.ts",
   workload: "chaos/clients/src/main.ts",
   "fault-agent": "chaos/fault-agent/src/main.ts",
   faultfs: "chaos/fault-agent/src/faultfs/main.ts",

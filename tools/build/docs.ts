@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { experimentJsonSchema } from "../../chaos/runner/src/experiment/read.ts";
+import { experimentJsonSchema } from "../../chaos/experiment/src/file/read.ts";
 import { ROOT } from "../lib/repository.ts";
 import type { Files } from "./dashboard.ts";
 import { writeIfChanged } from "./files.ts";

@@ -4,9 +4,9 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CHECK_SCHEMA } from "../../chaos/runner/src/check/input/config.ts";
-import { EXPERIMENT_SCHEMA } from "../../chaos/runner/src/experiment/schema.ts";
-import { FAULT_KINDS } from "../../chaos/runner/src/kinds/index.ts";
+import { CHECK_SCHEMA } from "../../chaos/check/src/input/config.ts";
+import { EXPERIMENT_SCHEMA } from "../../chaos/experiment/src/file/schema.ts";
+import { FAULT_KINDS } from "../../chaos/experiment/src/kinds/index.ts";
 import { APPLICATION, CAUSE, SYMPTOM, TASK } from "../../learn/exercises/src/drills/schemas.ts";
 import { LAB_SCHEMA } from "../../learn/exercises/src/labs/schema.ts";
 import { SCENARIO_SCHEMA } from "../../learn/playground/src/scenario/schema.ts";
@@ -43,7 +43,7 @@ export function referencePages(): Map<string, string> {
 
   const experiment = page(
     "Experiment file",
-    "the schemas in chaos/runner/src",
+    "the schemas in chaos/experiment/src",
     `\`flotilla chaos run FILE\` reads this format. [Chaos experiments](../guides/chaos.md) explains how to use it. ${FORMATS} ` +
       "Durations are written as in Go, such as `300ms` or `1m30s`.",
     schemaSections("Experiment", toOpenApiSchema(EXPERIMENT_SCHEMA), [
@@ -54,7 +54,7 @@ export function referencePages(): Map<string, string> {
 
   const check = page(
     "Check file",
-    "chaos/runner/src/check/input/config.ts",
+    "chaos/check/src/input/config.ts",
     `\`flotilla check --config FILE\` reads this format. [Checking an application](../guides/check.md) explains how to use it. ${FORMATS}`,
     schemaSections("Check", toOpenApiSchema(CHECK_SCHEMA)),
   );

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type Clock, rfc3339, sleep } from "@flotilla/base";
+import { filesIn, readExperiment } from "@flotilla/chaos-experiment";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
 import { restDeps } from "@flotilla/client/rest/call.ts";
@@ -12,12 +13,9 @@ import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { readUserText } from "@flotilla/process/read-input.ts";
 import { describeError } from "@flotilla/process/terminal.ts";
 import { type ConsentDeps, requireConsent } from "./consent.ts";
-import { filesIn } from "./experiment/files.ts";
-import { readExperiment } from "./experiment/read.ts";
 import { EXIT_CODES } from "./measure/verdict.ts";
-import { createControllers } from "./objects/app.ts";
+import { writeReport } from "./report/files.ts";
 import { summary } from "./report/text.ts";
-import { writeReport } from "./reports/files.ts";
 import { type Control, connectControl, type RestorePolicy } from "./run/control.ts";
 import { lastLog } from "./run/last-log.ts";
 import { lastView } from "./run/last-view.ts";
@@ -171,14 +169,6 @@ export interface ClusterConnection {
   control: Control;
   requests: RequestDeps;
   close: () => void;
-}
-
-/** Runs the controllers for the Chaos Mesh CRDs until stopped. */
-export async function createChaosController(
-  deps: BaseDeps,
-  access: ClusterAccess,
-): Promise<Component> {
-  return createControllers({ ...deps, ...connectCluster(deps.clock, access, {}) });
 }
 
 /**

@@ -12,12 +12,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { Pods } from "@flotilla/api";
-import { seededRandom, silentLogger } from "@flotilla/base";
-import { FakeClock } from "@flotilla/testing/sim/clock.ts";
-import { createChaos } from "./app.ts";
+import { experimentJsonSchema, readExperiment } from "@flotilla/chaos-experiment";
 import { requireConsent } from "./consent.ts";
-import { experimentJsonSchema, readExperiment } from "./experiment/read.ts";
-import { createExplorer } from "./explore/app.ts";
 import { SimulatedCluster } from "./testing/simulated-cluster.ts";
 import { clientPod, execCommand } from "./workloads/pod-spec.ts";
 
@@ -189,67 +185,6 @@ test("only the files that really are in this installation's examples are trusted
   await check(probe, { file: "examples/e.yaml" });
   for (const file of ["examples/link.yaml", "examples-2/e.yaml", "mine/examples/e.yaml"]) {
     await assert.rejects(check(probe, { file }), /--allow-host-commands/);
-  }
-});
-
-test("run and explore show the commands escaped, and abort before they contact the cluster", async () => {
-  const file = write(
-    "mine/e.yaml",
-    toFile({ steadyState: [{ name: "p", command: ["evil\r\x1b[2K\x9b\u202e"] }] }),
-  );
-  const kubeconfig = write(
-    "kubeconfig",
-    `current-context: a
-contexts: [{name: a, context: {cluster: a, user: a}}]
-clusters: [{name: a, cluster: {server: "http://127.0.0.1:1"}}]
-users: [{name: a, user: {}}]`,
-  );
-  const install = { node: "", dist: join(dir, "dist"), path: "" };
-  const config = {
-    kubeconfig,
-    controlSocket: join(dir, "none"),
-    reports: dir,
-    running: dir,
-    runs: 1,
-    seed: 1,
-    env: {},
-    install,
-  };
-  const search = {
-    file,
-    output: join(dir, "found.yaml"),
-    durationMs: 1,
-    maxLanes: 1,
-    isVerbose: false,
-    command: "",
-  };
-
-  for (const create of [createChaos, createExplorer]) {
-    let printed = "";
-    const deps = {
-      clock: new FakeClock(),
-      random: seededRandom(1),
-      log: silentLogger,
-      print: (text: string) => (printed += text),
-    };
-    const code = await new Promise(
-      (exit) =>
-        void create(
-          { ...deps, exit, cloneCluster: () => assert.fail("it has asked for a clone") },
-          {
-            ...config,
-            ...search,
-            files: [file],
-            allowHostCommands: false,
-            undo: { discard: false, program: "flotilla" },
-          },
-        ),
-    );
-    assert.match(
-      printed,
-      /runs on the host: \["evil\\r\\u001b\[2K\\u009b\\u202e"\]\nABORTED: .*--allow-host-commands\n$/,
-    );
-    assert.equal(code, 3);
   }
 });
 

@@ -4,10 +4,10 @@ import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { Pods } from "@flotilla/api";
 import { isWithin } from "@flotilla/base";
+import type { ExperimentWithoutFaults } from "@flotilla/chaos-experiment";
+import { findHostAccess } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
 import type { Install } from "@flotilla/cluster-spec";
-import { findHostAccess } from "./experiment/host-access.ts";
-import type { ExperimentWithoutFaults } from "./experiment/types.ts";
 
 export interface ConsentDeps {
   api: Pick<ApiClient, "list">;

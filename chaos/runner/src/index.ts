@@ -1,1 +1,44 @@
-export { type ChaosConfig, type ChaosDeps, createChaos, createChaosController } from "./app.ts";
+export {
+  type ChaosConfig,
+  type ChaosDeps,
+  type ClusterAccess,
+  type ClusterConnection,
+  connectApi,
+  connectCluster,
+  createChaos,
+  untilInterrupted,
+} from "./app.ts";
+export { requireConsent } from "./consent.ts";
+export { countedSamples, isFailure, type Sample } from "./measure/samples.ts";
+export { EXIT_CODES, type Finding, type Proof, type Verdict } from "./measure/verdict.ts";
+export { findServedKind, formatApiVersion } from "./operations/kinds.ts";
+export { findRolloutProblem } from "./operations/rollout.ts";
+export { describeBlockedEgress } from "./report/blocked-egress.ts";
+export { compare } from "./report/compare.ts";
+export { comparePage } from "./report/compare-page.ts";
+export { fidelity, findCaveat } from "./report/conditions.ts";
+export { formatCount } from "./report/count.ts";
+export { escapeXml } from "./report/escape.ts";
+export { readReport, readReports, writeReport } from "./report/files.ts";
+export { section } from "./report/html.ts";
+export { logsHtml } from "./report/logs.ts";
+export { bullets, codeBlock, escaped } from "./report/markdown.ts";
+export { listReports, summarizeReport, trend } from "./report/overview.ts";
+export { list, page } from "./report/page.ts";
+export { timeline } from "./report/timeline.ts";
+export { findCandidates } from "./roles/holders.ts";
+export type { Control, RestorePolicy } from "./run/control.ts";
+export { listedObjects, readContext } from "./run/fault-context.ts";
+export { escapeUnprintable, lastLog } from "./run/last-log.ts";
+export { lastView } from "./run/last-view.ts";
+export { LeasedFault } from "./run/leased-fault.ts";
+export { type Outcome, SEEDS } from "./run/run-all.ts";
+export type { Run } from "./run/run-once.ts";
+export { type FileOutcome, runFile } from "./run-file.ts";
+export type { RequestDeps } from "./watch/attempt.ts";
+export { checkHttp } from "./watch/check-http.ts";
+export { ClusterView } from "./watch/cluster-view.ts";
+export { httpCaller, prepareCall } from "./watch/http.ts";
+export { boundedOutput } from "./watch/output.ts";
+export { isReady, unreadyPod } from "./watch/unready.ts";
+export { describeInjection } from "./workloads/circumstances.ts";

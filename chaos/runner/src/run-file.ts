@@ -1,8 +1,8 @@
 import { basename, dirname, isAbsolute, resolve } from "node:path";
+import type { Experiment } from "@flotilla/chaos-experiment";
 import type { Install } from "@flotilla/cluster-spec";
 import { hostCpus } from "@flotilla/process";
 import { readUserBytes } from "@flotilla/process/read-input.ts";
-import type { Experiment } from "./experiment/types.ts";
 import type { SourceFile } from "./report/conditions.ts";
 import { LiveReport } from "./report/live.ts";
 import type { lastView } from "./run/last-view.ts";

@@ -1,4 +1,4 @@
-// What `flotilla check` and its runner (chaos/runner/src/check) tell each other. The runner gets
+// What `flotilla check` and its runner (chaos/check/src) tell each other. The runner gets
 // `CheckOptions` as its argument, and reads its input. It then sends a `ClusterRequest` over Node's
 // IPC channel, and the CLI replies with a `CheckCluster`.
 

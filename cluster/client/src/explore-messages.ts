@@ -1,4 +1,4 @@
-// What `flotilla chaos explore` and its runner (chaos/runner/src/explore) send to each other. The
+// What `flotilla chaos explore` and its runner (chaos/check/src/explore) send to each other. The
 // runner reads the experiment and asks for a clone, which the CLI creates and later deletes.
 
 export interface CloneRequest {

@@ -1,6 +1,6 @@
 // Formats a JSON schema as Markdown, with one section and one table for each object.
 
-import { duration } from "../../../chaos/runner/src/kinds/schema.ts";
+import { duration } from "../../../chaos/experiment/src/kinds/schema.ts";
 import type { JsonSchema } from "../../../packages/api/src/custom/structural.ts";
 import { code, table } from "./markdown.ts";
 

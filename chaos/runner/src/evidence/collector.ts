@@ -11,14 +11,13 @@ import {
   type Random,
   withTimeout,
 } from "@flotilla/base";
+import type { Experiment, Injection } from "@flotilla/chaos-experiment";
 import {
   type ApiClient,
   createInformerFactory,
   type Informer,
   type Lister,
 } from "@flotilla/client";
-import type { Experiment } from "../experiment/types.ts";
-import type { Injection } from "../kinds/fault-kind.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
 import { boundedOutput } from "../watch/output.ts";
 import type { WorkloadHost } from "../workloads/client-pods.ts";

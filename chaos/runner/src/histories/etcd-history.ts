@@ -1,4 +1,5 @@
 import { type Clock, errorMessage, type Logger, type Random, raceAbort } from "@flotilla/base";
+import type { Load } from "@flotilla/chaos-experiment";
 import {
   EtcdWatcher,
   execute,
@@ -7,7 +8,6 @@ import {
   validateHistory,
 } from "@flotilla/checkers";
 import { DeleteRangeRequest } from "@flotilla/rpc/etcd";
-import type { Load } from "../experiment/types.ts";
 import type { HistoryResult } from "../measure/verdict.ts";
 import type { LoadClient } from "../watch/loads.ts";
 import { callAnyMember, type EtcdMembers } from "./etcd-members.ts";

@@ -1,6 +1,6 @@
 // Evaluates the samples of probes and loads. Everything here is a pure function of the samples.
 import { isNonEmpty } from "@flotilla/base";
-import type { Phase } from "../experiment/types.ts";
+import type { Phase } from "@flotilla/chaos-experiment";
 import {
   countedSamples,
   isFailure,

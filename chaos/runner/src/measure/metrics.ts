@@ -1,4 +1,4 @@
-import { LATENCY_METRICS } from "../experiment/types.ts";
+import { LATENCY_METRICS } from "@flotilla/chaos-experiment";
 import { omitOrdinaryFailures } from "./baseline.ts";
 import { summarizeRequests } from "./latency.ts";
 import {

@@ -1,4 +1,4 @@
-import type { Connections, Phase } from "../experiment/types.ts";
+import type { Connections, Phase } from "@flotilla/chaos-experiment";
 
 /** One request of a load, or one check of a probe. Times are on the monotonic clock. */
 export interface Sample {

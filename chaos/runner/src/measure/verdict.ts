@@ -1,8 +1,8 @@
 import { beforeFirst } from "@flotilla/base";
+import type { Expectations } from "@flotilla/chaos-experiment";
+import { durationToMs } from "@flotilla/chaos-experiment";
 import type { History, HistoryVerdict, ModelName, WorkloadVerdict } from "@flotilla/checkers";
 import { type LoadSummary, loadText } from "@flotilla/process";
-import type { Expectations } from "../experiment/types.ts";
-import { durationToMs } from "../kinds/duration.ts";
 import {
   isDuration,
   METRICS,

@@ -7,9 +7,9 @@ import {
   Pods,
   type Stored,
 } from "@flotilla/api";
+import { nameList } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
 import { drainVerdict, evict } from "@flotilla/client/eviction.ts";
-import { nameList } from "../kinds/name-list.ts";
 import { EXPERIMENT_LABEL } from "../watch/loads.ts";
 import { BlockedError, type OperationDeps, waitUntilDone } from "./wait.ts";
 

@@ -11,18 +11,18 @@ import {
   type Stored,
 } from "@flotilla/api";
 import { retry, sleep } from "@flotilla/base";
-import type { Patch } from "@flotilla/client";
-import { PAUSE_IMAGE } from "@flotilla/cri/pause.ts";
-import { rolloutStatus } from "@flotilla/kubectl/rollout/status.ts";
-import { NoTargetError } from "../kinds/fault-kind.ts";
-import { nameList } from "../kinds/name-list.ts";
 import {
   findWorkload,
   formatWorkload,
   getWorkloadType,
   isSameWorkload,
+  NoTargetError,
+  nameList,
   type WorkloadRef,
-} from "../kinds/workload-ref.ts";
+} from "@flotilla/chaos-experiment";
+import type { Patch } from "@flotilla/client";
+import { PAUSE_IMAGE } from "@flotilla/cri/pause.ts";
+import { rolloutStatus } from "@flotilla/kubectl/rollout/status.ts";
 import { isReady, unreadyPod } from "../watch/unready.ts";
 import { type OperationDeps, waitUntilDone } from "./wait.ts";
 

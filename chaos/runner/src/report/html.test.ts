@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readExperiment } from "../experiment/read.ts";
+import { readExperiment } from "@flotilla/chaos-experiment";
 import type { Outcome } from "../run/run-all.ts";
 import { SimulatedCluster } from "../testing/simulated-cluster.ts";
 import { toHtml } from "./html.ts";

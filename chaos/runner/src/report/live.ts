@@ -1,7 +1,7 @@
 // The part of the report that the dashboard shows: the timeline and the findings, first while they
 // grow, and then with the verdict.
 import type { Clock, Timer } from "@flotilla/base";
-import type { Experiment } from "../experiment/types.ts";
+import type { Experiment } from "@flotilla/chaos-experiment";
 import type { Outcome } from "../run/run-all.ts";
 import type { RunProgress } from "../run/run-once.ts";
 import { escapeXml as e } from "./escape.ts";

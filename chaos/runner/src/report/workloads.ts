@@ -1,7 +1,7 @@
 // How reports show a workload's history: a summary line, and the operations of each anomaly.
 import { table } from "@flotilla/base";
+import { nameList } from "@flotilla/chaos-experiment";
 import type { Anomaly, ClientOperation, History } from "@flotilla/checkers";
-import { nameList } from "../kinds/name-list.ts";
 import type { RunResult, WorkloadResult } from "../measure/verdict.ts";
 import { escapeXml as e } from "./escape.ts";
 import { seconds, sentenceClass } from "./page.ts";

@@ -9,13 +9,10 @@ import {
   type Stored,
 } from "@flotilla/api";
 import { type Clock, errorMessage } from "@flotilla/base";
+import type { Role } from "@flotilla/chaos-experiment";
+import { durationToMs, listPrivileges, locatePod, SERVICE_LABEL } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
 import type { ExecInPodReply, ExecInPodRequest } from "@flotilla/rpc/control";
-import { listPrivileges } from "../experiment/host-access.ts";
-import type { Role } from "../experiment/roles.ts";
-import { locatePod } from "../kinds/components.ts";
-import { durationToMs } from "../kinds/duration.ts";
-import { SERVICE_LABEL } from "../kinds/services.ts";
 import { withLastLine } from "../watch/output.ts";
 import { tryOnce } from "../watch/repeat.ts";
 

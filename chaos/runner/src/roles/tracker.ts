@@ -1,7 +1,6 @@
 import { assert, sleep } from "@flotilla/base";
-import type { Role } from "../experiment/roles.ts";
-import { durationToMs } from "../kinds/duration.ts";
-import type { ResolvedRole } from "../kinds/fault-kind.ts";
+import type { ResolvedRole, Role } from "@flotilla/chaos-experiment";
+import { durationToMs } from "@flotilla/chaos-experiment";
 import { type HolderDeps, type Observation, observe } from "./holders.ts";
 
 /** Who held a role during a run. */

@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
-import type { Experiment } from "../experiment/types.ts";
-import { durationToMs } from "../kinds/duration.ts";
+import type { Experiment } from "@flotilla/chaos-experiment";
+import { durationToMs } from "@flotilla/chaos-experiment";
 import type { RequestDeps } from "../watch/attempt.ts";
 import { commandAttempt } from "../watch/command.ts";
 import { tryOnce } from "../watch/repeat.ts";

@@ -10,9 +10,9 @@ import {
   type Stored,
 } from "@flotilla/api";
 import type { Clock, Random } from "@flotilla/base";
+import type { FaultContext } from "@flotilla/chaos-experiment";
+import { buildServices } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
-import type { FaultContext } from "../kinds/fault-kind.ts";
-import { buildServices } from "../kinds/services.ts";
 import type { ClusterView } from "../watch/cluster-view.ts";
 import type { Control } from "./control.ts";
 

@@ -1,12 +1,17 @@
 // Prepares the pods that an experiment's faults may hit, before anything is measured.
 import { isPodReady, type Pod, type Stored } from "@flotilla/api";
 import { type Clock, sleep } from "@flotilla/base";
+import type { Experiment } from "@flotilla/chaos-experiment";
+import {
+  FAULT_KINDS,
+  getPodId,
+  getRoles,
+  isStaticPod,
+  type PodSelector,
+  type PodTargets,
+  selectPods,
+} from "@flotilla/chaos-experiment";
 import type { Fault } from "@flotilla/rpc/control";
-import type { Experiment } from "../experiment/types.ts";
-import { getPodId, isStaticPod } from "../kinds/components.ts";
-import { FAULT_KINDS } from "../kinds/index.ts";
-import { getRoles } from "../kinds/roles.ts";
-import { type PodSelector, type PodTargets, selectPods } from "../kinds/selector.ts";
 import { findCandidates } from "../roles/holders.ts";
 import type { ClusterView } from "../watch/cluster-view.ts";
 import type { Control } from "./control.ts";

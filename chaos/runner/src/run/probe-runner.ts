@@ -1,11 +1,11 @@
 import { setMaxListeners } from "node:events";
 import { type Clock, type Logger, type Random, seededRandom } from "@flotilla/base";
+import type { Experiment, Load } from "@flotilla/chaos-experiment";
+import { durationToMs } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
-import type { Experiment, Load } from "../experiment/types.ts";
 import { ApiWatches } from "../histories/api-watches.ts";
 import { EtcdHistory } from "../histories/etcd-history.ts";
 import { etcdMembers } from "../histories/etcd-members.ts";
-import { durationToMs } from "../kinds/duration.ts";
 import { HOLD_MS } from "../measure/checks.ts";
 import { isFailure, type Sample, type Series, seriesLabel } from "../measure/samples.ts";
 import type { Finding, HistoryResult } from "../measure/verdict.ts";

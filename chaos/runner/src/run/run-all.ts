@@ -1,5 +1,5 @@
 import { type Random, seededRandom } from "@flotilla/base";
-import type { Experiment } from "../experiment/types.ts";
+import type { Experiment } from "@flotilla/chaos-experiment";
 import { correctnessFailures, type Evaluation, evaluateRun, overall } from "../measure/verdict.ts";
 import { runInProxyMode } from "./proxy-mode.ts";
 import { ReorderBuffer } from "./reorder-buffer.ts";

@@ -6,14 +6,13 @@ import {
   type Random,
   sleep,
 } from "@flotilla/base";
+import type { Expectations, Experiment, Injection } from "@flotilla/chaos-experiment";
+import { durationToMs } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
 import { ConnectionError } from "@flotilla/client/client-go.ts";
 import { type CpuStats, HostLoad } from "@flotilla/process";
 import { describeError } from "@flotilla/process/terminal.ts";
 import { type Evidence, EvidenceCollector } from "../evidence/collector.ts";
-import type { Expectations, Experiment } from "../experiment/types.ts";
-import { durationToMs } from "../kinds/duration.ts";
-import type { Injection } from "../kinds/fault-kind.ts";
 import { BASELINE_MS, omitOrdinaryFailures } from "../measure/baseline.ts";
 import {
   afterFaults,

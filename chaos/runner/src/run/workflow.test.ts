@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errorMessage, seededRandom } from "@flotilla/base";
+import type { FaultContext, Template } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
 import type { ActiveFault } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
-import type { Template } from "../flow/types.ts";
-import type { FaultContext } from "../kinds/fault-kind.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
 import type { Control } from "./control.ts";
 import { runWorkflow } from "./workflow.ts";

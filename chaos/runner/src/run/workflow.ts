@@ -1,14 +1,14 @@
+import type { Template, Workflow } from "@flotilla/chaos-experiment";
 import {
+  durationToMs,
+  FAULT_KINDS,
   hasWork,
   planWorkflow,
   type Step,
   type StepSlot,
   type Work,
   type WorkflowPlan,
-} from "../flow/plan.ts";
-import type { Template, Workflow } from "../flow/types.ts";
-import { durationToMs } from "../kinds/duration.ts";
-import { FAULT_KINDS } from "../kinds/index.ts";
+} from "@flotilla/chaos-experiment";
 import type { RunResult } from "../measure/verdict.ts";
 import type { StepDeps } from "./steps/deps.ts";
 import { runFault } from "./steps/fault.ts";

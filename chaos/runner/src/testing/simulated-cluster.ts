@@ -9,11 +9,11 @@ import {
   type ResourceType,
 } from "@flotilla/api";
 import { seededRandom, silentLogger, sleep } from "@flotilla/base";
+import type { Experiment } from "@flotilla/chaos-experiment";
+import { readExperiment } from "@flotilla/chaos-experiment";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import type { ExecInPodReply, ExecInPodRequest, Fault } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
-import { readExperiment } from "../experiment/read.ts";
-import type { Experiment } from "../experiment/types.ts";
 import type { Control } from "../run/control.ts";
 import { type Outcome, type RunAllDeps, runAll } from "../run/run-all.ts";
 import type { LogRequest, RequestDeps } from "../watch/attempt.ts";

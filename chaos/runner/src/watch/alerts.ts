@@ -1,6 +1,6 @@
 import { type Clock, sleep } from "@flotilla/base";
-import type { ExpectedAlert } from "../experiment/types.ts";
-import { durationToMs } from "../kinds/duration.ts";
+import type { ExpectedAlert } from "@flotilla/chaos-experiment";
+import { durationToMs } from "@flotilla/chaos-experiment";
 import type { Finding } from "../measure/verdict.ts";
 import type { RequestDeps } from "./attempt.ts";
 import { prometheusCaller } from "./prometheus.ts";

@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
-import { matchesStatus, type Outcome } from "../flow/status-check.ts";
-import type { StatusCheckSpec } from "../flow/types.ts";
+import type { StatusCheckSpec } from "@flotilla/chaos-experiment";
+import { matchesStatus, type Outcome } from "@flotilla/chaos-experiment";
 import type { RequestDeps } from "./attempt.ts";
 import { httpCaller, reachableUrl } from "./http.ts";
 import { CheckError } from "./output.ts";

@@ -1,7 +1,7 @@
 import { connect, isIP } from "node:net";
 import { Services } from "@flotilla/api";
+import type { Probe } from "@flotilla/chaos-experiment";
 import { streamDecode, streamEncode } from "dns-packet";
-import type { Probe } from "../experiment/types.ts";
 import type { Attempt, RequestDeps } from "./attempt.ts";
 
 const PORT = 53;

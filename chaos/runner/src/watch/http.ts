@@ -1,7 +1,7 @@
 import { ignoreNotFound, type Service, Services } from "@flotilla/api";
 import { assert } from "@flotilla/base";
+import type { HttpTarget, ServicePort } from "@flotilla/chaos-experiment";
 import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
-import type { HttpTarget, ServicePort } from "../experiment/types.ts";
 import type { Attempt, RequestDeps } from "./attempt.ts";
 import { CheckError } from "./output.ts";
 

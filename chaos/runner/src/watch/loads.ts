@@ -1,7 +1,7 @@
 import { ConfigMaps, isNotFound } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
+import type { Load } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
-import type { Load } from "../experiment/types.ts";
 import type { Attempt, RequestDeps } from "./attempt.ts";
 import { type CachedRead, cachedReads } from "./cached-reads.ts";
 

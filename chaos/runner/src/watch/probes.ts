@@ -13,10 +13,9 @@ import {
   scaledValue,
 } from "@flotilla/api";
 import { split } from "@flotilla/base";
+import type { Probe } from "@flotilla/chaos-experiment";
+import { getWorkloadType, nameList } from "@flotilla/chaos-experiment";
 import type { ApiClient, Lister } from "@flotilla/client";
-import type { Probe } from "../experiment/types.ts";
-import { nameList } from "../kinds/name-list.ts";
-import { getWorkloadType } from "../kinds/workload-ref.ts";
 import type { Attempt, RequestDeps } from "./attempt.ts";
 import { commandAttempt } from "./command.ts";
 import { dnsAttempt } from "./dns.ts";

@@ -1,4 +1,4 @@
-import type { Probe } from "../experiment/types.ts";
+import type { Probe } from "@flotilla/chaos-experiment";
 import type { Attempt, RequestDeps } from "./attempt.ts";
 import { httpCaller, targetUrl } from "./http.ts";
 

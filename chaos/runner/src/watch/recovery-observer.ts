@@ -1,8 +1,7 @@
 import { isConditionTrue } from "@flotilla/api";
 import type { Clock, Logger } from "@flotilla/base";
-import type { Expectations } from "../experiment/types.ts";
-import type { Injection } from "../kinds/fault-kind.ts";
-import { nameList, shortenList } from "../kinds/name-list.ts";
+import type { Expectations, Injection } from "@flotilla/chaos-experiment";
+import { nameList, shortenList } from "@flotilla/chaos-experiment";
 import type { Metrics, Observations } from "../measure/metrics.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { findLeader, nextLeader } from "./leaders.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { EndpointSlice, Pod, Stored } from "@flotilla/api";
+import { NOTHING_HIT } from "@flotilla/chaos-experiment";
 import { asStored } from "@flotilla/client/fake/index.ts";
-import { NOTHING_HIT } from "../kinds/fault-kind.ts";
 import { Replacements } from "./replacements.ts";
 
 const pod = (uid: string, node: string, ready = true, kind = "ReplicaSet"): Stored<Pod> =>

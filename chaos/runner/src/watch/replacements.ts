@@ -1,5 +1,5 @@
 import type { EndpointSlice, Pod } from "@flotilla/api";
-import type { Hits } from "../kinds/fault-kind.ts";
+import type { Hits } from "@flotilla/chaos-experiment";
 import { isReady, unreadyPod } from "./unready.ts";
 
 const ownerOf = ({ metadata }: Pod) =>

@@ -3,8 +3,8 @@
 // nothing about the data.
 import { isConditionTrue, isNotFound, Jobs, type Pod, Pods } from "@flotilla/api";
 import { type Clock, errorMessage, sleep } from "@flotilla/base";
-import type { CheckSpec } from "../experiment/workload-types.ts";
-import { durationToMs } from "../kinds/duration.ts";
+import type { CheckSpec } from "@flotilla/chaos-experiment";
+import { durationToMs } from "@flotilla/chaos-experiment";
 import type { Finding } from "../measure/verdict.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
 import { commandAttempt, ExitError } from "../watch/command.ts";

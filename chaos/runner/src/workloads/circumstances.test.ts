@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { type Injection, NOTHING_HIT } from "@flotilla/chaos-experiment";
 import type { Anomaly } from "@flotilla/checkers";
 import { encodeFault } from "@flotilla/faults";
-import { type Injection, NOTHING_HIT } from "../kinds/fault-kind.ts";
 import { circumstances, describeInjection } from "./circumstances.ts";
 
 const kill = (pod: string): Injection => ({

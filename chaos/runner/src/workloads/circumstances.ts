@@ -1,9 +1,9 @@
 // Says which faults an anomaly coincides with, for the headline of a report.
 import { afterLast, groupBy } from "@flotilla/base";
+import type { Injection } from "@flotilla/chaos-experiment";
+import { shortenList } from "@flotilla/chaos-experiment";
 import type { Anomaly, Period } from "@flotilla/checkers";
 import { FAULTS, identifyFault } from "@flotilla/faults";
-import type { Injection } from "../kinds/fault-kind.ts";
-import { shortenList } from "../kinds/name-list.ts";
 
 /**
  * Faults that are about as close to an anomaly as the closest are named too, since the targets of

@@ -1,8 +1,8 @@
 import { isNotFound, type Pod, Pods, Secrets, Services } from "@flotilla/api";
 import { type Clock, sleep, withTimeout } from "@flotilla/base";
+import type { EnvVar, WorkloadSpec } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
 import type { Install } from "@flotilla/cluster-spec";
-import type { EnvVar, WorkloadSpec } from "../experiment/workload-types.ts";
 import { unreadyPod } from "../watch/unready.ts";
 import type { ClientProcess, ProcessOutput } from "./client.ts";
 import { clientPod, envKey, execCommand, fileKey, ownerLabels, podNamespace } from "./pod-spec.ts";

@@ -1,4 +1,7 @@
 // Turns the histories of a run's workloads into findings and metrics. Everything here is pure.
+
+import type { Expectations } from "@flotilla/chaos-experiment";
+import { durationToMs } from "@flotilla/chaos-experiment";
 import {
   type Anomaly,
   checkSinglePrimary,
@@ -6,8 +9,6 @@ import {
   findStaleReads,
   type History,
 } from "@flotilla/checkers";
-import type { Expectations } from "../experiment/types.ts";
-import { durationToMs } from "../kinds/duration.ts";
 import type { Metrics } from "../measure/metrics.ts";
 import type { Finding, WorkloadProgress, WorkloadResult } from "../measure/verdict.ts";
 import { circumstances, type FaultPeriod } from "./circumstances.ts";

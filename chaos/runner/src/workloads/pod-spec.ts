@@ -5,9 +5,8 @@
 import { basename } from "node:path";
 import type { Pod } from "@flotilla/api";
 import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
+import { BUILT_IN_CLIENTS, durationToMs, type WorkloadSpec } from "@flotilla/chaos-experiment";
 import { DNS_DOMAIN, WORKLOAD_IMAGE } from "@flotilla/cluster-spec";
-import { BUILT_IN_CLIENTS, type WorkloadSpec } from "../experiment/workload-types.ts";
-import { durationToMs } from "../kinds/duration.ts";
 import { EXPERIMENT_LABEL } from "../watch/loads.ts";
 
 export const WORKLOAD_LABEL = "flotilla.dev/workload";

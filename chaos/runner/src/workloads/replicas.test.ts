@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EndpointSlices, Pods, Services } from "@flotilla/api";
-import type { WorkloadSpec } from "../experiment/workload-types.ts";
+import type { WorkloadSpec } from "@flotilla/chaos-experiment";
 import { SimulatedCluster } from "../testing/simulated-cluster.ts";
 import { findReplicas } from "./replicas.ts";
 

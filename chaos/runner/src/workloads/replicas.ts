@@ -10,9 +10,9 @@ import {
   Services,
   type Stored,
 } from "@flotilla/api";
+import type { WorkloadSpec } from "@flotilla/chaos-experiment";
+import { SERVICE_LABEL } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
-import type { WorkloadSpec } from "../experiment/workload-types.ts";
-import { SERVICE_LABEL } from "../kinds/services.ts";
 import { findCandidates } from "../roles/holders.ts";
 
 const INSTANCE_LABEL = "app.kubernetes.io/instance";

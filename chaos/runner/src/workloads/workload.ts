@@ -1,9 +1,9 @@
 import type { Pod, Stored } from "@flotilla/api";
 import { type Clock, errorMessage, type Random, randomName, withTimeout } from "@flotilla/base";
+import type { WorkloadSpec } from "@flotilla/chaos-experiment";
+import { durationToMs } from "@flotilla/chaos-experiment";
 import { type ClientOperation, OperationGenerator } from "@flotilla/checkers";
 import type { ApiClient } from "@flotilla/client";
-import type { WorkloadSpec } from "../experiment/workload-types.ts";
-import { durationToMs } from "../kinds/duration.ts";
 import type { Attempt } from "../watch/attempt.ts";
 import { WorkloadClient } from "./client.ts";
 import { ClientPods, type WorkloadHost } from "./client-pods.ts";

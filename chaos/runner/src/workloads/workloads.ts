@@ -1,9 +1,7 @@
 import type { Pod, Stored } from "@flotilla/api";
 import { beforeFirst, errorMessage, type Logger } from "@flotilla/base";
-import type { Experiment } from "../experiment/types.ts";
-import type { WorkloadSpec } from "../experiment/workload-types.ts";
-import { durationToMs } from "../kinds/duration.ts";
-import type { Injection } from "../kinds/fault-kind.ts";
+import type { Experiment, Injection, WorkloadSpec } from "@flotilla/chaos-experiment";
+import { durationToMs } from "@flotilla/chaos-experiment";
 import type { Metrics } from "../measure/metrics.ts";
 import type { Window } from "../measure/samples.ts";
 import type { Finding, WorkloadProgress, WorkloadResult } from "../measure/verdict.ts";

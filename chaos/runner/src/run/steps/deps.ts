@@ -1,6 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import type { EndReason } from "../../flow/plan.ts";
-import type { FaultContext, Injection } from "../../kinds/fault-kind.ts";
+import type { EndReason, FaultContext, Injection } from "@flotilla/chaos-experiment";
 import type { Finding } from "../../measure/verdict.ts";
 import type { RequestDeps } from "../../watch/attempt.ts";
 import type { InjectionCallbacks } from "../../watch/recovery-observer.ts";

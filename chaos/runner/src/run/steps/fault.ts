@@ -1,14 +1,14 @@
 import { sleep } from "@flotilla/base";
-import type { Template } from "../../flow/types.ts";
-import { durationToMs } from "../../kinds/duration.ts";
+import type { Template } from "@flotilla/chaos-experiment";
 import {
+  durationToMs,
   type FaultContext,
   type FaultKind,
+  faultKind,
   type Injection,
   NoTargetError,
-} from "../../kinds/fault-kind.ts";
-import { faultKind } from "../../kinds/index.ts";
-import { roleReferences } from "../../kinds/roles.ts";
+  roleReferences,
+} from "@flotilla/chaos-experiment";
 import type { RunResult } from "../../measure/verdict.ts";
 import { LeasedFault } from "../leased-fault.ts";
 import type { StepDeps } from "./deps.ts";

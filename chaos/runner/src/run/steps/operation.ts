@@ -1,18 +1,22 @@
 import { isPodReady, type Pod, type Stored } from "@flotilla/api";
 import { isHollow } from "@flotilla/api/hollow.ts";
-import { FAULTS } from "@flotilla/faults";
-import { parseObjects } from "@flotilla/kubectl/objects/files.ts";
-import { getPodId, podTargets } from "../../kinds/components.ts";
-import { durationToMs } from "../../kinds/duration.ts";
-import { type FaultContext, NOTHING_HIT, NoTargetError } from "../../kinds/fault-kind.ts";
-import { OPERATION, type Operation } from "../../kinds/operation.ts";
-import { roleReferences } from "../../kinds/roles.ts";
 import {
+  durationToMs,
+  type FaultContext,
   findWorkload,
   formatWorkload,
+  getPodId,
   isWorkloadKind,
+  NOTHING_HIT,
+  NoTargetError,
+  OPERATION,
+  type Operation,
+  podTargets,
+  roleReferences,
   type WorkloadRef,
-} from "../../kinds/workload-ref.ts";
+} from "@flotilla/chaos-experiment";
+import { FAULTS } from "@flotilla/faults";
+import { parseObjects } from "@flotilla/kubectl/objects/files.ts";
 import type { Proof } from "../../measure/verdict.ts";
 import { evictPods, listDrainedPods, requireControllers } from "../../operations/evict.ts";
 import { findServedKind } from "../../operations/kinds.ts";

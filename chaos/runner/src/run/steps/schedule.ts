@@ -1,7 +1,6 @@
 import { sleep } from "@flotilla/base";
-import { planSchedule } from "../../flow/plan-schedule.ts";
-import type { ScheduleSpec } from "../../flow/types.ts";
-import { faultKind } from "../../kinds/index.ts";
+import type { ScheduleSpec } from "@flotilla/chaos-experiment";
+import { faultKind, planSchedule } from "@flotilla/chaos-experiment";
 import type { RunResult } from "../../measure/verdict.ts";
 import type { StepDeps } from "./deps.ts";
 import { runFault } from "./fault.ts";

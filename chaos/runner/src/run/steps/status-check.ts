@@ -1,12 +1,12 @@
 import { assert, sleep } from "@flotilla/base";
+import type { Template } from "@flotilla/chaos-experiment";
 import {
   advance,
   durationEndMs,
   initialStatus,
   isTrue,
   nextCheckMs,
-} from "../../flow/status-check.ts";
-import type { Template } from "../../flow/types.ts";
+} from "@flotilla/chaos-experiment";
 import { checkHttp, type HttpCheckResult } from "../../watch/check-http.ts";
 import { hasTimedOut, type StepDeps } from "./deps.ts";
 

@@ -1,8 +1,7 @@
 import { isNotFound, type Pod, Pods } from "@flotilla/api";
 import { assert, errorMessage, sleep } from "@flotilla/base";
-import { holds } from "../../flow/branches.ts";
-import { taskPodSpec } from "../../flow/task-pod.ts";
-import type { Template } from "../../flow/types.ts";
+import type { Template } from "@flotilla/chaos-experiment";
+import { holds, taskPodSpec } from "@flotilla/chaos-experiment";
 import { boundedOutput, withLastLine } from "../../watch/output.ts";
 import { unreadyPod } from "../../watch/unready.ts";
 import { hasTimedOut, type StepDeps } from "./deps.ts";

@@ -1,4 +1,4 @@
-import { NOTHING_HIT } from "../../kinds/fault-kind.ts";
+import { NOTHING_HIT } from "@flotilla/chaos-experiment";
 import type { RunResult } from "../../measure/verdict.ts";
 import type { StepDeps } from "./deps.ts";
 

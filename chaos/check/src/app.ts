@@ -1,0 +1,226 @@
+import { basename, resolve } from "node:path";
+import { isApiError, type KubeObject } from "@flotilla/api";
+import { assert, errorMessage, raceAbort, retry, rfc3339, withTimeout } from "@flotilla/base";
+import {
+  type ClusterConnection,
+  connectCluster,
+  describeBlockedEgress,
+  EXIT_CODES,
+  findServedKind,
+  lastLog,
+  runFile,
+} from "@flotilla/chaos-runner";
+import type { ApiClient } from "@flotilla/client";
+import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
+import type {
+  CheckCluster,
+  CheckOptions,
+  ClusterFiles,
+  ClusterRequest,
+} from "@flotilla/cluster-client/check-options.ts";
+import type { Install } from "@flotilla/cluster-spec";
+import type { Environment } from "@flotilla/kubectl";
+import type { BaseDeps } from "@flotilla/process";
+import { publishProcessRecord } from "@flotilla/process/process-records.ts";
+import { readUserText } from "@flotilla/process/read-input.ts";
+import { describeError } from "@flotilla/process/terminal.ts";
+import { type CheckDeps, runCheck } from "./check.ts";
+import { describeObject } from "./copies/relocate.ts";
+import { readConfig } from "./input/config.ts";
+import { assignNamespaces, readManifests } from "./input/manifests.ts";
+import { readNamespace } from "./input/namespace.ts";
+import { listImages, readPrerequisites } from "./input/references.ts";
+import { SCENARIO_TYPES } from "./model/scenario.ts";
+import { writeCheckReport } from "./report/files.ts";
+import { toJson } from "./report/machine-readable.ts";
+import { toText } from "./report/text.ts";
+
+/** Helm's limit for the name of a release. */
+const MAX_NAME_LENGTH = 53;
+/** A check of manifests doesn't wait longer than this for the user's cluster. */
+const SOURCE_TIMEOUT_MS = 5000;
+/** For a CustomResourceDefinition to be served. */
+const DISCOVERY_RETRY = { timeoutMs: 15_000, intervalMs: 200 };
+
+export interface AppDeps extends BaseDeps {
+  /** For the report. */
+  print: (text: string) => void;
+  /** For progress and errors. */
+  printErr: (text: string) => void;
+  /** Reads manifests. */
+  kubectl: Environment;
+  /** Resolves when the CLI has created the temporary cluster. */
+  requestCluster: (request: ClusterRequest) => Promise<CheckCluster>;
+  install: Install;
+  signal: AbortSignal;
+}
+
+/** Names the application after its directory, file or namespace. */
+function chooseName({ path, namespace = "" }: CheckOptions): string {
+  const stem = path
+    ? basename(resolve(path)).replace(/(-[\d.]+)?\.(ya?ml|json|tgz)$/, "")
+    : namespace;
+  const label = stem
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, "-")
+    .slice(0, MAX_NAME_LENGTH);
+  return label.replace(/^[-0-9]+|-+$/g, "") || "app";
+}
+
+/** Reads the files, and what the check needs of the user's cluster. */
+async function readInput(options: CheckOptions, deps: AppDeps) {
+  const { path, namespace = "default", configFile, helmArgs, source } = options;
+  const name = chooseName(options);
+  const file = configFile ? { name: configFile, text: readUserText(configFile) } : undefined;
+  const config = readConfig(file, options.requests);
+
+  const unknown = options.scenarios.find(
+    (word) => !SCENARIO_TYPES.some((type) => word === type || word.startsWith(`${type}-`)),
+  );
+  if (unknown !== undefined) {
+    throw new Error(`--scenario ${unknown}: use one of ${SCENARIO_TYPES.join(", ")}`);
+  }
+
+  if (source && !path) {
+    return {
+      name,
+      config,
+      ...(await readSource(source, deps, (api, kinds) => readApplication(api, kinds, namespace))),
+    };
+  }
+
+  const objects = await readManifests(
+    { path: path ?? "", namespace, release: name, helmArgs },
+    deps.kubectl,
+  );
+  const input = { name, config, objects, prerequisites: [] };
+  if (!source) return input;
+  try {
+    const read = () => readSource(source, deps, async () => objects);
+    return {
+      ...input,
+      ...(await withTimeout(deps.clock, SOURCE_TIMEOUT_MS, (signal) => raceAbort(signal, read()))),
+    };
+  } catch (error) {
+    deps.printErr(
+      `Your cluster can't be read, so the check runs without its classes and CRDs: ${errorMessage(error)}\n`,
+    );
+    return input;
+  }
+}
+
+async function readApplication(
+  api: ApiClient,
+  kinds: ServedKind[],
+  namespace: string,
+): Promise<KubeObject[]> {
+  const objects = await readNamespace(api, kinds, namespace);
+  if (objects.every(({ kind }) => kind === "Namespace" || kind === "ServiceAccount")) {
+    throw new Error(`the namespace ${namespace} has no application`);
+  }
+  return objects;
+}
+
+/** This is the check's only connection to the user's cluster. */
+async function readSource(
+  source: ClusterFiles,
+  { clock }: AppDeps,
+  readObjects: (api: ApiClient, kinds: ServedKind[]) => Promise<KubeObject[]>,
+) {
+  const { api, requests, close } = connectCluster(clock, source, {});
+  try {
+    const kinds = await requests.discoverKinds();
+    const objects = await readObjects(api, kinds);
+    return { objects, prerequisites: await readPrerequisites(api, kinds, objects) };
+  } finally {
+    close();
+  }
+}
+
+/** Creates the objects that the cluster lacks. Resolves to the kinds that it then serves. */
+async function createPrerequisites(
+  prerequisites: readonly KubeObject[],
+  { api, requests }: ClusterConnection,
+  { clock }: AppDeps,
+): Promise<ServedKind[]> {
+  const builtin = await requests.discoverKinds();
+  for (const object of prerequisites) {
+    const type = findServedKind(builtin, object);
+    assert(type, "prerequisites have built-in kinds");
+    await api.create(type, object).catch((error) => {
+      if (isApiError(error, "AlreadyExists")) return;
+      throw new Error(`${describeObject(object)}: ${errorMessage(error)}`, { cause: error });
+    });
+  }
+
+  const definitions = prerequisites.filter(({ kind }) => kind === "CustomResourceDefinition");
+  return retry(clock, DISCOVERY_RETRY, async () => {
+    const kinds = await requests.discoverKinds();
+    const served = kinds.map(({ resource, group }) => `${resource}.${group}`);
+    const missing = definitions.find(({ metadata }) => !served.includes(metadata.name ?? ""));
+    if (missing) throw new Error(`${describeObject(missing)} isn't served`);
+    return kinds;
+  });
+}
+
+async function checkOnCluster(
+  options: CheckOptions,
+  access: CheckCluster,
+  { objects: written, prerequisites, ...input }: Awaited<ReturnType<typeof readInput>>,
+  deps: AppDeps,
+): Promise<number> {
+  const { clock } = deps;
+  const connect = () => connectCluster(clock, access, {});
+  const cluster = connect();
+  const kinds = await createPrerequisites(prerequisites, cluster, deps);
+  const objects = assignNamespaces(written, kinds, options.namespace ?? "default");
+
+  // Each experiment follows the logs of its pods, which would use up one client's connections.
+  const runExperiment: CheckDeps["runExperiment"] = async (experiment, text, signal) => {
+    const own = connect();
+    const quiet = { print() {}, showInDashboard() {} };
+    const path = `${experiment.metadata.name}.yaml`;
+    const { outcome } = await runFile(
+      { path, text, experiment },
+      { ...deps, ...own, ...quiet, signal },
+    ).finally(own.close);
+    return outcome;
+  };
+
+  const print = lastLog(access.running, deps.printErr);
+  const record = { experiment: `check-${input.name}`, since: rfc3339(clock.now()) };
+  const unregister = publishProcessRecord(access.running, record);
+  try {
+    const report = await runCheck(
+      { ...options, ...input, ...access, objects },
+      { ...deps, ...cluster, runExperiment, print },
+    );
+
+    const directory = writeCheckReport(options.reports, report);
+    deps.print(options.isJson ? toJson(report) : toText(report, directory));
+    if (options.isJson) print(`Report: ${directory}/report.html\n`);
+    return EXIT_CODES[report.verdict];
+  } catch (error) {
+    // A blocked destination is a likely reason why an application doesn't start or respond.
+    const blocked = await cluster.control
+      .listBlockedEgress()
+      .then(describeBlockedEgress, () => undefined);
+    if (!blocked) throw error;
+    throw new Error(`${errorMessage(error)}\n${blocked}`, { cause: error });
+  } finally {
+    unregister();
+    cluster.close();
+  }
+}
+
+/** Runs `flotilla check`, and resolves to its exit code. */
+export async function checkApplication(options: CheckOptions, deps: AppDeps): Promise<number> {
+  try {
+    const input = await readInput(options, deps);
+    const cluster = await deps.requestCluster({ images: listImages(input.objects) });
+    return await checkOnCluster(options, cluster, input, deps);
+  } catch (error) {
+    deps.printErr(`ABORTED: ${deps.signal.aborted ? "interrupted" : describeError(error)}\n`);
+    return EXIT_CODES.aborted;
+  }
+}

@@ -1,0 +1,342 @@
+import type { KubeObject } from "@flotilla/api";
+import { errorMessage, formatDuration, rfc3339 } from "@flotilla/base";
+import { durationToMs } from "@flotilla/chaos-experiment";
+import type { ClusterConnection } from "@flotilla/chaos-runner";
+import { describeBlockedEgress, findRolloutProblem, formatCount } from "@flotilla/chaos-runner";
+import type { BaseDeps } from "@flotilla/process";
+import type { StatusReply } from "@flotilla/rpc/control";
+import { findCopyProblem } from "./copies/conflicts.ts";
+import { Copies, type Copy, NotReadyError } from "./copies/copies.ts";
+import { explainCopy } from "./copies/explain.ts";
+import { listNamespaces } from "./copies/relocate.ts";
+import type { CheckConfig } from "./input/config.ts";
+import { type Behavior, describeRequest } from "./model/application.ts";
+import type { Scenario } from "./model/scenario.ts";
+import { Recorder } from "./observe/recorder.ts";
+import { getRecoveryMs, POWER_FAILURE_MS } from "./plan/experiment.ts";
+import { type LearnDeps, learnBehavior, tryRequest } from "./plan/learn.ts";
+import { listScenarios, selectScenarios } from "./plan/scenarios.ts";
+import { type Fact, formatFailures, type Report, summarizeResult } from "./report/report.ts";
+import { formatFacts } from "./report/text.ts";
+import { Lanes, type LanesDeps } from "./run/lanes.ts";
+import { proveFixes } from "./run/prove.ts";
+import {
+  decideVerdict,
+  describeCause,
+  type Finding,
+  identifyCause,
+  listFindings,
+  listFlaws,
+  type ScenarioResult,
+} from "./run/result.ts";
+import { runScenario, type ScenarioDeps } from "./run/run-scenario.ts";
+
+/** The maximum number of pods across all copies. */
+const MAX_PODS = 30;
+
+export interface CheckInput {
+  /** The application's name, a DNS label. */
+  name: string;
+  /** With their namespaces. */
+  objects: readonly KubeObject[];
+  config: CheckConfig;
+  /** Names or types. Without any, all run. */
+  scenarios: readonly string[];
+  maxLanes: number;
+  provesFixes: boolean;
+  /** For the application's first start, which may have to pull images. */
+  timeoutMs: number;
+  controlSocket: string;
+}
+
+export interface CheckDeps extends BaseDeps, ClusterConnection {
+  runExperiment: (
+    ...args: [...Parameters<ScenarioDeps["runExperiment"]>, AbortSignal]
+  ) => ReturnType<ScenarioDeps["runExperiment"]>;
+  /** Shows progress. */
+  print: (text: string) => void;
+  signal: AbortSignal;
+}
+
+/**
+ * Deploys an application in a temporary cluster, runs its scenarios, and proves the fixes. An
+ * interruption after the plan yields a report of what was done.
+ * @throws Error if the application doesn't start or respond
+ */
+export async function runCheck(input: CheckInput, deps: CheckDeps): Promise<Report> {
+  const check = new Check(input, deps, await deps.control.status());
+
+  try {
+    await check.startRecording();
+    const { copy, behavior } = await check.deployAndLearn();
+    const scenarios = check.plan(copy, behavior);
+
+    try {
+      await check.runScenarios(scenarios, copy, behavior);
+      if (input.provesFixes) await check.proveFixes(scenarios, behavior);
+    } catch (error) {
+      if (!deps.signal.aborted) throw error;
+    }
+    return await check.buildReport();
+  } finally {
+    check.stopRecording();
+  }
+}
+
+/** The steps of `runCheck`, in order, and what they have found so far. */
+class Check {
+  private readonly input: CheckInput;
+  private readonly deps: CheckDeps;
+  private readonly status: StatusReply;
+  private readonly startMs: number;
+  private readonly recorder: Recorder;
+  private readonly copies: Copies;
+  private readonly finished = new AbortController();
+
+  private readonly notes = new Set<string>();
+  /** The IDs of the findings that have been printed. */
+  private readonly announced = new Set<string>();
+  private facts: Fact[] = [];
+  private maxLanes = 1;
+  /** The lanes whose main copy exists. */
+  private lanes: Lanes | undefined;
+  private results: ScenarioResult[] = [];
+  private findings: Finding[] = [];
+
+  constructor(input: CheckInput, deps: CheckDeps, status: StatusReply) {
+    this.input = input;
+    this.deps = deps;
+    this.status = status;
+    this.startMs = deps.clock.monotonic();
+    this.recorder = new Recorder(deps);
+    this.copies = new Copies("check", {
+      ...deps,
+      discoverKinds: deps.requests.discoverKinds,
+      listPods: () => this.recorder.view.pods.lister.list(),
+      note: this.note,
+    });
+  }
+
+  startRecording(): Promise<void> {
+    const nodes = this.status.nodes.map(({ name }) => name);
+    return this.recorder.start(nodes, this.finished.signal);
+  }
+
+  async deployAndLearn(): Promise<{ copy: Copy; behavior: Behavior }> {
+    const { objects, config, timeoutMs, controlSocket } = this.input;
+    const diagnose = async (message: string, { placement }: Pick<Copy, "placement">) =>
+      `${message}\n${await explainCopy(placement, { ...this.deps, controlSocket })}`.trimEnd();
+
+    this.progress(`Deploying a copy of ${formatCount(objects.length, "object")}`);
+    const copy = await this.copies
+      .deploy(objects, { isExtra: false, timeoutMs })
+      .catch(async (error) => {
+        if (!(error instanceof NotReadyError)) throw error;
+        const message = `the application doesn't start: ${error.message}`;
+        throw new Error(await diagnose(message, error), { cause: error });
+      });
+
+    const behavior = await learnBehavior(config.requests, objects, copy, this.learnDeps).catch(
+      async (error) => {
+        if (this.deps.signal.aborted) throw error;
+        throw new Error(await diagnose(errorMessage(error), copy), { cause: error });
+      },
+    );
+    return { copy, behavior };
+  }
+
+  /** Chooses the scenarios, and prints the plan. */
+  plan({ workloads }: Copy, behavior: Behavior): Scenario[] {
+    const { config, objects } = this.input;
+    const scenarios = selectScenarios(listScenarios(workloads, behavior), this.input.scenarios);
+
+    const pods = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
+    const problem = findCopyProblem(objects);
+    this.maxLanes = problem
+      ? 1
+      : Math.max(1, Math.min(this.input.maxLanes, Math.floor(MAX_PODS / pods)));
+
+    for (const { id, object } of workloads) {
+      const reason = findRolloutProblem(object);
+      if (reason) this.note(`Rollouts of ${id} aren't checked, because ${reason}`);
+    }
+    if (scenarios.some(({ type }) => type === "power-failure")) {
+      this.note(
+        `The power failure ends after ${POWER_FAILURE_MS / 1000} s. Kubernetes would replace the node's pods five minutes later, which is not measured`,
+      );
+    }
+
+    const pace = this.maxLanes > 1 ? `up to ${this.maxLanes} at a time` : "one at a time";
+    this.facts = [
+      [
+        "Workloads",
+        workloads.map(({ id, replicas }) => `${id} (${formatCount(replicas, "pod")})`).join(", "),
+      ],
+      [
+        "Requests",
+        `${behavior.requests.map(describeRequest).join(", ")}; ${config.perSecond} per second`,
+      ],
+      [
+        "Calls",
+        behavior.calls.map(({ from, to }) => `${from} -> ${to}`).join(", ") || "none were seen",
+      ],
+      ["Scenarios", `${scenarios.length}, ${pace}${problem ? `, because ${problem}` : ""}`],
+    ];
+
+    const notes = [...this.notes].map((note): Fact => ["Note", `${note}.`]);
+    this.progress("Plan");
+    this.deps.print(formatFacts([...this.facts, ...notes], " ".repeat(10)));
+    return scenarios;
+  }
+
+  async runScenarios(
+    scenarios: readonly Scenario[],
+    copy: Copy,
+    behavior: Behavior,
+  ): Promise<void> {
+    // Parallel scenarios would add the image at the same time.
+    if (scenarios.some(({ type }) => type === "broken-rollout")) {
+      await this.deps.control.ensurePauseImage();
+    }
+
+    const lanes = new Lanes(this.input.objects, copy, this.createLanesDeps(behavior));
+    this.lanes = lanes;
+    try {
+      this.results = await lanes.runAll(scenarios);
+    } catch (error) {
+      this.results = lanes.listFinalResults();
+      throw error;
+    } finally {
+      this.findings = listFindings(this.results);
+    }
+  }
+
+  proveFixes(scenarios: readonly Scenario[], behavior: Behavior): Promise<void> {
+    return proveFixes(this.findings, scenarios, this.input.objects, {
+      onRound: (findings) =>
+        this.progress(`Repeating with patches for ${findings.map(({ id }) => id).join(", ")}`),
+      rerun: async (objects, selected) => {
+        await this.lanes?.close();
+        this.lanes = new Lanes(objects, undefined, this.createLanesDeps(behavior));
+        return this.lanes.runAll(selected);
+      },
+    });
+  }
+
+  async buildReport(): Promise<Report> {
+    const { clock, control, signal } = this.deps;
+    const { distribution } = this.status;
+    const blocked = await control.listBlockedEgress();
+    const blockedNote = describeBlockedEgress(blocked);
+    if (blockedNote) this.note(blockedNote);
+
+    return {
+      name: this.input.name,
+      date: rfc3339(clock.now()),
+      verdict: signal.aborted ? "aborted" : decideVerdict(this.results),
+      plan: this.facts,
+      conditions: [
+        [
+          "Cluster",
+          `${distribution}, ${formatCount(this.listWorkers().length, "worker")}, nftables mode, upstream's timing`,
+        ],
+      ],
+      notes: [...this.notes],
+      blockedEgress: blocked.destinations,
+      results: this.results,
+      findings: this.findings,
+    };
+  }
+
+  stopRecording(): void {
+    this.finished.abort();
+  }
+
+  private createLanesDeps(behavior: Behavior): LanesDeps {
+    const { config } = this.input;
+    const { signal } = this.deps;
+    const recoveryMs = getRecoveryMs(config, behavior);
+    const scenarioDeps: ScenarioDeps = {
+      config,
+      behavior,
+      workers: this.listWorkers(),
+      recorder: this.recorder,
+      runExperiment: (experiment, text) => this.deps.runExperiment(experiment, text, signal),
+    };
+
+    return {
+      ...this.deps,
+      copies: this.copies,
+      maxLanes: this.maxLanes,
+      timeoutMs: 2 * recoveryMs,
+      note: this.note,
+      onResult: (result, isFinal) => this.printResult(result, isFinal),
+
+      verify: async (copy) => {
+        for (const request of behavior.requests) {
+          const result = await tryRequest(request, copy.placement, this.learnDeps, recoveryMs);
+          if (typeof result === "string") throw new Error(result);
+        }
+        this.requireIndependence(copy);
+      },
+
+      run: (scenario, copy) => runScenario(scenario, copy, scenarioDeps),
+    };
+  }
+
+  /**
+   * A copy that calls the main copy wouldn't notice the failures of its own pods.
+   * @throws Error if it does
+   */
+  private requireIndependence({ placement }: Copy): void {
+    const own = [...placement.namespaces.values()];
+    const others = listNamespaces(this.input.objects).filter(
+      (name) => !own.includes(name) && name !== "kube-system",
+    );
+    const { server } =
+      this.recorder
+        .listConnections(0)
+        .find(
+          ({ client, server }) =>
+            client && own.includes(client.namespace) && others.includes(server.namespace),
+        ) ?? {};
+    if (server) {
+      throw new Error(
+        `it calls ${server.namespace}/${server.name} of the main copy, by an address that can't be rewritten`,
+      );
+    }
+  }
+
+  private printResult(result: ScenarioResult, isFinal: boolean): void {
+    const { scenario, verdict, failedRequests } = result;
+    if (!isFinal) return this.progress(`${scenario.name}: will be repeated alone`);
+
+    const failures = failedRequests > 0 && `failed requests: ${formatFailures(result)}`;
+    const details = [failures, summarizeResult(result)].filter(Boolean).join("; ");
+    this.progress(`${scenario.name}: ${verdict}${details && `; ${details}`}`);
+
+    for (const cause of listFlaws(result)) {
+      const id = identifyCause(cause, scenario);
+      if (!this.announced.has(id)) {
+        this.deps.print(`${" ".repeat(10)}${describeCause(cause, result)}.\n`);
+      }
+      this.announced.add(id);
+    }
+  }
+
+  private get learnDeps(): LearnDeps {
+    const requestTimeoutMs = durationToMs(this.input.config.limits.timeout);
+    return { ...this.deps, recorder: this.recorder, requestTimeoutMs, note: this.note };
+  }
+
+  private listWorkers(): string[] {
+    return this.status.nodes.filter(({ role }) => role === "worker").map(({ name }) => name);
+  }
+
+  private progress(text: string): void {
+    const elapsedMs = 1000 * Math.round((this.deps.clock.monotonic() - this.startMs) / 1000);
+    this.deps.print(`${formatDuration(elapsedMs).padStart(6)}  ${text}\n`);
+  }
+
+  private readonly note = (text: string): void => void this.notes.add(text);
+}

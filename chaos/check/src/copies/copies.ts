@@ -1,0 +1,283 @@
+import {
+  ignoreNotFound,
+  isApiError,
+  type KubeObject,
+  Namespaces,
+  type Pod,
+  Pods,
+  type ResourceType,
+  type Stored,
+} from "@flotilla/api";
+import { type Clock, errorMessage, retry, sleep } from "@flotilla/base";
+import { findWorkload, isSameWorkload, nameList } from "@flotilla/chaos-experiment";
+import { findServedKind, isReady, unreadyPod } from "@flotilla/chaos-runner";
+import type { ApiClient } from "@flotilla/client";
+import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
+import { type Placement, placeNamespace, type Workload } from "../model/application.ts";
+import { describeObject, listNamespaces, relocate } from "./relocate.ts";
+import { readWorkloads } from "./workloads.ts";
+
+const POLL_INTERVAL_MS = 250;
+const REMOVAL_TIMEOUT_MS = 90_000;
+/** For a CustomResourceDefinition to be served, and for a namespace's ServiceAccount. */
+const CREATE_RETRY = { timeoutMs: 15_000, intervalMs: 200 };
+/** A pod that has been stuck for this long is unlikely to start. */
+const STUCK_MS = 20_000;
+const MAX_RESTARTS = 3;
+const STUCK_REASON = /Image|ConfigError/;
+/** These run pods, or need what the others define. */
+const LAST_KINDS =
+  /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|Job|CronJob|Pod)$|Webhook|Policy$/;
+
+/** One instance of the application. */
+export interface Copy {
+  placement: Placement;
+  workloads: Workload[];
+}
+
+/** A copy's pods didn't become ready. It still exists, so that they can be diagnosed. */
+export class NotReadyError extends Error {
+  override name = "NotReadyError";
+  readonly placement: Placement;
+
+  constructor(message: string, placement: Placement) {
+    super(message);
+    this.placement = placement;
+  }
+}
+
+export interface CopiesDeps {
+  clock: Clock;
+  api: ApiClient;
+  discoverKinds: () => Promise<ServedKind[]>;
+  /** From an informer. */
+  listPods: () => Stored<Pod>[];
+  note: (text: string) => void;
+  signal: AbortSignal;
+}
+
+interface Created {
+  placement: Placement;
+  type: ResourceType<KubeObject>;
+  name: string;
+}
+
+/** Deploys and removes the copies of an application in a temporary cluster. */
+export class Copies {
+  private readonly prefix: string;
+  private readonly deps: CopiesDeps;
+  private readonly created = new Set<Created>();
+  private count = 0;
+
+  /**
+   * @param prefix begins the names of the copies' namespaces. The main copy keeps those of the
+   *   manifests if they are free, since an image may have an address built in
+   */
+  constructor(prefix: string, deps: CopiesDeps) {
+    this.prefix = prefix;
+    this.deps = deps;
+  }
+
+  /**
+   * Creates a copy, and waits until its workloads are ready.
+   * @param isExtra whether another copy exists
+   * @throws NotReadyError, or Error if the API rejects an object
+   */
+  async deploy(
+    objects: readonly KubeObject[],
+    { isExtra, timeoutMs }: { isExtra: boolean; timeoutMs: number },
+  ): Promise<Copy> {
+    const placement = await this.place(objects, isExtra);
+    try {
+      await this.createAll(objects, placement);
+    } catch (error) {
+      if (!this.deps.signal.aborted) await this.remove(placement);
+      throw error;
+    }
+    return this.waitUntilReady(placement, timeoutMs);
+  }
+
+  /**
+   * Replaces the pods whose containers have restarted, because the kubelet would delay their next
+   * restart.
+   * @throws NotReadyError
+   */
+  async refresh({ placement }: Copy, timeoutMs: number): Promise<Copy> {
+    const { api, clock, signal } = this.deps;
+    const restarted = this.listPods(placement).filter(
+      (pod) => findWorkload(pod) && countRestarts(pod) > 0,
+    );
+    for (const { metadata } of restarted) {
+      const { name, namespace, uid } = metadata;
+      await api
+        .delete(Pods, name, { namespace, gracePeriodSeconds: 1, preconditions: { uid } })
+        .catch(ignoreNotFound);
+    }
+
+    if (restarted.length > 0) await sleep(clock, POLL_INTERVAL_MS, signal);
+    return this.waitUntilReady(placement, timeoutMs);
+  }
+
+  /**
+   * Deletes a copy, and waits until its pods are gone. If the next copy may need its names, it
+   * also waits for those.
+   */
+  async remove(placement: Placement): Promise<void> {
+    const own = [...this.created].filter((each) => each.placement === placement);
+    await this.delete(own);
+    for (const entry of own) this.created.delete(entry);
+
+    const isReusable = own.some(({ name }) => !name.startsWith(`${this.prefix}-`));
+    if (isReusable) {
+      await this.waitUntilDeleted(own);
+    } else {
+      await this.waitFor(async () => this.listPods(placement).length === 0);
+    }
+  }
+
+  listPods({ namespaces }: Placement): Stored<Pod>[] {
+    const own = new Set(namespaces.values());
+    return this.deps.listPods().filter(({ metadata }) => own.has(metadata.namespace));
+  }
+
+  private async place(objects: readonly KubeObject[], isExtra: boolean): Promise<Placement> {
+    const { api } = this.deps;
+    const prefix = `${this.prefix}-${++this.count}`;
+    const taken = (await api.list(Namespaces)).items.map(({ metadata }) => metadata.name);
+    const written = listNamespaces(objects);
+
+    const namespaces = written.map((name, i): [string, string] => {
+      const isFree = !isExtra && !taken.includes(name);
+      return [name, isFree ? name : `${prefix}${written.length > 1 ? `-${i + 1}` : ""}`];
+    });
+    return { namespaces: new Map(namespaces), ...(isExtra && { hostPrefix: prefix }) };
+  }
+
+  private async createAll(objects: readonly KubeObject[], placement: Placement): Promise<void> {
+    for (const [written, name] of placement.namespaces) {
+      const { labels, annotations } =
+        objects.find(({ kind, metadata }) => kind === "Namespace" && metadata.name === written)
+          ?.metadata ?? {};
+      const namespace = { metadata: { name, labels, annotations } };
+      await this.createGlobal(Namespaces, namespace, placement);
+    }
+
+    let kinds = await this.deps.discoverKinds();
+    const rank = (object: KubeObject) =>
+      findServedKind(kinds, object) ? Number(LAST_KINDS.test(object.kind ?? "")) : 2;
+    for (const object of relocate(objects, placement).sort((a, b) => rank(a) - rank(b))) {
+      this.deps.signal.throwIfAborted();
+      const type = await retry(this.deps.clock, CREATE_RETRY, async (attempt) => {
+        if (attempt > 0) kinds = await this.deps.discoverKinds();
+        return findServedKind(kinds, object) ?? Promise.reject(new Error("its kind isn't served"));
+      });
+      await this.create(type, object, placement).catch((error) => {
+        throw new Error(`${describeObject(object)}: ${errorMessage(error)}`, { cause: error });
+      });
+    }
+  }
+
+  private async create(type: ServedKind, object: KubeObject, placement: Placement): Promise<void> {
+    const { api, clock, note } = this.deps;
+    const { name = "", namespace } = object.metadata;
+
+    if (namespace) {
+      // Applying also works for the default ServiceAccount, which a controller may have created.
+      const options = { namespace, fieldManager: "flotilla-check", force: true };
+      const isRetriable = (error: unknown) => type.kind === "Pod" && isApiError(error, "Forbidden");
+      const { resourceVersion, uid, managedFields, ownerReferences, ...metadata } = object.metadata;
+      await retry(clock, { ...CREATE_RETRY, isRetriable }, () =>
+        api.patch(type, name, { type: "apply", body: { ...object, metadata } }, options),
+      );
+      return;
+    }
+
+    await this.createGlobal(type, object, placement).catch((error) => {
+      if (!isApiError(error, "AlreadyExists")) throw error;
+      note(`The cluster already has the ${describeObject(object)}, which is used as it is`);
+    });
+  }
+
+  private async createGlobal(
+    type: ResourceType<KubeObject>,
+    object: KubeObject,
+    placement: Placement,
+  ): Promise<void> {
+    const { metadata } = await this.deps.api.create(type, object);
+    this.created.add({ placement, type, name: metadata.name });
+  }
+
+  private async waitUntilReady(placement: Placement, timeoutMs: number): Promise<Copy> {
+    const { api, clock, signal } = this.deps;
+    const startMs = clock.monotonic();
+    let progressedMs = startMs;
+
+    for (; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+      signal.throwIfAborted();
+      const workloads = await readWorkloads(api, placement);
+      const pods = this.listPods(placement);
+
+      const missing = workloads.flatMap((workload) => {
+        const ref = { ...workload, namespace: placeNamespace(placement, workload.namespace) };
+        const own = pods.filter((pod) => isSameWorkload(ref, findWorkload(pod)));
+        const unready = own.filter((pod) => !isReady(pod) && pod.status?.phase !== "Failed");
+        if (unready.length > 0) return unready.map(unreadyPod);
+        return own.length < workload.replicas ? `${workload.id} (no pod was created)` : [];
+      });
+      if (workloads.length > 0 && missing.length === 0) return { placement, workloads };
+
+      const waitedMs = clock.monotonic() - startMs;
+      // A StatefulSet's next pod has no node for a moment, however long the others have taken.
+      if (pods.length > 0 && !pods.some(isStuck)) progressedMs = clock.monotonic();
+      const isFinal = clock.monotonic() - progressedMs > STUCK_MS;
+      if (!isFinal && waitedMs < timeoutMs) continue;
+      const problem =
+        workloads.length > 0
+          ? `these are not ready: ${nameList(missing)}`
+          : "there is no Deployment, StatefulSet or DaemonSet with pods";
+      throw new NotReadyError(`after ${Math.round(waitedMs / 1000)} s, ${problem}`, placement);
+    }
+  }
+
+  private async delete(entries: readonly Created[]): Promise<void> {
+    const { api } = this.deps;
+    for (const { type, name } of entries.toReversed()) {
+      await api.delete(type, name).catch(ignoreNotFound);
+      if (type === Namespaces) {
+        await api.deleteCollection(Pods, { namespace: name, gracePeriodSeconds: 1 });
+      }
+    }
+  }
+
+  private waitUntilDeleted(entries: readonly Created[]): Promise<void> {
+    return this.waitFor(async () => {
+      const found = await Promise.all(
+        entries.map(({ type, name }) => this.deps.api.get(type, name).catch(ignoreNotFound)),
+      );
+      return found.every((object) => object === undefined);
+    });
+  }
+
+  /** Gives up silently, since a finalizer may never be removed. */
+  private async waitFor(isDone: () => Promise<boolean>): Promise<void> {
+    const { clock } = this.deps;
+    const deadlineMs = clock.monotonic() + REMOVAL_TIMEOUT_MS;
+    while (!(await isDone()) && clock.monotonic() < deadlineMs) {
+      await sleep(clock, POLL_INTERVAL_MS);
+    }
+  }
+}
+
+const listStatuses = ({ status }: Pod) => [
+  ...(status?.initContainerStatuses ?? []),
+  ...(status?.containerStatuses ?? []),
+];
+
+export const countRestarts = (pod: Pod): number =>
+  Math.max(0, ...listStatuses(pod).map(({ restartCount }) => restartCount));
+
+const isStuck = (pod: Pod): boolean =>
+  !isReady(pod) &&
+  (!pod.spec?.nodeName ||
+    countRestarts(pod) >= MAX_RESTARTS ||
+    listStatuses(pod).some(({ state }) => STUCK_REASON.test(state?.waiting?.reason ?? "")));

@@ -1,0 +1,65 @@
+import type { KubeObject } from "@flotilla/api";
+import type { Finding, Sample } from "@flotilla/chaos-runner";
+import type { Behavior, Workload } from "../model/application.ts";
+import type { ConnectionRecord, PodRecord } from "../model/records.ts";
+import type { Scenario } from "../model/scenario.ts";
+
+/** Everything that is known about one run of a scenario. Times are on the monotonic clock. */
+export interface Evidence extends Pick<Behavior, "calls" | "reached"> {
+  scenario: Scenario;
+  /** With the pods that they have had during the run. */
+  workloads: readonly ObservedWorkload[];
+  /** Those that were open or attempted during the run. */
+  connections: readonly ConnectionRecord[];
+  /** When the fault or operation began, and when it ended. */
+  startMs: number;
+  faultEndMs: number;
+  /** When the run ended. */
+  endMs: number;
+  /** The node that has lost power. */
+  lostNode: string | undefined;
+  /** The operations that didn't complete. */
+  blocked: readonly Finding[];
+  /** Whether all requests and workloads worked again in the end. */
+  hasRecovered: boolean;
+  /** After this time, a request counts as failed. */
+  requestTimeoutMs: number;
+}
+
+export interface ObservedWorkload extends Workload {
+  pods: readonly PodRecord[];
+}
+
+/** A change to the manifests. */
+export interface Patch {
+  /** A strategic merge patch for an existing object, or an additional object. */
+  type: "strategic" | "new";
+  object: KubeObject;
+}
+
+export interface Explanation {
+  /** The ID of the workload to change. */
+  workload?: string;
+  /** The failed requests that it accounts for. A flaw may have none. */
+  failures: readonly Sample[];
+  /** What the evidence shows, as a clause without a period. */
+  text: string;
+  /** What to change, in sentences. */
+  advice?: string;
+  /** Set if the manifests can make that change. */
+  patches?: Patch[];
+}
+
+export interface Diagnosis<Name extends string = string> {
+  /** The name of the cause, by which users accept it. */
+  readonly name: Name;
+  /** Whether no change to the application could have prevented it. */
+  readonly isUnavoidable?: true;
+  /**
+   * Pure.
+   * @param failures the failed requests that no earlier diagnosis has explained
+   */
+  explain(evidence: Evidence, failures: readonly Sample[]): Explanation[];
+}
+
+export const defineDiagnosis = <const Name extends string>(diagnosis: Diagnosis<Name>) => diagnosis;

@@ -1,0 +1,89 @@
+// Queries that several diagnoses share.
+import type { Sample } from "@flotilla/chaos-runner";
+import type { ConnectionRecord, Period, PodRecord } from "../model/records.ts";
+import type { Evidence, ObservedWorkload } from "./diagnosis.ts";
+
+/** Requests, connections and pods are observed by different processes, each with its own delay. */
+export const TOLERANCE_MS = 300;
+/** kube-proxy applies changes at most once a second (`minSyncPeriod`), and that takes time too. */
+export const PROXY_SYNC_MS = 2000;
+
+export const formatSeconds = (durationMs: number): string =>
+  `${Number((Math.max(0, durationMs) / 1000).toFixed(durationMs < 10_000 ? 1 : 0))} s`;
+
+export const isReadyAt = ({ readyPeriods }: PodRecord, atMs: number): boolean =>
+  readyPeriods.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs);
+
+export const isTerminatingAt = ({ termination }: PodRecord, atMs: number): boolean =>
+  termination !== undefined && termination.sinceMs <= atMs + TOLERANCE_MS;
+
+export const findTarget = ({ workloads, scenario }: Evidence): ObservedWorkload | undefined =>
+  workloads.find(({ id }) => id === scenario.target);
+
+export const listCallers = ({ workloads, calls }: Evidence, callee: string): ObservedWorkload[] =>
+  workloads.filter(({ id }) => calls.some(({ from, to }) => from === id && to === callee));
+
+export const listConnectionsTo = (
+  { connections }: Evidence,
+  { pods }: Pick<ObservedWorkload, "pods">,
+): ConnectionRecord[] => connections.filter(({ server }) => pods.includes(server));
+
+export const selectOverlapping = (
+  failures: readonly Sample[],
+  { fromMs, toMs }: Period,
+): Sample[] =>
+  failures.filter(({ startMs, endMs }) => endMs >= fromMs - TOLERANCE_MS && startMs <= toMs);
+
+/** A failed request, and the connection that has made it fail. */
+export interface Match {
+  failure: Sample;
+  connection: ConnectionRecord;
+}
+
+/**
+ * Pairs the requests with connections that weren't accepted. A connection may be the request's own,
+ * or one that the application has opened for it. Later requests may have waited for the same one,
+ * and then failed at the same moment.
+ */
+export function matchAttempts(
+  failures: readonly Sample[],
+  connections: readonly ConnectionRecord[],
+): Match[] {
+  let last: Match | undefined;
+  return failures.flatMap((failure) => {
+    const { startMs, endMs } = failure;
+    const own = connections.find(
+      (each) => startMs - TOLERANCE_MS <= each.startMs && each.startMs <= endMs + TOLERANCE_MS,
+    );
+    if (own) last = { failure, connection: own };
+
+    const isWithLast = last && Math.abs(last.failure.endMs - endMs) <= TOLERANCE_MS;
+    return last && isWithLast ? { failure, connection: last.connection } : [];
+  });
+}
+
+/** Pairs the requests with the connections that a pod has closed when they failed. */
+export function matchClosures(
+  failures: readonly Sample[],
+  connections: readonly ConnectionRecord[],
+): Match[] {
+  const closed = connections.filter(({ end }) => end && end.how !== "closedByClient");
+  return failures.flatMap((failure) => {
+    const connection = closed.find(
+      ({ end }) => Math.abs((end?.atMs ?? Infinity) - failure.endMs) <= TOLERANCE_MS,
+    );
+    return connection && !isTimeout(failure) ? { failure, connection } : [];
+  });
+}
+
+export const isTimeout = ({ error }: Sample): boolean =>
+  error?.startsWith("no response within") ?? false;
+
+/** Returns the matches of the pod that has most of them. */
+export const selectWorstPod = (matches: readonly Match[]): Match[] =>
+  [...Map.groupBy(matches, ({ connection }) => connection.server).values()].sort(
+    (a, b) => b.length - a.length,
+  )[0] ?? [];
+
+export const listFailures = (matches: readonly Match[]): Sample[] =>
+  matches.map(({ failure }) => failure);

@@ -1,0 +1,342 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, test } from "node:test";
+import type { Deployment, PodDisruptionBudget } from "@flotilla/api";
+import type { Sample } from "@flotilla/chaos-runner";
+import { asStored } from "@flotilla/client/fake/index.ts";
+import { applyPatch } from "../copies/relocate.ts";
+import type { PodRecord } from "../model/records.ts";
+import {
+  BEFORE_MS,
+  connect,
+  createEvidence,
+  createPod,
+  createWorkload,
+  every100Ms,
+  fail,
+} from "../testing/fixtures.ts";
+import type { Evidence } from "./diagnosis.ts";
+import { diagnose, FINDING_NAMES } from "./index.ts";
+
+const summarize = (evidence: Evidence, failures: Sample[]) =>
+  diagnose(evidence, failures).map(({ name, failures }) => `${name} ${failures.length}`);
+
+/** Returns the only cause, and the first workload as its patches change it. */
+function diagnoseOne(evidence: Evidence, failures: Sample[], name: string) {
+  assert.deepEqual(summarize(evidence, failures), [`${name} ${failures.length}`]);
+  const [cause] = diagnose(evidence, failures);
+  const objects = (cause!.patches ?? []).reduce(applyPatch, [evidence.workloads[0]!.object]);
+  const { spec } = objects[0] as Deployment;
+  return {
+    ...cause!,
+    objects,
+    spec,
+    pod: spec.template.spec!,
+    container: spec.template.spec!.containers[0]!,
+  };
+}
+
+const failBetween = (fromMs: number, toMs: number) =>
+  every100Ms(fromMs, toMs).map((atMs) => fail(atMs));
+const refuse = (pod: PodRecord, fromMs: number, toMs: number) =>
+  every100Ms(fromMs, toMs).map((atMs) => connect(pod, atMs + 20, { isAccepted: false }));
+const closeAt = (pod: PodRecord, atMs: number, client?: PodRecord) =>
+  connect(pod, BEFORE_MS, { client, end: { atMs, how: "closedByServer" } });
+const exitAt = (atMs: number, exitCode: number, reason = "Error") => [
+  { container: "web", exitCode, reason, finishedMs: atMs, atMs: atMs + 400 },
+];
+
+/** A pod that is deleted after a second. */
+const deleted = (
+  termination: Partial<PodRecord["termination"]> = {},
+  fields: Partial<PodRecord> = {},
+) =>
+  createPod("web-old", {
+    ready: [[BEFORE_MS, 1000]],
+    termination: { sinceMs: 1000, gracePeriodMs: 30_000, ...termination },
+    ...fields,
+  });
+
+function rollOut(
+  pod: PodRecord,
+  fields: Partial<Evidence>,
+  options: Parameters<typeof createWorkload>[1] = {},
+) {
+  const web = createWorkload("web", { pods: [pod, createPod("web-other")], ...options });
+  return createEvidence("rollout", "web", [web], fields);
+}
+
+describe("shutdown", () => {
+  test("connections that a terminating pod refuses need a preStop hook", () => {
+    const pod = deleted();
+    const evidence = rollOut(pod, { connections: refuse(pod, 1100, 2000) });
+    const { text, container } = diagnoseOne(evidence, failBetween(1100, 2000), "no-prestop");
+
+    assert.equal(text, "web-old closed its port 0.9 s before kube-proxy removed it");
+    assert.deepEqual(container.lifecycle, { preStop: { sleep: { seconds: 5 } } });
+  });
+
+  test("a patch never replaces the user's own hook", () => {
+    const pod = deleted();
+    const container = { lifecycle: { preStop: { exec: { command: ["/deregister"] } } } };
+    const evidence = rollOut(pod, { connections: refuse(pod, 1100, 2000) }, { container });
+    assert.equal(diagnoseOne(evidence, failBetween(1100, 2000), "no-prestop").patches, undefined);
+  });
+
+  test("an unanswered connection explains the requests that waited for it, and no others", () => {
+    const pod = deleted();
+    const evidence = rollOut(pod, { connections: refuse(pod, 1100, 1100) });
+    assert.deepEqual(summarize(evidence, [fail(1100, 2000), fail(2900, 200)]), ["no-prestop 2"]);
+    assert.deepEqual(summarize(evidence, [fail(7000)]), ["unknown 1"]);
+    assert.deepEqual(summarize(evidence, []), [], "a client has retried it");
+  });
+
+  test("requests in progress are cut off, but one on an idle connection is unavoidable", () => {
+    const pod = deleted();
+    const evidence = rollOut(pod, { connections: [closeAt(pod, 4000)] });
+    diagnoseOne(evidence, [fail(3600, 400), fail(3800, 200), fail(3990, 10)], "requests-cut-off");
+    assert.ok(diagnoseOne(evidence, [fail(3998, 4)], "idle-connection-closed").isUnavoidable);
+
+    assert.deepEqual(summarize(evidence, [fail(3000, 1000)]), ["requests-cut-off 1"]);
+    assert.deepEqual(summarize(evidence, [fail(3998, 4, "HTTP 503")]), ["unknown 1"]);
+    assert.deepEqual(summarize(evidence, [fail(3990), fail(3994), fail(3998)]), ["unknown 3"]);
+  });
+
+  test("a killed pod has ignored SIGTERM if it still listened, and otherwise needs more time", () => {
+    const killed = (portClosedMs: number, container = {}, exits = exitAt(6000, 137)) => {
+      const pod = deleted({ gracePeriodMs: 5000, portClosedMs }, { exits });
+      const podSpec = { terminationGracePeriodSeconds: 5 };
+      return rollOut(pod, { connections: [closeAt(pod, 6000)] }, { podSpec, container });
+    };
+
+    assert.equal(diagnoseOne(killed(6100), [], "sigterm-ignored").patches, undefined);
+    const { pod } = diagnoseOne(killed(1200), [fail(3000, 3000)], "grace-period-too-short");
+    assert.equal(pod.terminationGracePeriodSeconds, 30);
+
+    const slowHook = { lifecycle: { preStop: { exec: { command: ["sh", "-c", "sleep 10"] } } } };
+    assert.match(diagnoseOne(killed(6100, slowHook), [], "grace-period-too-short").text, /preStop/);
+
+    for (const exits of [exitAt(6000, 0), exitAt(1500, 137), exitAt(6000, 137, "OOMKilled")]) {
+      assert.deepEqual(summarize(killed(6100, {}, exits), []), []);
+    }
+  });
+});
+
+describe("startup", () => {
+  const pod = createPod("web-new", { ready: [[500, Infinity]] });
+
+  test("a pod that is ready before it listens needs a readiness probe", () => {
+    const evidence = rollOut(pod, { connections: [...refuse(pod, 600, 3500), connect(pod, 3600)] });
+    const { text, container } = diagnoseOne(evidence, failBetween(600, 3500), "no-readiness-probe");
+
+    assert.match(text, /^web-new counted as ready for 3 s without listening on port 8080/);
+    assert.deepEqual(container.readinessProbe?.tcpSocket, { port: 8080 });
+  });
+
+  test("a pod that has listened before has another problem", () => {
+    const evidence = rollOut(pod, { connections: [connect(pod, 600), ...refuse(pod, 2000, 2500)] });
+    diagnoseOne(evidence, failBetween(2000, 2500), "unknown");
+  });
+});
+
+describe("outages", () => {
+  const crashed = createPod("web-1", {
+    ready: [
+      [BEFORE_MS, 400],
+      [4000, Infinity],
+    ],
+    exits: exitAt(0, 137),
+  });
+  const crash = (options: Parameters<typeof createWorkload>[1]) =>
+    createEvidence("crash", "web", [createWorkload("web", options)]);
+
+  test("a crash of the only replica is a finding, and of one among two it isn't", () => {
+    const { spec } = diagnoseOne(
+      crash({ replicas: 1, pods: [crashed] }),
+      failBetween(0, 4500),
+      "single-replica",
+    );
+    assert.equal(spec.replicas, 2);
+
+    const two = crash({ pods: [crashed, createPod("web-2")] });
+    assert.ok(diagnoseOne(two, failBetween(0, 1200), "undetected-crash").isUnavoidable);
+    assert.deepEqual(summarize(two, [fail(100), fail(9000)]), ["undetected-crash 1", "unknown 1"]);
+  });
+
+  test("a container that restarts at once is only blamed for what it refuses afterward", () => {
+    const restarted = createPod("web-1", {
+      ready: [
+        [BEFORE_MS, 400],
+        [700, Infinity],
+      ],
+      exits: exitAt(0, 137),
+    });
+    const refuseUntil = (toMs: number) => ({
+      ...crash({ pods: [restarted, createPod("web-2")] }),
+      connections: [...refuse(restarted, 0, toMs), connect(restarted, toMs + 100)],
+    });
+
+    diagnoseOne(refuseUntil(600), failBetween(0, 600), "undetected-crash");
+    assert.deepEqual(summarize(refuseUntil(4000), failBetween(0, 4000)), [
+      "no-readiness-probe 33",
+      "undetected-crash 8",
+    ]);
+  });
+
+  test("what may be a database gets no second replica", () => {
+    const claim = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
+    for (const options of [{ service: { ports: [{ port: 6379 }] } }, { podSpec: claim }]) {
+      const evidence = crash({ replicas: 1, pods: [crashed], ...options });
+      assert.equal(
+        diagnoseOne(evidence, failBetween(0, 4500), "single-replica").patches,
+        undefined,
+      );
+    }
+  });
+
+  const loseNode = (otherNode: string) => {
+    const lost = {
+      ready: [
+        [BEFORE_MS, 50_000],
+        [65_000, Infinity],
+      ] as [number, number][],
+    };
+    const pods = [
+      createPod("web-1", { ...lost, node: "worker1" }),
+      createPod("web-2", { ...(otherNode === "worker1" && lost), node: otherNode }),
+    ];
+    const podSpec = { nodeSelector: { "kubernetes.io/hostname": "worker1", disk: "ssd" } };
+    const fields = { lostNode: "worker1", faultEndMs: 62_000, endMs: 70_000 };
+    return createEvidence(
+      "power-failure",
+      undefined,
+      [createWorkload("web", { pods, podSpec })],
+      fields,
+    );
+  };
+
+  test("requests to a dead node are unavoidable until it is detected, unless all replicas are there", () => {
+    assert.ok(
+      diagnoseOne(loseNode("worker2"), failBetween(0, 51_000), "undetected-node-failure")
+        .isUnavoidable,
+    );
+    assert.deepEqual(summarize(loseNode("worker2"), [fail(58_000)]), ["unknown 1"]);
+
+    const { pod } = diagnoseOne(
+      loseNode("worker1"),
+      failBetween(0, 65_000),
+      "replicas-on-one-node",
+    );
+    assert.deepEqual(pod.nodeSelector, { disk: "ssd" });
+    assert.equal(pod.topologySpreadConstraints?.[0]?.whenUnsatisfiable, "DoNotSchedule");
+  });
+
+  const replaced = [deleted(), createPod("web-new", { ready: [[8000, Infinity]] })];
+
+  test("a drain that takes the last pod needs a budget, and a rollout another strategy", () => {
+    const drain = createEvidence("drain", undefined, [createWorkload("web", { pods: replaced })]);
+    const { objects } = diagnoseOne(drain, failBetween(4000, 8500), "no-budget");
+    assert.equal((objects[1] as PodDisruptionBudget).spec?.maxUnavailable, 1);
+
+    const web = createWorkload("web", { pods: replaced, strategy: { type: "Recreate" } });
+    const rollout = createEvidence("rollout", "web", [web]);
+    assert.equal(
+      diagnoseOne(rollout, failBetween(4000, 8500), "rollout-strategy").spec.strategy?.type,
+      "RollingUpdate",
+    );
+  });
+
+  test("a workload isn't blamed for failures that ended while it was still down", () => {
+    const drain = createEvidence("drain", undefined, [createWorkload("web", { pods: replaced })]);
+    diagnoseOne(drain, failBetween(1000, 2000), "unknown");
+  });
+
+  test("a budget that blocks a drain is a finding without any failed request", () => {
+    const metadata = { name: "all", namespace: "copy" };
+    const web = createWorkload("web", {
+      budget: asStored<PodDisruptionBudget>({ metadata }),
+      pods: [createPod("web-1")],
+    });
+    const blocked = [
+      { kind: "unavailable", reason: "blocked", blocked: { budget: metadata } } as const,
+    ];
+    const [cause, ...others] = diagnose(createEvidence("drain", undefined, [web], { blocked }), []);
+
+    assert.deepEqual([cause?.name, others], ["budget-blocks-drain", []]);
+    assert.deepEqual(cause?.patches?.[0]?.object.metadata, { name: "all", namespace: "shop" });
+  });
+});
+
+describe("dependencies", () => {
+  const old = createPod("api-1", {
+    ready: [
+      [BEFORE_MS, 100],
+      [12_000, Infinity],
+    ],
+  });
+  const livenessProbe = { httpGet: { path: "/", port: "http" }, periodSeconds: 1 };
+  const loseApi = (
+    pod: PodRecord,
+    fields: Partial<Evidence> = {},
+    type: "dependency-down" | "dependency-slow" = "dependency-down",
+  ) => {
+    const web = createWorkload("web", { pods: [pod], container: { livenessProbe } });
+    return createEvidence(type, "api", [web, createWorkload("api", { pods: [old] })], fields);
+  };
+
+  test("errors while a dependency is down are expected", () => {
+    assert.ok(
+      diagnoseOne(loseApi(createPod("web-1")), failBetween(0, 13_000), "dependency-unavailable")
+        .isUnavoidable,
+    );
+  });
+
+  test("a restart of the caller is blamed on its liveness probe, or else on its code", () => {
+    const exits = exitAt(3000, 1);
+    const killed = createPod("web-1", { exits, livenessKills: [{ container: "web", atMs: 2900 }] });
+    const { container } = diagnoseOne(loseApi(killed), [], "liveness-checks-dependency");
+    assert.deepEqual(container.livenessProbe, { tcpSocket: { port: "http" }, periodSeconds: 1 });
+
+    diagnoseOne(loseApi(createPod("web-1", { exits })), [], "exits-without-dependency");
+  });
+
+  test("requests that hang with a slow dependency need a timeout", () => {
+    const evidence = loseApi(createPod("web-1"), {}, "dependency-slow");
+    const timeouts = every100Ms(0, 4000).map((atMs) =>
+      fail(atMs, 5000, "no response within 5000 ms"),
+    );
+    assert.equal(diagnoseOne(evidence, timeouts, "no-client-timeout").workload, "web");
+    diagnoseOne(evidence, failBetween(0, 4000), "dependency-unavailable");
+  });
+
+  test("a caller doesn't reconnect if requests keep failing and it makes no attempt", () => {
+    const client = createPod("web-1");
+    const lost = closeAt(old, 50, client);
+    const failures = failBetween(100, 39_000);
+    diagnoseOne(
+      loseApi(client, { connections: [lost], hasRecovered: false }),
+      failures,
+      "no-reconnection",
+    );
+
+    const connections = [lost, connect(old, 13_000, { client })];
+    const causes = diagnose(loseApi(client, { connections, hasRecovered: false }), failures);
+    assert.deepEqual(
+      causes.map(({ name }) => name),
+      ["dependency-unavailable", "unknown"],
+    );
+  });
+});
+
+test("a pod that never becomes ready again is a finding, even if no request fails", () => {
+  const evidence = rollOut(createPod("web-1", { ready: [[BEFORE_MS, 0]] }), {
+    hasRecovered: false,
+  });
+  assert.match(diagnoseOne(evidence, [], "unknown").text, /web-1 wasn't ready 30 s after it ended/);
+});
+
+test("the user guide explains every cause", () => {
+  const page = readFileSync(join(import.meta.dirname, "../../../../docs/guides/check.md"), "utf8");
+  for (const name of FINDING_NAMES) assert.ok(page.includes(`\n| \`${name}\` |`), name);
+});

@@ -1,0 +1,85 @@
+import type { Sample } from "@flotilla/chaos-runner";
+import { budgetBlocksDrain, operationBlocked } from "./blocked.ts";
+import {
+  dependencyUnavailable,
+  exitsWithoutDependency,
+  livenessChecksDependency,
+  noClientTimeout,
+  noReconnection,
+} from "./dependencies.ts";
+import type { Evidence, Explanation } from "./diagnosis.ts";
+import {
+  noBudget,
+  replicasOnOneNode,
+  rolloutStrategy,
+  singleReplica,
+  staleConntrackEntry,
+  undetectedCrash,
+  undetectedNode,
+} from "./outages.ts";
+import {
+  gracePeriodTooShort,
+  idleConnectionClosed,
+  noPreStop,
+  requestsCutOff,
+  sigtermIgnored,
+} from "./shutdown.ts";
+import { noReadinessProbe } from "./startup.ts";
+import { unknown } from "./unknown.ts";
+
+/**
+ * Each diagnosis gets the failed requests that those before it haven't explained. So a cause comes
+ * before its symptoms: the only replica of a workload also refuses connections while it terminates.
+ */
+const DIAGNOSES = [
+  budgetBlocksDrain,
+  operationBlocked,
+
+  noClientTimeout,
+  livenessChecksDependency,
+  exitsWithoutDependency,
+  noReconnection,
+  dependencyUnavailable,
+
+  rolloutStrategy,
+  singleReplica,
+  replicasOnOneNode,
+  noBudget,
+  undetectedNode,
+
+  noReadinessProbe,
+  undetectedCrash,
+
+  gracePeriodTooShort,
+  sigtermIgnored,
+  noPreStop,
+  requestsCutOff,
+  idleConnectionClosed,
+
+  staleConntrackEntry,
+  unknown,
+];
+
+export type CauseName = (typeof DIAGNOSES)[number]["name"];
+
+/** The causes that are reported as findings. */
+export const FINDING_NAMES = DIAGNOSES.flatMap(({ name, isUnavoidable }) =>
+  isUnavoidable ? [] : name,
+);
+
+export interface Cause extends Explanation {
+  name: CauseName;
+  isUnavoidable: boolean;
+}
+
+/** Explains every failed request of a run, and finds the flaws that have failed none. Pure. */
+export function diagnose(evidence: Evidence, failures: readonly Sample[]): Cause[] {
+  let unexplained = failures.toSorted((a, b) => a.startMs - b.startMs);
+
+  return DIAGNOSES.flatMap(({ name, isUnavoidable = false, explain }) => {
+    const explanations = explain(evidence, unexplained);
+    const explained = new Set(explanations.flatMap((explanation) => explanation.failures));
+    unexplained = unexplained.filter((failure) => !explained.has(failure));
+    return explanations.map((explanation) => ({ ...explanation, name, isUnavoidable }));
+  });
+}

@@ -1,0 +1,242 @@
+// The faults that a search can draw for a group of pods.
+
+import { constants } from "node:os";
+import type { Choice, ExploreAction, PodTargets } from "@flotilla/chaos-experiment";
+import {
+  API_SERVICE,
+  buildTemplate,
+  type FaultTemplate,
+  LEADER_LABEL,
+} from "@flotilla/chaos-experiment";
+import { FAULTS } from "@flotilla/faults";
+import type { TargetGroup } from "./targets.ts";
+
+/** A fault without its timing. */
+export interface CatalogFault {
+  action: ExploreAction;
+  /** Unique in a catalog, and in the imperative: "pause the primary". */
+  text: string;
+  /**
+   * Whether it aims at the holder of a role, or at a leader. That needs a system that has exactly
+   * one.
+   */
+  needsLeader: boolean;
+  template: FaultTemplate;
+}
+
+/** Some pods of a group. */
+interface Aim {
+  text: string;
+  needsLeader: boolean;
+  pods: PodTargets;
+}
+
+const DELAY = { latency: "300ms", jitter: "100ms" };
+
+export const isInstant = ({ action }: CatalogFault): boolean => FAULTS[action].isInstant === true;
+
+/** Whether a fault also hits the pods of other namespaces. */
+export const touchesNodes = ({ action }: CatalogFault): boolean =>
+  action === "power-off" || action === "drain";
+
+function createFault(
+  action: ExploreAction,
+  text: string,
+  needsLeader: boolean,
+  fields: object,
+): CatalogFault {
+  const template = buildTemplate(action, action === "power-off" ? "nodes" : "pods", fields);
+  return { action, text, needsLeader, template };
+}
+
+/** Lists the faults with these actions that the groups are large enough for. */
+export function buildCatalog(
+  groups: readonly TargetGroup[],
+  actions: readonly ExploreAction[],
+): CatalogFault[] {
+  const all = groups.flatMap((group) => [
+    ...podFaults(group),
+    ...networkFaults(group),
+    ...shapeFaults(group),
+    ...diskFaults(group),
+    ...powerFaults(group),
+    ...operations(group),
+  ]);
+  // Groups may share their nodes.
+  const distinct = new Map(all.map((fault) => [JSON.stringify(fault.template), fault]));
+  return [...distinct.values()].filter(({ action }) => actions.includes(action));
+}
+
+/** The aims at a single pod. */
+function singleAims({ name, selector, size, roles, component }: TargetGroup): Aim[] {
+  if (size === 1) {
+    return [{ text: `the pod ${name}`, needsLeader: false, pods: { mode: "all", selector } }];
+  }
+  const aims: Aim[] = roles.map(({ name: role, holders }) => ({
+    text: `${holders === "one" ? "the" : "one"} ${role}`,
+    needsLeader: true,
+    pods: { mode: "one", selector: { role } },
+  }));
+  if (component?.hasLeader) {
+    const leader = {
+      ...selector,
+      labelSelectors: { ...selector.labelSelectors, [LEADER_LABEL]: "true" },
+    };
+    aims.push({
+      text: `the leader of ${name}`,
+      needsLeader: true,
+      pods: { mode: "one", selector: leader },
+    });
+  }
+  return [
+    ...aims,
+    { text: `one pod of ${name}`, needsLeader: false, pods: { mode: "one", selector } },
+  ];
+}
+
+/** The ways to choose more than one of `count` targets. */
+function severalOf(count: number): { text: string; choice: Choice }[] {
+  const majority = Math.floor(count / 2) + 1;
+  return [
+    ...(majority < count
+      ? [{ text: String(majority), choice: { mode: "fixed", value: String(majority) } as const }]
+      : []),
+    ...(count > 1 ? [{ text: "all", choice: { mode: "all" } as const }] : []),
+  ];
+}
+
+function podFaults(group: TargetGroup): CatalogFault[] {
+  const { name, selector, size, containers, component } = group;
+  const several = severalOf(size).map(({ text, choice }): Aim => {
+    return { text: `${text} pods of ${name}`, needsLeader: false, pods: { ...choice, selector } };
+  });
+  return [...singleAims(group), ...several].flatMap(({ text, needsLeader, pods }) => {
+    const fault = (action: ExploreAction, verb: string, fields = {}) =>
+      createFault(action, `${verb} ${text}`, needsLeader, { ...pods, ...fields });
+    return [
+      // A static pod can't be deleted.
+      ...(component ? [] : [fault("pod-kill", "delete")]),
+      ...(containers.length > 0 ? [fault("kill", "kill", { containerNames: containers })] : []),
+      fault("pause", "pause"),
+    ];
+  });
+}
+
+function networkFaults(group: TargetGroup): CatalogFault[] {
+  const target = { mode: "all", selector: group.selector };
+  return singleAims(group).flatMap(({ text, needsLeader, pods }) => {
+    const partition = (what: string, fields: object) =>
+      createFault("partition", what, needsLeader, { ...pods, ...fields });
+    const alone = [createFault("isolate", `isolate ${text}`, needsLeader, pods)];
+    if (group.size === 1) {
+      return [
+        ...alone,
+        createFault("delay", `delay the packets of ${text}`, needsLeader, {
+          ...pods,
+          delay: DELAY,
+        }),
+      ];
+    }
+
+    return [
+      ...alone,
+      partition(`partition ${text} from its peers`, { direction: "both", target }),
+      ...(group.usesApi
+        ? [
+            partition(`partition ${text} from its peers and the API`, {
+              direction: "both",
+              target,
+              externalTargets: [API_SERVICE],
+            }),
+          ]
+        : []),
+      partition(`drop the packets from ${text} to its peers`, { direction: "to", target }),
+      createFault("delay", `delay the packets from ${text} to its peers`, needsLeader, {
+        ...pods,
+        target,
+        delay: DELAY,
+      }),
+    ];
+  });
+}
+
+/**
+ * With fewer pods than `sizeMin`, a shape is impossible or the same as partitioning one pod from
+ * its peers.
+ */
+const SHAPES = [
+  { shape: "bridge", sizeMin: 3, text: "with a bridge", position: "as the bridge" },
+  {
+    shape: "majority-minority",
+    sizeMin: 5,
+    text: "into a majority and a minority",
+    position: "in the minority",
+  },
+  { shape: "ring", sizeMin: 4, text: "into a ring" },
+];
+
+function shapeFaults({ name, selector, size, roles }: TargetGroup): CatalogFault[] {
+  return SHAPES.filter(({ sizeMin }) => size >= sizeMin).flatMap(({ shape, text, position }) => {
+    const fields = { mode: "all", selector, shape };
+    const around = (position ? roles : []).map(({ name: role }) =>
+      createFault("partition", `partition ${name} with the ${role} ${position}`, true, {
+        ...fields,
+        around: role,
+      }),
+    );
+    return [createFault("partition", `partition ${name} ${text}`, false, fields), ...around];
+  });
+}
+
+const DISK_FAULTS = {
+  "delay fsync in": { action: "latency", delay: DELAY.latency, methods: ["fsync"] },
+  "fail fsync in": { action: "fault", errno: constants.errno.EIO, methods: ["fsync"] },
+  fill: { action: "full" },
+};
+
+function diskFaults(group: TargetGroup): CatalogFault[] {
+  return singleAims(group).flatMap(({ text, needsLeader, pods }) => {
+    if (group.component?.hasDisk) {
+      return createFault("slow-disk", `slow down the disk of ${text}`, needsLeader, pods);
+    }
+
+    return group.volumes.flatMap((volumePath) =>
+      Object.entries(DISK_FAULTS).map(([verb, fields]) =>
+        createFault("disk-faults", `${verb} ${volumePath} of ${text}`, needsLeader, {
+          ...pods,
+          volumePath,
+          ...fields,
+        }),
+      ),
+    );
+  });
+}
+
+function powerFaults({ nodes, roles }: TargetGroup): CatalogFault[] {
+  const powerOff = (text: string, needsLeader: boolean, fields: object) =>
+    createFault("power-off", `power off ${text}`, needsLeader, fields);
+  const names = nodes.join(", ");
+  if (nodes.length === 1) return [powerOff(names, false, { mode: "all", address: nodes })];
+  return [
+    ...roles.map(({ name }) =>
+      powerOff(`the node of the ${name}`, true, { mode: "one", nodeOf: name }),
+    ),
+    powerOff(`one of ${names}`, false, { mode: "one", address: nodes }),
+    ...severalOf(nodes.length).map(({ text, choice }) =>
+      powerOff(`${text} of ${names}`, false, { ...choice, address: nodes }),
+    ),
+  ];
+}
+
+function operations(group: TargetGroup): CatalogFault[] {
+  const all = { mode: "all", selector: group.selector };
+  const faults = [
+    createFault("rollout", `roll out ${group.name}`, false, all),
+    createFault("scale-down", `scale down ${group.name}`, false, all),
+    ...singleAims(group).flatMap(({ text, needsLeader, pods }) => [
+      createFault("evict", `evict ${text}`, needsLeader, pods),
+      createFault("drain", `drain the node of ${text}`, needsLeader, pods),
+    ]),
+  ];
+  return faults.filter(({ action }) => group.operations.some((each) => each === action));
+}

@@ -1,0 +1,110 @@
+// The optional file of `flotilla check`. docs/reference/check-file.md derives from it.
+import { parseFile, port, text } from "@flotilla/api/custom/file-format.ts";
+import { duration, durationToMs, HTTP_METHODS, HTTP_REQUEST } from "@flotilla/chaos-experiment";
+import * as z from "zod";
+import { FINDING_NAMES } from "../diagnoses/index.ts";
+
+export const MAX_REQUESTS = 5;
+
+const between = (min: string, max: string) =>
+  duration.refine(
+    (value) => durationToMs(value) >= durationToMs(min) && durationToMs(value) <= durationToMs(max),
+    `must be between ${min} and ${max}`,
+  );
+
+const request = z.strictObject({
+  host: text
+    .optional()
+    .describe(
+      "The name of a Service, or a host of an Ingress or HTTPRoute. Required if the application has several entry points.",
+    ),
+  port: port.optional().describe("The Service's port. Defaults to its first HTTP port."),
+  path: z
+    .string()
+    .regex(/^\/([^/\\\s]\S*)?$/)
+    .default("/")
+    .describe("The URL path, with its query."),
+  ...HTTP_REQUEST,
+  status: z
+    .int()
+    .min(200)
+    .max(599)
+    .optional()
+    .describe("The expected status code. Defaults to the first one below 400 that is observed."),
+});
+
+const limits = z.strictObject({
+  timeout: between("1s", "20s").default("5s").describe("The time after which a request fails."),
+  recovery: between("5s", "10m")
+    .optional()
+    .describe(
+      "How long requests may keep failing after a fault. Defaults to 30s, or to three times the startup of the slowest pod.",
+    ),
+  failedRequests: z
+    .int()
+    .min(0)
+    .default(0)
+    .describe("The number of avoidable failed requests that a scenario may have."),
+});
+
+const accepted = z.strictObject({
+  cause: z.enum(FINDING_NAMES).describe("The name of the [cause](../guides/check.md#causes)."),
+  workload: text.optional().describe("The workload that has it. Defaults to all."),
+  reason: text.describe("Why it is acceptable. Reports show this."),
+});
+
+export const CHECK_SCHEMA = z.strictObject({
+  apiVersion: z.literal("flotilla.dev/v1alpha1").describe("The version of the file format."),
+  kind: z.literal("Check").describe("The kind of this file."),
+  requests: z
+    .array(request)
+    .max(MAX_REQUESTS)
+    .default([])
+    .describe("The requests to send. Defaults to a GET request to each entry point."),
+  perSecond: z
+    .number()
+    .min(5)
+    .max(200)
+    .default(40)
+    .describe("The number of requests per second, in total."),
+  limits: limits.prefault({}).describe("What counts as a failure."),
+  accept: z
+    .array(accepted)
+    .max(100)
+    .default([])
+    .describe("Findings that are reported, but don't fail the check."),
+});
+
+export type CheckConfig = z.output<typeof CHECK_SCHEMA>;
+export type RequestConfig = CheckConfig["requests"][number];
+
+const REQUEST_FLAG = new RegExp(
+  `^(?:(${HTTP_METHODS.join("|")}) +)?(?:http://)?([-.a-z0-9]+)?(?::(\\d+))?(/\\S*)?$`,
+);
+
+/**
+ * @param file undefined gives the defaults
+ * @param requestFlags such as "/cart" or "POST web:8080/cart". They precede the file's requests
+ * @throws ConfigFileError, or Error if a flag is invalid
+ */
+export function readConfig(
+  file: { name: string; text: string } | undefined,
+  requestFlags: readonly string[],
+): CheckConfig {
+  const config = file
+    ? parseFile(file.text, CHECK_SCHEMA, file.name)
+    : CHECK_SCHEMA.parse({ apiVersion: "flotilla.dev/v1alpha1", kind: "Check" });
+
+  const requests = [...requestFlags.map(parseRequest), ...config.requests];
+  if (requests.length > MAX_REQUESTS) {
+    throw new Error(`there are ${requests.length} requests, and the limit is ${MAX_REQUESTS}`);
+  }
+  return { ...config, requests };
+}
+
+function parseRequest(flag: string): RequestConfig {
+  const [match, method, host, number, path] = REQUEST_FLAG.exec(flag) ?? [];
+  const { data } = request.safeParse({ method, host, port: number && Number(number), path });
+  if (match && data) return data;
+  throw new Error(`--request "${flag}": write it as /cart, web/cart or "POST web:8080/cart"`);
+}

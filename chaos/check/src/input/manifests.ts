@@ -1,0 +1,115 @@
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import type { CustomResourceDefinition, KubeObject } from "@flotilla/api";
+import { unlessErrorCode } from "@flotilla/base";
+import { findServedKind } from "@flotilla/chaos-runner";
+import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
+import type { Environment } from "@flotilla/kubectl";
+import { parseObjects, readTexts } from "@flotilla/kubectl/objects/files.ts";
+import { CommandError, run } from "@flotilla/process/command.ts";
+import { readUserBytes } from "@flotilla/process/read-input.ts";
+import { decodeObject } from "./decode.ts";
+
+const MAX_OBJECTS = 1000;
+const HELM_TIMEOUT_MS = 120_000;
+const KUSTOMIZATIONS = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
+
+export interface Source {
+  /** A file, a directory of files, a kustomization, or a Helm chart. */
+  path: string;
+  /** For the objects that name none. */
+  namespace: string;
+  /** Helm's release name, and its flags such as `--values`. */
+  release: string;
+  helmArgs: readonly string[];
+}
+
+/**
+ * Reads an application's objects without a cluster.
+ * @throws Error with the reason for the user
+ */
+export async function readManifests(source: Source, kubectl: Environment): Promise<KubeObject[]> {
+  const { path, helmArgs } = source;
+  const isChart = existsSync(join(path, "Chart.yaml")) || path.endsWith(".tgz");
+  if (!isChart && helmArgs.length > 0) {
+    throw new Error(`--values and --set need a Helm chart, but ${path} has no Chart.yaml`);
+  }
+
+  const isKustomization = KUSTOMIZATIONS.some((name) => existsSync(join(path, name)));
+  const files = isKustomization ? { filename: [], kustomize: path } : { filename: [path] };
+  const texts = isChart
+    ? [{ source: path, text: await renderChart(source) }]
+    : await readTexts(withLimit(kubectl), { ...files, recursive: false });
+
+  const objects = texts
+    .flatMap((text) =>
+      parseObjects(text)
+        .filter((object) => !isCheckFile(object))
+        .map((object) => decodeObject(object, text.source)),
+    )
+    .filter(isInstalled);
+  if (objects.length === 0) throw new Error(`${path} has no objects`);
+  if (objects.length > MAX_OBJECTS) {
+    throw new Error(`${path} has ${objects.length} objects, and the limit is ${MAX_OBJECTS}`);
+  }
+  return objects;
+}
+
+/** Limits the size of the files that are read. */
+function withLimit(kubectl: Environment): Environment {
+  const read = async (path: string) =>
+    unlessErrorCode(["ENOENT", "ENOTDIR", "EISDIR"], () => readUserBytes(resolve(path)));
+  return { ...kubectl, files: { ...kubectl.files, read } };
+}
+
+function renderChart({ path, namespace, release, helmArgs }: Source): Promise<string> {
+  const flags = ["--include-crds", "--skip-tests", `--namespace=${namespace}`, ...helmArgs];
+  const argv = ["helm", "template", ...flags, "--", release, path];
+  return run(argv, { timeoutMs: HELM_TIMEOUT_MS }).catch((error) => {
+    if (!(error instanceof CommandError)) throw error;
+    const reason =
+      error.code === "ENOENT"
+        ? "helm is not installed. Install it, or check the output of `helm template`"
+        : error.printed || error.message;
+    throw new Error(`could not render the chart ${path}: ${reason}`, { cause: error });
+  });
+}
+
+const isCheckFile = ({ apiVersion = "", kind }: KubeObject): boolean =>
+  kind === "Check" && apiVersion.startsWith("flotilla.dev/");
+
+/** Leaves out Helm's hooks for upgrades and deletion. */
+const isInstalled = ({ metadata }: KubeObject): boolean =>
+  metadata.annotations?.["helm.sh/hook"]?.includes("install") ?? true;
+
+/**
+ * Gives each namespaced object a namespace, and removes that of the others.
+ * @throws Error if neither the cluster nor the manifests define an object's kind
+ */
+export function assignNamespaces(
+  objects: readonly KubeObject[],
+  kinds: readonly ServedKind[],
+  defaultNamespace: string,
+): KubeObject[] {
+  const definitions = objects.filter(
+    ({ kind }) => kind === "CustomResourceDefinition",
+  ) as CustomResourceDefinition[];
+
+  return objects.map((object) => {
+    const { apiVersion = "", kind } = object;
+    const { namespace, ...metadata } = object.metadata;
+    const defined = definitions.find(
+      ({ spec }) => spec?.names?.kind === kind && apiVersion.startsWith(`${spec?.group}/`),
+    );
+    const served = findServedKind(kinds, object);
+    if (!served && !defined) {
+      throw new Error(
+        `${kind} ${metadata.name}: no matches for kind "${kind}" in version "${apiVersion}". Add its CustomResourceDefinition to the manifests`,
+      );
+    }
+
+    const isNamespaced = served?.namespaced ?? defined?.spec.scope === "Namespaced";
+    const scope = isNamespaced ? { namespace: namespace || defaultNamespace } : {};
+    return { ...object, metadata: { ...metadata, ...scope } };
+  });
+}

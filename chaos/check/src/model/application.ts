@@ -1,0 +1,139 @@
+// What a check knows about an application. Namespaces are those of its manifests, not of a copy.
+import type {
+  Container,
+  Deployment,
+  HorizontalPodAutoscaler,
+  Ingress,
+  PodDisruptionBudget,
+  Service,
+  Stored,
+} from "@flotilla/api";
+import type { HttpTarget, WorkloadRef } from "@flotilla/chaos-experiment";
+
+export interface Workload extends WorkloadRef {
+  /** Its name, with its namespace and kind if another workload has the same. */
+  id: string;
+  /** The number of its pods. */
+  replicas: number;
+  /** With the API's defaults. It may be of another kind, which has the same `template`. */
+  object: Deployment;
+  /** Those that select its pods. */
+  services: Stored<Service>[];
+  budget: Stored<PodDisruptionBudget> | undefined;
+  autoscaler: Stored<HorizontalPodAutoscaler> | undefined;
+}
+
+export interface ServiceRef {
+  namespace: string;
+  name: string;
+  port: number;
+}
+
+/** Where requests enter the cluster. */
+export type Route =
+  | { kind: "Service" }
+  | { kind: "Ingress"; host: string | undefined }
+  | { kind: "Gateway"; host: string | undefined; gateway: ServiceRef };
+
+/** A request that the load repeats. */
+export interface Request extends Pick<HttpTarget, "method" | "headers" | "body"> {
+  route: Route;
+  /** The Service that responds. */
+  backend: ServiceRef;
+  path: string;
+  /** The expected status code. Undefined until it has been observed, unless the user has set it. */
+  status?: number | undefined;
+}
+
+/** A workload has connected to another. Both are IDs. */
+export interface Call {
+  from: string;
+  to: string;
+}
+
+/** What was learned from the first copy, and holds for all of them. */
+export interface Behavior {
+  requests: Request[];
+  calls: Call[];
+  /** The IDs of the workloads that the requests reach, directly or through calls. */
+  reached: string[];
+  /** How long the slowest pod took to become ready. */
+  startupMs: number;
+}
+
+/** How one copy differs from the manifests. */
+export interface Placement {
+  /** The copy's namespaces, by those of the manifests. Any other stays as it is. */
+  namespaces: ReadonlyMap<string, string>;
+  /** Precedes the hosts of its Ingresses, so that they don't conflict with others. */
+  hostPrefix?: string;
+}
+
+export const AS_WRITTEN: Placement = { namespaces: new Map() };
+
+export const placeNamespace = ({ namespaces }: Placement, namespace: string): string =>
+  namespaces.get(namespace) ?? namespace;
+
+/** @param host of an Ingress rule. Undefined matches all hosts */
+export function placeHost({ hostPrefix }: Placement, host: string | undefined): string | undefined {
+  return hostPrefix ? `${hostPrefix}.${host?.replace(/^\*\./, "") ?? "localhost"}` : host;
+}
+
+/** Returns the rules of an Ingress. If it has none, its default backend is one for all requests. */
+export function listRules({ rules = [], defaultBackend: backend }: Ingress["spec"] = {}) {
+  if (rules.length > 0 || !backend) return rules;
+  return [{ http: { paths: [{ path: "/", pathType: "Prefix", backend }] } }] as typeof rules;
+}
+
+export const listContainers = ({ object }: Workload): Container[] =>
+  object.spec.template.spec?.containers ?? [];
+
+/** Returns the container that declares a port of this number or name, or else the first. */
+export function findContainer(workload: Workload, port?: number | string): Container | undefined {
+  const containers = listContainers(workload);
+  const declares = ({ ports = [] }: Container) =>
+    ports.some(({ containerPort, name }) => containerPort === port || (name && name === port));
+  return containers.find(declares) ?? containers[0];
+}
+
+export const findServingContainer = (workload: Workload): Container | undefined =>
+  findContainer(workload, workload.services[0]?.spec?.ports?.[0]?.targetPort);
+
+export const findBackends = (workloads: readonly Workload[], backend: ServiceRef): Workload[] =>
+  workloads.filter(
+    ({ namespace, services }) =>
+      namespace === backend.namespace &&
+      services.some(({ metadata }) => metadata.name === backend.name),
+  );
+
+/** "GET / on the Service web:80" */
+export function describeRequest({ method = "GET", path, route, backend }: Request): string {
+  const service = `the Service ${backend.name}:${backend.port}`;
+  if (route.kind === "Service") return `${method} ${path} on ${service}`;
+  return `${method} ${route.host ?? ""}${path} through the ${route.kind} to ${service}`;
+}
+
+/** Returns a request in the terms of an experiment file. */
+export function toHttpTarget(request: Request, placement: Placement): HttpTarget {
+  const { route, backend, path, method, body, status = 200 } = request;
+  const send = (service: ServiceRef, host?: string): HttpTarget => {
+    const headers = { ...(host && { host: host.replace(/^\*/, "check") }), ...request.headers };
+    const hasHeaders = Object.keys(headers).length > 0;
+    return { service: { ...service, path }, method, ...(hasHeaders && { headers }), body, status };
+  };
+
+  switch (route.kind) {
+    case "Service":
+      return send({ ...backend, namespace: placeNamespace(placement, backend.namespace) });
+    case "Ingress":
+      return send(
+        { namespace: "kube-system", name: "ingress", port: 80 },
+        placeHost(placement, route.host),
+      );
+    case "Gateway": {
+      const { namespace, name, port } = route.gateway;
+      const service = `gateway-${placeNamespace(placement, namespace)}-${name}`;
+      return send({ namespace: "kube-system", name: service, port }, route.host);
+    }
+  }
+}

@@ -1,0 +1,253 @@
+import { type Event, Events, type Pod, type Stored } from "@flotilla/api";
+import {
+  type Clock,
+  errorMessage,
+  getOrInsert,
+  type Logger,
+  type Random,
+  sleep,
+} from "@flotilla/base";
+import { findWorkload } from "@flotilla/chaos-experiment";
+import type { Control } from "@flotilla/chaos-runner";
+import { ClusterView, isReady } from "@flotilla/chaos-runner";
+import { type ApiClient, createInformerFactory } from "@flotilla/client";
+import type { ConnectionEvents } from "@flotilla/rpc/node";
+import type { ConnectionRecord, PodRecord } from "../model/records.ts";
+
+const PORT_POLL_INTERVAL_MS = 200;
+const RECONNECT_INTERVAL_MS = 500;
+/** The older half is dropped then. At the highest load, the rest covers several minutes. */
+const MAX_CONNECTIONS = 400_000;
+const LIVENESS_KILL = /^Container (\S+) failed liveness probe/;
+
+export interface RecorderDeps {
+  clock: Clock;
+  random: Random;
+  log: Logger;
+  api: ApiClient;
+  control: Pick<Control, "watchConnections" | "listListeningPorts">;
+}
+
+/** A pod's address may reach the API after its first connections, so they are resolved later. */
+interface RawConnection extends Omit<ConnectionRecord, "client" | "server"> {
+  key: string;
+  node: string;
+  client: string;
+  server: string;
+}
+
+interface TrackedPod {
+  record: PodRecord;
+  restarts: number;
+  /** The IDs of the containers whose exits are recorded. */
+  exited: Set<string>;
+}
+
+/** Records the lives of all pods, and the TCP connections to them. */
+export class Recorder {
+  readonly view: ClusterView;
+  private readonly deps: RecorderDeps;
+  /** By UID. */
+  private readonly pods = new Map<string, TrackedPod>();
+  /** The pods that have had an address, the oldest first. */
+  private readonly byAddress = new Map<string, PodRecord[]>();
+  private readonly connections: RawConnection[] = [];
+  private readonly open = new Map<string, RawConnection>();
+  private overflowedMs = -Infinity;
+
+  constructor(deps: RecorderDeps) {
+    this.deps = deps;
+    this.view = new ClusterView(deps);
+  }
+
+  /**
+   * Records until `signal` aborts. Connections that are already open stay unknown.
+   * @throws Error if a node can't report its connections
+   */
+  async start(nodes: readonly string[], signal: AbortSignal): Promise<void> {
+    const update = (pod: Stored<Pod>) => this.updatePod(pod, false);
+    this.view.pods.subscribe({ add: update, update, delete: (pod) => this.updatePod(pod, true) });
+    await this.view.start(signal);
+
+    const factory = createInformerFactory({ ...this.deps, client: this.deps.api });
+    const onEvent = (event: Event) => this.addEvent(event);
+    factory.informer(Events).subscribe({ add: onEvent, update: onEvent });
+    factory.start(signal);
+
+    void this.pollPorts(signal);
+    await Promise.all(nodes.map((node) => this.watchNode(node, signal)));
+  }
+
+  /** Returns the pods of these namespaces, including those that are gone. */
+  listPods(namespaces: readonly string[]): PodRecord[] {
+    const all = [...this.pods.values()].map(({ record }) => record);
+    return all.filter(({ namespace }) => namespaces.includes(namespace));
+  }
+
+  /** Returns the connections to pods that were open or attempted since a time, the oldest first. */
+  listConnections(sinceMs: number): ConnectionRecord[] {
+    return this.connections.flatMap((connection) => {
+      const lastMs =
+        connection.end?.atMs ?? (connection.isAccepted ? Infinity : connection.startMs);
+      if (lastMs < sinceMs) return [];
+
+      const { key, node, ...raw } = connection;
+      const findPod = (address: string) =>
+        this.byAddress.get(address)?.findLast(({ createdMs }) => createdMs <= raw.startMs);
+      const client = findPod(raw.client);
+      const server = findPod(raw.server);
+      // The server's node tracks the same connection again.
+      const isFirstNode = raw.isToService || client?.node === node;
+      return server && isFirstNode ? { ...raw, client, server } : [];
+    });
+  }
+
+  /** Whether a node has lost events of connections since a time. */
+  hasOverflowed(sinceMs: number): boolean {
+    return this.overflowedMs >= sinceMs;
+  }
+
+  private updatePod(pod: Stored<Pod>, isGone: boolean): void {
+    const { clock } = this.deps;
+    const atMs = clock.monotonic();
+    const { metadata, spec, status } = pod;
+    const tracked = getOrInsert(this.pods, metadata.uid, () => createTrackedPod(pod, atMs));
+    const { record, exited } = tracked;
+
+    record.node = spec.nodeName;
+    for (const { ip } of spec.hostNetwork ? [] : (status?.podIPs ?? [])) {
+      const holders = getOrInsert(this.byAddress, ip, () => []);
+      if (!holders.includes(record)) holders.push(record);
+    }
+
+    if (metadata.deletionTimestamp || isGone) {
+      const gracePeriodMs = 1000 * Number(metadata.deletionGracePeriodSeconds ?? 0);
+      record.termination ??= { sinceMs: atMs, gracePeriodMs };
+    }
+
+    const statuses = status?.containerStatuses ?? [];
+    for (const { name: container, state, lastState } of statuses) {
+      for (const terminated of [lastState?.terminated, state?.terminated]) {
+        const { containerID, exitCode = 0, reason, finishedAt = "" } = terminated ?? {};
+        if (!containerID || exited.has(containerID)) continue;
+        exited.add(containerID);
+        const finishedMs = Date.parse(finishedAt) - clock.now() + atMs || atMs;
+        record.exits.push({ container, exitCode, reason, finishedMs, atMs });
+      }
+    }
+
+    const restarts = statuses.reduce((sum, { restartCount }) => sum + restartCount, 0);
+    const serves = isReady(pod) && !isGone;
+    const last = record.readyPeriods.at(-1);
+    if (last?.toMs === Infinity && (!serves || restarts > tracked.restarts)) last.toMs = atMs;
+    if (serves && last?.toMs !== Infinity) {
+      record.readyPeriods.push({ fromMs: atMs, toMs: Infinity });
+    }
+    tracked.restarts = restarts;
+  }
+
+  private addEvent({ reason, message = "", involvedObject }: Event): void {
+    const container = reason === "Killing" && LIVENESS_KILL.exec(message)?.[1];
+    if (!container) return;
+    const { record } = this.pods.get(involvedObject?.uid ?? "") ?? {};
+    record?.livenessKills.push({ container, atMs: this.deps.clock.monotonic() });
+  }
+
+  /** Whether a terminating pod still listens shows whether it has reacted to SIGTERM. */
+  private async pollPorts(signal: AbortSignal): Promise<void> {
+    const { clock, control, log } = this.deps;
+    for (; !signal.aborted; await sleep(clock, PORT_POLL_INTERVAL_MS, signal)) {
+      const refs = this.view.pods.lister.list().flatMap(({ metadata: { uid }, spec }) => {
+        const { termination } = this.pods.get(uid)?.record ?? {};
+        const isPending = termination && termination.portClosedMs === undefined;
+        return isPending && spec.nodeName ? { uid, node: spec.nodeName } : [];
+      });
+      if (refs.length === 0) continue;
+
+      try {
+        for (const { uid, ports } of await control.listListeningPorts(refs)) {
+          const { termination } = this.pods.get(uid)?.record ?? {};
+          if (termination && ports.every(({ loopbackOnly }) => loopbackOnly)) {
+            termination.portClosedMs = clock.monotonic();
+          }
+        }
+      } catch (error) {
+        log.debug("can't list the ports of pods", { error: errorMessage(error) });
+      }
+    }
+  }
+
+  /** Resolves when the node reports its connections, and then follows it in the background. */
+  private watchNode(node: string, signal: AbortSignal): Promise<void> {
+    const { clock, control } = this.deps;
+    const started = Promise.withResolvers<void>();
+
+    void (async () => {
+      for (; !signal.aborted; await sleep(clock, RECONNECT_INTERVAL_MS, signal)) {
+        try {
+          for await (const message of control.watchConnections(node, signal)) {
+            started.resolve();
+            this.addConnections(node, message);
+          }
+        } catch (error) {
+          // Once it has started, this means that the node is off, or that its agent restarts.
+          const message = `can't watch the connections on ${node}: ${errorMessage(error)}`;
+          started.reject(new Error(message, { cause: error }));
+        }
+      }
+      started.resolve();
+    })();
+    return started.promise;
+  }
+
+  private addConnections(node: string, { events, readMs, overflowed }: ConnectionEvents): void {
+    const { clock } = this.deps;
+    const atMs = readMs - clock.now() + clock.monotonic();
+    if (overflowed) this.overflowedMs = atMs;
+
+    for (const { type, client, destination, server } of events) {
+      if (!client || !destination || !server) continue;
+      const key = `${node} ${client.host} ${client.port} ${destination.host} ${destination.port}`;
+
+      if (type === "opened") {
+        const connection: RawConnection = {
+          key,
+          node,
+          startMs: atMs,
+          client: client.host,
+          server: server.host,
+          port: server.port,
+          isToService: destination.host !== server.host,
+          isAccepted: false,
+          end: undefined,
+        };
+        this.connections.push(connection);
+        this.open.set(key, connection);
+        continue;
+      }
+
+      const connection = this.open.get(key);
+      if (!connection) continue;
+      if (type === "accepted") {
+        connection.isAccepted = true;
+      } else {
+        connection.end = { atMs, how: type as NonNullable<RawConnection["end"]>["how"] };
+        this.open.delete(key);
+      }
+    }
+
+    if (this.connections.length > MAX_CONNECTIONS) {
+      for (const { key } of this.connections.splice(0, MAX_CONNECTIONS / 2)) this.open.delete(key);
+    }
+  }
+}
+
+function createTrackedPod(pod: Stored<Pod>, createdMs: number): TrackedPod {
+  const { name, namespace } = pod.metadata;
+  const history = { readyPeriods: [], exits: [], livenessKills: [] };
+  return {
+    record: { name, namespace, owner: findWorkload(pod), node: undefined, createdMs, ...history },
+    restarts: 0,
+    exited: new Set(),
+  };
+}

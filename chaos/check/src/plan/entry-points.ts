@@ -1,0 +1,216 @@
+// Finds out from the manifests where users' requests enter an application. Pure.
+import type { Ingress, KubeObject, Service } from "@flotilla/api";
+import { guessProtocol } from "@flotilla/chaos-experiment";
+import type { RequestConfig } from "../input/config.ts";
+import {
+  findBackends,
+  listContainers,
+  listRules,
+  type Request,
+  type Workload,
+} from "../model/application.ts";
+
+/** Those that the cluster's own proxy serves. */
+const INGRESS_CLASSES = [undefined, "flotilla", "nginx"];
+const HEALTH_PATH = /^\/(.*\/)?(health|ready|readiness|live|liveness|ping|status)z?(\/|\?|$)/;
+
+/** Requests that all reach the same Service. The first one that works is used. */
+export type EntryPoint = Request[];
+
+export interface EntryPoints {
+  found: EntryPoint[];
+  /** Whether nothing exposes the application, so that these are all of its HTTP Services. */
+  areInternal: boolean;
+  /** The Ingresses and HTTPRoutes that no request can use. */
+  unused: KubeObject[];
+}
+
+interface HttpRoute extends KubeObject {
+  spec?: {
+    parentRefs?: { name: string; namespace?: string }[];
+    hostnames?: string[];
+    rules?: {
+      matches?: { path?: { value?: string } }[];
+      backendRefs?: { name: string; namespace?: string; port?: number }[];
+    }[];
+  };
+}
+
+interface Gateway extends KubeObject {
+  spec?: {
+    gatewayClassName?: string;
+    listeners?: { protocol?: string; port: number; hostname?: string }[];
+  };
+}
+
+const listOf = <T extends KubeObject>(objects: readonly KubeObject[], kind: string) =>
+  objects.filter((object) => object.kind === kind) as T[];
+
+/** The part of a pattern such as "/api(/|$)(.*)" that is a path. */
+const toPath = (pattern = "/"): string => /^\/([-\w.~][-\w.~/]*)?/.exec(pattern)?.[0] ?? "/";
+
+function listIngressRequests(objects: readonly KubeObject[], services: readonly Service[]) {
+  return listOf<Ingress>(objects, "Ingress").flatMap(({ metadata, spec }) => {
+    const { namespace = "" } = metadata;
+    if (!INGRESS_CLASSES.includes(spec?.ingressClassName)) return [];
+
+    return listRules(spec).flatMap(({ host, http }) =>
+      (http?.paths ?? []).flatMap(({ path, backend }): Request[] => {
+        const { name = "", port: ref } = backend.service ?? {};
+        const { ports } = findService(services, namespace, name)?.spec ?? {};
+        const port = ref?.number ?? ports?.find((each) => each.name === ref?.name)?.port;
+        if (!port) return [];
+        const route = { kind: "Ingress", host } as const;
+        return [{ route, backend: { namespace, name, port }, path: toPath(path) }];
+      }),
+    );
+  });
+}
+
+function listGatewayRequests(objects: readonly KubeObject[]): Request[] {
+  return listOf<HttpRoute>(objects, "HTTPRoute").flatMap(({ metadata, spec }) => {
+    const own = metadata.namespace ?? "";
+    const { name, namespace = own } = spec?.parentRefs?.[0] ?? { name: "" };
+    const parent = listOf<Gateway>(objects, "Gateway").find(
+      ({ metadata }) => metadata.name === name && metadata.namespace === namespace,
+    );
+    const listener = parent?.spec?.listeners?.find(({ protocol }) => protocol === "HTTP");
+    if (!listener || parent?.spec?.gatewayClassName !== "flotilla") return [];
+
+    const host = spec?.hostnames?.[0] ?? listener.hostname;
+    const route = {
+      kind: "Gateway",
+      host,
+      gateway: { namespace, name, port: listener.port },
+    } as const;
+    return (spec?.rules ?? []).flatMap(({ matches, backendRefs: [ref] = [] }) => {
+      if (!ref?.port) return [];
+      const backend = { namespace: ref.namespace ?? own, name: ref.name, port: ref.port };
+      return { route, backend, path: toPath(matches?.[0]?.path?.value) };
+    });
+  });
+}
+
+const findService = (services: readonly Service[], namespace: string, name: string) =>
+  services.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
+
+/** Their namespaces are those of the manifests. */
+const listServices = (workloads: readonly Workload[]): Service[] => [
+  ...new Map(
+    workloads.flatMap(({ namespace, services }) =>
+      services.map((service): [string, Service] => [
+        `${namespace}/${service.metadata.name}`,
+        { ...service, metadata: { name: service.metadata.name, namespace } },
+      ]),
+    ),
+  ).values(),
+];
+
+/** Returns a request for "/", unless the Service has no cluster IP or no such port. */
+export function requestService({ metadata, spec }: Service, number?: number): Request | undefined {
+  const { namespace = "", name = "" } = metadata;
+  const { port } =
+    spec?.ports?.find((each) => (number ? each.port === number : guessProtocol(each) === "http")) ??
+    {};
+  if (!port || spec?.clusterIP === "None") return undefined;
+  return { route: { kind: "Service" }, backend: { namespace, name, port }, path: "/" };
+}
+
+function listProbePaths(workloads: readonly Workload[], { backend }: Request): string[] {
+  const probes = findBackends(workloads, backend)
+    .flatMap(listContainers)
+    .flatMap(({ readinessProbe, livenessProbe }) => [readinessProbe, livenessProbe]);
+  return probes.flatMap((probe) => (probe?.httpGet ? toPath(probe.httpGet.path) : []));
+}
+
+/** Whether a request may only run a health check instead of the application's real work. */
+export const isHealthCheck = (workloads: readonly Workload[], request: Request): boolean =>
+  HEALTH_PATH.test(request.path) || listProbePaths(workloads, request).includes(request.path);
+
+const listRouted = (objects: readonly KubeObject[], workloads: readonly Workload[]): Request[] =>
+  [
+    ...listIngressRequests(objects, listServices(workloads)),
+    ...listGatewayRequests(objects),
+  ].filter(({ backend }) => findBackends(workloads, backend).length > 0);
+
+/** Prefers Ingresses, Gateways and the Services that are reachable from outside. */
+export function findEntryPoints(
+  objects: readonly KubeObject[],
+  workloads: readonly Workload[],
+): EntryPoints {
+  const services = listServices(workloads);
+  const routed = listRouted(objects, workloads);
+  const getService = ({ backend }: Request) => `${backend.namespace}/${backend.name}`;
+  const external = services
+    .filter(({ spec }) => (spec?.type ?? "ClusterIP") !== "ClusterIP")
+    .flatMap((service) => requestService(service) ?? [])
+    .filter((request) => !routed.some((other) => getService(other) === getService(request)));
+
+  const exposed = [...routed, ...external];
+  const areInternal = exposed.length === 0;
+  const requests = areInternal ? services.flatMap((each) => requestService(each) ?? []) : exposed;
+
+  const groups = Map.groupBy(requests, (request) => `${getService(request)}${request.path}`);
+  const found = [...groups.values()].flatMap(([first]): EntryPoint[] => {
+    if (!first) return [];
+    const paths = new Set([first.path, "/", ...listProbePaths(workloads, first)]);
+    const direct = [...paths].map(
+      (path): Request => ({ ...first, route: { kind: "Service" }, path }),
+    );
+    return [first.route.kind === "Service" ? direct : [first, ...direct]];
+  });
+
+  const gateways = listOf(objects, "Gateway");
+  const unused = [...listOf(objects, "Ingress"), ...listOf(objects, "HTTPRoute")].filter(
+    (route) => listRouted([route, ...gateways], workloads).length === 0,
+  );
+  return { found, areInternal, unused };
+}
+
+/**
+ * Finds the destination of a request that the user has given.
+ * @param entryPoints those that are used if it names no host
+ * @throws Error if there is none, or several
+ */
+export function resolveRequest(
+  { host, port, ...fields }: RequestConfig,
+  entryPoints: readonly Request[],
+  objects: readonly KubeObject[],
+  workloads: readonly Workload[],
+): Request {
+  const services = listServices(workloads);
+  const routed = listRouted(objects, workloads);
+  const hosts = [
+    ...services.map(({ metadata }) => metadata.name),
+    ...routed.flatMap(({ route }) => ("host" in route && route.host) || []),
+  ];
+  const choices = `use one of ${[...new Set(hosts)].join(", ")}`;
+
+  const byPrefix = (candidates: readonly Request[]) =>
+    candidates
+      .filter(({ path }) => fields.path.startsWith(path))
+      .sort((a, b) => b.path.length - a.path.length)[0];
+  if (host === undefined) {
+    const origins = entryPoints.map(({ route, backend }) =>
+      route.kind === "Service" ? backend.name : route.host,
+    );
+    const only = new Set(origins).size === 1 && (byPrefix(entryPoints) ?? entryPoints[0]);
+    if (!only) throw new Error(`the request for ${fields.path} needs a host; ${choices}`);
+    return { ...only, ...fields, backend: { ...only.backend, port: port ?? only.backend.port } };
+  }
+
+  const service = services.find(({ metadata: { name, namespace } }) =>
+    [name, `${name}.${namespace}`].includes(host),
+  );
+  if (service) {
+    const request = requestService(service, port);
+    if (request) return { ...request, ...fields };
+    throw new Error(
+      `the Service ${host} is headless, or has no ${port ? `port ${port}` : "HTTP port"}`,
+    );
+  }
+
+  const match = byPrefix(routed.filter(({ route }) => "host" in route && route.host === host));
+  if (match) return { ...match, ...fields };
+  throw new Error(`no Service, Ingress or HTTPRoute serves ${host}${fields.path}; ${choices}`);
+}

@@ -1,0 +1,213 @@
+// Writes a scenario as an ordinary experiment. Pure.
+import { matchesLabelSelector, type Probe } from "@flotilla/api";
+import { assert, formatDuration } from "@flotilla/base";
+import type { PodSelector } from "@flotilla/chaos-experiment";
+import {
+  buildTemplate,
+  durationToMs,
+  type FaultTemplate,
+  workflow,
+  writeExperiment,
+} from "@flotilla/chaos-experiment";
+import type { CheckConfig } from "../input/config.ts";
+import {
+  type Behavior,
+  findServingContainer,
+  listContainers,
+  type Placement,
+  placeNamespace,
+  toHttpTarget,
+  type Workload,
+} from "../model/application.ts";
+import { isGraceful, type Scenario } from "../model/scenario.ts";
+
+const MIN_RECOVERY_MS = 30_000;
+const OUTAGE_MS = 8000;
+/** An outage lasts until liveness probes would react to it, but no longer than this. */
+const MAX_OUTAGE_MS = 120_000;
+/**
+ * A node is NotReady at most 55 seconds after its last heartbeat (`--node-monitor-grace-period` and
+ * `--node-monitor-period`). The rest shows how the application does without its pods.
+ */
+export const POWER_FAILURE_MS = 62_000;
+/** For scheduling, and for kubelets and controllers on a busy host. */
+const OPERATION_MARGIN_MS = 30_000;
+
+export interface ExperimentInput {
+  scenario: Scenario;
+  workloads: readonly Workload[];
+  behavior: Behavior;
+  config: CheckConfig;
+  placement: Placement;
+  /** The node that loses power in the scenario power-failure. */
+  lostNode?: string | undefined;
+}
+
+const toSeconds = (durationMs: number): string =>
+  formatDuration(1000 * Math.ceil(durationMs / 1000));
+
+export const getRecoveryMs = ({ limits }: CheckConfig, { startupMs }: Behavior): number =>
+  limits.recovery ? durationToMs(limits.recovery) : Math.max(MIN_RECOVERY_MS, 3 * startupMs);
+
+const getPodLabels = ({ object }: Workload) => object.spec.template.metadata?.labels ?? {};
+
+/** A workload's own selector may also match the pods of a canary, or those of a Job. */
+function select(workload: Workload, { workloads, placement }: ExperimentInput): PodSelector {
+  const { selector } = workload.object.spec;
+  const own = getPodLabels(workload);
+  const overlapping = workloads
+    .filter((other) => other !== workload && other.namespace === workload.namespace)
+    .map(getPodLabels)
+    .filter((labels) => matchesLabelSelector(selector, labels));
+  const keys = overlapping.flatMap(
+    (labels) => Object.keys({ ...own, ...labels }).find((key) => own[key] !== labels[key]) ?? [],
+  );
+
+  const distinctions = [...new Set([...keys, "job-name"])].map((key) => {
+    const value = own[key];
+    return value === undefined
+      ? { key, operator: "DoesNotExist" }
+      : { key, operator: "In", values: [value] };
+  });
+  return {
+    namespaces: [placeNamespace(placement, workload.namespace)],
+    labelSelectors: selector.matchLabels,
+    expressionSelectors: [...(selector.matchExpressions ?? []), ...distinctions],
+  };
+}
+
+/** The time until a probe that begins to fail has reached its threshold. */
+function getReactionMs(probe: Probe | undefined): number {
+  if (!probe || probe.tcpSocket) return 0;
+  const { periodSeconds = 10, failureThreshold = 3, timeoutSeconds = 1 } = probe;
+  return 1000 * (Math.max(periodSeconds, timeoutSeconds) * failureThreshold + timeoutSeconds + 2);
+}
+
+/** How long replacing all pods of these workloads, one after another, may take. */
+function getOperationMs(workloads: readonly Workload[], { startupMs }: Behavior): number {
+  const times = workloads.map(({ replicas, object: { spec } }) => {
+    const graceSeconds = Number(spec.template.spec?.terminationGracePeriodSeconds ?? 0);
+    return replicas * (2 * startupMs + 1000 * (graceSeconds + (spec.minReadySeconds ?? 0)));
+  });
+  return OPERATION_MARGIN_MS + Math.max(0, ...times);
+}
+
+interface Step {
+  template: FaultTemplate;
+  /** How long it lasts, or for an operation how long it may take. */
+  durationMs: number;
+  hasDeadline: boolean;
+}
+
+function buildStep(input: ExperimentInput): Step {
+  const { scenario, workloads, behavior, config, placement, lostNode } = input;
+  const namespaces = [
+    ...new Set(workloads.map((each) => placeNamespace(placement, each.namespace))),
+  ];
+  const target = workloads.find(({ id }) => id === scenario.target);
+  const selector = target ? select(target, input) : { namespaces };
+  const container = target && findServingContainer(target)?.name;
+
+  const lasting = (template: FaultTemplate, durationMs: number): Step => {
+    return { template, durationMs, hasDeadline: true };
+  };
+  const once = (template: FaultTemplate, durationMs = 0): Step => {
+    return { template, durationMs, hasDeadline: false };
+  };
+  const operationMs = getOperationMs(target ? [target] : workloads, behavior);
+  const timeout = toSeconds(operationMs);
+
+  switch (scenario.type) {
+    case "rollout":
+    case "scale-down":
+      return once(buildTemplate(scenario.type, "pods", { selector, timeout }), 2 * operationMs);
+
+    case "broken-rollout": {
+      const template = buildTemplate(scenario.type, "pods", { selector, container, timeout });
+      return once(template, 2 * operationMs);
+    }
+
+    case "drain": {
+      const template = buildTemplate("maintenance", "nodes", {
+        onlyNamespaces: namespaces,
+        timeout,
+      });
+      return once(template, 3 * operationMs);
+    }
+
+    case "crash":
+      return once(
+        buildTemplate("kill", "pods", { mode: "one", selector, containerNames: [container] }),
+      );
+
+    case "dependency-down": {
+      const reactions = workloads
+        .filter(({ id }) => behavior.calls.some(({ from, to }) => from === id && to === target?.id))
+        .flatMap(listContainers)
+        .map(({ livenessProbe }) => getReactionMs(livenessProbe));
+      const durationMs = Math.min(MAX_OUTAGE_MS, Math.max(OUTAGE_MS, ...reactions));
+      return lasting(buildTemplate("down", "pods", { mode: "all", selector }), durationMs);
+    }
+
+    case "dependency-slow": {
+      const timeoutMs = durationToMs(config.limits.timeout);
+      const callers = { mode: "all", selector: { namespaces } };
+      const delay = { latency: toSeconds(2 * timeoutMs) };
+      const template = buildTemplate("delay", "pods", {
+        mode: "all",
+        selector,
+        target: callers,
+        delay,
+      });
+      return lasting(template, timeoutMs + OUTAGE_MS / 2);
+    }
+
+    case "dns-outage":
+      return lasting(buildTemplate("dns", "pods", { mode: "all", selector }), OUTAGE_MS);
+
+    case "cold-start":
+      // Without a grace period, a StatefulSet's new pod would run next to the old one.
+      return once(buildTemplate("pod-kill", "pods", { mode: "all", selector, gracePeriod: 1 }));
+
+    case "power-failure": {
+      assert(lostNode, "a node was chosen");
+      const fields = { mode: "all", address: [lostNode] };
+      return lasting(buildTemplate("power-off", "nodes", fields), POWER_FAILURE_MS);
+    }
+  }
+}
+
+/** Returns the text of the experiment's file. */
+export function writeScenario(input: ExperimentInput): string {
+  const { scenario, workloads, behavior, config, placement } = input;
+  const { template, durationMs, hasDeadline } = buildStep(input);
+  const { timeout, failedRequests } = config.limits;
+  const recoveryMs = getRecoveryMs(config, behavior);
+
+  const steadyState = workloads.map(({ id, kind, namespace, name }) => ({
+    name: id,
+    ready: { kind, namespace: placeNamespace(placement, namespace), name },
+  }));
+  const load = behavior.requests.map((request, i, { length }) => ({
+    name: length > 1 ? `${request.backend.name}-${i + 1}` : request.backend.name,
+    perSecond: config.perSecond / length,
+    timeout,
+    http: toHttpTarget(request, placement),
+  }));
+
+  return writeExperiment(scenario.name, {
+    description: `${scenario.title.replace(/^a/, "A")}.`,
+    proxyMode: "nftables",
+    steadyState,
+    load,
+    faults: workflow(hasDeadline ? toSeconds(durationMs) : "", template),
+    recoveryTimeout: toSeconds(recoveryMs),
+    expect: {
+      recovery: toSeconds(durationMs + recoveryMs),
+      ...(isGraceful(scenario) && { failedRequests }),
+      ...(scenario.type === "dependency-slow" && {
+        latencyP99: formatDuration(0.95 * durationToMs(timeout)),
+      }),
+    },
+  });
+}

@@ -1,0 +1,83 @@
+// Decides which scenarios apply to an application. Pure.
+import { findRolloutProblem } from "@flotilla/chaos-runner";
+import type { Behavior, Workload } from "../model/application.ts";
+import { SCENARIO_TYPES, type Scenario, type ScenarioType } from "../model/scenario.ts";
+
+const MAX_NAME_LENGTH = 63;
+
+interface Definition {
+  /** For a scenario that hits one workload, its name follows. */
+  title: string;
+  /** Whether it hits this workload. Undefined if it concerns the whole application. */
+  hits?: (workload: Workload, behavior: Behavior) => boolean;
+}
+
+const isReached = ({ id }: Workload, { reached }: Behavior) => reached.includes(id);
+const canRollOut = ({ object }: Workload) => findRolloutProblem(object) === undefined;
+
+const DEFINITIONS: Record<ScenarioType, Definition> = {
+  // Even without requests, it shows whether pods exit in time.
+  rollout: { title: "a rollout of", hits: canRollOut },
+  "broken-rollout": {
+    title: "a broken rollout of",
+    hits: (workload, behavior) => canRollOut(workload) && isReached(workload, behavior),
+  },
+  "scale-down": {
+    title: "a scale-down of",
+    hits: (workload, behavior) =>
+      workload.kind !== "DaemonSet" && workload.replicas > 1 && isReached(workload, behavior),
+  },
+  crash: { title: "a crash of", hits: isReached },
+  "dependency-down": {
+    title: "an outage of",
+    hits: ({ id }, { calls }) => calls.some(({ to }) => to === id),
+  },
+  "dependency-slow": {
+    title: "a slowdown of",
+    hits: ({ id }, { calls, reached }) =>
+      calls.some(({ from, to }) => to === id && reached.includes(from)),
+  },
+  "dns-outage": { title: "a DNS outage" },
+  "cold-start": { title: "a cold start" },
+  "power-failure": { title: "a node's power failure" },
+  drain: { title: "a drain of each node" },
+};
+
+/** Returns the scenarios in the order in which they run. Entry points come first. */
+export function listScenarios(workloads: readonly Workload[], behavior: Behavior): Scenario[] {
+  const rank = ({ id }: Workload) => [...behavior.reached, id].indexOf(id);
+  const sorted = workloads.toSorted((a, b) => rank(a) - rank(b));
+
+  return SCENARIO_TYPES.flatMap((type): Scenario[] => {
+    const { title, hits } = DEFINITIONS[type];
+    if (!hits) return [{ name: type, type, title }];
+
+    return sorted.flatMap((workload, i) => {
+      const { id } = workload;
+      if (!hits(workload, behavior)) return [];
+      const name = `${type}-${id}`;
+      const isLabel = name.length <= MAX_NAME_LENGTH && !name.includes(".");
+      return {
+        name: isLabel ? name : `${type}-${i + 1}`,
+        type,
+        title: `${title} ${id}`,
+        target: id,
+      };
+    });
+  });
+}
+
+/**
+ * @param wanted names or types. Without any, all are selected
+ * @throws Error if one matches nothing
+ */
+export function selectScenarios(all: readonly Scenario[], wanted: readonly string[]): Scenario[] {
+  const matches = ({ name, type }: Scenario, word: string) => word === name || word === type;
+  const missing = wanted.find((word) => !all.some((scenario) => matches(scenario, word)));
+  if (missing !== undefined) {
+    throw new Error(
+      `--scenario ${missing} doesn't apply to this application, which has ${all.map(({ name }) => name).join(", ")}`,
+    );
+  }
+  return all.filter((each) => wanted.length === 0 || wanted.some((word) => matches(each, word)));
+}

@@ -1,0 +1,83 @@
+import { escapeXml as e, list, logsHtml, page, section, timeline } from "@flotilla/chaos-runner";
+import { describeCause, type Finding, type ScenarioResult } from "../run/result.ts";
+import {
+  buildHeadline,
+  type Fact,
+  formatFailures,
+  formatPatch,
+  formatTitle,
+  listDetails,
+  listPatchFiles,
+  type Report,
+  summarizeResult,
+} from "./report.ts";
+
+/** Further scenarios only have their timelines, so that the page stays small enough to post. */
+const MAX_LOGS = 6;
+
+const formatFacts = (facts: readonly Fact[]): string =>
+  `<dl>${facts.map(([label, text]) => `<dt>${e(label)}</dt><dd>${e(text)}</dd>`).join("")}</dl>`;
+
+function drawTimeline(title: string, result: ScenarioResult | undefined): string {
+  const [run] = result?.outcome?.runs ?? [];
+  return run ? `<details><summary>${title}</summary>${timeline(run)}</details>` : "";
+}
+
+function findingHtml(finding: Finding, i: number): string {
+  const { cause, result, proof } = finding;
+  const patches = listPatchFiles(finding).map(
+    (file) => `<p class="caption">${e(file.path)}</p><pre>${e(formatPatch(file))}</pre>`,
+  );
+  return [
+    `<h3>${i + 1}. ${e(formatTitle(finding))}</h3>`,
+    `<ul class="reasons ${cause.accepted ? "inconclusive" : "failed"}"><li>${e(describeCause(cause, result))}.</li></ul>`,
+    formatFacts(listDetails(finding)),
+    ...patches,
+    drawTimeline("Timeline", result),
+    drawTimeline("Timeline with the patches", proof?.after),
+  ].join("");
+}
+
+function scenarioHtml(result: ScenarioResult, hasLogs: boolean): string {
+  const { scenario, verdict, causes, outcome, requests } = result;
+  const [run] = outcome?.runs ?? [];
+  const failures = requests > 0 && `failed requests: ${formatFailures(result)}`;
+  const details = [failures, summarizeResult(result)].filter(Boolean).join("; ");
+  const body = [
+    list(causes.map((cause) => `${describeCause(cause, result)}.`)),
+    run ? timeline(run) : "",
+    run && hasLogs ? logsHtml(run) : "",
+  ];
+  return `<details class="run ${verdict}"><summary>${e(scenario.name)} <b>${verdict}</b> <span class="soft">${e(details)}</span></summary>${body.join("")}</details>`;
+}
+
+/** A self-contained page: the findings with their patches, and then every scenario. */
+export function toHtml(report: Report): string {
+  const { name, date, verdict, findings, results } = report;
+  const headline = buildHeadline(report);
+
+  // Where the cause is unknown, logs are all that there is.
+  const isUnknown = ({ causes }: ScenarioResult) => causes.some(({ name }) => name === "unknown");
+  const withLogs = results
+    .filter((result) => result.verdict !== "passed")
+    .sort((a, b) => Number(isUnknown(b)) - Number(isUnknown(a)))
+    .slice(0, MAX_LOGS);
+
+  const sections = [
+    section("Findings", findings.map(findingHtml).join("\n")),
+    section(
+      "Scenarios",
+      results.map((each) => scenarioHtml(each, withLogs.includes(each))).join("\n"),
+    ),
+    section("Notes", list(report.notes.map((note) => `${note}.`))),
+    section("Conditions", formatFacts([...report.plan, ...report.conditions])),
+  ];
+  return page(
+    `${name}: ${headline}`,
+    `<header class="${verdict}">
+<div class="masthead"><span class="badge">${verdict.toUpperCase()}</span><b>${e(name)}</b><time class="soft">${e(date.replace(/T(\d+:\d+).*/, " $1 UTC"))}</time></div>
+<h1 class="sentence">${e(headline)}</h1>
+</header>
+${sections.join("")}`,
+  );
+}

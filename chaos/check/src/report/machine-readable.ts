@@ -1,0 +1,93 @@
+import { escapeXml as e } from "@flotilla/chaos-runner";
+import { describeCause, type JudgedCause, listFlaws, type ScenarioResult } from "../run/result.ts";
+import { buildHeadline, listPatchFiles, type Report } from "./report.ts";
+
+const causeToJson = (cause: JudgedCause) => ({
+  cause: cause.name,
+  workload: cause.workload,
+  failedRequests: cause.failures.length,
+  unavoidable: cause.isUnavoidable,
+  text: cause.text,
+  accepted: cause.accepted,
+});
+
+const resultToJson = (result: ScenarioResult) => ({
+  name: result.scenario.name,
+  type: result.scenario.type,
+  target: result.scenario.target,
+  verdict: result.verdict,
+  remark: result.remark,
+  requests: result.requests,
+  failedRequests: result.failedRequests,
+  alone: result.wasAlone,
+  durationMs: Math.round(result.durationMs),
+  causes: result.causes.map(causeToJson),
+});
+
+/** docs/guides/check.md describes the fields. */
+export function toJson(report: Report): string {
+  const { name, date, verdict, plan, conditions, notes, blockedEgress } = report;
+  const findings = report.findings.map((finding) => {
+    const { id, cause, result, scenarios, wasHidden, proof } = finding;
+    return {
+      id,
+      ...causeToJson(cause),
+      text: describeCause(cause, result),
+      advice: cause.advice,
+      scenarios,
+      hidden: wasHidden,
+      proof: proof && {
+        proved: proof.isProved,
+        problem: proof.problem,
+        before: resultToJson(result),
+        after: proof.after && resultToJson(proof.after),
+      },
+      patches: listPatchFiles(finding).map(({ path }) => path),
+    };
+  });
+
+  const json = {
+    application: name,
+    date,
+    verdict,
+    headline: buildHeadline(report),
+    findings,
+    scenarios: report.results.map(resultToJson),
+    plan: Object.fromEntries(plan),
+    conditions: Object.fromEntries(conditions),
+    notes,
+    blockedEgress,
+  };
+  return `${JSON.stringify(json, null, 2)}\n`;
+}
+
+function toTestCase(name: string, result: ScenarioResult): string {
+  const { scenario, verdict, causes, remark = "", durationMs } = result;
+  const describe = (cause: JudgedCause) => `${describeCause(cause, result)}. ${cause.advice ?? ""}`;
+  const flaws = listFlaws(result).filter(({ accepted }) => !accepted);
+  const others = causes.filter((cause) => !flaws.includes(cause));
+
+  const body = [
+    verdict === "failed" &&
+      `<failure message="${e(flaws.map((cause) => cause.name).join(", "))}">${e(flaws.map(describe).join("\n"))}</failure>`,
+    verdict === "inconclusive" && `<error message="inconclusive">${e(remark)}</error>`,
+    others.length > 0 && `<system-out>${e(others.map(describe).join("\n"))}</system-out>`,
+  ];
+  const time = (durationMs / 1000).toFixed(3);
+  return `    <testcase classname="${e(name)}" name="${e(scenario.name)}" time="${time}">${body.filter(Boolean).join("")}</testcase>\n`;
+}
+
+/** Each scenario is a test case. An interruption is one more, so that the suite doesn't pass. */
+export function toJUnit({ name, verdict, results }: Report): string {
+  const cases = results.map((result) => toTestCase(name, result));
+  const count = (wanted: string) => results.filter((result) => result.verdict === wanted).length;
+  const isAborted = verdict === "aborted";
+  if (isAborted) {
+    cases.push(
+      `    <testcase classname="${e(name)}" name="check"><error message="aborted"/></testcase>\n`,
+    );
+  }
+
+  const counts = `tests="${cases.length}" failures="${count("failed")}" errors="${count("inconclusive") + Number(isAborted)}"`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${e(name)}" ${counts}>\n${cases.join("")}  </testsuite>\n</testsuites>\n`;
+}

@@ -1,0 +1,206 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { sleep } from "@flotilla/base";
+import type { Outcome, Proof } from "@flotilla/chaos-runner";
+import { FakeClock } from "@flotilla/testing/sim/clock.ts";
+import type { Copy } from "../copies/copies.ts";
+import type { Cause, CauseName } from "../diagnoses/index.ts";
+import { patchWorkload } from "../diagnoses/patches.ts";
+import { readConfig } from "../input/config.ts";
+import type { Scenario, ScenarioType } from "../model/scenario.ts";
+import { toJUnit } from "../report/machine-readable.ts";
+import { listPatchFiles } from "../report/report.ts";
+import { createWorkload, fail } from "../testing/fixtures.ts";
+import { Lanes } from "./lanes.ts";
+import { proveFixes } from "./prove.ts";
+import { decideVerdict, judgeCauses, listFindings, type ScenarioResult } from "./result.ts";
+import { findDoubt } from "./run-scenario.ts";
+
+const web = createWorkload("web");
+const scenario = (name: string, type: ScenarioType = "rollout"): Scenario => ({
+  name,
+  type,
+  title: name,
+});
+const SCENARIOS = [..."abcdefg"].map((name) => scenario(name)).concat(scenario("drain", "drain"));
+
+const cause = (name: CauseName, replicas?: number): Cause => ({
+  name,
+  workload: "web",
+  isUnavoidable: false,
+  failures: [fail(0)],
+  text: name,
+  ...(replicas && { patches: [patchWorkload(web, { replicas })] }),
+});
+
+const result = (of: Scenario, ...causes: Cause[]): ScenarioResult => ({
+  scenario: of,
+  verdict: causes.length > 0 ? "failed" : "passed",
+  requests: 100,
+  failedRequests: causes.length,
+  causes,
+  wasAlone: true,
+  durationMs: 0,
+});
+
+/** @param find gets a scenario's name, and how many copies exist */
+async function runLanes(
+  find: (name: string, copies: number) => Cause[],
+  { canCopy = true, damaging = "" } = {},
+) {
+  const clock = new FakeClock();
+  const live = new Set<unknown>();
+  const runs: { name: string; copy: Copy; copies: number }[] = [];
+
+  const lanes = new Lanes([], undefined, {
+    clock,
+    maxLanes: 3,
+    timeoutMs: 0,
+    copies: {
+      async deploy(_, { isExtra }) {
+        if (isExtra && !canCopy) throw new Error("no room");
+        const placement = { namespaces: new Map() };
+        live.add(placement);
+        return { placement, workloads: [] };
+      },
+      refresh: async (copy) => copy,
+      remove: async (placement) => void live.delete(placement),
+    },
+    async verify() {},
+    async run(each, copy) {
+      await sleep(clock, 1);
+      const causes = find(each.name, live.size);
+      runs.push({ name: each.name, copy, copies: live.size });
+      await sleep(clock, 1000);
+      const outcome = { runs: [{ hasRecovered: each.name !== damaging }] } as Outcome;
+      return { ...result(each, ...causes), outcome };
+    },
+    onResult() {},
+    note() {},
+    signal: new AbortController().signal,
+  });
+
+  const running = lanes.runAll(SCENARIOS);
+  await clock.advanceAsync(60_000);
+  return { results: await running, runs };
+}
+
+test("scenarios share the lanes, but the first and those on nodes run alone", async () => {
+  const { results, runs } = await runLanes(() => []);
+  assert.equal(decideVerdict(results), "passed");
+  assert.deepEqual(
+    runs.map(({ copies }) => copies),
+    [1, 3, 3, 3, 3, 3, 3, 1],
+  );
+});
+
+test("a failure that only happens in parallel isn't reported", async () => {
+  const { results, runs } = await runLanes((name, copies) =>
+    name === "c" && copies > 1 ? [cause("unknown")] : [],
+  );
+  assert.equal(decideVerdict(results), "passed");
+  assert.equal(runs.filter(({ name }) => name === "c").length, 2);
+});
+
+test("a flaw is confirmed once, however many scenarios show it", async () => {
+  const { results, runs } = await runLanes((name) =>
+    "cde".includes(name) ? [cause("no-prestop")] : [],
+  );
+  const [finding, ...others] = listFindings(results);
+
+  assert.deepEqual(
+    [finding?.scenarios, finding?.result.wasAlone, others],
+    [["c", "d", "e"], true, []],
+  );
+  assert.equal(runs.length, SCENARIOS.length + 1);
+});
+
+test("without room for copies, one lane runs everything, and replaces a damaged copy", async () => {
+  const { results, runs } = await runLanes(() => [], { canCopy: false, damaging: "b" });
+  assert.equal(results.length, SCENARIOS.length);
+  assert.deepEqual(
+    runs.slice(0, 4).map(({ copy }) => copy.placement === runs[0]?.copy.placement),
+    [true, true, false, false],
+  );
+});
+
+test("accepted findings and tolerated failures are marked", () => {
+  const config = readConfig(undefined, []);
+  const causes = [
+    cause("single-replica"),
+    cause("no-prestop"),
+    { ...cause("sigterm-ignored"), failures: [] },
+  ];
+  const judge = (fields: object) =>
+    judgeCauses(causes, { ...config, ...fields }).map(({ accepted }) => accepted !== undefined);
+  const accept = (workload: string) => [{ cause: "single-replica", workload, reason: "demo" }];
+
+  assert.deepEqual(judge({ accept: accept("web") }), [true, false, false]);
+  assert.deepEqual(judge({ accept: accept("api") }), [false, false, false]);
+  assert.deepEqual(judge({ limits: { failedRequests: 1 } }), [false, false, false]);
+  assert.deepEqual(judge({ limits: { failedRequests: 2 } }), [true, true, false]);
+});
+
+test("a run that didn't recover is no pass, unless an accepted finding explains that", () => {
+  const run = { findings: [], proofs: [{ tookEffect: true } as Proof], hasRecovered: false };
+  assert.match(findDoubt(scenario("a"), run, []) ?? "", /didn't recover/);
+  assert.equal(findDoubt(scenario("a"), run, [cause("no-reconnection")]), undefined);
+  assert.equal(findDoubt(scenario("a"), { ...run, hasRecovered: true }, []), undefined);
+});
+
+/** @param rerun gets the patched number of replicas */
+async function prove(rerun: (replicas: number, of: Scenario) => ScenarioResult) {
+  const [first] = SCENARIOS as [Scenario];
+  const findings = listFindings([result(first, cause("single-replica", 3))]);
+  await proveFixes(findings, SCENARIOS, [web.object], {
+    onRound() {},
+    rerun: async ([object], scenarios) =>
+      scenarios.map((each) => rerun((object as any).spec.replicas, each)),
+  });
+  return findings.map((finding) => [finding.id, listPatchFiles(finding).length]);
+}
+
+test("a proved patch may reveal the next finding, which is proved in turn", async () => {
+  const found = await prove((replicas, of) =>
+    replicas === 3 ? result(of, cause("no-budget", 4)) : result(of),
+  );
+  assert.deepEqual(found, [
+    ["single-replica-web", 1],
+    ["no-budget-web", 1],
+  ]);
+});
+
+test("a patch isn't handed out if its cause stays, it breaks something, or the run has no verdict", async () => {
+  const reruns = [
+    (of: Scenario) => result(of, cause("single-replica")),
+    (of: Scenario) => result(of, cause("operation-blocked")),
+    (of: Scenario): ScenarioResult => ({ ...result(of), verdict: "inconclusive" }),
+  ];
+  for (const rerun of reruns) {
+    assert.deepEqual(await prove((_, of) => rerun(of)), [["single-replica-web", 0]]);
+  }
+});
+
+test("JUnit tells failures from scenarios without a verdict, and an interruption from a pass", () => {
+  const results = [
+    result(scenario("a"), cause("no-prestop")),
+    { ...result(scenario("b")), verdict: "inconclusive" as const },
+  ];
+  const report = {
+    name: "shop",
+    date: "",
+    plan: [],
+    conditions: [],
+    notes: [],
+    blockedEgress: [],
+    findings: [],
+  };
+  assert.match(
+    toJUnit({ ...report, results, verdict: "failed" }),
+    /tests="2" failures="1" errors="1"/,
+  );
+  assert.match(
+    toJUnit({ ...report, results: [], verdict: "aborted" }),
+    /tests="1" failures="0" errors="1"/,
+  );
+});

@@ -1,0 +1,109 @@
+// What the scenarios have shown, and the verdict. Pure.
+import type { Outcome, Verdict } from "@flotilla/chaos-runner";
+import type { Cause } from "../diagnoses/index.ts";
+import type { CheckConfig } from "../input/config.ts";
+import type { Scenario } from "../model/scenario.ts";
+
+export interface JudgedCause extends Cause {
+  /** Why the user accepts it. */
+  accepted?: string | undefined;
+}
+
+export interface ScenarioResult {
+  scenario: Scenario;
+  verdict: Exclude<Verdict, "aborted">;
+  /** Why it is inconclusive, or what a pass doesn't show. */
+  remark?: string | undefined;
+  requests: number;
+  failedRequests: number;
+  causes: JudgedCause[];
+  /** Whether no other scenario ran at the same time. */
+  wasAlone: boolean;
+  durationMs: number;
+  /** The experiment's file, for the namespaces of the manifests. Undefined if it couldn't run. */
+  experiment?: string;
+  outcome?: Outcome;
+}
+
+/** One flaw, however many scenarios show it. */
+export interface Finding {
+  /** Such as "no-prestop-web". */
+  id: string;
+  cause: JudgedCause;
+  /** The first one that shows it. */
+  result: ScenarioResult;
+  /** The names of all that do. */
+  scenarios: string[];
+  /** Whether it only appeared with the patches for other findings. */
+  wasHidden: boolean;
+  proof?: Proof;
+}
+
+export interface Proof {
+  isProved: boolean;
+  /** The same scenario with the patches. Undefined if the patched application didn't start. */
+  after: ScenarioResult | undefined;
+  /** Why it isn't proved. */
+  problem?: string | undefined;
+}
+
+/** An unknown cause in one scenario says nothing about that in another. */
+export function identifyCause({ name, workload }: Cause, scenario: Scenario): string {
+  const isVague = name === "unknown" || name === "operation-blocked";
+  return [name, isVague ? scenario.name : workload].filter(Boolean).join("-");
+}
+
+export const listFlaws = ({ causes }: Pick<ScenarioResult, "causes">): JudgedCause[] =>
+  causes.filter(({ isUnavoidable }) => !isUnavoidable);
+
+export const listFindingIds = (result: ScenarioResult): string[] =>
+  listFlaws(result).map((cause) => identifyCause(cause, result.scenario));
+
+/** Applies the user's limits and accepted findings. */
+export function judgeCauses(causes: readonly Cause[], config: CheckConfig): JudgedCause[] {
+  const { failedRequests: limit } = config.limits;
+  const findAcceptance = ({ name, workload }: Cause) =>
+    config.accept.find((each) => each.cause === name && (each.workload ?? workload) === workload);
+
+  const counted = causes.filter((cause) => !cause.isUnavoidable && !findAcceptance(cause));
+  const isWithinLimit = new Set(counted.flatMap(({ failures }) => failures)).size <= limit;
+  return causes.map((cause) => {
+    const isTolerated = isWithinLimit && cause.failures.length > 0 && counted.includes(cause);
+    const tolerance = isTolerated ? `limits.failedRequests is ${limit}` : undefined;
+    return { ...cause, accepted: findAcceptance(cause)?.reason ?? tolerance };
+  });
+}
+
+/** Groups the flaws of all scenarios, in the order in which they were found. */
+export function listFindings(results: readonly ScenarioResult[]): Finding[] {
+  const all = results.flatMap((result) =>
+    listFlaws(result).map((cause) => ({
+      id: identifyCause(cause, result.scenario),
+      cause,
+      result,
+    })),
+  );
+  const weigh = ({ cause, result }: (typeof all)[number]) =>
+    2 * Number(!cause.accepted) + Number(result.wasAlone);
+
+  return [...Map.groupBy(all, ({ id }) => id).values()].flatMap((same) => {
+    const [best] = same.toSorted((a, b) => weigh(b) - weigh(a));
+    const scenarios = [...new Set(same.map(({ result }) => result.scenario.name))];
+    return best ? { ...best, scenarios, wasHidden: false } : [];
+  });
+}
+
+/** A finding is certain, so it outweighs a scenario without a verdict. */
+export function decideVerdict(results: readonly ScenarioResult[]): ScenarioResult["verdict"] {
+  const verdicts = results.map(({ verdict }) => verdict);
+  if (verdicts.includes("failed")) return "failed";
+  return verdicts.includes("inconclusive") || results.length === 0 ? "inconclusive" : "passed";
+}
+
+/** "93 of 870 requests failed in a rollout of web: web-7f9 closed its port …" */
+export function describeCause({ failures, text }: Cause, result: ScenarioResult): string {
+  const { requests, scenario } = result;
+  return failures.length > 0
+    ? `${failures.length} of ${requests} requests failed in ${scenario.title}: ${text}`
+    : `In ${scenario.title}, ${text}`;
+}

@@ -1,0 +1,184 @@
+import type { Pod } from "@flotilla/api";
+import type { Experiment } from "@flotilla/chaos-experiment";
+import {
+  durationToMs,
+  findWorkload,
+  isSameWorkload,
+  readExperiment,
+} from "@flotilla/chaos-experiment";
+import type { Outcome, Run } from "@flotilla/chaos-runner";
+import { countedSamples, isFailure } from "@flotilla/chaos-runner";
+import { loadText } from "@flotilla/process";
+import type { Copy } from "../copies/copies.ts";
+import type { Evidence } from "../diagnoses/diagnosis.ts";
+import { diagnose } from "../diagnoses/index.ts";
+import type { CheckConfig } from "../input/config.ts";
+import { AS_WRITTEN, type Behavior, placeNamespace } from "../model/application.ts";
+import type { Scenario } from "../model/scenario.ts";
+import type { Recorder } from "../observe/recorder.ts";
+import { writeScenario } from "../plan/experiment.ts";
+import { isPodOf } from "../plan/learn.ts";
+import { judgeCauses, listFlaws, type ScenarioResult } from "./result.ts";
+
+const CREDENTIAL_HEADER = /auth|cookie|token|key|secret|password/i;
+
+export interface ScenarioDeps {
+  config: CheckConfig;
+  behavior: Behavior;
+  recorder: Recorder;
+  /** The names of the running workers. */
+  workers: readonly string[];
+  /** Performs the experiment's only run. `text` is for its report. */
+  runExperiment: (experiment: Experiment, text: string) => Promise<Outcome>;
+}
+
+/**
+ * Chooses the worker whose failure is most likely to show a flaw: one with all replicas of a
+ * workload, or else the one with the most pods that requests depend on.
+ */
+function chooseLostNode(
+  { placement, workloads }: Copy,
+  { reached, requests }: Pick<Behavior, "reached" | "requests">,
+  workers: readonly string[],
+  pods: readonly Pod[],
+): string | undefined {
+  const listOn = (node: string) =>
+    pods.filter(({ spec, metadata }) => spec?.nodeName === node && !metadata.deletionTimestamp);
+
+  const score = (node: string) =>
+    workloads.reduce((sum, workload) => {
+      if (!reached.includes(workload.id)) return sum;
+      const ref = { ...workload, namespace: placeNamespace(placement, workload.namespace) };
+      const { length } = listOn(node).filter((pod) => isSameWorkload(ref, findWorkload(pod)));
+      return sum + (length >= workload.replicas ? 100 * length : length);
+    }, 0);
+
+  // The cluster's Ingress proxy has one replica, which says nothing about the application.
+  const isProxied = requests.some(({ route }) => route.kind !== "Service");
+  const hasProxy = (node: string) =>
+    listOn(node).some(
+      ({ metadata }) =>
+        metadata.namespace === "kube-system" && metadata.labels?.["k8s-app"] === "ingress",
+    );
+  const [node] = workers
+    .filter((each) => score(each) > 0 && !(isProxied && hasProxy(each)))
+    .sort((a, b) => score(b) - score(a));
+  return node;
+}
+
+function collectEvidence(
+  scenario: Scenario,
+  { placement, workloads }: Copy,
+  run: Run,
+  lostNode: string | undefined,
+  { behavior, config, recorder }: ScenarioDeps,
+): Evidence {
+  const { steadyMs, injectedMs: startMs, endMs, faultsEndedMs = endMs } = run.observations;
+  const namespaces = [...placement.namespaces.values()];
+  const pods = recorder
+    .listPods(namespaces)
+    .filter(({ termination }) => !termination || termination.sinceMs >= steadyMs);
+
+  return {
+    scenario,
+    calls: behavior.calls,
+    reached: behavior.reached,
+    workloads: workloads.map((workload) => ({
+      ...workload,
+      pods: pods.filter((pod) => isPodOf(pod, workload, placement)),
+    })),
+    connections: recorder
+      .listConnections(steadyMs)
+      .filter(({ server }) => namespaces.includes(server.namespace)),
+    startMs,
+    faultEndMs: faultsEndedMs,
+    endMs,
+    lostNode,
+    blocked: run.findings.filter(({ blocked }) => blocked),
+    hasRecovered: run.hasRecovered,
+    requestTimeoutMs: durationToMs(config.limits.timeout),
+  };
+}
+
+/** Reports are often published, as with a pull request. */
+function redact(behavior: Behavior): Behavior {
+  const requests = behavior.requests.map((request) => {
+    const headers = Object.entries(request.headers ?? {}).map(([name, value]) => [
+      name,
+      CREDENTIAL_HEADER.test(name) ? "REDACTED" : value,
+    ]);
+    return { ...request, headers: Object.fromEntries(headers) };
+  });
+  return { ...behavior, requests };
+}
+
+/** Returns why a run without a finding is no pass. */
+export function findDoubt(
+  { type }: Scenario,
+  { findings, proofs, hasRecovered }: Pick<Run, "findings" | "proofs" | "hasRecovered">,
+  causes: ScenarioResult["causes"],
+): string | undefined {
+  // For example, a pod that no request reaches was never replaced.
+  if (!hasRecovered && listFlaws({ causes }).length === 0) {
+    return "the application didn't recover, and nothing explains why";
+  }
+
+  const unproven = findings.find(({ kind }) => kind === "unproven");
+  if (unproven) return unproven.reason;
+  if (proofs.some(({ tookEffect }) => tookEffect) || type === "dns-outage") return undefined;
+  return `the fault had no effect: ${proofs[0]?.effect ?? "it found no target"}`;
+}
+
+/** Runs a scenario on a copy that is ready, and explains what has failed. */
+export async function runScenario(
+  scenario: Scenario,
+  copy: Copy,
+  deps: ScenarioDeps,
+): Promise<Omit<ScenarioResult, "wasAlone" | "durationMs">> {
+  const { behavior, config, recorder, workers } = deps;
+  const nothing = { scenario, requests: 0, failedRequests: 0, causes: [] };
+
+  const isPowerFailure = scenario.type === "power-failure";
+  const pods = recorder.view.pods.lister.list();
+  const lostNode = isPowerFailure ? chooseLostNode(copy, behavior, workers, pods) : undefined;
+  if (isPowerFailure && !lostNode) {
+    const remark = "its pods only run on control plane nodes, or next to the Ingress proxy";
+    return { ...nothing, verdict: "inconclusive", remark };
+  }
+
+  const input = { scenario, workloads: copy.workloads, behavior, config, lostNode };
+  const text = writeScenario({ ...input, placement: copy.placement });
+  const saved = writeScenario({ ...input, behavior: redact(behavior), placement: AS_WRITTEN });
+  const outcome = await deps.runExperiment(readExperiment(text, scenario.name), saved);
+  const ran = { experiment: saved, outcome };
+  const [run] = outcome.runs;
+  if (!run || run.aborted) {
+    return { ...nothing, ...ran, verdict: "inconclusive", remark: outcome.reasons.join("; ") };
+  }
+
+  const samples = run.observations.series
+    .filter(({ kind }) => kind === "http")
+    .flatMap((series) => countedSamples(series, run.observations));
+  const failures = samples.filter(isFailure);
+  const evidence = collectEvidence(scenario, copy, run, lostNode, deps);
+  const causes = judgeCauses(diagnose(evidence, failures), config);
+  const result = { ...nothing, ...ran, requests: samples.length, failedRequests: failures.length };
+
+  // CPU starvation causes timeouts and lost events, but none of the causes that have evidence.
+  const excuse = run.load.isBusy
+    ? `the host was busy: ${loadText(run.load)}`
+    : recorder.hasOverflowed(evidence.startMs) && "a node has lost events of connections";
+  const certain = causes.filter(
+    ({ name }) => !excuse || !["unknown", "operation-blocked"].includes(name),
+  );
+  if (listFlaws({ causes: certain }).some(({ accepted }) => !accepted)) {
+    return { ...result, causes: certain, verdict: "failed" };
+  }
+
+  const doubt = (certain.length < causes.length && excuse) || findDoubt(scenario, run, causes);
+  if (doubt) return { ...result, causes: certain, verdict: "inconclusive", remark: doubt };
+
+  const isIdle = !run.proofs.some(({ tookEffect }) => tookEffect);
+  const remark = isIdle ? "no pod looked up a name meanwhile" : undefined;
+  return { ...result, causes, verdict: "passed", remark };
+}

@@ -1,0 +1,1 @@
+export { createChaosController } from "./app.ts";
