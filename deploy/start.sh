@@ -6,6 +6,7 @@
 #   wait-until-up  the health check of `up` in docker-compose.yml
 #   is-ready       the health check of `agent`
 #   pod-node …     one node of a cluster whose nodes are pods in a host cluster (docs/guides/helm.md)
+#   prepare        only sets up the container for clusters (.devcontainer/devcontainer.json)
 #   COMMAND        any other command in the image
 set -u
 AGENTS=$FLOTILLA_HOME/flotilla/run/agents
@@ -166,5 +167,6 @@ case "${1:-up}" in
     shift
     single_node node --max-old-space-size=256 /opt/flotilla/dist/bootstrap.mjs pod "$@"
     ;;
+  prepare) has_rights && own_system ;;
   *) exec "$@" ;;
 esac
