@@ -22,7 +22,7 @@ One run of all scenarios takes about 20 minutes on each side.
   --shortcuts                    turn on one failover shortcut at a time, and exit with 1 unless
                                  each is caught; the words select shortcuts
   --runs N                       runs of each scenario (default: 5)
-  --record                       save the results, and update docs/results/failure-fidelity.md
+  --record                       save the results, and update docs/results/tables/failures.md
   --resume                       keep the recorded runs, and only add the missing ones
 
 Scenarios: ${Object.keys(SCENARIOS).join(", ")}`;

@@ -5,8 +5,8 @@ import { readRuns } from "./recordings.ts";
 import { SCENARIOS } from "./scenarios.ts";
 import { findEvidence, WITNESSES } from "./shortcuts.ts";
 
-export const PAGE = new URL("../../../docs/results/failure-fidelity.md", import.meta.url);
-const PLOT = new URL("../images/failure-fidelity.svg", PAGE);
+export const PAGE = new URL("../../../docs/results/tables/failures.md", import.meta.url);
+const PLOT = new URL("../../images/failure-fidelity.svg", PAGE);
 const MARKER = "<!-- The rest is written by npm run compare -- failures --record. -->\n";
 
 const SIDES = [
