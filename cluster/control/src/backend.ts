@@ -53,7 +53,10 @@ export interface FaultBackend {
  */
 export interface ControlBackend extends FaultBackend {
   readonly clock: Clock;
-  /** The handler adds the faults that could not be healed to the warnings. */
+  /**
+   * Returns the cluster's status. The handler adds the faults that could not be healed to the
+   * warnings.
+   */
   status(): Promise<StatusReply>;
   /**
    * Returns the leader's identity, which starts with the name of its node ("cp1_7"), or undefined
@@ -66,9 +69,9 @@ export interface ControlBackend extends FaultBackend {
     config: ClusterConfig,
     options: Omit<UpRequest, "config"> & { steps: Steps; canceled: AbortSignal },
   ): Promise<void>;
-  /** @param node empty for the whole cluster */
+  /** Starts a node, or the whole cluster if `node` is empty. */
   start?(node: string, timeoutMs: number, steps: Steps): Promise<void>;
-  /** @param node empty for the whole cluster */
+  /** Stops a node, or the whole cluster if `node` is empty. */
   stop?(node: string, steps: Steps): Promise<void>;
   /** Starts what faults need in advance, so that the first one takes effect without a delay. */
   prepareFaults?(): Promise<void>;
@@ -82,9 +85,14 @@ export interface ControlBackend extends FaultBackend {
   etcdAccess?(): EtcdAccessReply | Promise<EtcdAccessReply>;
   /** Returns the socket of the agent that runs a shell on a node. */
   nodeShell?(node: string): NodeShellReply | Promise<NodeShellReply>;
-  /** @param once whether the URL's token is valid only once */
+  /**
+   * Returns the dashboard's login URL.
+   * @param once whether the URL's token is valid only once
+   */
   dashboard?(once: boolean): DashboardReply;
-  /** The request's namespace is never empty. */
+  /**
+   * Returns the URLs at which the host reaches a Service. The request's namespace is never empty.
+   */
   serviceUrls?(request: ServiceUrlRequest): Promise<string[]>;
   /**
    * Returns the path of a Unix socket that forwards to an address (host:port) in the cluster's

@@ -3,7 +3,9 @@ import { SpecError } from "@flotilla/cluster-spec";
 import { Code, type ResponseStream, RpcError, STACK_METADATA_KEY } from "@flotilla/rpc";
 import { DataLossError, HealedFaultError, HostAccessError, NoSuchFaultError } from "./errors.ts";
 
-/** Trailers are limited to a few kilobytes. */
+/**
+ * The maximum length of a stack trace in a response. gRPC trailers are limited to a few kilobytes.
+ */
 const MAX_STACK_CHARS = 2000;
 
 /**
@@ -37,7 +39,10 @@ export const unaryHandler =
     }
   };
 
-/** The same for a server-streaming handler. Its signal aborts when the client disconnects. */
+/**
+ * Wraps a server-streaming handler so that its errors reach the client with a status code. Its
+ * signal aborts when the client disconnects.
+ */
 export const streamHandler =
   <Q, R>(handle: (request: Q, send: (message: R) => void, signal: AbortSignal) => Promise<void>) =>
   (request: Q, replies: ResponseStream<R>): void => {

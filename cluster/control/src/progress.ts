@@ -43,7 +43,10 @@ export class Steps {
     }
   }
 
-  /** @param details has what programs need to know of the message */
+  /**
+   * Reports a message that belongs to no step.
+   * @param details the facts in the message that programs need
+   */
   info(message: string, details: Pick<Progress, "undoSnapshot" | "expiredSnapshot"> = {}): void {
     this.report({ step: "info", message, state: Progress_State.INFO, elapsedMs: 0, ...details });
   }

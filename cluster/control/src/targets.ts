@@ -1,6 +1,6 @@
 /** A component on one node, such as etcd on cp1. */
 export interface Component {
-  /** "etcd-cp1" */
+  /** The name of this replica, such as "etcd-cp1". */
   name: string;
   component: string;
   node: string;

@@ -4,7 +4,10 @@ import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 
 const FIRST_PORT = 7070;
 const TOKEN_BYTES = 32;
-/** The token grants a shell, so only the owner may read it. */
+/**
+ * The mode of the file with the dashboard's address. The token grants a shell, so only the owner
+ * may read it.
+ */
 const FILE_MODE = 0o600;
 
 /**

@@ -3,7 +3,9 @@ import type { Census, NodeGroup } from "@flotilla/rpc/control";
 import type { Sources } from "./collector.ts";
 import type { UnlistedPod } from "./unlisted-pods.ts";
 
-/** `flotilla why` reads each example from the API. */
+/**
+ * The maximum number of examples in each list of a census. `flotilla why` reads each from the API.
+ */
 const MAX_EXAMPLES = 20;
 
 /**

@@ -9,7 +9,7 @@ export interface Sources {
   clock: Clock;
   random: Random;
   log: Logger;
-  /** Receives their results. */
+  /** The table that receives the collectors' results. */
   live: LiveTable;
   /**
    * Node status from the API, which is merged into the node entries. A change replaces the node's
@@ -59,7 +59,10 @@ export interface Collector<C = AnyCluster> {
   watchedMs: number;
   /** Poll interval otherwise. If undefined, it only polls while the dashboard is open. */
   idleMs: number | undefined;
-  /** @throws Error if the source is currently unavailable */
+  /**
+   * Reads the source once, and records what it finds.
+   * @throws Error if the source is currently unavailable
+   */
   poll(cluster: C): Promise<void> | void;
   /** Called when the dashboard is no longer open, if `idleMs` is undefined. */
   suspend?(): void;

@@ -6,9 +6,9 @@ import { type Key, type LiveTable, listEntries } from "@flotilla/recording";
  * endpoint of a Service.
  */
 export interface EndpointCount {
-  /** "namespace/name:port" */
+  /** The Service's port, as "namespace/name:port". */
   service: string;
-  /** "IP:PORT", with an IPv6 address in brackets. */
+  /** The endpoint, as "IP:PORT". An IPv6 address is in brackets. */
   endpoint: string;
   value: number;
 }

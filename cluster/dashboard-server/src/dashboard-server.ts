@@ -30,7 +30,7 @@ export interface DashboardDeps {
   clock: Clock;
   random: Random;
   log: Logger;
-  /** Its state directory stores the address, the token and the recording. */
+  /** The cluster's paths. Its state directory stores the address, the token and the recording. */
   layout: Layout;
   install: Install;
   /** Whether a drill is running. */
@@ -51,11 +51,14 @@ export interface DashboardOptions {
   token?: string;
 }
 
-/** What differs between the kinds of clusters. */
+/** The parts of the dashboard's server that differ between the kinds of clusters. */
 export interface DashboardBackend<C> extends Omit<CommandBackend, "beforeFault"> {
   name: () => string;
   readLog: ReadLog;
-  /** @throws UsageError if there can't be a shell on the node */
+  /**
+   * Checks that a shell can be opened on a node.
+   * @throws UsageError if there can't be a shell on the node
+   */
   checkNodeShell?: (node: string) => void;
   /** WebSocket handlers by path. `stream`, the observed state, and `terminal` are built in. */
   sockets: Record<string, (socket: WebSocket, query: URLSearchParams) => void>;

@@ -7,7 +7,7 @@ import { redact } from "./http/redact.ts";
 
 /** The routes that can give a drill's cause away. */
 const LOCKED_ROUTES = new Set(["GET history", "GET trace", "GET file", "GET why", "POST scenario"]);
-/** These only do so for a time in the past. */
+/** The routes that can give a drill's cause away only if they are asked about a past time. */
 const LOCKED_IN_THE_PAST = new Set(["GET table", "GET object"]);
 
 /**

@@ -20,7 +20,9 @@ import { cliWrapper, hostEnvironment } from "./cli-wrapper.ts";
 import type { FormatCommand } from "./command-routes.ts";
 import { HtmlPage, NotFoundError, type RouteHandler } from "./http/handler.ts";
 
-/** Longer logs are truncated to their tail. */
+/**
+ * The maximum number of characters of an experiment's log. A longer log is truncated to its tail.
+ */
 const MAX_TEXT = 200_000;
 
 type Running = NonNullable<ExperimentRun["running"]>;
@@ -155,7 +157,10 @@ export function experimentRoutes({
   };
 }
 
-/** The experiment replaces this file atomically. */
+/**
+ * Reads an experiment's live view, which the experiment replaces atomically. Returns undefined if
+ * the file is missing or corrupt.
+ */
 function readView(file: string): ExperimentView | undefined {
   try {
     return JSON.parse(readFileSync(file, "utf8")) as ExperimentView;
@@ -166,7 +171,10 @@ function readView(file: string): ExperimentView | undefined {
   }
 }
 
-/** @throws UsageError */
+/**
+ * Parses an experiment's YAML, and checks only its kind.
+ * @throws UsageError
+ */
 function readExperiment(text: string): ExperimentText {
   let found: ExperimentText | null;
   try {

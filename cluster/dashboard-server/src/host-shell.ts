@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { shellQuote } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 
-/** Flotilla's image has this file (deploy/bashrc). */
+/** The bash startup file in Flotilla's image (deploy/bashrc). */
 const IMAGE_STARTUP_FILE = "/etc/flotilla.bashrc";
 /** Runs bash with the startup file in $0. Without ENV, an interactive sh reads no file at all. */
 const START_SHELL = 'command -v bash >/dev/null && exec bash --rcfile "$0"; exec sh';

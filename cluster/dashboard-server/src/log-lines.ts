@@ -5,7 +5,7 @@ import { NotFoundError, type RouteHandler } from "./http/handler.ts";
 const LINES = 200;
 const MAX_LINES = 10_000;
 const MAX_READ_BYTES = 1024 * 1024;
-/** Kubelets rotate logs at 10 MiB. */
+/** How much of a log is read to find the lines of a past time. Kubelets rotate logs at 10 MiB. */
 const MAX_HISTORY_BYTES = 12 * 1024 * 1024;
 
 /** The CRI log prefix "<time> <stream> <tag> ". */
@@ -14,7 +14,7 @@ const CRI_LINE = /^(\d{4}-\S+) (?:stdout|stderr) [FP] (.*)$/s;
 const stripCriPrefix = (line: string): string => CRI_LINE.exec(line)?.[2] ?? line;
 
 export interface LogRequest {
-  /** "process/NODE/COMPONENT" or "pod/NAMESPACE/NAME". */
+  /** The log's source, as "process/NODE/COMPONENT" or "pod/NAMESPACE/NAME". */
   key: string;
   node: string;
   container: string | undefined;
@@ -105,7 +105,10 @@ function textOf(line: string): string {
   return [...(level === "info" ? [] : [`${level}:`]), msg, ...pairs].join(" ");
 }
 
-/** Errors are logged with their stack, which would crowd out the other lines. */
+/**
+ * Formats the value of a log field. Of an error, it shows only the message, because the stack would
+ * crowd out the other lines.
+ */
 function valueText(value: unknown): string {
   const message = (value as { message?: unknown } | null)?.message;
   if (typeof message === "string") return message;

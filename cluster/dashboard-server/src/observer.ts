@@ -89,7 +89,10 @@ export class Observer {
     this.poller.boost();
   }
 
-  /** @param cluster returns the cluster, or undefined if it is stopped */
+  /**
+   * Creates the collectors, and starts polling them.
+   * @param cluster returns the cluster, or undefined if it is stopped
+   */
   start<C>(
     make: (sources: Sources) => readonly Collector<C>[],
     cluster: () => C | undefined,

@@ -65,7 +65,10 @@ export class Poller {
     if (wasIdle) this.wake();
   }
 
-  /** @param cluster returns the cluster, or undefined if it is stopped */
+  /**
+   * Starts a polling loop for each collector.
+   * @param cluster returns the cluster, or undefined if it is stopped
+   */
   start<C>(collectors: readonly Collector<C>[], cluster: () => C | undefined): void {
     for (const collector of collectors) void this.run(collector, cluster);
   }

@@ -13,7 +13,7 @@ export interface RecordingRouteDeps {
   cluster(): string;
 }
 
-/** A longer export would be slow to create and to open. */
+/** The longest time range of an export. A longer export would be slow to create and to open. */
 const MAX_FILE_MS = 3_600_000;
 
 /** Routes that read the current state and the recording. */

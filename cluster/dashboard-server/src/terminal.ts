@@ -10,7 +10,7 @@ import { prepareHostShell } from "./host-shell.ts";
 /** Backpressure limit. Above it, the terminal's output is paused. */
 const MAX_UNREAD_BYTES = 1024 * 1024;
 const MAX_SIZE = 1000;
-/** Prefers bash if the image has it. */
+/** The script that starts a shell in a pod. It prefers bash if the image has it. */
 const POD_SHELL = "command -v bash >/dev/null && exec bash; exec sh";
 
 interface Command {
@@ -86,7 +86,10 @@ function parseSize(text: string): { columns: number; rows: number } | undefined 
   }
 }
 
-/** @throws UsageError if the node doesn't exist or isn't running */
+/**
+ * Returns the command that opens the requested shell: on a node, in a pod or on the host.
+ * @throws UsageError if the node doesn't exist or isn't running
+ */
 function commandOf({ nodeShell, layout, install }: TerminalDeps, query: URLSearchParams): Command {
   const { homedir } = userInfo();
   const host = hostEnvironment(layout, install);

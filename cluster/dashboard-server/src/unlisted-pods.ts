@@ -1,7 +1,7 @@
 import type { Key, LiveTable, PodHealth } from "@flotilla/recording";
 
 export interface UnlistedPod {
-  /** "": not scheduled yet */
+  /** The pod's node, or "" if it isn't scheduled yet. */
   node: string;
   health: PodHealth;
   owner: Key<"workload"> | undefined;
@@ -35,7 +35,7 @@ export class UnlistedPods {
     this.count(pod, 1);
   }
 
-  /** Returns whether the pod was unlisted. */
+  /** Forgets a pod. Returns whether it was among the unlisted ones. */
   delete(key: Key<"pod">): boolean {
     const before = this.pods.get(key);
     if (before) this.count(before, -1);

@@ -36,12 +36,11 @@ const REPLY_MS = 200;
  */
 const WATCH_MS = { fast: { poll: 80, list: 2000 }, idle: { poll: HEARTBEAT_MS, list: 30_000 } };
 /**
- * The engine creates this file with the container, mounts it there, and deletes it with the
- * container.
+ * A file that the container engine creates with the container, mounts into it, and deletes with it.
  */
 const CONTAINER_FILE = "/etc/hostname";
 
-/** What exists once the agent is configured. */
+/** The objects that the agent creates when it is first configured. */
 interface Configured {
   node: Node;
   faultAgent: FaultAgent;
@@ -62,7 +61,7 @@ export class Agent {
     this.deps = deps;
   }
 
-  /** Undefined until the agent is configured. */
+  /** The agent's node, or undefined until the agent is configured. */
   get node(): Node | undefined {
     return this.configured?.node;
   }

@@ -7,7 +7,7 @@ import { Agent } from "./agent.ts";
 import type { AgentDeps } from "./node/node.ts";
 
 const DIRECTORY_POLL_MS = 100;
-/** A container's engine has its own, shorter timeout. */
+/** How long the agent may take to shut down. A container engine has its own, shorter timeout. */
 const SHUTDOWN_TIMEOUT_MS = 3_600_000;
 
 /**

@@ -15,8 +15,8 @@ export interface ExecStreams {
 
 export interface RemoteCommand {
   /**
-   * Rejects with an RpcError if the command can't be started, or if the connection to the agent
-   * breaks.
+   * The command's exit code. Rejects with an RpcError if the command can't be started, or if the
+   * connection to the agent breaks.
    */
   exitCode: Promise<number>;
   resize(size: TerminalSize): void;

@@ -5,8 +5,8 @@ import { createNodeAgent } from "./app.ts";
 import { lookUpReplicaNumber } from "./sandbox/replica-name.ts";
 
 /**
- * The agent uses little CPU, but must inject faults and restart services promptly even on a loaded
- * host.
+ * The agent's scheduling priority. The agent uses little CPU, but must inject faults and restart
+ * services promptly even on a loaded host.
  */
 const NICE = -10;
 

@@ -33,7 +33,7 @@ export class Overlay {
   private readonly deps: OverlayDeps;
   private readonly config: { device: string; nodeName: string };
   private link: Link | undefined;
-  /** Set once `link` is completely configured. */
+  /** This host's own endpoint, which is set once `link` is completely configured. */
   private local: Peer | undefined;
   private peers: readonly Peer[] = [];
   private retry: Timer | undefined;

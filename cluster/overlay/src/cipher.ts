@@ -101,6 +101,6 @@ export class FrameCipher {
   }
 }
 
-/** The nonce is four zero bytes followed by the counter. */
+/** Returns a datagram's nonce, which is four zero bytes followed by its counter. */
 const nonceOf = (header: Buffer): Buffer =>
   Buffer.concat([Buffer.alloc(4), header.subarray(SESSION_BYTES, HEADER_BYTES)]);

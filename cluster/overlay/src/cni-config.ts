@@ -6,8 +6,8 @@ import { replaceFile } from "@flotilla/process";
 const FILE = "10-flotilla.conflist";
 
 /**
- * A bridge without NAT, with host-local IPAM on the pod CIDR. The plugins come from the
- * `kubernetes-cni` package.
+ * Returns the CNI configuration for a bridge without NAT, with host-local IPAM on the pod CIDR. The
+ * plugins come from the `kubernetes-cni` package.
  */
 export const cniConfig = (pods: string): object => ({
   cniVersion: "0.4.0",

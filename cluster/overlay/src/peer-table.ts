@@ -13,9 +13,9 @@ export interface Endpoint {
 }
 
 interface PeerEntry {
-  /** Its advertised address. Undefined if it is behind NAT. */
+  /** The peer's advertised address, or undefined if it is behind NAT. */
   address: string | undefined;
-  /** The source of its last datagram, or its advertised address until one arrives. */
+  /** The source of the peer's last datagram, or its advertised address until one arrives. */
   endpoint: Endpoint | undefined;
   lastSeenMs: number;
 }

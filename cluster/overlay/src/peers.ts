@@ -51,7 +51,7 @@ export const buildPeers = (nodes: readonly Node[], self: string): Peer[] =>
     .flatMap((node) => getPeer(node) ?? [])
     .sort((a, b) => (a.pods < b.pods ? -1 : 1));
 
-/** The MAC address is 0a:58 followed by the IPv4 address, as for pods. */
+/** Returns the MAC address for an IPv4 address: 0a:58 followed by its four bytes, as for pods. */
 const macOf = (address: string): string =>
   [
     "0a",

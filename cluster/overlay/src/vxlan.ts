@@ -32,8 +32,8 @@ export function decapsulate(datagram: Buffer): Buffer | undefined {
 /** Returns a frame's destination MAC address, as 12 hexadecimal digits. */
 export const destinationMac = (frame: Buffer): string => frame.toString("hex", 0, MAC_BYTES);
 
-/** Returns a frame's source MAC address, in the same format. */
+/** Returns a frame's source MAC address, as 12 hexadecimal digits. */
 export const sourceMac = (frame: Buffer): string => frame.toString("hex", MAC_BYTES, 2 * MAC_BYTES);
 
-/** Converts a MAC address such as 0a:58:0a:f4:01:00 to the same format. */
+/** Converts a MAC address such as 0a:58:0a:f4:01:00 to 12 hexadecimal digits. */
 export const macToHex = (mac: string): string => mac.replaceAll(":", "");

@@ -9,7 +9,7 @@ import { terminateProcess } from "./supervised.ts";
 
 const ROOT = "/sys/fs/cgroup";
 
-/** The kernel's defaults for a cgroup and for a process outside of any group. */
+/** The kernel's default CPU weight: `cpu.shares` in cgroup v1, and `cpu.weight` in v2. */
 const SHARES = 1024;
 const WEIGHT = 100;
 /**

@@ -8,13 +8,16 @@ export interface SystemContainer {
   component: string;
   /** The container's restart count. */
   attempt: number;
-  /** Undefined if it has exited. */
+  /** The container's main process, or undefined if it has exited. */
   main: ProcessId | undefined;
 }
 
 type ContainerInfo = SystemContainer & { podName: string; podUid: string; createdAtNs: number };
 
-/** Short, because `flotilla status` and others must not block on a hung runtime. */
+/**
+ * The timeout of CRI calls. It is short, because `flotilla status` and others must not block on a
+ * hung runtime.
+ */
 const TIMEOUT_MS = 2000;
 
 /**
@@ -87,7 +90,9 @@ export class SystemContainers {
     return [...newest.values()];
   }
 
-  /** Returns undefined if the container isn't one of ours or has been removed. */
+  /**
+   * Inspects a container. Returns undefined if it isn't a system component or can't be inspected.
+   */
   private async describe(containerId: string): Promise<ContainerInfo | undefined> {
     const request = { containerId, verbose: true };
     // The container may be gone or the runtime may have just been killed. The next call retries.
@@ -111,15 +116,15 @@ export class SystemContainers {
 }
 
 /**
- * A static pod keeps its name when its manifest changes, and upstream's kubelet keeps the old pod's
- * containers for up to a minute.
+ * Whether container `a` has replaced `b`. A static pod keeps its name when its manifest changes,
+ * and upstream's kubelet keeps the old pod's containers for up to a minute.
  */
 function isNewer(a: ContainerInfo, b: ContainerInfo): boolean {
   if (a.podUid !== b.podUid) return a.createdAtNs > b.createdAtNs;
   return a.attempt > b.attempt || (a.attempt === b.attempt && a.main !== undefined);
 }
 
-/** They are components whatever their image is, which a user may have replaced. */
+/** Matches the containers that count as components even if a user has replaced their image. */
 const CORE_COMPONENT = /^(etcd|kube-(apiserver|controller-manager|scheduler|proxy))$/;
 
 function isComponent({ image, labels }: ContainerStatus): boolean {

@@ -26,11 +26,14 @@ interface DockerInfo {
 /** The subset of the Docker Engine API that flotillad and the node agent call directly. */
 export interface Docker {
   ping(): Promise<boolean>;
-  /** `info` is undefined if the daemon supports none of our API versions. */
+  /**
+   * Returns the daemon's version and settings. `info` is undefined if the daemon supports none of
+   * our API versions.
+   */
   describe(): Promise<{ version: DockerVersion; info: DockerInfo | undefined }>;
   container(id: string): Promise<ContainerInspect | undefined>;
   ids(labels: readonly string[]): Promise<string[]>;
-  /** Resolves to undefined if there is no image with this name. */
+  /** Returns an image's ID, or undefined if there is no image with this name. */
   imageId(name: string): Promise<string | undefined>;
   /** Writes an image to an archive, as `docker save` does. */
   saveImage(name: string, file: string): Promise<void>;
@@ -43,14 +46,20 @@ export interface Docker {
 }
 
 const TIMEOUT_MS = 10_000;
-/** Docker deletes a container's files before it responds, which is slow on a loaded host. */
+/**
+ * The timeout for removing containers and images. Docker deletes a container's files before it
+ * responds, which is slow on a loaded host.
+ */
 const REMOVE_TIMEOUT_MS = 60_000;
-/** With hundreds of concurrent requests, all of them time out. */
+/** The maximum number of concurrent requests to Docker. With hundreds, all of them time out. */
 const CONCURRENCY = 8;
 /** How long `removeContainers` keeps retrying. */
 const REMOVAL_MS = 180_000;
 
-/** @param endpoint a unix socket, written as in DOCKER_HOST: unix:///var/run/docker.sock */
+/**
+ * Creates a client for a Docker daemon.
+ * @param endpoint a unix socket, written as in DOCKER_HOST: unix:///var/run/docker.sock
+ */
 export function createDocker(endpoint: string): Docker {
   const socketPath = endpoint.replace(/^unix:\/\//, "");
 

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { openCgroups } from "@flotilla/linux/cgroups.ts";
 
-/** Undefined means unlimited. */
+/** A node's CPU and memory limits. An undefined value means no limit. */
 export interface NodeLimits {
   cpuMillicores: number | undefined;
   memoryBytes: number | undefined;

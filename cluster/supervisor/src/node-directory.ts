@@ -29,7 +29,7 @@ export function makeNodeDirectory(root: string, directory: string): void {
 const MAX_FILE_BYTES = 64 * 1024;
 
 /**
- * Reads a small file of a node from outside of it. It follows no symlink either, and opens no FIFO.
+ * Reads a small file of a node from outside of it, without following symlinks or opening a FIFO.
  * @param path as the node sees it
  * @returns undefined if there is no such file
  */

@@ -11,15 +11,18 @@ import { ownMountTable } from "@flotilla/process/mount-table.ts";
 import { unmountForRemoval } from "./unmount.ts";
 
 /**
- * Every fsync writes to the journal. A small one is soon fully allocated on the host, which makes
- * that cheaper.
+ * The mkfs options for a 16 MiB journal. Every fsync writes to the journal. A small one is soon
+ * fully allocated on the host, which makes that cheaper.
  */
 const SMALL_JOURNAL = ["-J", "size=16"];
-/** Backups of the superblock and room for online growth would only take time and space. */
+/**
+ * The mkfs options that limit backups of the superblock and omit room for online growth, which
+ * would only take time and space.
+ */
 const FEATURES = ["-O", "sparse_super2,^resize_inode"];
 /**
- * After a write that the host had no room for, the cache no longer matches the disk. Only a remount
- * makes it safe to go on.
+ * The mount options that make a disk fail at its first write error. After a write that the host had
+ * no room for, the cache no longer matches the disk. Only a remount makes it safe to go on.
  */
 const FAIL_ON_ERRORS = ["errors=remount-ro", "data_err=abort"];
 
@@ -44,7 +47,10 @@ export class NodeDisk {
     this.log = log;
   }
 
-  /** "failed": it rejects all writes, after `cutPower` or after the host's disk was full. */
+  /**
+   * The disk's current state. A "failed" disk rejects all writes, after `cutPower` or after the
+   * host's disk was full.
+   */
   get state(): "missing" | "unmounted" | "mounted" | "failed" {
     if (!this.device()) return existsSync(this.image) ? "unmounted" : "missing";
     try {

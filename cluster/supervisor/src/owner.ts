@@ -13,7 +13,7 @@ export const ownerLabel = (recordFile: string): Record<string, string> => ({
   [OWNER_VARIABLE]: recordFile,
 });
 
-/** The command prefix that runs a process with that label. */
+/** Returns the command prefix that labels a process with the file of its record. */
 export const withOwnerLabel = (recordFile: string): string[] => [
   "env",
   `${OWNER_VARIABLE}=${recordFile}`,

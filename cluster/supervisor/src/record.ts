@@ -8,8 +8,8 @@ export interface ProcessRecord extends ProcessId {
 }
 
 /**
- * Start times count from the boot, so a process of a later boot can have both the pid and the start
- * time of a record.
+ * Returns the ID of the kernel's current boot. Start times count from the boot, so a process of a
+ * later boot can have both the pid and the start time of a record.
  */
 const bootId = (): string =>
   unlessErrorCode(["ENOENT", "EACCES"], () =>

@@ -8,7 +8,10 @@ import { capture, run } from "@flotilla/process/command.ts";
 
 const ROOT = "/sys/fs/cgroup";
 const CONTROLLERS = ["cpu", "memory"];
-/** A cgroup that enables controllers for its children can't contain processes itself. */
+/**
+ * The child cgroup of the scope in which the node agents run. A cgroup that enables controllers for
+ * its children can't contain processes itself.
+ */
 const AGENTS = "agents";
 const MANAGER = [
   "org.freedesktop.systemd1",
@@ -39,7 +42,10 @@ const read = (file: string) =>
   unlessErrorCode(["ENOENT", "ENODEV", "ESRCH"], () => readFileSync(file, "utf8").trim());
 const runtimeDir = () => `/run/user/${process.getuid?.()}`;
 
-/** @param scope the cgroup of a scope, which needn't exist: USER_INSTANCE/SLICE/UNIT */
+/**
+ * Checks whether systemd can delegate a cgroup with CPU and memory limits to this user.
+ * @param scope the cgroup of a scope, which needn't exist: USER_INSTANCE/SLICE/UNIT
+ */
 export function inspectDelegation(
   scope: string,
   root = ROOT,
@@ -62,7 +68,7 @@ export class UserScope {
   private readonly clock: Clock;
   private readonly mutex = new Mutex();
 
-  /** @param cgroup as for `inspectDelegation` */
+  /** @param cgroup the scope's cgroup, in the form USER_INSTANCE/SLICE/UNIT */
   constructor(cgroup: string, clock: Clock) {
     this.cgroup = cgroup;
     this.clock = clock;
@@ -136,7 +142,10 @@ export class UserScope {
 const isIn = (pid: number, cgroup: string): boolean =>
   read(`/proc/${pid}/cgroup`)?.split("\n").includes(`0::/${cgroup}`) ?? false;
 
-/** flotillad doesn't have the environment of a login session. */
+/**
+ * Returns the command line of a systemd tool for the user's instance. It sets XDG_RUNTIME_DIR,
+ * because flotillad doesn't have the environment of a login session.
+ */
 const userCommand = (program: string, ...args: string[]) => [
   "env",
   `XDG_RUNTIME_DIR=${runtimeDir()}`,

@@ -6,7 +6,10 @@ import { run } from "@flotilla/process/command.ts";
 import { ownMountTable } from "@flotilla/process/mount-table.ts";
 import { unmountForRemoval } from "./unmount.ts";
 
-/** The kernel tears down the mount namespaces of killed containers in the background. */
+/**
+ * How long to wait for a volume's loop device to be released. The kernel tears down the mount
+ * namespaces of killed containers in the background.
+ */
 const RELEASE = { timeoutMs: 30_000, intervalMs: 20 };
 
 /**

@@ -1,6 +1,9 @@
 import type { DashboardDeps } from "./state/deps.ts";
 
-/** Some browsers deny localStorage in a cross-origin iframe. */
+/**
+ * Returns localStorage, or an in-memory substitute where the browser denies it, as some do in a
+ * cross-origin iframe.
+ */
 function storage(): DashboardDeps["storage"] {
   try {
     return localStorage;

@@ -8,7 +8,7 @@ import { workerDeps } from "./in-browser/worker-deps.ts";
 import { LANGUAGES } from "./text/settings.ts";
 import { Windows } from "./windows/windows.tsx";
 
-/** By then, the cluster has usually started. */
+/** The time after which the cluster has usually started. */
 const STARTED_MS = 5000;
 
 // The build sets this link to the worker's bundle.

@@ -52,7 +52,7 @@ export interface SavedFault {
 interface Entry extends SavedFault {
   owner: string;
   sinceMs: number;
-  /** On the monotonic clock. */
+  /** When the lease expires, on the monotonic clock. */
   expiresMs: number;
   /**
    * Number of the owner's requests in flight. The lease can't expire meanwhile, since the owner
@@ -64,7 +64,7 @@ interface Entry extends SavedFault {
   injected: InjectedFault;
   /** The `apply` call in flight. Calls are serialized, and healing waits for them. */
   applying: Promise<void> | undefined;
-  /** Set while the fault is being healed. */
+  /** The attempt to heal the fault that is in progress, if any. */
   healing: Promise<ActiveFault> | undefined;
   /** The last heal error, and the monotonic time of the next retry. */
   failure: { why: string; retryAtMs: number } | undefined;

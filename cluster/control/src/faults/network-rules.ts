@@ -2,10 +2,16 @@ import { parseIp } from "@flotilla/base";
 import type { Flow, NetworkFault } from "@flotilla/rpc/control";
 import type { Effect } from "./injected.ts";
 
-/** Each fault has its own nftables table, so that faults can be added and removed independently. */
+/**
+ * Returns the name of a fault's nftables table. Each fault has its own, so that faults can be added
+ * and removed independently.
+ */
 export const getTableName = (id: string): string => `flotilla-fault-${id}`;
 
-/** One match each for destination and source ports; none if the flow covers all ports. */
+/**
+ * Returns the nft matches for a flow's destination and source ports. There are none if the flow
+ * covers all ports.
+ */
 export const portMatches = ({
   toPorts,
   fromPorts,
@@ -52,7 +58,10 @@ export function isIpOrCidr(text: string): boolean {
   );
 }
 
-/** An idle link drops nothing, even though it is partitioned. */
+/**
+ * Describes how many packets a fault has dropped. An idle link drops nothing, even though it is
+ * partitioned.
+ */
 export const lossEffect = (hits: number): Effect => ({
   hits,
   text: hits > 0 ? `${hits} ${hits === 1 ? "packet" : "packets"} lost` : "no packet yet",

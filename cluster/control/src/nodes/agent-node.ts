@@ -9,17 +9,26 @@ import type { Component, Target } from "../targets.ts";
 export const NODE_FAULT_LEASE_MS = 60_000;
 const CALL_TIMEOUT_MS = 30_000;
 
-/** "silent": it is connected, but has missed its heartbeats. */
+/**
+ * Whether a node's agent can be reached. A "silent" agent is connected, but has missed its
+ * heartbeats.
+ */
 export type Presence = "absent" | "responsive" | "silent";
 
 /** A node, as far as it can be controlled through its agent (flotilla.node.v1). */
 export interface AgentNode {
   readonly name: string;
-  /** The MAC or IP address by which other nodes recognize its packets, or "" while it has none. */
+  /**
+   * The MAC or IP address by which other nodes recognize this node's packets, or "" while it has
+   * none.
+   */
   readonly peerAddress: string;
   /** The state of the node's container. A node that isn't one counts as responsive. */
   readonly container: Presence;
-  /** @throws UsageError if the agent refuses or can't be reached */
+  /**
+   * Calls a method of the node's agent.
+   * @throws UsageError if the agent refuses or can't be reached
+   */
   call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeoutMs?: number): Promise<R>;
 }
 
@@ -37,7 +46,10 @@ export interface FaultHost {
 /** A cluster whose nodes have agents. */
 export interface AgentCluster {
   nodes(): readonly AgentNode[];
-  /** @param text as `flotilla kill` takes it */
+  /**
+   * Resolves a target's name to a node or to components.
+   * @param text the name as `flotilla kill` takes it
+   */
   findTarget(text: string): Promise<Target<Component>>;
   api(): Pick<ApiClient, "get">;
   /**
@@ -52,7 +64,10 @@ export interface AgentCluster {
   };
 }
 
-/** @throws UsageError that lists the nodes, if there is no such node */
+/**
+ * Returns the node with this name.
+ * @throws UsageError that lists the nodes, if there is no such node
+ */
 export function requireNode<N extends { name: string }>(nodes: readonly N[], name: string): N {
   const found = nodes.find((node) => node.name === name);
   if (!found) {

@@ -16,7 +16,10 @@ export interface DistributedFaultOptions {
   parts: () => FaultPart[] | Promise<FaultPart[]>;
   /** The minimum time between two rounds. */
   intervalMs: number;
-  /** By default the texts are listed. */
+  /**
+   * Combines the parts' effects into one. By default, their hits are added up and their texts are
+   * listed.
+   */
   combine?: (effects: readonly (Effect & { name: string })[]) => Effect;
 }
 
@@ -48,7 +51,10 @@ export class DistributedFault implements InjectedFault {
   private readonly applied = new Map<string, FaultPart & { effect?: Effect }>();
   private appliedMs = Number.NEGATIVE_INFINITY;
 
-  /** @throws UsageError if a host refuses its part */
+  /**
+   * Creates a fault after each host has checked its part. It isn't applied yet.
+   * @throws UsageError if a host refuses its part
+   */
   static async prepare(options: DistributedFaultOptions, clock: Clock): Promise<DistributedFault> {
     const distributed = new DistributedFault(options, clock);
     const replies = await Promise.all(

@@ -10,7 +10,10 @@ import { divideNetworkFault, GATEWAY, listLoadBalancerFlows } from "./network-pa
 
 const INTERVAL_MS = 1000;
 
-/** @throws UsageError if a flow is invalid */
+/**
+ * Prepares a network fault on the nodes and the gateway that implement its flows.
+ * @throws UsageError if a flow is invalid
+ */
 export async function networkFault(
   cluster: AgentCluster,
   clock: Clock,

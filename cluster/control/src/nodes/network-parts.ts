@@ -3,7 +3,7 @@ import type { Flow, NetworkFault } from "@flotilla/rpc/control";
 import type { NodeFault, PeerFlow } from "@flotilla/rpc/node";
 import { isLossOnly } from "../faults/network-rules.ts";
 
-/** No node can have this name. */
+/** The gateway's name among the hosts of a fault. No node can have this name. */
 export const GATEWAY = "the gateway";
 const API_PORTS = [6443, LOAD_BALANCER_GRPC_PORT];
 

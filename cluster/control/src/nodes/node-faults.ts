@@ -78,7 +78,10 @@ async function onComponents(
   );
 }
 
-/** @param targets the target components, by node */
+/**
+ * Prepares a fault in the agents of several nodes.
+ * @param targets the target components, by node
+ */
 function onNodes(
   { cluster, clock, id }: Preparation,
   targets: Map<string, string[]>,

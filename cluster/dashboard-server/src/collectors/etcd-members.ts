@@ -9,7 +9,8 @@ import { RaftTraces } from "../raft-traces.ts";
 
 const TIMEOUT_MS = 1000;
 /**
- * A member on a busy host may time out once. One whose process has exited is detected immediately.
+ * The number of consecutive timeouts that a member may have without being shown as unreachable. A
+ * member on a busy host may time out once. One whose process has exited is detected immediately.
  */
 const MAX_TIMEOUTS = 1;
 const ROLES = new Set(["leader", "candidate", "follower"]);
@@ -47,7 +48,8 @@ export function members({
   const timeouts = new Map<string, number>();
 
   /**
-   * Upstream etcd keeps no history of role changes, so a change is reported when it is observed.
+   * Polls a member through etcd's standard API. Upstream etcd keeps no history of role changes, so
+   * a change is reported when it is observed.
    */
   const pollUpstream = async (node: string) => {
     const key: Key<"member"> = `member/${node}`;

@@ -95,8 +95,8 @@ function networkTargets({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "ta
 }
 
 /**
- * Faults identify pods by UID, which the dashboard doesn't know, so the pod's node is shown as the
- * target.
+ * Returns a node as a fault's list of targets. Faults identify pods by UID, which the dashboard
+ * doesn't know, so the pod's node is shown as the target.
  */
 const nodeTargets = (node: string | undefined): Key[] => (node ? [`node/${node}`] : []);
 

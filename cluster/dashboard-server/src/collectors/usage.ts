@@ -3,8 +3,8 @@ import { HOLLOW_LABEL } from "@flotilla/api/hollow.ts";
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
 /**
- * The API server waits up to 5 s for a kubelet that it hasn't scraped lately. With less, one slow
- * node would hide the usage of all.
+ * The timeout for listing node metrics. The API server waits up to 5 s for a kubelet that it hasn't
+ * scraped lately, so with less, one slow node would hide the usage of all.
  */
 const TIMEOUT_MS = 10_000;
 

@@ -26,7 +26,7 @@ export function writeProbe({
   isWatched,
   isDisrupted,
 }: Sources): Collector<AnyCluster> {
-  /** Set while the probe is active. */
+  /** The client that writes the Leases, while the probe is active. */
   let client: ApiClient | undefined;
   let startedMs = Number.NEGATIVE_INFINITY;
   /** All Leases written so far, and whether a write to them is in flight. */

@@ -4,7 +4,9 @@ import { discoverKinds, type ServedKind } from "@flotilla/client/rest/discovery.
 import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
 import { query, resourcePath } from "@flotilla/client/rest/paths.ts";
 
-/** This client's requests appear on the timeline, unlike those of flotillad itself. */
+/**
+ * The editor's User-Agent. Its requests appear on the timeline, unlike those of flotillad itself.
+ */
 const CLIENT = "dashboard";
 
 /** A REST client with cluster admin permissions. All methods throw ApiError. */
@@ -14,7 +16,8 @@ export interface ApiServer {
   /** Updates an object, with its resourceVersion as the precondition. */
   replace(type: ResourceType<unknown>, object: KubeObject): Promise<KubeObject>;
   /**
-   * Like `kubectl apply --server-side`. An object without a name is created using its generateName.
+   * Applies an object, as `kubectl apply --server-side` does. An object without a name is created
+   * using its generateName.
    */
   apply(type: ResourceType<unknown>, object: KubeObject): Promise<KubeObject>;
 }
@@ -32,7 +35,10 @@ interface Options {
   resourceVersion?: "0";
 }
 
-/** @param token the admin's bearer token, if the connection has no client certificate */
+/**
+ * Creates the editor's client for the API server at the other end of a connection.
+ * @param token the admin's bearer token, if the connection has no client certificate
+ */
 export function apiServerOver(http: HttpTransport, token?: string): ApiServer {
   const deps: RestDeps = {
     http,

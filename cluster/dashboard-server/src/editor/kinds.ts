@@ -4,7 +4,7 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import type { ObjectKind } from "@flotilla/recording";
 
 const nameOf = (type: ResourceType<unknown>): string => `${getApiVersion(type)}/${type.resource}`;
-/** "deployments.apps", as kubectl writes it. */
+/** Formats a resource as kubectl does, such as "deployments.apps". */
 export const formatResource = ({ resource, group }: ResourceType<unknown>): string =>
   [resource, group].filter(Boolean).join(".");
 

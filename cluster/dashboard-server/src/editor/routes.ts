@@ -90,7 +90,10 @@ function listOf({ columnDefinitions, rows, metadata }: Table): ObjectList {
   };
 }
 
-/** @throws the error unless it is a user error or comes from the API server */
+/**
+ * Converts an error to the problem that the editor shows.
+ * @throws the error unless it is a user error or comes from the API server
+ */
 function problemOf(error: unknown): Problem {
   if (error instanceof UsageError) return { message: error.message };
   if (error instanceof EditConflictError) {

@@ -32,7 +32,10 @@ export function forwardRequest(
   incoming.pipe(upstream);
 }
 
-/** @param head what the client has sent after the headers of its request */
+/**
+ * Forwards a WebSocket connection to the dashboard on another local port.
+ * @param head what the client has sent after the headers of its request
+ */
 export function forwardUpgrade(
   incoming: IncomingMessage,
   socket: Duplex,

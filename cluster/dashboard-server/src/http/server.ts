@@ -164,7 +164,10 @@ function text(response: ServerResponse, code: number, body: string): void {
   response.writeHead(code, { "content-type": "text/plain; charset=utf-8" }).end(body);
 }
 
-/** @throws UsageError */
+/**
+ * Reads a request's body as JSON.
+ * @throws UsageError if the body is too large or isn't JSON
+ */
 async function readJson(request: IncomingMessage): Promise<unknown> {
   const chunks: Buffer[] = [];
   let size = 0;

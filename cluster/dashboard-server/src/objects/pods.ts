@@ -11,7 +11,9 @@ export interface PodState {
   containers: Map<string, { run?: string; end?: string; exitCode: number; reason: string }>;
 }
 
-/** Control plane static pods are shown as processes instead. */
+/**
+ * Whether a pod mirrors a static pod of the control plane. The dashboard shows those as processes.
+ */
 const isControlPlanePod = ({ metadata: { annotations, labels, namespace } }: Pod): boolean =>
   namespace === "kube-system" &&
   labels?.["tier"] === "control-plane" &&

@@ -8,8 +8,8 @@ export type Task = NonNullable<AgentTask["kind"]>;
 /** The agent's task, and the identity of its targets. */
 export interface AgentPlan {
   /**
-   * Changes when a target restarts. Its network namespace or cgroups are then new, so the fault
-   * must be reinjected.
+   * Identifies the running targets. It changes when one restarts with a new network namespace or
+   * new cgroups, so that the fault is reinjected.
    */
   identity: string;
   task: () => Promise<Task>;

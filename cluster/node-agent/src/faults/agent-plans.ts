@@ -29,8 +29,8 @@ const identify = (processes: readonly ProcessId[]): string =>
   processes.map(({ pid, startTicks }) => `${pid}/${startTicks}`).join(" ");
 
 /**
- * Tasks identify network namespaces by pid. If the process has exited and its pid is reused, the
- * rules could land in the wrong namespace.
+ * Throws a UsageError if one of the processes has exited. Tasks identify network namespaces by pid.
+ * If the process has exited and its pid is reused, the rules could land in the wrong namespace.
  */
 function requireAlive(processes: readonly ProcessId[]): void {
   if (!processes.every(isAlive)) throw new UsageError("the pod has just stopped");

@@ -55,8 +55,8 @@ function cgroupsOf(pid: number | "self"): Map<string, string> {
 }
 
 /**
- * Returns undefined if this cgroup version has no such file, or if the process or its cgroup is
- * gone.
+ * Reads a file of /proc or of a cgroup. Returns undefined if this cgroup version has no such file,
+ * or if the process or its cgroup is gone.
  */
 const readOptional = (path: string): string | undefined =>
   unlessErrorCode(["ENOENT", "ESRCH", "ENODEV"], () => readFileSync(path, "utf8").trim());

@@ -17,13 +17,16 @@ export interface RunningFault {
   readonly report: Pick<AgentReport, "hits" | "text">;
   /** Whether the fault has stopped, for example because the agent crashed. */
   readonly isStopped: boolean;
-  /** Resolves when the fault has been reverted. */
+  /** Reverts the fault, and resolves when that is done. */
   stop(): Promise<void>;
 }
 
 /** The agent exits after being idle for this long. */
 const IDLE_TIMEOUT_MS = 60_000;
-/** Starting the agent can take seconds on a loaded host. */
+/**
+ * The timeout for injecting a fault. It includes starting the agent, which can take seconds on a
+ * loaded host.
+ */
 const START_TIMEOUT_MS = 15_000;
 /** Timeout for reverting a fault. After that the agent is killed, and the kernel reverts it. */
 const STOP_TIMEOUT_MS = 3000;
@@ -57,8 +60,8 @@ export class FaultAgent {
   }
 
   /**
-   * Resolves when the fault takes effect.
-   * @throws UsageError if it can't
+   * Sends a task to the agent, and resolves when its fault takes effect.
+   * @throws UsageError if the agent can't inject the fault
    */
   async inject(task: AgentTask): Promise<RunningFault> {
     const fault = new TrackedFault(() => this.revert(task.id));

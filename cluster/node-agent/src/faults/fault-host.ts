@@ -7,7 +7,7 @@ interface Entry {
   /** The fault in JSON, to notice when it changes. */
   text: string;
   injected: InjectedFault;
-  /** How often it took effect before it last changed. */
+  /** How often the fault took effect before it last changed. */
   hitsBefore: number;
   lease: Timer | undefined;
 }
@@ -66,7 +66,10 @@ export class LocalFaults implements FaultHost {
     await Promise.allSettled([...this.entries.values()].map(({ injected }) => injected.heal()));
   }
 
-  /** A fault changes if a peer gets another MAC address. The old one is then healed. */
+  /**
+   * Returns a fault's entry, and creates it if necessary. If the fault has changed, as when a peer
+   * gets another MAC address, its previous version is healed and replaced.
+   */
   private async entryOf(fault: NodeFault): Promise<Entry> {
     const text = JSON.stringify(fault);
     const before = this.entries.get(fault.id);

@@ -6,8 +6,8 @@ import { O_PATH, pathOfDescriptor } from "@flotilla/linux/beneath.ts";
 import type { IoRule } from "@flotilla/rpc/control";
 
 /**
- * faultfs doesn't respond while its node is paused. It then notices the closed connection when it
- * is resumed.
+ * How long to wait for faultfs. It doesn't respond while its node is paused, and notices the closed
+ * connection when it is resumed.
  */
 const TIMEOUT_MS = { inject: 10_000, heal: 2000 };
 
@@ -16,7 +16,7 @@ const TIMEOUT_MS = { inject: 10_000, heal: 2000 };
  * chaos/fault-agent/src/faultfs/control.ts.
  */
 export class FaultFsRule {
-  /** How many operations it has changed. */
+  /** The number of file operations that the rule has changed. */
   hits = 0;
   private readonly socket: Socket;
   private readonly clock: Clock;
@@ -29,9 +29,9 @@ export class FaultFsRule {
   }
 
   /**
-   * Resolves when the rule is in effect.
-   * @param directory that of the faultfs
-   * @throws Error if it doesn't run, or doesn't respond
+   * Sends a rule to a faultfs process, and resolves when the rule is in effect.
+   * @param directory the directory with the process's control socket
+   * @throws Error if faultfs isn't running, or doesn't respond
    */
   static async inject(directory: string, rule: IoRule, clock: Clock): Promise<FaultFsRule> {
     // The path of a socket may only have 107 bytes.
@@ -63,7 +63,10 @@ export class FaultFsRule {
     }
   }
 
-  /** False once faultfs has exited, as in a power failure. */
+  /**
+   * Whether the rule is in effect. It ends when it is healed or when faultfs exits, as in a power
+   * failure.
+   */
   get isActive(): boolean {
     return !this.socket.destroyed;
   }

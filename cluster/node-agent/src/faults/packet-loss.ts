@@ -13,18 +13,18 @@ import { peerMatches } from "./network-interfaces.ts";
 
 /** The network namespace of a node or of the gateway. */
 export interface HostNetwork {
-  /** The command prefix that runs a process in it. */
+  /** The command prefix that runs a process in the network namespace. */
   enter: readonly string[];
-  /** Returns undefined while it isn't attached to the node network. */
+  /** Returns the interface to the node network, or undefined while there is none. */
   link(): Promise<Link | undefined>;
   /**
-   * Set on a host, which has no single link to the others: the TCP port at which its agent is
-   * reached.
+   * The TCP port of the node agent. It is only set in a multi-host cluster, where a host has no
+   * single link to the others.
    */
   agentPort?: number | undefined;
 }
 
-/** Removes a fault's table whether it exists or not. */
+/** Returns an `nft` batch that deletes a fault's table, and also succeeds if there is none. */
 const deleteTable = (id: string): string =>
   `table inet ${getTableName(id)}\ndelete table inet ${getTableName(id)}\n`;
 

@@ -16,7 +16,10 @@ import { RestartFault } from "./restart-fault.ts";
 /** If the agent crashes, the kubelet stops preparing the volume after this time. */
 const LEASE_MS = 30_000;
 const RENEW_MS = 5000;
-/** A restart must fit into one call to the agent, which times out after 30 seconds. */
+/**
+ * The timing of a container's restart. It must fit into one call to the agent, which times out
+ * after 30 seconds.
+ */
 const RESTART = { gracePeriodMaxSeconds: 10, timeoutMs: 25_000, pollMs: 200 };
 
 /**
@@ -32,7 +35,7 @@ export class FaultFsFault implements InjectedFault {
   private readonly rule: IoRule | undefined;
   private readonly requestFile: string;
   private readonly noBackoff: RestartFault;
-  /** By container name. */
+  /** The injected rules, by container name. */
   private readonly injected = new Map<string, FaultFsRule>();
   private readonly restarted = new Set<string>();
   /** The hits in faultfs processes that have exited. */
@@ -64,7 +67,10 @@ export class FaultFsFault implements InjectedFault {
     this.sinceMs ??= this.clock.now();
   }
 
-  /** Without a rule, the hits are the restarts. */
+  /**
+   * Reports the operations that the rule has changed. If the fault has no rule, it reports the
+   * restarted containers instead.
+   */
   async effect(): Promise<Effect> {
     const { rule, restarted } = this;
     const restart =
@@ -81,14 +87,18 @@ export class FaultFsFault implements InjectedFault {
     return { hits, text: [restart, describeHits(rule, hits)].filter(Boolean).join(", then ") };
   }
 
-  /** The volume stays prepared until its container restarts. */
+  /**
+   * Removes the rules and the request to the kubelet. The volume stays mounted through faultfs
+   * until its container restarts.
+   */
   async heal(): Promise<void> {
     await Promise.all([...this.injected.values()].map((rule) => rule.heal()));
     rmSync(this.requestFile, { force: true });
   }
 
   /**
-   * A request that the kubelet can't fulfill would keep the container from starting.
+   * Checks that a container's volume can be mounted through faultfs. A request that the kubelet
+   * can't fulfill would keep the container from starting.
    * @throws UsageError
    */
   private async check(name: string): Promise<void> {
@@ -128,8 +138,8 @@ export class FaultFsFault implements InjectedFault {
   }
 
   /**
-   * Resolves to the volume in the container's next instance.
-   * @throws UsageError if that isn't prepared in time
+   * Restarts a container, and returns the volume in its new instance.
+   * @throws UsageError if the volume isn't mounted through faultfs in time
    */
   private async restart(
     name: string,

@@ -6,7 +6,7 @@ import type { Node } from "./node.ts";
 
 export interface Component {
   name: string;
-  /** Undefined if it has exited. */
+  /** The component's main process, or undefined if it has exited. */
   main: ProcessId | undefined;
   restarts: number;
   isService: boolean;
@@ -38,7 +38,7 @@ export class Components {
     return this.known();
   }
 
-  /** Lists the components in the background if the last list is older than this. */
+  /** Lists the components in the background if the last list is older than `maxAgeMs`. */
   refresh(maxAgeMs: number): void {
     if (this.refreshing || this.clock.monotonic() - this.listedMs < maxAgeMs) return;
     this.refreshing = Promise.allSettled([this.list()]).finally(() => {
@@ -67,7 +67,7 @@ export class Components {
     ];
   }
 
-  /** Like `known`, for the node's status. */
+  /** Returns the known components in the format of the node's status. */
   describe(): NodeComponent[] {
     return this.known().map(({ name, main, restarts, isService }) => ({
       component: name,

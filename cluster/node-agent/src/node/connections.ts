@@ -3,11 +3,14 @@ import { watchTcpConnections } from "@flotilla/linux/conntrack.ts";
 import { run } from "@flotilla/process/command.ts";
 import type { ConnectionEvents } from "@flotilla/rpc/node";
 
-/** The kernel's events have no timestamps, so this is their resolution. */
+/**
+ * How often connection events are read. The kernel gives them no timestamps, so this is also their
+ * resolution.
+ */
 const POLL_INTERVAL_MS = 25;
 const MAX_EVENTS_PER_POLL = 2000;
 
-/** Implements WatchConnections. */
+/** Streams the node's TCP connection events until the signal aborts. */
 export async function watchConnections(
   clock: Clock,
   send: (message: ConnectionEvents) => void,

@@ -133,7 +133,10 @@ class Session {
     if (isValid(size) && script) void resizeTerminal(this.clock, script, size.columns, size.rows);
   }
 
-  /** The call is over. A command that is still running gets SIGHUP, as from sshd. */
+  /**
+   * Closes the session after the call has ended. A command that is still running gets SIGHUP, as
+   * from sshd.
+   */
   hangUp(): void {
     const { pid } = this.child;
     if (pid && this.exitCode === undefined) {

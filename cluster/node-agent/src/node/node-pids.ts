@@ -24,14 +24,19 @@ export class NodePids {
       .flatMap((pid) => readStat(pid) ?? []);
   }
 
-  /** Returns 0 if the process runs outside of the node. See NSpid in proc_pid_status(5). */
+  /**
+   * Translates a pid of the agent's namespace to the node's. Returns 0 if the process runs outside
+   * of the node. See NSpid in proc_pid_status(5).
+   */
   toNode(pid: number): number {
     if (!this.sandbox.hasPidNamespace) return pid;
     const status = inspect(() => readFileSync(`/proc/${pid}/status`, "utf8")) ?? "";
     return Number(/^NSpid:\t\d+\t(\d+)/m.exec(status)?.[1] ?? 0);
   }
 
-  /** Returns 0 if the process has exited. */
+  /**
+   * Translates a pid of the node's namespace to the agent's. Returns 0 if the process has exited.
+   */
   toAgent(pidOnNode: number): number {
     if (!this.sandbox.hasPidNamespace || pidOnNode === 0) return pidOnNode;
     if (!isAlive(this.known.get(pidOnNode))) {

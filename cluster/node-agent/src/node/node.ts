@@ -18,7 +18,7 @@ export interface AgentDeps extends BaseDeps {
    * translates it.
    */
   wireAddress?: (address: string) => string;
-  /** If the node is a container: the pid of its main process. */
+  /** The pid of the container's main process, if the node is a container. */
   containerPid?: number | undefined;
 }
 
@@ -32,9 +32,9 @@ export class Node {
   readonly services: Services;
   readonly components: Components;
   readonly power: Power;
-  /** The CRI API of its container runtimes. It reports pids as the agent sees them. */
+  /** The CRI API of the node's container runtimes. It reports pids as the agent sees them. */
   readonly runtime: Pick<Channel, "call">;
-  /** On a host: the TCP port at which this agent is reached. */
+  /** The TCP port at which this agent is reached, if the node is a whole host. */
   readonly agentPort: number | undefined;
   readonly wireAddress: (address: string) => string;
   private readonly channels: Channel[] = [];

@@ -36,7 +36,10 @@ export async function runningContainers(
   );
 }
 
-/** Like `runningContainers`, with their main processes. */
+/**
+ * Returns the names and main processes of a pod's running containers.
+ * @param names the containers to select, or [] for all
+ */
 export async function podContainers(
   runtime: Pick<Channel, "call">,
   podUid: string,

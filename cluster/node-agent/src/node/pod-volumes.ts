@@ -12,13 +12,13 @@ const GRACE_PERIOD_ANNOTATION = "io.kubernetes.pod.terminationGracePeriod";
 export interface ContainerVolume {
   containerId: string;
   isRunning: boolean;
-  /** That of the pod, if the kubelet has recorded it. */
+  /** The pod's termination grace period, if the kubelet has recorded it. */
   gracePeriodSeconds: number | undefined;
   isReadOnly: boolean;
   /** The volume's files on the node. A symlink in this path may be the pod's. */
   directory: string;
   /**
-   * The agent's path of the faultfs through which it is mounted; see
+   * The directory of the faultfs through which the volume is mounted, as the agent sees it. See
    * services/kubelet/src/volumes/faultfs.ts.
    */
   faultfs: string | undefined;

@@ -29,7 +29,7 @@ import { shareMounts } from "./share-mounts.ts";
 /** Grace period for processes when a node is stopped. After that they are killed. */
 const STOP_GRACE_MS = 3000;
 
-/** Each check writes to the disk. */
+/** The minimum time between two checks of the node's disk, each of which writes to it. */
 const DISK_CHECK_MS = 5000;
 
 const LEASE_HOLDERS = new Set(["kube-scheduler", "kube-controller-manager"]);
@@ -44,7 +44,10 @@ type Phase = "unadopted" | "off" | "on" | "paused";
 
 const SWITCHES_OFF = new Set<Action>([Action.QUIESCE, Action.SHUT_DOWN, Action.CUT]);
 
-/** In the kubelet's directory; see services/kubelet/src/main.ts. */
+/**
+ * The file in the kubelet's directory that says how long it may delay a shutdown. See
+ * services/kubelet/src/main.ts.
+ */
 const SHUTDOWN_DELAY_FILE = "shutdown-delay-seconds";
 const MAX_SHUTDOWN_DELAY_SECONDS = 3000;
 
@@ -83,7 +86,7 @@ export class Power {
   private switchedOff = 0;
   /** The shutdowns that haven't finished. */
   private readonly shutdowns = new Set<Promise<void>>();
-  /** Unix time at which FREEZE last stopped them. */
+  /** The Unix time at which FREEZE last stopped the node's processes. */
   frozenMs = 0;
 
   constructor(node: PoweredNode, deps: { clock: Clock; log: Logger }, kernel = KERNEL) {
@@ -104,7 +107,7 @@ export class Power {
     return running.every(this.kernel.isPaused) ? State.PAUSED : State.ON;
   }
 
-  /** node.proto describes the actions. */
+  /** Performs one of the power actions that node.proto describes. */
   async perform(action: Action): Promise<void> {
     const { sandbox, config } = this.node;
     if (!sandbox.isDedicated && action !== Action.ON) {
@@ -143,7 +146,7 @@ export class Power {
     await this.restart(() => this.cutPower(true));
   }
 
-  /** The node stays off if somebody switches it off meanwhile. */
+  /** Powers the node off and on again. It stays off if somebody else switches it off meanwhile. */
   private async restart(powerOff: () => Promise<void>): Promise<void> {
     const before = this.switchedOff;
     await powerOff();
@@ -251,7 +254,10 @@ export class Power {
     if (disk.state === "failed") await this.recoverDisk(disk);
   }
 
-  /** The host's disk was full, or a previous agent crashed during a power failure. */
+  /**
+   * Kills the node's processes and remounts its failed disk. A disk fails if the host's disk was
+   * full, or if a previous agent crashed during a power failure.
+   */
   private async recoverDisk(disk: NodeDisk): Promise<void> {
     this.deps.log.warn("the node's disk has failed; restarting the node");
     // Their records may be unreadable, but the daemons are also found in the node's network
@@ -263,7 +269,11 @@ export class Power {
     this.diskCheck.hasFailed = false;
   }
 
-  /** @param hasCrashed whether the processes have just died together with process 1 */
+  /**
+   * Simulates a power failure: disconnects the node, discards its unsynced writes and kills its
+   * processes.
+   * @param hasCrashed whether the processes have just died together with process 1
+   */
   private cutPower(hasCrashed = false): Promise<void> {
     this.phase = "off";
     return this.mutex.runExclusive(async () => {
@@ -372,7 +382,10 @@ export class Power {
     return config.disk && this.kernel.openDisk(config.disk.image, paths.root, this.deps.log);
   }
 
-  /** What loses unsynced writes in a power failure. A node's disk contains its volumes. */
+  /**
+   * The storage that loses unsynced writes in a power failure: the node's disk, which contains its
+   * volumes, or else only the volumes.
+   */
   private get storage(): NodeDisk | VolumeDisks {
     return this.disk ?? this.volumes;
   }

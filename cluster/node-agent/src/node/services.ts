@@ -40,7 +40,10 @@ const MAX_FILE_BYTES = 64 * 1024;
 export class Services {
   readonly all: readonly Supervised[];
   private readonly node: Pick<Node, "config" | "paths" | "sandbox" | "pids">;
-  /** As in systemd, a unit is read once after the boot, and again by `daemon-reload`. */
+  /**
+   * The loaded units, by service name. As in systemd, a unit is read once after the boot, and again
+   * by `daemon-reload`.
+   */
   private readonly units = new Map<string, Unit>();
 
   constructor(node: Pick<Node, "config" | "paths" | "sandbox" | "pids">, deps: BaseDeps) {
@@ -145,7 +148,10 @@ export class Services {
     };
   }
 
-  /** A unit that can't start gets a command that logs the reason, and fails. */
+  /**
+   * Returns a service's command line. A unit that can't start gets a command that logs the reason,
+   * and fails.
+   */
   private commandOf(service: ServiceConfig): string[] {
     const { command, hasUnit, environmentFile, argumentsVariable } = service;
     if (hasUnit) {

@@ -49,8 +49,8 @@ export async function signalTarget(
 }
 
 /**
- * Returns those of these components that are running. The container runtime is only queried if one
- * of them isn't known to be.
+ * Returns the running components with these names. The container runtime is only queried if one of
+ * them isn't known to be running.
  */
 export async function findComponents(
   { components }: Pick<Node, "components">,

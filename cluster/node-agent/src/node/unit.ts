@@ -2,13 +2,16 @@
 // EnvironmentFile and ConditionPathExists, with drop-ins. See systemd.unit(5), systemd.service(5)
 // and systemd.exec(5).
 
-/** In the order of their precedence. */
+/** The directories with unit files, from the highest precedence to the lowest. */
 const UNIT_DIRECTORIES = ["/etc/systemd/system", "/usr/lib/systemd/system"];
 
-/** These only describe a unit, or what the agent does anyway. */
+/**
+ * Matches the settings that need no implementation, because they only describe a unit or ask for
+ * what the agent does anyway.
+ */
 const IMPLIED = /^(Description=|Documentation=|WantedBy=|Restart=always$)/;
 
-/** Reads the node's files. What is missing or unreadable is undefined. */
+/** Reads the node's files. Both methods return undefined if the path is missing or unreadable. */
 export interface UnitFiles {
   read(path: string): string | undefined;
   list(directory: string): string[] | undefined;
@@ -19,15 +22,18 @@ export interface Unit {
   files: { path: string; text: string }[];
   execStart: string[];
   environment: Record<string, string>;
-  /** One that starts with "-" may be missing. */
+  /** The paths from EnvironmentFile=. If one starts with "-", the file may be missing. */
   environmentFiles: string[];
-  /** The files without which it isn't started. */
+  /** The files that must exist for the unit to start. */
   conditionPaths: string[];
-  /** What was ignored. */
+  /** A warning for each unsupported setting. */
   problems: string[];
 }
 
-/** @param name such as "kubelet" */
+/**
+ * Reads a service's unit file and its drop-ins.
+ * @param name the service's name, such as "kubelet"
+ */
 export function loadUnit(name: string, { read, list }: UnitFiles): Unit {
   const main = UNIT_DIRECTORIES.map((directory) => `${directory}/${name}.service`);
   const dropIns = new Map(
@@ -63,7 +69,10 @@ export function loadUnit(name: string, { read, list }: UnitFiles): Unit {
   return unit;
 }
 
-/** An empty value resets a setting. Returns false if it is unknown. */
+/**
+ * Applies one line of a unit file. An empty value resets its setting. Returns false if the setting
+ * isn't supported.
+ */
 function applySetting(unit: Unit, line: string): boolean {
   const [key, value] = splitAssignment(line);
   switch (key) {

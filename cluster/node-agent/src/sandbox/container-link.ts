@@ -15,7 +15,7 @@ const POLL_INTERVAL_MS = 1000;
 
 /** What a container adds to the interface that its engine has given it. */
 export interface LinkSettings {
-  /** With their prefix lengths. */
+  /** The IP addresses to add, with their prefix lengths. */
   addresses: readonly string[];
   /** Returns more commands for `ip -batch`. They must be idempotent. */
   commands?: (device: string) => string[];
@@ -35,7 +35,10 @@ export class ContainerLink {
   private settings: LinkSettings | undefined;
   /** The ifindex of the interface that has the current settings. */
   private configured: string | undefined;
-  /** While the link is down: the engine's default route, which the kernel has deleted. */
+  /**
+   * The engine's default route, which is saved while the link is down because the kernel deletes
+   * it.
+   */
   private down: { defaultRoute: string } | undefined;
   /**
    * The IPv4 routes through other nodes, without their interface. The kubelet would only restore
@@ -64,7 +67,7 @@ export class ContainerLink {
   }
 
   /**
-   * Applies the settings, and from now on to every new interface.
+   * Applies the settings to the current interface, and to any that replaces it later.
    * @throws CommandError
    */
   configure(settings: LinkSettings): Promise<void> {
@@ -81,7 +84,10 @@ export class ContainerLink {
     });
   }
 
-  /** @throws CommandError */
+  /**
+   * Takes the link down, or brings it up and restores its addresses and routes.
+   * @throws CommandError
+   */
   set(state: "up" | "down"): Promise<void> {
     return this.mutex.runExclusive(async () => {
       const { link, down } = this;

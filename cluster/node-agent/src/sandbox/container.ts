@@ -27,7 +27,7 @@ export class Container implements Sandbox {
   private isSetUp = false;
   private tail: ChildProcess | undefined;
 
-  /** @param logFiles are copied to the container's log */
+  /** @param logFiles the files whose new lines are copied to the container's log */
   constructor(
     config: ContainerSandbox,
     getRoot: () => RootSource,

@@ -16,10 +16,10 @@ import { DEVICES } from "./kernel-files.ts";
 
 const CGROUPS = "/sys/fs/cgroup";
 const V1_HIERARCHY = join(CGROUPS, "devices");
-/** The second one is where systemd mounts v2 next to the hierarchies of v1. */
+/** The possible mount points of cgroup v2. systemd uses the second on hosts that also have v1. */
 const V2_HIERARCHIES = [CGROUPS, join(CGROUPS, "unified")];
 
-/** /dev/ptmx and /dev/pts. Each mount of devpts has its own terminals. */
+/** The rules that allow /dev/ptmx and /dev/pts. Each mount of devpts has its own terminals. */
 const TERMINALS: DeviceRule[] = [
   { type: "c", major: 5, minors: [2, 2] },
   { type: "c", major: 136 },
@@ -27,7 +27,7 @@ const TERMINALS: DeviceRule[] = [
 
 /** Owns a node's range of loop devices, and the device rules of its cgroup. */
 export class NodeDevices {
-  /** Undefined until `claim`, and where loop devices can't be used. */
+  /** The node's loop devices. Undefined before `claim`, and where loop devices can't be used. */
   loopRange: LoopRange | undefined;
   /** Why the node can open devices that aren't its own, or "" if it can't. */
   problem = "";
@@ -88,7 +88,10 @@ export class NodeDevices {
     });
   }
 
-  /** Returns the command prefix that puts a process under the restriction, or else fails. */
+  /**
+   * Returns the command prefix that runs a process in the restricted cgroup. The command fails if
+   * it can't join that cgroup.
+   */
   enter(): string[] {
     if (!this.cgroupToJoin) return [];
     return ["sh", "-c", 'echo 0 > "$0/cgroup.procs" && exec "$@"', this.cgroupToJoin];
@@ -99,7 +102,10 @@ export class NodeDevices {
     if (this.loopRange) detachRange(this.loopRange.first);
   }
 
-  /** Call it every second or so. */
+  /**
+   * Reconciles the node's loop devices and the device rules of Docker's slice. Call it about once a
+   * second.
+   */
   reconcile(): void {
     this.loopRange?.reconcile();
     this.restrictDockerSlice();
@@ -111,8 +117,9 @@ export class NodeDevices {
   }
 
   /**
-   * With its cgroup driver `systemd`, Docker puts the node's pods into a slice instead of the
-   * node's cgroup. systemd creates that for the first pod.
+   * Applies the device rules to the node's pods in Docker. With its cgroup driver `systemd`, Docker
+   * puts the node's pods into a slice instead of the node's cgroup. systemd creates that for the
+   * first pod.
    */
   private restrictDockerSlice(): void {
     const { docker, cgroup } = this.getConfig();
@@ -125,7 +132,10 @@ export class NodeDevices {
     restrictDevices(slice, this.rules());
   }
 
-  /** A node also starts on a host that can't restrict it. `flotilla up` then shows a warning. */
+  /**
+   * Applies a restriction, and records a failure in `problem` instead of throwing. The node starts
+   * anyway, and `flotilla up` shows a warning.
+   */
   private restrict(apply: () => void): void {
     // In a user namespace, the kernel allows neither mknod(2) nor devtmpfs.
     if (inUserNamespace()) return;
@@ -166,7 +176,10 @@ export function readRangeOfInit(pid: number): number | undefined {
   return stat?.isBlockDevice() ? findRange(stat.rdev) : undefined;
 }
 
-/** The volumes of a node that was shut down are still mounted in its directory. */
+/**
+ * Finds a node's range of loop devices from its volumes, which stay mounted in its directory after
+ * a shutdown.
+ */
 function findMountedRange(root: string): number | undefined {
   return ownMountTable()
     .filter(({ path, source }) => path.startsWith(`${root}/`) && source.startsWith("/dev/loop"))

@@ -2,8 +2,9 @@ import { SHELL_WRAPPER } from "@flotilla/supervisor";
 import type { Sandbox } from "./sandbox.ts";
 
 /**
- * Nodes share the host's clock and kernel modules. Without these capabilities, `date -s` and
- * `modprobe` fail on a node and in its pods.
+ * The command prefix that drops CAP_SYS_TIME and CAP_SYS_MODULE. Nodes share the host's clock and
+ * kernel modules. Without these capabilities, `date -s` and `modprobe` fail on a node and in its
+ * pods.
  */
 const WITHOUT_HOST_CAPABILITIES = ["setpriv", "--bounding-set=-sys_time,-sys_module", "--"];
 
@@ -17,8 +18,8 @@ export const enterNamespaces = (initPid: number, flags: readonly string[]): stri
 ];
 
 /**
- * Like `Sandbox.enter`, for a service. Its parent is a shell, because nsenter(1) would stop itself
- * when the service is paused.
+ * Returns the command prefix that runs a service on the node. In a PID namespace, the service's
+ * parent is a shell, because nsenter(1) would stop itself when the service is paused.
  */
 export const enterAsService = (sandbox: Sandbox): string[] =>
   sandbox.hasPidNamespace ? [...sandbox.enter(["--no-fork"]), ...SHELL_WRAPPER] : sandbox.enter();

@@ -24,7 +24,10 @@ import { attach, type Tree, type Trees } from "./trees.ts";
 const RESTRICTED = MS.NOSUID | MS.NODEV | MS.NOEXEC;
 const CGROUPS = "/sys/fs/cgroup";
 
-/** Major and minor numbers; see the kernel's Documentation/admin-guide/devices.txt. */
+/**
+ * The character devices of every node, with their major and minor numbers. See the kernel's
+ * Documentation/admin-guide/devices.txt.
+ */
 export const DEVICES: Record<string, [number, number]> = {
   "/dev/null": [1, 3],
   "/dev/zero": [1, 5],
@@ -44,13 +47,16 @@ const DEVICE_LINKS = {
   "/dev/ptmx": "pts/ptmx",
 };
 
-/** A user namespace can't create device files, so it gets the host's. */
+/** Clones the host's device files for a node in a user namespace, which can't create its own. */
 export const cloneDevices = (trees: Trees): Tree[] =>
   Object.keys(DEVICES)
     .filter(existsSync)
     .map((path) => trees.clone(path, path));
 
-/** @param cloned the result of `cloneDevices`, if device files can't be created */
+/**
+ * Mounts and populates the node's /dev.
+ * @param cloned the result of `cloneDevices`, if device files can't be created
+ */
 export function mountDev(cloned: readonly Tree[] | undefined): void {
   const mountNew = (type: string, target: string, flags: number, options: string) => {
     mkdirSync(target, { recursive: true });

@@ -40,7 +40,7 @@ export class Namespaces implements Sandbox {
     if (this.init()) this.prepareDevices();
   }
 
-  /** It adopts the process 1 of a previous agent. */
+  /** Creates the node's namespaces and root file system, or adopts those of a previous agent. */
   async setUp(): Promise<void> {
     this.prepareDevices();
     if (this.init()) return;
@@ -80,8 +80,8 @@ export class Namespaces implements Sandbox {
   }
 
   /**
-   * The node's own end of the veth pair only loses its carrier, so it keeps its addresses and
-   * routes.
+   * Brings the node's port on the bridge up or down. The node's own end of the veth pair only loses
+   * its carrier, so it keeps its addresses and routes.
    */
   async setLink(state: "up" | "down"): Promise<void> {
     await run([

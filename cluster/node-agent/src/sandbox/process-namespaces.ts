@@ -6,13 +6,13 @@ import { commandLine, isAlive, type ProcessId, readStat, signal } from "@flotill
 import { readRecord, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
 
 /**
- * The shell's first child becomes PID 1 of the new namespace. The shell stays outside and prints
- * the child's pid. $0 is the child's stdin.
+ * The script that starts a node's PID 1. The shell's first child becomes PID 1 of the new
+ * namespace. The shell stays outside and prints the child's pid. $0 is the child's stdin.
  */
 const START = '"$@" < "$0" > /dev/null 2>&1 & echo $!';
 /**
- * The kernel reaps the children of a process that ignores SIGCHLD. Without signal handlers, a PID 1
- * survives `kill 1`.
+ * The command line of a node's PID 1. The kernel reaps the children of a process that ignores
+ * SIGCHLD. Without signal handlers, a PID 1 survives `kill 1`.
  */
 const INIT = ["env", "--ignore-signal=CHLD", "sleep", "infinity"];
 const UNSHARE = ["unshare", "--mount", "--ipc", "--propagation=slave", "--mount-proc", "--"];

@@ -2,7 +2,10 @@ import { Resolver } from "node:dns/promises";
 import { networkInterfaces } from "node:os";
 import { type Clock, retry } from "@flotilla/base";
 
-/** The engine's DNS server learns a container's name shortly after it has started. */
+/**
+ * How the lookup of the container's name is retried. The engine's DNS server learns a container's
+ * name shortly after it has started.
+ */
 const LOOKUP = { timeoutMs: 60_000, intervalMs: 500 };
 
 /**

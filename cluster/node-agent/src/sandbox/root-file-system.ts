@@ -58,7 +58,9 @@ export interface RootSource {
 export interface NodeRoot extends RootSource {
   /** The pid of the node's process 1. */
   initPid: number;
-  /** Whether that process has mounted the /proc of a PID namespace that this one isn't in. */
+  /**
+   * Whether the node's process 1 has mounted the /proc of a PID namespace that the agent isn't in.
+   */
   hasOwnProc: boolean;
   /** The node's loop devices, if it has any. */
   loopRange: LoopRange | undefined;

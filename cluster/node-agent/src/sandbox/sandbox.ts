@@ -33,8 +33,8 @@ export interface Sandbox {
    */
   enter(flags?: readonly string[]): string[];
   /**
-   * Returns undefined while the node isn't attached to the node network. A host never is: it routes
-   * to the others.
+   * Returns the interface to the node network, or undefined while there is none. A host never has
+   * one, because it routes to the others.
    */
   link(): Link | undefined;
   /**

@@ -10,7 +10,10 @@ export interface Tree {
   readOnly: boolean;
 }
 
-/** Older kernels can only make a mount read-only once it is attached, and not those below it. */
+/**
+ * Whether the kernel can make a cloned tree read-only. Older kernels can only make a mount
+ * read-only once it is attached, and not those below it.
+ */
 export const CLONES_READ_ONLY = kernelAtLeast(5, 12);
 
 /** Owns the descriptors of trees. */

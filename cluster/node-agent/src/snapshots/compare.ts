@@ -4,7 +4,10 @@ import { encodePath, readLink, readNames } from "@flotilla/process/raw-paths.ts"
 import type { FileSelection } from "@flotilla/rpc/node";
 import { selectPaths } from "./selection.ts";
 
-/** The comparison blocks the agent, while its node is frozen. A new node has about 100 files. */
+/**
+ * The maximum number of files to compare. The comparison blocks the agent, while its node is
+ * frozen. A new node has about 100 files.
+ */
 const MAX_FILES = 10_000;
 const MAX_READ_BYTES = 32 * 2 ** 20;
 
@@ -45,7 +48,10 @@ export function findChangedFile(
 const summarize = (stats: Stats): string =>
   [stats.mode, stats.uid, stats.gid, stats.rdev, stats.isFile() && stats.size].join();
 
-/** A running node may replace the file meanwhile, with a FIFO or a symlink. */
+/**
+ * Reads the first bytes of a file. It neither follows a symlink nor blocks on a FIFO, with which a
+ * running node may have replaced the file.
+ */
 function readStart(path: string, sizeBytes: number): Buffer {
   const fd = openSync(encodePath(path), constants.O_NOFOLLOW | constants.O_NONBLOCK);
   try {

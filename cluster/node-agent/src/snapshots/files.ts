@@ -49,31 +49,38 @@ const ISOLATED = [
 ];
 const COPY = "cp --archive --reflink=auto";
 /**
- * Paths come from stdin, because arguments from Node.js are always UTF-8. One `cp` should get all
- * of them, to preserve hard links.
+ * The command prefix that passes paths to a command. Paths come from stdin, because arguments from
+ * Node.js are always UTF-8. One `cp` should get all of them, to preserve hard links.
  */
 const XARGS = ["xargs", "--null", "--no-run-if-empty", "--max-chars=1000000"];
 /**
- * A bind mount that isn't recursive hides what is mounted in the directory: Secrets, claims, NFS
- * shares and subPaths.
+ * The script that copies the paths on stdin from the directory $1 to $2. A bind mount that isn't
+ * recursive hides what is mounted in the directory: Secrets, claims, NFS shares and subPaths.
  */
 const COPY_PATHS = `mount -n --bind "$1" "$1"; cd "$1"; ${XARGS.join(" ")} ${COPY} --parents --target-directory="$2" --`;
 const MOUNT = "mount -n -t ext4 -o loop,noatime,noinit_itable";
 /**
- * If a pod has the image mounted, this is the same file system, with the writes that are still
- * cached. It may be read-only.
+ * The script that mounts the volume image $1 at $2, and copies its files to $3. If a pod has the
+ * image mounted, this is the same file system, with the writes that are still cached. It may be
+ * read-only.
  */
 const COPY_FROM_IMAGE = `${MOUNT} "$1" "$2" 2>/dev/null || ${MOUNT},ro "$1" "$2"; ${COPY} --no-target-directory "$2" "$3"`;
 /**
- * The files of a full volume may need a few more blocks in a new file system. This lets them use
- * those that ext4 reserves for its metadata, unless /sys is read-only.
+ * The script that lets files use the blocks that ext4 reserves for its metadata, unless /sys is
+ * read-only. The files of a full volume may need a few more blocks in a new file system.
  */
 const USE_RESERVE = `(echo 0 >"/sys/fs/ext4/$(basename "$(findmnt -no SOURCE "$2")")/reserved_clusters") 2>/dev/null || true`;
 const COPY_TO_IMAGE = `${MOUNT} "$1" "$2"; ${USE_RESERVE}; rmdir "$2/lost+found"; ${COPY} --no-target-directory "$3" "$2"; sync --file-system "$2"`;
 
-/** For the thousands of files of a node, Node.js's asynchronous `rm` takes many times as long. */
+/**
+ * The command that deletes paths. For the thousands of files of a node, Node.js's asynchronous `rm`
+ * takes many times as long.
+ */
 const REMOVE = ["rm", "-rf", "--"];
-/** Not even root can delete a file that is immutable or append-only, or is in such a directory. */
+/**
+ * The command that clears the attributes which prevent deletion. Not even root can delete a file
+ * that is immutable or append-only, or is in such a directory.
+ */
 const ALLOW_REMOVAL = ["chattr", "-f", "-ia"];
 
 /** Returns a command that runs this one on the paths from stdin, and is killed with the agent. */
@@ -83,8 +90,8 @@ function forEachPath(command: readonly string[]): string[] {
 }
 
 /**
- * Only the CNI plugins remove the rules for a pod's host ports, and the node's pod CIDR may change.
- * Most of these don't exist.
+ * The script that deletes the pods' bridge and host port rules, if they exist. The node's pod CIDR
+ * may change, and otherwise only the CNI plugins remove those rules.
  */
 const RESET_POD_NETWORK = `ip link delete cni0
 for tool in iptables ip6tables; do $tool -w -t nat -F CNI-HOSTPORT-DNAT; done
@@ -94,7 +101,10 @@ exit 0`;
 export class NodeFiles {
   private readonly node: Node;
   private readonly deps: { clock: Clock; log: Logger };
-  /** A new flotillad may call while a call of a killed one is still running. */
+  /**
+   * Serializes all operations on the files. A new flotillad may call while a call of a killed one
+   * is still running.
+   */
   private readonly mutex = new Mutex();
 
   constructor(node: Node, deps: { clock: Clock; log: Logger }) {
@@ -253,7 +263,10 @@ async function copyPaths(
   }
 }
 
-/** @throws Error with the first line that the script has printed */
+/**
+ * Runs a shell script in its own mount and PID namespaces.
+ * @throws Error with the first line that the script has printed
+ */
 async function runScript(
   script: string,
   args: readonly string[],

@@ -23,13 +23,14 @@ const POLL_INTERVAL_MS = 2;
 const BLOCKED_MS = 1000;
 const TIMEOUT_MS = 30_000;
 /**
- * The kubelet runs these on a volume's image, which must not be mounted before they have finished.
+ * Matches the tools that the kubelet runs on a volume's image, which must not be mounted before
+ * they have finished.
  */
 const IMAGE_TOOL = /^(e2fsck|resize2fs|mount)\0/;
 
-/** What has to be resumed. */
+/** The record of the processes and containers that have to be resumed. */
 interface Frozen {
-  /** Parents come before their children. */
+  /** The stopped processes, with parents before their children. */
   processes: ProcessId[];
   docker?: DockerConfig | undefined;
 }
@@ -74,7 +75,7 @@ export class Freezer {
     });
   }
 
-  /** Resumes what is in the record. */
+  /** Resumes the recorded processes and containers, and deletes the record. */
   async thaw(): Promise<void> {
     const { processes = [], docker: config } = readOptionalJson<Frozen>(this.record) ?? {};
     if (config) {
@@ -97,8 +98,8 @@ export class Freezer {
   }
 
   /**
-   * Stops processes until `list` has no new ones, and resolves to them.
-   * @param kubelet its pid
+   * Stops processes until `list` has no new ones, and returns those that it has stopped.
+   * @param kubelet the kubelet's pid
    */
   async freeze(list: () => ProcessId[], kubelet?: number): Promise<ProcessId[]> {
     const deadlineMs = this.deps.clock.monotonic() + TIMEOUT_MS;

@@ -16,13 +16,19 @@ const SYSTEM_NAMESPACE = "kube-system";
 const includes = (scope: PodScope, namespace = ""): boolean =>
   scope.namespace ? namespace === scope.namespace : namespace !== SYSTEM_NAMESPACE;
 
-/** Also finds the pods that are still terminating, although the API no longer has them. */
+/**
+ * Lists the sandboxes of the pods in a scope, including terminating pods that the API no longer
+ * has.
+ */
 async function listSandboxes({ runtime }: Node, scope: PodScope) {
   const { items } = await runtime.call(Cri.listPodSandbox, { filter: undefined }, OPTIONS);
   return items.filter(({ metadata }) => includes(scope, metadata?.namespace));
 }
 
-/** Doesn't wait for the processes to exit, because their parents are frozen. */
+/**
+ * Kills the containers in a scope. It doesn't wait for them to exit, because their parents are
+ * frozen.
+ */
 export async function killPods(node: Node, scope: PodScope): Promise<void> {
   const uids = new Set((await listSandboxes(node, scope)).map(({ metadata }) => metadata?.uid));
   const containers = await Promise.all([
@@ -32,7 +38,7 @@ export async function killPods(node: Node, scope: PodScope): Promise<void> {
   for (const { main } of containers.flat()) signal(main, "SIGKILL");
 }
 
-/** Returns the paths of the pods' logs, and of the links to them, relative to the node's. */
+/** Returns the paths of the pods' logs and of the links to them, relative to the node's root. */
 export function listLogs(root: string, scope: PodScope): string[] {
   // Their names are NAMESPACE_POD_UID and POD_NAMESPACE_CONTAINER.
   return ["var/log/pods/*", "var/log/containers/*"].flatMap((pattern, position) =>
@@ -42,7 +48,10 @@ export function listLogs(root: string, scope: PodScope): string[] {
   );
 }
 
-/** Without an exited container, the kubelet starts a new one with no backoff. */
+/**
+ * Removes the sandboxes and containers in a scope from the runtime. The kubelet then finds no
+ * exited containers, and starts new ones without backoff.
+ */
 export async function removePods(node: Node, scope: PodScope): Promise<void> {
   const { runtime } = node;
   const removeSandbox = async ({ id: podSandboxId }: { id: string }) => {
@@ -70,7 +79,7 @@ export async function removePods(node: Node, scope: PodScope): Promise<void> {
   );
 }
 
-/** A kubelet that wasn't stopped may be removing the same pod. */
+/** Rethrows any error but NOT_FOUND. A kubelet that wasn't stopped may be removing the same pod. */
 function ignoreRemoved(error: unknown): void {
   if (!(error instanceof RpcError) || error.code !== Code.NOT_FOUND) throw error;
 }

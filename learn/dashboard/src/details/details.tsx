@@ -105,7 +105,7 @@ function SelectionDetails({ selected }: { selected: Selected }) {
   );
 }
 
-/** An etcd member's log is that of its process. */
+/** Returns the key of an entry's log. An etcd member's log is that of its process. */
 const logKey = (key: Key): Key =>
   getEntryType(key) === "member" ? `process/${splitKey(key)[0]}/etcd` : key;
 

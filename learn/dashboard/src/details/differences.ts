@@ -4,7 +4,7 @@ import { buildFacts, type Fact } from "./facts.ts";
 
 export interface Difference {
   key: Key;
-  /** "new" and "gone" entries have no changed fields. */
+  /** How the entry differs. "new" and "gone" entries have no changed fields. */
   kind: "new" | "gone" | "changed";
   changes: { label: string; before: string; after: string }[];
 }

@@ -3,8 +3,8 @@ import { isHollow } from "../state/fleet.ts";
 import { linkFaults } from "../state/links.ts";
 
 /**
- * A large cluster has too many links to list. Links to control plane nodes and faulty links take
- * priority.
+ * The number of links to list, starting with those to control plane nodes. Links with a fault are
+ * always listed.
  */
 const LIMIT = 12;
 

@@ -4,10 +4,10 @@ import { Loaded } from "../panel/loaded.tsx";
 interface TextProps {
   title: string;
   of: string;
-  /** Returns undefined if there is no text. */
+  /** Loads the text, or returns undefined if there is none. */
   load(): Promise<string | undefined>;
   none: string;
-  /** Rendered above the text. */
+  /** Elements that are rendered above the text. */
   children?: ComponentChildren;
 }
 

@@ -8,7 +8,7 @@ import { minutesAndSeconds, useDrillTexts } from "./texts.ts";
 
 const STAGES = ["broken", "repaired", "finished"] as const;
 const TICK_MS = 500;
-/** An exam's clock turns red for this last part. */
+/** The remaining time below which an exam's clock turns red. */
 const HURRY_MS = 5 * 60_000;
 
 /** A drill's time and points, and its current stage. */

@@ -3,11 +3,11 @@ import { Sentence } from "../labs/text.tsx";
 import { useDashboard } from "../state/context.ts";
 import { useDrillTexts } from "./texts.ts";
 
-/** After the repair, the learner picks the causes from a list. */
+/** The form in which the learner picks the causes from a list, after the repair. */
 export function NameCauses({ choices }: { choices: readonly string[] }) {
   const { drills } = useDashboard();
   const strings = useDrillTexts();
-  /** Numbers from 1. */
+  /** The numbers of the selected choices, starting at 1. */
   const [picked, setPicked] = useState<readonly number[]>([]);
 
   const toggle = (number: number) =>

@@ -76,7 +76,10 @@ function CheckResult({ checks }: { checks: readonly CheckRow[] }) {
   );
 }
 
-/** The buttons stay at the bottom of the panel. Those that discard work ask first. */
+/**
+ * The drill's buttons, which stay at the bottom of the panel. Those that discard work ask for
+ * confirmation.
+ */
 function Actions({ drill, isChecking }: { drill: DrillView; isChecking: boolean }) {
   const { drills } = useDashboard();
   const strings = useDrillTexts();

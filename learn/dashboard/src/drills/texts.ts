@@ -221,7 +221,7 @@ const es: typeof en = {
   stopHint: "Elimina la aplicación y restaura el clúster",
 };
 
-/** What reads differently if there is something to build instead of a cause to find. */
+/** The texts that differ for a task, which has something to build instead of a cause to find. */
 const TASK_TEXTS: Record<"en" | "es", Partial<typeof en>> = {
   en: {
     stages: { ...en.stages, broken: "Build" },
@@ -293,7 +293,7 @@ export function useDrillTexts(): typeof en {
   return isTask ? { ...texts, ...TASK_TEXTS[language] } : texts;
 }
 
-/** "4:05" */
+/** Formats a duration as minutes and seconds, such as "4:05". */
 export function minutesAndSeconds(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
   return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;

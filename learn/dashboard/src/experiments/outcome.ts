@@ -1,6 +1,6 @@
 export interface Outcome {
   name: string;
-  /** "passed", "failed", … Undefined while it runs. */
+  /** The verdict, such as "passed" or "failed", or undefined while the experiment runs. */
   verdict?: string;
   /** The report's file name. */
   report?: string;

@@ -49,7 +49,7 @@ export function drawGrid(
   );
 }
 
-/** A node with a dot for each pod. */
+/** Draws a node with a dot for each pod. */
 function drawCell(
   { context, layout, colors, selected }: Pen,
   node: NodeView,
@@ -87,7 +87,7 @@ function drawCell(
   }
 }
 
-/** A node as a square in the color of its own state, or else of its pods' state. */
+/** Draws a node as a square in the color of its own state, or else of its pods' state. */
 function drawTile(
   { context, layout, colors, selected }: Pen,
   node: NodeView,

@@ -23,8 +23,8 @@ const PARTITION_MS = 15 * 60_000;
 const MAX_LAG = 20;
 const PODS = 3;
 /**
- * Not "web", which the terminal and many tutorials suggest. A user's Deployment of that name would
- * conflict with this one.
+ * The name of the tour's Deployment. It isn't "web", which the terminal and many tutorials suggest
+ * for the user's own.
  */
 const NAME = "tour";
 
@@ -43,7 +43,10 @@ spec:
 const isRunning = ({ entry }: NodeView) => entry.state === "running";
 const namesOf = ({ controlPlanes }: Fleet) => controlPlanes.map(({ name }) => name);
 
-/** @param isolated the node that was isolated in an earlier step */
+/**
+ * Assigns the running control plane nodes their roles in the tour.
+ * @param isolated the node that was isolated in an earlier step
+ */
 export function getRoles(fleet: Fleet, isolated = ""): Roles {
   const running = fleet.controlPlanes.filter(isRunning).map(({ name }) => name);
   const leader = fleet.leader ?? running[0] ?? "";

@@ -3,10 +3,13 @@ import type { ApplicationHealth } from "@flotilla/exercises/drills/view.ts";
 import { listEntries, type Table } from "@flotilla/recording";
 import { type App, buildApps, countEndpoints } from "../workloads/apps.ts";
 
-/** Labs and `flotilla check` name their namespaces like this. */
+/** Matches the namespaces of labs and of `flotilla check`. */
 const EXERCISE_NAMESPACE = /^(lab|check)-/;
 
-/** Returns undefined if no lab or check has a Service that selects pods. */
+/**
+ * Returns the health of the application of a lab or check. Returns undefined if no lab or check has
+ * a Service that selects pods.
+ */
 export function judgeApplication(table: Table): ApplicationHealth | undefined {
   const isRunning = [...listEntries(table, "service")].some(([key]) =>
     EXERCISE_NAMESPACE.test(key.slice("service/".length)),

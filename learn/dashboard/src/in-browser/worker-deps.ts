@@ -12,7 +12,7 @@ export interface WorkerOptions {
   /** The Unix time to use until the worker reports its own. */
   now: number;
   begin: Omit<Begin, "kind">;
-  /** Shown until the worker's bundle has loaded. */
+  /** The frame that is shown until the worker's bundle has loaded. */
   first?: Frame;
   /** Returns the HTML template of a saved cluster, with the placeholder RECORDING. */
   savedPage(): Promise<string>;

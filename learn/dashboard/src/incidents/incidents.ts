@@ -8,7 +8,7 @@ export interface Incident {
   at: number;
   cause: "kill" | "pause" | "restart" | "exit" | "off" | "fault";
   targets: readonly Key[];
-  /** Those of a fault, as in `FaultEntry`. */
+  /** The action and label of the fault that caused the incident, as in `FaultEntry`. */
   action?: string;
   label?: string;
   /** The node that was partitioned from all other targets. */
@@ -17,7 +17,7 @@ export interface Incident {
   faults?: Key[];
   /** How long the fault lasted. */
   lastedMs?: number;
-  /** Whether it hit the etcd leader, as far as the events identify it. */
+  /** Whether the incident hit the etcd leader, as far as the events identify it. */
   hitLeader: boolean;
   /** The next etcd leader. */
   election?: { node: string; afterMs: number; same: boolean };

@@ -2,9 +2,9 @@ import { useTexts } from "../state/context.ts";
 
 interface StudentResultsProps {
   student: string;
-  /** What the name is for. */
+  /** A text that explains what the learner's name is used for. */
   hint: string;
-  /** What the results file contains. Undefined: there are no results to save. */
+  /** A text that describes the results file, or undefined if there are no results to save. */
   resultsHint: string | undefined;
   send(command: { action: "student"; name: string } | { action: "results" }): void;
 }

@@ -12,7 +12,10 @@ interface Catalog {
   start(lab: LabRow): void;
 }
 
-/** @param current the name of the lab in progress */
+/**
+ * Returns which labs can run on this cluster, which to suggest, and how to start one.
+ * @param current the name of the lab in progress
+ */
 export function useCatalog(labs: readonly LabRow[], current?: string): Catalog {
   const dashboard = useDashboard();
   const { labs: strings } = useTexts();

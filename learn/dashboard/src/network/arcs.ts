@@ -33,7 +33,10 @@ export function pathBetween(from: number, to: number, widest: number): string {
 }
 const round = (value: number) => Math.round(value * 10) / 10;
 
-/** Links between etcd members are always drawn, all others only when they have a fault. */
+/**
+ * Returns the arcs to draw between nodes. Links between etcd members are always drawn, all others
+ * only when they have a fault.
+ */
 export function buildArcs(
   anchors: readonly Anchor[],
   members: readonly string[],

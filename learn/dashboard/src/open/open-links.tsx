@@ -2,7 +2,7 @@ import type { Key } from "@flotilla/recording";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { getUrls, servedIn } from "./addresses.ts";
 
-/** The others are in the list of objects. */
+/** The maximum number of links in the overview. The others are in the list of objects. */
 const LIMIT = 8;
 
 /** Links that open a Service or an Ingress. Only in the live view. */

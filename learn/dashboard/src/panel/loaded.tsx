@@ -8,7 +8,7 @@ interface LoadedProps<T> {
   of: string;
   load(): Promise<T>;
   show(found: T): ComponentChildren;
-  /** Rendered above the content. */
+  /** Elements that are rendered above the content. */
   children?: ComponentChildren;
 }
 

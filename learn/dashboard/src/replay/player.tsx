@@ -2,7 +2,7 @@ import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { useMedia } from "../layout/use-media.ts";
 import { useDashboard, useTexts } from "../state/context.ts";
 
-/** A step is shown for long enough to read its sentence. */
+/** The minimum time for which a step is shown. Each character of its sentence adds CHARACTER_MS. */
 const STEP_MS = 1200;
 const CHARACTER_MS = 22;
 

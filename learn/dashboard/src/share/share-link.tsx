@@ -3,7 +3,10 @@ import { Sentence } from "../labs/text.tsx";
 import { PanelHeader } from "../panel/panel-header.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 
-/** Browsers accept much longer URLs, but mail clients and messengers truncate them. */
+/**
+ * The length above which a link gets a warning. Browsers accept much longer URLs, but mail clients
+ * and messengers truncate them.
+ */
 const MAX_CHARACTERS = 2000;
 
 /** Creates a link to a copy of this cluster, with a question for the recipient. */

@@ -7,13 +7,13 @@ export const VIEWS = ["nodes", "workloads", "election"] as const;
 export type View = (typeof VIEWS)[number];
 
 export interface ViewState {
-  /** Undefined: the nodes. */
+  /** The view in the main area. The default is the nodes. */
   view?: View;
-  /** The displayed time. Undefined: live. */
+  /** The displayed time, or undefined for the live view. */
   at?: number;
   /** The time to compare with. */
   with?: number;
-  /** What is selected. */
+  /** The selected entry or link. */
   on?: Selected;
 }
 

@@ -6,7 +6,7 @@ export type Connection = "connecting" | "open" | "lost";
 
 /** A connection that carries text in both directions. */
 export interface ReconnectingSocket {
-  /** Messages sent while disconnected are dropped. */
+  /** Sends a message, or drops it while disconnected. */
   send(text: string): void;
   close(): void;
 }

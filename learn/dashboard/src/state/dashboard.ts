@@ -52,11 +52,11 @@ export interface Dashboard extends Guide, Terminals, Actions {
   connection: ReadonlySignal<Connection>;
   latest: ReadonlySignal<Table>;
   table: ReadonlySignal<Table>;
-  /** `table`, grouped by node. */
+  /** The displayed table, grouped by node. */
   fleet: ReadonlySignal<Fleet>;
   /** The table at the comparison time. */
   compared: ReadonlySignal<Table | undefined>;
-  /** The displayed time. Undefined: live. */
+  /** The displayed time, or undefined for the live view. */
   selectedTime: Signal<number | undefined>;
   /** The value of `selectedTime` at the end of the timeline. Undefined for a live cluster. */
   end: number | undefined;
@@ -75,15 +75,15 @@ export interface Dashboard extends Guide, Terminals, Actions {
   selected: Signal<Selected | undefined>;
   view: Signal<View>;
   /**
-   * The election to replay is the first with a campaign at or after this time. Undefined: the
-   * latest one.
+   * Selects the election to replay: the first with a campaign at or after this time, or by default
+   * the latest.
    */
   electionSince: Signal<number | undefined>;
   /** The open side panel, which replaces the selection's details. */
   panel: Signal<Panel | undefined>;
   layout: Layout;
   editor: Editor;
-  /** The sources of the side-by-side logs. Undefined: the etcd members. */
+  /** The sources of the side-by-side logs. The default is the etcd members. */
   logs: Signal<readonly Key[] | undefined>;
   labs: Labs;
   drills: Drills;

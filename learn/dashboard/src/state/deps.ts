@@ -41,7 +41,10 @@ export interface ScenarioLink {
 
 /** The dashboard's browser dependencies, which tests replace. */
 export interface DashboardDeps {
-  /** Unix milliseconds. The browser and flotillad run on the same host, so their clocks agree. */
+  /**
+   * Returns the time in Unix milliseconds. The browser and flotillad run on the same host, so their
+   * clocks agree.
+   */
   now(): number;
   /** Calls `action` once after this time. Returns a function that cancels it. */
   after(ms: number, action: () => void): () => void;
@@ -59,10 +62,10 @@ export interface DashboardDeps {
   languages: readonly string[];
   /** Loads the terminal emulator. If undefined, terminals are disabled. */
   loadScreen?(): Promise<{ openScreen: OpenScreen }>;
-  /** Only set in the playground. */
+  /** The control for the speed of simulated time, which only the playground has. */
   speedControl?: SpeedControl;
   scenario?: ScenarioLink;
-  /** Set in a saved playground cluster, which doesn't include the drills. */
+  /** Whether drills are unavailable, as in a saved playground cluster. */
   lacksDrills?: boolean;
   /** Whether to show the playground's navigation links. */
   hasNavigation?: boolean;

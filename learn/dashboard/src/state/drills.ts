@@ -9,7 +9,7 @@ import { type ReadonlySignal, signal } from "@preact/signals";
 import { keepConnected, type ReconnectingSocket } from "./connection.ts";
 import type { DashboardDeps } from "./deps.ts";
 
-/** Each connection spawns a process, so reconnect slowly. */
+/** The delay before reconnecting. It is long, because each connection spawns a process. */
 const RETRY_MS = 4000;
 
 export interface DrillProblem {

@@ -12,7 +12,7 @@ export interface Draft {
   text: string;
   /** Whether the values of a Secret are hidden, so that it can only be read. */
   hidden: boolean;
-  /** Why it could not be loaded or applied. */
+  /** Why the draft could not be loaded or applied. */
   problem?: Problem;
 }
 
@@ -20,9 +20,9 @@ export interface Editor {
   /** The kind and the namespace whose objects are listed. */
   type: Signal<string>;
   namespace: Signal<string>;
-  /** Undefined: the list is shown. */
+  /** The target that is being edited, or undefined while the list is shown. */
   edited: ReadonlySignal<Edited | undefined>;
-  /** Undefined: it is being loaded. */
+  /** The draft of the edited target, or undefined while it is being loaded. */
   draft: ReadonlySignal<Draft | undefined>;
   busy: ReadonlySignal<boolean>;
   open(edited: Edited | undefined): void;
@@ -43,6 +43,7 @@ const idOf = (edited: Edited): string =>
   edited === "new" ? edited : `${edited.type} ${edited.namespace} ${edited.name}`;
 
 /**
+ * Creates the state of the object editor.
  * @param notify called with the reply to each change, and without one when the next change is sent
  */
 export function createEditor(

@@ -24,7 +24,7 @@ export interface NodeView {
   /** Components whose leader is here, such as "kube-scheduler". */
   leads: string[];
   pods: Pod[];
-  /** Its other pods, which a large cluster only counts. */
+  /** The counts of the node's other pods, which a large cluster doesn't list. */
   unlisted?: UnlistedEntry;
   faults: Key<"fault">[];
 }
@@ -157,7 +157,10 @@ export function countActiveMembers({ controlPlanes, leader }: Fleet): number {
 export const hasRaftTraces = ({ controlPlanes }: Fleet): boolean =>
   controlPlanes.some(({ member }) => member?.hasTrace);
 
-/** A partitioned member may be a stale leader, so the highest term wins. */
+/**
+ * Returns the node of the etcd leader. A partitioned member may be a stale leader, so the highest
+ * term wins.
+ */
 function leaderOf(members: readonly (MemberEntry & { name: string })[]): string | undefined {
   return members.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term)[0]?.name;
 }

@@ -5,11 +5,11 @@ import type { Texts } from "../text/en.ts";
 import { keepConnected, type ReconnectingSocket } from "./connection.ts";
 import type { DashboardDeps } from "./deps.ts";
 
-/** Each connection spawns a process, so reconnect slowly. */
+/** The delay before reconnecting. It is long, because each connection spawns a process. */
 const RETRY_MS = 4000;
 
 export interface Labs {
-  /** Undefined until the first update. */
+  /** The labs and the learner's progress, or undefined until the first update. */
   classroom: ReadonlySignal<Classroom | undefined>;
   /**
    * Connects in the given language. The connection stays open, because a step's measurements

@@ -8,7 +8,7 @@ import type { DashboardDeps } from "./deps.ts";
  */
 export const PANES = {
   terminal: { initial: 32, min: 15, max: 70 },
-  /** In a lab or drill, where it has 24 rows in a window of 900 pixels. */
+  /** The terminal during a lab or drill. It has 24 rows in a window that is 900 pixels high. */
   exerciseTerminal: { initial: 47, min: 15, max: 70 },
   details: { initial: 25, min: 18, max: 70 },
   labs: { initial: 36, min: 24, max: 70 },
@@ -25,7 +25,10 @@ export interface Layout {
   sizeOf(pane: Pane): number;
   /** Sets a pane's size, within its limits. */
   resize(pane: Pane, percent: number): void;
-  /** Undefined until the user chooses. The timeline is then expanded only if there is space. */
+  /**
+   * Whether the user has expanded the timeline. Until they choose, this is undefined, and the
+   * timeline is expanded only if there is space.
+   */
   isTimelineExpanded: ReadonlySignal<boolean | undefined>;
   expandTimeline(isExpanded: boolean): void;
 }

@@ -7,7 +7,7 @@ export interface LinkFault {
   fault: Key<"fault">;
   action: string;
   label: string;
-  /** The node whose packets are affected. Undefined: both directions. */
+  /** The node whose packets are affected, or undefined if both directions are. */
   onlyFrom?: string;
 }
 

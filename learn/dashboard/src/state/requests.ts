@@ -45,15 +45,15 @@ export interface Requests {
   table(at: number): Promise<Frame>;
   object(key: Key, at?: number): Promise<unknown>;
   trace(request: string): Promise<Trace>;
-  /** Undefined if the server has no logs for this key. */
+  /** Returns the end of a process's or pod's log, or undefined if the server has none. */
   logs(key: Key): Promise<string | undefined>;
   /** The last lines of a log at a given time, or its current ones. Empty if there are none. */
   lines(key: Key, until?: number): Promise<LogLine[]>;
   kinds(): Promise<ObjectKind[]>;
-  /** @param namespace none means all */
+  /** Lists the objects of a type in one namespace, or by default in all. */
   list(type: string, namespace?: string): Promise<ObjectList>;
   /**
-   * An object as YAML.
+   * Returns an object as YAML.
    * @param values whether to show the values of a Secret
    */
   yaml(object: ObjectRef, values: boolean): Promise<string>;

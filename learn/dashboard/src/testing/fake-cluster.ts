@@ -19,7 +19,10 @@ export interface FakeSize {
   controlPlanes: number;
   workers: number;
   podsPerWorker: number;
-  /** They are spread over five zones, and have `podsPerWorker` unlisted pods each. */
+  /**
+   * The number of hollow nodes. They are spread over five zones, and have `podsPerWorker` unlisted
+   * pods each.
+   */
   hollowNodes?: number;
 }
 const COMPONENTS = {
@@ -304,7 +307,10 @@ export class FakeCluster {
     }
   }
 
-  /** Without a leader, writes fail until the others have elected one. */
+  /**
+   * Makes an etcd member unreachable. If it was the leader, writes fail until the others have
+   * elected one.
+   */
   private loseMember(node: string): void {
     const world = this.world;
     const wasLeader = this.etcdLeader() === node;

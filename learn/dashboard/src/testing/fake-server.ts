@@ -57,7 +57,7 @@ export interface FakeServer {
   experiments: FakeExperiments;
   labs: FakeLabs;
   drills: FakeDrills;
-  /** Unix milliseconds. */
+  /** Returns the server's time in Unix milliseconds. */
   now(): number;
   /** Advances the fake clock. Requires `start`. */
   pass(ms: number): void;
@@ -67,6 +67,7 @@ export interface FakeServer {
 }
 
 /**
+ * Serves the dashboard with a fake cluster.
  * @param start if set, the server uses a fake clock that starts at this time and advances only with
  *   `pass`
  */

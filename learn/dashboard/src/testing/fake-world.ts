@@ -22,7 +22,7 @@ export class FakeWorld {
   readonly random;
   private changes: Frame["entries"] = {};
   private events: ClusterEvent[] = [];
-  /** In order of time. */
+  /** The pending timers, earliest first. */
   private timers: { at: number; run(): void }[] = [];
 
   constructor(now: number, seed: number) {
@@ -61,7 +61,10 @@ export class FakeWorld {
   get<T extends EntryType>(key: Key<T>): EntryTypes[T] | undefined {
     return this.entries.get(key) as EntryTypes[T] | undefined;
   }
-  /** A copy, so that entries can be changed while going through it. */
+  /**
+   * Returns the entries of a type in a new array, so that the caller can change the table while
+   * iterating.
+   */
   all<T extends EntryType>(type: T): [Key<T>, EntryTypes[T]][] {
     return [...listEntries(this.entries, type)];
   }

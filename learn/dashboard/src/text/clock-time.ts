@@ -1,6 +1,6 @@
 /**
- * Creating a formatter takes a hundred times as long as using it, and the timeline formats many
- * times per frame.
+ * Caches one formatter for each locale. Creating a formatter takes a hundred times as long as using
+ * it, and the timeline formats many times per frame.
  */
 function memoizeByLocale<T>(make: (locale: string) => T): (locale: string) => T {
   const formats = new Map<string, T>();
@@ -25,18 +25,18 @@ const exact = memoizeByLocale(
 );
 const numbers = memoizeByLocale((locale) => new Intl.NumberFormat(locale));
 
-/** "12,345" */
+/** Formats an integer with the locale's separators, such as "12,345". */
 export const formatInteger = (value: number, locale: string): string =>
   numbers(locale).format(value);
 
 /** Formats a timestamp as "12:03:04.120", in the browser's time zone. */
 export const clockTime = (at: number, locale: string): string => exact(locale).format(at);
 
-/** "12:03:04", and for whole minutes "12:03". */
+/** Formats a timestamp as "12:03:04", or as "12:03" if it is a whole minute. */
 export const shortTime = (at: number, locale: string): string =>
   (at % 60_000 === 0 ? minutes : seconds)(locale).format(at);
 
-/** "1.5 GiB" */
+/** Formats a size with a binary unit, such as "1.5 GiB". */
 export function byteSize(bytes: number): string {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];
   const at = bytes > 0 ? Math.min(units.length - 1, Math.floor(Math.log2(bytes) / 10)) : 0;

@@ -16,14 +16,16 @@ const and = new Intl.ListFormat("en", { type: "conjunction" });
 export const en = {
   locale: "en" as "en" | "es",
   name: "English",
-  /** A zone outage has a thousand targets, so a long list is shortened. */
+  /**
+   * Joins items with "and". A long list is shortened, because a zone outage has a thousand targets.
+   */
   list: (items: string[]) =>
     and.format(
       items.length > 12
         ? [...items.slice(0, 3), plural(items.length - 3, "other", "others")]
         : items,
     ),
-  /** "240 ms", "1.8 s", "3 min" */
+  /** Formats a duration, such as "240 ms", "1.8 s" or "3 min". */
   duration: (ms: number) =>
     ms < 1000
       ? `${Math.round(ms)} ms`

@@ -5,7 +5,10 @@ import type { Texts } from "./en.ts";
 /** Returns the parts of a key after its type: "process/cp1/etcd" has ["cp1", "etcd"]. */
 export const splitKey = (key: string): string[] => key.split("/").slice(1);
 
-/** "scheduler" for "kube-scheduler". Components without a translation keep their name. */
+/**
+ * Returns a component's display name, such as "scheduler" for "kube-scheduler". Components without
+ * a translation keep their name.
+ */
 export const componentName = (component: string, texts: Texts): string =>
   texts.parts[component] ?? component;
 
@@ -25,7 +28,7 @@ export function getDisplayName(key: Key | string, texts: Texts): string {
   }
 }
 
-/** The same within a sentence: "the scheduler on cp2". */
+/** Returns the display name for use within a sentence, such as "the scheduler on cp2". */
 export function getInnerName(key: Key | string, texts: Texts): string {
   const name = getDisplayName(key, texts);
   return /^(process|member)\//.test(key) ? name.charAt(0).toLowerCase() + name.slice(1) : name;

@@ -109,8 +109,8 @@ export function LockedAxis() {
 }
 
 /**
- * Unless the user has chosen, the timeline only takes space that the cluster and the terminal don't
- * need, or is shown for a past time.
+ * Returns whether the timeline is expanded. Unless the user has chosen, the timeline only takes
+ * space that the cluster and the terminal don't need, or is shown for a past time.
  */
 function useIsExpanded(): boolean {
   const { layout, terminals, selectedTime } = useDashboard();

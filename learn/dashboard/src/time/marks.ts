@@ -16,12 +16,12 @@ export const ROWS: readonly TimelineRow[] = [
 export interface Mark {
   row: TimelineRow;
   at: number;
-  /** Marks with an end are bars. Infinity: still ongoing. */
+  /** The end of a mark that is drawn as a bar. It is Infinity while the bar is still growing. */
   until?: number;
   tone: "plain" | "strong" | "lead" | "bad";
   /** A label next to the mark, drawn if it fits. */
   label?: string;
-  /** How much of the row's height it fills, 0 to 1. */
+  /** The fraction of the row's height that the mark fills, from 0 to 1. */
   height: number;
   event: ClusterEvent;
 }

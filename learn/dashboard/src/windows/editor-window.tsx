@@ -7,7 +7,7 @@ export interface EditorProps {
   path: string;
   text: string;
   loadEditor(): Promise<{ createEditor: CreateEditor }>;
-  /** @param text undefined if the user has discarded their changes */
+  /** Called with the edited text, or with undefined if the user has discarded their changes. */
   onClose(text: string | undefined): void;
 }
 

@@ -33,7 +33,7 @@ function serviceHealthOf(service: AppService): Health {
 
 interface AppProps {
   app: App;
-  /** Shows its last write's path. */
+  /** Shows the path of the last write to the app's workload, if one was recorded. */
   follow: (() => void) | undefined;
 }
 
@@ -88,7 +88,10 @@ export function AppRow({ app, follow, startsOpen }: AppProps & { startsOpen: boo
   );
 }
 
-/** From left to right: the workload, its ReplicaSets, their pods, and the Services. */
+/**
+ * An app's objects, from left to right: the workload, its ReplicaSets, their pods, and the
+ * Services.
+ */
 function AppTree({ app, follow }: AppProps) {
   const { workloads: strings } = useTexts();
   const { workload, namespace, groups, services } = app;

@@ -13,11 +13,11 @@ import { splitKey } from "../text/names.ts";
 
 export interface AppPod extends Pod {
   /**
-   * Whether one of the app's Services has it as an endpoint, and sends it traffic if that is
-   * "ready".
+   * The pod's state as an endpoint of the app's Services, or undefined if it isn't one. Only a
+   * "ready" endpoint gets traffic.
    */
   endpoint?: "ready" | "not-ready";
-  /** New connections per second through these Services. */
+  /** New connections per second to the pod through the app's Services. */
   rate: number;
 }
 export interface AppService {
@@ -39,14 +39,17 @@ export interface App {
   id: string;
   namespace: string;
   workload?: { key: Key<"workload">; entry: WorkloadEntry };
-  /** Newest revision first. */
+  /** The app's pods by ReplicaSet, with the newest revision first. */
   groups: PodGroup[];
   services: AppService[];
-  /** The other apps that its pods connect to. */
+  /** The other apps that this app's pods connect to. */
   calls: { name: string; isFailing: boolean }[];
 }
 
-/** Its endpoints are the API servers, which are not shown as pods. */
+/**
+ * The Service `kubernetes`. It is left out, because its endpoints are the API servers, which are
+ * not shown as pods.
+ */
 const API_SERVICE = "service/default/kubernetes";
 
 export function buildApps(table: Table): App[] {
@@ -132,7 +135,10 @@ export const countEndpoints = ({ entry }: AppService): number =>
 
 export const getAppName = ({ id }: App): string => splitKey(id).at(-1) ?? "";
 
-/** A connection to a Service counts as one to each app that the Service selects. */
+/**
+ * Records which other apps each app connects to. A connection to a Service counts as one to each
+ * app that the Service selects.
+ */
 function addCalls(table: Table, apps: readonly App[]): void {
   const listPods = ({ groups }: App) => groups.flatMap(({ pods }) => pods);
   const owners = new Map<string, App[]>();

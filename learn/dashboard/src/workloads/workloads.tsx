@@ -7,7 +7,7 @@ import { buildApps } from "./apps.ts";
 import { RequestPath } from "./request-path.tsx";
 
 const MAX_APPS = 50;
-/** If there are more apps, each begins as one line. */
+/** The largest number of apps whose rows start expanded. */
 const MAX_OPEN = 2;
 const EXAMPLE =
   "kubectl create deployment hello --image=nginx --replicas=3\nkubectl expose deployment hello --port=80";

@@ -26,7 +26,10 @@ const CAUSE_PATH = /^causes\/([^/]+)\/[^/]+\.yaml$/;
 const TASK_PATH = /^tasks\/[^/]+\.yaml$/;
 const VARIABLE_NAME = /^[a-z][a-zA-Z0-9]*$/;
 
-/** @throws ConfigFileError for the first invalid file, with all of its errors */
+/**
+ * Parses and validates the application, symptoms, causes and tasks of the drills.
+ * @throws ConfigFileError for the first invalid file, with all of its errors
+ */
 export function readCatalog(files: DrillFiles): Catalog {
   const entries = Object.entries(files).sort(([a], [b]) => (a < b ? -1 : 1));
   const application = readApplication(files[APPLICATION_PATH] ?? "");
@@ -90,7 +93,7 @@ function readSymptom(path: string, text: string, application: Application): Symp
   return symptom;
 }
 
-/** What has been read so far. */
+/** The parts of the catalog that have been read so far. */
 type Known = Omit<Catalog, "library" | "manifests">;
 
 function readCause(path: string, text: string, known: Known): Cause {
@@ -120,7 +123,10 @@ function readCause(path: string, text: string, known: Known): Cause {
   return completeCause(path, { ...cause, topic, domain: "troubleshooting" }, known, errors);
 }
 
-/** Returns a task as a cause, and its symptom. That has the values, because its ticket uses them. */
+/**
+ * Reads a task as a cause and a symptom. The symptom gets the task's values, because its ticket
+ * uses them.
+ */
 function readTask(path: string, text: string, known: Known): { task: Cause; symptom: Symptom } {
   const spec = readFixture(path, text, TASK);
   const errors = new FieldErrors();

@@ -37,7 +37,7 @@ export const DOMAINS: Record<Domain, { weight: number; title: Localized; labs: n
   storage: { weight: 10, title: { en: "Storage", es: "Almacenamiento" }, labs: [10, 41] },
 };
 
-/** A drill of the full exam is worth this much, so it has 20 of them. */
+/** The weight of one drill in the full exam, which therefore has 20 drills. */
 const PERCENT_PER_DRILL = 5;
 const FULL_LIMIT_MS = 120 * 60_000;
 /** The levels that a domain's drills have in turn. */
@@ -51,11 +51,11 @@ export interface Exam {
   seed: number;
   topic?: Topic;
   drills: { draw: Draw; domain: Domain }[];
-  /** The drills before the current one. */
+  /** The results of the drills before the current one. */
   done: { points: number; elapsedMs: number }[];
 }
 
-/** What one drill of an exam must be. */
+/** The requirements for one drill of an exam. */
 type Slot = Omit<Draw, "seed"> & { domain?: Domain };
 
 function listSlots(seed: number, topic: Topic | undefined): Slot[] {
@@ -153,7 +153,10 @@ export function buildExamView(
   };
 }
 
-/** @param points of the first drills. Those that weren't reached count as 0 */
+/**
+ * Returns the average score in each domain that the exam covers.
+ * @param points the scores of the finished drills, in order. The other drills count as 0
+ */
 function scoreDomains(
   { drills }: Exam,
   points: readonly number[],

@@ -23,7 +23,7 @@ export type Domain = "troubleshooting" | (typeof TASK_DOMAINS)[number];
 
 export type Localized<T = string> = Record<Language, T>;
 
-/** Shell variables in scripts, and `{{name}}` in texts. */
+/** Values that scripts read as shell variables, and texts as `{{name}}`. */
 export type Variables = Readonly<Record<string, string | number>>;
 
 type CauseSpec = z.output<typeof CAUSE>["spec"];
@@ -67,6 +67,6 @@ export interface Catalog {
   /** The texts of the files in `app/manifests`, by name. */
   manifests: Readonly<Record<string, string>>;
   symptoms: readonly Symptom[];
-  /** Sorted by topic and name. */
+  /** The causes and tasks, sorted by the paths of their files. */
   causes: readonly Cause[];
 }

@@ -24,14 +24,14 @@ import {
   shuffle,
 } from "./variables.ts";
 
-/** What identifies a drill. */
+/** The parameters that determine a drill. */
 export interface Draw {
   seed: number;
   level: Level;
   topic?: Topic;
 }
 
-/** Seeds are short enough to dictate to a class. */
+/** The largest seed. It is short enough to dictate to a class. */
 export const MAX_SEED = 999_999;
 
 /** A fixture with the variables for its scripts and texts. */
@@ -40,12 +40,12 @@ export type Bound<T> = T & { variables: Variables };
 export interface Drill extends Draw {
   namespace: string;
   library: string;
-  /** With the values of the variables filled in. */
+  /** The application's manifests, with the values of the variables filled in. */
   manifests: Catalog["manifests"];
   application: Bound<Application>;
   /** The distinct symptoms of the causes, in random order. */
   symptoms: (Bound<Symptom> & { ticket: Localized })[];
-  /** In the order in which they are injected. */
+  /** The drill's causes, in the order in which they are injected. */
   causes: Bound<Cause>[];
   /** The causes among which the learner must pick the true ones. */
   choices: Bound<Cause>[];
@@ -53,7 +53,7 @@ export interface Drill extends Draw {
 
 /** How many causes a drill of each level has, if enough are compatible. */
 const CAUSE_COUNTS: Record<Level, number[]> = { 1: [1], 2: [1, 2], 3: [2, 3] };
-/** That of two causes of level 2. */
+/** The difficulty of the hardest drill of level 2, which has two causes of that level. */
 const MAX_LEVEL_2_DIFFICULTY = 4;
 const SMALLEST: Needs = { controlPlanes: 1, workers: 1, realNodes: false, nodeDisks: false };
 const CHOICE_COUNT = 8;

@@ -85,10 +85,13 @@ export interface Inventory {
 /** Built-in roles that allow far more than any repair needs, although they have no wildcard. */
 const SWEEPING_ROLES = ["admin", "edit"];
 const SYSTEM_NAMESPACES = ["kube-system", "kube-public", "kube-node-lease"];
-/** What every cluster has outside those. */
+/** Matches the objects that every cluster has outside the system namespaces. */
 const BUILT_IN =
   /^(configmaps\/kube-root-ca\.crt -n |serviceaccounts\/default -n |services\/kubernetes -n default$)/;
-/** The controller manager creates a controller's ServiceAccount when it first needs it. */
+/**
+ * Matches the ServiceAccounts in kube-system. The controller manager creates a controller's
+ * ServiceAccount when it first needs it.
+ */
 const CREATED_ON_DEMAND = /^serviceaccounts\/\S+ -n kube-system$/;
 /**
  * The pod that deletes a local volume has no owner, and outlives the claim's namespace for a
@@ -102,7 +105,10 @@ const keyOf = (resource: string, name = "", namespace = ""): string =>
   `${resource}/${name}${namespace && ` -n ${namespace}`}`;
 const namespaceIn = (key: string): string | undefined => / -n (\S+)$/.exec(key)?.[1];
 
-/** @param lists the objects of each resource in INVENTORIED, by its plural name */
+/**
+ * Builds an inventory from a cluster's objects, without those that are being deleted.
+ * @param lists the objects of each resource in INVENTORIED, by its plural name
+ */
 export function buildInventory(lists: ReadonlyMap<string, readonly KubeObject[]>): Inventory {
   // Such as that of a lab which has just ended. Its objects disappear whatever a learner does.
   const terminating = (lists.get(Namespaces.resource) ?? [])

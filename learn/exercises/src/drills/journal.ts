@@ -16,11 +16,16 @@ export interface Started extends Draw {
 export type DrillEvent =
   | Started
   /**
+   * The learner has read a hint. In every event, `sinceMs` is when the command began. Changes to
+   * the cluster during the command weren't made by the learner.
    * @param sinceMs here and below, when the command began. What happened to the cluster since then
    *   wasn't the learner's doing
    */
   | { type: "hinted"; sinceMs: number; cause: string }
-  /** @param failed the stage at which grading has failed, if any */
+  /**
+   * The repair was graded. `failed` is the stage that rejected it, if any.
+   * @param failed the stage at which grading has failed, if any
+   */
   | { type: "checked"; sinceMs: number; failed?: Stage }
   | { type: "reset"; sinceMs: number }
   | { type: "answered"; causes: string[] }

@@ -5,7 +5,7 @@ import type { DrillCommand } from "./view.ts";
 
 export type StartCommand = Extract<DrillCommand, { action: "start" }>;
 
-/** The drill runner validates the values, as it does those of a UI. */
+/** Converts a link's query string to a start command, which the drill runner validates. */
 export function parseLink(query: string): StartCommand {
   const values = new URLSearchParams(query);
   const topic = values.get("topic");
@@ -21,7 +21,7 @@ export function parseLink(query: string): StartCommand {
   };
 }
 
-/** Links that start the same drill have the same text. */
+/** Formats a start command as a query string. Commands for the same drill give the same string. */
 export function formatLink({ exam, causes = [], topic, level = 1, seed }: StartCommand): string {
   const fields = [
     ...causes.map((name) => ["cause", name]),

@@ -7,8 +7,8 @@ import type { Outcome } from "./journal.ts";
 export type { Action, DrillCommand };
 
 /**
- * - "force": starts a drill although it may disrupt the user's own objects
- * - "discard": if a snapshot is restored, doesn't first save what it replaces
+ * A learner's permission for a risky step. "force" starts a drill although it may disrupt the
+ * user's own objects. "discard" restores a snapshot without first saving what it replaces.
  */
 export type Consent = "force" | "discard";
 
@@ -18,7 +18,10 @@ export type DrillUpdate =
   | { results: { name: string; text: string } }
   /** Plain text about what a command does to the cluster, such as how to undo a restore. */
   | { notice: string }
-  /** @param needs the field with which the command would go ahead */
+  /**
+   * A command has failed. `needs` is the consent with which it would go ahead.
+   * @param needs the field with which the command would go ahead
+   */
   | { problem: string; needs?: Consent };
 
 /** A cluster's drills, and the one in progress. */
@@ -33,7 +36,10 @@ export interface Drills {
   isIncomplete?: true;
 }
 
-/** "degraded": some requests fail. "unknown": no request could be sent. */
+/**
+ * The application's health as its users see it. It is "degraded" if some requests fail, and
+ * "unknown" if no request could be sent.
+ */
 export type ApplicationHealth = "healthy" | "degraded" | "down" | "unknown";
 
 export interface TopicRow {
@@ -55,7 +61,7 @@ export type DrillView = {
   /** The command that starts this drill again. Absent during an exam. */
   command?: string;
   namespace: string;
-  /** One paragraph for each symptom. */
+  /** The ticket's text, with one paragraph for each symptom. */
   ticket: string[];
   /** How the application works, and what a repair must respect. */
   application: string;
@@ -87,7 +93,7 @@ export interface ExamView {
   remainingMs: number;
   /** The score of each finished drill. */
   points: number[];
-  /** Set when the exam is over. */
+  /** The overall result, which is set when the exam is over. */
   result?: { percent: number; passed: boolean; domains: DomainRow[] };
 }
 
@@ -102,8 +108,8 @@ export interface DomainRow {
 
 export interface Debrief {
   /**
-   * In the order in which to repair them. `break` and `solution` are shell scripts. A task has no
-   * `break`.
+   * The drill's causes, in the order in which to repair them. `break` and `solution` are shell
+   * scripts. A task's `break` is empty.
    */
   causes: {
     name: string;

@@ -72,6 +72,6 @@ const variablesOf = (
   at,
 });
 
-/** Measurements are displayed to people, so two decimals are enough. */
+/** Rounds a number to two decimals for display. Other values are returned unchanged. */
 const rounded = (value: unknown): unknown =>
   typeof value === "number" ? Math.round(value * 100) / 100 : value;

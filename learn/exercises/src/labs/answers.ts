@@ -56,7 +56,7 @@ const SYNONYMS: [spelling: RegExp, term: string][] = [
 /** Words that may precede a name: "on the node cp2", "en el nodo cp2". */
 const FILLER =
   /^((on|in|at|en) )?((the|a|el|la|un|una) )?((node|nodo|pod|member|miembro|train|tren) )?/;
-/** kubectl's TYPE/NAME. */
+/** Matches the "TYPE/" in kubectl's TYPE/NAME. */
 const RESOURCE_TYPE =
   /^(po|pods?|no|nodes?|svc|services?|deploy|deployments?|apiservices?)(\.[a-z0-9.]+)?\//;
 /**
@@ -95,8 +95,8 @@ export function isCorrect(
 }
 
 /**
- * Lowercase and with single spaces, without accents, and without the quotes and punctuation around
- * it.
+ * Lowercases an answer, collapses its spaces, and removes its accents and the quotes and
+ * punctuation around it.
  */
 function normalized(text: string): string {
   const plain = text

@@ -13,7 +13,7 @@ export interface Classroom {
   /** All labs, in the suggested order. Empty if this cluster can't have any. */
   labs: LabRow[];
   lab?: LabView;
-  /** Set while this or another process is setting up or tearing down a lab. */
+  /** The setup or teardown of a lab that is in progress, in this or another process. */
   working?: "preparing" | "ending";
   /** Whether setup was interrupted, so that the lab must be restarted. */
   isIncomplete?: true;
@@ -33,9 +33,9 @@ export interface LabRow {
   topic: string;
   level: string;
   minutes: number;
-  /** The cluster that it needs. */
+  /** The smallest cluster on which the lab runs. */
   needs: Needs;
-  /** How many of its steps the learner has done. */
+  /** The number of steps that the learner has completed. */
   done: number;
   steps: number;
 }

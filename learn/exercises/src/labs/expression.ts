@@ -28,7 +28,7 @@ export interface ProbeResult {
   gap: number;
   /** Seconds since the last successful request. */
   silence: number;
-  /** Counts by response body. */
+  /** The number of responses with each body. */
   answers: Record<string, number>;
   /**
    * For JSON responses: the per-second rate of each number, between the first and the last
@@ -42,7 +42,7 @@ export interface ProbeResult {
 /** The cluster's observed state at one point in time. Unknown fields are omitted. */
 export interface Observation {
   atMs: number;
-  /** For each observed resource its objects, by plural name. */
+  /** The objects of each observed resource, by its plural name. */
   objects: Record<string, readonly KubeObject[]>;
   nodeStatuses?: readonly { name: string; role: string; state: string }[];
   components?: readonly {
@@ -140,7 +140,9 @@ export class Expression {
   }
 
   /**
-   * @param observed the resources that the expression may read; undefined: only what was recorded
+   * Compiles an expression of a lab.
+   * @param observed the resources that the expression may read. Without them, it may only read the
+   *   journal's variables
    * @throws CompileError
    */
   static compile(text: string, observed?: readonly string[]): Expression {

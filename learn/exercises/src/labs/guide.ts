@@ -8,7 +8,7 @@ export interface Section {
   /** The question texts, by name. */
   questions: Record<string, string>;
   hints: string[];
-  /** Shown when the step is done. */
+  /** The text that is shown when the step is done. */
   explanation: string;
 }
 
@@ -18,7 +18,7 @@ export interface Guide {
   /** What the lab teaches, in a sentence. Empty if the text has none. */
   summary: string;
   intro: string;
-  /** One for each step, in the same order. */
+  /** The texts of the lab's steps, in order. */
   sections: Section[];
 }
 
@@ -81,7 +81,7 @@ function readSection(source: string, language: Language): Section {
   };
 }
 
-/** "(yes or no)" or "(a, b o c)" at the end of a question. */
+/** Matches the choices at the end of a question, such as "(yes or no)" or "(a, b o c)". */
 const CHOICES = / \(([^\s,()]+(?:, [^\s,()]+)*) (?:or|o|u) ([^\s,()]+)\)$/;
 
 /**

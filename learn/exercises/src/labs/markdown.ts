@@ -10,7 +10,10 @@ export type Inline =
 export type Block =
   | { kind: "paragraph" | "heading"; parts: Inline[] }
   | { kind: "code"; text: string }
-  /** @param start the first number of an ordered list */
+  /**
+   * A list. If it is ordered, `start` is its first number.
+   * @param start the first number of an ordered list
+   */
   | { kind: "list"; ordered: boolean; start: number; items: Inline[][] };
 
 /** Parses the subset of Markdown that labs use. */
@@ -67,7 +70,10 @@ function inlineOf(generic: Token): Inline[] {
   }
 }
 
-/** Only http(s) links are allowed, so that a third-party lab can't inject a script. */
+/**
+ * Whether a link is an explicit http(s) link. No others are allowed, so that a third-party lab
+ * can't inject a script.
+ */
 const isWebLink = ({ raw, href }: Tokens.Link): boolean =>
   raw.startsWith("[") && /^https?:\/\//.test(href);
 

@@ -50,7 +50,7 @@ export function readLab(source: string, file: string): Lab {
   return { name: metadata.name, spec: { ...spec, steps } };
 }
 
-/** Names must be unique among steps, among questions and among recorded facts. */
+/** Checks that names are unique among steps, among questions and among recorded facts. */
 function validateUniqueNames(steps: readonly StepSpec[], errors: FieldErrors): void {
   for (const names of [
     steps.map((step) => step.name),

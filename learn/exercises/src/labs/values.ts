@@ -1,7 +1,10 @@
 import { randomInt, seededRandom } from "@flotilla/base";
 import type { LabSpec } from "./lab.ts";
 
-/** FNV-1a with 32 bits. It must never change, because old results are checked with it. */
+/**
+ * Returns the 32-bit FNV-1a hash of a text. It must never change, because saved results are checked
+ * with it.
+ */
 export function hash(text: string): number {
   let value = 0x811c9dc5;
   for (const char of text) value = Math.imul(value ^ char.codePointAt(0)!, 0x01000193);

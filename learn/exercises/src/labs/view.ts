@@ -26,7 +26,7 @@ export interface StepView {
   /** The hints that the learner has requested. */
   hints: string[];
   hasMoreHints: boolean;
-  /** Set once the step is complete. */
+  /** The step's graded predictions and explanation, which are set once it is complete. */
   result?: { predictions: PredictionView[]; explanation: string };
 }
 

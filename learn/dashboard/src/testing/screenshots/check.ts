@@ -55,7 +55,9 @@ export async function checkScreenshot(name: string, take: () => Promise<Buffer>)
   );
 }
 
-/** The timeline is redrawn once a second. */
+/**
+ * The time between two screenshots that must be identical. The timeline is redrawn once a second.
+ */
 const STABLE_INTERVAL_MS = 1200;
 
 /** Repeats until two consecutive screenshots are identical. */

@@ -6,7 +6,7 @@ import type { FakeServer } from "../fake-server.ts";
 
 export interface Scene {
   name: string;
-  /** Main views are also captured on a phone and in Spanish. */
+  /** Whether this is a main view, which is also captured on a phone and in Spanish. */
   isMain?: true;
   size?: FakeSize;
   /** What happens in the cluster before the page is opened. Time only passes here. */
