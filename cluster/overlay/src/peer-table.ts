@@ -87,7 +87,9 @@ export class PeerTable {
         this.isBehindNat && address !== undefined ? { address, port: this.port } : undefined;
       const endpoint = this.endpointOf(target, nowMs);
       const endpoints = [local, endpoint?.address === local?.address ? undefined : endpoint];
-      return endpoints.flatMap((endpoint) => (endpoint ? [{ target, endpoint }] : []));
+      return endpoints
+        .filter((endpoint) => endpoint !== undefined)
+        .map((endpoint) => ({ target, endpoint }));
     });
   }
 

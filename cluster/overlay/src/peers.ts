@@ -48,7 +48,8 @@ export const hasFlotillaKubelet = ({ status }: Node): boolean =>
 export const buildPeers = (nodes: readonly Node[], self: string): Peer[] =>
   nodes
     .filter(({ metadata }) => metadata.name !== self && !metadata.deletionTimestamp)
-    .flatMap((node) => getPeer(node) ?? [])
+    .map((node) => getPeer(node))
+    .filter((peer) => peer !== undefined)
     .sort((a, b) => (a.pods < b.pods ? -1 : 1));
 
 /** Returns the MAC address for an IPv4 address: 0a:58 followed by its four bytes, as for pods. */

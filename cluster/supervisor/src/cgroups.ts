@@ -58,16 +58,16 @@ export function joinDaemons(parent: string, pid: number, root?: string): void {
 /** Returns the directories of the cgroup `parent` in all hierarchies. */
 function cgroupDirs(parent: string, root: string): string[] {
   if (!existsSync(root)) return [];
-  const hierarchies = readdirSync(root, { withFileTypes: true }).flatMap((e) =>
-    e.isDirectory() ? [join(root, e.name)] : [],
-  );
+  const hierarchies = readdirSync(root, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => join(root, name));
   return [root, ...hierarchies].map((dir) => join(dir, parent)).filter((dir) => existsSync(dir));
 }
 
 /** Returns the processes in a cgroup and its descendants. */
 export function cgroupProcesses(parent: string, root = ROOT): ProcessId[] {
   const pids = new Set(cgroupDirs(parent, root).flatMap(pidsBelow));
-  return [...pids].flatMap((pid) => readStat(pid) ?? []);
+  return [...pids].map((pid) => readStat(pid)).filter((stat) => stat !== undefined);
 }
 
 function pidsBelow(dir: string): number[] {

@@ -77,7 +77,10 @@ export class SystemContainers {
         found: this.started.get(id) ?? (await this.describe(id)),
       })),
     );
-    this.started = new Map(all.flatMap(({ id, found }) => (found?.main ? [[id, found]] : [])));
+    this.started = new Map();
+    for (const { id, found } of all) {
+      if (found?.main) this.started.set(id, found);
+    }
 
     const newest = new Map<string, ContainerInfo>();
     for (const { found } of all) {

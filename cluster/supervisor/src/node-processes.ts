@@ -23,8 +23,9 @@ export function nodeProcesses(network: string | undefined, runtimeDir: string): 
   const networks = new Set(holders.map((holder) => holder.network));
   networks.add(network);
   networks.delete(undefined);
-  return processes.flatMap(({ pid, network }) => {
-    const stat = networks.has(network) ? readStat(pid) : undefined;
-    return stat ? [{ pid, startTicks: stat.startTicks }] : [];
-  });
+  return processes
+    .filter(({ network }) => networks.has(network))
+    .map(({ pid }) => readStat(pid))
+    .filter((stat) => stat !== undefined)
+    .map(({ pid, startTicks }) => ({ pid, startTicks }));
 }

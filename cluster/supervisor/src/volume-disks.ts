@@ -70,14 +70,14 @@ export class VolumeDisks {
     const mounts = ownMountTable().filter(
       ({ path, source }) => isOwn(path) && source.startsWith("/dev/loop"),
     );
-    return new Map(
-      mounts.flatMap(({ path }) => {
-        const name = loopDeviceAt(path)?.image;
-        if (name === undefined) return [];
-        // The kernel names an image by its path in the mount namespace that has opened it.
-        const image = isOwn(name) ? name : directory + name;
-        return existsSync(image) ? [[image, path] as const] : [];
-      }),
-    );
+    const mountPoints = new Map<string, string>();
+    for (const { path } of mounts) {
+      const name = loopDeviceAt(path)?.image;
+      if (name === undefined) continue;
+      // The kernel names an image by its path in the mount namespace that has opened it.
+      const image = isOwn(name) ? name : directory + name;
+      if (existsSync(image)) mountPoints.set(image, path);
+    }
+    return mountPoints;
   }
 }

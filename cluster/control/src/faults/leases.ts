@@ -190,23 +190,28 @@ export class FaultLeases {
   async healAll(): Promise<{ faults: ActiveFault[]; problems: string[] }> {
     const ids = [...this.entries.keys()];
     const results = await Promise.allSettled(ids.map(async (id) => this.heal([id])));
-    return {
-      faults: results.flatMap((result) => (result.status === "fulfilled" ? result.value : [])),
-      problems: results.flatMap((result, i) =>
-        result.status === "rejected"
-          ? [`could not heal ${ids[i]}, and will retry: ${(result.reason as Error).message}`]
-          : [],
-      ),
-    };
+    const faults: ActiveFault[] = [];
+    const problems: string[] = [];
+    for (const [i, result] of results.entries()) {
+      if (result.status === "fulfilled") {
+        faults.push(...result.value);
+      } else {
+        problems.push(
+          `could not heal ${ids[i]}, and will retry: ${(result.reason as Error).message}`,
+        );
+      }
+    }
+    return { faults, problems };
   }
 
   /** Returns one message for each fault that failed to heal. */
   problems(): string[] {
-    return [...this.entries.values()].flatMap(({ id, owner, failure }) =>
-      failure
-        ? [`the fault ${id} of ${owner} could not be healed, and will be retried: ${failure.why}`]
-        : [],
-    );
+    return [...this.entries.values()]
+      .filter(({ failure }) => failure !== undefined)
+      .map(
+        ({ id, owner, failure }) =>
+          `the fault ${id} of ${owner} could not be healed, and will be retried: ${failure!.why}`,
+      );
   }
 
   /** Returns all faults. Their effects may be two seconds old. */

@@ -90,7 +90,11 @@ export class DistributedFault implements InjectedFault {
       }),
     );
     const { combine = listEffects } = this.options;
-    return combine(parts.flatMap(({ name, effect }) => (effect ? [{ name, ...effect }] : [])));
+    return combine(
+      parts
+        .map(({ name, effect }) => effect && { name, ...effect })
+        .filter((effect) => effect !== undefined),
+    );
   }
 
   async heal(): Promise<void> {

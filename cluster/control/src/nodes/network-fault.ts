@@ -35,12 +35,14 @@ export async function networkFault(
     const nodes = cluster.nodes();
     const hosts = new Map(nodes.map(({ name, peerAddress }) => [name, peerAddress]));
     if (gateway) hosts.set(GATEWAY, ""); // no flow can name it, so nobody needs its address
-    return [...divideNetworkFault(fault, hosts)].flatMap(([name, kind]) => {
+    const reachable: FaultPart[] = [];
+    for (const [name, kind] of divideNetworkFault(fault, hosts)) {
       const node = nodes.find((each) => each.name === name);
       // A container gets its part when it starts or resumes.
       const host = node ? node.container === "responsive" && agentHost(node) : gateway?.faults;
-      return host ? [{ name, host, fault: { id, components: [], kind } }] : [];
-    });
+      if (host) reachable.push({ name, host, fault: { id, components: [], kind } });
+    }
+    return reachable;
   };
   const combine = isLossOnly(fault)
     ? (effects: readonly Effect[]) => lossEffect(totalHits(effects))

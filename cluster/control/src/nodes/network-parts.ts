@@ -22,15 +22,18 @@ export function listLoadBalancerFlows(
   const has = (from: string, to: string) =>
     links.some((link) => link.from === from && link.to === to);
 
-  return links.flatMap((link) => {
+  const gatewayFlows: Flow[] = [];
+  for (const link of links) {
     if (link.to === controlPlanes[0] && controlPlanes.every((name) => has(link.from, name))) {
-      return [{ ...link, to: GATEWAY, toPorts: API_PORTS }];
+      gatewayFlows.push({ ...link, to: GATEWAY, toPorts: API_PORTS });
+    } else if (
+      link.from === controlPlanes[0] &&
+      controlPlanes.every((name) => has(name, link.to))
+    ) {
+      gatewayFlows.push({ ...link, from: GATEWAY, fromPorts: API_PORTS });
     }
-    if (link.from === controlPlanes[0] && controlPlanes.every((name) => has(name, link.to))) {
-      return [{ ...link, from: GATEWAY, fromPorts: API_PORTS }];
-    }
-    return [];
-  });
+  }
+  return gatewayFlows;
 }
 
 /** Hosts on the node network by name, with their `peerAddress`. */
@@ -59,13 +62,13 @@ export function divideNetworkFault(
     const podFlows = fault.podFlows.filter(({ pod }) => pod?.node === name);
     if (flows.length + podFlows.length === 0) continue;
 
-    const peers = flows.flatMap((flow): PeerFlow[] => {
+    const peers: PeerFlow[] = [];
+    for (const flow of flows) {
       const { peer } = sides(flow);
       const address = hosts.get(peer) ?? "";
-      return peer !== "" && address === ""
-        ? []
-        : [{ address, toPorts: flow.toPorts, fromPorts: flow.fromPorts }];
-    });
+      if (peer !== "" && address === "") continue;
+      peers.push({ address, toPorts: flow.toPorts, fromPorts: flow.fromPorts });
+    }
     parts.set(
       name,
       isLoss

@@ -57,13 +57,13 @@ export function objects(sources: Sources): Collector<AnyCluster> {
   };
 
   function pausedServers(): string[] {
-    return [...listEntries(live.table, "process")].flatMap(([key, { state }]) =>
-      state === "paused" && key.endsWith("/kube-apiserver") ? [key] : [],
-    );
+    return [...listEntries(live.table, "process")]
+      .filter(([key, { state }]) => state === "paused" && key.endsWith("/kube-apiserver"))
+      .map(([key]) => key);
   }
   function networkFaults(): string[] {
-    return [...listEntries(live.table, "fault")].flatMap(([key, { kind }]) =>
-      kind === "network" ? [key] : [],
-    );
+    return [...listEntries(live.table, "fault")]
+      .filter(([, { kind }]) => kind === "network")
+      .map(([key]) => key);
   }
 }

@@ -75,7 +75,7 @@ function onlyOne(text: string): KubeObject {
 
 function listOf({ columnDefinitions, rows, metadata }: Table): ObjectList {
   const columns = columnDefinitions ?? [];
-  const shown = columns.flatMap(({ priority }, at) => (priority ? [] : [at]));
+  const shown = [...columns.keys()].filter((at) => !columns[at]!.priority);
   return {
     columns: shown.map((at) => columns[at]!.name),
     rows: (rows ?? []).map(({ cells, object }) => {

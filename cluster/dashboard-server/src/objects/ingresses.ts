@@ -12,7 +12,9 @@ export const ingresses = ({ live }: Sources): ObjectView<Ingress> => ({
       ...(spec?.rules ?? []).map(({ host }) => host ?? ""),
     ];
     live.set(`ingress/${namespace}/${name}`, {
-      hosts: [...new Set(hosts)].flatMap((host) => browserHost(host) ?? []),
+      hosts: [...new Set(hosts)]
+        .map((host) => browserHost(host))
+        .filter((host) => host !== undefined),
     });
   },
   delete: (namespace, name) => live.delete(`ingress/${namespace}/${name}`),

@@ -112,7 +112,7 @@ export function podState(pod: Pod, nowMs: number): PodState {
   const { status, restarts } = summarizePod(pod, nowMs);
   const owner = ownerOf(pod);
   const controller = getControllerRef(pod);
-  const addresses = pod.status?.podIPs?.flatMap(({ ip }) => ip ?? []);
+  const addresses = pod.status?.podIPs?.map(({ ip }) => ip).filter((ip) => ip !== undefined);
   const entry: PodEntry = {
     node: pod.spec?.nodeName ?? "",
     status,

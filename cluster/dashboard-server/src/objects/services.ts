@@ -43,7 +43,7 @@ export function services({
       [...entry.slices.values()].reduce((sum, { unlistedReady }) => sum + unlistedReady, 0) ||
       undefined;
     const podsThatAre = (ready: boolean) =>
-      [...new Set(all.flatMap(({ pod, isReady }) => (isReady === ready ? [pod] : [])))].sort();
+      [...new Set(all.filter(({ isReady }) => isReady === ready).map(({ pod }) => pod))].sort();
     entry.endpoints = podsThatAre(true);
 
     const added = without(entry.endpoints, before);
@@ -96,16 +96,12 @@ export function services({
         if (!service) return;
 
         const key: Key<"service"> = `service/${namespace}/${service}`;
-        const pods = (endpoints ?? []).flatMap(({ conditions, targetRef }) =>
-          targetRef?.kind === "Pod"
-            ? [
-                {
-                  pod: `pod/${targetRef.namespace}/${targetRef.name}` as const,
-                  isReady: conditions?.ready !== false,
-                },
-              ]
-            : [],
-        );
+        const pods = (endpoints ?? [])
+          .filter(({ targetRef }) => targetRef?.kind === "Pod")
+          .map(({ conditions, targetRef }) => ({
+            pod: `pod/${targetRef!.namespace}/${targetRef!.name}` as const,
+            isReady: conditions?.ready !== false,
+          }));
 
         owners.set(`${namespace}/${name}`, key);
         const unlistedReady = pods.filter(

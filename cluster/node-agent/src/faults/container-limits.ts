@@ -15,18 +15,18 @@ const CONTROLLERS = ["cpu", "cpuacct", "memory"];
  */
 export function readLimits(name: string, pid: number): StressedContainer {
   const selfCgroups = cgroupsOf("self");
-  const cgroups = [...cgroupsOf(pid)].flatMap(([hierarchy, path]) =>
-    path === "/" || selfCgroups.get(hierarchy) === path ? [] : [join(ROOT, hierarchy, path)],
-  );
+  const cgroups = [...cgroupsOf(pid)]
+    .filter(([hierarchy, path]) => path !== "/" && selfCgroups.get(hierarchy) !== path)
+    .map(([hierarchy, path]) => join(ROOT, hierarchy, path));
   if (cgroups.length === 0) {
     throw new UsageError(
       `${name} has no cgroup of its own, because cgroups can't be written here; for a remedy, run: flotilla doctor`,
     );
   }
   const find = (...files: string[]) => {
-    const texts = cgroups.flatMap((dir) =>
-      files.flatMap((file) => readOptional(join(dir, file)) ?? []),
-    );
+    const texts = cgroups
+      .flatMap((dir) => files.map((file) => readOptional(join(dir, file))))
+      .filter((text) => text !== undefined);
     return Number(texts[0]); // "max" becomes NaN
   };
   const limit = find("memory.max", "memory.limit_in_bytes");

@@ -11,7 +11,8 @@ const rules = (flow: Partial<PeerFlow>, lossPermille = 1000) =>
     { device: "eth0", macAddress: "me" },
   )
     .split("\n")
-    .flatMap((line) => (line.includes("counter") ? [line.trim()] : []));
+    .filter((line) => line.includes("counter"))
+    .map((line) => line.trim());
 
 test("a receiver drops the frames of one sender, or of all", () => {
   assert.deepEqual(rules({ address: "cp1" }), [

@@ -40,9 +40,10 @@ export async function forgetConnections(): Promise<void> {
   const veths = (await run(["ip", "-oneline", "link", "show", "type", "veth"])).matchAll(
     /^\d+: ([^@:]+)/gm,
   );
-  const commands = [...veths].flatMap(([, name]) =>
-    /^eth\d+$/.test(name ?? "") ? [] : `link set ${name} down\n`,
-  );
+  const commands = [...veths]
+    .map(([, name = ""]) => name)
+    .filter((name) => !/^eth\d+$/.test(name))
+    .map((name) => `link set ${name} down\n`);
   // The others may disappear meanwhile, which isn't an error.
   await run(["sh", "-c", "ip -force -batch -; ss --kill --tcp --numeric > /dev/null"], {
     stdin: commands.join(""),

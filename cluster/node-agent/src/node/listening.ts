@@ -13,13 +13,15 @@ const LOOPBACK = /^(0{16}FFFF0000)?[0-9A-F]{6}7F$|^0{24}01000000$/;
  * @param text the content of /proc/net/tcp or /proc/net/tcp6
  */
 function listeningPorts(text: string): ListeningPort[] {
-  return text.split("\n").flatMap((line) => {
+  const ports: ListeningPort[] = [];
+  for (const line of text.split("\n")) {
     const [, local = "", , state] = line.trim().split(/\s+/);
+    if (state !== LISTEN) continue;
+
     const [address = "", port = ""] = local.split(":");
-    return state === LISTEN
-      ? [{ port: Number.parseInt(port, 16), loopbackOnly: LOOPBACK.test(address) }]
-      : [];
-  });
+    ports.push({ port: Number.parseInt(port, 16), loopbackOnly: LOOPBACK.test(address) });
+  }
+  return ports;
 }
 
 /** Returns the distinct listening TCP ports in a process's network namespace. */
@@ -52,5 +54,5 @@ export async function listeningPods(
     })),
   );
   // Each of those cases fails differently, and the ports are only a hint for `flotilla why`.
-  return found.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
+  return found.filter((result) => result.status === "fulfilled").map(({ value }) => value);
 }

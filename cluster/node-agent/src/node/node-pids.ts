@@ -21,7 +21,8 @@ export class NodePids {
     if (!namespace) return [];
     return allPids()
       .filter((pid) => isInPidNamespace(pid, namespace.ino))
-      .flatMap((pid) => readStat(pid) ?? []);
+      .map((pid) => readStat(pid))
+      .filter((stat) => stat !== undefined);
   }
 
   /**

@@ -60,7 +60,7 @@ export async function podContainers(
       return main && { name: metadata?.name ?? id, main };
     }),
   );
-  return found.flatMap((container) => container ?? []);
+  return found.filter((container) => container !== undefined);
 }
 
 /**
@@ -84,7 +84,8 @@ export function findProcesses({ main }: PodContainer, init: ProcessId | undefine
   const hasOwnNamespace = isInitProcess(main.pid);
   return pids
     .filter((pid) => hasOwnNamespace || readNamespaceId(Number(pid), "mnt") === mounts)
-    .flatMap((pid) => readStat(Number(pid)) ?? []);
+    .map((pid) => readStat(Number(pid)))
+    .filter((stat) => stat !== undefined);
 }
 
 /** Whether a process is PID 1 in its own namespace; see NSpid in proc_pid_status(5). */

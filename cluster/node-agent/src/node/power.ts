@@ -102,7 +102,9 @@ export class Power {
     if (this.phase !== "unadopted") return STATES[this.phase];
 
     const running =
-      unlessErrorCode(["EIO"], () => this.supervised.flatMap((each) => each.process ?? [])) ?? [];
+      unlessErrorCode(["EIO"], () =>
+        this.supervised.map((each) => each.process).filter((id) => id !== undefined),
+      ) ?? [];
     if (running.length === 0) return State.OFF;
     return running.every(this.kernel.isPaused) ? State.PAUSED : State.ON;
   }
@@ -349,7 +351,8 @@ export class Power {
     const components = await this.node.components.list();
     const holders = components
       .filter(({ name }) => LEASE_HOLDERS.has(name))
-      .flatMap(({ main }) => main ?? []);
+      .map(({ main }) => main)
+      .filter((main) => main !== undefined);
     await this.terminate(holders, STOP_GRACE_MS);
   }
 
@@ -400,7 +403,7 @@ export class Power {
    */
   allProcesses(): ProcessId[] {
     return distinct([
-      ...this.supervised.flatMap((process) => process.process ?? []),
+      ...this.supervised.map((process) => process.process).filter((id) => id !== undefined),
       ...this.findProcesses(),
     ]);
   }

@@ -59,7 +59,9 @@ export async function findComponents(
   const running = () =>
     components
       .known()
-      .flatMap(({ name, main }) => (main && names.includes(name) ? [{ name, main }] : []));
+      .filter(({ name }) => names.includes(name))
+      .map(({ name, main }) => main && { name, main })
+      .filter((container) => container !== undefined);
   const known = running();
   if (names.every((name) => known.some((each) => each.name === name))) return known;
   await components.list();

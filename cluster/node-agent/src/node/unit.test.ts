@@ -20,7 +20,9 @@ function load(more: Record<string, string> = {}) {
   const files: UnitFiles = {
     read: (path) => texts[path],
     list: (directory) =>
-      Object.keys(texts).flatMap((path) => (dirname(path) === directory ? [basename(path)] : [])),
+      Object.keys(texts)
+        .filter((path) => dirname(path) === directory)
+        .map((path) => basename(path)),
   };
   const unit = loadUnit("kubelet", files);
   return { unit, getArgv: () => resolveCommand(unit, files).argv };

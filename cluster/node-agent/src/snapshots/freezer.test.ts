@@ -16,7 +16,9 @@ test("parents stop first, and another agent resumes all but those that were stop
   const dir = mkdtempSync(join(tmpdir(), "flotilla-freezer-"));
   const { pid = 0 } = spawn("sh", ["-c", "sleep 999 & sleep 999 & wait"], { stdio: "ignore" });
   await until(() => listChildren(pid).length === 2);
-  const all = [...listChildren(pid), pid].flatMap((each) => readStat(each) ?? []);
+  const all = [...listChildren(pid), pid]
+    .map((each) => readStat(each))
+    .filter((stat) => stat !== undefined);
   t.after(() => {
     for (const id of all) signal(id, "SIGKILL");
     rmSync(dir, { recursive: true });

@@ -19,9 +19,9 @@ export function buildFacts(key: Key, table: Table, texts: Texts): Fact[] {
   const rows = (
     FACTS[getEntryType(key)] as (entry: Entry, texts: Texts) => [keyof Texts["facts"], unknown][]
   )(entry, texts);
-  return rows.flatMap(([label, value]): Fact[] =>
-    value === undefined || value === "" ? [] : [[texts.facts[label], formatValue(value, texts)]],
-  );
+  return rows
+    .filter(([, value]) => value !== undefined && value !== "")
+    .map(([label, value]) => [texts.facts[label], formatValue(value, texts)]);
 }
 
 function formatValue(value: unknown, texts: Texts): string {

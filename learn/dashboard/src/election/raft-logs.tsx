@@ -18,7 +18,9 @@ export function RaftLogs({
 }) {
   const { election, locale } = useTexts();
 
-  const elected = steps.flatMap((step) => (step.kind === "elected" ? [step.record] : []))[0];
+  const elected = steps
+    .filter((step) => step.kind !== "fault")
+    .find(({ kind }) => kind === "elected")?.record;
   const longest = Math.max(
     0,
     ...(steps.at(-1)?.members ?? []).map(({ state }) => state?.last ?? 0),

@@ -78,16 +78,17 @@ function memberActions(nodeName: string, state: string): Action[] {
 /** Returns the active faults that affect this target. */
 export function faultsOn(selected: Selected, table: Table): Key<"fault">[] {
   if (selected.startsWith("link/")) {
-    return linkFaults(table).flatMap(({ a, b, fault }) =>
-      selected === `link/${a}/${b}` ? [fault] : [],
-    );
+    return linkFaults(table)
+      .filter(({ a, b }) => selected === `link/${a}/${b}`)
+      .map(({ fault }) => fault);
   }
   const target = selected.startsWith("member/")
     ? `process/${selected.slice("member/".length)}/etcd`
     : selected;
-  return [...table].flatMap(([key, entry]) =>
-    "targets" in entry && entry.targets.some((hit) => hit === target || hit === selected)
-      ? [key as Key<"fault">]
-      : [],
-  );
+  return [...table]
+    .filter(
+      ([, entry]) =>
+        "targets" in entry && entry.targets.some((hit) => hit === target || hit === selected),
+    )
+    .map(([key]) => key as Key<"fault">);
 }

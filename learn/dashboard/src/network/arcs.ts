@@ -49,11 +49,12 @@ export function buildArcs(
     for (const b of members.slice(at + 1)) links.set(`${a} ${b}`, { a, b });
   });
   for (const fault of faults) links.set(`${fault.a} ${fault.b}`, { a: fault.a, b: fault.b, fault });
-  return [...links.values()].flatMap((link) => {
+  const arcs: Arc[] = [];
+  for (const link of links.values()) {
     const from = positions.get(link.a);
     const to = positions.get(link.b);
-    return from === undefined || to === undefined
-      ? []
-      : [{ ...link, path: pathBetween(from, to, widest) }];
-  });
+    if (from === undefined || to === undefined) continue;
+    arcs.push({ ...link, path: pathBetween(from, to, widest) });
+  }
+  return arcs;
 }

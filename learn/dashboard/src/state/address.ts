@@ -36,10 +36,11 @@ export function parseViewState(hash: string): ViewState {
 }
 
 export function formatViewState(viewState: ViewState): string {
-  const parts = Object.entries(viewState).flatMap(([name, value]) =>
-    value === undefined
-      ? []
-      : [`${name}=${typeof value === "number" ? Math.round(value) : encodeURI(value)}`],
-  );
+  const parts = Object.entries(viewState)
+    .filter(([, value]) => value !== undefined)
+    .map(
+      ([name, value]) =>
+        `${name}=${typeof value === "number" ? Math.round(value) : encodeURI(value)}`,
+    );
   return parts.length > 0 ? `#${parts.join("&")}` : "";
 }

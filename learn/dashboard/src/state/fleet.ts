@@ -123,7 +123,9 @@ export function buildFleet(table: Table): Fleet {
     node.pods.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
 
-  const members = all.flatMap(({ name, member }) => (member ? [{ ...member, name }] : []));
+  const members = all
+    .map(({ name, member }) => member && { ...member, name })
+    .filter((member) => member !== undefined);
   const leader = leaderOf(members);
   return {
     isStarting,

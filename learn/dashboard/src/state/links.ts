@@ -14,9 +14,9 @@ export interface LinkFault {
 /** Returns the links affected by active network faults. */
 export function linkFaults(table: Table): LinkFault[] {
   // Hollow nodes don't talk to each other.
-  const nodeNames = [...listEntries(table, "node")].flatMap(([key, { pool }]) =>
-    pool === undefined ? [key.slice("node/".length)] : [],
-  );
+  const nodeNames = [...listEntries(table, "node")]
+    .filter(([, { pool }]) => pool === undefined)
+    .map(([key]) => key.slice("node/".length));
   return [...listEntries(table, "fault")].flatMap(([key, fault]) =>
     faultsOf(key, fault, nodeNames),
   );

@@ -115,9 +115,9 @@ export function createRequests({ fetch }: Pick<DashboardDeps, "fetch">): Request
 
   const query = (values: Record<string, string | number | undefined>) =>
     new URLSearchParams(
-      Object.entries(values).flatMap(([name, value]) =>
-        value === undefined ? [] : [[name, String(value)]],
-      ),
+      Object.entries(values)
+        .filter(([, value]) => value !== undefined)
+        .map(([name, value]) => [name, String(value)]),
     );
 
   return {

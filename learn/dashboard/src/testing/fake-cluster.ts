@@ -176,7 +176,7 @@ export class FakeCluster {
   loseZone(zone: string): void {
     const { world } = this;
     const hollow = world.all("node").filter(([, { pool }]) => pool !== undefined);
-    const targets = hollow.flatMap(([key, node]) => (node.zone === zone ? [key] : []));
+    const targets = hollow.filter(([, node]) => node.zone === zone).map(([key]) => key);
     for (const key of targets) world.change(key, { state: "dead", ready: false });
     for (const [key] of hollow) {
       if (world.below(40) === 0) {
@@ -335,7 +335,10 @@ export class FakeCluster {
 
         const [winner = "", voter] = [
           member,
-          ...world.all("member").flatMap(([key, { role }]) => (role === "follower" ? [key] : [])),
+          ...world
+            .all("member")
+            .filter(([, { role }]) => role === "follower")
+            .map(([key]) => key),
         ].map((key) => key.slice("member/".length));
         const failover = {
           at,
@@ -369,7 +372,8 @@ export class FakeCluster {
     const node: Key<"node"> = `node/${name}`;
     const processes = this.world
       .all("process")
-      .flatMap(([key]) => (key.startsWith(`process/${name}/`) ? [key] : []));
+      .map(([key]) => key)
+      .filter((key) => key.startsWith(`process/${name}/`));
     const state = (
       {
         start: "running",

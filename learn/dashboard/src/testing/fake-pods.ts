@@ -45,7 +45,7 @@ export class FakePods {
       type: "ClusterIP",
       address: `10.96.7.${APPS.indexOf(app) + 3}`,
       endpoints: ready.map(([key]) => key),
-      notReady: pods.flatMap(([key, pod]) => (pod.ready ? [] : [key])),
+      notReady: pods.filter(([, pod]) => !pod.ready).map(([key]) => key),
       hasSelector: true,
       hosts: app === "web" ? ["web.default.svc.localhost"] : [],
     });

@@ -9,7 +9,10 @@ type Explain = (step: RecordStep, voters: number, formats: Formats) => string;
 export const getRecipients = ({ messages }: RecordStep): string[] =>
   messages.map(({ to }) => to).sort();
 export const getUnreached = ({ messages }: RecordStep): string[] =>
-  messages.flatMap(({ to, isLost }) => (isLost ? [to] : [])).sort();
+  messages
+    .filter(({ isLost }) => isLost)
+    .map(({ to }) => to)
+    .sort();
 
 const lost = (step: RecordStep, { list }: Formats) =>
   getUnreached(step).length > 0 ? ` It doesn't reach ${list(getUnreached(step))}.` : "";

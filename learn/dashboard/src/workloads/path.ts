@@ -66,19 +66,14 @@ export function traceRequestPath(
   );
 
   const podNode = steps.find(({ what }) => what === "scheduled")?.node;
-  return Object.keys(STAGES).flatMap((what) => {
-    const step = steps.find((each) => each.what === what);
-    if (!step) return [];
-
-    const actor = STAGES[step.what];
-    const kubeletNode = step.what === "deleted" ? undefined : podNode;
-    return [
-      {
-        ...step,
-        actor,
-        actorNode:
-          actor === "kubelet" ? kubeletNode : splitKey(componentOfStep(step, table) ?? "")[0],
-      },
-    ];
-  });
+  return Object.keys(STAGES)
+    .map((what) => steps.find((step) => step.what === what))
+    .filter((step) => step !== undefined)
+    .map((step) => {
+      const actor = STAGES[step.what];
+      const kubeletNode = step.what === "deleted" ? undefined : podNode;
+      const actorNode =
+        actor === "kubelet" ? kubeletNode : splitKey(componentOfStep(step, table) ?? "")[0];
+      return { ...step, actor, actorNode };
+    });
 }

@@ -162,10 +162,14 @@ function scoreDomains(
   points: readonly number[],
   language: Language,
 ): DomainRow[] {
-  return Object.entries(DOMAINS).flatMap(([name, { title, labs }]) => {
-    const scores = drills.flatMap(({ domain }, i) => (domain === name ? [points[i] ?? 0] : []));
-    if (scores.length === 0) return [];
+  const results = drills.map(({ domain }, i) => ({ domain, score: points[i] ?? 0 }));
+  const rows: DomainRow[] = [];
+  for (const [name, { title, labs }] of Object.entries(DOMAINS)) {
+    const scores = results.filter(({ domain }) => domain === name).map(({ score }) => score);
+    if (scores.length === 0) continue;
+
     const percent = Math.round(sum(scores) / scores.length);
-    return [{ name, title: title[language], percent, labs: percent < PASS_PERCENT ? labs : [] }];
-  });
+    rows.push({ name, title: title[language], percent, labs: percent < PASS_PERCENT ? labs : [] });
+  }
+  return rows;
 }

@@ -146,10 +146,10 @@ function canonical(value: unknown): unknown {
   if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(canonical);
   if (!isObject(value)) return value;
   const keys = Object.keys(value).filter((key) => key !== RESTARTED_AT);
-  const entries = keys.sort().flatMap((key) => {
-    const child = canonical(value[key]);
-    return child === undefined ? [] : [[key, child]];
-  });
+  const entries = keys
+    .sort()
+    .map((key) => [key, canonical(value[key])])
+    .filter(([, child]) => child !== undefined);
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 

@@ -116,12 +116,12 @@ export const causesWithHints = ({ causes }: Drill, { hinted }: Attempt): Bound<C
 function scriptOf(script: string, { variables }: Bound<Cause>, { library }: Drill): string {
   const isCalled = (name: string) =>
     new RegExp(`(?:^|[;&|(])\\s*${name}(?![\\w=-])`, "m").test(script);
-  const comments = [...library.matchAll(COMMENTED_FUNCTION)].flatMap(
-    ([, comment = "", name = ""]) =>
-      isCalled(name)
-        ? [comment.startsWith(`# ${name}`) ? comment : `# ${name}:${comment.slice(1)}`]
-        : [],
-  );
+  const comments = [...library.matchAll(COMMENTED_FUNCTION)]
+    .map(([, comment = "", name = ""]) => ({ comment, name }))
+    .filter(({ name }) => isCalled(name))
+    .map(({ comment, name }) =>
+      comment.startsWith(`# ${name}`) ? comment : `# ${name}:${comment.slice(1)}`,
+    );
   return comments.join("") + fillScript(script, variables);
 }
 
@@ -146,19 +146,19 @@ function debriefOf(
     wrongChoices: drill.choices
       .filter(({ name }) => named.includes(name) && !isTrue(name))
       .map((cause) => titleOf(cause, language)),
-    actions: [...actions.filter(isByLearner), ...entries.flatMap(actionOf)].sort(
-      (a, b) => a.atMs - b.atMs,
-    ),
+    actions: [
+      ...actions.filter(isByLearner),
+      ...entries.map(actionOf).filter((action) => action !== undefined),
+    ].sort((a, b) => a.atMs - b.atMs),
   };
 }
 
-function actionOf(entry: DrillEntry): Action[] {
+function actionOf(entry: DrillEntry): Action | undefined {
   const { atMs } = entry;
-  if (entry.type === "hinted") return [{ atMs, text: "drill hint" }];
-  if (entry.type === "reset") return [{ atMs, text: "drill reset" }];
-  return entry.type === "checked"
-    ? [{ atMs, text: "drill check", ...(entry.failed && { failed: true }) }]
-    : [];
+  if (entry.type === "hinted") return { atMs, text: "drill hint" };
+  if (entry.type === "reset") return { atMs, text: "drill reset" };
+  if (entry.type !== "checked") return undefined;
+  return { atMs, text: "drill check", ...(entry.failed && { failed: true }) };
 }
 
 /** Returns the topics that have causes, with the learner's progress. */

@@ -117,7 +117,9 @@ const termFor = (name: string): string =>
 function namesIn(text: string): string[] {
   const name = normalized(withoutLabel(text).replace(FILLER, "")).replace(RESOURCE_TYPE, "");
   const componentAndNode = COMPONENT_AT_NODE.exec(name)?.slice(1, 3) ?? [];
-  const nodes = NAMED_AFTER_NODE.flatMap((pattern) => pattern.exec(name)?.[1] ?? []);
+  const nodes = NAMED_AFTER_NODE.map((pattern) => pattern.exec(name)?.[1]).filter(
+    (node) => node !== undefined,
+  );
   return [
     text,
     name,

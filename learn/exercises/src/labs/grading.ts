@@ -15,16 +15,16 @@ export const getCorrectAnswer = (question: Question, { values: my, recorded, at 
   question.is.evaluate({ my, recorded, at });
 
 /** Grades all predictions whose actual value is known. */
-export const gradePredictions = (lab: Lab, run: Run): Verdict[] =>
-  lab.spec.steps
-    .flatMap(({ predict }) => predict)
-    .flatMap((question) => {
-      const answer = run.answers.get(question.name)?.value;
-      const actual = getCorrectAnswer(question, run);
-      return answer === undefined || actual === undefined
-        ? []
-        : [{ question, answer, actual, right: isCorrect(answer, actual, question) }];
-    });
+export function gradePredictions(lab: Lab, run: Run): Verdict[] {
+  const verdicts: Verdict[] = [];
+  for (const question of lab.spec.steps.flatMap(({ predict }) => predict)) {
+    const answer = run.answers.get(question.name)?.value;
+    const actual = getCorrectAnswer(question, run);
+    if (answer === undefined || actual === undefined) continue;
+    verdicts.push({ question, answer, actual, right: isCorrect(answer, actual, question) });
+  }
+  return verdicts;
+}
 
 /** Returns the predictions that this step resolved. */
 export function verdictsOfStep(lab: Lab, run: Run, step: number): Verdict[] {

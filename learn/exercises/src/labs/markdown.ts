@@ -18,7 +18,10 @@ export type Block =
 
 /** Parses the subset of Markdown that labs use. */
 export const readMarkdown = (text: string): Block[] =>
-  marked.lexer(text).flatMap((token) => blockOf(token as MarkedToken) ?? []);
+  marked
+    .lexer(text)
+    .map((token) => blockOf(token as MarkedToken))
+    .filter((block) => block !== undefined);
 
 /** Parses inline Markdown. */
 export const readLine = (text: string): Inline[] =>
