@@ -10,18 +10,18 @@ test("a call fails for a while after a refused connection, and is forgotten with
   live.set("service/a/db", { type: "ClusterIP", address: "10.96.0.5", endpoints: [] });
 
   const graph = new CallGraph();
-  const call = (destination: string, isAccepted: boolean) =>
+  const call = (destination: string, { isAccepted }: { isAccepted: boolean }) =>
     graph.record({ client: "10.0.0.1", destination, isAccepted }, 0);
   const statesAt = (nowMs: number) => {
     graph.publish(live, nowMs);
     return live.get("calls/a/web")?.destinations;
   };
 
-  call("10.96.0.5", false);
-  call("192.0.2.1", true);
+  call("10.96.0.5", { isAccepted: false });
+  call("192.0.2.1", { isAccepted: true });
   assert.deepEqual(statesAt(60_000), { "10.96.0.5": "failing" });
 
-  call("10.96.0.5", true);
+  call("10.96.0.5", { isAccepted: true });
   assert.deepEqual(statesAt(1000), { "10.96.0.5": "failing" });
   assert.deepEqual(statesAt(60_000), { "10.96.0.5": "working" });
 

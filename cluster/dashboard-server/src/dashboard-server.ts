@@ -100,7 +100,7 @@ export class DashboardServer<C> {
   }
 
   /** Returns the login URL, with the permanent token or a single-use one. */
-  url(once: boolean): string {
+  url({ once }: { once: boolean }): string {
     if (!once) return getLoginUrl(this.address, this.externalUrl);
     const token = newToken(this.deps.random);
     this.access.addTicket(token);

@@ -4,7 +4,7 @@ import { OutageDetector } from "./outage.ts";
 
 function setup() {
   const reports: string[] = [];
-  const writes = new OutageDetector((ok, at) =>
+  const writes = new OutageDetector(({ ok, at }) =>
     reports.push(`${at} ${ok ? "works" : "stands still"}`),
   );
   writes.begin(0).done(10);

@@ -17,12 +17,12 @@ interface Attempt {
  */
 export class OutageDetector {
   private readonly attempts = new Set<Attempt>();
-  private readonly report: (ok: boolean, at: number) => void;
+  private readonly report: (change: { ok: boolean; at: number }) => void;
   private durationsMs: number[] = [];
   /** When the current outage began. */
   since: number | undefined;
 
-  constructor(report: (ok: boolean, at: number) => void) {
+  constructor(report: (change: { ok: boolean; at: number }) => void) {
     this.report = report;
   }
 
@@ -47,7 +47,7 @@ export class OutageDetector {
     );
     if (!failed) return;
     this.since = failed.startMs;
-    this.report(false, failed.startMs);
+    this.report({ ok: false, at: failed.startMs });
   }
 
   /** Resets the detector. Nothing is known about the time until the next attempt. */
@@ -62,7 +62,7 @@ export class OutageDetector {
     // Earlier attempts may be stuck in a paused server, and no longer matter.
     this.attempts.clear();
     if (this.since !== undefined) {
-      this.report(true, now);
+      this.report({ ok: true, at: now });
     } else {
       this.durationsMs = [...this.durationsMs.slice(1 - LAST_WRITES), now - startMs];
     }

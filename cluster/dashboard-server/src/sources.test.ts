@@ -73,7 +73,7 @@ test("log lines are read exactly once, also across rotation", () => {
   const path = join(dir, "audit.log");
   try {
     appendFileSync(path, "old\n");
-    const log = new Tail(path, false);
+    const log = new Tail(path, { fromStart: false });
     appendFileSync(path, "é 1\n2");
     assert.deepEqual(log.read(), ["é 1"]);
     appendFileSync(path, "b\nlast\n");

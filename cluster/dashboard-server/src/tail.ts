@@ -10,7 +10,7 @@ export class Tail {
   private rest = "";
 
   /** @param fromStart whether to include the existing lines */
-  constructor(path: string, fromStart: boolean) {
+  constructor(path: string, { fromStart }: { fromStart: boolean }) {
     this.path = path;
     this.open();
     if (this.fd !== undefined && !fromStart) this.at = fstatSync(this.fd).size;

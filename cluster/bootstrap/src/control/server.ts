@@ -131,7 +131,7 @@ function controlBackend(
       };
     },
     leader: async (component) => (await view.leaders())[component],
-    dashboard: (once) => ({ url: dashboard.url(once), servicesUrl: "" }),
+    dashboard: (once) => ({ url: dashboard.url({ once }), servicesUrl: "" }),
     nodeShell: async (node) => ({
       agentSocket: (await view.hosts.find(node)).socket,
       etcdctlArgv: ["env", ...ETCDCTL_ENVIRONMENT],

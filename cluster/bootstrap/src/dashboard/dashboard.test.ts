@@ -74,9 +74,12 @@ test("the multi-host dashboard shows hosts, injects network faults and reads log
     dashboard.close();
     rmSync(state, { recursive: true, force: true });
   });
-  const login = await fetch(dashboard.url(false));
+  const login = await fetch(dashboard.url({ once: false }));
   const [cookie = ""] = login.headers.getSetCookie();
-  const base = new URL(/url=(.*)/.exec(login.headers.get("refresh")!)![1]!, dashboard.url(false));
+  const base = new URL(
+    /url=(.*)/.exec(login.headers.get("refresh")!)![1]!,
+    dashboard.url({ once: false }),
+  );
   const request = async <T>(method: string, path: string, body?: object): Promise<T> => {
     const headers = { cookie: cookie.split(";")[0]!, origin: base.origin };
     const reply = await fetch(new URL(path, base), {

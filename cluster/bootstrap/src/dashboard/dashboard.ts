@@ -75,7 +75,7 @@ export async function openHostDashboard(
   return {
     act: (action, target) => server.act(action, target),
     beforeFault: () => server.beforeFault(),
-    url: (once) => server.url(once),
+    url: (options) => server.url(options),
     close() {
       server.close();
       for (const channel of channels.values()) channel.close();

@@ -31,7 +31,7 @@ export function writeProbe({
   let startedMs = Number.NEGATIVE_INFINITY;
   /** All Leases written so far, and whether a write to them is in flight. */
   const leases = new Map<string, boolean>();
-  const writes = new OutageDetector((ok, at) =>
+  const writes = new OutageDetector(({ ok, at }) =>
     live.report({ type: "probe", at, probe: "writes", ok }),
   );
 

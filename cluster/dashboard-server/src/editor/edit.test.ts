@@ -6,7 +6,12 @@ import type { ApiServer } from "./api-server.ts";
 import { apply } from "./apply.ts";
 import { EditConflictError, edit } from "./edit.ts";
 
-const served = (group: string, resource: string, kind: string, namespaced = true): ServedKind => {
+const served = (
+  group: string,
+  resource: string,
+  kind: string,
+  { namespaced = true } = {},
+): ServedKind => {
   return {
     group,
     version: "v1",
@@ -38,7 +43,7 @@ class FakeApi implements ApiServer {
   kinds = async () => [
     served("apps", "deployments", "Deployment"),
     served("", "configmaps", "ConfigMap"),
-    served("", "nodes", "Node", false),
+    served("", "nodes", "Node", { namespaced: false }),
   ];
   get = async () => this.object;
   replace = async (_type: unknown, object: KubeObject) => {

@@ -35,16 +35,16 @@ export function services({
     return found;
   };
 
-  const changed = (key: Key<"service">, at: number, isInitial: boolean) => {
+  const changed = (key: Key<"service">, at: number, { isInitial = false } = {}) => {
     const entry = entryFor(key);
     const before = entry.endpoints;
     const all = [...entry.slices.values()].flatMap(({ pods }) => pods);
     const unlistedEndpoints =
       [...entry.slices.values()].reduce((sum, { unlistedReady }) => sum + unlistedReady, 0) ||
       undefined;
-    const podsThatAre = (ready: boolean) =>
+    const listPods = ({ ready }: { ready: boolean }) =>
       [...new Set(all.filter(({ isReady }) => isReady === ready).map(({ pod }) => pod))].sort();
-    entry.endpoints = podsThatAre(true);
+    entry.endpoints = listPods({ ready: true });
 
     const added = without(entry.endpoints, before);
     const removed = without(before, entry.endpoints);
@@ -57,7 +57,7 @@ export function services({
         ...entry.service,
         endpoints: entry.endpoints,
         unlistedEndpoints,
-        notReady: podsThatAre(false),
+        notReady: listPods({ ready: false }),
       });
     } else {
       live.delete(key);
@@ -81,12 +81,12 @@ export function services({
           hosts: serviceHosts(service),
           hasSelector,
         };
-        changed(key, at, isInitial);
+        changed(key, at, { isInitial });
       },
       delete(namespace, name, at) {
         const key: Key<"service"> = `service/${namespace}/${name}`;
         delete entryFor(key).service;
-        changed(key, at, false);
+        changed(key, at);
       },
     },
     {
@@ -111,14 +111,14 @@ export function services({
           pods: pods.filter(({ pod }) => !unlisted.has(pod)),
           unlistedReady,
         });
-        changed(key, at, isInitial);
+        changed(key, at, { isInitial });
       },
       delete(namespace, name, at) {
         const key = owners.get(`${namespace}/${name}`);
         owners.delete(`${namespace}/${name}`);
         if (!key) return;
         entryFor(key).slices.delete(name);
-        changed(key, at, false);
+        changed(key, at);
       },
     },
   ];

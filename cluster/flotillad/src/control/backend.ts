@@ -42,7 +42,7 @@ export function controlBackend(daemon: Daemon, dashboard: Dashboard): ControlBac
     nodeShell: (node) => daemon.enter(node),
     dashboard(once) {
       const port = daemon.running()?.serviceProxy.port;
-      return { url: dashboard.url(once), servicesUrl: port ? `http://localhost:${port}` : "" };
+      return { url: dashboard.url({ once }), servicesUrl: port ? `http://localhost:${port}` : "" };
     },
     serviceUrls: (request) => serviceUrls(daemon.cluster(), request),
     tunnel: (address) => daemon.cluster().tunnels.open(address),

@@ -145,7 +145,7 @@ export class Power {
       return;
     }
     this.deps.log.warn("the node's process 1 has exited; restarting the node");
-    await this.restart(() => this.cutPower(true));
+    await this.restart(() => this.cutPower({ hasCrashed: true }));
   }
 
   /** Powers the node off and on again. It stays off if somebody else switches it off meanwhile. */
@@ -276,7 +276,7 @@ export class Power {
    * processes.
    * @param hasCrashed whether the processes have just died together with process 1
    */
-  private cutPower(hasCrashed = false): Promise<void> {
+  private cutPower({ hasCrashed = false } = {}): Promise<void> {
     this.phase = "off";
     return this.mutex.runExclusive(async () => {
       // A pod's processes can only be identified while its pause process runs.

@@ -13,7 +13,7 @@ export function selectPaths(root: string, { exclude, include }: FileSelection): 
     ...exclude.map((pattern) => ({ names: pattern.split("/"), selects: false })),
     ...include.map((pattern) => ({ names: pattern.split("/"), selects: true })),
   ];
-  const visit = (parents: readonly string[], inherited: boolean): string[] =>
+  const visit = (parents: readonly string[], parent: { isSelected: boolean }): string[] =>
     readdirSync(encodePath(join(root, ...parents)), {
       withFileTypes: true,
       encoding: "buffer",
@@ -24,11 +24,11 @@ export function selectPaths(root: string, { exclude, include }: FileSelection): 
       );
       // Of two patterns with the same length, the one that excludes comes first.
       const isSelected =
-        matching.find(({ names }) => names.length === path.length)?.selects ?? inherited;
+        matching.find(({ names }) => names.length === path.length)?.selects ?? parent.isSelected;
       if (entry.isDirectory() && matching.some(({ names }) => names.length > path.length)) {
-        return visit(path, isSelected);
+        return visit(path, { isSelected });
       }
       return isSelected ? [path.join("/")] : [];
     });
-  return visit([], true);
+  return visit([], { isSelected: true });
 }

@@ -24,7 +24,7 @@ export function ObjectText({ of }: { of: Key }) {
     ]);
     // Hollow nodes aren't recorded.
     if (found === undefined && selectedTime === undefined && getEntryType(of) === "node") {
-      return dashboard.requests.yaml(object, false);
+      return dashboard.requests.yaml(object, { revealSecret: false });
     }
     return stringify(found);
   };

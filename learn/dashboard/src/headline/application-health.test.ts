@@ -3,7 +3,11 @@ import { test } from "node:test";
 import type { Entry, Key } from "@flotilla/recording";
 import { judgeApplication } from "./application-health.ts";
 
-function judge(namespace: string, isEndpoint: boolean, state: "running" | "dead") {
+function judge(
+  namespace: string,
+  { isEndpoint }: { isEndpoint: boolean },
+  state: "running" | "dead",
+) {
   const pod: Key<"pod"> = `pod/${namespace}/web`;
   const service = { type: "ClusterIP", address: "10.96.0.5", hasSelector: true };
   return judgeApplication(
@@ -16,8 +20,8 @@ function judge(namespace: string, isEndpoint: boolean, state: "running" | "dead"
 }
 
 test("a lab's application is judged by its endpoints, and by the nodes that they are on", () => {
-  assert.equal(judge("lab-services", true, "running"), "healthy");
-  assert.equal(judge("lab-services", true, "dead"), "degraded");
-  assert.equal(judge("lab-services", false, "running"), "down");
-  assert.equal(judge("default", false, "running"), undefined);
+  assert.equal(judge("lab-services", { isEndpoint: true }, "running"), "healthy");
+  assert.equal(judge("lab-services", { isEndpoint: true }, "dead"), "degraded");
+  assert.equal(judge("lab-services", { isEndpoint: false }, "running"), "down");
+  assert.equal(judge("default", { isEndpoint: false }, "running"), undefined);
 });

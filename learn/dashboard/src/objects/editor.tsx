@@ -23,7 +23,7 @@ export function Editor({ edited }: { edited: Edited }) {
           <button
             type="button"
             disabled={busy}
-            onClick={() => state.reload(draft?.hidden === false)}
+            onClick={() => state.reload({ revealSecret: draft?.hidden === false })}
           >
             {isChanged ? editor.discard : editor.reload}
           </button>
@@ -34,7 +34,7 @@ export function Editor({ edited }: { edited: Edited }) {
       {draft?.hidden && (
         <div class="actions">
           <p class="note">{editor.hidden}</p>
-          <button type="button" onClick={() => state.reload(true)}>
+          <button type="button" onClick={() => state.reload({ revealSecret: true })}>
             {editor.reveal}
           </button>
         </div>

@@ -29,9 +29,9 @@ export interface Editor {
   write(text: string): void;
   /**
    * Loads the object again. The user's changes are lost.
-   * @param values whether to show the values of a Secret
+   * @param options.revealSecret whether to show the values of a Secret
    */
-  reload(values: boolean): Promise<void>;
+  reload(options: { revealSecret: boolean }): Promise<void>;
   apply(): Promise<void>;
   /** After a conflict: shows the latest version with the user's changes merged in. */
   takeMerged(): void;
@@ -60,11 +60,11 @@ export function createEditor(
     drafts.set(idOf(of), next);
     if (edited.peek() === of) draft.value = next;
   };
-  const load = async (of: Edited, values: boolean): Promise<void> => {
+  const load = async (of: Edited, options: { revealSecret: boolean }): Promise<void> => {
     if (of === "new") return keep(of, EMPTY);
     try {
-      const text = await requests.yaml(of, values);
-      keep(of, { before: text, text, hidden: of.type === SECRETS && !values });
+      const text = await requests.yaml(of, options);
+      keep(of, { before: text, text, hidden: of.type === SECRETS && !options.revealSecret });
     } catch (error) {
       keep(of, { ...EMPTY, problem: problemOf(error) });
     }
@@ -80,16 +80,16 @@ export function createEditor(
       const known = next && drafts.get(idOf(next));
       const isChanged = known !== undefined && known.text !== known.before;
       draft.value = isChanged ? known : undefined;
-      if (next && !isChanged) void load(next, false);
+      if (next && !isChanged) void load(next, { revealSecret: false });
     },
     write(text) {
       const of = edited.peek();
       const current = draft.peek();
       if (of && current) keep(of, { ...current, text });
     },
-    async reload(values) {
+    async reload(options) {
       const of = edited.peek();
-      if (of) await load(of, values);
+      if (of) await load(of, options);
     },
     async apply() {
       const of = edited.peek();
@@ -103,7 +103,7 @@ export function createEditor(
         if (of === "new") {
           keep(of, { ...EMPTY, before: text, text });
         } else {
-          await load(of, of.type === SECRETS);
+          await load(of, { revealSecret: of.type === SECRETS });
         }
       } catch (error) {
         keep(of, { ...sent, problem: problemOf(error) });

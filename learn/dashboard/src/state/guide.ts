@@ -18,9 +18,9 @@ export function createGuide({
   storage,
 }: Pick<DashboardDeps, "hasGuide" | "storage">): Guide {
   const isGuided = signal(hasGuide === true && storage.getItem(GUIDE) !== "closed");
-  const show = (isOpen: boolean) => {
-    isGuided.value = isOpen;
-    storage.setItem(GUIDE, isOpen ? "open" : "closed");
+  const setState = (state: "open" | "closed") => {
+    isGuided.value = state === "open";
+    storage.setItem(GUIDE, state);
   };
-  return { isGuided, openGuide: () => show(true), closeGuide: () => show(false) };
+  return { isGuided, openGuide: () => setState("open"), closeGuide: () => setState("closed") };
 }

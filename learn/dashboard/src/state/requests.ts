@@ -54,9 +54,9 @@ export interface Requests {
   list(type: string, namespace?: string): Promise<ObjectList>;
   /**
    * Returns an object as YAML.
-   * @param values whether to show the values of a Secret
+   * @param options.revealSecret whether to show the values of a Secret
    */
-  yaml(object: ObjectRef, values: boolean): Promise<string>;
+  yaml(object: ObjectRef, options: { revealSecret: boolean }): Promise<string>;
   /** Explains an object, or lists the cluster's problems. */
   why(object?: ObjectRef): Promise<Explanation[]>;
   edit(request: EditRequest): Promise<ActionReply>;
@@ -133,8 +133,8 @@ export function createRequests({ fetch }: Pick<DashboardDeps, "fetch">): Request
       )) ?? [],
     kinds: () => outcome(json("kinds")),
     list: (type, namespace) => outcome(json(`list?${query({ type, namespace })}`)),
-    yaml: (object, values) =>
-      outcome(json(`yaml?${query({ ...object, values: values ? "true" : undefined })}`)),
+    yaml: (object, { revealSecret }) =>
+      outcome(json(`yaml?${query({ ...object, values: revealSecret ? "true" : undefined })}`)),
     why: (object) => json(`why?${query({ ...object })}`),
     edit: (request) => outcome(post("edit", request)),
     apply: (text) => outcome(post("apply", { text })),

@@ -45,9 +45,9 @@ export class FakeObjects {
     return { columns: ["Name", "Ready", "Age"], rows, more: false };
   }
 
-  yaml(type: string, name: string, values: boolean): string {
+  yaml(type: string, name: string, { revealSecret = false } = {}): string {
     if (type === "v1/secrets") {
-      return yamlOf(type, name, 7, `data:\n  password: ${values ? "aGVsbG8=" : "5 bytes"}\n`);
+      return yamlOf(type, name, 7, `data:\n  password: ${revealSecret ? "aGVsbG8=" : "5 bytes"}\n`);
     }
     return yamlOf(
       type,
@@ -79,7 +79,7 @@ export class FakeObjects {
     }
 
     if (!before.includes(`"${this.version}"`)) {
-      const latest = this.yaml("apps/v1/deployments", "web", true);
+      const latest = this.yaml("apps/v1/deployments", "web");
       const merged = {
         before: latest,
         text: latest.replace(/replicas: .*/, `replicas: ${replicas}`),

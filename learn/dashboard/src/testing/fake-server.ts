@@ -262,7 +262,11 @@ async function handleObjects(
     case "GET list":
       return { done: objects.list(value("type")) };
     case "GET yaml":
-      return { done: objects.yaml(value("type"), value("name"), value("values") === "true") };
+      return {
+        done: objects.yaml(value("type"), value("name"), {
+          revealSecret: value("values") === "true",
+        }),
+      };
     case "GET why":
       return explain(value("name"));
     case "POST edit":

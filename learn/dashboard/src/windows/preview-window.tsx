@@ -19,7 +19,7 @@ const REMOVED = "script, link, meta, base, iframe, frame, object, embed, style";
  * Replaces the content of the frame. Styles go through the CSSOM, because the policy blocks inline
  * ones.
  */
-function show(frame: HTMLIFrameElement, body: string, isHtml: boolean): void {
+function show(frame: HTMLIFrameElement, body: string, { isHtml }: { isHtml: boolean }): void {
   const target = frame.contentDocument;
   const view = target?.defaultView;
   if (!target || !view) return;
@@ -65,17 +65,14 @@ export function PreviewWindow({ url: first, fetch, after, onClose }: PreviewProp
         : { problem: `HTTP ${response.status}` };
       if (!isCurrent || !frame.current) return;
       if ("problem" in page) {
-        show(frame.current, texts.unreachable(page.problem), false);
+        show(frame.current, texts.unreachable(page.problem), { isHtml: false });
         return setStatus(page.problem);
       }
 
       const { headers, body } = page;
       // Like a browser, this guesses the type if the server doesn't name it.
-      show(
-        frame.current,
-        body,
-        headers["content-type"]?.startsWith("text/html") ?? /^\s*</.test(body),
-      );
+      const isHtml = headers["content-type"]?.startsWith("text/html") ?? /^\s*</.test(body);
+      show(frame.current, body, { isHtml });
       setStatus(texts.status(page.status));
 
       const refreshSeconds = Number.parseInt(headers["refresh"] ?? "", 10);

@@ -217,7 +217,7 @@ function validateVariables(fixture: Fixture, outer: readonly Fixture[], errors: 
     if (defined.has(name)) errors.duplicate("spec.values", name);
     defined.add(name);
   }
-  for (const [path, text] of textsIn(fixture, "spec", false)) {
+  for (const [path, text] of textsIn(fixture, "spec")) {
     for (const name of placeholdersIn(text)) {
       if (!defined.has(name)) errors.invalid(path, `{{${name}}}`, "there is no such variable");
     }
@@ -225,14 +225,16 @@ function validateVariables(fixture: Fixture, outer: readonly Fixture[], errors: 
 }
 
 /** Returns all strings below the fields `en` and `es`, with their paths. */
-function textsIn(value: unknown, path: string, isText: boolean): [path: string, text: string][] {
+function textsIn(
+  value: unknown,
+  path: string,
+  { isText = false } = {},
+): [path: string, text: string][] {
   if (typeof value === "string") return isText ? [[path, value]] : [];
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, child]) =>
-    textsIn(
-      child,
-      Array.isArray(value) ? `${path}[${key}]` : `${path}.${key}`,
-      isText || key === "en" || key === "es",
-    ),
+    textsIn(child, Array.isArray(value) ? `${path}[${key}]` : `${path}.${key}`, {
+      isText: isText || key === "en" || key === "es",
+    }),
   );
 }

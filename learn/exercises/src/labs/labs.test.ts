@@ -34,7 +34,7 @@ spec:
   "lab.yaml",
 );
 
-const pod = (name: string, ready = true) => ({
+const pod = (name: string, { ready = true } = {}) => ({
   metadata: { name },
   status: { phase: "Running", conditions: [{ type: "Ready", status: ready ? "True" : "False" }] },
 });
@@ -77,7 +77,7 @@ test("a run: prediction, break, measurement, question", () => {
     [],
     "both pods are ready, so nothing has broken yet",
   );
-  assert.deepEqual(observe(observationAt(4000, pod("a"), pod("b", false))), ["gone=1"]);
+  assert.deepEqual(observe(observationAt(4000, pod("a"), pod("b", { ready: false }))), ["gone=1"]);
   assert.deepEqual(observe(observationAt(5500, pod("a"), pod("c"))), ["back=2", "gap=1.5"]);
 
   answer("left", "2");

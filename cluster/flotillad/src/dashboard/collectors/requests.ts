@@ -27,7 +27,7 @@ export function requests({ live }: Sources): Collector<Cluster> {
       for (const { name } of listControlPlanes(spec)) {
         const path = getAuditLog(spec.flags["kube-apiserver"], layout.node(name));
         if (!path) continue;
-        const log = logs.get(path) ?? new Tail(path, !isFirst);
+        const log = logs.get(path) ?? new Tail(path, { fromStart: !isFirst });
         logs.set(path, log);
         for (const line of log.read()) {
           const event = requestEvent(line, name);
