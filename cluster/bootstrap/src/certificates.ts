@@ -9,9 +9,9 @@ import {
   createServiceAccountKey,
   type IssueEnv,
   issue,
-  issueAdmin,
   issueControlPlane,
   issueKubelet,
+  issuePrivilegedUser,
   type KeyPair,
   type KubeconfigOptions,
   kubeconfigYaml,
@@ -108,7 +108,7 @@ export function writeControlPlaneCredentials(
   conf("admin.conf", "kubernetes-admin", issue(cas.ca, { subject, usages: ["client"] }, env), {
     server,
   });
-  conf("super-admin.conf", "kubernetes-super-admin", issueAdmin(cas, env), {
+  conf("super-admin.conf", "kubernetes-super-admin", issuePrivilegedUser(cas, env), {
     server: local.server,
   });
   const kubelet = issueKubelet(cas, { name: names.node, addresses: [names.address] }, env);

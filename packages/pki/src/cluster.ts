@@ -102,7 +102,11 @@ export function issueControlPlane(
 }
 
 /** Issues an admin certificate. Its group system:masters bypasses RBAC. */
-export function issueAdmin(cas: ClusterCas, env: IssueEnv, user = "kubernetes-admin"): KeyPair {
+export function issuePrivilegedUser(
+  cas: ClusterCas,
+  env: IssueEnv,
+  user = "kubernetes-admin",
+): KeyPair {
   return issue(
     cas.ca,
     { subject: { commonName: user, organizations: ["system:masters"] }, usages: ["client"] },

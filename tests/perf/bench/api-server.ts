@@ -5,7 +5,7 @@ import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "no
 import { Agent, request } from "node:https";
 import { join } from "node:path";
 import { componentEnv, largeClusterEnv, nodeCommand } from "@flotilla/cluster-spec";
-import { createClusterCas, issueAdmin, issueControlPlane } from "@flotilla/pki";
+import { createClusterCas, issueControlPlane, issuePrivilegedUser } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { freePorts } from "@flotilla/testing";
 import { EtcdCluster, type Kind } from "../../../services/etcd/src/testing/processes.ts";
@@ -214,7 +214,7 @@ function writeCertificates(dir: string): void {
     { node: "cp1", address: "127.0.0.1", extra: ["localhost"] },
     env,
   );
-  const admin = issueAdmin(cas, env);
+  const admin = issuePrivilegedUser(cas, env);
   const files = {
     "ca.crt": cas.ca.cert,
     "apiserver.crt": apiserver.cert,

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
-import { type ClusterCas, type IssueEnv, issueAdmin, kubeconfigYaml } from "@flotilla/pki";
+import { type ClusterCas, type IssueEnv, issuePrivilegedUser, kubeconfigYaml } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 
 /**
@@ -28,7 +28,7 @@ export function adminKubeconfig(
     caCert: cas.ca.cert,
     user: name,
     contextName: name,
-    credentials: issueAdmin(cas, env),
+    credentials: issuePrivilegedUser(cas, env),
   });
   replaceFile(file, text, 0o600);
   return text;

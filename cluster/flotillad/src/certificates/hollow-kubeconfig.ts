@@ -1,7 +1,7 @@
 import { joinHostPort } from "@flotilla/base";
 import { type ClusterSpec, listControlPlanes, nodeAddress } from "@flotilla/cluster-spec";
 import { HOLLOW_NODES_USER } from "@flotilla/cluster-spec/manifests/index.ts";
-import { type ClusterCas, type IssueEnv, issueAdmin, kubeconfigYaml } from "@flotilla/pki";
+import { type ClusterCas, type IssueEnv, issuePrivilegedUser, kubeconfigYaml } from "@flotilla/pki";
 
 /**
  * Returns the kubeconfig of the process that runs the hollow nodes. It impersonates one of them in
@@ -13,6 +13,6 @@ export const hollowKubeconfig = (spec: ClusterSpec, cas: ClusterCas, env: IssueE
     server: `https://${joinHostPort(spec.loadBalancer, 6443)}`,
     caCert: cas.ca.cert,
     user: "hollow-nodes",
-    credentials: issueAdmin(cas, env, HOLLOW_NODES_USER),
+    credentials: issuePrivilegedUser(cas, env, HOLLOW_NODES_USER),
     grpcServers: listControlPlanes(spec).map((node) => joinHostPort(nodeAddress(spec, node), 6444)),
   });

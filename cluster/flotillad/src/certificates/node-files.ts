@@ -19,9 +19,9 @@ import {
   type ControlPlaneNames,
   type IssueEnv,
   issue,
-  issueAdmin,
   issueControlPlane,
   issueKubelet,
+  issuePrivilegedUser,
   type KeyPair,
   type KubeconfigOptions,
   kubeconfigYaml,
@@ -123,8 +123,10 @@ function writeControlPlane(input: NodeCredentialsInput): void {
   );
   if (spec.cloud) ensureConf(input, "cloud-controller-manager.conf", CLOUD_MANAGER);
   if (spec.federation) ensureConf(input, "federation.conf", FEDERATION);
-  ensureConf(input, "admin.conf", "kubernetes-admin", () => issueAdmin(cas, env));
-  ensureConf(input, "super-admin.conf", SUPER_ADMIN, () => issueAdmin(cas, env, SUPER_ADMIN));
+  ensureConf(input, "admin.conf", "kubernetes-admin", () => issuePrivilegedUser(cas, env));
+  ensureConf(input, "super-admin.conf", SUPER_ADMIN, () =>
+    issuePrivilegedUser(cas, env, SUPER_ADMIN),
+  );
 }
 
 function lazily<T>(create: () => T): () => T {
@@ -188,7 +190,7 @@ export const formatAdminKubeconfig = (spec: ClusterSpec, cas: ClusterCas, env: I
     server: `https://${joinHostPort(spec.loadBalancer, 6443)}`,
     caCert: cas.ca.cert,
     user: "kubernetes-admin",
-    credentials: issueAdmin(cas, env),
+    credentials: issuePrivilegedUser(cas, env),
   });
 
 function user(input: NodeCredentialsInput, commonName: string): KeyPair {

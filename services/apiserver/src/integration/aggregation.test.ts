@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { request } from "node:https";
 import { after, before, test } from "node:test";
-import { issueAdmin } from "@flotilla/pki";
+import { issuePrivilegedUser } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { until } from "@flotilla/testing";
 import { kubectl } from "@flotilla/testing/clients.ts";
@@ -199,7 +199,7 @@ test("discovery and OpenAPI include the extension server's groups", async () => 
 test("watches and upgrades are forwarded", { timeout: TIMEOUT_MS }, async () => {
   const tls = {
     ca: harness.cas.ca.cert,
-    ...issueAdmin(harness.cas, { nowMs: Date.now(), random: systemRandom }),
+    ...issuePrivilegedUser(harness.cas, { nowMs: Date.now(), random: systemRandom }),
   };
   const options = { ...tls, host: "127.0.0.1", port: harness.port(0), agent: false as const };
 

@@ -1,7 +1,7 @@
 import { type Agent, request as httpsRequest, type RequestOptions } from "node:https";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { readJson } from "@flotilla/base";
-import { issue, issueAdmin, type KeyPair } from "@flotilla/pki";
+import { issue, issuePrivilegedUser, type KeyPair } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import type { Harness } from "./harness.ts";
 
@@ -43,7 +43,7 @@ export class Caller {
   static admin(harness: Harness): Caller {
     return new Caller(
       harness,
-      issueAdmin(harness.cas, { nowMs: Date.now(), random: systemRandom }),
+      issuePrivilegedUser(harness.cas, { nowMs: Date.now(), random: systemRandom }),
     );
   }
 

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import {
   createClusterCas,
   issue,
-  issueAdmin,
   issueControlPlane,
   issueFrontProxy,
+  issuePrivilegedUser,
   type KeyPair,
 } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
@@ -266,7 +266,7 @@ export class Harness {
     write("sa.pub", cas.serviceAccount.publicPem);
     write("sa.key", cas.serviceAccount.privatePem);
 
-    const admin = issueAdmin(cas, env);
+    const admin = issuePrivilegedUser(cas, env);
     const jane = issue(
       cas.ca,
       { subject: { commonName: "jane", organizations: ["dev"] }, usages: ["client"] },

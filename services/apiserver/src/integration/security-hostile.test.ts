@@ -5,7 +5,7 @@ import { after, before, describe, test } from "node:test";
 import { connect } from "node:tls";
 import { gzipSync } from "node:zlib";
 import { seededRandom } from "@flotilla/base";
-import { issueAdmin } from "@flotilla/pki";
+import { issuePrivilegedUser } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
 import { Caller } from "./caller.ts";
@@ -47,7 +47,7 @@ describe("hostile requests", () => {
     { waitMs = 120_000, admin: asAdmin = false, keepSending = "" } = {},
   ): Promise<string> {
     const credentials = asAdmin
-      ? issueAdmin(harness.cas, { nowMs: Date.now(), random: systemRandom })
+      ? issuePrivilegedUser(harness.cas, { nowMs: Date.now(), random: systemRandom })
       : {};
 
     return new Promise((resolve, reject) => {
