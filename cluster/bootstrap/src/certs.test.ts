@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
+import { KUBELET_CERTIFICATE } from "@flotilla/cluster-spec/phases/index.ts";
 import { createCa, issue } from "@flotilla/pki";
 import { FakeClock } from "@flotilla/testing";
-import { KUBELET_CERTIFICATE, PKI } from "./certificates.ts";
+import { PKI } from "./certificates.ts";
 import { checkExpiration, expiryAdvice, renew } from "./certs.ts";
 
 test("a host lists only its own certificates, and can renew them if it has the CA's key", () => {

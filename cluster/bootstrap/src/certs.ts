@@ -9,7 +9,7 @@ import {
   renewCertificate,
   systemFiles,
 } from "@flotilla/cluster-spec/certificates/index.ts";
-import { KUBELET_CERTIFICATE } from "./certificates.ts";
+import { KUBELET_CERTIFICATE } from "@flotilla/cluster-spec/phases/index.ts";
 import type { HostDeps } from "./dependencies.ts";
 
 type Deps = Pick<HostDeps, "clock" | "random" | "terminal">;

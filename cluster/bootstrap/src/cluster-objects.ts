@@ -13,7 +13,6 @@ import type { ApiClient } from "@flotilla/client";
 import { type ClusterSpec, DNS_DOMAIN, dnsAddress, failoverFlags } from "@flotilla/cluster-spec";
 import { NODE_GROUP, putObject, ROTATION_BINDING } from "@flotilla/cluster-spec/addons/index.ts";
 import { stringify } from "yaml";
-import { ADMINS } from "./certificates.ts";
 import { KUBERNETES } from "./layout.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
@@ -36,9 +35,6 @@ const binding = (name: string, role: string, ...subjects: object[]) => ({
   roleRef: { apiGroup: GROUP, kind: "ClusterRole", name: role },
   subjects,
 });
-
-/** Grants cluster-admin to the `admin.conf` user. */
-export const adminBinding = binding(ADMINS, "cluster-admin", group(ADMINS));
 
 const REQUESTS = "system:certificates.k8s.io:certificatesigningrequests";
 

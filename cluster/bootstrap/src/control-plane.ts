@@ -1,16 +1,9 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { joinHostPort, retry } from "@flotilla/base";
+import { retry } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
-import { apiServiceAddress, type ClusterSpec } from "@flotilla/cluster-spec";
-import {
-  componentImage,
-  componentVolumes,
-  controlPlanePods,
-  staticPodManifest,
-} from "@flotilla/cluster-spec/manifests/index.ts";
-import { replaceFile } from "@flotilla/process";
-import { writeControlPlaneCredentials } from "./certificates.ts";
+import type { ClusterSpec } from "@flotilla/cluster-spec";
+import { createConfigFiles, createManifests } from "@flotilla/cluster-spec/phases/index.ts";
 import type { ClusterSettings, CommandDeps, MachineDeps } from "./dependencies.ts";
 import { isHealthy } from "./health-probe.ts";
 import { type HostLayout, KUBERNETES } from "./layout.ts";
@@ -22,6 +15,7 @@ import {
 import { STARTUP_TIMEOUT_MS, waitForKubelet } from "./node-start.ts";
 import { goDuration } from "./output.ts";
 import { type Check, dirAvailable, fileAvailable, portOpen } from "./preflight.ts";
+import { writeFiles } from "./write-files.ts";
 
 export const API_PORT = 6443;
 const PORTS = [API_PORT, 10259, 10257, 2379, 2380];
@@ -40,28 +34,6 @@ export const controlPlaneChecks = ({ host }: HostLayout): Check[] => [
   dirAvailable(host.etcdData),
 ];
 
-/**
- * Writes the certificates and kubeconfigs.
- * @param certificateNames extra SANs for the API server's certificate
- */
-export function writeCredentials(
-  { clock, random, terminal }: CommandDeps,
-  spec: ClusterSpec,
-  certificateNames: readonly string[],
-): void {
-  const { name: node, address } = spec.nodes[0]!;
-  const extra = [
-    ...new Set([apiServiceAddress(spec), spec.loadBalancer, ...certificateNames]),
-  ].filter((name) => name !== address);
-  const server = `https://${joinHostPort(spec.loadBalancer, API_PORT)}`;
-  const env = { nowMs: clock.now(), random };
-  writeControlPlaneCredentials(
-    { server, names: { node, address, extra }, clusterName: spec.name },
-    env,
-    terminal.print,
-  );
-}
-
 /** Writes the static pods of these components. */
 export function writeManifests(
   { terminal }: CommandDeps,
@@ -69,22 +41,13 @@ export function writeManifests(
   spec: ClusterSpec,
   components = COMPONENTS,
 ): void {
-  for (const dir of [host.manifests, host.etcdData]) mkdirSync(dir, { recursive: true });
-  for (const pod of controlPlanePods(spec, spec.nodes[0]!, host).filter(({ component }) =>
-    components.includes(component),
-  )) {
-    terminal.print(
-      `[control-plane] Creating static Pod manifest for ${JSON.stringify(pod.component)}`,
-    );
-    replaceFile(
-      join(host.manifests, `${pod.component}.yaml`),
-      staticPodManifest(
-        pod,
-        componentImage(pod.component, spec),
-        componentVolumes(spec, pod.component),
-      ),
-      0o600,
-    );
+  mkdirSync(host.etcdData, { recursive: true });
+  writeFiles(createConfigFiles(spec));
+
+  for (const manifest of createManifests(spec, spec.nodes[0]!)) {
+    if (!components.includes(manifest.component)) continue;
+    terminal.print(`[control-plane] Creating static Pod manifest for "${manifest.component}"`);
+    writeFiles([manifest]);
   }
 }
 

@@ -4,6 +4,7 @@ import { GIT_VERSION } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import {
+  ADMIN_BINDING,
   applyAddons,
   clusterInfo,
   ENCRYPTION_KEY,
@@ -11,14 +12,14 @@ import {
   kubeletConfigObjects,
 } from "@flotilla/cluster-spec/addons/index.ts";
 import { type BootstrapToken, createBootstrapToken } from "@flotilla/pki";
+import { writeCredentials } from "./certificates.ts";
 import { foreignKeyChecks } from "./claim.ts";
-import { adminBinding, BOOTSTRAP_PERMISSIONS, putAll } from "./cluster-objects.ts";
+import { BOOTSTRAP_PERMISSIONS, putAll } from "./cluster-objects.ts";
 import {
   controlPlaneChecks,
   createClient,
   markControlPlanePhase,
   waitForControlPlane,
-  writeCredentials,
   writeManifests,
 } from "./control-plane.ts";
 import type { ClusterSettings, MachineDeps } from "./dependencies.ts";
@@ -84,7 +85,7 @@ export async function init(deps: MachineDeps, options: InitOptions): Promise<voi
     });
 
     await phase("upload-config", async () => {
-      await putAll(client, clock, [adminBinding]);
+      await putAll(client, clock, [ADMIN_BINDING]);
       terminal.print(
         '[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace',
       );

@@ -3,11 +3,11 @@ import { Nodes } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { parse } from "yaml";
+import { writeCredentials } from "./certificates.ts";
 import {
   createClient,
   markControlPlanePhase,
   waitForControlPlane,
-  writeCredentials,
   writeManifests,
 } from "./control-plane.ts";
 import type { ClusterSettings, MachineDeps } from "./dependencies.ts";

@@ -52,6 +52,7 @@ export const hostLayout = (node: string): HostLayout => ({
   imageStore: `${STATE}/image-store`,
   registriesFile: "/etc/flotilla/registries.yaml",
   adminKubeconfig: `${KUBERNETES}/admin.conf`,
+  superAdminKubeconfig: `${KUBERNETES}/super-admin.conf`,
   node: () => paths,
   host: paths,
   nodeFile: `${STATE}/node.json`,

@@ -147,8 +147,8 @@ spec:
       solution: |
         answer level="$(kubectl get flowschema lab-team -o jsonpath='{.spec.priorityLevelConfiguration.name}')"
       claims:
-        - says: its user is in the group `system:masters`
-          run: kubectl auth whoami | grep -q system:masters
+        - says: Its user is in the group `kubeadm:cluster-admins`
+          run: kubectl auth whoami | grep -q kubeadm:cluster-admins
 
     - name: exempt
       command: *team

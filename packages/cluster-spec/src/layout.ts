@@ -69,7 +69,10 @@ export interface Layout {
   logs: string;
   /** Directory with a subdirectory for each snapshot. */
   snapshots: string;
+  /** The kubeconfig of users, and of the commands that they run. */
   adminKubeconfig: string;
+  /** The kubeconfig of flotillad. It also works if RBAC is broken or the API is overloaded. */
+  superAdminKubeconfig: string;
   node(name: string): NodeLayout;
   /** The image that is mounted on a node's root directory, if nodes have disks. */
   nodeDisk(name: string): string;
@@ -158,6 +161,7 @@ export function clusterLayout(state: string): Layout {
     logs: join(state, "logs"),
     snapshots: join(state, "snapshots"),
     adminKubeconfig: join(state, "admin.conf"),
+    superAdminKubeconfig: join(state, "super-admin.conf"),
     nodeDisk: (name) => join(state, "disks", `${name}.img`),
     node: (name) => nodeLayout(join(state, "nodes", name)),
   };

@@ -1,5 +1,6 @@
 import { createCa, type IssueEnv, issue, type KeyPair } from "./certificate.ts";
 import { createServiceAccountKey } from "./keys.ts";
+import type { Subject } from "./name.ts";
 
 /** The CAs and keys that all nodes of a cluster share, as created by kubeadm's "certs" phase. */
 export interface ClusterCas {
@@ -45,11 +46,7 @@ export const CONTROL_PLANE_KEY_PAIRS = [
   "apiserver-etcd-client",
 ] as const;
 
-/** Those of the scheduler and the controller manager are embedded in their kubeconfigs. */
-export type ControlPlaneCerts = Record<
-  (typeof CONTROL_PLANE_KEY_PAIRS)[number] | "scheduler" | "controllerManager",
-  KeyPair
->;
+export type ControlPlaneCerts = Record<(typeof CONTROL_PLANE_KEY_PAIRS)[number], KeyPair>;
 
 const SERVICE_NAMES = [
   "kubernetes",
@@ -67,8 +64,6 @@ export function issueControlPlane(
   const { ca, etcdCa } = cas;
   const { node, address } = names;
 
-  const user = (commonName: string, ...organizations: string[]) =>
-    issue(ca, { subject: { commonName, organizations }, usages: ["client"] }, env);
   const etcdCert = (commonName: string, usages: ("server" | "client")[]) =>
     issue(etcdCa, { subject: { commonName }, altNames: [node, ...LOCAL, address], usages }, env);
 
@@ -82,7 +77,7 @@ export function issueControlPlane(
       },
       env,
     ),
-    "apiserver-kubelet-client": user("kube-apiserver-kubelet-client", "system:masters"),
+    "apiserver-kubelet-client": issuePrivilegedUser(cas, env, "kube-apiserver-kubelet-client"),
     "front-proxy-client": issueFrontProxy(cas, env),
     "apiserver-etcd-client": issue(
       etcdCa,
@@ -96,22 +91,21 @@ export function issueControlPlane(
       { subject: { commonName: "kube-etcd-healthcheck-client" }, usages: ["client"] },
       env,
     ),
-    scheduler: user("system:kube-scheduler"),
-    controllerManager: user("system:kube-controller-manager"),
   };
 }
 
-/** Issues an admin certificate. Its group system:masters bypasses RBAC. */
+/** Issues a client certificate. Its common name is the user, and its organizations are the groups. */
+export function issueUser({ ca }: ClusterCas, subject: Subject, env: IssueEnv): KeyPair {
+  return issue(ca, { subject, usages: ["client"] }, env);
+}
+
+/** Issues a client certificate in the group system:masters, which bypasses RBAC. */
 export function issuePrivilegedUser(
   cas: ClusterCas,
   env: IssueEnv,
   user = "kubernetes-admin",
 ): KeyPair {
-  return issue(
-    cas.ca,
-    { subject: { commonName: user, organizations: ["system:masters"] }, usages: ["client"] },
-    env,
-  );
+  return issueUser(cas, { commonName: user, organizations: ["system:masters"] }, env);
 }
 
 export function issueKubelet(

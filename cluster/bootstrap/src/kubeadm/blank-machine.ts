@@ -3,9 +3,8 @@ import { dirname, join } from "node:path";
 import { isWithin, joinHostPort } from "@flotilla/base";
 import { type KubeadmNode, NODE_PATHS, POD_NETWORK_MANIFEST } from "@flotilla/cluster-spec";
 import { createAddonConfig } from "@flotilla/cluster-spec/addons/index.ts";
-import { AUDIT_POLICY, auditPolicyFile } from "@flotilla/cluster-spec/manifests/index.ts";
 import { callAgent } from "@flotilla/control/nodes.ts";
-import { removeTree, replaceFile } from "@flotilla/process";
+import { removeTree } from "@flotilla/process";
 import { ownMountPoints } from "@flotilla/process/mount-table.ts";
 import { Channel } from "@flotilla/rpc";
 import { NodeServiceRequest_Action as Action, NodeAgentService } from "@flotilla/rpc/node";
@@ -34,9 +33,8 @@ export function createBlankMachine(deps: CommandDeps, node: KubeadmNode): Machin
     kubeletLogHint: "To troubleshoot, run 'systemctl status kubelet' and 'journalctl -u kubelet'",
 
     listChecks: () => [portOpen(KUBELET_PORT)],
-    async claim(_, role) {
-      if (role === "control-plane") replaceFile(auditPolicyFile(NODE_PATHS), AUDIT_POLICY);
-    },
+    // No other software has files on a blank node, so there is no ownership to record.
+    async claim() {},
     buildSpec: (identity, settings) => ({
       ...spec,
       nodes: [{ name, address, role: "control-plane", membership: "control-plane" }],

@@ -7,6 +7,7 @@ import {
   createClusterCas,
   issueControlPlane,
   issueFrontProxy,
+  issueUser,
   kubeconfigYaml,
 } from "@flotilla/pki";
 import { Command } from "commander";
@@ -22,7 +23,8 @@ const SCHEDULER = "/etc/kubernetes/scheduler.conf";
 function controlPlane(days: number) {
   const env = { nowMs: CREATED_MS, random: seededRandom(1) };
   const cas = createClusterCas(env);
-  const { apiserver, scheduler } = issueControlPlane(
+  const scheduler = issueUser(cas, { commonName: "system:kube-scheduler" }, env);
+  const { apiserver } = issueControlPlane(
     cas,
     { node: "cp1", address: "172.30.0.11", extra: [] },
     env,

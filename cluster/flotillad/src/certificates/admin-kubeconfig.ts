@@ -1,23 +1,31 @@
 import { existsSync, readFileSync } from "node:fs";
-import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
-import { type ClusterCas, type IssueEnv, issuePrivilegedUser, kubeconfigYaml } from "@flotilla/pki";
+import type { Layout } from "@flotilla/cluster-spec";
+import {
+  ADMIN,
+  createKubeconfig,
+  getLoadBalancerUrl,
+  type PhaseInput,
+  SUPER_ADMIN,
+} from "@flotilla/cluster-spec/phases/index.ts";
+import { issueUser, kubeconfigYaml, type Subject } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 
+type Input = Omit<PhaseInput, "node">;
+
 /**
- * Writes the admin kubeconfig for users on the host, with the context `flotilla-<name>`. Returns
- * its content.
+ * Writes the host's kubeconfigs, with the context `flotilla-<name>`: admin.conf for users, and
+ * super-admin.conf for flotillad. A file that has the cluster's CA and port is left unchanged.
  */
-export function adminKubeconfig(
-  layout: Layout,
-  spec: ClusterSpec,
-  cas: ClusterCas,
-  env: IssueEnv,
-): string {
-  const file = layout.adminKubeconfig;
+export function writeHostKubeconfigs(layout: Layout, input: Input): void {
+  writeHostKubeconfig(layout.superAdminKubeconfig, SUPER_ADMIN, input);
+  writeHostKubeconfig(layout.adminKubeconfig, ADMIN, input);
+}
+
+function writeHostKubeconfig(file: string, user: Subject, { spec, cas, env }: Input): void {
   const server = `https://127.0.0.1:${spec.apiPort}`;
   const before = existsSync(file) ? readFileSync(file, "utf8") : "";
   const hasCa = before.includes(Buffer.from(cas.ca.cert).toString("base64"));
-  if (hasCa && before.includes(`server: ${server}\n`)) return before;
+  if (hasCa && before.includes(`server: ${server}\n`)) return;
 
   const name = contextName(spec.name);
   const text = kubeconfigYaml({
@@ -28,10 +36,13 @@ export function adminKubeconfig(
     caCert: cas.ca.cert,
     user: name,
     contextName: name,
-    credentials: issuePrivilegedUser(cas, env),
+    credentials: issueUser(cas, user, env),
   });
   replaceFile(file, text, 0o600);
-  return text;
 }
+
+/** Returns an administrator's kubeconfig that works on any node. */
+export const formatAdminKubeconfig = (input: PhaseInput): string =>
+  createKubeconfig(input, "admin.conf", ADMIN, { server: getLoadBalancerUrl(input.spec) }).text;
 
 export const contextName = (cluster: string): string => `flotilla-${cluster}`;

@@ -43,7 +43,7 @@ import {
   ServiceForwards,
   startRelay,
 } from "../access/index.ts";
-import { adminKubeconfig, etcdCredentials, saveCas } from "../certificates/index.ts";
+import { etcdCredentials, saveCas, writeHostKubeconfigs } from "../certificates/index.ts";
 import {
   type ClusterState,
   type DownCause,
@@ -311,10 +311,10 @@ export class Cluster {
     const { clock, random, log } = this.deps;
     const readFile = (path: string) => readFileSync(path, "utf8");
     if (!this.client) {
-      const config = loadKubeconfig(this.layout.adminKubeconfig, readFile);
+      const config = loadKubeconfig(this.layout.superAdminKubeconfig, readFile);
       const http = createNodeHttp(config.server, config.tls, this.layout.apiSocket);
       this.client = createClient({ clock, random, log, readFile, http }, config);
-      this.clientKubeconfig = readFile(this.layout.adminKubeconfig);
+      this.clientKubeconfig = readFile(this.layout.superAdminKubeconfig);
     }
     return this.client;
   }
@@ -365,7 +365,7 @@ export class Cluster {
 
     this.isFollowing = true;
     if (adopt) saveCas(layout, adopt);
-    this.writeAdminKubeconfig();
+    this.writeKubeconfigs();
     this.change({
       ...spec,
       nodes: spec.nodes.map((node, i) => ({ ...node, membership: memberships[i]! })),
@@ -405,14 +405,15 @@ export class Cluster {
         for (const message of kept) steps.info(message);
       }
 
-      this.writeAdminKubeconfig();
+      this.writeKubeconfigs();
     });
   }
 
-  private writeAdminKubeconfig(): void {
+  private writeKubeconfigs(): void {
     const { clock, random } = this.deps;
     const env = { nowMs: clock.now(), random };
-    const text = adminKubeconfig(this.layout, this.spec, this.provisioner.cas(), env);
+    writeHostKubeconfigs(this.layout, { spec: this.spec, cas: this.provisioner.cas(), env });
+    const text = readFileSync(this.layout.superAdminKubeconfig, "utf8");
     if (text !== this.clientKubeconfig) this.closeClient();
   }
 

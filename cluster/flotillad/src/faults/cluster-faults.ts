@@ -89,7 +89,7 @@ export function clusterFaults(
         ...nodeCommand(deps.install, "chaos"),
         "--controller",
         `--control-socket=${layout.controlSocket}`,
-        `--kubeconfig=${layout.adminKubeconfig}`,
+        `--kubeconfig=${layout.superAdminKubeconfig}`,
       ],
       env: componentEnv(deps.install),
       logFile: join(layout.logs, "chaos.log"),

@@ -4,7 +4,7 @@ import { connect } from "node:tls";
 import { type Clock, errorMessage, type Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterSpec, listControlPlanes, type NodeSpec } from "@flotilla/cluster-spec";
-import { writeKeyPair } from "@flotilla/cluster-spec/certificates/index.ts";
+import { listCertificateNames, toKeyPairFiles } from "@flotilla/cluster-spec/phases/index.ts";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
@@ -12,7 +12,7 @@ import { issueControlPlane } from "@flotilla/pki";
 import { replaceFile, syncDirectory } from "@flotilla/process";
 import type { CertificateFault } from "@flotilla/rpc/control";
 import { makeNodeDirectory } from "@flotilla/supervisor";
-import { listCertificateNames, loadCas } from "../certificates/index.ts";
+import { loadCas } from "../certificates/index.ts";
 
 /** Certificates are valid for a year, so one issued this long ago has expired. */
 const AGE_MS = 400 * 86_400_000;
@@ -78,7 +78,11 @@ export class ExpiredCertificate implements InjectedFault {
         replaceFile(path + BACKUP_SUFFIX, readFileSync(path), statSync(path).mode & 0o777);
       }
     }
-    for (const file of this.server.files) writeKeyPair(this.path(file), certificates[file]);
+    for (const name of this.server.files) {
+      for (const { path, text, mode } of toKeyPairFiles(this.path(name), certificates[name])) {
+        replaceFile(path, text, mode);
+      }
+    }
   }
 
   async effect(): Promise<Effect> {

@@ -28,7 +28,9 @@ export function readRevisions(
       return header!.revision;
     },
     async served() {
-      const { tls } = loadKubeconfig(layout.adminKubeconfig, (path) => readFileSync(path, "utf8"));
+      const { tls } = loadKubeconfig(layout.superAdminKubeconfig, (path) =>
+        readFileSync(path, "utf8"),
+      );
       const socket = await connectInside(layout.forwardSocket, `${address}:${API_PORT}`);
       const createConnection = () =>
         connect({ socket, host: address, ca: tls.ca, cert: tls.cert, key: tls.key });

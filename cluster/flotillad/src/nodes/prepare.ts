@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import {
   type ClusterSpec,
   cloudAddress,
@@ -6,19 +6,9 @@ import {
   type NodeLayout,
   type NodeSpec,
   nodeDirs,
-  nodeTracing,
-  tracingConfiguration,
-  tracingFile,
 } from "@flotilla/cluster-spec";
-import {
-  AUDIT_POLICY,
-  auditPolicyFile,
-  cloudConfigFile,
-  componentImage,
-  componentVolumes,
-  controlPlanePods,
-  staticPodManifest,
-} from "@flotilla/cluster-spec/manifests/index.ts";
+import { cloudConfigFile } from "@flotilla/cluster-spec/manifests/index.ts";
+import { createConfigFiles, createManifests } from "@flotilla/cluster-spec/phases/index.ts";
 import type { ClusterCas, IssueEnv } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import { makeNodeDirectory, readNodeFile } from "@flotilla/supervisor";
@@ -65,7 +55,7 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   const { spec, node, layout, cas, env, restore } = options;
 
   for (const dir of nodeDirs(layout)) makeNodeDirectory(layout.root, dir);
-  writeNodeCredentials({ spec, node, layout, cas, env }, restore);
+  writeNodeCredentials(layout, { spec, node, cas, env }, { restore });
   for (const [name, text] of Object.entries(options.kubeletFiles)) {
     if (kubeletConfigWriter(layout).put(name, text, true) !== "edited") continue;
     prepared.kept.push(
@@ -74,9 +64,9 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   }
 
   if (node.role !== "control-plane") return prepared;
-  replaceFile(auditPolicyFile(layout), AUDIT_POLICY);
-  const tracing = nodeTracing(spec);
-  if (tracing) replaceFile(tracingFile(layout), tracingConfiguration(tracing));
+  for (const { path, text, mode } of createConfigFiles(spec)) {
+    replaceFile(join(layout.root, path), text, mode);
+  }
   if (spec.cloud) {
     replaceFile(
       cloudConfigFile(layout),
@@ -86,11 +76,8 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   }
 
   const writer = manifestWriter(layout);
-  for (const pod of controlPlanePods(spec, node, NODE_PATHS)) {
-    const name = `${pod.component}.yaml`;
-    const volumes = componentVolumes(spec, pod.component);
-    const text = staticPodManifest(pod, componentImage(pod.component, spec, node.name), volumes);
-
+  for (const { component, path, text } of createManifests(spec, node)) {
+    const name = basename(path);
     switch (writer.put(name, text, restore)) {
       case "edited":
         prepared.kept.push(
@@ -103,7 +90,7 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
         );
         break;
       case "written":
-        prepared.written.push(pod.component);
+        prepared.written.push(component);
     }
   }
 

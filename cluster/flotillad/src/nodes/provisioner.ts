@@ -128,7 +128,10 @@ export class NodeProvisioner {
   /** Writes a node's tools. They aren't on its disk, so it may be off. */
   prepareTools(name: string): void {
     const context = this.context(name);
-    writeShellTools(context, () => formatAdminKubeconfig(this.spec(), this.cas(), this.env()));
+    const { spec, node } = context;
+    writeShellTools(context, () =>
+      formatAdminKubeconfig({ spec, node, cas: this.cas(), env: this.env() }),
+    );
     writeKubeadmFiles(context);
   }
 

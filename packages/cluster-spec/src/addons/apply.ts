@@ -35,7 +35,7 @@ import {
   ingressService,
   ingressServiceAccount,
 } from "./ingress.ts";
-import { kubeadmConfig, kubeletConfigObjects, ROTATION_BINDING } from "./kubeadm.ts";
+import { ADMIN_BINDING, kubeadmConfig, kubeletConfigObjects, ROTATION_BINDING } from "./kubeadm.ts";
 import { describeRegistry, removeRegistryDescription } from "./local-registry.ts";
 import {
   accessConfig,
@@ -141,6 +141,7 @@ const addonsOf = (config: AddonConfig): Addon[][] =>
 /** A federation runs no pods, so it only needs its own kinds. */
 const federationAddons = (): Addon[][] => [
   [
+    addon(ClusterRoleBindings, ADMIN_BINDING),
     ...[...permissions(), ...federationPermissions()].map((object) =>
       addon(TYPES[object.kind]!, object),
     ),
@@ -151,6 +152,7 @@ const federationAddons = (): Addon[][] => [
 
 const clusterAddons = (config: AddonConfig): Addon[][] => [
   [
+    addon(ClusterRoleBindings, ADMIN_BINDING),
     ...permissions({
       hasAccounts: usesServiceAccounts(config.spec),
       hasCloud: config.spec.cloud !== undefined,

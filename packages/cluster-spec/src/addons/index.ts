@@ -3,6 +3,7 @@ export { ADDON_RECORD, applyAddons, applyKubeProxy, putObject } from "./apply.ts
 export { createHostAccessPolicy } from "./host-access-policy.ts";
 export { clusterInfo, createAddonConfig, installAddons } from "./install.ts";
 export {
+  ADMIN_BINDING,
   FAILOVER_KEY,
   kubeadmConfig,
   kubeletConfigObjects,

@@ -102,3 +102,15 @@ export const ROTATION_BINDING = {
   },
   subjects: [group("system:nodes")],
 };
+
+/** The group of the user in admin.conf. */
+export const ADMIN_GROUP = "kubeadm:cluster-admins";
+
+/** Grants cluster-admin to the user in admin.conf. */
+export const ADMIN_BINDING = {
+  apiVersion: `${RBAC}/v1`,
+  kind: "ClusterRoleBinding",
+  metadata: { name: ADMIN_GROUP },
+  roleRef: { apiGroup: RBAC, kind: "ClusterRole", name: "cluster-admin" },
+  subjects: [group(ADMIN_GROUP)],
+};

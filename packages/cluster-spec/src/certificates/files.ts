@@ -1,6 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
 import { unlessErrorCode } from "@flotilla/base";
-import type { KeyPair } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 
 export interface CertificateFiles {
@@ -15,9 +14,3 @@ export const systemFiles: CertificateFiles = {
   replaceFile: (path, text) =>
     replaceFile(path, text, (statSync(path, { throwIfNoEntry: false })?.mode ?? 0o600) & 0o777),
 };
-
-/** Writes `<base>.crt`, and `<base>.key`, which only its owner can read. */
-export function writeKeyPair(base: string, { cert, key }: KeyPair): void {
-  replaceFile(`${base}.crt`, cert);
-  replaceFile(`${base}.key`, key, 0o600);
-}

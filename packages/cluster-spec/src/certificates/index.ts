@@ -9,4 +9,4 @@ export {
   renewCertificate,
 } from "./certificates.ts";
 export { formatExpiration, parseExpiryMs } from "./expiration.ts";
-export { type CertificateFiles, systemFiles, writeKeyPair } from "./files.ts";
+export { type CertificateFiles, systemFiles } from "./files.ts";

@@ -2,7 +2,7 @@
  * The static pods of the control plane and the images of the components. Start with
  * `control-plane.ts`.
  */
-export { AUDIT_POLICY, auditPolicyFile, getAuditLog, HOLLOW_NODES_USER } from "./audit.ts";
+export { auditPolicyFile, getAuditLog, HOLLOW_NODES_USER } from "./audit.ts";
 export {
   ADDON_COMPONENTS,
   componentImage,
@@ -19,4 +19,3 @@ export {
 } from "./control-plane.ts";
 export { type HostPathVolume, type StaticPod, staticPodManifest } from "./static-pod.ts";
 export { bundleScript, etcdctlScript } from "./tool-scripts.ts";
-export { componentVolumes } from "./volumes.ts";

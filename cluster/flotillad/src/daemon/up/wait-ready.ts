@@ -1,5 +1,5 @@
 import { Deployments, isNotFound, Nodes } from "@flotilla/api";
-import type { Clock } from "@flotilla/base";
+import { type Clock, shellQuote } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec, Install, NodeSpec } from "@flotilla/cluster-spec";
 import {
@@ -155,8 +155,10 @@ async function applyAddons(wait: Wait, client: ApiClient, _install: Install): Pr
 
   for (const message of kept) steps.info(message);
   if (kept.length > 0) {
+    // The user may have deleted the binding that gives admin.conf its permissions.
+    const kubectl = `kubectl --kubeconfig ${shellQuote(cluster.layout.superAdminKubeconfig)}`;
     steps.info(
-      `To restore the defaults: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`,
+      `To restore the defaults: ${kubectl} -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`,
     );
   }
 }

@@ -55,7 +55,7 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
     const known = servers.get(name);
     if (known) return known;
     const node = listControlPlanes(cluster.spec).find((each) => each.name === name)!;
-    const config = loadKubeconfig(cluster.layout.adminKubeconfig, (path) =>
+    const config = loadKubeconfig(cluster.layout.superAdminKubeconfig, (path) =>
       readFileSync(path, "utf8"),
     );
     const reader = new ApiServerReader(cluster.layout, node, config);
