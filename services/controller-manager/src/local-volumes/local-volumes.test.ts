@@ -278,3 +278,17 @@ test("a claim with a file system keeps its capacity until the kubelet has grown 
   );
   w.stop.abort();
 });
+
+test("a claim on a hollow node expands without the kubelet", async () => {
+  const w = await setUp({ nodePath: "/volumes", helperImage: "i:1", fsType: "ext4" });
+  const labels = { "flotilla.dev/hollow": "true" };
+  await w.api.create(Nodes, { metadata: { name: "hollow-1", labels } });
+  await w.claim("data", {}, "hollow-1");
+
+  const body = { spec: { resources: { requests: { storage: "2Gi" } } } };
+  await w.api.patch(PersistentVolumeClaims, "data", { type: "merge", body }, { namespace: "n" });
+  await w.run();
+
+  assert.equal(w.api.all(PersistentVolumeClaims)[0]?.status?.capacity?.["storage"], "2Gi");
+  w.stop.abort();
+});

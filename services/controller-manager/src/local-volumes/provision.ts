@@ -11,6 +11,7 @@ import {
   type Stored,
   storageRequest,
 } from "@flotilla/api";
+import { isHollow } from "@flotilla/api/hollow.ts";
 
 export const PROVISIONER = "flotilla.dev/local-path";
 /**
@@ -104,6 +105,8 @@ function volumeFor(
     .replaceAll("$(NODE_NAME)", node.metadata.name)
     .replace(/\/+$/, "");
   const hostname = node.metadata.labels?.["kubernetes.io/hostname"] ?? node.metadata.name;
+  // A hollow node creates no file system, so an expansion must not wait for it to grow one.
+  const fsType = isHollow(node) ? "" : parameters.fsType;
 
   return {
     metadata: {
@@ -111,7 +114,7 @@ function volumeFor(
       annotations: {
         [PROVISIONED_BY]: PROVISIONER,
         [HELPER_IMAGE]: parameters.helperImage,
-        ...(parameters.fsType && { [LOCAL_PATH_FS_TYPE]: parameters.fsType }),
+        ...(fsType && { [LOCAL_PATH_FS_TYPE]: fsType }),
       },
       finalizers: [FINALIZER],
     },
