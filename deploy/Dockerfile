@@ -62,7 +62,7 @@ FROM ${BASE_IMAGE}
 # Small tools such as vi and wget come from busybox. Its directory is last on the PATH, so it shadows nothing.
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-    busybox ca-certificates catatonit crun curl docker-registry e2fsprogs iproute2 iptables iputils-ping netbase nftables libcap2-bin libfuse3-3 procps redis-server slirp4netns util-linux \
+    busybox ca-certificates catatonit containernetworking-plugins crun curl docker-registry e2fsprogs iproute2 iptables iputils-ping netbase nftables libcap2-bin libfuse3-3 procps redis-server slirp4netns util-linux \
     bash-completion bindfs fuse3 git jq less nano strace \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/* \
  && mkdir /opt/busybox && busybox --install -s /opt/busybox

@@ -86,6 +86,12 @@ if ! registry=$(command -v docker-registry); then
   registry=$work/registry/usr/bin/docker-registry
 fi
 take "$registry" /usr/bin/docker-registry
+# Nodes have the standard CNI plugins in /opt/cni/bin.
+for plugins in /usr/lib/cni /opt/cni/bin ""; do [ -x "$plugins/loopback" ] && break; done
+if [ -n "$plugins" ]; then
+  cp -RL "$plugins" "$root/usr/lib/cni"
+  takeLibraries "$plugins"/*
+else echo "CNI plugins not found: the nodes of this image will only have the built-in ones" >&2; fi
 # Disk faults load libfuse at run time.
 set -- /usr/lib/*/libfuse3.so.[34]
 if [ -e "$1" ]; then take "$1" "$1"

@@ -239,6 +239,15 @@ export function filesContract(cluster: ContractCluster): void {
     );
   });
 
+  test("a node has the standard CNI plugins, and can add its own", async () => {
+    const versions = await on(worker, "CNI_COMMAND=VERSION /opt/cni/bin/host-local </dev/null");
+    assert.ok(JSON.parse(versions).supportedVersions.includes("0.4.0"));
+
+    // A symlink would lead nowhere in a pod that mounts the directory.
+    await on(worker, "test ! -L /opt/cni/bin/loopback; touch /opt/cni/bin/canary");
+    await on(controlPlane, "test ! -e /opt/cni/bin/canary");
+  });
+
   test("a worker has neither the CA's key nor the files of another node", async () => {
     // -xdev only leaves the host's /usr out while that is an overlay.
     const search =

@@ -24,6 +24,7 @@ import {
 } from "@flotilla/cluster-spec";
 import { ServiceConfig } from "@flotilla/rpc/node";
 import type { RegistryAccess } from "../config/index.ts";
+import { CNI_BIN } from "./cni-plugins.ts";
 import { containerdPaths } from "./containerd.ts";
 import type { Driver } from "./driver.ts";
 import {
@@ -34,7 +35,7 @@ import {
 } from "./kubelet-config.ts";
 import { splitLabels } from "./labels.ts";
 import { nodeCgroup, podsCgroup } from "./resources.ts";
-import { describeRoot, locateCniPlugins } from "./root-file-system.ts";
+import { describeRoot } from "./root-file-system.ts";
 
 /**
  * Labels on every Docker container of a cluster. `flotilla kill` and `flotilla down` find the
@@ -118,12 +119,6 @@ export const getPodRuntimeSocket = ({ runtime }: ClusterSpec, paths: NodeLayout)
     docker: join(paths.run, "cri-docker.sock"),
   })[runtime];
 
-/** Returns the directories in which a node's runtimes look for CNI plugins. */
-export const listCniBinDirs = ({ cniBinDir }: Pick<NodeContext, "cniBinDir">): string[] => [
-  "/opt/cni/bin",
-  ...locateCniPlugins(cniBinDir).map(({ target }) => target),
-];
-
 /**
  * Unused images are only removed when the disk is 95 % full. The host's disk may be nearly full of
  * the user's own files, and with the kubelet's default of 85 %, images would then be removed as
@@ -139,7 +134,7 @@ function runtimeArgs(context: NodeContext): string[] {
   return [
     `--listen=unix://${NODE_PATHS.criSocket}`,
     `--root-dir=${NODE_PATHS.cri}`,
-    `--cni-bin-dir=${listCniBinDirs(context).join(":")}`,
+    `--cni-bin-dir=${CNI_BIN}`,
     `--cgroup-parent=${podsCgroup(layout, node)}`,
     `--image-dir=${FLOTILLA_PATHS.images}`,
     `--image-store=${FLOTILLA_PATHS.imageStore}`,
@@ -155,8 +150,10 @@ function dockerArgs(context: NodeContext): string[] {
   const { spec, node, layout } = context;
   const paths = layout.node(node.name);
   const { base, mounts } = describeRoot(context);
+  // Docker can't mount a node's overlays. CNI installers get the writable layer of their directory.
+  const fromHost = base.filter(({ path }) => path !== CNI_BIN);
   const all = [
-    ...base.map(({ path }) => ({ source: path, target: path, readOnly: true })),
+    ...fromHost.map(({ path }) => ({ source: path, target: path, readOnly: true })),
     ...mounts,
   ];
   const readOnly = all.filter((mount) => mount.readOnly).map(({ target }) => target);

@@ -13,6 +13,7 @@ import { listKernelSettings } from "@flotilla/linux/kernel-settings.ts";
 import { MIRROR_TOKEN_HEADER } from "@flotilla/oci";
 import { lowestOomScoreAdj, replaceFile } from "@flotilla/process";
 import { makeNodeDirectory } from "@flotilla/supervisor";
+import { CNI_BIN } from "./cni-plugins.ts";
 
 /** The address of the registry mirror (`serveMirror`) in the node network. */
 export const getMirrorAddress = (network: Network): string =>
@@ -26,7 +27,7 @@ export const containerdPaths = ({ root, run }: Pick<NodeLayout, "root" | "run">)
   registries: join(root, "etc/containerd/certs.d"),
   cniConf: join(root, "etc/containerd/cni"),
   runc: join(root, "etc/containerd/runc"),
-  cniBin: join(root, "opt/cni/bin"),
+  cniBin: join(root, CNI_BIN),
   data: join(root, "var/lib/containerd"),
   state: join(run, "containerd"),
   socket: join(run, "containerd.sock"),
@@ -63,7 +64,7 @@ export function ensureMirrorToken(layout: Layout, random: Random): string {
 /** Writes a node's containerd configuration and CNI plugins. It keeps what users commonly replace. */
 export function writeContainerdFiles(
   layout: NodeLayout,
-  cniBinDirs: readonly string[],
+  hostCniPath: string,
   network: Network,
   mirrorToken: string,
 ): void {
@@ -90,7 +91,7 @@ export function writeContainerdFiles(
     type: "flotilla",
     capabilities: { portMappings: true },
     confDir: NODE_PATHS.cniConf,
-    binDirs: cniBinDirs,
+    binDirs: [CNI_BIN],
   };
   write(
     join(paths.cniConf, "flotilla.conflist"),
@@ -99,7 +100,9 @@ export function writeContainerdFiles(
 
   const quoted = nodeCommand(NODE_INSTALL, "cni").map(shellQuote);
   write(join(paths.cniBin, "flotilla"), `#!/bin/sh\nexec ${quoted.join(" ")}\n`);
-  writeDefault(join(paths.cniBin, "loopback"), LOOPBACK);
+  if (!findBinary("loopback", hostCniPath)) {
+    writeDefault(join(paths.cniBin, "loopback"), LOOPBACK);
+  }
 }
 
 /**
@@ -117,7 +120,7 @@ done
 exec runc "$@"
 `;
 
-/** containerd calls this plugin for every pod, in addition to the configured ones. */
+/** containerd calls the loopback plugin for every pod. This one is for hosts that have none. */
 const LOOPBACK = `#!/bin/sh
 cat > /dev/null
 [ "$CNI_COMMAND" = ADD ] || exit 0

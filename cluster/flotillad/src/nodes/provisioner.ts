@@ -24,12 +24,7 @@ import {
 import { formatAdminKubeconfig, loadCas } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
 import type { Permit } from "../gate/index.ts";
-import {
-  kubeletFiles,
-  listCniBinDirs,
-  type NodeContext,
-  nodeContainerLabels,
-} from "./components.ts";
+import { kubeletFiles, type NodeContext, nodeContainerLabels } from "./components.ts";
 import { ensureMirrorToken, writeContainerdFiles } from "./containerd.ts";
 import type { Driver } from "./driver.ts";
 import { writeKubeadmFiles } from "./kubeadm.ts";
@@ -91,7 +86,7 @@ export class NodeProvisioner {
     if (spec.runtime === "containerd") {
       writeContainerdFiles(
         layout,
-        listCniBinDirs(this.deps),
+        this.deps.cniBinDir,
         spec.network,
         ensureMirrorToken(this.layout, this.deps.random),
       );

@@ -2,10 +2,10 @@
 
 import { existsSync, lstatSync, mkdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isWithin } from "@flotilla/base";
 import { FLOTILLA_PATHS, NODE_INSTALL } from "@flotilla/cluster-spec";
 import { getCommandsDir } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { NodeMount, RootFileSystem } from "@flotilla/rpc/node";
+import { CNI_BIN, listCniLayers } from "./cni-plugins.ts";
 import type { NodeContext } from "./components.ts";
 import { findBinary } from "./containerd.ts";
 
@@ -71,13 +71,17 @@ export function readBaseLinks(): Record<string, string> {
 export function describeRoot(context: NodeContext): RootFileSystem {
   const { layout, node } = context;
   const links = readBaseLinks();
-  const base = BASE_DIRECTORIES.filter((path) => !(path in links) && existsSync(path));
+  const directories = BASE_DIRECTORIES.filter((path) => !(path in links) && existsSync(path));
+  const base = directories.map((path) => ({
+    path,
+    layers: [getToolsLayer(context) + path, path].filter(existsSync),
+  }));
+
+  const cniLayers = listCniLayers(context.cniBinDir);
+  if (cniLayers.length > 0) base.push({ path: CNI_BIN, layers: cniLayers });
 
   return {
-    base: base.map((path) => ({
-      path,
-      layers: [getToolsLayer(context) + path, path].filter(existsSync),
-    })),
+    base,
     mounts: [
       ...BASE_FILES.filter(existsSync).map((path) => mountReadOnly(path)),
       ...getOwnDirectories(context),
@@ -129,13 +133,12 @@ function getOwnDirectories({ spec, node, layout, driver }: NodeContext): NodeMou
   ];
 }
 
-function getInstallation({ spec, install, cniBinDir, driver }: NodeContext): NodeMount[] {
+function getInstallation({ spec, install, driver }: NodeContext): NodeMount[] {
   const names = [...PROGRAMS, ...(spec.runtime === "containerd" ? CONTAINERD_PROGRAMS : [])];
   const programs = names.flatMap((name) => {
     const path = findBinary(name, install.path);
     return path ? [mountReadOnly(realpathSync(path), join(FLOTILLA_PATHS.programs, name))] : [];
   });
-  const plugins = locateCniPlugins(cniBinDir).filter(({ source, target }) => source !== target);
   // The logs of Docker's containers are symlinks into this directory.
   const dockerLogs = spec.runtime === "docker" ? [`${spec.dockerRootDir}/containers`] : [];
 
@@ -144,22 +147,9 @@ function getInstallation({ spec, install, cniBinDir, driver }: NodeContext): Nod
     mountReadOnly(install.dist, NODE_INSTALL.dist),
     ...(driver.capabilities.managesNodes ? [] : [mountReadOnly(ENTRYPOINT)]),
     ...programs,
-    ...plugins,
     ...dockerLogs.filter(existsSync).map((path) => mountReadOnly(path)),
   ];
 }
-
-/** Returns the directories of the host's CNI plugins, with the paths at which nodes have them. */
-export const locateCniPlugins = (cniBinDir: string): NodeMount[] =>
-  cniBinDir
-    .split(":")
-    .filter(existsSync)
-    .map((path, i) =>
-      mountReadOnly(
-        path,
-        isWithin(path, "/usr") ? path : `${FLOTILLA_PATHS.installation}/cni-${i}`,
-      ),
-    );
 
 /** Returns the `extraMounts` of a cluster file, outer ones first. */
 export const getUserMounts = ({ node }: Pick<NodeContext, "node">): NodeMount[] =>

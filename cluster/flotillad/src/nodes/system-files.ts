@@ -4,6 +4,7 @@ import { type Random, unlessErrorCode } from "@flotilla/base";
 import { NODE_PATHS } from "@flotilla/cluster-spec";
 import { createHostAccessPolicy } from "@flotilla/cluster-spec/addons/index.ts";
 import { makeNodeDirectory } from "@flotilla/supervisor";
+import { CNI_BIN } from "./cni-plugins.ts";
 import { getPodRuntimeSocket, HOST_ACCESS_POLICY, type NodeContext } from "./components.ts";
 import { formatKubeletDropIn } from "./kubeadm.ts";
 import { KUBELET_UNIT_FILES } from "./kubelet-config.ts";
@@ -18,7 +19,7 @@ const CRI_SOCKET = "/run/containerd/containerd.sock";
 
 const DROP_IN = "/etc/systemd/system/kubelet.service.d/11-flotilla.conf";
 
-const DIRECTORIES = ["/opt/cni/bin", "/var/log/containers", dirname(CRI_SOCKET)];
+const DIRECTORIES = [CNI_BIN, "/var/log/containers", dirname(CRI_SOCKET)];
 
 /** The files that are the same on all nodes until a user edits them. */
 export const DEFAULT_FILES: Record<string, string> = {

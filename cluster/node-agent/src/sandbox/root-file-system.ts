@@ -155,7 +155,7 @@ function cloneBase(trees: Trees, root: string, base: BaseDirectory, log: Logger)
     return [trees.clone(mountBase(root, base, log), path)];
   } catch (error) {
     const reason = errorMessage(error);
-    const tools = layers.filter((layer) => layer !== path).flatMap(listEntries);
+    const tools = layers.slice(0, -1).flatMap(listEntries);
     // On an older kernel, the node could write to the host's mounts below the directory.
     const canSplit = CLONES_READ_ONLY && tools.every((entry) => entry.isDirectory());
     if (tools.length > 0 && !canSplit) {
@@ -168,16 +168,19 @@ function cloneBase(trees: Trees, root: string, base: BaseDirectory, log: Logger)
 
     const parts = tools.length > 0 ? listSubdirectories(base) : [];
     return [
-      trees.clone(path, path, { readOnly: true }),
+      trees.clone(getHostDirectory(base), path, { readOnly: true }),
       ...parts.flatMap((part) => cloneBase(trees, root, part, log)),
     ];
   }
 }
 
+/** Returns a base directory's lowest layer, which is the host's directory. */
+const getHostDirectory = ({ layers }: BaseDirectory): string => layers.at(-1)!;
+
 const listEntries = (directory: string) => readdirSync(directory, { withFileTypes: true });
 
 const listSubdirectories = ({ path, layers }: BaseDirectory): BaseDirectory[] =>
-  listEntries(path)
+  listEntries(getHostDirectory({ path, layers }))
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => ({
       path: join(path, name),
