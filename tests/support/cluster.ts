@@ -56,6 +56,11 @@ export class TestCluster {
     cleanUpAtExit(() => this.destroyAbandoned());
   }
 
+  /** The kubeconfig for measurements that neither RBAC nor API Priority and Fairness may affect. */
+  get superAdminKubeconfig(): string {
+    return clusterLayout(join(this.stateDir, this.name)).superAdminKubeconfig;
+  }
+
   /**
    * Mounts a small tmpfs on the state directory, for tests to fill. Must be called before `up`, and
    * requires root.

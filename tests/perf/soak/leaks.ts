@@ -203,7 +203,7 @@ class Testbed {
       async () => (await makeConnections(service.host, service.port, 1)) === 0,
     );
 
-    const api = new ApiAccess(cluster.kubeconfig, { connections: 16, timeoutMs: 30_000 });
+    const api = new ApiAccess(cluster.superAdminKubeconfig, { connections: 16, timeoutMs: 30_000 });
     const nodes = (await cluster.status()).nodes.filter(({ role }) => role === "control-plane");
     const leaders = new EtcdLeaders(
       join(cluster.stateDir, "leaks"),

@@ -139,7 +139,7 @@ async function connect({ cluster, target, others, nodePort }: Stage) {
   const servers = [target, ...others].map((node) => `https://${findAddress(node)}:6443`);
   const entry = findAddress("worker1");
 
-  const { ca, cert, key } = loadKubeconfig(cluster.kubeconfig, (path) =>
+  const { ca, cert, key } = loadKubeconfig(cluster.superAdminKubeconfig, (path) =>
     readFileSync(path, "utf8"),
   ).tls;
   const agent = new https.Agent({ ca, cert, key, keepAlive: true });

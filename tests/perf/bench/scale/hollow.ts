@@ -76,7 +76,7 @@ async function untilSettled({ kubeconfig }: TestCluster): Promise<void> {
 }
 
 async function startPods(cluster: TestCluster, pods: number) {
-  const api = new ApiAccess(cluster.kubeconfig, { connections: 3, timeoutMs: 60_000 });
+  const api = new ApiAccess(cluster.superAdminKubeconfig, { connections: 3, timeoutMs: 60_000 });
   const done = new AbortController();
   const before = { leaders: await leaders(cluster), pids: componentPids(cluster) };
 
