@@ -168,6 +168,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "api",
     "client",
     "cluster-client",
+    "cluster-spec",
     "cluster-tools",
     "exercises",
     "kubectl",

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { CLUSTER_FIELDS_FILE, formatClusterFields } from "../../tools/gen/cluster-fields.ts";
 import { schemaSections } from "../../tools/gen/docs/schema.ts";
 import { referencePages } from "../../tools/gen/docs.ts";
 import { readText } from "../../tools/lib/repository.ts";
@@ -9,6 +10,10 @@ test("the generated reference pages are up to date", () => {
     .filter(([path, text]) => readText(path) !== text)
     .map(([path]) => path);
   assert.deepEqual(stale, [], "run npm run gen, or node tools/gen/docs.ts for only these pages");
+});
+
+test("the generated table of the cluster's fields is up to date", () => {
+  assert.equal(readText(CLUSTER_FIELDS_FILE), formatClusterFields(), "run npm run gen");
 });
 
 test("a field without a description fails the generation", () => {

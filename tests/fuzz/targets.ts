@@ -10,7 +10,9 @@ import { loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import {
+  buildNodes,
   type ClusterSpec,
+  checkConflicts,
   DEFAULT_NETWORK,
   defaultNodes,
   describeSpec,
@@ -45,7 +47,7 @@ import { compare } from "../../chaos/runner/src/report/compare.ts";
 import { comparePage } from "../../chaos/runner/src/report/compare-page.ts";
 import { readReport, readReports } from "../../chaos/runner/src/report/files.ts";
 import { listReports, trend } from "../../chaos/runner/src/report/overview.ts";
-import { readConfigFile } from "../../cli/src/commands/component-options.ts";
+import { readConfigFile } from "../../cli/src/commands/cluster-request.ts";
 import { workloadFiles } from "../../cli/src/docker-cluster.ts";
 import { formatInitDefaults, toInitFlags } from "../../cluster/bootstrap/src/init-config.ts";
 import { addContext, removeContexts } from "../../cluster/client/src/context-files.ts";
@@ -247,9 +249,10 @@ export const TARGETS: Record<string, Target> = {
     ),
     read(path) {
       const { text, dir } = readConfigFile(path);
-      const file = parseClusterFile(text, dir, () => true);
-      const existing = { ...SPEC, nodes: file.nodes ?? SPEC.nodes };
-      validateSpec(planChange(existing, { file, flags: [] }).spec);
+      const { document: file } = parseClusterFile(text, dir, () => true);
+      checkConflicts({ file, patch: {} }, {});
+      const existing = { ...SPEC, nodes: file.nodes ? buildNodes(file.nodes) : SPEC.nodes };
+      validateSpec(planChange(existing, { file, patch: {} }).spec);
     },
   },
 
@@ -268,7 +271,7 @@ export const TARGETS: Record<string, Target> = {
     read(path) {
       const { spec } = readState(path) ?? assert.fail("the file exists");
       describeSpec(spec);
-      validateSpec(planChange(spec, { flags: [] }).spec);
+      validateSpec(planChange(spec, { patch: {} }).spec);
     },
   },
 

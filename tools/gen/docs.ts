@@ -11,9 +11,10 @@ import { APPLICATION, CAUSE, SYMPTOM, TASK } from "../../learn/exercises/src/dri
 import { LAB_SCHEMA } from "../../learn/exercises/src/labs/schema.ts";
 import { SCENARIO_SCHEMA } from "../../learn/playground/src/scenario/schema.ts";
 import { toOpenApiSchema } from "../../packages/api/src/custom/file-format.ts";
-import { CLUSTER_SCHEMA } from "../../packages/cluster-spec/src/schema.ts";
+import { CLUSTER_FILE_SCHEMA } from "../../packages/cluster-spec/src/schema.ts";
 import { ROOT } from "../lib/repository.ts";
 import { commandSections } from "./docs/commands.ts";
+import { formatConflictTable } from "./docs/conflicts.ts";
 import { formatFaultTable } from "./docs/faults.ts";
 import { schemaSections } from "./docs/schema.ts";
 
@@ -38,7 +39,9 @@ export function referencePages(): Map<string, string> {
     "Cluster file",
     "packages/cluster-spec/src/schema.ts",
     `\`flotilla up --config FILE\` reads this format. [Configuring a cluster](../guides/configuration.md) explains how to use it. ${FORMATS}`,
-    schemaSections("Cluster", toOpenApiSchema(CLUSTER_SCHEMA)),
+    schemaSections("Cluster", toOpenApiSchema(CLUSTER_FILE_SCHEMA)),
+    "## Conflicting options\n`flotilla up` refuses these combinations, whether they come from flags or from the file.",
+    formatConflictTable(),
   );
 
   const experiment = page(

@@ -105,9 +105,7 @@ function createClone(
     return exportedImages;
   };
 
-  const flags = proxyMode
-    ? [{ component: "kube-proxy", name: "proxy-mode", value: proxyMode, remove: false }]
-    : [];
+  const flags = proxyMode ? { kubeProxy: { "proxy-mode": proxyMode } } : {};
   return createTemporaryCluster(context, {
     ...options,
     purpose: "explore",

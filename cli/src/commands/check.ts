@@ -196,17 +196,16 @@ function createCluster(
   const componentImages = isRelease
     ? DISTRIBUTED_COMPONENTS.map((name) => getOfficialImage(name, upstream))
     : [];
-  const nftables = {
-    component: "kube-proxy",
-    name: "proxy-mode",
-    value: "nftables",
-    remove: false,
-  };
 
   return createTemporaryCluster(context, {
     purpose: "check",
     userSettings,
-    config: { controlPlanes: 1, workers: 3, upstream, flags: [nftables] },
+    config: {
+      controlPlanes: 1,
+      workers: 3,
+      upstream: upstream || undefined,
+      flags: { kubeProxy: { "proxy-mode": "nftables" } },
+    },
     images: [...images, ...componentImages],
     imageArchives: loadImage,
     keep,

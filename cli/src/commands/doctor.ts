@@ -3,20 +3,19 @@ import { runDoctor } from "@flotilla/cluster-client/daemon.ts";
 import { readSettings } from "@flotilla/cluster-client/settings.ts";
 import { common } from "@flotilla/portable-commands/common.ts";
 import type { Command } from "commander";
-import { readConfigFile } from "./component-options.ts";
-import { buildUpConfig, runtimeOption } from "./up.ts";
+import { addClusterFlags } from "./cluster-flags.ts";
+import { buildClusterRequest, readConfigFile } from "./cluster-request.ts";
 
 /**
  * Adds the command `doctor`. The checks are in flotillad, which also runs them for `up` and
  * `start`.
  */
 export function doctorCommand(program: Command, context: Context): void {
-  common(program.command("doctor"))
+  addClusterFlags(common(program.command("doctor")), { only: "runtime" })
     .summary("Check this host's prerequisites")
     .description(
       "Checks whether this host can run the cluster, or a new one if there is none, and prints a remedy for each problem. It changes nothing. Exits with 1 if there is an error, and with 0 if there are only warnings.",
     )
-    .addOption(runtimeOption())
     .option(
       "--config <file>",
       "check the nodes, ports and CIDRs of this cluster file; - reads it from stdin",
@@ -32,7 +31,7 @@ export function doctorCommand(program: Command, context: Context): void {
       const { report, hasErrors } = await runDoctor(
         settings,
         context.hostEnv,
-        buildUpConfig(context, settings.name, options, file),
+        buildClusterRequest(context, { ...options, name: settings.name }, file),
       );
       context.print(context.rewriteHints(report));
       if (hasErrors) process.exitCode = 1;

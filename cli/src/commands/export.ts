@@ -9,7 +9,7 @@ import { readSettings } from "@flotilla/cluster-client/settings.ts";
 import { common } from "@flotilla/portable-commands/common.ts";
 import type { Command } from "commander";
 import { exportLogs, hasClusterFiles } from "../export-logs/bundle.ts";
-import { buildUpConfig } from "./up.ts";
+import { buildClusterRequest } from "./cluster-request.ts";
 
 /** Adds the command `export logs`. */
 export function exportCommands(program: Command, context: Context): void {
@@ -43,7 +43,7 @@ export function exportCommands(program: Command, context: Context): void {
           await runDoctor(
             { ...settings, output: "text" },
             hostEnv,
-            buildUpConfig(context, settings.name, {}, undefined),
+            buildClusterRequest(context, { name: settings.name }),
           )
         ).report;
       const { files, missing, checkedForSecrets } = await exportLogs(settings.stateDir, dir, {

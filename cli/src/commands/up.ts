@@ -5,52 +5,45 @@ import { type Context, withControl } from "@flotilla/cluster-client/context.ts";
 import { addContext } from "@flotilla/cluster-client/context-files.ts";
 import { ConsentError, type Control, ControlError } from "@flotilla/cluster-client/control.ts";
 import { clusterExists, waitForDaemonExit } from "@flotilla/cluster-client/daemon.ts";
-import {
-  DEFAULT_DOCKER_ENDPOINT,
-  dockerEndpoint,
-} from "@flotilla/cluster-client/docker-context.ts";
 import { UsageError } from "@flotilla/cluster-client/errors.ts";
 import { currentContextIn } from "@flotilla/cluster-client/kubeconfig-file.ts";
-import { readSettings, type Settings } from "@flotilla/cluster-client/settings.ts";
+import {
+  type CommonOptions,
+  readSettings,
+  type Settings,
+} from "@flotilla/cluster-client/settings.ts";
 import { removeAbandonedClusters } from "@flotilla/cluster-client/temporary-cluster.ts";
-import { resolveSource } from "@flotilla/cluster-spec/releases.ts";
+import type { ClusterFlags } from "@flotilla/cluster-spec/gen/fields.ts";
 import { common, count, DISCARD_HELP } from "@flotilla/portable-commands/common.ts";
 import { ControlService } from "@flotilla/rpc/control";
 import { type Command, Option } from "commander";
-import {
-  type ConfigFile,
-  componentChanges,
-  componentOptions,
-  readConfigFile,
-} from "./component-options.ts";
+import { addClusterFlags } from "./cluster-flags.ts";
+import { buildClusterRequest, type ConfigFile, readConfigFile } from "./cluster-request.ts";
 import { kubeadmSteps, nextSteps } from "./next-steps.ts";
 import { noteOtherBuild, updateBuild } from "./update-build.ts";
 
-export const runtimeOption = (): Option =>
-  new Option(
-    "--runtime <runtime>",
-    "container runtime (default: docker if available, otherwise process)",
-  ).choices(["docker", "process", "containerd"]);
+interface UpOptions extends CommonOptions, ClusterFlags {
+  config?: string;
+  from?: string;
+  allowHostAccess?: boolean;
+  updateBuild?: boolean;
+  driver: "netns" | "compose";
+  discard?: boolean;
+  /** How long to wait for the cluster, in seconds. */
+  timeout: number;
+}
 
-/** Adds the command `up` with its options. `buildUpConfig` converts them for flotillad. */
+/** Adds the command `up`. */
 export function upCommand(program: Command, context: Context): void {
-  componentOptions(common(program.command("up")))
+  addClusterFlags(common(program.command("up")))
     .summary("Create or update a cluster (idempotent)")
     .description(
       "Creates or updates a cluster, waits until every node is Ready and cluster DNS responds, and adds it to your kubeconfig.",
     )
-    .option("--workers <n>", "number of worker nodes (default: 3)", count(0, 179))
     .option(
-      "--hollow-nodes <n>",
-      "number of hollow nodes, which have real kubelets but run no processes (default: 0)",
-      count(0, 8192),
+      "--config <file>",
+      "a cluster file (kind: Cluster): nodes, labels, taints, mounts, ports, flags, networking; - reads it from stdin",
     )
-    .option(
-      "--control-planes <n>",
-      "number of control plane nodes, preferably odd (default: 3)",
-      count(1, 7),
-    )
-    .option("--blank", "start the nodes without a cluster, to run kubeadm init and join on them")
     .option(
       "--from <file>",
       "create the cluster as a clone of an exported snapshot (see `snapshot export`)",
@@ -64,7 +57,6 @@ export function upCommand(program: Command, context: Context): void {
       "--update-build",
       "restart an existing cluster with this command's build of Flotilla, keeping its data",
     )
-    .addOption(runtimeOption())
     .addOption(
       new Option(
         "--driver <driver>",
@@ -73,128 +65,16 @@ export function upCommand(program: Command, context: Context): void {
         .choices(["netns", "compose"])
         .default("netns"),
     )
-    .addOption(
-      new Option(
-        "--failover <speed>",
-        "fast: shorter elections, leases and node timeouts than upstream's, and retries in kube-proxy",
-      ).choices(["default", "fast"]),
-    )
-    .option(
-      "--cpus <quantity>",
-      "CPUs of each node, such as 2 or 500m, or no-limit (default: those of the host)",
-    )
-    .option(
-      "--memory <quantity>",
-      "memory of each node, such as 2Gi, or no-limit (default: that of the host)",
-    )
-    .option(
-      "--disk-size <quantity>",
-      "disk size of each node, such as 10Gi (default: the host's free space, up to 100Gi)",
-    )
-    .option(
-      "--upstream <version|directory>",
-      "run upstream's etcd, control plane and kube-proxy: the official images of a version such as 1.34.3, or a directory of binaries, which may include the kubelet and kubeadm",
-      (source: string) => source && resolveSource(source, "."),
-    )
-    .addOption(
-      new Option(
-        "--grpc-transport <name>",
-        "gRPC transport for etcd and the API server (default: builtin, which is faster)",
-      ).choices(["builtin", "grpc-js"]),
-    )
-    .option(
-      "--cloud [zones]",
-      "experimental: run in a simulated cloud with these zones (default: eu-1a,eu-1b,eu-1c), which has load balancers, volumes and node groups",
-    )
-    .option(
-      "--federation",
-      "experimental: run no pods here, and distribute objects to other clusters (see `federation join`)",
-    )
-    .option(
-      "--tracing [endpoint]",
-      "send OpenTelemetry traces to this OTLP collector (default: host.flotilla.internal:4317, on this host), or off",
-    )
-    .option(
-      "--api-port <port>",
-      "port of the API on 127.0.0.1 (default: 6443, or the next free one)",
-      count(1, 65535),
-    )
-    .option(
-      "--services-port <port>",
-      "port on 127.0.0.1 that proxies to all Services and Ingresses (default: 7080, or the next free one)",
-      count(1, 65535),
-    )
-    .option(
-      "--registry [port]",
-      "run an image registry on this port of 127.0.0.1 (default: 5001), or off",
-    )
-    .option(
-      "--node-ports <range>",
-      "publish these TCP NodePorts on 127.0.0.1, such as 30080 or 30080-30082, or off",
-    )
     .option(
       "--no-install",
       "don't install missing system packages with apt-get when run as root (or set FLOTILLA_NO_INSTALL=1)",
     )
     .option("--discard", DISCARD_HELP)
     .option("--timeout <seconds>", "how long to wait for the cluster", count(1, 86_400), 120)
-    .action((options) => {
+    .action((options: UpOptions) => {
       const file = options.config === undefined ? undefined : readConfigFile(options.config);
       return upWithConsent(context, { ...options, name: options.name ?? file?.name }, file);
     });
-}
-
-/** Parses the optional value of `--cloud`. */
-const zonesOf = (cloud: string | true | undefined): string[] =>
-  cloud === undefined
-    ? []
-    : (cloud === true ? "eu-1a,eu-1b,eu-1c" : cloud).split(",").map((zone) => zone.trim());
-
-/**
- * Converts the options of the command line into the configuration that flotillad expects. A new
- * option gets a field here.
- */
-export function buildUpConfig(
-  context: Context,
-  clusterName: string,
-  // biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
-  options: any,
-  clusterFile: ConfigFile | undefined,
-) {
-  return {
-    name: clusterName,
-    controlPlanes: options.controlPlanes ?? 0,
-    workers: options.workers ?? -1,
-    ...(options.hollowNodes !== undefined && { hollowNodes: options.hollowNodes }),
-    runtime: options.runtime ?? "",
-    failover: options.failover ?? "",
-    apiPort: options.apiPort ?? 0,
-    servicesPort: options.servicesPort ?? 0,
-    registry: options.registry === true ? "on" : (options.registry ?? ""),
-    nodePorts: options.nodePorts ?? "",
-    noInstall: context.hostEnv.noInstall === true,
-    isolated: false,
-    allowedEgress: [],
-    upstream: options.upstream ?? "",
-    grpcTransport: options.grpcTransport ?? "",
-    tracing: options.tracing === true ? "on" : (options.tracing ?? ""),
-    dockerEndpoint:
-      (options.runtime ?? "docker") === "docker"
-        ? dockerEndpoint(context.hostEnv)
-        : DEFAULT_DOCKER_ENDPOINT,
-    configFile: clusterFile?.text ?? "",
-    configDir: clusterFile?.dir ?? "",
-    cloudZones: zonesOf(options.cloud),
-    federation: options.federation === true,
-    blank: options.blank === true,
-    allowHostAccess: options.allowHostAccess === true,
-    nodeResources: {
-      ...(options.cpus && { cpu: options.cpus }),
-      ...(options.memory && { memory: options.memory }),
-      ...(options.diskSize && { disk: options.diskSize }),
-    },
-    flags: componentChanges(options),
-  };
 }
 
 /** Runs `up`. If a file needs access to the host, it asks the user, and then runs it again. */
@@ -217,8 +97,7 @@ async function upWithConsent(...[context, options, clusterFile]: Parameters<type
 
 async function up(
   context: Context,
-  // biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
-  options: any,
+  options: UpOptions,
   clusterFile: ConfigFile | undefined,
 ): Promise<void> {
   if (options.driver === "compose") {
@@ -231,22 +110,17 @@ async function up(
       "--federation needs root: without it, clusters on the same host can't reach each other",
     );
   }
-  if (options.blank && options.from) throw new UsageError("--blank can't be combined with --from");
 
-  const config = buildUpConfig(
-    context,
-    readSettings(options, context.hostEnv).name,
-    options,
-    clusterFile,
-  );
+  const { name } = readSettings(options, context.hostEnv);
+  const cluster = buildClusterRequest(context, { ...options, name }, clusterFile);
   const composeCluster = context.hostEnv.daemonFlags?.["FLOTILLAD_COMPOSE_CLUSTER"];
   if (
     composeCluster &&
-    config.name !== composeCluster &&
+    name !== composeCluster &&
     !clusterExists(readSettings(options, context.hostEnv))
   ) {
     throw new UsageError(
-      `a Compose project has one cluster, because it only publishes the ports of that one. For another, start a second project on the host, with other ports in ${config.name}.env (see docs/guides/docker.md): docker compose -p ${config.name} --env-file ${config.name}.env up --wait`,
+      `a Compose project has one cluster, because it only publishes the ports of that one. For another, start a second project on the host, with other ports in ${name}.env (see docs/guides/docker.md): docker compose -p ${name} --env-file ${name}.env up --wait`,
     );
   }
 
@@ -263,7 +137,7 @@ async function up(
     async ({ control, settings }) => {
       const startMs = context.clock.monotonic();
       const selection = clusterExists(settings) ? "if-added" : "always";
-      const request = { config, timeoutMs: options.timeout * 1000, discard: options.discard };
+      const request = { cluster, timeoutMs: options.timeout * 1000, discard: options.discard };
       const call = options.from
         ? control.callWithProgress(
             ControlService.clone,

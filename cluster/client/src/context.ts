@@ -2,7 +2,6 @@ import { dirname } from "node:path";
 import { realPath } from "@flotilla/process/real-path.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
-import type { ClusterConfig } from "@flotilla/rpc/control";
 import type { CommandContext, CommandSession } from "./command-context.ts";
 import { Control } from "./control.ts";
 import { clusterExists, connectDaemon } from "./daemon.ts";
@@ -108,5 +107,3 @@ async function withHostControl<T>(
     control.close();
   }
 }
-
-export type { ClusterConfig };

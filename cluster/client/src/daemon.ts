@@ -10,7 +10,7 @@ import { capture } from "@flotilla/process/command.ts";
 import { claimDirectory } from "@flotilla/process/owned-directory.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
-import type { ClusterConfig } from "@flotilla/rpc/control";
+import type { ClusterRequest } from "@flotilla/rpc/control";
 import { findBuildCopy, getOwnBuild, prepareBuild } from "./cluster-build.ts";
 import { Control } from "./control.ts";
 import { dockerConfigDir } from "./docker-context.ts";
@@ -75,12 +75,12 @@ const DOCTOR_TIMEOUT_MS = 120_000;
  * Checks this host with a dedicated flotillad process, which needs no cluster and has the same
  * environment as one that runs a cluster.
  * @returns the report, in the format of `settings.output`
- * @throws UsageError if `config` is invalid
+ * @throws UsageError if `request` is invalid
  */
 export async function runDoctor(
   settings: Settings,
   hostEnv: HostEnvironment,
-  config: ClusterConfig,
+  request: ClusterRequest,
 ): Promise<{ report: string; hasErrors: boolean }> {
   if (process.platform !== "linux") {
     throw new Error(
@@ -93,7 +93,7 @@ export async function runDoctor(
     `--doctor=${settings.output}`,
   ];
   const options = {
-    stdin: JSON.stringify(config),
+    stdin: JSON.stringify(request),
     env: daemonEnvironment(hostEnv),
     timeoutMs: DOCTOR_TIMEOUT_MS,
   };

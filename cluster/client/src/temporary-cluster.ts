@@ -12,12 +12,12 @@
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { errorMessage, raceAbort, randomName, shellQuote, unlessErrorCode } from "@flotilla/base";
-import { clusterLayout, getTemporaryDirectory } from "@flotilla/cluster-spec";
+import { type ClusterPatch, clusterLayout, getTemporaryDirectory } from "@flotilla/cluster-spec";
 import { systemRandom } from "@flotilla/process";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { tryLock } from "@flotilla/process/file-lock.ts";
 import { claimDirectory } from "@flotilla/process/owned-directory.ts";
-import { ClusterConfig, ControlService } from "@flotilla/rpc/control";
+import { ControlService } from "@flotilla/rpc/control";
 import { display } from "./command-context.ts";
 import type { Context } from "./context.ts";
 import type { Control } from "./control.ts";
@@ -30,7 +30,7 @@ import { checkStatePath, readSettings, type Settings } from "./settings.ts";
 /** The file in a cluster's directory that its command keeps locked. A kept cluster has none. */
 const OWNER_LOCK = "owner.lock";
 /** The first ports that are tried on 127.0.0.1. */
-const PORTS = { apiPort: 16443, servicesPort: 17080 };
+const PORTS = { apiServerPort: 16443, servicesPort: 17080 };
 const START_TIMEOUT_MS = 300_000;
 
 /** The values of the flags that `temporaryClusterOptions` adds. */
@@ -45,9 +45,7 @@ export interface TemporaryClusterOptions extends TemporaryClusterFlags {
   /** The user's cluster, which need not exist. It provides images and registry settings. */
   userSettings: Settings;
   /** What differs from the defaults of `flotilla up`. */
-  config?: Partial<
-    Pick<ClusterConfig, "controlPlanes" | "workers" | "upstream" | "failover" | "flags">
-  >;
+  config?: Pick<ClusterPatch, "controlPlanes" | "workers" | "upstream" | "failover" | "flags">;
   /** Creates the cluster from an exported snapshot, as `flotilla up --from` does. */
   cloneFrom?: {
     /**
@@ -203,18 +201,19 @@ async function bringUp(
   };
   await control.callWithProgress(ControlService.copyImages, imageSources, display(context));
 
-  const config = ClusterConfig.create({
-    workers: -1,
+  const patch: ClusterPatch = {
     ...options.config,
-    ...PORTS,
     name,
+    networking: PORTS,
     runtime: "process",
-    noInstall: context.hostEnv.noInstall === true,
-    allowHostAccess: cloneFrom?.allowHostAccess ?? false,
-    isolated: true,
-    allowedEgress: options.allowEgress ?? [],
-  });
-  const request = { config, timeoutMs: options.timeoutMs ?? START_TIMEOUT_MS };
+    isolation: { allowedEgress: options.allowEgress ?? [] },
+  };
+  const cluster = {
+    patch: JSON.stringify(patch),
+    noInstall: context.hostEnv.noInstall,
+    allowHostAccess: cloneFrom?.allowHostAccess,
+  };
+  const request = { cluster, timeoutMs: options.timeoutMs ?? START_TIMEOUT_MS };
   if (!cloneFrom) return control.callWithProgress(ControlService.up, request, display(context));
 
   const clone = { ...request, path };

@@ -1,7 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import type {
   ActiveFault,
-  ClusterConfig,
+  ClusterRequest,
   DashboardReply,
   EtcdAccessReply,
   HealReply,
@@ -66,8 +66,8 @@ export interface ControlBackend extends FaultBackend {
 
   /** Creates or updates the cluster. */
   up?(
-    config: ClusterConfig,
-    options: Omit<UpRequest, "config"> & { steps: Steps; canceled: AbortSignal },
+    cluster: ClusterRequest,
+    options: Omit<UpRequest, "cluster"> & { steps: Steps; canceled: AbortSignal },
   ): Promise<void>;
   /** Starts a node, or the whole cluster if `node` is empty. */
   start?(node: string, timeoutMs: number, steps: Steps): Promise<void>;

@@ -9,7 +9,6 @@ import { encodeFault } from "@flotilla/faults";
 import { systemClock } from "@flotilla/process";
 import { bind, Channel, Code, startServer } from "@flotilla/rpc";
 import {
-  ClusterConfig,
   ControlService,
   InjectRequest,
   LogsRequest,
@@ -112,7 +111,7 @@ test("invalid requests are rejected before they reach the backend", async (t) =>
   );
   await assert.rejects(
     collect(channel.replies(ControlService.up, UpRequest.create({}))),
-    refused(/config is missing/),
+    refused(/cluster is missing/),
   );
 });
 
@@ -149,9 +148,6 @@ test("optional RPCs get defaults, and an invalid spec is INVALID_ARGUMENT", asyn
     (await channel.call(ControlService.serviceUrl, ServiceUrlRequest.create({ name: "web" }))).urls,
     ["http://web.default"],
   );
-  const up = channel.replies(
-    ControlService.up,
-    UpRequest.create({ config: ClusterConfig.create({}) }),
-  );
+  const up = channel.replies(ControlService.up, UpRequest.create({ cluster: { patch: "{}" } }));
   await assert.rejects(collect(up), { code: Code.INVALID_ARGUMENT, message: "too many nodes" });
 });

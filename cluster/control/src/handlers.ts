@@ -65,9 +65,9 @@ function lifecycleHandlers(backend: ControlBackend): ControlHandlers {
   return {
     up:
       up &&
-      streamHandler(({ config, timeoutMs, discard }, send, canceled) => {
-        if (!config) throw new UsageError("config is missing");
-        return up(config, { timeoutMs, discard, steps: new Steps(clock, send), canceled });
+      streamHandler(({ cluster, timeoutMs, discard }, send, canceled) => {
+        if (!cluster) throw new UsageError("cluster is missing");
+        return up(cluster, { timeoutMs, discard, steps: new Steps(clock, send), canceled });
       }),
     start:
       start &&

@@ -4,7 +4,7 @@ import type { Install, Layout } from "@flotilla/cluster-spec";
 import { clusterLayout, SpecError } from "@flotilla/cluster-spec";
 import type { Proxies } from "@flotilla/oci";
 import type { BaseDeps, Component } from "@flotilla/process";
-import type { ClusterConfig } from "@flotilla/rpc/control";
+import type { ClusterRequest } from "@flotilla/rpc/control";
 import { createDocker, UserScope } from "@flotilla/supervisor";
 import { parseUpRequest, readState, writeState } from "./config/index.ts";
 import { followContainers } from "./containers/index.ts";
@@ -80,14 +80,14 @@ export function deleteCluster(
  */
 export async function checkHost(
   config: Pick<FlotilladConfig, "stateDir" | "install" | "isRoot" | "bindAddress">,
-  request: ClusterConfig,
+  request: ClusterRequest,
 ): Promise<Finding[]> {
   const layout = clusterLayout(config.stateDir);
   const deps = { ...config, connectDocker: createDocker };
   const requested = await parseUpRequest(request);
   const state = readState(layout.clusterFile);
-  if (!state) return (await planCluster(layout, request, requested, deps)).findings;
-  if (requested.file || requested.runtime) {
+  if (!state) return (await planCluster(layout, requested, deps)).findings;
+  if (requested.file || requested.patch.runtime) {
     throw new SpecError(
       `cluster "${state.spec.name}" exists; to check --config or --runtime for a new cluster, give another --name`,
     );

@@ -30,7 +30,7 @@ const FLAGS = {
   doctor: {
     type: "string",
     oneOf: ["text", "json"],
-    help: "check this host for the ClusterConfig on stdin (JSON), print the findings in this format and exit, as `flotilla doctor` does",
+    help: "check this host for the ClusterRequest on stdin (JSON), print the findings in this format and exit, as `flotilla doctor` does",
   },
   "dist-dir": {
     type: "string",

@@ -72,7 +72,7 @@ function toJson(status: StatusReply): object {
       restarts,
       leader,
     })),
-    ...(config?.registry && { registry: `localhost:${config.registry}` }),
+    ...(config?.registryPort && { registry: `localhost:${config.registryPort}` }),
     ...(warnings.length > 0 ? { warnings } : {}),
   };
 }
@@ -123,7 +123,7 @@ function toText(status: StatusReply): string {
 
   return [
     `Cluster "${status.config?.name}" (${status.state}), API at ${status.server}${services && `, Services at ${services}`}\n`,
-    status.config?.registry ? `Registry: localhost:${status.config.registry}\n` : "",
+    status.config?.registryPort ? `Registry: localhost:${status.config.registryPort}\n` : "",
     `Components: ${status.distribution}\n`,
     status.proxyMode ? `Proxy mode: ${status.proxyMode}\n` : "",
     `Failover shortcuts: ${status.failoverShortcuts.join(", ") || "none"}\n\n`,

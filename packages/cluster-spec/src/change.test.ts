@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ChangeRequest, planChange } from "./change.ts";
-import { parseClusterFile } from "./cluster-file.ts";
+import { planChange } from "./change.ts";
+import type { ClusterFlags } from "./gen/fields.ts";
 import { DEFAULT_NETWORK } from "./network.ts";
 import { type ClusterSpec, defaultNodes, listNodes, validateSpec } from "./spec.ts";
+import { createSpec, parseUp } from "./testing/up.ts";
 
 const SPEC: ClusterSpec = {
   name: "a",
@@ -17,10 +18,10 @@ const SPEC: ClusterSpec = {
   flags: { "kube-apiserver": { v: "2" } },
 };
 
-const change = (request: Partial<ChangeRequest>) => planChange(SPEC, { flags: [], ...request });
+const change = (flags: ClusterFlags, file?: string) => planChange(SPEC, parseUp(flags, file));
 
 /** Request, rejections, resulting workers, nodes to remove. */
-const COUNTS: [Partial<ChangeRequest>, string[], string, string][] = [
+const COUNTS: [ClusterFlags, string[], string, string][] = [
   [{}, [], "worker1 worker2", ""],
   [{ workers: 4 }, [], "worker1 worker2 worker3 worker4", ""],
   [{ workers: 1 }, [], "worker1 worker2", "worker2"],
@@ -29,8 +30,8 @@ const COUNTS: [Partial<ChangeRequest>, string[], string, string][] = [
     [
       "--control-planes is 3 and cannot become 1",
       "--runtime is process and cannot become docker",
-      "--upstream is not set and cannot become 1.34.3",
       "--grpc-transport is builtin and cannot become grpc-js",
+      "--upstream is not set and cannot become 1.34.3",
     ],
     "worker1 worker2",
     "",
@@ -50,29 +51,20 @@ for (const [request, refused, workers, toRemove] of COUNTS) {
 
 test("flags persist until they are overridden or unset", () => {
   assert.deepEqual(change({ workers: 3 }).flagged, []);
-  const withFlag = change({
-    flags: [{ component: "kube-apiserver", name: "max-requests-inflight", value: "9" }],
-  });
+  const withFlag = change({ apiserverFlag: ["max-requests-inflight=9"] });
   assert.deepEqual(withFlag.spec.flags["kube-apiserver"], { v: "2", "max-requests-inflight": "9" });
   assert.deepEqual(withFlag.flagged, ["kube-apiserver"]);
-  const withoutFlag = change({
-    flags: [{ component: "kube-apiserver", name: "v", value: undefined }],
-  });
+  const withoutFlag = change({ apiserverFlag: ["v-"] });
   assert.deepEqual(withoutFlag.spec.flags["kube-apiserver"], {});
 });
-
-const HEAD = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
 test("a file is authoritative: nodes are matched by name, and flags missing from it are removed", () => {
   const nodes = ["cp1", "cp2", "cp3"]
     .map((name) => `- {role: control-plane, name: ${name}}\n`)
     .join("");
-  const file = parseClusterFile(
-    `${HEAD}nodes:\n${nodes}- {role: worker, name: worker2, kubeletFlags: {max-pods: 9}}\n- {role: worker, name: big}\n`,
-    "/",
-  );
+  const file = `nodes:\n${nodes}- {role: worker, name: worker2, kubeletFlags: {max-pods: 9}}\n- {role: worker, name: big}\n`;
 
-  const plan = change({ file });
+  const plan = change({}, file);
   assert.deepEqual(plan.refused, []);
   assert.deepEqual(plan.toRemove, ["worker1"]);
   assert.deepEqual(
@@ -87,20 +79,47 @@ test("a file is authoritative: nodes are matched by name, and flags missing from
   );
   assert.deepEqual(plan.flagged, ["kube-apiserver"]);
 
-  const other = parseClusterFile(
-    `${HEAD}networking: {podSubnet: 10.0.0.0/16}\nnodes: [{role: control-plane}]\n`,
-    "/",
-  );
-  assert.deepEqual(change({ file: other }).refused, [
+  const other = `networking: {podSubnet: 10.0.0.0/16}\nnodes: [{role: control-plane}]\n`;
+  assert.deepEqual(change({}, other).refused, [
     "networking.podSubnet is 10.244.0.0/16 and cannot become 10.0.0.0/16",
     "nodes: the control planes are cp1, cp2, cp3 and cannot become cp1",
   ]);
 });
 
+test("repeating the options of the first up changes nothing", () => {
+  const flags = {
+    cloud: true,
+    tracing: true,
+    registry: true,
+    cpus: "2",
+    featureGates: "A=true",
+  } as const;
+  const file =
+    "networking: {ipFamily: dual, podSubnet: 10.50.0.0/16}\ncontrolPlane: {certSANs: [a]}";
+  const before = createSpec(flags, file);
+
+  for (const desired of [parseUp(flags, file), parseUp({})]) {
+    const { spec, refused } = planChange(before, desired);
+    assert.deepEqual(refused, []);
+    assert.deepEqual(spec, before);
+  }
+});
+
+test("no request ends or widens a cluster's isolation", () => {
+  const before = { ...SPEC, isolation: { allowedEgress: [] } };
+  assert.deepEqual(planChange(before, parseUp({}, "")).spec.isolation, before.isolation);
+
+  for (const isolation of [null, { allowedEgress: ["example.com"] }]) {
+    const { spec, refused } = planChange(before, { patch: { isolation } });
+    assert.deepEqual(refused, ["isolation cannot be changed"]);
+    assert.deepEqual(spec.isolation, before.isolation);
+  }
+});
+
 test("another release of upstream is left to an upgrade", () => {
   const release = { version: "1.34.3", etcdVersion: "3.6.5", directory: "/new" };
   const before = { ...SPEC, upstream: { sources: ["1.33.4", "/bin"], release } };
-  const plan = (upstream: string) => planChange(before, { flags: [], upstream });
+  const plan = (upstream: string) => planChange(before, parseUp({ upstream }));
 
   for (const known of ["1.33.4", "/bin", "1.34.3"]) assert.equal(plan(known).upgradeTo, undefined);
   assert.deepEqual([plan("1.35.0").upgradeTo, plan("1.35.0").refused], ["1.35.0", []]);
@@ -110,8 +129,8 @@ test("on blank nodes, flags stay as they are, and only blank workers can be remo
   const nodes = SPEC.nodes.map((node) =>
     node.name === "worker1" ? { ...node, membership: "control-plane" as const } : node,
   );
-  const refusals = (request: Partial<ChangeRequest>) =>
-    planChange({ ...SPEC, nodes, blank: {} }, { flags: [], ...request }).refused;
+  const refusals = (request: ClusterFlags) =>
+    planChange({ ...SPEC, nodes, blank: {} }, parseUp(request)).refused;
 
   assert.deepEqual(refusals({ blank: true, controlPlanes: 3, workers: 1 }), []);
   assert.deepEqual(refusals({ workers: 0, failover: "fast" }), [

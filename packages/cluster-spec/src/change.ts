@@ -1,59 +1,15 @@
 import { isDeepStrictEqual } from "node:util";
-import type { TracingSettings } from "@flotilla/tracing/settings.ts";
-import type { ClusterFile } from "./cluster-file.ts";
-import type { Failover } from "./failover.ts";
-import { COMPONENT_NAMES, type ComponentFlags, type ComponentName } from "./flags.ts";
+import { buildNodes, resize } from "./build-nodes.ts";
+import { resolveMutableFields } from "./build-spec.ts";
+import { getNetworkOptions } from "./choose-network.ts";
+import { applyCloudDefaults } from "./cloud.ts";
+import { type DesiredCluster, mergeDocuments, toDocument } from "./document.ts";
+import { getField, getFlagName } from "./fields.ts";
+import { COMPONENT_NAMES, type ComponentName } from "./flags.ts";
+import { CLUSTER_FIELDS } from "./gen/fields.ts";
 import { planPools } from "./hollow-pools.ts";
-import { changeHostPorts, type HostPortsRequest } from "./host-ports.ts";
-import { getFamilies } from "./network.ts";
-import { changeResources, getResources } from "./resources.ts";
-import type { GrpcTransport, Isolation, NodeResources } from "./spec.ts";
-import {
-  type CloudSpec,
-  type ClusterSpec,
-  getRole,
-  listCreatedAs,
-  type NodeSpec,
-  type Runtime,
-  withNode,
-} from "./spec.ts";
-
-/**
- * The settings requested by `flotilla up`. A field is undefined if neither the command line nor the
- * cluster file sets it.
- */
-export interface ChangeRequest extends HostPortsRequest {
-  file?: ClusterFile;
-  controlPlanes?: number;
-  workers?: number;
-  /** The size of the default pool of hollow nodes. */
-  hollowNodes?: number;
-  runtime?: Runtime;
-  failover?: Failover;
-  apiPort?: number;
-  servicesPort?: number;
-  /** A version of Kubernetes, or the absolute path of a directory with upstream's binaries. */
-  upstream?: string;
-  grpcTransport?: GrpcTransport;
-  tracing?: TracingSettings | "off";
-  cloud?: CloudSpec;
-  federation?: true;
-  blank?: true;
-  isolation?: Isolation;
-  nodeResources?: NodeResources;
-  /** Forbids downloading missing binaries. */
-  noInstall?: boolean;
-  /** Whether the user trusts the file with access to the host. */
-  allowHostAccess?: boolean;
-  flags: readonly FlagChange[];
-}
-
-export interface FlagChange {
-  component: ComponentName;
-  name: string;
-  /** Undefined removes the user's value and restores the cluster's default, if any. */
-  value: string | undefined;
-}
+import { getResources } from "./resources.ts";
+import { type ClusterSpec, getRole, listCreatedAs, type NodeSpec, withNode } from "./spec.ts";
 
 export interface Change {
   /** Still contains the nodes in `toRemove`, because they are drained and removed one at a time. */
@@ -66,100 +22,38 @@ export interface Change {
   upgradeTo: string | undefined;
 }
 
-export function changeFlags(flags: ComponentFlags, changes: readonly FlagChange[]): ComponentFlags {
-  const result: ComponentFlags = { ...flags };
-  for (const { component, name, value } of changes) {
-    const { [name]: _, ...others } = result[component] ?? {};
-    result[component] = value === undefined ? others : { ...others, [name]: value };
-  }
-  return result;
-}
-
 /**
- * Plans the update of an existing cluster by `flotilla up`. Workers, hollow nodes, CPU, memory,
- * flags, tracing and failover may change. Everything else is immutable, and `refused` explains each
- * attempt to change it. Pure.
+ * Plans the update of an existing cluster by `flotilla up`. `refused` explains each attempt to change
+ * what is immutable. Pure.
  */
-export function planChange(before: ClusterSpec, request: ChangeRequest): Change {
-  const { file } = request;
-  const refused: string[] = [];
+export function planChange(before: ClusterSpec, desired: DesiredCluster): Change {
+  const document = mergeDocuments(desired, before);
+  const refused = listImmutableChanges(before, desired);
 
-  const immutable = (what: string, was: unknown, want: unknown) => {
-    if (want !== undefined && was !== want) {
-      refused.push(`${what} is ${was} and cannot become ${want}`);
-    }
-  };
-
-  const controlPlanes = listCreatedAs(before, "control-plane").length;
-  immutable("--control-planes", controlPlanes, request.controlPlanes);
-  immutable("--blank", before.blank !== undefined, request.blank);
-  immutable(
-    "networking.disableDefaultCNI",
-    before.disableDefaultCNI ?? false,
-    file?.disableDefaultCNI,
-  );
-  immutable("--runtime", before.runtime, request.runtime);
-  immutable("runtime", before.runtime, file?.runtime);
   // Compose and cluster files keep asking for the version that a cluster had before an upgrade.
   const { sources = [], release } = before.upstream ?? {};
-  const isKnown = [...sources, release?.version].includes(request.upstream);
-  const upgradeTo = release && !isKnown ? request.upstream : undefined;
-  if (!release) immutable("--upstream", "not set", request.upstream);
-  immutable("--grpc-transport", before.grpcTransport ?? "builtin", request.grpcTransport);
-  if (file?.controlPlane && !isDeepStrictEqual(file.controlPlane, before.controlPlane ?? {})) {
-    refused.push("certSANs and extraVolumes cannot be changed");
-  }
+  const isKnown = [...sources, release?.version].includes(document.upstream);
+  const upgradeTo = release && !isKnown ? document.upstream : undefined;
 
-  if (request.isolation && !isDeepStrictEqual(request.isolation, before.isolation)) {
-    refused.push("a cluster's isolation and --allow-egress cannot be changed");
-  }
-
-  if (before.federation && request.workers) {
-    refused.push("--workers: a federation runs no pods itself, so it has no workers");
-  }
-  if (request.federation && !before.federation) {
-    refused.push("the cluster runs pods and cannot become a federation");
-  }
-
-  const zones = (cloud: CloudSpec | undefined) => cloud?.zones.join(",") ?? "not set";
-  immutable("--cloud", zones(before.cloud), request.cloud && zones(request.cloud));
-
-  const families = getFamilies(before.network);
-  immutable(
-    "networking.ipFamily",
-    families.length > 1 ? "dual" : families[0]!.toLowerCase(),
-    file?.network.ipFamily,
-  );
-  for (const field of ["podSubnet", "serviceSubnet"] as const) {
-    immutable(`networking.${field}`, before.network[field], file?.network[field]);
-    if (before.network.ipv6) {
-      immutable(`networking.${field}`, before.network.ipv6[field], file?.network.ipv6?.[field]);
-    }
-  }
-
-  const named = file?.nodes
-    ? matchNodes(before, file.nodes, refused)
+  const named = document.nodes
+    ? matchNodes(before, buildNodes(document.nodes), refused)
     : { nodes: before.nodes, toRemove: [] };
-  const isResized = request.workers !== undefined && !before.federation;
-  const { nodes, toRemove } = isResized ? resize(before.nodes, request.workers!) : named;
+  const { nodes, toRemove } =
+    document.workers === undefined ? named : resize(before.nodes, document.workers);
 
-  const hollow = planPools(before.hollowPools ?? [], file?.hollowPools, request.hollowNodes);
+  const hollow = planPools(
+    before.hollowPools ?? [],
+    document.hollowNodePools,
+    document.hollowNodes,
+  );
   refused.push(...hollow.refused);
 
   const spec: ClusterSpec = {
-    ...changeHostPorts(before, request),
+    ...before,
+    ...resolveMutableFields(document, before),
     nodes,
     ...((before.hollowPools || hollow.pools.length > 0) && { hollowPools: hollow.pools }),
-    failover: request.failover ?? file?.failover ?? before.failover,
-    servicesPort: request.servicesPort ?? before.servicesPort,
-    flags: changeFlags(file?.flags ?? before.flags, request.flags),
-    ...changeResources(before.nodeResources, request.nodeResources),
   };
-  if (request.tracing === "off") {
-    delete spec.tracing;
-  } else if (request.tracing) {
-    spec.tracing = request.tracing;
-  }
 
   for (const old of before.nodes) {
     const was = getResources(before, old).disk;
@@ -171,16 +65,56 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
     }
   }
 
-  const settingsOf = ({ flags, tracing }: ClusterSpec, name: ComponentName) => [
+  const getSettings = ({ flags, tracing }: ClusterSpec, name: ComponentName) => [
     flags[name] ?? {},
     name === "kube-proxy" || name === "relay" ? undefined : tracing,
   ];
   const flagged = COMPONENT_NAMES.filter(
-    (name) => !isDeepStrictEqual(settingsOf(before, name), settingsOf(spec, name)),
+    (name) => !isDeepStrictEqual(getSettings(before, name), getSettings(spec, name)),
   );
 
   if (before.blank) refused.push(...listKubeadmChanges(before, spec, flagged, toRemove));
   return { spec, toRemove, flagged, refused, upgradeTo };
+}
+
+/** Describes the requested changes to fields that are fixed when a cluster is created. */
+function listImmutableChanges(before: ClusterSpec, desired: DesiredCluster): string[] {
+  const current = toDocument(before);
+  const requested = mergeDocuments(desired);
+  const refused: string[] = [];
+
+  const compare = (name: string, was: unknown, wanted: unknown) => {
+    if (wanted === undefined || isDeepStrictEqual(was, wanted)) return;
+    refused.push(
+      typeof wanted === "object"
+        ? `${name} cannot be changed`
+        : `${name} is ${was ?? "not set"} and cannot become ${wanted}`,
+    );
+  };
+
+  for (const { path, unsetValue } of CLUSTER_FIELDS.filter(({ immutable }) => immutable)) {
+    const was = getField(current, path) ?? unsetValue;
+    const patched = getField(desired.patch, path);
+    if (patched === undefined) {
+      compare(path, was, getField(requested, path));
+    } else {
+      compare(getFlagName(path), was, patched);
+    }
+  }
+
+  // The remaining fields can be written in several ways, so their resolved values are compared.
+  if (!before.upstream) compare("--upstream", undefined, requested.upstream);
+  const cloud = requested.cloud && applyCloudDefaults(requested.cloud);
+  compare("--cloud", before.cloud?.zones.join(","), cloud?.zones.join(","));
+
+  const network = getNetworkOptions(requested);
+  for (const field of ["podSubnet", "serviceSubnet"] as const) {
+    compare(`networking.${field}`, before.network[field], network[field]);
+    if (before.network.ipv6) {
+      compare(`networking.${field}`, before.network.ipv6[field], network.ipv6?.[field]);
+    }
+  }
+  return refused;
 }
 
 /** Describes the changes that only kubeadm and its user may make to blank nodes. */
@@ -207,17 +141,6 @@ function listKubeadmChanges(
     ...settings.map((what) => `${what} cannot be changed, because kubeadm writes the nodes' files`),
     ...members.map(({ name }) => `${name} can only be removed after: kubeadm reset`),
   ];
-}
-
-/** Adds workers until there are `workers`, or marks the last ones for removal if there are more. */
-export function resize(
-  nodes: readonly NodeSpec[],
-  workers: number,
-): { nodes: NodeSpec[]; toRemove: string[] } {
-  const existing = nodes.filter(({ role, cloudManaged }) => role === "worker" && !cloudManaged);
-  let grown = [...nodes];
-  for (let count = existing.length; count < workers; count++) grown = withNode(grown, "worker");
-  return { nodes: grown, toRemove: existing.slice(workers).map(({ name }) => name) };
 }
 
 /**
@@ -267,8 +190,8 @@ function matchNodes(
   const kept = new Set(desired.map(({ name }) => name));
   return {
     nodes,
-    toRemove: listCreatedAs(before, "worker").flatMap(({ name, cloudManaged }) =>
-      kept.has(name) || cloudManaged ? [] : [name],
-    ),
+    toRemove: listCreatedAs(before, "worker")
+      .filter(({ name, cloudManaged }) => !kept.has(name) && !cloudManaged)
+      .map(({ name }) => name),
   };
 }

@@ -1,5 +1,6 @@
-import { parseCidr, rangesOverlap } from "@flotilla/base";
+import { getIpFamily, parseCidr, rangesOverlap } from "@flotilla/base";
 import { ipv6NodeSubnet, ipv6RangesFor, type Network, type Ranges } from "./network.ts";
+import type { ClusterDocument } from "./schema.ts";
 
 const span = (first: number, last: number, step = 1): number[] =>
   Array.from({ length: Math.floor((last - first) / step) + 1 }, (_, i) => first + i * step);
@@ -34,6 +35,27 @@ export interface NetworkOptions extends Partial<Ranges> {
   ipFamily?: "ipv4" | "ipv6" | "dual";
   /** The IPv6 CIDRs of a dual-stack cluster. */
   ipv6?: Partial<Ranges>;
+}
+
+/**
+ * Splits the CIDRs of a document by IP family. In a dual-stack cluster, a field may have one of each,
+ * separated by a comma, as in kind.
+ */
+export function getNetworkOptions({ networking = {} }: ClusterDocument): NetworkOptions {
+  const { ipFamily } = networking;
+  const primaryFamily = ipFamily === "ipv6" ? "IPv6" : "IPv4";
+  const options: NetworkOptions = { ipFamily };
+
+  for (const field of ["serviceSubnet", "podSubnet"] as const) {
+    for (const cidr of networking[field]?.split(",") ?? []) {
+      if (getIpFamily(cidr) === primaryFamily) {
+        options[field] = cidr;
+      } else if (ipFamily === "dual") {
+        options.ipv6 = { ...options.ipv6, [field]: cidr };
+      }
+    }
+  }
+  return options;
 }
 
 /**

@@ -2,11 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { planChange } from "./change.ts";
 import { applyCloudDefaults } from "./cloud.ts";
-import { parseClusterFile } from "./cluster-file.ts";
 import { DEFAULT_NETWORK } from "./network.ts";
 import { type ClusterSpec, defaultNodes, withNode } from "./spec.ts";
-
-const HEAD = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
+import { createSpec, parseUp } from "./testing/up.ts";
 
 test("applies cloud defaults", () => {
   assert.deepEqual(applyCloudDefaults({}), {
@@ -14,9 +12,9 @@ test("applies cloud defaults", () => {
     zones: ["eu-1a", "eu-1b", "eu-1c"],
     nodeGroups: ["pool=0:5:small"],
   });
-  const { cloud } = parseClusterFile(
-    `${HEAD}cloud: {zones: [berlin, madrid], nodeGroups: [{name: big, max: 2, type: large}]}`,
-    "/",
+  const { cloud } = createSpec(
+    {},
+    "cloud: {zones: [berlin, madrid], nodeGroups: [{name: big, max: 2, type: large}]}",
   );
   assert.deepEqual(cloud, {
     region: "region-1",
@@ -26,8 +24,8 @@ test("applies cloud defaults", () => {
 });
 
 test("zone names must be unique", () => {
-  assert.throws(() => applyCloudDefaults({ zones: ["a", "a"] }), /"a" is not a valid zone name/);
-  assert.throws(() => applyCloudDefaults({ zones: ["A"] }), /"A" is not a valid zone name/);
+  assert.throws(() => parseUp({ cloud: "a,a" }), /"a" is not a valid zone name/);
+  assert.throws(() => parseUp({ cloud: "A" }), /"A" is not a valid zone name/);
 });
 
 test("a cluster's cloud is immutable, and cloud-created nodes don't count as workers", () => {
@@ -43,15 +41,14 @@ test("a cluster's cloud is immutable, and cloud-created nodes don't count as wor
     cloud: applyCloudDefaults({}),
     nodes: withNode(defaultNodes(1, 2), "worker", { name: "pool-x", cloudManaged: true }),
   };
-  assert.deepEqual(
-    planChange(spec, { flags: [], cloud: applyCloudDefaults({ zones: ["b"] }) }).refused,
-    ["--cloud is eu-1a,eu-1b,eu-1c and cannot become b"],
-  );
-  assert.deepEqual(planChange(spec, { flags: [], cloud: applyCloudDefaults({}) }).refused, []);
-  const grown = planChange(spec, { flags: [], workers: 3 });
+  assert.deepEqual(planChange(spec, parseUp({ cloud: "b" })).refused, [
+    "--cloud is eu-1a,eu-1b,eu-1c and cannot become b",
+  ]);
+  assert.deepEqual(planChange(spec, parseUp({ cloud: true })).refused, []);
+  const grown = planChange(spec, parseUp({ workers: 3 }));
   assert.deepEqual(
     [grown.spec.nodes.map(({ name }) => name), grown.toRemove],
     [["cp1", "worker1", "worker2", "pool-x", "worker3"], []],
   );
-  assert.deepEqual(planChange(spec, { flags: [], workers: 1 }).toRemove, ["worker2"]);
+  assert.deepEqual(planChange(spec, parseUp({ workers: 1 })).toRemove, ["worker2"]);
 });

@@ -2,8 +2,8 @@ import { getGateway } from "./network.ts";
 import type { CloudDoc } from "./schema.ts";
 import { type CloudSpec, type ClusterSpec, SpecError } from "./spec.ts";
 
-const DEFAULT_ZONES = ["eu-1a", "eu-1b", "eu-1c"];
-const DEFAULT_GROUPS = ["pool=0:5:small"];
+export const DEFAULT_ZONES = ["eu-1a", "eu-1b", "eu-1c"];
+const DEFAULT_GROUPS = [{ name: "pool", max: 5 }];
 
 /**
  * The ports of the cloud's HTTP API and of its gRPC API for cluster-autoscaler. Pods reach both at
@@ -15,15 +15,8 @@ export const CLOUD_PORTS = { api: 8770, autoscaler: 8771 };
 export const cloudAddress = ({ network }: Pick<ClusterSpec, "network">): string =>
   `${getGateway(network, "IPv4")}:${CLOUD_PORTS.api}`;
 
-/**
- * Applies defaults to a cloud spec. The region of zones such as eu-1a is eu-1.
- * @throws SpecError
- */
-export function applyCloudDefaults({
-  region,
-  zones = DEFAULT_ZONES,
-  nodeGroups,
-}: Partial<CloudSpec>): CloudSpec {
+/** @throws SpecError */
+export function validateZones(zones: readonly string[]): void {
   const invalid = zones.find(
     (zone, i) => !/^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$/.test(zone) || zones.indexOf(zone) !== i,
   );
@@ -32,23 +25,19 @@ export function applyCloudDefaults({
       `--cloud: "${invalid}" is not a valid zone name; use distinct names such as eu-1a,eu-1b`,
     );
   }
+}
+
+/** Applies defaults to the field `cloud`. The region of zones such as eu-1a is eu-1. */
+export function applyCloudDefaults({
+  region,
+  zones = DEFAULT_ZONES,
+  nodeGroups = DEFAULT_GROUPS,
+}: CloudDoc): CloudSpec {
   return {
     region: region ?? /^(.*\d)[a-z]$/.exec(zones[0]!)?.[1] ?? "region-1",
     zones,
-    nodeGroups: nodeGroups ?? DEFAULT_GROUPS,
+    nodeGroups: nodeGroups.map(
+      ({ name, min = 0, max, type = "small" }) => `${name}=${min}:${max}:${type}`,
+    ),
   };
 }
-
-/** Reads the field `cloud` of a cluster file. */
-export const cloudFrom = ({ region, zones, nodeGroups }: CloudDoc): CloudSpec =>
-  applyCloudDefaults({
-    ...(region ? { region } : {}),
-    ...(zones ? { zones } : {}),
-    ...(nodeGroups
-      ? {
-          nodeGroups: nodeGroups.map(
-            ({ name, min = 0, max, type = "small" }) => `${name}=${min}:${max}:${type}`,
-          ),
-        }
-      : {}),
-  });

@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseClusterFile } from "./cluster-file.ts";
+import { buildSpec } from "./build-spec.ts";
+import { getNetworkOptions } from "./choose-network.ts";
+import { parseClusterFile, parseDesiredCluster } from "./cluster-file.ts";
 import { withFlags } from "./flags.ts";
 
 const HEAD = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
 test("a file is defaulted: names, addresses, host paths, flags as strings, feature gates for every component but etcd", () => {
-  const file = parseClusterFile(
+  const { document } = parseClusterFile(
     `${HEAD}
 name: dev
 featureGates: {Some: true}
@@ -24,7 +26,8 @@ nodes:
     () => true,
   );
 
-  assert.deepEqual(file.nodes, [
+  const spec = buildSpec(document);
+  assert.deepEqual(spec.nodes, [
     {
       name: "cp2",
       role: "control-plane",
@@ -36,21 +39,21 @@ nodes:
     { name: "cp1", role: "worker", address: "172.30.0.21" },
     { name: "worker1", role: "worker", address: "172.30.0.22", taints: ["only=gpu:NoSchedule"] },
   ]);
-  assert.deepEqual(file.flags["kube-apiserver"], {
+  assert.deepEqual(spec.flags["kube-apiserver"], {
     v: "4",
     "allow-privileged": "false",
     "feature-gates": "Some=true",
   });
-  assert.deepEqual(file.flags.kubelet, { "feature-gates": "Some=true" });
-  assert.equal(file.flags.etcd, undefined);
+  assert.deepEqual(spec.flags.kubelet, { "feature-gates": "Some=true" });
+  assert.equal(spec.flags.etcd, undefined);
 });
 
 test("the CIDRs of an IPv6-only cluster can be set", () => {
-  const { network } = parseClusterFile(
+  const { document } = parseClusterFile(
     `${HEAD}networking: {ipFamily: ipv6, podSubnet: "fd00:1::/56"}`,
     "/",
   );
-  assert.deepEqual(network, { ipFamily: "ipv6", podSubnet: "fd00:1::/56" });
+  assert.deepEqual(getNetworkOptions(document), { ipFamily: "ipv6", podSubnet: "fd00:1::/56" });
 });
 
 const INVALID: [string, RegExp][] = [
@@ -62,6 +65,7 @@ const INVALID: [string, RegExp][] = [
   ],
   [`${HEAD}nodez: []`, /nodez: Forbidden: unknown field/],
   [`${HEAD}metadata: {name: a}`, /metadata: Forbidden: unknown field/],
+  [`${HEAD}isolation: {allowedEgress: []}`, /isolation: Forbidden: unknown field/],
   [`${HEAD}nodes: []`, /nodes: Invalid value/],
   [`${HEAD}nodes: [null]`, /nodes\[0\]: Invalid value/],
   [
@@ -132,6 +136,20 @@ for (const [text, message] of INVALID) {
     assert.throws(() => parseClusterFile(text, "/"), message);
   });
 }
+
+test("a patch is validated like a file", () => {
+  const expected = {
+    "": /not JSON/,
+    "[]": /Invalid value/,
+    '{"workers": -1}': /workers: Invalid value/,
+    '{"deniesHostAccess": false}': /deniesHostAccess: Forbidden/,
+    '{"nodes": [{"role": "control-plane"}]}': /nodes: Forbidden/,
+    '{"isolation": {"allowedEgress": ["a b"]}}': /--allow-egress "a b"/,
+  };
+  for (const [patch, message] of Object.entries(expected)) {
+    assert.throws(() => parseDesiredCluster({ patch }), { name: "SpecError", message });
+  }
+});
 
 test("the user's flags override the cluster's; node labels and admission plugins are appended", () => {
   const args = [

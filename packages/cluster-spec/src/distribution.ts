@@ -89,8 +89,6 @@ interface Capabilities {
   registersRoles: boolean;
   /** Snapshots can be exported and cloned. */
   exports: boolean;
-  /** The scheduler and the controller manager take a tracing configuration. */
-  tracing: boolean;
   /** kube-proxy has a userspace mode, which is its default. */
   userspaceProxy: boolean;
   /** kube-proxy combines a configuration file with flags. Upstream's then ignores the flags. */
@@ -108,7 +106,6 @@ const FLOTILLA: Distribution = {
     builtInAddons: true,
     registersRoles: true,
     exports: true,
-    tracing: true,
     userspaceProxy: true,
     proxyConfigFile: true,
   },
@@ -210,7 +207,6 @@ function createUpstream({ release, upgrade }: UpstreamSpec, isBlank: boolean): D
       builtInAddons: false,
       registersRoles: false,
       exports: false,
-      tracing: false,
       userspaceProxy: false,
       proxyConfigFile: false,
     },

@@ -10,5 +10,5 @@ for (const file of globSync(join(ROOT, "examples/clusters/**/*.yaml"))) {
   const text = readFileSync(file, "utf8");
   if (!/^kind: Cluster$/m.test(text)) continue;
   test(`${file.slice(ROOT.length + 1)} is a cluster file`, () =>
-    assert.ok(parseClusterFile(text, dirname(file)).nodes));
+    assert.ok(parseClusterFile(text, dirname(file)).document.nodes));
 }

@@ -197,7 +197,7 @@ export interface FailoverSpec extends DistributionSpec {
   readonly flags?: ComponentFlags;
   readonly cloud?: object;
   readonly multiHost?: object;
-  readonly federation?: true;
+  readonly federation?: boolean;
 }
 
 /** Whether a cluster runs a process that has the flag of a shortcut, and can act on it. */

@@ -123,6 +123,10 @@ export const COMPONENTS: Record<ComponentName, Component> = {
 
 export const COMPONENT_NAMES = Object.keys(COMPONENTS) as ComponentName[];
 
+/** Converts the values of flags to strings. In YAML, they may be numbers or booleans. */
+export const formatFlagValues = (values: Record<string, unknown>): FlagValues =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
+
 /**
  * List-valued flags, for which the user's list is appended to the cluster's. Other flags are
  * overridden.

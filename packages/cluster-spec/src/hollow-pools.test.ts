@@ -7,7 +7,7 @@ const parse = (pools: string) =>
   parseClusterFile(
     `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nhollowNodePools: ${pools}`,
     "/",
-  ).hollowPools;
+  ).document.hollowNodePools;
 
 test("pools keep their subnets, and only their counts can change", () => {
   const first = planPools(

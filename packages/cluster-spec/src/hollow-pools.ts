@@ -9,45 +9,37 @@ import {
   validateHollowPool,
 } from "@flotilla/api/hollow.ts";
 import { parseDuration } from "@flotilla/base";
+import { formatQuantities, formatTaint } from "./build-nodes.ts";
 import type { HollowPoolDoc } from "./schema.ts";
 
-/** An item of `hollowNodePools` in a cluster file, with taints in the form key=value:Effect. */
-type PoolFields = Omit<HollowPoolDoc, "taints"> & { taints?: string[] };
-
-/**
- * Validates the pools of a cluster file and fills in their defaults. `planPools` assigns their pod
- * subnets.
- */
-export function poolsFrom(docs: readonly PoolFields[], errors: FieldErrors): HollowPool[] {
-  return docs.map(
-    ({ resources: { gpus, ...resources } = {}, startLatency = "0s", ...settings }, i) => {
-      const path = `hollowNodePools[${i}].`;
-      if (docs.slice(0, i).some(({ name }) => name === settings.name)) {
-        errors.duplicate(`${path}name`, settings.name);
-      }
-
-      const startLatencyMs = parseDuration(startLatency);
-      if (startLatencyMs === undefined) {
-        errors.invalid(
-          `${path}startLatency`,
-          startLatency,
-          "must be a duration such as 500ms or 2s",
-        );
-      }
-
-      const amounts = Object.entries({ ...resources, ...(gpus && { [GPU_RESOURCE]: gpus }) });
-      const capacity = Object.fromEntries(
-        amounts.map(([name, value]) => [
-          name,
-          typeof value === "string" ? value : JSON.stringify(value),
-        ]),
+/** Validates the field `hollowNodePools`. */
+export function validatePools(docs: readonly HollowPoolDoc[], errors: FieldErrors): void {
+  for (const [i, doc] of docs.entries()) {
+    const path = `hollowNodePools[${i}].`;
+    if (docs.slice(0, i).some(({ name }) => name === doc.name)) {
+      errors.duplicate(`${path}name`, doc.name);
+    }
+    if (doc.startLatency && parseDuration(doc.startLatency) === undefined) {
+      errors.invalid(
+        `${path}startLatency`,
+        doc.startLatency,
+        "must be a duration such as 500ms or 2s",
       );
+    }
+    validateHollowPool(buildPool(doc), path, errors);
+  }
+}
 
-      const pool = hollowPool({ ...settings, capacity, startLatencyMs });
-      validateHollowPool(pool, path, errors);
-      return pool;
-    },
-  );
+/** Fills in a pool's defaults. `planPools` assigns its pod subnet. */
+function buildPool(doc: HollowPoolDoc): HollowPool {
+  const { resources = {}, startLatency = "0s", taints, ...settings } = doc;
+  const { gpus, ...amounts } = resources;
+  return hollowPool({
+    ...settings,
+    taints: taints?.map(formatTaint),
+    capacity: formatQuantities({ ...amounts, ...(gpus && { [GPU_RESOURCE]: gpus }) }),
+    startLatencyMs: parseDuration(startLatency),
+  });
 }
 
 /**
@@ -58,10 +50,10 @@ export function poolsFrom(docs: readonly PoolFields[], errors: FieldErrors): Hol
  */
 export function planPools(
   before: readonly HollowPool[],
-  fromFile: readonly HollowPool[] | undefined,
+  fromFile: readonly HollowPoolDoc[] | undefined,
   count: number | undefined,
 ): { pools: HollowPool[]; refused: string[] } {
-  const wanted = new Map((fromFile ?? before).map((pool) => [pool.name, pool]));
+  const wanted = new Map((fromFile?.map(buildPool) ?? before).map((pool) => [pool.name, pool]));
   if (count !== undefined) {
     const pool =
       wanted.get(DEFAULT_POOL) ??

@@ -1,10 +1,12 @@
 /**
- * The desired state of a cluster (start with `spec.ts`), and the paths of its files and binaries.
+ * The desired state of a cluster (start with `schema.ts`), and the paths of its files and binaries.
  */
-export { type ChangeRequest, changeFlags, planChange, resize } from "./change.ts";
+export { buildNodes, resize } from "./build-nodes.ts";
+export { buildFlags, buildSpec } from "./build-spec.ts";
+export { planChange } from "./change.ts";
 export { chooseNetwork } from "./choose-network.ts";
-export { applyCloudDefaults, CLOUD_PORTS, cloudAddress } from "./cloud.ts";
-export type { ClusterFile } from "./cluster-file.ts";
+export { CLOUD_PORTS, cloudAddress } from "./cloud.ts";
+export { checkConflicts } from "./conflicts.ts";
 export {
   DISTRIBUTED_COMPONENTS,
   describeRelease,
@@ -15,6 +17,13 @@ export {
   type UpstreamSpec,
 } from "./distribution.ts";
 export {
+  type ClusterPatch,
+  type DesiredCluster,
+  mergeDocuments,
+  pickExported,
+  toDocument,
+} from "./document.ts";
+export {
   activeShortcuts,
   FAILOVER_MODES,
   type Failover,
@@ -22,6 +31,8 @@ export {
   failoverFlags,
   SHORTCUTS,
 } from "./failover.ts";
+export { getFlagName } from "./fields.ts";
+export { createPatchFromFlags } from "./flag-patch.ts";
 export {
   COMPONENT_NAMES,
   COMPONENTS,
@@ -31,8 +42,6 @@ export {
   flagProblem,
   withFlags,
 } from "./flags.ts";
-export { planPools } from "./hollow-pools.ts";
-export { changeHostPorts, parseNodePorts, parseRegistryOption } from "./host-ports.ts";
 export {
   componentCommand,
   componentEnv,
@@ -44,12 +53,10 @@ export {
   WORKLOAD_IMAGE,
 } from "./install.ts";
 export {
-  checkIsolation,
   type EgressRule,
   isHostName,
   listHostCidrs,
   parseEgressRule,
-  parseIsolation,
 } from "./isolation.ts";
 export {
   KUBEADM_CONFIG_FILE,
@@ -103,13 +110,12 @@ export {
   resolveSource,
 } from "./releases.ts";
 export {
-  changeResources,
   getResources,
   quantityProblem,
-  RESOURCE_FLAGS,
   RESOURCE_NAMES,
   type ResourceName,
 } from "./resources.ts";
+export type { ClusterDocument } from "./schema.ts";
 export {
   apiServiceAddress,
   awaitsInit,

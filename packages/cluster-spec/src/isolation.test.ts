@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkIsolation, parseEgressRule, parseIsolation } from "./isolation.ts";
+import { checkIsolation, parseEgressRule, validateEgressRules } from "./isolation.ts";
 import { DEFAULT_NETWORK } from "./network.ts";
 
 test("a rule is a name, an address or a CIDR, with an optional port", () => {
@@ -30,15 +30,13 @@ test("an invalid rule is refused with the reason", () => {
 
   for (const [texts, message] of expected) {
     for (const text of texts) {
-      assert.throws(() => parseIsolation(true, [text]), { name: "SpecError", message }, text);
+      assert.throws(() => validateEgressRules([text]), { name: "SpecError", message }, text);
     }
   }
 });
 
-test("rules need an isolated cluster, and their number is limited", () => {
-  assert.equal(parseIsolation(false, []), undefined);
-  assert.throws(() => parseIsolation(false, ["example.com"]), /only applies to an isolated/);
-  assert.throws(() => parseIsolation(true, Array(257).fill("example.com")), /at most 256/);
+test("the number of rules is limited", () => {
+  assert.throws(() => validateEgressRules(Array(257).fill("example.com")), /at most 256/);
 });
 
 test("addresses that can't be outside the cluster are refused", () => {

@@ -63,24 +63,13 @@ export function parseEgressRule(text: string): EgressRule {
   return { kind: "name", name, port };
 }
 
-/**
- * Combines the two fields of a request. Returns undefined if the cluster isn't isolated.
- * @throws SpecError
- */
-export function parseIsolation(
-  isolated: boolean,
-  allowedEgress: readonly string[],
-): Isolation | undefined {
-  if (!isolated) {
-    if (allowedEgress.length === 0) return undefined;
-    throw new SpecError("--allow-egress only applies to an isolated cluster");
-  }
+/** @throws SpecError if a rule is invalid, or if there are too many */
+export function validateEgressRules(allowedEgress: readonly string[]): void {
   if (allowedEgress.length > MAX_RULES) {
     throw new SpecError(`--allow-egress can be given at most ${MAX_RULES} times`);
   }
 
   for (const text of allowedEgress) parseEgressRule(text);
-  return { allowedEgress: [...allowedEgress] };
 }
 
 /** @throws SpecError if no packet to an allowed address could ever leave this network */

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { buildSpec } from "./build-spec.ts";
 import { parseClusterFile } from "./cluster-file.ts";
 
-const parse = (fields: string) =>
-  parseClusterFile(
-    `kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n${fields}`,
-    "/work",
-    () => true,
-  );
+function parse(fields: string) {
+  const text = `kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n${fields}`;
+  const { document, notes } = parseClusterFile(text, "/work", () => true);
+  return { ...buildSpec(document), document, notes };
+}
 
 test("kind: the default is a single node, which runs pods", () => {
   assert.deepEqual(parse("").nodes, [
@@ -46,8 +46,8 @@ nodes:
 `);
 
   assert.deepEqual(
-    [file.name, file.apiPort, file.network],
-    ["demo", undefined, { podSubnet: "10.50.0.0/16" }],
+    [file.name, file.document.networking],
+    ["demo", { podSubnet: "10.50.0.0/16", disableDefaultCNI: false }],
   );
   assert.deepEqual(file.flags, {
     etcd: { "snapshot-count": "500" },
@@ -112,7 +112,7 @@ test("an image of another version selects upstream's components", () => {
     parseClusterFile(
       `kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\nnodes: [{ image: "kindest/node:${tag}" }]`,
       "/",
-    ).upstream;
+    ).document.upstream;
 
   assert.equal(select("v1.34.3@sha256:abc"), "1.34.3");
   assert.equal(select("v1.36.0"), undefined);

@@ -1,13 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseClusterFile } from "./cluster-file.ts";
-import { getProxyMode, withProxyMode } from "./proxy-mode.ts";
-import { type ClusterSpec, validateSpec, withNode } from "./spec.ts";
+import { checkConflicts } from "./conflicts.ts";
+import { getProxyMode } from "./proxy-mode.ts";
+import { createSpec, parseUp } from "./testing/up.ts";
 
-function parseMode(fields: string): string {
-  const text = `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n${fields}`;
-  return getProxyMode({ flags: parseClusterFile(text, "/").flags });
-}
+const parseMode = (fields: string): string => getProxyMode(createSpec({}, fields));
 
 test("a cluster file sets the proxy mode by a field or a flag, which must agree", () => {
   const flag = "flags: {kubeProxy: {proxy-mode: nftables}}";
@@ -18,11 +15,11 @@ test("a cluster file sets the proxy mode by a field or a flag, which must agree"
 });
 
 test("upstream's kube-proxy has no userspace mode", () => {
-  const nodes = withNode([], "control-plane");
-  const spec = { name: "a", nodes, upstream: { release: {} } } as ClusterSpec;
+  const release = { version: "1.34.3", etcdVersion: "3.6.5", directory: "/bin" };
+  const spec = { ...createSpec({}), upstream: { sources: [], release } };
   assert.equal(getProxyMode(spec), "nftables");
   assert.throws(
-    () => validateSpec({ ...spec, flags: withProxyMode({}, "userspace") }),
-    /--proxy-mode userspace needs Flotilla's own components/,
+    () => checkConflicts(parseUp({ proxyMode: "userspace" }), { current: spec }),
+    /--proxy-mode userspace can't be combined with --upstream/,
   );
 });

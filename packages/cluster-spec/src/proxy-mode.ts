@@ -11,7 +11,7 @@ export const getProxyMode = (spec: ProxyModeSpec): string =>
   spec.flags?.["kube-proxy"]?.["proxy-mode"] ??
   (getDistribution(spec).capabilities.userspaceProxy ? "userspace" : "nftables");
 
-export const withProxyMode = (flags: ComponentFlags | undefined, mode: string): ComponentFlags => ({
+const withProxyMode = (flags: ComponentFlags | undefined, mode: string): ComponentFlags => ({
   ...flags,
   "kube-proxy": { ...flags?.["kube-proxy"], "proxy-mode": mode },
 });

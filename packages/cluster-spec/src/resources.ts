@@ -4,15 +4,6 @@ import type { ClusterSpec, NodeResources, NodeSpec, Role } from "./spec.ts";
 export const RESOURCE_NAMES = ["cpu", "memory", "disk"] as const;
 export type ResourceName = (typeof RESOURCE_NAMES)[number];
 
-/** The flags of `flotilla up` that size all nodes. They have minikube's names. */
-export const RESOURCE_FLAGS: Record<ResourceName, string> = {
-  cpu: "--cpus",
-  memory: "--memory",
-  disk: "--disk-size",
-};
-/** The value of such a flag that removes the limit. */
-export const NO_LIMIT = "no-limit";
-
 /** With less, a node's own components don't start, or leave nothing for pods. */
 const MINIMUM: Record<Role, Required<NodeResources>> = {
   "control-plane": { cpu: "500m", memory: "768Mi", disk: "512Mi" },
@@ -27,17 +18,6 @@ export const getResources = (
   spec: Pick<ClusterSpec, "nodeResources">,
   node: NodeSpec,
 ): NodeResources => (node.cloudManaged ? {} : { ...spec.nodeResources, ...node.resources });
-
-/** Applies the flags of a `flotilla up` to those of earlier ones. */
-export function changeResources(
-  before: NodeResources | undefined,
-  flags: NodeResources | undefined,
-): Pick<ClusterSpec, "nodeResources"> {
-  const limits = Object.entries({ ...before, ...flags }).filter(
-    ([, amount]) => amount !== NO_LIMIT,
-  );
-  return before || limits.length > 0 ? { nodeResources: Object.fromEntries(limits) } : {};
-}
 
 /** Returns why a node with this role can't have an amount of a resource, or undefined if it can. */
 export function quantityProblem(

@@ -1,6 +1,14 @@
+// Declares every option of a cluster: its type, its documentation, its flag, and whether it can
+// change. After editing this file, run `npm run gen`.
+
 import { port, text, textMap } from "@flotilla/api/custom/file-format.ts";
 import * as z from "zod";
+import type { FieldRules } from "./fields.ts";
 import { COMPONENTS } from "./flags.ts";
+import { MAX_CONTROL_PLANES, MAX_HOLLOW_NODES, MAX_NODE_PORTS, MAX_WORKERS } from "./spec.ts";
+
+/** The rules of the fields. `register` must be the last call of a field's declaration. */
+export const RULES = z.registry<FieldRules>();
 
 /**
  * A component's flags by name. Values may have any type, since users write 4, true and "4" in YAML.
@@ -147,37 +155,54 @@ const hollowNodePool = z.strictObject({
     .describe("How long each container takes to start, such as `2s`. Defaults to 0."),
 });
 
-/**
- * The schema of cluster files (kind Cluster of flotilla.dev/v1alpha1).
- * docs/reference/cluster-file.md is generated from it.
- */
-export const CLUSTER_SCHEMA = z.strictObject({
-  kind: z.literal("Cluster").describe("The kind of this file."),
-  apiVersion: z.literal("flotilla.dev/v1alpha1").describe("The version of the file format."),
+/** The options that a cluster file can set. */
+const fileOptions = z.strictObject({
   name: text.optional().describe("The cluster's name. `--name` takes precedence."),
   runtime: z
     .enum(["docker", "process", "containerd"])
     .optional()
     .describe(
       "The container runtime for pods outside the control plane. It can't be changed later.",
-    ),
+    )
+    .register(RULES, {
+      flag: "--runtime <runtime>",
+      help: "container runtime (default: docker if available, otherwise process)",
+      immutable: true,
+    }),
   failover: z
     .enum(["default", "fast"])
     .optional()
     .describe(
       "By default, failover takes as long as in a kubeadm cluster. `fast` turns on the [shortcuts](../guides/failover.md).",
-    ),
+    )
+    .register(RULES, {
+      flag: "--failover <speed>",
+      help: "fast: shorter elections, leases and node timeouts than upstream's, and retries in kube-proxy",
+      exported: true,
+    }),
   upstream: text
     .optional()
     .describe(
       "Runs [upstream's components](../guides/upstream.md) instead of Flotilla's: a version such as `1.34.3`, or a directory of binaries, relative to the cluster file.",
-    ),
+    )
+    .register(RULES, {
+      flag: "--upstream <version|directory>",
+      help: "run upstream's etcd, control plane and kube-proxy: the official images of a version such as 1.34.3, or a directory of binaries, which may include the kubelet and kubeadm",
+      syntax: "release",
+    }),
   grpcTransport: z
     .enum(["builtin", "grpc-js"])
     .optional()
     .describe(
       "The gRPC transport for etcd and for the components' calls to the API server. Defaults to `builtin`, and can't be changed later.",
-    ),
+    )
+    .register(RULES, {
+      flag: "--grpc-transport <name>",
+      help: "gRPC transport for etcd and the API server (default: builtin, which is faster)",
+      immutable: true,
+      unsetValue: "builtin",
+      exported: true,
+    }),
   tracing: z
     .strictObject({
       endpoint: text
@@ -195,7 +220,13 @@ export const CLUSTER_SCHEMA = z.strictObject({
     .optional()
     .describe(
       "Turns on [tracing](../guides/tracing.md) in the control plane and the kubelets. `{}` uses the defaults.",
-    ),
+    )
+    .register(RULES, {
+      flag: "--tracing [endpoint]",
+      help: "send OpenTelemetry traces to this OTLP collector (default: host.flotilla.internal:4317, on this host), or off",
+      syntax: "tracing",
+      resetByFile: true,
+    }),
   registry: z
     .strictObject({
       port: port.optional().describe("The registry's port on 127.0.0.1. Defaults to 5001."),
@@ -203,7 +234,13 @@ export const CLUSTER_SCHEMA = z.strictObject({
     .optional()
     .describe(
       "Runs an [image registry](../guides/images.md#the-clusters-registry) for the cluster. `registry: {}` uses the default port.",
-    ),
+    )
+    .register(RULES, {
+      flag: "--registry [port]",
+      help: "run an image registry on this port of 127.0.0.1 (default: 5001), or off",
+      syntax: "registry",
+      resetByFile: true,
+    }),
   cloud: z
     .strictObject({
       region: text
@@ -241,45 +278,67 @@ export const CLUSTER_SCHEMA = z.strictObject({
         ),
     })
     .optional()
-    .describe("Creates the cluster with the simulated cloud provider (experimental)."),
+    .describe("Creates the cluster with the simulated cloud provider (experimental).")
+    .register(RULES, {
+      flag: "--cloud [zones]",
+      help: "experimental: run in a simulated cloud with these zones (default: eu-1a,eu-1b,eu-1c), which has load balancers, volumes and node groups",
+      syntax: "zones",
+    }),
   networking: z
     .strictObject({
       apiServerPort: port
         .optional()
         .describe(
           "The port of the Kubernetes API on 127.0.0.1. If it is in use, the next free port is chosen.",
-        ),
+        )
+        .register(RULES, {
+          flag: "--api-port <port>",
+          help: "port of the API on 127.0.0.1 (default: 6443, or the next free one)",
+        }),
       servicesPort: port
         .optional()
         .describe(
           "The port on 127.0.0.1 that proxies to all Services. Defaults to 7080. If it is in use, the next free port is chosen.",
-        ),
+        )
+        .register(RULES, {
+          flag: "--services-port <port>",
+          help: "port on 127.0.0.1 that proxies to all Services and Ingresses (default: 7080, or the next free one)",
+        }),
       disableDefaultCNI: z
         .boolean()
         .optional()
         .describe(
           "Leaves the nodes NotReady until you [install a pod network](../guides/blank-nodes.md#install-a-pod-network). Defaults to `false`.",
-        ),
+        )
+        .register(RULES, { immutable: true, unsetValue: false }),
       kubeProxyMode: z
         .enum(["userspace", "nftables"])
         .optional()
         .describe(
           "The [proxy mode](../guides/services.md#proxy-modes). Defaults to `userspace`, or to `nftables` with `upstream`.",
-        ),
+        )
+        .register(RULES, {
+          flag: "--proxy-mode <mode>",
+          help: "how kube-proxy forwards Service traffic: userspace (the default), or nftables, which fails as in production",
+          syntax: "proxyMode",
+        }),
       ipFamily: z
         .enum(["ipv4", "ipv6", "dual"])
         .optional()
-        .describe("The IP families of pods and Services. Defaults to `ipv4`."),
+        .describe("The IP families of pods and Services. Defaults to `ipv4`.")
+        .register(RULES, { immutable: true, exported: true }),
       podSubnet: text
         .optional()
         .describe(
           "The pod CIDR. Defaults to 10.244.0.0/16 or the next CIDR that is free on the host, and to fd00:10:244::/56 for IPv6. With `dual`, separate one CIDR of each family with a comma.",
-        ),
+        )
+        .register(RULES, { exported: true }),
       serviceSubnet: text
         .optional()
         .describe(
           "The Service CIDR, in the same format. Defaults to 10.96.0.0/12 or the next free CIDR, and to fd00:10:96::/112 for IPv6.",
-        ),
+        )
+        .register(RULES, { exported: true }),
     })
     .optional()
     .describe("The cluster's ports and CIDRs."),
@@ -295,29 +354,44 @@ export const CLUSTER_SCHEMA = z.strictObject({
         .describe("More hostPath volumes for the static pods."),
     })
     .optional()
-    .describe("Settings of kubeadm's ClusterConfiguration. They can't be changed later."),
+    .describe("Settings of kubeadm's ClusterConfiguration. They can't be changed later.")
+    .register(RULES, { immutable: true, unsetValue: {}, exported: true }),
   featureGates: z
     .record(z.string(), z.boolean())
     .optional()
-    .describe("Feature gates by name, for every component except etcd."),
+    .describe("Feature gates by name, for every component except etcd.")
+    .register(RULES, {
+      flag: "--feature-gates <gates>",
+      help: "Name=true,Other=false for every component but etcd",
+      syntax: "featureGates",
+    }),
   flags: z
     .strictObject(
       Object.fromEntries(
-        Object.entries(COMPONENTS).map(([name, { field }]) => [
+        Object.entries(COMPONENTS).map(([name, { field, option }]) => [
           field,
-          flags.optional().describe(`Flags of ${name} by name, without dashes.`),
+          flags
+            .optional()
+            .describe(`Flags of ${name} by name, without dashes.`)
+            .register(RULES, {
+              flag: `--${option} <name=value>`,
+              help: `set a flag of ${name}; can be repeated, and is saved with the cluster`,
+              syntax: "componentFlags",
+            }),
         ]),
       ),
     )
     .optional()
     .describe(
       "Command-line flags of the components. Flags for addresses, ports and data directories are rejected, because the cluster sets them.",
-    ),
+    )
+    .register(RULES, { resetByFile: true, exported: true }),
   nodes: z
     .array(node)
     .min(1)
     .optional()
-    .describe("The cluster's nodes. Defaults to three control plane nodes and three workers."),
+    .describe("The cluster's nodes. Defaults to three control plane nodes and three workers.")
+    .register(RULES, { exported: true }),
   hollowNodePools: z
     .array(hollowNodePool)
     .max(50)
@@ -327,10 +401,80 @@ export const CLUSTER_SCHEMA = z.strictObject({
     ),
 });
 
-/** A cluster file as it is written. */
-export type ClusterDoc = z.output<typeof CLUSTER_SCHEMA>;
-export type ControlPlaneSettings = NonNullable<ClusterDoc["controlPlane"]>;
-export type CloudDoc = NonNullable<ClusterDoc["cloud"]>;
+/** The options that only commands can set, and a cluster file can't. */
+const commandOptions = z.strictObject({
+  workers: z.int().min(0).max(MAX_WORKERS).optional().register(RULES, {
+    flag: "--workers <n>",
+    help: "number of worker nodes (default: 3)",
+  }),
+  hollowNodes: z.int().min(0).max(MAX_HOLLOW_NODES).optional().register(RULES, {
+    flag: "--hollow-nodes <n>",
+    help: "number of hollow nodes, which have real kubelets but run no processes (default: 0)",
+  }),
+  controlPlanes: z.int().min(1).max(MAX_CONTROL_PLANES).optional().register(RULES, {
+    flag: "--control-planes <n>",
+    help: "number of control plane nodes, preferably odd (default: 3)",
+    immutable: true,
+  }),
+  /** The resources of nodes that don't specify their own. The flags have minikube's names. */
+  nodeResources: z
+    .strictObject({
+      cpu: text.optional().register(RULES, {
+        flag: "--cpus <quantity>",
+        help: "CPUs of each node, such as 2 or 500m, or no-limit (default: those of the host)",
+        syntax: "limit",
+      }),
+      memory: text.optional().register(RULES, {
+        flag: "--memory <quantity>",
+        help: "memory of each node, such as 2Gi, or no-limit (default: that of the host)",
+        syntax: "limit",
+      }),
+      disk: text.optional().register(RULES, {
+        flag: "--disk-size <quantity>",
+        help: "disk size of each node, such as 10Gi (default: the host's free space, up to 100Gi)",
+        syntax: "limit",
+      }),
+    })
+    .optional(),
+  nodePorts: z.array(port).max(MAX_NODE_PORTS).optional().register(RULES, {
+    flag: "--node-ports <range>",
+    help: "publish these TCP NodePorts on 127.0.0.1, such as 30080 or 30080-30082, or off",
+    syntax: "portRange",
+  }),
+  blank: z.boolean().optional().register(RULES, {
+    flag: "--blank",
+    help: "start the nodes without a cluster, to run kubeadm init and join on them",
+    immutable: true,
+    unsetValue: false,
+  }),
+  federation: z.boolean().optional().register(RULES, {
+    flag: "--federation",
+    help: "experimental: run no pods here, and distribute objects to other clusters (see `federation join`)",
+    immutable: true,
+    unsetValue: false,
+  }),
+  /**
+   * Set if nodes and pods reach nothing outside the cluster, as in temporary clusters. The
+   * exceptions have the syntax of `parseEgressRule`.
+   */
+  isolation: z
+    .strictObject({ allowedEgress: z.array(z.string()) })
+    .optional()
+    .register(RULES, { immutable: true }),
+});
+
+export const CLUSTER_SCHEMA = commandOptions.extend(fileOptions.shape);
+
+/** The schema of cluster files. docs/reference/cluster-file.md is generated from it. */
+export const CLUSTER_FILE_SCHEMA = z.strictObject({
+  kind: z.literal("Cluster").describe("The kind of this file."),
+  apiVersion: z.literal("flotilla.dev/v1alpha1").describe("The version of the file format."),
+  ...fileOptions.shape,
+});
+
+/** Describes the cluster that a user wants. An absent field keeps its current value, or its default. */
+export type ClusterDocument = z.output<typeof CLUSTER_SCHEMA>;
+export type CloudDoc = NonNullable<ClusterDocument["cloud"]>;
 export type NodeDoc = z.output<typeof node>;
 export type TaintDoc = z.output<typeof taint>;
 export type HollowPoolDoc = z.output<typeof hollowNodePool>;

@@ -1,30 +1,41 @@
 import { type HollowPool, listHollowNodes } from "@flotilla/api/hollow.ts";
 import { isWithin } from "@flotilla/base";
 import type { TracingSettings } from "@flotilla/tracing/settings.ts";
-import { type DistributionSpec, getDistribution } from "./distribution.ts";
+import type { DistributionSpec } from "./distribution.ts";
 import { type Failover, failoverFlags } from "./failover.ts";
 import type { ComponentFlags } from "./flags.ts";
-import {
-  addressIn,
-  DEFAULT_NETWORK,
-  getFamilies,
-  getNodeAddresses,
-  type Network,
-} from "./network.ts";
+import { addressIn, DEFAULT_NETWORK, getNodeAddresses, type Network } from "./network.ts";
 import { NODE_PATHS } from "./node-paths.ts";
-import { getProxyMode } from "./proxy-mode.ts";
-import type { ControlPlaneSettings } from "./schema.ts";
+import type { ClusterDocument } from "./schema.ts";
 
 /** The container runtimes that a cluster can have. */
-export type Runtime = "docker" | "process" | "containerd";
+export type Runtime = NonNullable<ClusterDocument["runtime"]>;
 
-export type GrpcTransport = "builtin" | "grpc-js";
+/** The fields of the document that `buildSpec` converts, for example into nodes with addresses. */
+export const RESOLVED_FIELDS = [
+  "blank",
+  "cloud",
+  "controlPlanes",
+  "featureGates",
+  "flags",
+  "hollowNodePools",
+  "hollowNodes",
+  "name",
+  "networking",
+  "nodes",
+  "registry",
+  "upstream",
+  "workers",
+] as const;
+
+/** The fields that a spec takes from the document as they are, which includes any new one. */
+export type Settings = Omit<ClusterDocument, (typeof RESOLVED_FIELDS)[number]>;
 
 /**
- * Describes a cluster. The first `flotilla up` creates it, later ones may change it, and it is
- * stored in `<state>/cluster.json`.
+ * A cluster's document (see schema.ts) with its defaults, addresses and CIDRs filled in. The first
+ * `flotilla up` creates it, later ones may change it, and it is stored in `<state>/cluster.json`.
  */
-export interface ClusterSpec extends DistributionSpec {
+export interface ClusterSpec extends Settings, DistributionSpec {
   name: string;
   /** Control plane nodes first, then workers in the order in which they joined. */
   nodes: NodeSpec[];
@@ -37,9 +48,6 @@ export interface ClusterSpec extends DistributionSpec {
   runtime: Runtime;
   /** "fast" turns on the shortcuts in `failover.ts`. */
   failover: Failover;
-  /** The gRPC transport for etcd and flotilla.api.v1. Defaults to "builtin". */
-  grpcTransport?: GrpcTransport;
-  controlPlane?: ControlPlaneSettings;
   /** Where the control plane and the kubelets send their spans. Undefined if tracing is off. */
   tracing?: TracingSettings;
   /** The port on 127.0.0.1 at which the host connects to the API servers. */
@@ -48,8 +56,6 @@ export interface ClusterSpec extends DistributionSpec {
   servicesPort?: number;
   /** Port of the cluster's image registry on 127.0.0.1. Undefined if it has none. */
   registryPort?: number;
-  /** The NodePorts that are also open on 127.0.0.1, in ascending order. */
-  nodePorts?: number[];
   /** The address at which nodes reach the API servers' load balancer. */
   loadBalancer: string;
   dockerEndpoint: string;
@@ -61,8 +67,6 @@ export interface ClusterSpec extends DistributionSpec {
    * sets.
    */
   flags: ComponentFlags;
-  /** The resources of nodes that don't specify their own. */
-  nodeResources?: NodeResources;
   /**
    * Whether each node has a disk of its own, or only a directory on the host's. With "volumes", it
    * has a directory, but each claim is a disk image, as with "disk". This is decided when the
@@ -74,17 +78,10 @@ export interface ClusterSpec extends DistributionSpec {
    * host. It never changes.
    */
   deniesHostAccess?: true;
-  /** Set if nodes and pods reach nothing outside the cluster. It never changes. */
-  isolation?: Isolation;
   /** Why Docker's containers run outside the cgroups of their nodes, if they do. */
   dockerCgroupProblem?: string;
   /** The simulated cloud whose instances are the nodes, if any. */
   cloud?: CloudSpec;
-  /**
-   * Set if the cluster runs no pods itself, and distributes its objects to the clusters that have
-   * joined it.
-   */
-  federation?: true;
   /** Set if a user installs the pod network. Until then, nodes are NotReady. */
   disableDefaultCNI?: true;
   /** Set if the nodes start without a cluster, and users run kubeadm on them. It never changes. */
@@ -108,10 +105,7 @@ export interface ClusterSpec extends DistributionSpec {
   };
 }
 
-export interface Isolation {
-  /** The exceptions, in the syntax of `parseEgressRule`. */
-  allowedEgress: string[];
-}
+export type Isolation = NonNullable<ClusterDocument["isolation"]>;
 
 export interface CloudSpec {
   region: string;
@@ -145,7 +139,7 @@ export interface NodeSpec {
   /** The keys of `mounts` that pods can only read. */
   readOnlyMounts?: string[];
   ports?: PortMapping[];
-  /** They take precedence over `ClusterSpec.nodeResources`. `resourcesOf` combines both. */
+  /** They take precedence over `ClusterSpec.nodeResources`. `getResources` combines both. */
   resources?: NodeResources;
   /**
    * Set if the cloud created this node. Only the cloud removes it, and `flotilla up --workers`
@@ -160,11 +154,7 @@ export interface NodeSpec {
  * The size of a node, in Kubernetes quantities. Without one of these, the node may use as much as
  * the host has.
  */
-export interface NodeResources {
-  cpu?: string;
-  memory?: string;
-  disk?: string;
-}
+export type NodeResources = NonNullable<ClusterDocument["nodeResources"]>;
 
 /** Forwards a host port to a port on a node. */
 export interface PortMapping {
@@ -179,11 +169,12 @@ export class SpecError extends Error {
   override name = "SpecError";
 }
 
-const MAX_CONTROL_PLANES = 7;
+export const MAX_CONTROL_PLANES = 7;
 /** Workers have the addresses .21 to .199 of the node subnet. */
-const MAX_WORKERS = 179;
+export const MAX_WORKERS = 179;
 /** What one pod subnet has room for. Upstream supports 5,000 nodes. */
-const MAX_HOLLOW_NODES = 8192;
+export const MAX_HOLLOW_NODES = 8192;
+export const MAX_NODE_PORTS = 100;
 /** Beyond this, lease renewals alone would overload the control plane. */
 const MAX_RENEWALS_PER_SECOND = 1000;
 
@@ -196,10 +187,7 @@ export function validateSpec(spec: ClusterSpec): void {
   }
   checkCounts(listCreatedAs(spec, "control-plane").length, listCreatedAs(spec, "worker").length);
   checkHollowNodes(spec);
-  checkCapabilities(spec);
-  checkOwnNetwork(spec);
   if (spec.blank) checkBlankMounts(spec);
-  if (!getDistribution(spec).capabilities.ownManifests) checkUpstreamKubeadm(spec);
 }
 
 /** `kubeadm reset` empties these, and flotillad can't read a node's certificates through a mount. */
@@ -221,83 +209,11 @@ function checkBlankMounts({ nodes }: ClusterSpec): void {
   }
 }
 
-/** Upstream's kubeadm would ignore these settings. */
-function checkUpstreamKubeadm({
-  flags,
-  nodes,
-  failover,
-  controlPlane,
-  runtime,
-}: ClusterSpec): void {
-  const { relay: _, ...ofComponents } = flags;
-  const hasFlags =
-    Object.values(ofComponents).some((values) => Object.keys(values).length > 0) ||
-    nodes.some(({ kubeletFlags }) => kubeletFlags);
-
-  if (hasFlags || controlPlane || failover === "fast") {
-    throw new SpecError(
-      "with --blank and --upstream, the components get their flags, proxy mode and timing from kubeadm's configuration file",
-    );
-  }
-  if (runtime !== "process") throw new SpecError("--blank with --upstream needs --runtime process");
-}
-
-/** Blank nodes have no default pod network either. */
-function checkOwnNetwork(spec: ClusterSpec): void {
-  if (!spec.disableDefaultCNI) return;
-
-  const conflicts = {
-    "--cloud": spec.cloud,
-    "--federation": spec.federation,
-    ...(spec.blank && {
-      "--hollow-nodes": getHollowCount(spec) > 0,
-      "--tracing": spec.tracing,
-      IPv6: getFamilies(spec.network).includes("IPv6"),
-      "the labels and taints of a cluster file": spec.nodes.some(
-        ({ labels, taints }) => labels ?? taints,
-      ),
-    }),
-  };
-
-  const [option] = Object.entries(conflicts).find(([, isSet]) => isSet) ?? [];
-  if (!option) return;
-  throw new SpecError(
-    `${spec.blank ? "--blank" : "disableDefaultCNI"} can't be combined with ${option}`,
-  );
-}
-
-function checkCapabilities(spec: ClusterSpec): void {
-  const { grpcApi, builtInAddons, tracing, userspaceProxy } = getDistribution(spec).capabilities;
-  const conflicts = {
-    "--hollow-nodes": !grpcApi && getHollowCount(spec) > 0,
-    "--grpc-transport": !grpcApi && spec.grpcTransport,
-    "--cloud": !builtInAddons && spec.cloud,
-    "--federation": !builtInAddons && spec.federation,
-    "--tracing": !tracing && spec.tracing,
-    "--proxy-mode userspace": !userspaceProxy && getProxyMode(spec) === "userspace",
-  };
-
-  const [option] = Object.entries(conflicts).find(([, isSet]) => isSet) ?? [];
-  if (option) throw new SpecError(`${option} needs Flotilla's own components, not --upstream`);
-}
-
 function checkHollowNodes(spec: ClusterSpec): void {
   const count = getHollowCount(spec);
   if (count === 0) return;
   if (!(count > 0 && count <= MAX_HOLLOW_NODES)) {
     throw new SpecError(`${count} hollow nodes: use 0 to ${MAX_HOLLOW_NODES} in all pools`);
-  }
-
-  if (spec.cloud) {
-    throw new SpecError(
-      "hollow nodes can't be combined with --cloud, which would delete them because they have no instances",
-    );
-  }
-  if (spec.federation) {
-    throw new SpecError("a federation runs no pods itself, so it has no hollow nodes");
-  }
-  if (getFamilies(spec.network).includes("IPv6")) {
-    throw new SpecError("hollow nodes need networking.ipFamily: ipv4");
   }
 
   const renewalSeconds = nodeLeaseDurationSeconds(spec) / 4;

@@ -1,28 +1,32 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseClusterFile } from "./cluster-file.ts";
+import { planChange } from "./change.ts";
+import type { ClusterFlags } from "./gen/fields.ts";
 import { DEFAULT_NETWORK, getHostAddress } from "./network.ts";
-import { DEFAULT_TRACING, nodeTracing, requestedTracing } from "./tracing.ts";
-
-const fileWith = (text: string) =>
-  parseClusterFile(`kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n${text}`, "/");
+import { createSpec, parseUp } from "./testing/up.ts";
+import { DEFAULT_TRACING, nodeTracing } from "./tracing.ts";
 
 test("--tracing overrides the cluster file's endpoint, and a file without the field turns tracing off", () => {
-  const file = fileWith("tracing: {endpoint: 'a:1', samplingRatePerMillion: 0}");
-  assert.deepEqual(requestedTracing("b:2", file), { endpoint: "b:2", samplingRatePerMillion: 0 });
-  assert.deepEqual(requestedTracing("", fileWith("tracing: {}")), DEFAULT_TRACING);
-  assert.deepEqual(requestedTracing("on", undefined), DEFAULT_TRACING);
-  assert.equal(requestedTracing("", fileWith("")), "off");
-  assert.equal(requestedTracing("", undefined), undefined);
+  const file = "tracing: {endpoint: 'a:1', samplingRatePerMillion: 0}";
+  const before = createSpec({ tracing: "b:2" }, file);
+  assert.deepEqual(before.tracing, { endpoint: "b:2", samplingRatePerMillion: 0 });
+  assert.deepEqual(createSpec({ tracing: true }).tracing, DEFAULT_TRACING);
+
+  const update = (flags: ClusterFlags, fields?: string) =>
+    planChange(before, parseUp(flags, fields)).spec.tracing;
+  assert.deepEqual(update({}), before.tracing);
+  assert.deepEqual(update({}, "tracing: {}"), DEFAULT_TRACING);
+  assert.equal(update({}, ""), undefined);
+  assert.equal(update({ tracing: "off" }, file), undefined);
 });
 
 test("an invalid endpoint is rejected", () => {
   assert.throws(
-    () => requestedTracing("jaeger", undefined),
+    () => parseUp({ tracing: "jaeger" }),
     /--tracing "jaeger": the endpoint must be HOST:PORT/,
   );
   assert.throws(
-    () => fileWith("tracing: {endpoint: 'https://jaeger'}"),
+    () => parseUp({}, "tracing: {endpoint: 'https://jaeger'}"),
     /tracing.endpoint: .*must be HOST:PORT/,
   );
 });

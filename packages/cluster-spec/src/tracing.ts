@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
-import { endpointProblem, MILLION, type TracingSettings } from "@flotilla/tracing/settings.ts";
+import { MILLION, type TracingSettings } from "@flotilla/tracing/settings.ts";
 import { stringify } from "yaml";
 import type { ComponentName } from "./flags.ts";
 import type { NodeLayout } from "./layout.ts";
 import { getHostAddress, HOST_NAME } from "./network.ts";
-import { type ClusterSpec, SpecError } from "./spec.ts";
+import type { ClusterSpec } from "./spec.ts";
 
 type TracedSpec = Pick<ClusterSpec, "tracing" | "network">;
 
@@ -14,33 +14,6 @@ export const DEFAULT_TRACING: TracingSettings = {
   endpoint: `${HOST_NAME}:4317`,
   samplingRatePerMillion: MILLION,
 };
-
-/**
- * Combines `flotilla up --tracing` and the cluster file. As with flags, a file without the field
- * turns tracing off.
- * @param option an endpoint, "on", "off", or "" if it isn't given
- * @returns undefined if neither is given, so that the cluster's setting stays
- * @throws SpecError
- */
-export function requestedTracing(
-  option: string,
-  file: { tracing?: TracingSettings } | undefined,
-): TracingSettings | "off" | undefined {
-  if (option === "") return file && (file.tracing ?? "off");
-  if (option === "off") return option;
-  const settings = {
-    ...DEFAULT_TRACING,
-    ...file?.tracing,
-    ...(option === "on" ? {} : { endpoint: option }),
-  };
-  const problem = endpointProblem(settings.endpoint);
-  if (problem) {
-    throw new SpecError(
-      `--tracing "${option}": the endpoint ${problem}. Use --tracing=off to turn tracing off`,
-    );
-  }
-  return settings;
-}
 
 /** The static pods that read `tracingFile`. */
 export const READS_TRACING_FILE: readonly string[] = [

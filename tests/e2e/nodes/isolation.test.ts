@@ -15,7 +15,7 @@ import { startRegistry } from "@flotilla/oci/testing/registry.ts";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { claimDirectory } from "@flotilla/process/owned-directory.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
-import { ClusterConfig, ControlService } from "@flotilla/rpc/control";
+import { type ClusterFile, ControlService } from "@flotilla/rpc/control";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";
@@ -58,7 +58,10 @@ async function startCanary(t: TestContext) {
 }
 
 /** `flotilla up` has no flag for isolation, so this calls flotillad. Returns its process. */
-async function createIsolated(cluster: TestCluster, options: Partial<ClusterConfig>) {
+async function createIsolated(
+  cluster: TestCluster,
+  { file, allowedEgress = [] }: { file?: ClusterFile; allowedEgress?: string[] },
+) {
   const layout = clusterLayout(join(cluster.stateDir, cluster.name));
   claimDirectory(layout.state, CLUSTER_DIRECTORY);
   await ok("chown", ["-R", String(cluster.uid ?? 0), cluster.stateDir]);
@@ -71,16 +74,18 @@ async function createIsolated(cluster: TestCluster, options: Partial<ClusterConf
   });
   await eventually("flotillad listens", () => acceptsConnections(layout.controlSocket));
 
-  const config = ClusterConfig.create({
+  const patch = JSON.stringify({
     name: cluster.name,
     controlPlanes: 1,
     workers: 1,
     runtime: "process",
-    isolated: true,
-    ...options,
+    isolation: { allowedEgress },
   });
   await cluster.withControl(async (control) => {
-    const progress = control.replies(ControlService.up, { config, timeoutMs: 600_000 });
+    const progress = control.replies(ControlService.up, {
+      cluster: { file, patch },
+      timeoutMs: 600_000,
+    });
     for await (const _ of progress);
   });
   // This writes the kubeconfig, and must not end the isolation.
@@ -152,7 +157,7 @@ for (const { who, uid, skip } of [{ who: "root", uid: undefined, skip: false }, 
     const allowed = await startCanary(t);
     const blocked = await startCanary(t);
     const { daemon, layout } = await createIsolated(cluster, {
-      configFile: DUAL_STACK,
+      file: { text: DUAL_STACK, dir: "/" },
       allowedEgress: [`${HOST}:${allowed.port}`],
     });
     await runPods(t, cluster);

@@ -14,7 +14,7 @@ import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
 import { directServer } from "@flotilla/forwarding/tunnel.ts";
 import type { BaseDeps, Component } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
-import { ClusterConfig, ControlService, type StatusReply } from "@flotilla/rpc/control";
+import { ClusterSummary, ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { parse } from "yaml";
 import { PKI } from "../certificates.ts";
 import { expiryAdvice } from "../certs.ts";
@@ -160,15 +160,8 @@ function statusOf(
   failover: Failover,
 ): Omit<StatusReply, "warnings"> {
   const nodes = buildNodeStatuses(snapshot.nodes);
-  const controlPlanes = nodes.filter(({ role }) => role === "control-plane").length;
   return {
-    config: ClusterConfig.create({
-      name: "kubernetes",
-      controlPlanes,
-      workers: nodes.length - controlPlanes,
-      failover,
-      apiPort: 6443,
-    }),
+    config: ClusterSummary.create({ name: "kubernetes", failover }),
     state: "running",
     server,
     nodes,

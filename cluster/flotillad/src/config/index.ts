@@ -1,9 +1,9 @@
-/** Turns a `flotilla up` request into a cluster spec, and stores it. Start with `up-request.ts`. */
+/** Checks a `flotilla up` request, and stores a cluster's state. Start with `up-request.ts`. */
 
+export { checkFlags } from "./check-flags.ts";
 export { type DownCause, type DownNodes, findDownByUser, recordDown } from "./down-nodes.ts";
 export { listNewMounts, requireHostAccess } from "./host-access.ts";
 export { hasNodePrograms, installRelease } from "./install-release.ts";
-export { loadClusterFile } from "./load-cluster-file.ts";
 export {
   dialRegistries,
   persistProxies,
@@ -21,4 +21,4 @@ export {
   type ServicePort,
   writeState,
 } from "./state-file.ts";
-export { checkFlags, initialSpec, parseUpRequest } from "./up-request.ts";
+export { loadClusterFile, type ParsedRequest, parseUpRequest } from "./up-request.ts";

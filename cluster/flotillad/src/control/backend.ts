@@ -31,7 +31,7 @@ export function controlBackend(daemon: Daemon, dashboard: Dashboard): ControlBac
         : reply;
     },
     leader: (component) => daemon.cluster().leader(component),
-    up: (config, options) => daemon.up(config, options),
+    up: (request, options) => daemon.up(request, options),
     start: (node, timeoutMs, steps) => daemon.start(node, timeoutMs, steps),
     stop: (node, steps) => daemon.stop(node, steps),
     async *logs({ target, tailLines, follow, previous }, signal) {

@@ -50,13 +50,17 @@ export function snapshotHandlers(daemon: Daemon): Handlers<typeof ControlService
       return {};
     }),
     clone: streamHandler((request, send, canceled) => {
-      if (!request.config) throw new UsageError("config is missing");
-      return daemon.up(request.config, {
+      if (!request.cluster) throw new UsageError("cluster is missing");
+      return daemon.up(request.cluster, {
         timeoutMs: request.timeoutMs,
         discard: request.discard,
         steps: new Steps(clock, send),
         canceled,
-        source: { path: request.path, allowHostAccess: request.config.allowHostAccess, canceled },
+        source: {
+          path: request.path,
+          allowHostAccess: request.cluster.allowHostAccess === true,
+          canceled,
+        },
       });
     }),
   };

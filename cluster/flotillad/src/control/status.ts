@@ -2,15 +2,15 @@ import { Events, isConditionTrue, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import {
   activeShortcuts,
+  type ClusterSpec,
   getDistribution,
   getNodeAddresses,
   getProxyMode,
   getRole,
-  listCreatedAs,
   nodeAddress,
 } from "@flotilla/cluster-spec";
 import { describeComponents } from "@flotilla/control/nodes.ts";
-import type { CloudNode, StatusReply } from "@flotilla/rpc/control";
+import type { CloudNode, ClusterSummary, StatusReply } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
 import { listRestoreWarnings } from "../config/index.ts";
 import { fullDiskWarnings } from "./full-disk.ts";
@@ -31,7 +31,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
   const { spec } = cluster;
   const knowsProxy = !spec.federation && getDistribution(spec).capabilities.ownManifests;
   return {
-    config: describeConfig(cluster),
+    config: summarizeSpec(spec),
     state: cluster.state.desired,
     server: `https://127.0.0.1:${spec.apiPort}`,
     nodes: [
@@ -72,59 +72,20 @@ export const cloudInstances = (cluster: Cluster): CloudNode[] =>
     };
   });
 
-export function describeConfig(cluster: Cluster): StatusReply["config"] {
-  const { spec } = cluster;
-  const upstream = getDistribution(spec).releases[0]?.version ?? "";
-  const {
-    name,
-    runtime,
-    failover,
-    apiPort,
-    servicesPort = 0,
-    dockerEndpoint,
-    grpcTransport = "builtin",
-  } = spec;
-
-  const controlPlanes = listCreatedAs(spec, "control-plane").length;
-  const workers = listCreatedAs(spec, "worker").length;
-  const flags = Object.entries(spec.flags).flatMap(([component, values]) =>
-    Object.entries(values).map(([name, value]) => ({ component, name, value, remove: false })),
-  );
-  const cloudZones = spec.cloud?.zones ?? [];
-  const tracing = spec.tracing?.endpoint ?? "";
-  const registry = String(spec.registryPort ?? "");
-  const nodePorts = spec.nodePorts?.length ? `${spec.nodePorts[0]}-${spec.nodePorts.at(-1)}` : "";
-
-  const extra = {
-    tracing,
-    registry,
-    nodePorts,
-    noInstall: false,
-    allowHostAccess: false,
-    configFile: "",
-    configDir: "",
-    flags,
-    upstream,
-    cloudZones,
-    federation: spec.federation === true,
-    blank: spec.blank !== undefined,
-    isolated: spec.isolation !== undefined,
-    allowedEgress: spec.isolation?.allowedEgress ?? [],
-  };
-  const nodeResources = { ...spec.nodeResources };
-
+function summarizeSpec(spec: ClusterSpec): ClusterSummary {
+  const { name, runtime, failover, dockerEndpoint, servicesPort, registryPort } = spec;
   return {
     name,
-    controlPlanes,
-    workers,
     runtime,
     failover,
-    apiPort,
-    servicesPort,
     dockerEndpoint,
-    grpcTransport,
-    nodeResources,
-    ...extra,
+    servicesPort,
+    registryPort,
+    upstream: getDistribution(spec).releases[0]?.version,
+    blank: spec.blank !== undefined,
+    flags: Object.entries(spec.flags).flatMap(([component, values]) =>
+      Object.entries(values).map(([name, value]) => ({ component, name, value })),
+    ),
   };
 }
 

@@ -6,19 +6,13 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { seededRandom, silentLogger, untilAborted } from "@flotilla/base";
-import { clusterLayout } from "@flotilla/cluster-spec";
+import { buildSpec, clusterLayout } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { DataLossError } from "@flotilla/control/errors.ts";
-import { ClusterConfig } from "@flotilla/rpc/control";
 import { NodeAgentService } from "@flotilla/rpc/node";
 import { FakeClock } from "@flotilla/testing";
 import type { Cluster, LaunchOptions } from "../cluster/index.ts";
-import {
-  type ClusterState,
-  initialSpec,
-  type PendingOperation,
-  writeState,
-} from "../config/index.ts";
+import { type ClusterState, type PendingOperation, writeState } from "../config/index.ts";
 import { DamagedFileError } from "../errors.ts";
 import type { ClusterFaults } from "../faults/index.ts";
 import type { Permit } from "../gate/index.ts";
@@ -26,8 +20,8 @@ import { Restore, SnapshotStore } from "../snapshots/index.ts";
 import type { DaemonDeps } from "./context.ts";
 import { Daemon } from "./daemon.ts";
 
-const config = ClusterConfig.create({ name: "a", workers: -1 });
-const spec = initialSpec(config, { flags: [], controlPlanes: 1, workers: 0 }, "process");
+const request = { patch: JSON.stringify({ name: "a" }) };
+const spec = buildSpec({ name: "a", runtime: "process", controlPlanes: 1, workers: 0 });
 const { signal: canceled } = new AbortController();
 
 const BRING_UP = [
@@ -166,7 +160,7 @@ function setUp(t: TestContext, saved?: Partial<ClusterState>) {
 
   const steps = new Steps(clock, () => {});
   const up = ({ discard = false } = {}) =>
-    daemon.up(config, { timeoutMs: 0, discard, steps, canceled });
+    daemon.up(request, { timeoutMs: 0, discard, steps, canceled });
   const restore = ({ discard = false } = {}) =>
     daemon.restoreSnapshot(
       { name: "base", timeoutMs: 0, discard, inPlace: false, namespace: "" },
@@ -255,7 +249,7 @@ test("cloning again neither replaces data nor grants access to the host", async 
     spec: { ...spec, deniesHostAccess: true },
   });
   const clone = (path: string, allowHostAccess = false) =>
-    daemon.up(config, {
+    daemon.up(request, {
       timeoutMs: 0,
       steps,
       canceled,

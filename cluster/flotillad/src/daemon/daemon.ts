@@ -3,8 +3,8 @@ import { dirname, join } from "node:path";
 import { Backoff, errorMessage, Mutex, sleep } from "@flotilla/base";
 import {
   awaitsInit,
-  type ChangeRequest,
   type ClusterSpec,
+  checkConflicts,
   getDistribution,
   type Layout,
   SpecError,
@@ -14,7 +14,7 @@ import {
 import { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type {
-  ClusterConfig,
+  ClusterRequest,
   ExportForTemporaryRequest,
   ExportSnapshotRequest,
   KubeconfigReply,
@@ -25,7 +25,13 @@ import type {
 } from "@flotilla/rpc/control";
 import { contextName } from "../certificates/index.ts";
 import type { Cluster } from "../cluster/index.ts";
-import { type ClusterState, isRestoring, parseUpRequest, readState } from "../config/index.ts";
+import {
+  type ClusterState,
+  isRestoring,
+  type ParsedRequest,
+  parseUpRequest,
+  readState,
+} from "../config/index.ts";
 import { DISK_FULL_BYTES } from "../doctor/index.ts";
 import { DamagedFileError } from "../errors.ts";
 import type { ClusterFaults } from "../faults/index.ts";
@@ -92,11 +98,6 @@ interface CommandRequest {
 interface UpOptions extends Call, CommandRequest {
   /** What a new cluster is cloned from. */
   source?: CloneSource;
-}
-
-interface UpRequest {
-  config: ClusterConfig;
-  requested: ChangeRequest;
 }
 
 const RESUME_RETRY = { initialMs: 200, maxMs: 5000 };
@@ -265,12 +266,12 @@ export class Daemon {
   }
 
   /** Creates, clones or updates the cluster. Resolves when it is ready. */
-  up(config: ClusterConfig, options: UpOptions): Promise<void> {
+  up(received: ClusterRequest, options: UpOptions): Promise<void> {
     const { steps, source } = options;
     return this.runCommand("up", options, options, async (command) => {
       try {
-        const request = { config, requested: await parseUpRequest(config) };
-        for (const note of request.requested.file?.notes ?? []) steps.info(note);
+        const request = await parseUpRequest(received);
+        for (const note of request.notes) steps.info(note);
 
         if (this.current) {
           await this.update(request, source, command);
@@ -287,26 +288,26 @@ export class Daemon {
     });
   }
 
-  private async create(request: UpRequest, startup: Startup): Promise<void> {
+  private async create(request: ParsedRequest, startup: Startup): Promise<void> {
     this.saveNewCluster({ spec: await this.createSpec(request, startup.steps) });
     await bringUp(this.context(), startup);
   }
 
   private async update(
-    request: UpRequest,
+    request: ParsedRequest,
     source: CloneSource | undefined,
     command: Command,
   ): Promise<void> {
     const context = this.context();
     const { cluster } = context;
     if (source) {
-      requireSameSource(cluster, request.config.name, source);
+      requireSameSource(cluster, source);
       command.steps.info("The cluster exists, so it keeps its data");
     }
 
     // The changes apply to the spec that a pending operation leaves.
     await finishPending(context, command);
-    const requested = this.adaptToDriver(request.requested);
+    const requested = this.admit(request);
     const toRemove = await this.host.updateSpec(cluster, this.deps, { ...command, requested });
 
     const remove = () => drainAndRemoveNodes(context, toRemove, command);
@@ -315,11 +316,15 @@ export class Daemon {
   }
 
   /** A clone is a new cluster that begins with a committed restore. */
-  private async clone(request: UpRequest, source: CloneSource, startup: Startup): Promise<void> {
+  private async clone(
+    request: ParsedRequest,
+    source: CloneSource,
+    startup: Startup,
+  ): Promise<void> {
     const { steps } = startup;
     const { name, spec, chaos } = await importSnapshot(this.snapshots, source, {
-      requested: request.requested,
-      plan: (requested) => this.createSpec({ ...request, requested }, steps),
+      requested: request,
+      plan: (requested) => this.createSpec(requested, steps),
       steps,
     });
     const pending = { kind: "restore", snapshot: name } as const;
@@ -329,10 +334,9 @@ export class Daemon {
     await finishAndBringUp(this.context(), restore, startup);
   }
 
-  private createSpec({ config, requested }: UpRequest, steps: Steps): Promise<ClusterSpec> {
+  private createSpec(request: ParsedRequest, steps: Steps): Promise<ClusterSpec> {
     return this.host.createSpec(this.layout, this.deps, {
-      config,
-      requested: this.adaptToDriver(requested),
+      requested: this.admit(request),
       rangeClaims: this.rangeClaims,
       steps,
     });
@@ -666,10 +670,11 @@ export class Daemon {
     return { steps, timeoutMs: timeoutMs || DEFAULT_TIMEOUT_MS, signal: this.starting.signal };
   }
 
-  private adaptToDriver(requested: ChangeRequest): ChangeRequest {
-    return this.deps.driver.capabilities.managesNodes
-      ? requested
-      : forContainers(requested, this.current);
+  /** Refuses options that can't be combined, and adapts the request to the driver. */
+  private admit(request: ParsedRequest): ParsedRequest {
+    const isCompose = !this.deps.driver.capabilities.managesNodes;
+    checkConflicts(request, { current: this.current?.spec, isCompose });
+    return isCompose ? forContainers(request, this.current) : request;
   }
 
   /**
@@ -693,7 +698,8 @@ function requireInit(spec: ClusterSpec): void {
 }
 
 /** `flotilla up --from` may be repeated, but it never replaces a cluster's data. */
-function requireSameSource(cluster: Cluster, name: string, source: CloneSource): void {
+function requireSameSource(cluster: Cluster, source: CloneSource): void {
+  const { name } = cluster.spec;
   if (source.path !== cluster.state.clonedFrom) {
     throw new SpecError(`cluster "${name}" exists; give the clone another --name`);
   }

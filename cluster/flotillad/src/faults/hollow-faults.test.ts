@@ -2,20 +2,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { hollowPool } from "@flotilla/api/hollow.ts";
 import { silentLogger } from "@flotilla/base";
+import { buildSpec } from "@flotilla/cluster-spec";
 import { type Fault, NetworkFault, StressFault } from "@flotilla/rpc/control";
 import type { HollowState } from "@flotilla/rpc/hollow";
 import { FakeClock } from "@flotilla/testing";
-import { type ClusterState, initialSpec } from "../config/index.ts";
+import type { ClusterState } from "../config/index.ts";
 import { HollowNodes } from "../nodes/index.ts";
 import { splitFault } from "./hollow-faults.ts";
 
 async function setUp() {
   const clock = new FakeClock();
-  const spec = initialSpec(
-    { name: "test", dockerEndpoint: "" },
-    { flags: [], hollowNodes: 1000 },
-    "process",
-  );
+  const spec = buildSpec({ name: "test", runtime: "process", hollowNodes: 1000 });
   const state: ClusterState = { spec, desired: "running", down: [], forwards: [] };
 
   const sent: HollowState[] = [];

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
+  buildSpec,
   type ClusterSpec,
+  createPatchFromFlags,
   DEFAULT_NETWORK,
   defaultNodes,
   getResources,
@@ -37,7 +39,7 @@ const fileWith = (resources: string) =>
   parseClusterFile(
     `{kind: Cluster, apiVersion: flotilla.dev/v1alpha1, nodes: [{role: control-plane}, {role: worker, resources: ${resources}}]}`,
     "/",
-  );
+  ).document;
 
 test("resources that can't be enforced are refused with the reason", () => {
   check({ nodeResources: { cpu: "4", memory: "8Gi", disk: "1Gi" } })();
@@ -74,7 +76,7 @@ test("resources that can't be enforced are refused with the reason", () => {
     /Docker keeps containers' files on the host's disk/,
   );
   assert.throws(
-    check({ ...ROOTLESS, nodes: fileWith("{disk: 1Gi}").nodes }),
+    check({ ...ROOTLESS, nodes: buildSpec(fileWith("{disk: 1Gi}")).nodes }),
     /worker1: resources.disk 1Gi: .* loop devices need root/,
   );
   assert.throws(
@@ -101,8 +103,7 @@ test("a node's own resources take precedence, CPU and memory can change, and its
   const sizes = (spec: ClusterSpec) => spec.nodes.map((node) => getResources(spec, node));
   const first = planChange(SPEC, {
     file: fileWith("{cpu: 0.5}"),
-    nodeResources: { cpu: "2", memory: "1Gi" },
-    flags: [],
+    patch: { nodeResources: { cpu: "2", memory: "1Gi" } },
   });
   assert.deepEqual(first.refused, []);
   assert.deepEqual(sizes(first.spec), [
@@ -110,10 +111,10 @@ test("a node's own resources take precedence, CPU and memory can change, and its
     { cpu: "0.5", memory: "1Gi" },
   ]);
   assert.deepEqual(
-    sizes(planChange(first.spec, { nodeResources: { memory: "no-limit" }, flags: [] }).spec),
+    sizes(planChange(first.spec, { patch: createPatchFromFlags({ memory: "no-limit" }) }).spec),
     [{ cpu: "2" }, { cpu: "0.5" }],
   );
-  assert.deepEqual(planChange(SPEC, { file: fileWith("{disk: 1Gi}"), flags: [] }).refused, [
+  assert.deepEqual(planChange(SPEC, { file: fileWith("{disk: 1Gi}"), patch: {} }).refused, [
     "the disk size of worker1 is not set and cannot become 1Gi",
   ]);
 });

@@ -3,11 +3,11 @@ import { availableParallelism, totalmem } from "node:os";
 import { quantityMilliValue, quantityValue } from "@flotilla/api";
 import {
   type ClusterSpec,
+  getFlagName,
   getResources,
   type Layout,
   type NodeSpec,
   quantityProblem,
-  RESOURCE_FLAGS,
   RESOURCE_NAMES,
   type ResourceName,
   SpecError,
@@ -112,7 +112,7 @@ export function checkResources(spec: ClusterSpec, host: ResourceHost): void {
         quantityProblem(name, amount, node.role) ?? enforcementProblem(spec, host, name, amount);
       const source =
         node.resources?.[name] === undefined
-          ? RESOURCE_FLAGS[name]
+          ? getFlagName(`nodeResources.${name}`)
           : `${node.name}: resources.${name}`;
       if (problem) throw new SpecError(`${source} ${amount}: ${problem}`);
     }

@@ -10,15 +10,15 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { errorMessage, unlessErrorCode, zip } from "@flotilla/base";
 import {
-  type ChangeRequest,
-  type ClusterFile,
+  type ClusterDocument,
   type ClusterSpec,
+  checkConflicts,
   getNodeAddresses,
-  listControlPlanes,
-  listCreatedAs,
   nodeLayout,
+  pickExported,
   SpecError,
 } from "@flotilla/cluster-spec";
 import { isComponentImage } from "@flotilla/cluster-spec/manifests/index.ts";
@@ -27,7 +27,7 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { removeTree } from "@flotilla/process";
 import { formatKeyLines, parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
 import { loadCas } from "../certificates/index.ts";
-import { loadClusterFile, requireHostAccess } from "../config/index.ts";
+import { loadClusterFile, type ParsedRequest, requireHostAccess } from "../config/index.ts";
 import { DESCRIPTION, MANIFEST } from "./archive/format.ts";
 import { clonedKeys } from "./cloned-keys.ts";
 import type { SnapshotDeps } from "./deps.ts";
@@ -52,8 +52,8 @@ export interface CloneSource {
 }
 
 interface ImportOptions {
-  requested: ChangeRequest;
-  plan: (request: ChangeRequest) => Promise<ClusterSpec>;
+  requested: ParsedRequest;
+  plan: (request: ParsedRequest) => Promise<ClusterSpec>;
   steps: Steps;
 }
 
@@ -185,18 +185,8 @@ async function unpack(
 
   // Whether the mounts exist isn't checked until the file is trusted.
   const file = await loadClusterFile(exported.cluster, "/", () => true);
-  if (
-    !file.nodes ||
-    file.cloud ||
-    file.hollowPools ||
-    file.tracing ||
-    file.upstream ||
-    file.runtime ||
-    file.apiPort ||
-    file.servicesPort ||
-    file.registry ||
-    file.nodes.some(({ ports }) => ports)
-  ) {
+  const hasHostPorts = file.nodes?.some(({ extraPortMappings }) => extraPortMappings);
+  if (!file.nodes || hasHostPorts || !isDeepStrictEqual(file, pickExported(file))) {
     throw new Error("its cluster has settings that no export has");
   }
 
@@ -225,38 +215,30 @@ function summarize(reasons: readonly string[]): string[] {
  * @throws SpecError if they contradict
  */
 export function cloneRequest(
-  requested: ChangeRequest,
-  file: ClusterFile,
+  requested: ParsedRequest,
+  file: ClusterDocument,
   hasFixedResources: boolean,
-): ChangeRequest {
-  const { nodes = [] } = file;
-  const counts = {
-    controlPlanes: listControlPlanes({ nodes }).length,
-    workers: listCreatedAs({ nodes }, "worker").length,
-  };
+): ParsedRequest {
+  checkConflicts(requested, { isClone: true });
 
-  const conflicts = {
-    "--config": requested.file,
-    "--cloud": requested.cloud,
-    "--federation": requested.federation,
-    "--upstream": requested.upstream,
-    [`--runtime ${requested.runtime}`]: (requested.runtime ?? "process") !== "process",
-    [`--control-planes ${requested.controlPlanes}`]:
-      (requested.controlPlanes ?? counts.controlPlanes) !== counts.controlPlanes,
-    [`--workers ${requested.workers}`]: (requested.workers ?? counts.workers) !== counts.workers,
-  };
-  const [option] = Object.entries(conflicts).find(([, isSet]) => isSet) ?? [];
-  if (option) {
-    const has = `${counts.controlPlanes} control plane node(s), ${counts.workers} worker(s) and the process runtime`;
-    throw new SpecError(`${option} can't be combined with --from: the snapshot has ${has}`);
+  const { nodes = [] } = file;
+  const { controlPlanes, workers, ...patch } = requested.patch;
+  const counts = [
+    { flag: "--control-planes", role: "control-plane", wanted: controlPlanes },
+    { flag: "--workers", role: "worker", wanted: workers },
+  ];
+  for (const { flag, role, wanted } of counts) {
+    const saved = nodes.filter((node) => node.role === role).length;
+    if ((wanted ?? saved) !== saved) {
+      throw new SpecError(
+        `${flag} ${wanted} can't be combined with --from: the snapshot has ${saved} ${role} node(s)`,
+      );
+    }
   }
 
   return {
     ...requested,
-    runtime: "process",
-    controlPlanes: undefined,
-    workers: undefined,
-    grpcTransport: requested.grpcTransport ?? file.grpcTransport,
+    patch: { ...patch, runtime: "process" },
     // Compose sizes its containers itself.
     file: hasFixedResources
       ? { ...file, nodes: nodes.map(({ resources: _, ...node }) => node) }

@@ -4,12 +4,10 @@ import { readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import { choice, list, object } from "@flotilla/api/custom/schema-parts.ts";
 import {
   type ClusterSpec,
-  COMPONENTS,
-  type ComponentName,
-  getFamilies,
   getResources,
   type NodeSpec,
-  rangesText,
+  pickExported,
+  toDocument,
 } from "@flotilla/cluster-spec";
 import type { ProcessImage } from "@flotilla/cri/images.ts";
 import { DESCRIPTION } from "./archive/format.ts";
@@ -96,29 +94,15 @@ export function imageSettings({
  * clone takes from its own host.
  */
 export function formatClusterFile(spec: ClusterSpec): string {
-  const { failover, grpcTransport, controlPlane, network } = spec;
-  const families = getFamilies(network);
-  const flags = Object.entries(spec.flags).map(([name, values]) => [
-    COMPONENTS[name as ComponentName].field,
-    values,
-  ]);
   return JSON.stringify({
     apiVersion: "flotilla.dev/v1alpha1",
     kind: "Cluster",
-    failover,
-    grpcTransport,
-    controlPlane,
-    networking: {
-      ipFamily: families.length > 1 ? "dual" : families.join().toLowerCase(),
-      podSubnet: rangesText(network, "podSubnet"),
-      serviceSubnet: rangesText(network, "serviceSubnet"),
-    },
-    flags: Object.fromEntries(flags),
-    nodes: spec.nodes.map((node) => nodeOf(spec, node)),
+    ...pickExported(toDocument(spec)),
+    nodes: spec.nodes.map((node) => describeNode(spec, node)),
   });
 }
 
-function nodeOf(spec: ClusterSpec, node: NodeSpec): object {
+function describeNode(spec: ClusterSpec, node: NodeSpec): object {
   const { name, role, labels, kubeletFlags, mounts, readOnlyMounts = [] } = node;
   const resources = getResources(spec, node);
   return {

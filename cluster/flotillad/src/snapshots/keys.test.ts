@@ -186,7 +186,7 @@ test("a cluster's mounts and flags are reported", () => {
     flags: { apiServer: { "audit-log-path": "/x" } },
     nodes,
   };
-  assert.deepEqual(clusterHostAccess(parseClusterFile(JSON.stringify(document), "/")), [
+  assert.deepEqual(clusterHostAccess(parseClusterFile(JSON.stringify(document), "/").document), [
     "kube-apiserver: the flag --audit-log-path",
     "a writable mount of / at /host on cp1",
     "the kubelet of cp1: the flag --config",

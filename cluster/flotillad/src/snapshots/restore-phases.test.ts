@@ -5,11 +5,11 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { type ClusterSpec, clusterLayout, type NodeSpec } from "@flotilla/cluster-spec";
+import { buildSpec, type ClusterSpec, clusterLayout, type NodeSpec } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { FakeClock } from "@flotilla/testing";
 import type { Cluster } from "../cluster/index.ts";
-import { type ClusterState, initialSpec, type PendingOperation } from "../config/index.ts";
+import type { ClusterState, PendingOperation } from "../config/index.ts";
 import { Gate } from "../gate/index.ts";
 import type { SnapshotDeps } from "./deps.ts";
 import { Restore } from "./restore.ts";
@@ -21,11 +21,7 @@ const clock = new FakeClock();
 const steps = new Steps(clock, () => {});
 
 const createSpec = (workers: number) =>
-  initialSpec(
-    { name: "a", dockerEndpoint: "" },
-    { flags: [], controlPlanes: 1, workers },
-    "process",
-  );
+  buildSpec({ name: "a", runtime: "process", controlPlanes: 1, workers });
 
 /** The cluster lists what is done to it in `events`. An event that is in `failures` fails once. */
 function setUp(t: TestContext, { workers = 0, savedWorkers = 0 } = {}) {

@@ -6,12 +6,11 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import { seededRandom, silentLogger, untilAborted } from "@flotilla/base";
-import { clusterLayout } from "@flotilla/cluster-spec";
+import { buildSpec, clusterLayout } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { systemClock } from "@flotilla/process";
 import { NodeAgentService } from "@flotilla/rpc/node";
 import type { Cluster } from "../cluster/index.ts";
-import { initialSpec } from "../config/index.ts";
 import { verifyManifest, writeManifest } from "./archive/manifest.ts";
 import { importSnapshot } from "./clone.ts";
 import type { SnapshotDeps } from "./deps.ts";
@@ -42,11 +41,7 @@ async function setUp(t: TestContext) {
   );
   const install = { node: process.execPath, dist: dir, path: "" };
   const layout = clusterLayout(join(dir, "state"));
-  const spec = initialSpec(
-    { name: "a", dockerEndpoint: "" },
-    { flags: [], controlPlanes: 1, workers: 0 },
-    "process",
-  );
+  const spec = buildSpec({ name: "a", runtime: "process", controlPlanes: 1, workers: 0 });
 
   const store = new SnapshotStore(layout.snapshots, install);
   const volume = join(store.paths("base").node("cp1"), "var/lib/volumes/data");
@@ -141,7 +136,7 @@ test("what is damaged is neither restored, exported nor imported", async (t) => 
   const importing = importSnapshot(
     deps,
     { path, allowHostAccess: false, canceled: signal },
-    { requested: { flags: [] }, plan: () => assert.fail(), steps },
+    { requested: { patch: {} }, plan: () => assert.fail(), steps },
   );
   await assert.rejects(importing, /is damaged: ".*data\/file" has changed/);
 
@@ -236,13 +231,12 @@ test("a temporary clone has no more access to the host than its original", async
   const path = join(dir, "export");
   await exportRunningCluster(deps, cluster, { file: path, steps, canceled: signal });
 
-  const plan = async () =>
-    initialSpec({ name: "b", dockerEndpoint: "" }, { flags: [], workers: 0 }, "process");
+  const plan = async () => buildSpec({ name: "b", runtime: "process", workers: 0 });
   const driver = { capabilities: { managesNodes: true } } as SnapshotDeps["driver"];
   const imported = await importSnapshot(
     { ...deps, driver, random: seededRandom(1) },
     { path, allowHostAccess: true, canceled: signal },
-    { requested: { flags: [] }, plan, steps },
+    { requested: { patch: {} }, plan, steps },
   );
   assert.equal(imported.spec.deniesHostAccess, true);
 });

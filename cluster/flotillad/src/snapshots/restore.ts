@@ -9,7 +9,6 @@ import { type Namespace, Namespaces, type PersistentVolume, type Pod } from "@fl
 import { type Clock, withTimeout } from "@flotilla/base";
 import {
   type ClusterSpec,
-  changeHostPorts,
   getResources,
   getRole,
   listControlPlanes,
@@ -69,15 +68,13 @@ export function restoredSpec(
   const added = keepsNodes
     ? current.nodes.filter((node) => !saved.nodes.some(({ name }) => name === node.name))
     : [];
-  const ports = {
-    registry: current.registryPort ?? ("off" as const),
-    nodePorts: current.nodePorts,
-  };
   return {
-    ...changeHostPorts(saved, ports),
+    ...saved,
     nodes: [...saved.nodes, ...added],
     apiPort: current.apiPort,
     servicesPort: current.servicesPort,
+    registryPort: current.registryPort,
+    nodePorts: current.nodePorts ?? saved.nodePorts,
     ...(current.isolation && { isolation: current.isolation }),
     ...(current.deniesHostAccess && { deniesHostAccess: true }),
   };

@@ -5,13 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { untilAborted } from "@flotilla/base";
-import { type ClusterSpec, clusterLayout } from "@flotilla/cluster-spec";
+import { buildSpec, type ClusterSpec, clusterLayout } from "@flotilla/cluster-spec";
 import { parseClusterFile } from "@flotilla/cluster-spec/cluster-file.ts";
 import { Steps } from "@flotilla/control";
 import { createClusterCas } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { stringify } from "yaml";
-import { initialSpec } from "../config/index.ts";
 import type { NodeHandle } from "../nodes/index.ts";
 import { prepareNode } from "../nodes/prepare.ts";
 import { packArchive } from "./archive/pack.ts";
@@ -31,11 +30,7 @@ function scratch(t: TestContext): string {
 }
 
 const specOf = (file: string, more = {}): ClusterSpec =>
-  initialSpec(
-    { name: "a", dockerEndpoint: "" },
-    { flags: [], file: parseClusterFile(file, "/"), ...more },
-    "process",
-  );
+  buildSpec({ name: "a", runtime: "process", ...parseClusterFile(file, "/").document, ...more });
 const HEADER = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
 test("a snapshot that failed or was interrupted doesn't exist, and names can't escape their directory", async (t) => {
@@ -96,7 +91,7 @@ test("an import keeps the snapshots in a state directory that has lost its clust
   const deps = { layout, store, install: { node: process.execPath, dist: dir } } as SnapshotDeps;
   const source = { path, allowHostAccess: false, canceled: new AbortController().signal };
   const importing = importSnapshot(deps, source, {
-    requested: { flags: [] },
+    requested: { patch: {} },
     plan: () => assert.fail("planned"),
     steps: new Steps(systemClock, () => {}),
   });
@@ -212,27 +207,32 @@ nodes:
 });
 
 test("options that contradict the snapshot are refused", () => {
-  const file = parseClusterFile(
+  const { document: file } = parseClusterFile(
     `${HEADER}nodes: [{role: control-plane, resources: {cpu: 1}}]`,
     "/",
   );
   assert.throws(
-    () => cloneRequest({ flags: [], workers: 2 }, file, false),
+    () => cloneRequest({ patch: { workers: 2 } }, file, false),
     /--workers 2 can't be combined with --from/,
   );
   assert.throws(
-    () => cloneRequest({ flags: [], runtime: "docker" }, file, false),
+    () => cloneRequest({ patch: { runtime: "docker" } }, file, false),
     /--runtime docker can't/,
   );
   assert.equal(
-    cloneRequest({ flags: [], controlPlanes: 1 }, file, true).file?.nodes?.[0]?.resources,
+    cloneRequest({ patch: { controlPlanes: 1 } }, file, true).file?.nodes?.[0]?.resources,
     undefined,
   );
 });
 
 test("a restore keeps the host's ports, and under Compose the containers that were added", () => {
-  const saved = specOf(HEADER, { controlPlanes: 1, workers: 1, apiPort: 1 });
-  const current = specOf(HEADER, { controlPlanes: 1, workers: 2, apiPort: 2, failover: "fast" });
+  const saved = specOf(HEADER, { controlPlanes: 1, workers: 1, networking: { apiServerPort: 1 } });
+  const current = specOf(HEADER, {
+    controlPlanes: 1,
+    workers: 2,
+    networking: { apiServerPort: 2 },
+    failover: "fast",
+  });
   const summary = ({ nodes, apiPort, failover }: ClusterSpec) => [nodes.length, apiPort, failover];
   assert.deepEqual(summary(restoredSpec(current, saved, false)), [2, 2, "default"]);
   assert.deepEqual(summary(restoredSpec(current, saved, true)), [3, 2, "default"]);

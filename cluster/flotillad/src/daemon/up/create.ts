@@ -1,23 +1,23 @@
 import { existsSync } from "node:fs";
 import type { Clock, Logger } from "@flotilla/base";
 import {
-  type ChangeRequest,
   type ClusterSpec,
   getDistribution,
   getFamilies,
   type Layout,
+  mergeDocuments,
   type Release,
   SpecError,
   validateSpec,
 } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
-import type { ClusterConfig } from "@flotilla/rpc/control";
 import { claimSharedImages } from "../../cluster/index.ts";
 import {
   checkFlags,
   hasNodePrograms,
   installRelease,
   listNewMounts,
+  type ParsedRequest,
   type RegistryAccess,
   requireHostAccess,
 } from "../../config/index.ts";
@@ -42,8 +42,7 @@ export interface UpDeps extends PreflightDeps {
 }
 
 interface CreateOptions {
-  config: ClusterConfig;
-  requested: ChangeRequest;
+  requested: ParsedRequest;
   rangeClaims: RangeClaims;
   steps: Steps;
 }
@@ -62,7 +61,7 @@ export async function createSpec(
   requireUsableHost(findings);
   // A temporary cluster only has the mounts of the user's cluster, and those are read-only.
   const mounts = layout.isTemporary ? [] : listNewMounts(spec.nodes);
-  requireHostAccess("The cluster file", [...mounts, ...listPrograms(options)], {
+  requireHostAccess("The cluster file", [...mounts, ...listPrograms(requested)], {
     isAllowed: requested.allowHostAccess,
     steps,
   });
@@ -84,26 +83,22 @@ export async function createSpec(
 }
 
 /** Upstream's binaries also run on the host, where their versions and flags are checked. */
-function listPrograms({ config, requested }: CreateOptions): string[] {
-  const source = config.upstream ? undefined : requested.file?.upstream;
+function listPrograms({ file, patch }: ParsedRequest): string[] {
+  const source = patch.upstream ? undefined : file?.upstream;
   return source?.startsWith("/") ? [`running the programs in ${source}`] : [];
 }
 
 /** Chooses the runtime, and CIDRs that no other cluster has. */
-function chooseSpec(
-  layout: Layout,
-  deps: UpDeps,
-  { config, requested, rangeClaims }: CreateOptions,
-) {
+function chooseSpec(layout: Layout, deps: UpDeps, { requested, rangeClaims }: CreateOptions) {
   const reserved = deps.driver.capabilities.usesHostNetwork ? [] : ENGINE_POOLS;
+  const { runtime, upstream, blank } = mergeDocuments(requested);
   // Upstream's kubelet has only one runtime, and only this one has the components' images.
-  const needsProcess =
-    requested.upstream && (requested.blank || hasNodePrograms(requested.upstream));
-  const runtime =
-    requested.runtime ?? requested.file?.runtime ?? (needsProcess ? "process" : undefined);
+  const needsProcess = upstream && (blank || hasNodePrograms(upstream));
+  const patch = { ...requested.patch };
+  if (needsProcess && !runtime) patch.runtime = "process";
 
   return rangeClaims.choose((claimed) =>
-    planCluster(layout, config, { ...requested, runtime }, deps, [...reserved, ...claimed]),
+    planCluster(layout, { ...requested, patch }, deps, [...reserved, ...claimed]),
   );
 }
 
@@ -112,8 +107,9 @@ async function chooseDistribution(
   layout: Layout,
   deps: UpDeps,
   spec: ClusterSpec,
-  { requested: { upstream: source }, steps }: CreateOptions,
+  { requested, steps }: CreateOptions,
 ): Promise<void> {
+  const source = mergeDocuments(requested).upstream;
   if (!source) return checkFlags(spec, deps.install, layout);
 
   // Without it, nft lists protocols by number, and a restarted kube-proxy deletes its own rules.
@@ -122,11 +118,8 @@ async function chooseDistribution(
   }
 
   const sources = [source];
-  const check = (release: Release) => {
-    const candidate = { ...spec, upstream: { sources, release } };
-    validateSpec(candidate);
-    return checkFlags(candidate, deps.install, layout);
-  };
+  const check = (release: Release) =>
+    checkFlags({ ...spec, upstream: { sources, release } }, deps.install, layout);
   spec.upstream = {
     sources,
     release: await installRelease(layout, deps, {

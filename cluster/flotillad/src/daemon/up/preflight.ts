@@ -1,19 +1,19 @@
 import { readFileSync } from "node:fs";
 import { release } from "node:os";
 import {
-  type ChangeRequest,
+  buildSpec,
   type ClusterSpec,
   DEFAULT_NETWORK,
   getTemporaryDirectory,
   type Install,
   type Layout,
   listAllRanges,
+  mergeDocuments,
 } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
-import type { ClusterConfig } from "@flotilla/rpc/control";
 import type { Docker } from "@flotilla/supervisor";
 import type { Cluster } from "../../cluster/index.ts";
-import { initialSpec } from "../../config/index.ts";
+import type { ParsedRequest } from "../../config/index.ts";
 import {
   type DockerFacts,
   diagnose,
@@ -50,18 +50,19 @@ interface PlannedCluster {
  */
 export async function planCluster(
   layout: Layout,
-  config: ClusterConfig,
-  requested: ChangeRequest,
+  requested: ParsedRequest,
   deps: PreflightDeps,
   reserved: readonly string[] = [],
 ): Promise<PlannedCluster> {
-  const requestedRuntime = requested.runtime ?? requested.file?.runtime;
+  const { dockerEndpoint = "" } = requested;
+  const document = mergeDocuments(requested);
+  const requestedRuntime = document.runtime;
   const [docker, routes] = await Promise.all([
-    dockerFor(layout, requestedRuntime ?? "docker", config.dockerEndpoint, deps),
+    dockerFor(layout, requestedRuntime ?? "docker", dockerEndpoint, deps),
     routedRanges(),
   ]);
 
-  const taken = [
+  const takenCidrs = [
     ...routes,
     ...reserved,
     ...clusterRanges(layout.home),
@@ -69,7 +70,7 @@ export async function planCluster(
     // The default CIDRs stay free for the user's next cluster.
     ...(layout.isTemporary ? listAllRanges(DEFAULT_NETWORK) : []),
   ];
-  const initial = initialSpec(config, requested, requestedRuntime ?? "docker", taken);
+  const initial = buildSpec(document, { dockerEndpoint, takenCidrs });
 
   const cgroupProblem =
     docker?.state === "running" ? dockerCgroupProblem(docker.engine.cgroupDriver) : undefined;
@@ -93,7 +94,7 @@ export async function planCluster(
   });
   return {
     spec,
-    runtimeNote: requestedRuntime ? "" : (noDocker ?? `at ${config.dockerEndpoint}`),
+    runtimeNote: requestedRuntime ? "" : (noDocker ?? `at ${dockerEndpoint}`),
     findings: diagnose(facts),
   };
 }

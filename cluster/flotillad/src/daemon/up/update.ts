@@ -1,13 +1,18 @@
 import { join } from "node:path";
 import {
-  type ChangeRequest,
   listControlPlanes,
+  mergeDocuments,
   planChange,
   validateSpec,
 } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Cluster } from "../../cluster/index.ts";
-import { checkFlags, listNewMounts, requireHostAccess } from "../../config/index.ts";
+import {
+  checkFlags,
+  listNewMounts,
+  type ParsedRequest,
+  requireHostAccess,
+} from "../../config/index.ts";
 import { checkResources, type Driver, manifestWriter, thisHost } from "../../nodes/index.ts";
 import { ensureRegistryBinary } from "../../registry/index.ts";
 import type { UpDeps } from "./create.ts";
@@ -22,7 +27,7 @@ import type { Startup } from "./wait.ts";
 export async function updateSpec(
   cluster: Cluster,
   deps: UpDeps,
-  { requested, steps, timeoutMs }: Startup & { requested: ChangeRequest },
+  { requested, steps, timeoutMs }: Startup & { requested: ParsedRequest },
 ): Promise<string[]> {
   const { layout } = cluster;
   const { spec, toRemove, flagged, refused, upgradeTo } = planChange(cluster.spec, requested);
@@ -45,7 +50,8 @@ export async function updateSpec(
   });
   checkResources(spec, thisHost(layout));
 
-  if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort) {
+  const apiPort = mergeDocuments(requested).networking?.apiServerPort ?? spec.apiPort;
+  if (apiPort !== spec.apiPort) {
     steps.info(`The API stays on port ${spec.apiPort}`);
   }
   await Promise.all([

@@ -1,9 +1,8 @@
+import type { ClusterPatch } from "@flotilla/cluster-spec";
 import type { Observation } from "@flotilla/exercises/labs";
 import type { Channel } from "@flotilla/rpc";
 import {
-  ClusterConfig,
   ControlService,
-  type FlagChange,
   type Image,
   LifecycleAction,
   type StatusReply,
@@ -25,8 +24,8 @@ export interface Control {
   resume(target: string): Promise<void>;
   /** Starts a killed or stopped node and waits until it is ready. */
   start(node: string): Promise<void>;
-  /** Sets component flags and waits until the components run with them. */
-  changeFlags(changes: readonly FlagChange[]): Promise<void>;
+  /** Patches the component flags, and waits until the components run with them. */
+  changeFlags(patch: ClusterPatch["flags"]): Promise<void>;
   images(): Promise<Image[]>;
   addImage(image: Pick<Image, "name" | "cmd" | "env">, path: string): Promise<void>;
   /** Loads an image archive into the nodes' container runtimes. */
@@ -36,8 +35,6 @@ export interface Control {
 
 const TIMEOUT_MS = 30_000;
 const START_TIMEOUT_MS = 120_000;
-/** Sentinel worker count: keep the current number. */
-const UNCHANGED = -1;
 
 /** @param channel to flotillad, or to the playground's control server */
 export function createControlClient(channel: Channel): Control {
@@ -81,9 +78,8 @@ export function createControlClient(channel: Channel): Control {
       } // the stream closes when the node is ready
     },
     async changeFlags(flags) {
-      const config = ClusterConfig.create({ workers: UNCHANGED, flags: [...flags] });
       for await (const _ of channel.replies(ControlService.up, {
-        config,
+        cluster: { patch: JSON.stringify({ flags }) },
         timeoutMs: START_TIMEOUT_MS,
       })) {
       } // the stream closes when all components are running

@@ -2,7 +2,7 @@ import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { LabSpec, Language } from "@flotilla/exercises/labs";
 import type { ProcessId } from "@flotilla/process/proc.ts";
-import type { FlagChange } from "@flotilla/rpc/control";
+import type { ComponentFlag } from "@flotilla/rpc/control";
 import type { Archive } from "../record/archive.ts";
 import type { Signer } from "../record/signature.ts";
 import type { FoundLab } from "./catalog.ts";
@@ -24,7 +24,7 @@ export interface ActiveLab {
   /** The context's namespace before the lab started, by kubeconfig. */
   namespacesBefore: Record<string, string>;
   /** User-set component flags before the lab started. */
-  flagsBefore: FlagChange[];
+  flagsBefore: ComponentFlag[];
   /** The process that is setting up the lab. Unset once setup is complete. */
   preparing?: ProcessId;
 }

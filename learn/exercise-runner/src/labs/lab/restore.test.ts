@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { flagChanges } from "./restore.ts";
+import { createFlagsPatch } from "./restore.ts";
 
-const flag = (component: string, name: string, value: string, remove = false) => ({
+const flag = (component: string, name: string, value: string) => ({
   component,
   name,
   value,
-  remove,
 });
 
 test("flags that a lab has added are removed, and those that it has changed or removed get their old values", () => {
@@ -20,10 +19,9 @@ test("flags that a lab has added are removed, and those that it has changed or r
     flag("kubelet", "v", "2"),
     flag("kubelet", "max-pods", "9"),
   ];
-  assert.deepEqual(flagChanges(now, before), [
-    flag("kubelet", "max-pods", "9", true),
-    before[0],
-    before[1],
-  ]);
-  assert.deepEqual(flagChanges(before, before), []);
+  assert.deepEqual(createFlagsPatch(now, before), {
+    etcd: { "quota-backend-bytes": "5000000", v: "1" },
+    kubelet: { "max-pods": null },
+  });
+  assert.deepEqual(createFlagsPatch(before, before), {});
 });

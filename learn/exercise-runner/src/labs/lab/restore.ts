@@ -1,5 +1,7 @@
+import { createMergePatch } from "@flotilla/api/patch/merge-patch.ts";
 import { type Clock, sleep } from "@flotilla/base";
-import type { FlagChange } from "@flotilla/rpc/control";
+import { COMPONENTS } from "@flotilla/cluster-spec";
+import type { ComponentFlag } from "@flotilla/rpc/control";
 import type { Control } from "./control.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -32,21 +34,29 @@ export async function restore(control: Control, clock: Clock): Promise<void> {
 }
 
 /** Reverts component flags to their values before the lab. */
-export async function restoreFlags(control: Control, before: readonly FlagChange[]): Promise<void> {
+export async function restoreFlags(
+  control: Control,
+  before: readonly ComponentFlag[],
+): Promise<void> {
   const { config } = await control.status();
-  const changes = flagChanges(config?.flags ?? [], before);
-  if (changes.length > 0) await control.changeFlags(changes);
+  const patch = createFlagsPatch(config?.flags ?? [], before);
+  if (Object.keys(patch).length > 0) await control.changeFlags(patch);
 }
 
-/** Returns the changes that make the flags `now` equal to those in `before`. */
-export function flagChanges(
-  now: readonly FlagChange[],
-  before: readonly FlagChange[],
-): FlagChange[] {
-  const isSame = (a: FlagChange, b: FlagChange) => a.component === b.component && a.name === b.name;
-  const added = now.filter((flag) => !before.some((old) => isSame(old, flag)));
-  const changed = before.filter(
-    (old) => !now.some((flag) => isSame(old, flag) && old.value === flag.value),
-  );
-  return [...added.map((flag) => ({ ...flag, remove: true })), ...changed];
+/** Returns the merge patch that makes the flags `now` equal to those in `before`. */
+export function createFlagsPatch(
+  now: readonly ComponentFlag[],
+  before: readonly ComponentFlag[],
+): Record<string, Record<string, unknown>> {
+  const patch: Record<string, Record<string, unknown>> = {};
+  for (const [component, { field }] of Object.entries(COMPONENTS)) {
+    const changes = createMergePatch(selectValues(now, component), selectValues(before, component));
+    if (Object.keys(changes).length > 0) patch[field] = changes;
+  }
+  return patch;
+}
+
+function selectValues(flags: readonly ComponentFlag[], component: string): Record<string, string> {
+  const selected = flags.filter((flag) => flag.component === component);
+  return Object.fromEntries(selected.map(({ name, value }) => [name, value]));
 }

@@ -2,7 +2,7 @@ import { getDistribution } from "@flotilla/cluster-spec/distribution.ts";
 import { type ControlBackend, leaseHolder } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Key } from "@flotilla/recording";
-import { ClusterConfig, type StatusReply } from "@flotilla/rpc/control";
+import { ClusterSummary, type StatusReply } from "@flotilla/rpc/control";
 import { getShortcuts } from "../../components/failover.ts";
 import { act, needsRealCluster } from "../../nodes/actions.ts";
 import { getLogName } from "../../nodes/component.ts";
@@ -97,9 +97,8 @@ async function statusOfCluster(playground: Playground): Promise<StatusReply> {
   );
   const isLeader = ({ name, state }: Status) => state === "running" && leaders.includes(name);
   return {
-    config: ClusterConfig.create({
+    config: ClusterSummary.create({
       name: spec.name,
-      apiPort: spec.apiPort,
       runtime: "simulated",
       failover: spec.failover,
     }),

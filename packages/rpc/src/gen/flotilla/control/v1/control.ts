@@ -86,7 +86,7 @@ export interface ExportForTemporaryReply {
 }
 
 export interface CloneRequest {
-  config: ClusterConfig | undefined;
+  cluster: ClusterRequest | undefined;
   timeoutMs: number;
   path: string;
   discard?: boolean | undefined;
@@ -154,48 +154,21 @@ export interface RemoveNodeRequest {
 export interface RemoveNodeReply {
 }
 
-export interface ClusterConfig {
-  name: string;
-  controlPlanes: number;
-  workers: number;
-  runtime: string;
-  failover: string;
-  apiPort: number;
-  dockerEndpoint: string;
-  configFile: string;
-  configDir: string;
-  flags: FlagChange[];
-  upstream: string;
-  servicesPort: number;
-  cloudZones: string[];
-  federation: boolean;
-  grpcTransport: string;
-  tracing: string;
-  nodeResources: { [key: string]: string };
-  hollowNodes?: number | undefined;
-  registry: string;
-  nodePorts: string;
-  noInstall: boolean;
-  blank: boolean;
-  isolated: boolean;
-  allowedEgress: string[];
-  allowHostAccess: boolean;
+export interface ClusterRequest {
+  file?: ClusterFile | undefined;
+  patch: string;
+  dockerEndpoint?: string | undefined;
+  noInstall?: boolean | undefined;
+  allowHostAccess?: boolean | undefined;
 }
 
-export interface ClusterConfig_NodeResourcesEntry {
-  key: string;
-  value: string;
-}
-
-export interface FlagChange {
-  component: string;
-  name: string;
-  value: string;
-  remove: boolean;
+export interface ClusterFile {
+  text: string;
+  dir: string;
 }
 
 export interface UpRequest {
-  config: ClusterConfig | undefined;
+  cluster: ClusterRequest | undefined;
   timeoutMs: number;
   discard?: boolean | undefined;
 }
@@ -271,8 +244,26 @@ export interface Component {
   leader: boolean;
 }
 
+export interface ClusterSummary {
+  name: string;
+  runtime: string;
+  failover: string;
+  dockerEndpoint: string;
+  flags: ComponentFlag[];
+  upstream?: string | undefined;
+  servicesPort?: number | undefined;
+  registryPort?: number | undefined;
+  blank: boolean;
+}
+
+export interface ComponentFlag {
+  component: string;
+  name: string;
+  value: string;
+}
+
 export interface StatusReply {
-  config: ClusterConfig | undefined;
+  config: ClusterSummary | undefined;
   state: string;
   server: string;
   nodes: NodeStatus[];
@@ -1586,13 +1577,13 @@ export const ExportForTemporaryReply: MessageFns<ExportForTemporaryReply> = {
 };
 
 function createBaseCloneRequest(): CloneRequest {
-  return { config: undefined, timeoutMs: 0, path: "", discard: undefined };
+  return { cluster: undefined, timeoutMs: 0, path: "", discard: undefined };
 }
 
 export const CloneRequest: MessageFns<CloneRequest> = {
   encode(message: CloneRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.config !== undefined) {
-      ClusterConfig.encode(message.config, writer.uint32(10).fork()).join();
+    if (message.cluster !== undefined) {
+      ClusterRequest.encode(message.cluster, writer.uint32(34).fork()).join();
     }
     if (message.timeoutMs !== 0) {
       writer.uint32(16).int64(message.timeoutMs);
@@ -1614,12 +1605,12 @@ export const CloneRequest: MessageFns<CloneRequest> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
+          case 4: {
+            if (tag !== 34) {
               break;
             }
 
-            message.config = ClusterConfig.decode(reader, reader.uint32());
+            message.cluster = ClusterRequest.decode(reader, reader.uint32());
             continue;
           }
           case 2: {
@@ -1663,8 +1654,8 @@ export const CloneRequest: MessageFns<CloneRequest> = {
   },
   fromPartial(object: DeepPartial<CloneRequest>): CloneRequest {
     const message = createBaseCloneRequest();
-    message.config = (object.config !== undefined && object.config !== null)
-      ? ClusterConfig.fromPartial(object.config)
+    message.cluster = (object.cluster !== undefined && object.cluster !== null)
+      ? ClusterRequest.fromPartial(object.cluster)
       : undefined;
     message.timeoutMs = object.timeoutMs ?? 0;
     message.path = object.path ?? "";
@@ -2467,121 +2458,35 @@ export const RemoveNodeReply: MessageFns<RemoveNodeReply> = {
   },
 };
 
-function createBaseClusterConfig(): ClusterConfig {
-  return {
-    name: "",
-    controlPlanes: 0,
-    workers: 0,
-    runtime: "",
-    failover: "",
-    apiPort: 0,
-    dockerEndpoint: "",
-    configFile: "",
-    configDir: "",
-    flags: [],
-    upstream: "",
-    servicesPort: 0,
-    cloudZones: [],
-    federation: false,
-    grpcTransport: "",
-    tracing: "",
-    nodeResources: {},
-    hollowNodes: undefined,
-    registry: "",
-    nodePorts: "",
-    noInstall: false,
-    blank: false,
-    isolated: false,
-    allowedEgress: [],
-    allowHostAccess: false,
-  };
+function createBaseClusterRequest(): ClusterRequest {
+  return { file: undefined, patch: "", dockerEndpoint: undefined, noInstall: undefined, allowHostAccess: undefined };
 }
 
-export const ClusterConfig: MessageFns<ClusterConfig> = {
-  encode(message: ClusterConfig, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== "") {
-      writer.uint32(10).string(message.name);
+export const ClusterRequest: MessageFns<ClusterRequest> = {
+  encode(message: ClusterRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.file !== undefined) {
+      ClusterFile.encode(message.file, writer.uint32(10).fork()).join();
     }
-    if (message.controlPlanes !== 0) {
-      writer.uint32(16).int32(message.controlPlanes);
+    if (message.patch !== "") {
+      writer.uint32(18).string(message.patch);
     }
-    if (message.workers !== 0) {
-      writer.uint32(24).int32(message.workers);
+    if (message.dockerEndpoint !== undefined) {
+      writer.uint32(26).string(message.dockerEndpoint);
     }
-    if (message.runtime !== "") {
-      writer.uint32(34).string(message.runtime);
+    if (message.noInstall !== undefined) {
+      writer.uint32(32).bool(message.noInstall);
     }
-    if (message.failover !== "") {
-      writer.uint32(42).string(message.failover);
-    }
-    if (message.apiPort !== 0) {
-      writer.uint32(48).int32(message.apiPort);
-    }
-    if (message.dockerEndpoint !== "") {
-      writer.uint32(58).string(message.dockerEndpoint);
-    }
-    if (message.configFile !== "") {
-      writer.uint32(66).string(message.configFile);
-    }
-    if (message.configDir !== "") {
-      writer.uint32(74).string(message.configDir);
-    }
-    for (const v of message.flags) {
-      FlagChange.encode(v!, writer.uint32(82).fork()).join();
-    }
-    if (message.upstream !== "") {
-      writer.uint32(90).string(message.upstream);
-    }
-    if (message.servicesPort !== 0) {
-      writer.uint32(96).int32(message.servicesPort);
-    }
-    for (const v of message.cloudZones) {
-      writer.uint32(106).string(v!);
-    }
-    if (message.federation !== false) {
-      writer.uint32(112).bool(message.federation);
-    }
-    if (message.grpcTransport !== "") {
-      writer.uint32(122).string(message.grpcTransport);
-    }
-    if (message.tracing !== "") {
-      writer.uint32(154).string(message.tracing);
-    }
-    globalThis.Object.entries(message.nodeResources).forEach(([key, value]: [string, string]) => {
-      ClusterConfig_NodeResourcesEntry.encode({ key: key as any, value }, writer.uint32(162).fork()).join();
-    });
-    if (message.hollowNodes !== undefined) {
-      writer.uint32(168).int32(message.hollowNodes);
-    }
-    if (message.registry !== "") {
-      writer.uint32(178).string(message.registry);
-    }
-    if (message.nodePorts !== "") {
-      writer.uint32(186).string(message.nodePorts);
-    }
-    if (message.noInstall !== false) {
-      writer.uint32(192).bool(message.noInstall);
-    }
-    if (message.blank !== false) {
-      writer.uint32(200).bool(message.blank);
-    }
-    if (message.isolated !== false) {
-      writer.uint32(208).bool(message.isolated);
-    }
-    for (const v of message.allowedEgress) {
-      writer.uint32(218).string(v!);
-    }
-    if (message.allowHostAccess !== false) {
-      writer.uint32(240).bool(message.allowHostAccess);
+    if (message.allowHostAccess !== undefined) {
+      writer.uint32(40).bool(message.allowHostAccess);
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): ClusterConfig {
+  decode(input: BinaryReader | Uint8Array, length?: number): ClusterRequest {
     const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseClusterConfig();
+      const message = createBaseClusterRequest();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -2590,198 +2495,35 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
               break;
             }
 
-            message.name = reader.string();
+            message.file = ClusterFile.decode(reader, reader.uint32());
             continue;
           }
           case 2: {
-            if (tag !== 16) {
+            if (tag !== 18) {
               break;
             }
 
-            message.controlPlanes = reader.int32();
+            message.patch = reader.string();
             continue;
           }
           case 3: {
-            if (tag !== 24) {
-              break;
-            }
-
-            message.workers = reader.int32();
-            continue;
-          }
-          case 4: {
-            if (tag !== 34) {
-              break;
-            }
-
-            message.runtime = reader.string();
-            continue;
-          }
-          case 5: {
-            if (tag !== 42) {
-              break;
-            }
-
-            message.failover = reader.string();
-            continue;
-          }
-          case 6: {
-            if (tag !== 48) {
-              break;
-            }
-
-            message.apiPort = reader.int32();
-            continue;
-          }
-          case 7: {
-            if (tag !== 58) {
+            if (tag !== 26) {
               break;
             }
 
             message.dockerEndpoint = reader.string();
             continue;
           }
-          case 8: {
-            if (tag !== 66) {
-              break;
-            }
-
-            message.configFile = reader.string();
-            continue;
-          }
-          case 9: {
-            if (tag !== 74) {
-              break;
-            }
-
-            message.configDir = reader.string();
-            continue;
-          }
-          case 10: {
-            if (tag !== 82) {
-              break;
-            }
-
-            message.flags.push(FlagChange.decode(reader, reader.uint32()));
-            continue;
-          }
-          case 11: {
-            if (tag !== 90) {
-              break;
-            }
-
-            message.upstream = reader.string();
-            continue;
-          }
-          case 12: {
-            if (tag !== 96) {
-              break;
-            }
-
-            message.servicesPort = reader.int32();
-            continue;
-          }
-          case 13: {
-            if (tag !== 106) {
-              break;
-            }
-
-            message.cloudZones.push(reader.string());
-            continue;
-          }
-          case 14: {
-            if (tag !== 112) {
-              break;
-            }
-
-            message.federation = reader.bool();
-            continue;
-          }
-          case 15: {
-            if (tag !== 122) {
-              break;
-            }
-
-            message.grpcTransport = reader.string();
-            continue;
-          }
-          case 19: {
-            if (tag !== 154) {
-              break;
-            }
-
-            message.tracing = reader.string();
-            continue;
-          }
-          case 20: {
-            if (tag !== 162) {
-              break;
-            }
-
-            const entry20 = ClusterConfig_NodeResourcesEntry.decode(reader, reader.uint32());
-            if (entry20.value !== undefined) {
-              message.nodeResources[entry20.key] = entry20.value;
-            }
-            continue;
-          }
-          case 21: {
-            if (tag !== 168) {
-              break;
-            }
-
-            message.hollowNodes = reader.int32();
-            continue;
-          }
-          case 22: {
-            if (tag !== 178) {
-              break;
-            }
-
-            message.registry = reader.string();
-            continue;
-          }
-          case 23: {
-            if (tag !== 186) {
-              break;
-            }
-
-            message.nodePorts = reader.string();
-            continue;
-          }
-          case 24: {
-            if (tag !== 192) {
+          case 4: {
+            if (tag !== 32) {
               break;
             }
 
             message.noInstall = reader.bool();
             continue;
           }
-          case 25: {
-            if (tag !== 200) {
-              break;
-            }
-
-            message.blank = reader.bool();
-            continue;
-          }
-          case 26: {
-            if (tag !== 208) {
-              break;
-            }
-
-            message.isolated = reader.bool();
-            continue;
-          }
-          case 27: {
-            if (tag !== 218) {
-              break;
-            }
-
-            message.allowedEgress.push(reader.string());
-            continue;
-          }
-          case 30: {
-            if (tag !== 240) {
+          case 5: {
+            if (tag !== 40) {
               break;
             }
 
@@ -2800,68 +2542,42 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     }
   },
 
-  create(base?: DeepPartial<ClusterConfig>): ClusterConfig {
-    return ClusterConfig.fromPartial(base ?? {});
+  create(base?: DeepPartial<ClusterRequest>): ClusterRequest {
+    return ClusterRequest.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<ClusterConfig>): ClusterConfig {
-    const message = createBaseClusterConfig();
-    message.name = object.name ?? "";
-    message.controlPlanes = object.controlPlanes ?? 0;
-    message.workers = object.workers ?? 0;
-    message.runtime = object.runtime ?? "";
-    message.failover = object.failover ?? "";
-    message.apiPort = object.apiPort ?? 0;
-    message.dockerEndpoint = object.dockerEndpoint ?? "";
-    message.configFile = object.configFile ?? "";
-    message.configDir = object.configDir ?? "";
-    message.flags = object.flags?.map((e) => FlagChange.fromPartial(e)) || [];
-    message.upstream = object.upstream ?? "";
-    message.servicesPort = object.servicesPort ?? 0;
-    message.cloudZones = object.cloudZones?.map((e) => e) || [];
-    message.federation = object.federation ?? false;
-    message.grpcTransport = object.grpcTransport ?? "";
-    message.tracing = object.tracing ?? "";
-    message.nodeResources = (globalThis.Object.entries(object.nodeResources ?? {}) as [string, string][]).reduce(
-      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
-        if (value !== undefined) {
-          acc[key] = globalThis.String(value);
-        }
-        return acc;
-      },
-      {},
-    );
-    message.hollowNodes = object.hollowNodes ?? undefined;
-    message.registry = object.registry ?? "";
-    message.nodePorts = object.nodePorts ?? "";
-    message.noInstall = object.noInstall ?? false;
-    message.blank = object.blank ?? false;
-    message.isolated = object.isolated ?? false;
-    message.allowedEgress = object.allowedEgress?.map((e) => e) || [];
-    message.allowHostAccess = object.allowHostAccess ?? false;
+  fromPartial(object: DeepPartial<ClusterRequest>): ClusterRequest {
+    const message = createBaseClusterRequest();
+    message.file = (object.file !== undefined && object.file !== null)
+      ? ClusterFile.fromPartial(object.file)
+      : undefined;
+    message.patch = object.patch ?? "";
+    message.dockerEndpoint = object.dockerEndpoint ?? undefined;
+    message.noInstall = object.noInstall ?? undefined;
+    message.allowHostAccess = object.allowHostAccess ?? undefined;
     return message;
   },
 };
 
-function createBaseClusterConfig_NodeResourcesEntry(): ClusterConfig_NodeResourcesEntry {
-  return { key: "", value: "" };
+function createBaseClusterFile(): ClusterFile {
+  return { text: "", dir: "" };
 }
 
-export const ClusterConfig_NodeResourcesEntry: MessageFns<ClusterConfig_NodeResourcesEntry> = {
-  encode(message: ClusterConfig_NodeResourcesEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== "") {
-      writer.uint32(10).string(message.key);
+export const ClusterFile: MessageFns<ClusterFile> = {
+  encode(message: ClusterFile, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.text !== "") {
+      writer.uint32(10).string(message.text);
     }
-    if (message.value !== "") {
-      writer.uint32(18).string(message.value);
+    if (message.dir !== "") {
+      writer.uint32(18).string(message.dir);
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): ClusterConfig_NodeResourcesEntry {
+  decode(input: BinaryReader | Uint8Array, length?: number): ClusterFile {
     const reader = enterMessage(input);
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseClusterConfig_NodeResourcesEntry();
+      const message = createBaseClusterFile();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -2870,7 +2586,7 @@ export const ClusterConfig_NodeResourcesEntry: MessageFns<ClusterConfig_NodeReso
               break;
             }
 
-            message.key = reader.string();
+            message.text = reader.string();
             continue;
           }
           case 2: {
@@ -2878,7 +2594,7 @@ export const ClusterConfig_NodeResourcesEntry: MessageFns<ClusterConfig_NodeReso
               break;
             }
 
-            message.value = reader.string();
+            message.dir = reader.string();
             continue;
           }
         }
@@ -2893,111 +2609,25 @@ export const ClusterConfig_NodeResourcesEntry: MessageFns<ClusterConfig_NodeReso
     }
   },
 
-  create(base?: DeepPartial<ClusterConfig_NodeResourcesEntry>): ClusterConfig_NodeResourcesEntry {
-    return ClusterConfig_NodeResourcesEntry.fromPartial(base ?? {});
+  create(base?: DeepPartial<ClusterFile>): ClusterFile {
+    return ClusterFile.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<ClusterConfig_NodeResourcesEntry>): ClusterConfig_NodeResourcesEntry {
-    const message = createBaseClusterConfig_NodeResourcesEntry();
-    message.key = object.key ?? "";
-    message.value = object.value ?? "";
-    return message;
-  },
-};
-
-function createBaseFlagChange(): FlagChange {
-  return { component: "", name: "", value: "", remove: false };
-}
-
-export const FlagChange: MessageFns<FlagChange> = {
-  encode(message: FlagChange, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.component !== "") {
-      writer.uint32(10).string(message.component);
-    }
-    if (message.name !== "") {
-      writer.uint32(18).string(message.name);
-    }
-    if (message.value !== "") {
-      writer.uint32(26).string(message.value);
-    }
-    if (message.remove !== false) {
-      writer.uint32(32).bool(message.remove);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): FlagChange {
-    const reader = enterMessage(input);
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseFlagChange();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.component = reader.string();
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.name = reader.string();
-            continue;
-          }
-          case 3: {
-            if (tag !== 26) {
-              break;
-            }
-
-            message.value = reader.string();
-            continue;
-          }
-          case 4: {
-            if (tag !== 32) {
-              break;
-            }
-
-            message.remove = reader.bool();
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      reader.depth--;
-    }
-  },
-
-  create(base?: DeepPartial<FlagChange>): FlagChange {
-    return FlagChange.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<FlagChange>): FlagChange {
-    const message = createBaseFlagChange();
-    message.component = object.component ?? "";
-    message.name = object.name ?? "";
-    message.value = object.value ?? "";
-    message.remove = object.remove ?? false;
+  fromPartial(object: DeepPartial<ClusterFile>): ClusterFile {
+    const message = createBaseClusterFile();
+    message.text = object.text ?? "";
+    message.dir = object.dir ?? "";
     return message;
   },
 };
 
 function createBaseUpRequest(): UpRequest {
-  return { config: undefined, timeoutMs: 0, discard: undefined };
+  return { cluster: undefined, timeoutMs: 0, discard: undefined };
 }
 
 export const UpRequest: MessageFns<UpRequest> = {
   encode(message: UpRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.config !== undefined) {
-      ClusterConfig.encode(message.config, writer.uint32(10).fork()).join();
+    if (message.cluster !== undefined) {
+      ClusterRequest.encode(message.cluster, writer.uint32(34).fork()).join();
     }
     if (message.timeoutMs !== 0) {
       writer.uint32(16).int64(message.timeoutMs);
@@ -3016,12 +2646,12 @@ export const UpRequest: MessageFns<UpRequest> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
+          case 4: {
+            if (tag !== 34) {
               break;
             }
 
-            message.config = ClusterConfig.decode(reader, reader.uint32());
+            message.cluster = ClusterRequest.decode(reader, reader.uint32());
             continue;
           }
           case 2: {
@@ -3057,8 +2687,8 @@ export const UpRequest: MessageFns<UpRequest> = {
   },
   fromPartial(object: DeepPartial<UpRequest>): UpRequest {
     const message = createBaseUpRequest();
-    message.config = (object.config !== undefined && object.config !== null)
-      ? ClusterConfig.fromPartial(object.config)
+    message.cluster = (object.cluster !== undefined && object.cluster !== null)
+      ? ClusterRequest.fromPartial(object.cluster)
       : undefined;
     message.timeoutMs = object.timeoutMs ?? 0;
     message.discard = object.discard ?? undefined;
@@ -3808,6 +3438,236 @@ export const Component: MessageFns<Component> = {
   },
 };
 
+function createBaseClusterSummary(): ClusterSummary {
+  return {
+    name: "",
+    runtime: "",
+    failover: "",
+    dockerEndpoint: "",
+    flags: [],
+    upstream: undefined,
+    servicesPort: undefined,
+    registryPort: undefined,
+    blank: false,
+  };
+}
+
+export const ClusterSummary: MessageFns<ClusterSummary> = {
+  encode(message: ClusterSummary, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.runtime !== "") {
+      writer.uint32(34).string(message.runtime);
+    }
+    if (message.failover !== "") {
+      writer.uint32(42).string(message.failover);
+    }
+    if (message.dockerEndpoint !== "") {
+      writer.uint32(58).string(message.dockerEndpoint);
+    }
+    for (const v of message.flags) {
+      ComponentFlag.encode(v!, writer.uint32(82).fork()).join();
+    }
+    if (message.upstream !== undefined) {
+      writer.uint32(90).string(message.upstream);
+    }
+    if (message.servicesPort !== undefined) {
+      writer.uint32(96).int32(message.servicesPort);
+    }
+    if (message.registryPort !== undefined) {
+      writer.uint32(128).int32(message.registryPort);
+    }
+    if (message.blank !== false) {
+      writer.uint32(200).bool(message.blank);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ClusterSummary {
+    const reader = enterMessage(input);
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseClusterSummary();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.runtime = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.failover = reader.string();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.dockerEndpoint = reader.string();
+            continue;
+          }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.flags.push(ComponentFlag.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.upstream = reader.string();
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.servicesPort = reader.int32();
+            continue;
+          }
+          case 16: {
+            if (tag !== 128) {
+              break;
+            }
+
+            message.registryPort = reader.int32();
+            continue;
+          }
+          case 25: {
+            if (tag !== 200) {
+              break;
+            }
+
+            message.blank = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      reader.depth--;
+    }
+  },
+
+  create(base?: DeepPartial<ClusterSummary>): ClusterSummary {
+    return ClusterSummary.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ClusterSummary>): ClusterSummary {
+    const message = createBaseClusterSummary();
+    message.name = object.name ?? "";
+    message.runtime = object.runtime ?? "";
+    message.failover = object.failover ?? "";
+    message.dockerEndpoint = object.dockerEndpoint ?? "";
+    message.flags = object.flags?.map((e) => ComponentFlag.fromPartial(e)) || [];
+    message.upstream = object.upstream ?? undefined;
+    message.servicesPort = object.servicesPort ?? undefined;
+    message.registryPort = object.registryPort ?? undefined;
+    message.blank = object.blank ?? false;
+    return message;
+  },
+};
+
+function createBaseComponentFlag(): ComponentFlag {
+  return { component: "", name: "", value: "" };
+}
+
+export const ComponentFlag: MessageFns<ComponentFlag> = {
+  encode(message: ComponentFlag, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.component !== "") {
+      writer.uint32(10).string(message.component);
+    }
+    if (message.name !== "") {
+      writer.uint32(18).string(message.name);
+    }
+    if (message.value !== "") {
+      writer.uint32(26).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ComponentFlag {
+    const reader = enterMessage(input);
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseComponentFlag();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.component = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      reader.depth--;
+    }
+  },
+
+  create(base?: DeepPartial<ComponentFlag>): ComponentFlag {
+    return ComponentFlag.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ComponentFlag>): ComponentFlag {
+    const message = createBaseComponentFlag();
+    message.component = object.component ?? "";
+    message.name = object.name ?? "";
+    message.value = object.value ?? "";
+    return message;
+  },
+};
+
 function createBaseStatusReply(): StatusReply {
   return {
     config: undefined,
@@ -3826,7 +3686,7 @@ function createBaseStatusReply(): StatusReply {
 export const StatusReply: MessageFns<StatusReply> = {
   encode(message: StatusReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.config !== undefined) {
-      ClusterConfig.encode(message.config, writer.uint32(10).fork()).join();
+      ClusterSummary.encode(message.config, writer.uint32(10).fork()).join();
     }
     if (message.state !== "") {
       writer.uint32(18).string(message.state);
@@ -3871,7 +3731,7 @@ export const StatusReply: MessageFns<StatusReply> = {
               break;
             }
 
-            message.config = ClusterConfig.decode(reader, reader.uint32());
+            message.config = ClusterSummary.decode(reader, reader.uint32());
             continue;
           }
           case 2: {
@@ -3964,7 +3824,7 @@ export const StatusReply: MessageFns<StatusReply> = {
   fromPartial(object: DeepPartial<StatusReply>): StatusReply {
     const message = createBaseStatusReply();
     message.config = (object.config !== undefined && object.config !== null)
-      ? ClusterConfig.fromPartial(object.config)
+      ? ClusterSummary.fromPartial(object.config)
       : undefined;
     message.state = object.state ?? "";
     message.server = object.server ?? "";

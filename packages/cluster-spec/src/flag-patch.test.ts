@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseClusterFile } from "./cluster-file.ts";
-import { changeHostPorts, parseNodePorts, parseRegistryOption } from "./host-ports.ts";
+import { planChange } from "./change.ts";
+import { createSpec, parseUp } from "./testing/up.ts";
+
+const parseNodePorts = (nodePorts: string) => parseUp({ nodePorts }).patch.nodePorts;
 
 const REGISTRY_CASES: {
   before?: number;
@@ -22,13 +24,9 @@ const REGISTRY_CASES: {
 
 test("--registry takes precedence over the cluster file, and that over the cluster's current port", () => {
   for (const each of REGISTRY_CASES) {
-    const text = `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n${each.file}`;
-    const registry = parseRegistryOption(
-      each.option ?? "",
-      each.file === undefined ? undefined : parseClusterFile(text, "/"),
-    );
+    const before = createSpec({ registry: each.before?.toString() });
     assert.equal(
-      changeHostPorts({ registryPort: each.before }, { registry }).registryPort,
+      planChange(before, parseUp({ registry: each.option }, each.file)).spec.registryPort,
       each.after,
       JSON.stringify(each),
     );
@@ -46,7 +44,16 @@ test("--node-ports is a port or a range", () => {
 
 test("invalid ports are rejected", () => {
   for (const text of ["0", "65536", "1e3", "yes", "30002-30001", "30000-30100", "30000,30001"]) {
-    assert.throws(() => parseRegistryOption(text, undefined), /--registry/);
+    assert.throws(() => parseUp({ registry: text }), /--registry/);
     assert.throws(() => parseNodePorts(text), /--node-ports/);
   }
+});
+
+test("flags override the file's component flags, proxy mode and feature gates", () => {
+  const { flags } = createSpec(
+    { proxyMode: "userspace", featureGates: "B=false", etcdFlag: ["a-", "--c=1", "c=2"] },
+    "networking: {kubeProxyMode: nftables}\nfeatureGates: {A: true}\nflags: {etcd: {a: 1, b: 1}}",
+  );
+  assert.deepEqual(flags.etcd, { b: "1", c: "2" });
+  assert.deepEqual(flags["kube-proxy"], { "proxy-mode": "userspace", "feature-gates": "B=false" });
 });
