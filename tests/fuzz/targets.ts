@@ -134,7 +134,9 @@ const KUBECTL = {
 };
 
 async function readApplication(path: string): Promise<void> {
-  const source = { path, namespace: "default", release: "app", helmArgs: [] };
+  // The target is the built-in Kustomize. A real one could also fetch a mutated path as a URL.
+  const kubectlBinary = "/nonexistent/kubectl";
+  const source = { path, namespace: "default", release: "app", helmArgs: [], kubectlBinary };
   const kinds = BUILTIN_RESOURCES.map((kind) => ({ ...kind, verbs: [] }));
   const objects = assignNamespaces(await readManifests(source, KUBECTL), kinds as never, "default");
   relocate(objects, { namespaces: new Map([["default", "copy"]]), hostPrefix: "copy" });

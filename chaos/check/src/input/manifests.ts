@@ -11,7 +11,7 @@ import { readUserBytes } from "@flotilla/process/read-input.ts";
 import { decodeObject } from "./decode.ts";
 
 const MAX_OBJECTS = 1000;
-const HELM_TIMEOUT_MS = 120_000;
+const RENDER_TIMEOUT_MS = 120_000;
 const KUSTOMIZATIONS = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
 export interface Source {
@@ -22,6 +22,8 @@ export interface Source {
   /** Helm's release name, and its flags such as `--values`. */
   release: string;
   helmArgs: readonly string[];
+  /** The binary that builds a kustomization. Defaults to the kubectl on the PATH. */
+  kubectlBinary?: string;
 }
 
 /**
@@ -29,17 +31,8 @@ export interface Source {
  * @throws Error with the reason for the user
  */
 export async function readManifests(source: Source, kubectl: Environment): Promise<KubeObject[]> {
-  const { path, helmArgs } = source;
-  const isChart = existsSync(join(path, "Chart.yaml")) || path.endsWith(".tgz");
-  if (!isChart && helmArgs.length > 0) {
-    throw new Error(`--values and --set need a Helm chart, but ${path} has no Chart.yaml`);
-  }
-
-  const isKustomization = KUSTOMIZATIONS.some((name) => existsSync(join(path, name)));
-  const files = isKustomization ? { filename: [], kustomize: path } : { filename: [path] };
-  const texts = isChart
-    ? [{ source: path, text: await renderChart(source) }]
-    : await readTexts(withLimit(kubectl), { ...files, recursive: false });
+  const { path } = source;
+  const texts = await render(source, withLimit(kubectl));
 
   const objects = texts
     .flatMap((text) =>
@@ -55,6 +48,42 @@ export async function readManifests(source: Source, kubectl: Environment): Promi
   return objects;
 }
 
+/** Returns the YAML of a chart, of a kustomization, or of each plain file. */
+async function render(source: Source, kubectl: Environment) {
+  const { path, helmArgs } = source;
+  if (existsSync(join(path, "Chart.yaml")) || path.endsWith(".tgz")) {
+    return [{ source: path, text: await renderChart(source) }];
+  }
+  if (helmArgs.length > 0) {
+    throw new Error(`--values and --set need a Helm chart, but ${path} has no Chart.yaml`);
+  }
+
+  if (KUSTOMIZATIONS.some((name) => existsSync(join(path, name)))) {
+    return buildKustomization(source, kubectl);
+  }
+  return readTexts(kubectl, { filename: [path], recursive: false });
+}
+
+/** Runs `kubectl kustomize`. The built-in kubectl lacks some fields, so it is only the fallback. */
+async function buildKustomization(
+  { path, kubectlBinary = "kubectl" }: Source,
+  builtIn: Environment,
+) {
+  // kubectl could mistake a relative path for a flag or a Git repository.
+  const argv = [kubectlBinary, "kustomize", resolve(path)];
+  try {
+    const text = await run(argv, { timeoutMs: RENDER_TIMEOUT_MS, signal: builtIn.signal });
+    return [{ source: path, text }];
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    if (error.code === "ENOENT") {
+      return readTexts(builtIn, { filename: [], kustomize: path, recursive: false });
+    }
+    const reason = error.printed || error.message;
+    throw new Error(`could not build the kustomization ${path}: ${reason}`, { cause: error });
+  }
+}
+
 /** Limits the size of the files that are read. */
 function withLimit(kubectl: Environment): Environment {
   const read = async (path: string) =>
@@ -65,7 +94,7 @@ function withLimit(kubectl: Environment): Environment {
 function renderChart({ path, namespace, release, helmArgs }: Source): Promise<string> {
   const flags = ["--include-crds", "--skip-tests", `--namespace=${namespace}`, ...helmArgs];
   const argv = ["helm", "template", ...flags, "--", release, path];
-  return run(argv, { timeoutMs: HELM_TIMEOUT_MS }).catch((error) => {
+  return run(argv, { timeoutMs: RENDER_TIMEOUT_MS }).catch((error) => {
     if (!(error instanceof CommandError)) throw error;
     const reason =
       error.code === "ENOENT"
