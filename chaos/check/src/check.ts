@@ -8,6 +8,7 @@ import type { StatusReply } from "@flotilla/rpc/control";
 import { findCopyProblem } from "./copies/conflicts.ts";
 import { Copies, type Copy, NotReadyError } from "./copies/copies.ts";
 import { explainCopy } from "./copies/explain.ts";
+import { CopyPool, type CopyPoolDeps, limitLanes } from "./copies/pool.ts";
 import { listNamespaces } from "./copies/relocate.ts";
 import type { CheckConfig } from "./input/config.ts";
 import { type Behavior, describeRequest } from "./model/application.ts";
@@ -30,9 +31,6 @@ import {
   type ScenarioResult,
 } from "./run/result.ts";
 import { runScenario, type ScenarioDeps } from "./run/run-scenario.ts";
-
-/** The maximum number of pods across all copies. */
-const MAX_PODS = 30;
 
 export interface CheckInput {
   /** The application's name, a DNS label. */
@@ -152,9 +150,7 @@ class Check {
 
     const pods = workloads.reduce((sum, { replicas }) => sum + replicas, 0);
     const problem = findCopyProblem(objects);
-    this.maxLanes = problem
-      ? 1
-      : Math.max(1, Math.min(this.input.maxLanes, Math.floor(MAX_PODS / pods)));
+    this.maxLanes = problem ? 1 : limitLanes(this.input.maxLanes, pods);
 
     for (const { id, object } of workloads) {
       const reason = findRolloutProblem(object);
@@ -199,7 +195,8 @@ class Check {
       await this.deps.control.ensurePauseImage();
     }
 
-    const lanes = new Lanes(this.input.objects, copy, this.createLanesDeps(behavior));
+    const pool = new CopyPool(this.input.objects, this.createPoolDeps(behavior), copy);
+    const lanes = new Lanes(pool, this.createLanesDeps(behavior));
     this.lanes = lanes;
     try {
       this.results = await lanes.runAll(scenarios);
@@ -217,7 +214,8 @@ class Check {
         this.progress(`Repeating with patches for ${findings.map(({ id }) => id).join(", ")}`),
       rerun: async (objects, selected) => {
         await this.lanes?.close();
-        this.lanes = new Lanes(objects, undefined, this.createLanesDeps(behavior));
+        const pool = new CopyPool(objects, this.createPoolDeps(behavior));
+        this.lanes = new Lanes(pool, this.createLanesDeps(behavior));
         return this.lanes.runAll(selected);
       },
     });
@@ -252,10 +250,27 @@ class Check {
     this.finished.abort();
   }
 
+  private createPoolDeps(behavior: Behavior): CopyPoolDeps {
+    const recoveryMs = getRecoveryMs(this.input.config, behavior);
+    const timeoutMs = 2 * recoveryMs;
+    return {
+      copies: this.copies,
+      timeoutMs,
+      signal: this.deps.signal,
+      recover: (copy) => this.copies.refresh(copy, timeoutMs),
+      verify: async (copy) => {
+        for (const request of behavior.requests) {
+          const result = await tryRequest(request, copy.placement, this.learnDeps, recoveryMs);
+          if (typeof result === "string") throw new Error(result);
+        }
+        this.requireIndependence(copy);
+      },
+    };
+  }
+
   private createLanesDeps(behavior: Behavior): LanesDeps {
     const { config } = this.input;
     const { signal } = this.deps;
-    const recoveryMs = getRecoveryMs(config, behavior);
     const scenarioDeps: ScenarioDeps = {
       config,
       behavior,
@@ -266,20 +281,9 @@ class Check {
 
     return {
       ...this.deps,
-      copies: this.copies,
       maxLanes: this.maxLanes,
-      timeoutMs: 2 * recoveryMs,
       note: this.note,
       onResult: (result, isFinal) => this.printResult(result, isFinal),
-
-      verify: async (copy) => {
-        for (const request of behavior.requests) {
-          const result = await tryRequest(request, copy.placement, this.learnDeps, recoveryMs);
-          if (typeof result === "string") throw new Error(result);
-        }
-        this.requireIndependence(copy);
-      },
-
       run: (scenario, copy) => runScenario(scenario, copy, scenarioDeps),
     };
   }

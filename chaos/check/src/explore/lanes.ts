@@ -5,7 +5,8 @@ import type { ClusterConnection, FileOutcome } from "@flotilla/chaos-runner";
 import { ClusterView, isReady } from "@flotilla/chaos-runner";
 import type { BaseDeps } from "@flotilla/process";
 import { findCopyProblem } from "../copies/conflicts.ts";
-import { Copies, countRestarts, NotReadyError } from "../copies/copies.ts";
+import { Copies, countRestarts } from "../copies/copies.ts";
+import { CopyPool, limitLanes } from "../copies/pool.ts";
 import { readNamespace } from "../input/namespace.ts";
 import type { Placement } from "../model/application.ts";
 import {
@@ -16,8 +17,6 @@ import {
 } from "./copyable.ts";
 import type { SearchLanes } from "./search.ts";
 
-/** Maximum number of pods across all copies. */
-const MAX_PODS = 30;
 const DEPLOY_TIMEOUT_MS = 180_000;
 /** After a fault of a node, the copies recover at about the same time as the original. */
 const RECOVERY_MS = 15_000;
@@ -42,9 +41,8 @@ export class Lanes implements SearchLanes {
   private readonly deps: LanesDeps;
   private readonly view: ClusterView;
   private readonly copies: Copies;
+  private readonly pool: CopyPool;
   private readonly closed = new AbortController();
-  /** By lane. */
-  private readonly current = new Map<number, { placement: Placement; hasPassed: boolean }>();
 
   /** Resolves to the reason if the application can't be copied. */
   static async open(
@@ -66,7 +64,7 @@ export class Lanes implements SearchLanes {
 
     const lists = await Promise.all(namespaces.map((namespace) => api.list(Pods, { namespace })));
     const podCount = lists.flatMap(({ items }) => items).length;
-    const count = Math.min(maxCount, Math.floor(MAX_PODS / podCount));
+    const count = limitLanes(maxCount, podCount);
     if (count < 2) return `the application has ${podCount} pods`;
 
     const lanes = new Lanes(objects, count, deps);
@@ -85,41 +83,31 @@ export class Lanes implements SearchLanes {
       listPods: () => this.view.pods.lister.list(),
       note() {}, // it only has notes about cluster-scoped objects
     });
+    this.pool = new CopyPool(objects, {
+      copies: this.copies,
+      timeoutMs: DEPLOY_TIMEOUT_MS,
+      signal: deps.signal,
+      recover: async (copy) => {
+        if (await this.isReusable(copy.placement)) return copy;
+        throw new Error("the copy has not recovered from its last run");
+      },
+    });
   }
 
   async run(lane: number, experiment: Experiment, text: string): Promise<FileOutcome> {
-    const placement = await this.prepare(lane);
-    const copy = { placement, hasPassed: false };
-    this.current.set(lane, copy);
-
+    const { placement } = await this.pool.acquire(lane);
     const moved = relocateExperiment(experiment, this.objects, placement, `-copy${lane}`);
     const result = await this.deps.run(lane, moved, text);
-    copy.hasPassed = result.outcome.verdict === "passed";
+    if (result.outcome.verdict === "passed") this.pool.keep(lane);
     return result;
   }
 
   forgetCopies(): void {
-    this.current.clear();
+    this.pool.forgetAll();
   }
 
   close(): void {
     this.closed.abort();
-  }
-
-  private async prepare(lane: number): Promise<Placement> {
-    const { copies, objects } = this;
-    const used = this.current.get(lane);
-    if (used?.hasPassed && (await this.isReusable(used.placement))) return used.placement;
-
-    this.current.delete(lane);
-    if (used) await copies.remove(used.placement);
-    try {
-      return (await copies.deploy(objects, { isExtra: true, timeoutMs: DEPLOY_TIMEOUT_MS }))
-        .placement;
-    } catch (error) {
-      if (error instanceof NotReadyError) await copies.remove(error.placement);
-      throw error;
-    }
   }
 
   private async isReusable(placement: Placement): Promise<boolean> {

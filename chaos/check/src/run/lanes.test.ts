@@ -4,6 +4,7 @@ import { sleep } from "@flotilla/base";
 import type { Outcome, Proof } from "@flotilla/chaos-runner";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import type { Copy } from "../copies/copies.ts";
+import { CopyPool } from "../copies/pool.ts";
 import type { Cause, CauseName } from "../diagnoses/index.ts";
 import { patchWorkload } from "../diagnoses/patches.ts";
 import { readConfig } from "../input/config.ts";
@@ -52,9 +53,9 @@ async function runLanes(
   const live = new Set<unknown>();
   const runs: { name: string; copy: Copy; copies: number }[] = [];
 
-  const lanes = new Lanes([], undefined, {
-    clock,
-    maxLanes: 3,
+  const { signal } = new AbortController();
+
+  const pool = new CopyPool([], {
     timeoutMs: 0,
     copies: {
       async deploy(_, { isExtra }) {
@@ -63,10 +64,14 @@ async function runLanes(
         live.add(placement);
         return { placement, workloads: [] };
       },
-      refresh: async (copy) => copy,
       remove: async (placement) => void live.delete(placement),
     },
-    async verify() {},
+    recover: async (copy) => copy,
+    signal,
+  });
+  const lanes = new Lanes(pool, {
+    clock,
+    maxLanes: 3,
     async run(each, copy) {
       await sleep(clock, 1);
       const causes = find(each.name, live.size);
@@ -77,7 +82,7 @@ async function runLanes(
     },
     onResult() {},
     note() {},
-    signal: new AbortController().signal,
+    signal,
   });
 
   const running = lanes.runAll(SCENARIOS);
