@@ -1,10 +1,10 @@
 import { METRICS, type MetricName } from "../measure/metrics.ts";
 import { format } from "../measure/verdict.ts";
 import { compareMetric, getValues, type Result, shortcutLines } from "./compare.ts";
-import { escapeXml as e } from "./escape.ts";
 import { median } from "./figures.ts";
 import { type Milestone, milestones } from "./milestones.ts";
-import { list, page } from "./page.ts";
+import { escapeXml as e } from "./writers/escape.ts";
+import { list, page } from "./writers/html.ts";
 
 /** Shows two reports side by side, on the same axis. */
 export function comparePage(

@@ -1,8 +1,8 @@
 import { groupBy } from "@flotilla/base";
 import { countedSamples, isFailure, seriesLabel } from "../measure/samples.ts";
 import type { Run } from "../run/run-once.ts";
-import { escapeXml as e } from "./escape.ts";
-import { seconds } from "./page.ts";
+import { escapeXml as e } from "./writers/escape.ts";
+import { seconds } from "./writers/html.ts";
 
 const MAX_ROWS = 8;
 const MAX_ERROR_LENGTH = 300;

@@ -1,8 +1,8 @@
 import { beforeFirst } from "@flotilla/base";
 import type { ShortHistory } from "@flotilla/checkers";
 import type { HistoryResult } from "../measure/verdict.ts";
-import { escapeXml as e } from "./escape.ts";
-import { list } from "./page.ts";
+import { escapeXml as e } from "./writers/escape.ts";
+import { list } from "./writers/html.ts";
 
 /** Summarizes the result of a history check in one line. */
 export function historyLine({

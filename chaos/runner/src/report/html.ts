@@ -3,18 +3,18 @@ import type { Outcome } from "../run/run-all.ts";
 import type { Run } from "../run/run-once.ts";
 import { conditions, replayCommand, type SourceFile } from "./conditions.ts";
 import { errorsHtml } from "./errors.ts";
-import { escapeXml as e } from "./escape.ts";
 import { figures } from "./figures.ts";
-import { cardsHtml, caveatHtml, headlineHtml, reasonsHtml } from "./finding.ts";
+import { cardsHtml, caveatHtml, headlineHtml, reasonsHtml } from "./header.ts";
 import { historySection } from "./history.ts";
 import { latencyHtml } from "./latency.ts";
 import { logsHtml } from "./logs.ts";
 import { milestones } from "./milestones.ts";
 import { listOutputs } from "./outputs.ts";
-import { list, page, seconds } from "./page.ts";
 import { buildStory, type RunStory, type Story } from "./story.ts";
 import { timeline } from "./timeline.ts";
 import { anomalyHtml, workloadLine } from "./workloads.ts";
+import { escapeXml as e } from "./writers/escape.ts";
+import { list, page, seconds } from "./writers/html.ts";
 
 /** Further runs only have their findings, so that the page stays small enough to post. */
 const MAX_TIMELINES = 20;

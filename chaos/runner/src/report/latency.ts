@@ -2,7 +2,7 @@ import { table } from "@flotilla/base";
 import { type Latency, latencies, type Percentiles } from "../measure/latency.ts";
 import { format } from "../measure/verdict.ts";
 import type { Run } from "../run/run-once.ts";
-import { escapeXml as e } from "./escape.ts";
+import { escapeXml as e } from "./writers/escape.ts";
 
 const PERCENTILES = ["p50", "p90", "p95", "p99"] as const;
 

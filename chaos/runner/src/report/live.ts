@@ -4,12 +4,12 @@ import type { Clock, Timer } from "@flotilla/base";
 import type { Experiment } from "@flotilla/chaos-experiment";
 import type { Outcome } from "../run/run-all.ts";
 import type { RunProgress } from "../run/run-once.ts";
-import { escapeXml as e } from "./escape.ts";
-import { cardsHtml, caveatHtml, headlineHtml, reasonsHtml } from "./finding.ts";
+import { cardsHtml, caveatHtml, headlineHtml, reasonsHtml } from "./header.ts";
 import { buildStory } from "./story.ts";
-import { VIEW_STYLE } from "./style.ts";
 import { timeline } from "./timeline.ts";
 import { anomalyHtml } from "./workloads.ts";
+import { escapeXml as e } from "./writers/escape.ts";
+import { VIEW_STYLE } from "./writers/style.ts";
 
 const INTERVAL_MS = 1000;
 /**

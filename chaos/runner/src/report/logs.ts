@@ -1,7 +1,7 @@
 import type { Run } from "../run/run-once.ts";
-import { escapeXml as e } from "./escape.ts";
-import { list, seconds } from "./page.ts";
-import { MAX_LOG_SOURCES } from "./style.ts";
+import { escapeXml as e } from "./writers/escape.ts";
+import { list, seconds } from "./writers/html.ts";
+import { MAX_LOG_SOURCES } from "./writers/style.ts";
 
 const MAX_MARKS = 100;
 

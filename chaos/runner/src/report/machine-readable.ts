@@ -2,10 +2,10 @@ import { latencies } from "../measure/latency.ts";
 import { METRICS, type MetricName } from "../measure/metrics.ts";
 import type { Outcome } from "../run/run-all.ts";
 import { findCaveat, shortcutsText } from "./conditions.ts";
-import { escapeXml } from "./escape.ts";
 import { outputsText } from "./outputs.ts";
 import { buildStory } from "./story.ts";
 import { anomaliesText, workloadJson } from "./workloads.ts";
+import { escapeXml } from "./writers/escape.ts";
 
 /**
  * The machine-readable report. Times are in milliseconds; `null` means that something never

@@ -4,9 +4,9 @@ import { conditions, findCaveat, replayCommand, type SourceFile } from "./condit
 import { figures } from "./figures.ts";
 import { historyLine } from "./history.ts";
 import { listOutputs } from "./outputs.ts";
-import { seconds } from "./page.ts";
 import { buildStory, runLines } from "./story.ts";
 import { firstAnomalies, workloadLine } from "./workloads.ts";
+import { seconds } from "./writers/html.ts";
 
 const MAX_EVENTS = 20;
 

@@ -1,7 +1,7 @@
 // The shapes of which the timeline is made. They are placed in percent, so that text keeps its size
 // at any width.
 import type { Period } from "@flotilla/checkers";
-import { escapeXml as e } from "./escape.ts";
+import { escapeXml as e } from "./writers/escape.ts";
 
 /** The time axis has this many steps, however long the run was. That bounds the size of a lane. */
 const STEPS = 500;

@@ -7,8 +7,6 @@ import { format, type WorkloadProgress } from "../measure/verdict.ts";
 import { holdersText, type RoleHistory } from "../roles/tracker.ts";
 import type { RunProgress } from "../run/run-once.ts";
 import { type FaultPeriod, faultText, SIMULTANEOUS_MS } from "../workloads/circumstances.ts";
-import { escapeXml as e } from "./escape.ts";
-import { seconds } from "./page.ts";
 import {
   AXIS_CHARACTERS,
   type Lane,
@@ -20,6 +18,8 @@ import {
   type Tone,
 } from "./shapes.ts";
 import { findCulprits } from "./workloads.ts";
+import { escapeXml as e } from "./writers/escape.ts";
+import { seconds } from "./writers/html.ts";
 
 /**
  * A long wait for the steady state is cut off, but this much of the time before the first fault is

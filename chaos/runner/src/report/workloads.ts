@@ -3,8 +3,8 @@ import { table } from "@flotilla/base";
 import { nameList } from "@flotilla/chaos-experiment";
 import type { Anomaly, ClientOperation, History } from "@flotilla/checkers";
 import type { RunResult, WorkloadResult } from "../measure/verdict.ts";
-import { escapeXml as e } from "./escape.ts";
-import { seconds, sentenceClass } from "./page.ts";
+import { escapeXml as e } from "./writers/escape.ts";
+import { seconds, sentenceClass } from "./writers/html.ts";
 
 const ROWS_IN_TEXT = 6;
 const ROWS_IN_HTML = 8;

@@ -2,10 +2,10 @@
 import type { MetricName } from "../measure/metrics.ts";
 import type { Outcome } from "../run/run-all.ts";
 import { findCaveat } from "./conditions.ts";
-import { escapeXml as e } from "./escape.ts";
 import { figures } from "./figures.ts";
-import { sentenceClass } from "./page.ts";
 import type { Story } from "./story.ts";
+import { escapeXml as e } from "./writers/escape.ts";
+import { sentenceClass } from "./writers/html.ts";
 
 const HEADLINE_LENGTH_LONG = 130;
 const MAX_CARDS = 4;
