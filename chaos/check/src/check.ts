@@ -2,7 +2,13 @@ import type { KubeObject } from "@flotilla/api";
 import { errorMessage, formatDuration, rfc3339 } from "@flotilla/base";
 import { durationToMs } from "@flotilla/chaos-experiment";
 import type { ClusterConnection } from "@flotilla/chaos-runner";
-import { describeBlockedEgress, findRolloutProblem, formatCount } from "@flotilla/chaos-runner";
+import {
+  describeBlockedEgress,
+  type Fact,
+  findRolloutProblem,
+  formatCount,
+  formatFacts,
+} from "@flotilla/chaos-runner";
 import type { BaseDeps } from "@flotilla/process";
 import type { StatusReply } from "@flotilla/rpc/control";
 import { findCopyProblem } from "./copies/conflicts.ts";
@@ -17,8 +23,7 @@ import { Recorder } from "./observe/recorder.ts";
 import { getRecoveryMs, POWER_FAILURE_MS } from "./plan/experiment.ts";
 import { type LearnDeps, learnBehavior, tryRequest } from "./plan/learn.ts";
 import { listScenarios, selectScenarios } from "./plan/scenarios.ts";
-import { type Fact, formatFailures, type Report, summarizeResult } from "./report/report.ts";
-import { formatFacts } from "./report/text.ts";
+import { formatFailures, type Report, summarizeResult } from "./report/report.ts";
 import { Lanes, type LanesDeps } from "./run/lanes.ts";
 import { proveFixes } from "./run/prove.ts";
 import {

@@ -19,13 +19,22 @@ export { comparePage } from "./report/compare-page.ts";
 export { fidelity, findCaveat } from "./report/conditions.ts";
 export { formatCount } from "./report/count.ts";
 export { readReport, readReports, writeReport } from "./report/files.ts";
-export { section } from "./report/html.ts";
 export { logsHtml } from "./report/logs.ts";
-export { bullets, codeBlock, escaped } from "./report/markdown.ts";
 export { listReports, summarizeReport, trend } from "./report/overview.ts";
 export { timeline } from "./report/timeline.ts";
 export { escapeXml } from "./report/writers/escape.ts";
-export { list, page } from "./report/writers/html.ts";
+export { nameReport, writeFormats, writeReportFile } from "./report/writers/files.ts";
+export { list, renderHtmlFacts, renderHtmlReport, section } from "./report/writers/html.ts";
+export { renderJUnit, type TestCase } from "./report/writers/junit.ts";
+export {
+  bullets,
+  codeBlock,
+  escaped,
+  renderMarkdownFacts,
+  renderMarkdownReport,
+  renderMarkdownTable,
+} from "./report/writers/markdown.ts";
+export { type Fact, formatFacts } from "./report/writers/text.ts";
 export { findCandidates } from "./roles/holders.ts";
 export type { Control, RestorePolicy } from "./run/control.ts";
 export { listedObjects, readContext } from "./run/fault-context.ts";

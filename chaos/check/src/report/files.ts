@@ -1,5 +1,5 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
+import { nameReport, writeFormats, writeReportFile } from "@flotilla/chaos-runner";
 import { toHtml } from "./html.ts";
 import { toJson, toJUnit } from "./machine-readable.ts";
 import { toMarkdown } from "./markdown.ts";
@@ -10,17 +10,15 @@ import { formatPatch, listPatchFiles, type Report } from "./report.ts";
  * @returns that directory
  */
 export function writeCheckReport(parent: string, report: Report): string {
-  mkdirSync(parent, { recursive: true });
-  const directory = join(parent, `check-${report.name}-${report.date.replaceAll(/[-:]/g, "")}`);
-  const write = (path: string, text: string) => {
-    mkdirSync(dirname(join(directory, path)), { recursive: true });
-    writeFileSync(join(directory, path), text);
-  };
+  const directory = join(parent, nameReport(`check-${report.name}`, report.date));
+  writeFormats(join(directory, "report"), {
+    json: toJson(report),
+    xml: toJUnit(report),
+    md: toMarkdown(report),
+    html: toHtml(report),
+  });
 
-  write("report.json", toJson(report));
-  write("report.xml", toJUnit(report));
-  write("report.md", toMarkdown(report));
-  write("report.html", toHtml(report));
+  const write = (path: string, text: string) => writeReportFile(join(directory, path), text);
   for (const file of report.findings.flatMap(listPatchFiles)) write(file.path, formatPatch(file));
   for (const { scenario, experiment } of report.results) {
     if (experiment) write(`experiments/${scenario.name}.yaml`, experiment);

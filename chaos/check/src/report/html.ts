@@ -1,8 +1,15 @@
-import { escapeXml as e, list, logsHtml, page, section, timeline } from "@flotilla/chaos-runner";
+import {
+  escapeXml as e,
+  list,
+  logsHtml,
+  renderHtmlFacts,
+  renderHtmlReport,
+  section,
+  timeline,
+} from "@flotilla/chaos-runner";
 import { describeCause, type Finding, type ScenarioResult } from "../run/result.ts";
 import {
   buildHeadline,
-  type Fact,
   formatFailures,
   formatPatch,
   formatTitle,
@@ -14,9 +21,6 @@ import {
 
 /** Further scenarios only have their timelines, so that the page stays small enough to post. */
 const MAX_LOGS = 6;
-
-const formatFacts = (facts: readonly Fact[]): string =>
-  `<dl>${facts.map(([label, text]) => `<dt>${e(label)}</dt><dd>${e(text)}</dd>`).join("")}</dl>`;
 
 function drawTimeline(title: string, result: ScenarioResult | undefined): string {
   const [run] = result?.outcome?.runs ?? [];
@@ -31,7 +35,7 @@ function findingHtml(finding: Finding, i: number): string {
   return [
     `<h3>${i + 1}. ${e(formatTitle(finding))}</h3>`,
     `<ul class="reasons ${cause.accepted ? "inconclusive" : "failed"}"><li>${e(describeCause(cause, result))}.</li></ul>`,
-    formatFacts(listDetails(finding)),
+    renderHtmlFacts(listDetails(finding)),
     ...patches,
     drawTimeline("Timeline", result),
     drawTimeline("Timeline with the patches", proof?.after),
@@ -70,14 +74,8 @@ export function toHtml(report: Report): string {
       results.map((each) => scenarioHtml(each, withLogs.includes(each))).join("\n"),
     ),
     section("Notes", list(report.notes.map((note) => `${note}.`))),
-    section("Conditions", formatFacts([...report.plan, ...report.conditions])),
+    section("Conditions", renderHtmlFacts([...report.plan, ...report.conditions])),
   ];
-  return page(
-    `${name}: ${headline}`,
-    `<header class="${verdict}">
-<div class="masthead"><span class="badge">${verdict.toUpperCase()}</span><b>${e(name)}</b><time class="soft">${e(date.replace(/T(\d+:\d+).*/, " $1 UTC"))}</time></div>
-<h1 class="sentence">${e(headline)}</h1>
-</header>
-${sections.join("")}`,
-  );
+  const header = `<h1 class="sentence">${e(headline)}</h1>`;
+  return renderHtmlReport({ name, date, verdict, headline, header, sections });
 }

@@ -1,4 +1,4 @@
-import { escapeXml as e } from "@flotilla/chaos-runner";
+import { renderJUnit, type TestCase } from "@flotilla/chaos-runner";
 import { describeCause, type JudgedCause, listFlaws, type ScenarioResult } from "../run/result.ts";
 import { buildHeadline, listPatchFiles, type Report } from "./report.ts";
 
@@ -61,33 +61,25 @@ export function toJson(report: Report): string {
   return `${JSON.stringify(json, null, 2)}\n`;
 }
 
-function toTestCase(name: string, result: ScenarioResult): string {
-  const { scenario, verdict, causes, remark = "", durationMs } = result;
+function toTestCase(result: ScenarioResult): TestCase {
+  const { scenario, verdict, causes, remark, durationMs } = result;
   const describe = (cause: JudgedCause) => `${describeCause(cause, result)}. ${cause.advice ?? ""}`;
   const flaws = listFlaws(result).filter(({ accepted }) => !accepted);
   const others = causes.filter((cause) => !flaws.includes(cause));
 
-  const body = [
-    verdict === "failed" &&
-      `<failure message="${e(flaws.map((cause) => cause.name).join(", "))}">${e(flaws.map(describe).join("\n"))}</failure>`,
-    verdict === "inconclusive" && `<error message="inconclusive">${e(remark)}</error>`,
-    others.length > 0 && `<system-out>${e(others.map(describe).join("\n"))}</system-out>`,
-  ];
-  const time = (durationMs / 1000).toFixed(3);
-  return `    <testcase classname="${e(name)}" name="${e(scenario.name)}" time="${time}">${body.filter(Boolean).join("")}</testcase>\n`;
+  const output = others.map(describe).join("\n");
+  const testCase = { name: scenario.name, verdict, durationMs, output };
+  if (verdict !== "failed") return { ...testCase, details: remark };
+  return {
+    ...testCase,
+    message: flaws.map(({ name }) => name).join(", "),
+    details: flaws.map(describe).join("\n"),
+  };
 }
 
 /** Each scenario is a test case. An interruption is one more, so that the suite doesn't pass. */
 export function toJUnit({ name, verdict, results }: Report): string {
-  const cases = results.map((result) => toTestCase(name, result));
-  const count = (wanted: string) => results.filter((result) => result.verdict === wanted).length;
-  const isAborted = verdict === "aborted";
-  if (isAborted) {
-    cases.push(
-      `    <testcase classname="${e(name)}" name="check"><error message="aborted"/></testcase>\n`,
-    );
-  }
-
-  const counts = `tests="${cases.length}" failures="${count("failed")}" errors="${count("inconclusive") + Number(isAborted)}"`;
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${e(name)}" ${counts}>\n${cases.join("")}  </testsuite>\n</testsuites>\n`;
+  const cases = results.map(toTestCase);
+  if (verdict === "aborted") cases.push({ name: "check", verdict });
+  return renderJUnit(name, cases);
 }

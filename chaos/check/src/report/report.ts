@@ -1,13 +1,12 @@
 // What all formats of the report have in common.
+
 import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
 import type { Verdict } from "@flotilla/chaos-runner";
-import { formatCount } from "@flotilla/chaos-runner";
+import { type Fact, formatCount } from "@flotilla/chaos-runner";
 import type { BlockedDestination } from "@flotilla/rpc/control";
 import { stringify } from "yaml";
 import type { Patch } from "../diagnoses/diagnosis.ts";
 import { type Finding, listFlaws, type ScenarioResult } from "../run/result.ts";
-
-export type Fact = [label: string, text: string];
 
 export interface Report {
   /** The application's name. */

@@ -1,8 +1,8 @@
 import { table } from "@flotilla/base";
+import { type Fact, formatFacts } from "@flotilla/chaos-runner";
 import { describeCause } from "../run/result.ts";
 import {
   buildHeadline,
-  type Fact,
   formatFailures,
   formatPatchCommand,
   formatTitle,
@@ -11,9 +11,6 @@ import {
   type Report,
   summarizeResult,
 } from "./report.ts";
-
-export const formatFacts = (facts: readonly Fact[], indent = "  "): string =>
-  facts.map(([label, text]) => `${indent}${label}: ${text}\n`).join("");
 
 /**
  * The end of what `flotilla check` prints.

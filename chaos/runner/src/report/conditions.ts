@@ -1,9 +1,11 @@
 // Under which conditions an experiment ran, and how to repeat it.
+
 import { groupBy, shellQuote } from "@flotilla/base";
 import { loadText } from "@flotilla/process";
 import { unsyncedWrites } from "../measure/power.ts";
 import type { Outcome } from "../run/run-all.ts";
 import type { Story } from "./story.ts";
+import type { Fact } from "./writers/text.ts";
 
 /** A file that is needed to repeat an experiment. The experiment's own comes first. */
 export interface SourceFile {
@@ -11,8 +13,6 @@ export interface SourceFile {
   name: string;
   text: string;
 }
-
-type Condition = [label: string, text: string];
 
 /**
  * Names the failover shortcuts that were on (docs/guides/failover.md), because recovery times mean
@@ -47,11 +47,11 @@ export function fidelity({
   flags,
   proxyMode,
   runs,
-}: Outcome): Condition[] {
+}: Outcome): Fact[] {
   const defaults = `kubeadm's timeouts${flags.length > 0 ? ", unless the flags change them" : ""}`;
   const timing = failoverShortcuts.length > 0 ? "faster than production" : defaults;
   const power = unsyncedWrites(runs.flatMap(({ proofs }) => proofs));
-  const conditions: Condition[] = [
+  const conditions: Fact[] = [
     ["Components", distribution],
     ["Failover shortcuts", `${shortcutsText(failoverShortcuts)} (${timing})`],
   ];
@@ -60,11 +60,11 @@ export function fidelity({
   return power ? [...conditions, ["Power failure", power.text]] : conditions;
 }
 
-export function conditions(outcome: Outcome, { featured: { run } }: Story): Condition[] {
+export function conditions(outcome: Outcome, { featured: { run } }: Story): Fact[] {
   const nodes = [...groupBy(outcome.nodes, ({ role }) => role)].map(
     ([role, { length }]) => `${length} ${role.replace("-", " ")} node${length === 1 ? "" : "s"}`,
   );
-  const all: Condition[] = [
+  const all: Fact[] = [
     ...fidelity(outcome),
     ["Cluster", nodes.join(", ")],
     ["Images", run.evidence.images.join(", ")],

@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { errorMessage, findBug, unlessErrorCode } from "@flotilla/base";
 import { readUserJson } from "@flotilla/process/read-input.ts";
@@ -11,6 +11,7 @@ import { toJson, toJUnit } from "./machine-readable.ts";
 import { toMarkdown } from "./markdown.ts";
 import type { SavedReport } from "./overview.ts";
 import { historyLines } from "./workloads.ts";
+import { nameReport, writeFormats, writeReportFile } from "./writers/files.ts";
 
 /**
  * Writes the report as JSON, JUnit XML, Markdown and HTML, and the history of its workloads.
@@ -22,15 +23,16 @@ export function writeReport(
   files: readonly SourceFile[],
   date: string,
 ): string {
-  mkdirSync(dir, { recursive: true });
-  const path = join(dir, `${outcome.experiment.metadata.name}-${date.replaceAll(/[-:]/g, "")}`);
-  writeFileSync(`${path}.json`, toJson(outcome, date));
-  writeFileSync(`${path}.xml`, toJUnit(outcome));
-  writeFileSync(`${path}.md`, toMarkdown(outcome, files));
+  const path = join(dir, nameReport(outcome.experiment.metadata.name, date));
   if (outcome.experiment.spec.workloads.length > 0) {
-    writeFileSync(`${path}.history.jsonl`, historyLines(outcome.runs));
+    writeReportFile(`${path}.history.jsonl`, historyLines(outcome.runs));
   }
-  writeFileSync(`${path}.html`, toHtml(outcome, files, date));
+  writeFormats(path, {
+    json: toJson(outcome, date),
+    xml: toJUnit(outcome),
+    md: toMarkdown(outcome, files),
+    html: toHtml(outcome, files, date),
+  });
   return `${path}.html`;
 }
 

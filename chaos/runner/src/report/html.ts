@@ -14,7 +14,7 @@ import { buildStory, type RunStory, type Story } from "./story.ts";
 import { timeline } from "./timeline.ts";
 import { anomalyHtml, workloadLine } from "./workloads.ts";
 import { escapeXml as e } from "./writers/escape.ts";
-import { list, page, seconds } from "./writers/html.ts";
+import { list, renderHtmlFacts, renderHtmlReport, seconds, section } from "./writers/html.ts";
 
 /** Further runs only have their findings, so that the page stays small enough to post. */
 const MAX_TIMELINES = 20;
@@ -33,9 +33,6 @@ export function toHtml(outcome: Outcome, files: readonly SourceFile[], date: str
   const { name } = experiment.metadata;
   const ofRun = runs.length > 1 ? ` of run ${number}` : "";
 
-  const facts = conditions(outcome, story).map(
-    ([label, text]) => `<dt>${label}</dt><dd>${e(text)}</dd>`,
-  );
   const sections = [
     section(`Timeline${ofRun}`, timeline(run)),
     section(
@@ -49,25 +46,17 @@ export function toHtml(outcome: Outcome, files: readonly SourceFile[], date: str
     section("All runs", runs.length > 1 ? allRuns(story) : ""),
     section("Measurements", measurements(outcome) + latencyHtml(runs)),
     section(`Faults${ofRun}`, faultsHtml(run)),
-    section("Conditions", `<dl>${facts.join("")}</dl>`),
+    section("Conditions", renderHtmlFacts(conditions(outcome, story))),
     section("Reproduce", reproduce(replayCommand(outcome, story, files), files, run.redact)),
   ];
 
-  return page(
-    `${name}: ${story.headline}`,
-    `<header class="${verdict}">
-<div class="masthead"><span class="badge">${verdict.toUpperCase()}</span><b>${e(name)}</b>${story.tally && `<span>${story.tally}</span>`}<time class="soft">${e(date.replace(/T(\d+:\d+).*/, " $1 UTC"))}</time></div>
-${headlineHtml(story.headline)}
+  const { headline, tally } = story;
+  const header = `${headlineHtml(headline)}
 <p class="lead">${e(experiment.spec.description ?? "")}</p>
 ${reasonsHtml(story.others)}${caveatHtml(outcome)}
-${cardsHtml(outcome, story)}
-</header>
-${sections.join("")}`,
-  );
+${cardsHtml(outcome, story)}`;
+  return renderHtmlReport({ name, date, verdict, headline, tally, header, sections });
 }
-
-export const section = (title: string, body: string): string =>
-  body ? `<section><h2>${title}</h2>\n${body}</section>\n` : "";
 
 function observations(run: Run): string {
   const { workloads, histories } = run;

@@ -7,23 +7,17 @@ import { listOutputs } from "./outputs.ts";
 import { buildStory, runLines } from "./story.ts";
 import { firstAnomalies, workloadLine } from "./workloads.ts";
 import { seconds } from "./writers/html.ts";
+import {
+  bullets,
+  type Column,
+  codeBlock,
+  escaped,
+  renderMarkdownFacts,
+  renderMarkdownReport,
+  renderMarkdownTable,
+} from "./writers/markdown.ts";
 
 const MAX_EVENTS = 20;
-
-/** What a client or a check has printed must not become markup, nor mention anyone. */
-export const escaped = (text: string): string =>
-  text.replace(/[\\`*_[\]<>|&~@#$]/g, "\\$&").replace(/\s+/g, " ");
-export const bullets = (lines: readonly string[]): string =>
-  lines.map((line) => `- ${escaped(line)}`).join("\n");
-
-export function codeBlock(text: string): string {
-  const longest = (text.match(/`+/g) ?? []).reduce(
-    (length, run) => Math.max(length, run.length),
-    2,
-  );
-  const fence = "`".repeat(longest + 1);
-  return `${fence}\n${text}\n${fence}`;
-}
 
 /**
  * A summary in GitHub Flavored Markdown, for a CI job's summary page or a pull request. It has no
@@ -34,23 +28,21 @@ export function toMarkdown(outcome: Outcome, files: readonly SourceFile[]): stri
   const story = buildStory(outcome);
   const { run, number } = story.featured;
 
-  const columns = runs.length > 1 ? ["Median", "Worst", "Limit"] : ["Measured", "Limit"];
+  const titles = runs.length > 1 ? ["Median", "Worst", "Limit"] : ["Measured", "Limit"];
+  const columns = titles.map((title): Column => ({ title, align: "right" }));
   const rows = figures(outcome).map(({ name, label, limit, median, values, kept }) => {
     const worst = format(name, Math.max(...values));
-    return `| ${[label, ...(runs.length > 1 ? [median] : []), kept ? worst : `**${worst}**`, limit].join(" | ")} |`;
+    return [label, ...(runs.length > 1 ? [median] : []), kept ? worst : `**${worst}**`, limit];
   });
 
+  const timelineTitle = runs.length > 1 ? `Timeline of run ${number}` : "Timeline";
   const marks = run.events.filter(({ mark }) => mark);
   const events = marks
     .slice(0, MAX_EVENTS)
-    .map(
-      ({ atMs, text }) =>
-        `| ${seconds(atMs - run.observations.injectedMs, 1)} | ${escaped(text)} |`,
-    );
-  if (marks.length > events.length) events.push(`| | … ${marks.length - events.length} more |`);
+    .map(({ atMs, text }) => [seconds(atMs - run.observations.injectedMs, 1), escaped(text)]);
+  if (marks.length > events.length) events.push(["", `… ${marks.length - events.length} more`]);
 
   const blocks = [
-    `## ${verdict.toUpperCase()}: ${escaped(story.headline)}`,
     escaped(findCaveat(outcome) ?? ""),
     `Experiment \`${experiment.metadata.name}\`${verdict === "passed" && story.tally ? `: ${story.tally}` : ""}. ${escaped(experiment.spec.description ?? "")}`.trim(),
     bullets([
@@ -59,18 +51,8 @@ export function toMarkdown(outcome: Outcome, files: readonly SourceFile[]): stri
       ...run.workloads.map(workloadLine),
       ...run.histories.map(historyLine),
     ]),
-    rows.length > 0
-      ? [`| | ${columns.join(" | ")} |`, `|---|${"--:|".repeat(columns.length)}`, ...rows].join(
-          "\n",
-        )
-      : "",
-    events.length > 0
-      ? [
-          `| Time | Timeline${runs.length > 1 ? ` of run ${number}` : ""} |`,
-          "|--:|---|",
-          ...events,
-        ].join("\n")
-      : "",
+    renderMarkdownTable([{ title: "" }, ...columns], rows),
+    renderMarkdownTable([{ title: "Time", align: "right" }, { title: timelineTitle }], events),
     ...firstAnomalies([run]).flatMap(({ summary, table }) => [
       `${escaped(summary)}:`,
       codeBlock(table),
@@ -79,9 +61,9 @@ export function toMarkdown(outcome: Outcome, files: readonly SourceFile[]): stri
       `${escaped(reason)}:`,
       codeBlock(output),
     ]),
-    bullets(conditions(outcome, story).map(([label, text]) => `${label}: ${text}`)),
+    renderMarkdownFacts(conditions(outcome, story)),
     "To reproduce it:",
     codeBlock(replayCommand(outcome, story, files)),
   ];
-  return `${blocks.filter(Boolean).join("\n\n")}\n`;
+  return renderMarkdownReport(verdict, story.headline, blocks);
 }

@@ -8,6 +8,7 @@ import { outputsText } from "./outputs.ts";
 import { roleLines } from "./roles.ts";
 import { buildStory, runLines } from "./story.ts";
 import { anomaliesText, workloadLine } from "./workloads.ts";
+import { formatFacts } from "./writers/text.ts";
 
 /** The end of what `flotilla chaos run` prints: the verdict, why, and the metrics. */
 export function summary(outcome: Outcome): string {
@@ -21,14 +22,14 @@ export function summary(outcome: Outcome): string {
       runs.length > 1 ? `${line} in run ${i + 1}` : line,
     ),
   );
-  const conditions = fidelity(outcome).map(([label, text]) => `${label}: ${text}`);
   const caveat = findCaveat(outcome);
   return [
     `${verdict.toUpperCase()}: ${story.headline}\n`,
     caveat ? `  ${caveat}\n` : "",
-    ...[...story.others, ...runLines(story), ...histories, ...roleLines(runs), ...conditions].map(
+    ...[...story.others, ...runLines(story), ...histories, ...roleLines(runs)].map(
       (line) => `  ${line}\n`,
     ),
+    formatFacts(fidelity(outcome)),
     anomaliesText([story.featured.run]),
     outputsText(runs),
     rows.length > 0 ? table([["", "LIMIT", "MEDIAN", "RUNS"], ...rows], "  ") : "",
