@@ -184,7 +184,7 @@ test("only the allowed actions are drawn, and only those that the targets are en
     "power off one of node0, node1",
     "power off all of node0, node1",
   ]);
-  assert.deepEqual(texts(["pod-kill", "container-kill"], 3, "kube-system"), [
+  assert.deepEqual(texts(["pod-kill", "kill"], 3, "kube-system"), [
     "kill the leader of app=db",
     "kill one pod of app=db",
     "kill 2 pods of app=db",
