@@ -5,7 +5,6 @@
 #   agent NAME     one node of such a cluster (docker-compose.yml)
 #   wait-until-up  the health check of `up` in docker-compose.yml
 #   is-ready       the health check of `agent`
-#   pod-node …     one node of a cluster whose nodes are pods in a host cluster (docs/guides/helm.md)
 #   prepare        only sets up the container for clusters (.devcontainer/devcontainer.json)
 #   COMMAND        any other command in the image
 set -u
@@ -132,7 +131,7 @@ single_node() {
   wait $pid # this also reaps the orphaned processes that PID 1 inherits
 }
 
-case "${1:-up}" in up | agent | pod-node)
+case "${1:-up}" in up | agent)
   rm -f $IS_UP $HAS_FAILED
   has_rights || exit 1
   # With cgroup v1, processes see the host's cgroup paths. From here on they see them relative to this container.
@@ -162,10 +161,6 @@ case "${1:-up}" in
   is-ready)
     # The last one is for a container that isn't a node of the cluster, and so still has the volume.
     [ -e $IS_UP ] || [ -e /run/flotilla/node/ready ] || [ -e "$AGENTS/$(cat /etc/hostname)/ready" ]
-    ;;
-  pod-node)
-    shift
-    single_node node --max-old-space-size=256 /opt/flotilla/dist/bootstrap.mjs pod "$@"
     ;;
   prepare) has_rights && own_system ;;
   *) exec "$@" ;;

@@ -8,8 +8,6 @@ import type { Terminal } from "./output.ts";
 import { CONTROL_PLANE_KUBECONFIGS, nodePaths, recordOwnership } from "./ownership.ts";
 import { type Check, dirAvailable, fileAvailable } from "./preflight.ts";
 
-export const BRIDGE_CHECK = "LinkAvailable-cni0";
-
 /**
  * Detects leftovers of another Kubernetes installation. Our kubelet would overwrite its
  * configuration and delete its pods' volumes as orphans.
@@ -20,7 +18,7 @@ export const foreignNodeChecks = ({ host, kubeletConfig, kubeletFlags }: HostLay
   fileAvailable(kubeletConfig),
   fileAvailable(kubeletFlags),
   {
-    name: BRIDGE_CHECK,
+    name: "LinkAvailable-cni0",
     problem: async () =>
       linkNames().includes("cni0") ? "the network interface cni0 already exists" : undefined,
   },

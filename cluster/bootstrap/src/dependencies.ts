@@ -2,7 +2,6 @@ import type { ApiClient, ClientConfig } from "@flotilla/client";
 import type { ClusterSpec, Failover, Role } from "@flotilla/cluster-spec";
 import type { AddonConfig } from "@flotilla/cluster-spec/addons/index.ts";
 import type { BaseDeps } from "@flotilla/process";
-import type { HostLayout } from "./layout.ts";
 import type { NodeIdentity } from "./node-file.ts";
 import type { Terminal } from "./output.ts";
 import type { Check } from "./preflight.ts";
@@ -24,11 +23,6 @@ export interface HostDeps extends CommandDeps {
   dist: string;
   /** The PATH for system binaries. */
   path: string;
-  /**
-   * Starts supervising the node's processes. If undefined, the init system or a detached process
-   * does it.
-   */
-  supervise?: (layout: HostLayout, node: string) => Promise<void>;
 }
 
 /**

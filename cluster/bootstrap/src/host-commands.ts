@@ -4,7 +4,6 @@ import { ADMIN, addNodeCommands } from "./commands.ts";
 import type { HostDeps, MachineDeps } from "./dependencies.ts";
 import { onHost } from "./host-machine.ts";
 import { printImages, saveImages } from "./image-archive.ts";
-import { isMember } from "./pod/first-start.ts";
 import { printPodNetwork } from "./pod-network.ts";
 import { renewCertificates } from "./renew-certificates.ts";
 
@@ -15,14 +14,7 @@ export function hostCommands(hostDeps: HostDeps): Command {
   addNodeCommands(program, deps);
   configCommands(program, deps);
   certsCommands(program, deps);
-
-  return program.hook("preAction", (_, command) => {
-    if (command.name() === "reset" && isMember()) {
-      throw new Error(
-        "this node is a pod in another Kubernetes cluster; remove it there with the Helm chart",
-      );
-    }
-  });
+  return program;
 }
 
 function configCommands(program: Command, deps: HostDeps & MachineDeps): void {

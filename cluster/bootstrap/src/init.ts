@@ -39,10 +39,10 @@ export interface InitOptions extends ClusterSettings {
   tokenTtlMs: number;
   skipTokenPrint: boolean;
   /**
-   * Whether to upload the shared certificates for joining control plane nodes. Unless "permanent",
-   * they expire after two hours, as in kubeadm.
+   * Whether to upload the shared certificates for joining control plane nodes. They expire
+   * after two hours, as in kubeadm.
    */
-  uploadCerts: boolean | "permanent";
+  uploadCerts: boolean;
   /** The key that encrypts uploaded certificates. Generated if undefined. */
   certificateKey: string | undefined;
   ignored: readonly string[];
@@ -98,7 +98,7 @@ export async function init(deps: MachineDeps, options: InitOptions): Promise<voi
 
     await phase("upload-certs", async () => {
       if (certificateKey) {
-        await uploadCertificates(deps, client, certificateKey, options.uploadCerts !== "permanent");
+        await uploadCertificates(deps, client, certificateKey);
       } else {
         terminal.print("[upload-certs] Skipping phase. Please see --upload-certs");
       }
@@ -113,10 +113,7 @@ export async function init(deps: MachineDeps, options: InitOptions): Promise<voi
     client.close();
   }
 
-  // This output goes to a log, where the join command would only leak secrets.
-  if (options.uploadCerts !== "permanent") {
-    terminal.print(doneText(deps, options, token, certificateKey));
-  }
+  terminal.print(doneText(deps, options, token, certificateKey));
 }
 
 async function preflight(

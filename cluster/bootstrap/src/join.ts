@@ -199,7 +199,7 @@ async function preflight(
 }
 
 /** Returns a client config that authenticates with a bootstrap token. */
-export const bootstrapClientConfig = (
+const bootstrapClientConfig = (
   { server, ca }: DiscoveredCluster,
   { id, secret }: BootstrapToken,
 ): ClientConfig => ({
@@ -243,7 +243,7 @@ async function rejectDuplicateNode(client: ApiClient, name: string): Promise<voi
 }
 
 /** Writes the CA and the bootstrap kubeconfig for the kubelet's TLS bootstrap. */
-export function writeBootstrapKubeconfig(
+function writeBootstrapKubeconfig(
   { host, bootstrapKubeconfig }: HostLayout,
   { server, tls, credentials }: ClientConfig,
 ): void {

@@ -34,7 +34,7 @@ export interface NodeStart {
 export async function startNode(
   layout: HostLayout,
   { node, configuration, flags = [], dist }: NodeStart,
-  { terminal, supervise }: Pick<HostDeps, "terminal" | "supervise">,
+  { terminal }: Pick<HostDeps, "terminal">,
 ): Promise<void> {
   const { manifests, pki, cniConf, kubelet, cri, podLogs, logs, run } = layout.host;
   for (const dir of [manifests, pki, cniConf, join(kubelet, "pki"), cri, podLogs, logs, run]) {
@@ -53,7 +53,6 @@ export async function startNode(
   ];
   writeKubeletFiles(terminal, flagsFile(kubeletFlags), configuration);
 
-  if (supervise) return supervise(layout, node.name);
   const hint = await startSupervisor(layout);
   if (hint) terminal.print(`[kubelet-start] ${hint}`);
 }
@@ -74,7 +73,7 @@ export function writeKubeletFiles(terminal: Terminal, flags: string, configurati
 }
 
 /** Installs the components and registers them as images for static pods. */
-export async function installNode(layout: HostLayout, dist: string): Promise<void> {
+async function installNode(layout: HostLayout, dist: string): Promise<void> {
   installBinaries(layout, dist);
   await registerComponentImages(layout.images, hostInstall(layout), {
     multiHost: {},

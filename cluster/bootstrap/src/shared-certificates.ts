@@ -40,25 +40,24 @@ export function decrypt(data: Buffer, key: Buffer): Buffer {
 const keyOf = (file: string): string => file.replaceAll("/", "-");
 
 /**
- * Uploads the shared control plane certificates, encrypted.
- * @param expire whether they are deleted after two hours, along with their owner token
+ * Uploads the shared control plane certificates, encrypted. They are deleted after two hours, along
+ * with their owner token.
  */
 export async function uploadCertificates(
   { clock, random, terminal }: CommandDeps,
   client: ApiClient,
   certificateKey: string,
-  expire = true,
 ): Promise<void> {
   terminal.print(
     `[upload-certs] Storing the certificates in Secret ${JSON.stringify(NAME)} in the ${JSON.stringify(NAMESPACE)} Namespace`,
   );
-  if (expire) terminal.print(`[upload-certs] Using certificate key:\n${certificateKey}`);
+  terminal.print(`[upload-certs] Using certificate key:\n${certificateKey}`);
   const key = Buffer.from(certificateKey, "hex");
   const encrypted = SHARED_FILES.map((file) => [
     keyOf(file),
     encrypt(readFileSync(join(PKI, file)), key, random).toString("base64"),
   ]);
-  const ownerReferences = expire ? [ownerRefTo(await createOwner(client, clock, random))] : [];
+  const ownerReferences = [ownerRefTo(await createOwner(client, clock, random))];
   const metadata = { name: NAME, namespace: NAMESPACE, ownerReferences };
   await putAll(client, clock, [
     { apiVersion: "v1", kind: "Secret", metadata, data: Object.fromEntries(encrypted) } as object,

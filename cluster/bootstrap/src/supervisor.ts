@@ -3,7 +3,6 @@ import { closeSync, existsSync, mkdirSync, openSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
 import { clusterLayout } from "@flotilla/cluster-spec";
-import type { DashboardOptions } from "@flotilla/dashboard-server";
 import { Agent, type AgentDeps } from "@flotilla/node-agent";
 import { type BaseDeps, type Component, replaceFile } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
@@ -55,7 +54,6 @@ export async function createSupervisor(
   layout: HostLayout,
   node: string,
   deps: AgentDeps,
-  dashboardOptions: DashboardOptions = {},
 ): Promise<Component> {
   mkdirSync(layout.run, { recursive: true, mode: 0o700 });
   mkdirSync(layout.logs, { recursive: true });
@@ -76,7 +74,6 @@ export async function createSupervisor(
       { ...deps, layout: clusterLayout(CLUSTER), install: hostInstall(layout) },
       actor,
       failover,
-      dashboardOptions,
     );
   const controlServer = existsSync(layout.adminKubeconfig)
     ? startControlServer(deps, HOST_SOCKET, node, failover, openDashboard).catch(

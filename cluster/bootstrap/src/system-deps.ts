@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline/promises";
 import { createClient } from "@flotilla/client";
-import { type BaseDeps, systemClock, systemRandom } from "@flotilla/process";
+import { systemClock, systemRandom } from "@flotilla/process";
 import { createTerminalLogger } from "@flotilla/process/terminal.ts";
 import type { CommandDeps } from "./dependencies.ts";
 import type { Terminal } from "./output.ts";
@@ -18,16 +18,16 @@ const terminal: Terminal = {
 };
 
 /** @param program the command that the user typed */
-export const createCommandDeps = (
-  program: string,
-  base: BaseDeps = { clock: systemClock, random: systemRandom, log: createTerminalLogger() },
-): CommandDeps => ({
-  ...base,
-  terminal,
-  program,
-  connect: (config) =>
-    createClient(
-      { ...base, readFile: (path) => readFileSync(path, "utf8") },
-      { ...config, userAgent: "flotilla" },
-    ),
-});
+export function createCommandDeps(program: string): CommandDeps {
+  const base = { clock: systemClock, random: systemRandom, log: createTerminalLogger() };
+  return {
+    ...base,
+    terminal,
+    program,
+    connect: (config) =>
+      createClient(
+        { ...base, readFile: (path) => readFileSync(path, "utf8") },
+        { ...config, userAgent: "flotilla" },
+      ),
+  };
+}

@@ -1,9 +1,6 @@
 # The cluster that runs inside of the pod.
 controlPlanes: 3
 workers: 3
-# true: each node runs in its own pod with its own volume. The cluster can then outgrow one node of the host cluster, and killing a pod
-# simulates a power failure. Fewer faults are supported in this mode: see docs/guides/helm.md.
-podPerNode: false
 # "fast" turns on the shortcuts in docs/guides/failover.md. The pods of a dead node are then replaced after half a minute instead of six.
 failover: default
 # Additional fields of Flotilla's cluster file (docs/guides/configuration.md), such as flags, featureGates or nodes. `nodes` replaces the numbers above.
@@ -23,15 +20,6 @@ replicas: 1
 
 resources:
   requests: { cpu: "1", memory: 3Gi }
-
-# Resources of each pod with podPerNode.
-nodeResources:
-  requests: { cpu: 250m, memory: 1Gi }
-# With podPerNode, the node, pod and Service CIDRs of the nested cluster. They must not overlap with those of the host cluster.
-ranges:
-  nodes: 10.200.0.0/16
-  pods: 10.201.0.0/16
-  services: 10.202.0.0/16
 
 persistence:
   # If disabled, the cluster's data is lost when its pod is deleted.

@@ -23,9 +23,7 @@ export interface ContractCluster {
   /** The node on which the tests act. */
   worker: string;
   controlPlane: string;
-  /**
-   * Whether its nodes are hosts or pods. Their agents don't own them, so they can't power them off.
-   */
+  /** Whether its nodes are hosts. Their agents don't own them, so they can't power them off. */
   isMultiHost?: boolean;
   flotilla(args: string[], stdin?: string): Promise<Result>;
   /** Runs `flotilla` in a terminal. See `terminalCommand`. */

@@ -12,7 +12,6 @@ import { ok, ROOT, run } from "../../support/run.ts";
 import { classroomSuite } from "./classroom-suite.ts";
 import { CURL, whileForwarded } from "./forward.ts";
 import { FlotillaHost, type HostCluster, UPSTREAM_BINARIES, UpstreamHost } from "./host-cluster.ts";
-import { podPerNodeSuite } from "./pod-per-node-suite.ts";
 
 const IMAGE = "flotilla/node:test-helm";
 const CHART = join(ROOT, "deploy/helm/flotilla");
@@ -115,7 +114,6 @@ kubectl wait -n lab pod/flotilla-0 --for=${replicas ? "condition=Ready" : "delet
     await cluster.sh("kubectl delete pvc -n lab state-flotilla-0");
   });
 
-  podPerNodeSuite(cluster, CHART, "test-helm");
   classroomSuite(cluster, CHART, "test-helm");
 }
 

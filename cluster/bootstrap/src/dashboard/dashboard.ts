@@ -4,7 +4,6 @@ import {
   apiCollectors,
   type DashboardBackend,
   type DashboardDeps,
-  type DashboardOptions,
   DashboardServer,
   members,
 } from "@flotilla/dashboard-server";
@@ -27,7 +26,6 @@ export async function openHostDashboard(
   deps: DashboardDeps,
   actor: HostActor,
   failover: Failover,
-  options: DashboardOptions = {},
 ): Promise<DashboardHandle> {
   const cluster = new MultiHostCluster(actor.api, failover);
   const { leases } = actor;
@@ -69,7 +67,7 @@ export async function openHostDashboard(
     ],
     cluster: () => cluster,
   };
-  const server = new DashboardServer(deps, backend, options);
+  const server = new DashboardServer(deps, backend);
   await server.open();
 
   return {

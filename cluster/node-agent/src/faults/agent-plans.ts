@@ -70,12 +70,9 @@ export async function planImpairment(
  * Returns the interface on which the node's packets to a peer leave, unless the node is
  * disconnected.
  */
-async function egressTo(
-  { sandbox, agentPort, wireAddress }: Node,
-  flow: PeerFlow,
-): Promise<NetworkInterface[]> {
+async function egressTo({ sandbox, agentPort }: Node, flow: PeerFlow): Promise<NetworkInterface[]> {
   const device = agentPort ? await deviceTo(flow.address) : sandbox.link()?.device;
-  const matches = peerMatches({ ...flow, address: wireAddress(flow.address) }, "daddr", agentPort);
+  const matches = peerMatches(flow, "daddr", agentPort);
   return device ? [{ network: NODE_NETWORK, device, matches }] : [];
 }
 

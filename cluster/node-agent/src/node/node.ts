@@ -13,11 +13,6 @@ import { Power } from "./power.ts";
 import { Services } from "./services.ts";
 
 export interface AgentDeps extends BaseDeps {
-  /**
-   * Returns the address that packets to a peer have when they leave the node, if the node
-   * translates it.
-   */
-  wireAddress?: (address: string) => string;
   /** The pid of the container's main process, if the node is a container. */
   containerPid?: number | undefined;
 }
@@ -36,7 +31,6 @@ export class Node {
   readonly runtime: Pick<Channel, "call">;
   /** The TCP port at which this agent is reached, if the node is a whole host. */
   readonly agentPort: number | undefined;
-  readonly wireAddress: (address: string) => string;
   private readonly channels: Channel[] = [];
 
   /** @throws Error if the configuration is incomplete */
@@ -45,7 +39,6 @@ export class Node {
     this.config = config;
     this.paths = config.paths;
     this.agentPort = config.sandbox?.$case === "host" ? config.sandbox.value.agentPort : undefined;
-    this.wireAddress = deps.wireAddress ?? ((address) => address);
     this.sandbox = createSandbox(this, deps);
     this.pids = new NodePids(this.sandbox);
 

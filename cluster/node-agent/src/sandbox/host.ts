@@ -2,7 +2,7 @@ import { run } from "@flotilla/process/command.ts";
 import type { Sandbox } from "./sandbox.ts";
 
 /**
- * A host that has joined, or a pod of the Helm chart. The agent shares it with other processes, and
+ * A host that has joined a multi-host cluster. The agent shares it with other processes, and
  * is reached through its network.
  */
 export class Host implements Sandbox {

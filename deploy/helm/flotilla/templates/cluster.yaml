@@ -1,5 +1,3 @@
-{{- if and .Values.podPerNode (not .Values.classroom.enabled) }}
-{{- include "flotilla.nodes" . }}
-{{- else if not .Values.classroom.enabled }}
+{{- if not .Values.classroom.enabled }}
 {{- include "flotilla.cluster" . }}
 {{- end }}

@@ -22,5 +22,5 @@ spec:
         paths:
           - path: /
             pathType: Prefix
-            backend: { service: { name: {{ include "flotilla.fullname" . }}{{ and .Values.podPerNode (not .Values.classroom.enabled) | ternary "-dashboard" "" }}, port: { name: dashboard } } }
+            backend: { service: { name: {{ include "flotilla.fullname" . }}, port: { name: dashboard } } }
 {{- end }}

@@ -70,15 +70,13 @@ describe("Helm 4", () => {
       ])
     ).stdout;
 
-  test("the Flotilla chart installs as a single pod, as a pod per node, and as a classroom", async () => {
+  test("the Flotilla chart installs as a single cluster and as a classroom", async () => {
     const chart = join(ROOT, "deploy/helm/flotilla");
     const output = [
       await helmOutput("install", "one", chart),
       await helmOutput("install", "class", chart, ...CLASS),
     ];
-    output.push(await helmOutput("install", "many", chart, "--set=podPerNode=true"));
     assert.match(output[0]!, /statefulset\/one-flotilla/);
-    assert.match(output[2]!, /3 worker\(s\) named many-flotilla-worker-N/);
     assert.match(output[1]!, /-o go-template='\{\{range \.items}}.*\{\{"\\n"}}\{\{end}}'$/m);
     assert.doesNotMatch(output.join(""), /warning|deprecated/i);
   });

@@ -1,6 +1,6 @@
 {{- /* `helm test` asks the cluster in the pod whether its nodes are Ready, and reaches its API through the Service. */ -}}
 {{- $name := printf "%s-test" (include "flotilla.fullname" .) -}}
-{{- $pod := printf "%s-%s" (include "flotilla.fullname" .) (.Values.podPerNode | ternary "cp-0" "0") -}}
+{{- $pod := printf "%s-0" (include "flotilla.fullname" .) -}}
 {{- $service := printf "%s_SERVICE_HOST" (include "flotilla.fullname" . | upper | replace "-" "_") -}}
 {{- range $kind := .Values.classroom.enabled | ternary list (list "ServiceAccount" "Role" "RoleBinding" "Pod") }}
 ---
