@@ -20,12 +20,7 @@ share_workspace() {
 # The CLI and the dashboard both look for reports in .reports.
 share_reports() {
   reports=$FLOTILLA_HOME/.reports
-  [ -L "$reports" ] && return
-
-  if [ -d "$reports" ]; then
-    mkdir -p "$WORKSPACE/reports" && cp -Rn "$reports/." "$WORKSPACE/reports" && rm -r "$reports" || return
-  fi
-  ln -s "$WORKSPACE/reports" "$reports"
+  [ -L "$reports" ] || ln -sT "$WORKSPACE/reports" "$reports"
 }
 
 # Whether a path is free, or is a kubeconfig with nothing but this project's context.
@@ -126,10 +121,6 @@ start_cluster() {
 compose_cluster() {
   # The nodes keep running without this container.
   trap 'exit 0' TERM INT
-  cluster_exists || cat <<'TEXT'
-Creating a cluster in this project's own volume. A cluster that an earlier version has left in the volume flotilla-compose is unchanged;
-to use that one, see "Upgrading" in docs/guides/docker.md.
-TEXT
 
   if own_system && publish_settings && share_workspace && share_reports; then
     start_cluster "$@" && : >"$IS_UP"

@@ -97,10 +97,6 @@ trust_ca() {
 }
 
 whole_cluster() {
-  if [ -e "$FLOTILLA_HOME/pki" ] || [ -e "$FLOTILLA_HOME/compose/pki" ]; then
-    echo "This volume contains a cluster from an earlier version of docker-compose.yml, which is incompatible. Remove it with: docker compose down -v" >&2
-    exit 1
-  fi
   if [ -n "${FLOTILLAD_COMPOSE_CLUSTER:-}" ]; then
     . /opt/flotilla/compose.sh
     compose_cluster "$@" # never returns

@@ -17,8 +17,6 @@ const SPECIAL_PATHS = new Map([
   ["services", "services/specs"],
 ]);
 const SPECIAL_RESOURCES = new Map([...SPECIAL_PATHS].map(([resource, path]) => [path, resource]));
-/** Matches a CustomResourceDefinition in either layout, and captures its plural and group. */
-const CRD_PATH = /^(?:apiextensions\.k8s\.io\/)?customresourcedefinitions\/([^.]+)\.([^.]+\..+)$/;
 
 /**
  * Returns "/registry/pods/default/", or "/registry/pods/" for all namespaces. An object's key is
@@ -37,35 +35,4 @@ export function resourceOfKey(key: string): string {
   const [first = "", second = ""] = key.slice(ETCD_PREFIX.length).split("/", 2);
   const path = first === "services" || first.includes(".") ? `${first}/${second}` : first;
   return SPECIAL_RESOURCES.get(path) ?? (SPECIAL_PATHS.has(path) ? "" : path);
-}
-
-/**
- * Finds the keys of earlier versions of Flotilla, which stored each built-in resource under its own
- * name, and custom ones under "example.com.widgets".
- * @param keys all keys in etcd, in either layout
- * @returns the current key for each legacy key
- */
-export function findLegacyKeys(keys: readonly string[]): Map<string, string> {
-  const paths = keys
-    .filter((key) => key.startsWith(ETCD_PREFIX))
-    .map((key) => key.slice(ETCD_PREFIX.length));
-  const customResources = new Set(
-    paths.flatMap((path) => {
-      const [, plural, group] = CRD_PATH.exec(path) ?? [];
-      return group ? [`${group}/${plural}`] : [];
-    }),
-  );
-
-  const moves = new Map<string, string>();
-  for (const path of paths) {
-    const [first = "", ...rest] = path.split("/");
-    // "services/specs/web" is a legacy key in the namespace "specs". Current ones are longer.
-    if (rest.length > 2 || customResources.has(`${first}/${rest[0]}`)) continue;
-
-    const resource = first.replace(/\.([^.]+)$/, "/$1");
-    if (SPECIAL_PATHS.has(resource) || customResources.has(resource)) {
-      moves.set(ETCD_PREFIX + path, resourcePrefix(resource) + rest.join("/"));
-    }
-  }
-  return moves;
 }

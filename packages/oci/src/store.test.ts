@@ -90,8 +90,6 @@ test("garbage collection removes archives that a killed process was loading, and
   skip,
 }, async () => {
   const store = newStore();
-  // An earlier version has created it.
-  mkdirSync(join(store.dir, "layers"), { recursive: true, mode: 0o755 });
   mkdirSync(join(store.dir, "load-abc/blobs"), { recursive: true });
   await store.collect();
   assert.deepEqual(readdirSync(store.dir).sort(), ["layers", "locks"]);

@@ -1,7 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { createHash, randomUUID } from "node:crypto";
 import {
-  chmodSync,
   copyFileSync,
   existsSync,
   linkSync,
@@ -294,7 +293,6 @@ export class ImageStore {
     try {
       const needed = new Set([...this.list(), ...this.uses()].flatMap(({ stack }) => stack));
       const layers = this.ensurePath("layers");
-      chmodSync(layers, PRIVATE); // earlier versions made it world-readable
       const freedBytes = await removeLayers(layers, needed);
       await removeLeftovers(this.dir, this.clock.now());
       return freedBytes;

@@ -6,7 +6,6 @@ import { ensureNamespaces, ensurePriorityClasses, keepNamespaces } from "./boots
 import { AGGREGATOR_HOOKS, type PostStartHooks } from "./bootstrap/post-start-hooks.ts";
 import { ensureRbac } from "./bootstrap/rbac.ts";
 import { retryUntilSuccess } from "./bootstrap/retry.ts";
-import { upgradeStored } from "./bootstrap/upgrade.ts";
 import type { Config } from "./config.ts";
 import { startCustomResources } from "./extensions/custom-resources.ts";
 import { ensureFlowControl } from "./fairness/bootstrap.ts";
@@ -63,8 +62,6 @@ export class Controllers {
       "start-apiserver-admission-initializer",
     );
 
-    // Objects in the form of an older version are rewritten before anything else reads them.
-    await withRetry(() => upgradeStored(ctx));
     startCustomResources(ctx, signal);
     hooks.finish(
       "start-apiextensions-informers",

@@ -1,7 +1,6 @@
 import { type KubeObject, MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "@flotilla/api";
 import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
-import { getCache, getStorageKey } from "../storage/keys.ts";
 import { SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "./defaults.ts";
 
 export const FLOW_GROUP = "flowcontrol.apiserver.k8s.io";
@@ -10,12 +9,6 @@ export const FLOW_GROUP = "flowcontrol.apiserver.k8s.io";
  * to "false".
  */
 const AUTO_UPDATE = "apf.kubernetes.io/autoupdate-spec";
-
-/**
- * Kubernetes 1.34 removed these flow schemas, so those that older clusters have are deleted when
- * the server starts.
- */
-const OBSOLETE_SCHEMAS = ["endpoint-controller", "workload-leader-election"];
 
 /**
  * Creates the flow schemas and priority levels that every cluster has. Levels are created first,
@@ -27,7 +20,6 @@ export async function ensureFlowControl(ctx: SyncedServerContext): Promise<void>
     ...SUGGESTED_LEVELS,
   ]);
   await ensureAll(ctx, "flowschemas", "FlowSchema", [...MANDATORY_SCHEMAS, ...SUGGESTED_SCHEMAS]);
-  await removeObsolete(ctx);
 }
 
 async function ensureAll(
@@ -51,14 +43,4 @@ async function ensureAll(
     return ensure(ctx, definition, "", object);
   };
   await Promise.all(objects.map(write));
-}
-
-async function removeObsolete(ctx: ServerContext): Promise<void> {
-  const definition = ctx.definitions.get(FLOW_GROUP, "v1", "flowschemas");
-  for (const name of OBSOLETE_SCHEMAS) {
-    const entry = getCache(ctx, definition).get(getStorageKey(definition, "", name));
-    if (entry?.object.metadata.annotations?.[AUTO_UPDATE] === "true") {
-      await ctx.store.remove(entry.key, entry.revision);
-    }
-  }
 }

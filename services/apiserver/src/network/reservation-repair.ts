@@ -7,13 +7,8 @@ import { resourcePrefix } from "../storage/keys.ts";
 import { getService, listIpAddressNames, MANAGED_BY, MANAGER } from "./service-addresses.ts";
 import { getNodePorts, type ServiceNetwork } from "./service-hook.ts";
 
-/**
- * Servers of earlier versions write the record before its Service, and they may run concurrently
- * with this one during an upgrade. So a new record without a Service is kept for this long.
- */
+/** How long a record without a Service is kept, as in upstream's repair controller. */
 const GRACE_MS = 60_000;
-/** Where earlier versions stored which addresses were in use. */
-const OLD_CLAIMS = resourcePrefix("allocations", "cluster-ips");
 
 interface RepairDeps {
   store: EtcdStore;
@@ -61,7 +56,7 @@ const portKind = ({ ports }: ServiceNetwork): Kind => ({
 /**
  * Reconciles Services with the allocation records of their addresses and node ports. Both are
  * written together, so they only diverge if another client changed a record, for example by
- * deleting an IPAddress, or if an earlier server version leaked some.
+ * deleting an IPAddress.
  */
 export class ReservationRepair {
   private readonly store: EtcdStore;
@@ -75,27 +70,20 @@ export class ReservationRepair {
   }
 
   /**
-   * Creates missing records, since Services of an earlier version have none. Resolves when that is
-   * done, so that the server can then allocate addresses and ports. Repairs continue until the
-   * signal aborts.
+   * Creates the records that were lost while no server was running. Resolves when that is done, so
+   * that the server can then allocate addresses and ports. Repairs continue until the signal aborts.
    */
   async start(signal: AbortSignal): Promise<void> {
-    await this.adopt();
+    await this.createMissingRecords();
     for (const repair of this.repairs) repair.start(signal);
   }
 
-  private async adopt(): Promise<void> {
-    const { store } = this;
-    const services = cachedObjects(store, "services").map(
+  private async createMissingRecords(): Promise<void> {
+    const services = cachedObjects(this.store, "services").map(
       ({ metadata }) => `${metadata.namespace}/${metadata.name}`,
     );
     await Promise.all(
       this.repairs.flatMap((repair) => services.map((service) => repair.ensureRecords(service))),
-    );
-    await Promise.all(
-      [...store.cache("allocations").readable(OLD_CLAIMS)].map(({ key, revision }) =>
-        store.remove(key, revision),
-      ),
     );
   }
 }

@@ -115,7 +115,7 @@ test("IPv6 ranges may be too large to count, and an IPAddress always has the sho
   assert.equal(w.taken().length, 1);
 });
 
-test("services of an earlier version get their IPAddress before new addresses are allocated", async () => {
+test("Services without an IPAddress get one before new addresses are allocated", async () => {
   const w = setUp(range("a", ["10.0.0.0/24"]));
   w.memory.seed("services", service("web", "10.0.0.7"), service("headless", "None"));
   const stop = new AbortController();
@@ -141,7 +141,7 @@ test("a deleted IPAddress is recreated, and one without a Service is removed aft
   stop.abort();
 });
 
-test("a node port whose Service an earlier version has deleted becomes free, and a lost record is written again", async () => {
+test("a node port without a Service becomes free, and a lost record is written again", async () => {
   const w = setUp(range("a", ["10.0.0.0/24"]));
   w.memory.seed("services", {
     ...service("web", "None"),

@@ -17,7 +17,6 @@ import {
   type Step,
 } from "./etcd/requests.ts";
 import { FlushPacer } from "./flush-pacer.ts";
-import { migrateKeys } from "./key-migration.ts";
 import { ETCD_PREFIX, resourceOfKey } from "./keys.ts";
 import { WatchCache } from "./watch-cache.ts";
 
@@ -116,7 +115,6 @@ export class EtcdStore {
 
     this.client = new EtcdClient(clock, log, config);
     this.feed = new Feed(this.client, clock, log, {
-      migrate: (values) => migrateKeys({ client: this.client, clock, log, transformer }, values),
       load: (revision, values) => this.load(revision, values),
       put: (kv) => this.put(kv),
       remove: (key, revision) => {

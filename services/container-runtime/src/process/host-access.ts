@@ -61,7 +61,7 @@ export class HostAccessGuard {
 
   /** Checks that a new container may run. */
   admit(sandbox: PodSandboxConfig, container: GuardedContainer): void {
-    const { config, image, volumeImages = {} } = container;
+    const { config, image, volumeImages } = container;
     if (isStatic(sandbox)) return;
 
     const policy: HostAccessPolicy = JSON.parse(readFileSync(this.policyFile, "utf8"));

@@ -89,7 +89,7 @@ export function planContainer(
   const { mounts, overlays } = planImageVolumes(
     dir,
     mountsOf(context, config, sandbox),
-    record.volumeImages ?? {},
+    record.volumeImages,
   );
   const imageVolumes = declaredVolumes(record);
   const declared = imageVolumes.map((path) => declaredMount(tree, dir, path));

@@ -19,7 +19,7 @@ export interface SandboxState {
   /** The process that holds the pod's namespaces. A pod in the host's network may have none. */
   pause: ProcessId | undefined;
   ips: string[];
-  /** The node-side veth interfaces. Missing in state files of earlier versions. */
+  /** The node-side veth interfaces. Undefined until the pod is added to the network. */
   hostInterfaces?: string[];
   stopped: boolean;
   /** Whether the pod was added to the network and not removed yet. */
@@ -66,11 +66,8 @@ export interface ContainerRecord {
   sandboxId: string;
   config: ContainerConfig;
   image: ProcessImage & { id: string };
-  /**
-   * The layer directories of each image volume, by the image name in the mount. Missing in state
-   * files of earlier versions.
-   */
-  volumeImages?: Record<string, readonly string[]>;
+  /** The layer directories of each image volume, by the image name in the mount. */
+  volumeImages: Record<string, readonly string[]>;
   /** The user of the first process. Undefined before the first start. */
   user?: LinuxContainerUser;
   logPath: string;

@@ -172,9 +172,8 @@ export class AuthStore {
     return { enabled: this.enabled, revision: this.revision, users, roles };
   }
 
-  static from(state: AuthState | undefined): AuthStore {
+  static from(state: AuthState): AuthStore {
     const store = new AuthStore();
-    if (!state) return store;
     for (const user of state.users) store.users.set(user.name, user);
     for (const role of state.roles) store.roles.set(role.name, role);
     store.enabled = state.enabled;

@@ -24,8 +24,7 @@ export interface SnapshotHeader {
   readonly members: readonly Member[];
   readonly removed: readonly number[];
   readonly alarms: readonly [number, number[]][];
-  /** Missing in snapshots of older versions, which had no users. */
-  readonly auth?: AuthState;
+  readonly auth: AuthState;
   readonly downgrade?: string;
 }
 

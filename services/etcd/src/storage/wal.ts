@@ -12,7 +12,7 @@ export interface WalMeta {
   readonly clusterId: string;
   /**
    * A random id that is chosen when the log is created. If a member returns with another one, it
-   * has lost its disk. Logs of older versions have none.
+   * has lost its disk. A log that a snapshot restore has created has none.
    */
   readonly dataId?: string;
 }

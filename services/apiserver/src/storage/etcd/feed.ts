@@ -9,8 +9,6 @@ import { isRegistryKey } from "./history.ts";
 import { getRevision, prefixEnd } from "./requests.ts";
 
 export interface FeedSink {
-  /** Called before the first `load`. If it resolves to true, everything is read again. */
-  migrate?(values: readonly KeyValue[]): Promise<boolean>;
   /**
    * Replaces the whole content by that at `revision`. If it is called again, some changes in
    * between were lost.
@@ -227,7 +225,6 @@ export class Feed {
       if (!page.more || !last) break;
       key = Buffer.concat([last.key, EVERYTHING]);
     }
-    if (this.revision === 0 && (await this.sink.migrate?.(values))) return;
 
     for (const kv of values) {
       if (kv.modRevision > (this.lastWrite?.modRevision ?? 0)) this.lastWrite = kv;
