@@ -14,6 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { systemClock } from "@flotilla/process";
+import { STATE_FORMAT } from "@flotilla/process/state-format.ts";
 import { runProgram } from "./program.ts";
 
 const home = mkdtempSync(join(tmpdir(), "flotilla-cli-"));
@@ -191,6 +192,33 @@ test("flotilla up: without --name it selects the only cluster", async () => {
   );
   assert.deepEqual(readdirSync(clusters), ["mine"]);
 });
+
+for (const format of [undefined, STATE_FORMAT - 1, STATE_FORMAT + 1]) {
+  test(`a cluster with the format ${format} gets one message, and stays unchanged`, async () => {
+    const clusters = join(home, `format-${format}`);
+    const state = join(clusters, "old");
+    mkdirSync(state, { recursive: true });
+    writeFileSync(join(state, ".flotilla-cluster"), "");
+    writeFileSync(join(state, "cluster.json"), JSON.stringify({ format, spec: {} }));
+
+    for (const command of [["up"], ["up", "--update-build"], ["start"], ["status"]]) {
+      const { code, text } = await cli(...command, "--state-dir", clusters);
+      assert.match(
+        text,
+        /^flotilla: cluster "old" was created by another version .* \.\/flotilla down --name old --state-dir \S+\n$/,
+      );
+      assert.equal(code, 2);
+    }
+
+    const compose = {
+      daemonFlags: { FLOTILLAD_COMPOSE_CLUSTER: "old" },
+      removal: "docker compose -p shop down -v",
+    };
+    const { text } = await cliIn(compose, "start", "--state-dir", clusters);
+    assert.match(text, /delete the cluster with: docker compose -p shop down -v\n$/);
+    assert.deepEqual(readdirSync(state), [".flotilla-cluster", "cluster.json"]);
+  });
+}
 
 test("flotilla down: the context of a cluster with the same name in another state directory stays", async () => {
   const file = join(home, "shared-kubeconfig");

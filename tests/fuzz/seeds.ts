@@ -188,6 +188,7 @@ export const REPORT = JSON.stringify({
 export const SNAPSHOT_DESCRIPTION = JSON.stringify({
   apiVersion: "flotilla.dev/v1alpha1",
   kind: "Snapshot",
+  format: STATE_FORMAT,
   name: "a",
   createdMs: 1,
   cluster:

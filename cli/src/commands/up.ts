@@ -16,7 +16,7 @@ import { removeAbandonedClusters } from "@flotilla/cluster-client/temporary-clus
 import type { ClusterFlags } from "@flotilla/cluster-spec/gen/fields.ts";
 import { common, count, DISCARD_HELP } from "@flotilla/portable-commands/common.ts";
 import { ControlService } from "@flotilla/rpc/control";
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { addClusterFlags } from "./cluster-flags.ts";
 import { buildClusterRequest, type ConfigFile, readConfigFile } from "./cluster-request.ts";
 import { kubeadmSteps, nextSteps } from "./next-steps.ts";
@@ -27,7 +27,6 @@ interface UpOptions extends CommonOptions, ClusterFlags {
   from?: string;
   allowHostAccess?: boolean;
   updateBuild?: boolean;
-  driver: "netns" | "compose";
   discard?: boolean;
   /** How long to wait for the cluster, in seconds. */
   timeout: number;
@@ -56,14 +55,6 @@ export function upCommand(program: Command, context: Context): void {
     .option(
       "--update-build",
       "restart an existing cluster with this command's build of Flotilla, keeping its data",
-    )
-    .addOption(
-      new Option(
-        "--driver <driver>",
-        "how nodes are isolated: a network namespace; for containers see docker-compose.yml",
-      )
-        .choices(["netns", "compose"])
-        .default("netns"),
     )
     .option(
       "--no-install",
@@ -100,11 +91,6 @@ async function up(
   options: UpOptions,
   clusterFile: ConfigFile | undefined,
 ): Promise<void> {
-  if (options.driver === "compose") {
-    throw new UsageError(
-      "--driver compose: Docker Compose itself starts those nodes, with: npm run build -- image && docker-compose up -d",
-    );
-  }
   if (options.federation && process.getuid?.() !== 0) {
     throw new UsageError(
       "--federation needs root: without it, clusters on the same host can't reach each other",

@@ -1,9 +1,11 @@
+import { requireNodeFormat } from "@flotilla/process/state-format.ts";
 import { Argument, Command } from "commander";
 import { CERTIFICATE_NAMES, checkExpiration } from "./certs.ts";
 import { ADMIN, addNodeCommands } from "./commands.ts";
 import type { HostDeps, MachineDeps } from "./dependencies.ts";
 import { onHost } from "./host-machine.ts";
 import { printImages, saveImages } from "./image-archive.ts";
+import { hostLayout } from "./layout.ts";
 import { printPodNetwork } from "./pod-network.ts";
 import { renewCertificates } from "./renew-certificates.ts";
 
@@ -14,7 +16,11 @@ export function hostCommands(hostDeps: HostDeps): Command {
   addNodeCommands(program, deps);
   configCommands(program, deps);
   certsCommands(program, deps);
-  return program;
+
+  return program.hook("preAction", (_, command) => {
+    // `reset` removes a node of any format, because the ownership record lists what to remove.
+    if (command.name() !== "reset") requireNodeFormat(hostLayout("").nodeFile);
+  });
 }
 
 function configCommands(program: Command, deps: HostDeps & MachineDeps): void {

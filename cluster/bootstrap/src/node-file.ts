@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import type { Failover } from "@flotilla/cluster-spec";
 import { replaceFile } from "@flotilla/process";
 import { readSavedFile } from "@flotilla/process/read-input.ts";
+import { STATE_FORMAT } from "@flotilla/process/state-format.ts";
 import type { HostLayout } from "./layout.ts";
 
 /** Node settings that persist across restarts. */
@@ -16,7 +17,10 @@ export interface NodeIdentity {
 
 export function writeNode(layout: HostLayout, identity: NodeIdentity): void {
   mkdirSync(dirname(layout.nodeFile), { recursive: true });
-  replaceFile(layout.nodeFile, `${JSON.stringify(identity, null, 2)}\n`);
+  replaceFile(
+    layout.nodeFile,
+    `${JSON.stringify({ format: STATE_FORMAT, ...identity }, null, 2)}\n`,
+  );
 }
 
 /** Returns undefined if this host isn't a node. */

@@ -1,5 +1,6 @@
 import { dirname } from "node:path";
 import { realPath } from "@flotilla/process/real-path.ts";
+import { requireNodeFormat } from "@flotilla/process/state-format.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
 import type { CommandContext, CommandSession } from "./command-context.ts";
@@ -65,11 +66,12 @@ export async function withControl<T>(
 }
 
 /**
- * The control socket of a control plane host's supervisor (`cluster/bootstrap/src/control`), and
- * the directory with its kubeconfig.
+ * The control socket of a control plane host's supervisor (`cluster/bootstrap/src/control`), the
+ * directory with its kubeconfig, and the file that describes its node.
  */
 const HOST_SOCKET = "/run/flotilla/control.sock";
 const HOST_STATE_DIR = "/var/lib/flotilla/cluster";
+const HOST_NODE_FILE = "/var/lib/flotilla/node.json";
 
 /** Whether the settings refer to a multi-host cluster rather than a `flotilla up` cluster. */
 export const isMultiHost = ({ stateDir }: Settings): boolean =>
@@ -95,6 +97,7 @@ async function withHostControl<T>(
   found: Settings,
   action: (session: Session) => Promise<T>,
 ): Promise<T> {
+  requireNodeFormat(HOST_NODE_FILE);
   const settings = { ...found, stateDir: HOST_STATE_DIR, controlSocket: HOST_SOCKET };
   const control = new Control(new Channel(`unix://${HOST_SOCKET}`, { clock: context.clock }));
   try {

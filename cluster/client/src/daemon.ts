@@ -12,6 +12,7 @@ import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
 import type { ClusterRequest } from "@flotilla/rpc/control";
 import { findBuildCopy, getOwnBuild, prepareBuild } from "./cluster-build.ts";
+import { requireClusterFormat } from "./cluster-format.ts";
 import { Control } from "./control.ts";
 import { dockerConfigDir } from "./docker-context.ts";
 import { UsageError } from "./errors.ts";
@@ -30,6 +31,7 @@ export async function connectDaemon(
   hostEnv: HostEnvironment,
   clock: Clock,
 ): Promise<Control> {
+  requireClusterFormat(settings, hostEnv);
   if (!(await acceptsConnections(settings.controlSocket))) {
     await startDaemon(settings, hostEnv, clock);
   }

@@ -1,3 +1,6 @@
+import { unlessErrorCode } from "@flotilla/base";
+import { readOptionalJson } from "./optional-json.ts";
+
 /**
  * The version of the format in which Flotilla stores clusters, snapshots, exports and the nodes of
  * multi-host clusters. Increase it with every change that makes existing state unusable. Flotilla
@@ -26,4 +29,19 @@ export function requireStateFormat(
   throw new StateFormatError(
     `${subject} was created by another version of Flotilla (it has ${found}, and this version reads format ${STATE_FORMAT}). Nothing was deleted. Use the version that created it, or ${remedy}`,
   );
+}
+
+/**
+ * Checks the format of the node that `flotilla init` or `join` has created on this host. It does
+ * nothing if there is no such node, or if this user can't read its file.
+ * @throws StateFormatError
+ */
+export function requireNodeFormat(nodeFile: string): void {
+  const saved = unlessErrorCode(["EACCES"], () => readOptionalJson<{ format?: unknown }>(nodeFile));
+  if (!saved) return;
+
+  requireStateFormat(saved.format, {
+    subject: "the node on this host",
+    remedy: "remove the node with: flotilla reset",
+  });
 }

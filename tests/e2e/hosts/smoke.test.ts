@@ -25,6 +25,14 @@ test("a host joins a cluster that init has created, and reset leaves nothing on 
   const wait = `${kubectl()} --kubeconfig=/etc/kubernetes/admin.conf wait --timeout=5m node/madrid`;
   await control.sh(`${wait} --for=create && ${wait} --for=condition=Ready`);
 
+  // Only `reset` accepts a node of another version of Flotilla.
+  for (const host of [control, worker]) {
+    await host.sh(`sed -i '/"format"/d' /var/lib/flotilla/node.json`);
+  }
+  const refusal = /created by another version of Flotilla .*flotilla reset$/m;
+  assert.match((await control.flotilla("status")).stderr, refusal);
+  assert.match((await worker.flotilla("init")).stderr, refusal);
+
   await worker.sh(`${FLOTILLA} reset --force`);
   assert.deepEqual(await worker.traces(), before);
 });

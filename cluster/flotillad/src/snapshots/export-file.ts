@@ -2,6 +2,7 @@
 
 import { readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import { choice, list, object } from "@flotilla/api/custom/schema-parts.ts";
+import { tryParseYaml } from "@flotilla/api/yaml-file.ts";
 import {
   type ClusterSpec,
   getResources,
@@ -10,6 +11,7 @@ import {
   toDocument,
 } from "@flotilla/cluster-spec";
 import type { ProcessImage } from "@flotilla/cri/images.ts";
+import { requireStateFormat } from "@flotilla/process/state-format.ts";
 import { DESCRIPTION } from "./archive/format.ts";
 import { SNAPSHOT_NAME } from "./store.ts";
 
@@ -21,6 +23,8 @@ export type ImageSettings = Pick<
 export interface ExportFile {
   apiVersion: "flotilla.dev/v1alpha1";
   kind: "Snapshot";
+  /** The `STATE_FORMAT` of the version of Flotilla that has exported the snapshot. */
+  format: number;
   name: string;
   createdMs: number;
   /** The text of a cluster file. */
@@ -41,6 +45,7 @@ const required = (properties: Parameters<typeof object>[0]) =>
 const REQUIRED_FIELDS = {
   apiVersion: choice("flotilla.dev/v1alpha1"),
   kind: choice("Snapshot"),
+  format: { type: "integer" },
   name: { type: "string", pattern: SNAPSHOT_NAME.source },
   createdMs: { type: "integer", minimum: 0, maximum: 1e13 },
   cluster: text,
@@ -72,9 +77,18 @@ const SCHEMA = object(
   Object.keys(REQUIRED_FIELDS),
 );
 
-/** @throws ConfigFileError that lists every invalid field */
-export const parseExportFile = (json: string): ExportFile =>
-  readConfigFile<ExportFile>(json, SCHEMA, DESCRIPTION);
+/** @throws StateFormatError, or ConfigFileError that lists every invalid field */
+export function parseExportFile(json: string): ExportFile {
+  // Another format has other fields, so it is checked before the schema.
+  const header = tryParseYaml(json) as Partial<ExportFile> | undefined;
+  if (header?.kind === "Snapshot") {
+    requireStateFormat(header.format, {
+      subject: "the snapshot",
+      remedy: "create a new cluster without --from",
+    });
+  }
+  return readConfigFile<ExportFile>(json, SCHEMA, DESCRIPTION);
+}
 
 export function imageSettings({
   name,

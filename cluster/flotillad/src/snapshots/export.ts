@@ -5,6 +5,7 @@ import { getDistribution, getHollowCount } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { ImageStore } from "@flotilla/oci";
+import { STATE_FORMAT } from "@flotilla/process/state-format.ts";
 import { parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
 import type { Tree } from "./archive/pack.ts";
 import type { SnapshotDeps } from "./deps.ts";
@@ -119,6 +120,7 @@ export async function writeArchive(
   const description: ExportFile = {
     apiVersion: "flotilla.dev/v1alpha1",
     kind: "Snapshot",
+    format: STATE_FORMAT,
     name,
     createdMs,
     cluster: formatClusterFile(spec),

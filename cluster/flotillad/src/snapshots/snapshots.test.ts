@@ -10,13 +10,14 @@ import { parseClusterFile } from "@flotilla/cluster-spec/cluster-file.ts";
 import { Steps } from "@flotilla/control";
 import { createClusterCas } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
+import { STATE_FORMAT } from "@flotilla/process/state-format.ts";
 import { stringify } from "yaml";
 import type { NodeHandle } from "../nodes/index.ts";
 import { prepareNode } from "../nodes/prepare.ts";
 import { packArchive } from "./archive/pack.ts";
 import { cloneRequest, importSnapshot } from "./clone.ts";
 import type { SnapshotDeps } from "./deps.ts";
-import { type ExportFile, formatClusterFile } from "./export-file.ts";
+import { type ExportFile, formatClusterFile, parseExportFile } from "./export-file.ts";
 import { generatedFiles } from "./generated-files.ts";
 import { etcdDataDirectory } from "./node-files.ts";
 import { restoredSpec } from "./restore.ts";
@@ -53,6 +54,28 @@ test("a snapshot that failed or was interrupted doesn't exist, and names can't e
   assert.deepEqual(readdirSync(dir), ["complete", "exported.tar.zst"]);
 });
 
+for (const format of [undefined, STATE_FORMAT - 1, STATE_FORMAT + 1]) {
+  test(`a snapshot with the format ${format} is refused, and stays until the user removes it`, async (t) => {
+    const dir = scratch(t);
+    const store = new SnapshotStore(dir, { node: process.execPath, dist: dir, path: "" });
+    mkdirSync(join(dir, "old"));
+    writeFileSync(join(dir, "old/snapshot.json"), JSON.stringify({ format, name: "old" }));
+
+    const message = /^snapshot "old" was created by another version .* flotilla snapshot rm old$/;
+    await assert.rejects(store.verify("old"), { message });
+    await store.removeGarbage();
+    assert.match(store.list().damaged[0]!.message, message);
+
+    await store.remove("old");
+    assert.deepEqual(readdirSync(dir), []);
+  });
+
+  test(`an export with the format ${format} is refused before its fields are validated`, () => {
+    const json = JSON.stringify({ kind: "Snapshot", format, unknownField: 1 });
+    assert.throws(() => parseExportFile(json), /the snapshot was created by another version/);
+  });
+}
+
 test("an import keeps the snapshots in a state directory that has lost its cluster", async (t) => {
   const dir = scratch(t);
   const layout = clusterLayout(join(dir, "state"));
@@ -73,6 +96,7 @@ test("an import keeps the snapshots in a state directory that has lost its clust
   const exported: ExportFile = {
     apiVersion: "flotilla.dev/v1alpha1",
     kind: "Snapshot",
+    format: STATE_FORMAT,
     name: "base",
     createdMs: 0,
     cluster: `${HEADER}nodes: [{role: control-plane}]`,

@@ -8,6 +8,11 @@ import type { ProcessImage } from "@flotilla/cri/images.ts";
 import type { StoredImage } from "@flotilla/oci";
 import { removeTree, replaceFile } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
+import {
+  requireStateFormat,
+  STATE_FORMAT,
+  StateFormatError,
+} from "@flotilla/process/state-format.ts";
 import { type KeyLine, parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
 import { MANIFEST, SUMMARY } from "./archive/format.ts";
 import { runAsOwner } from "./owner.ts";
@@ -25,7 +30,7 @@ export interface SnapshotImages {
   docker: Record<string, string>;
 }
 
-/** The contents of a snapshot's snapshot.json, which also has their checksum. */
+/** The contents of a snapshot's snapshot.json, which also has their format and checksum. */
 export interface Snapshot {
   name: string;
   createdMs: number;
@@ -53,17 +58,27 @@ export interface SnapshotPaths {
 
 export const SNAPSHOT_NAME = /^[a-zA-Z0-9][-._a-zA-Z0-9]{0,62}$/;
 
-/** A snapshot isn't as it was saved. */
-export class DamagedSnapshotError extends UsageError {
-  override name = "DamagedSnapshotError";
+/** A snapshot exists, but this flotillad can only remove it. */
+export class UnusableSnapshotError extends UsageError {
+  override name = "UnusableSnapshotError";
   readonly snapshot: string;
+
+  constructor(snapshot: string, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.snapshot = snapshot;
+  }
+}
+
+/** A snapshot isn't as it was saved. */
+class DamagedSnapshotError extends UnusableSnapshotError {
+  override name = "DamagedSnapshotError";
 
   constructor(snapshot: string, damage: string, options?: ErrorOptions) {
     super(
+      snapshot,
       `snapshot "${snapshot}" is damaged: ${damage}. Replace it with a backup, or remove it with \`flotilla snapshot rm ${snapshot}\``,
       options,
     );
-    this.snapshot = snapshot;
   }
 }
 
@@ -101,17 +116,17 @@ export class SnapshotStore {
   }
 
   /**
-   * Returns the snapshots, the oldest first, and an error for each whose snapshot.json is damaged.
-   * It doesn't read their other files.
+   * Returns the snapshots, the oldest first, and an error for each whose snapshot.json is damaged
+   * or has another format. It doesn't read their other files.
    */
-  list(): { snapshots: Snapshot[]; damaged: DamagedSnapshotError[] } {
+  list(): { snapshots: Snapshot[]; damaged: UnusableSnapshotError[] } {
     const snapshots: Snapshot[] = [];
-    const damaged: DamagedSnapshotError[] = [];
+    const damaged: UnusableSnapshotError[] = [];
     for (const name of this.names()) {
       try {
         snapshots.push(this.get(name));
       } catch (error) {
-        if (!(error instanceof DamagedSnapshotError)) throw error;
+        if (!(error instanceof UnusableSnapshotError)) throw error;
         damaged.push(error);
       }
     }
@@ -123,15 +138,22 @@ export class SnapshotStore {
     return this.names().includes(name);
   }
 
-  /** @throws UsageError if there is no such snapshot, or DamagedSnapshotError */
+  /** @throws UsageError if there is no such snapshot, or UnusableSnapshotError */
   get(name: string): Snapshot {
     const file = join(this.requireDirectory(name), SUMMARY);
     try {
-      const { checksum, ...snapshot } = JSON.parse(readFileSync(file, "utf8"));
+      const { format, checksum, ...snapshot } = JSON.parse(readFileSync(file, "utf8"));
+      requireStateFormat(format, {
+        subject: `snapshot "${name}"`,
+        remedy: `remove the snapshot with: flotilla snapshot rm ${name}`,
+      });
       if (checksum !== checksumSummary(snapshot)) throw new Error("wrong checksum");
       // The directory may be a copy of another snapshot's.
       return { ...snapshot, name };
     } catch (error) {
+      if (error instanceof StateFormatError) {
+        throw new UnusableSnapshotError(name, error.message, { cause: error });
+      }
       throw new DamagedSnapshotError(name, `${SUMMARY} can't be read (${errorMessage(error)})`, {
         cause: error,
       });
@@ -140,7 +162,7 @@ export class SnapshotStore {
 
   /**
    * Reads all of a snapshot's files, and compares them with its manifest.
-   * @throws UsageError if there is no such snapshot, or DamagedSnapshotError
+   * @throws UsageError if there is no such snapshot, or UnusableSnapshotError
    */
   async verify(name: string, canceled?: AbortSignal): Promise<void> {
     this.get(name);
@@ -226,7 +248,7 @@ export class SnapshotStore {
 
   /**
    * Turns an undo snapshot into one that never expires.
-   * @throws UsageError if there is no such snapshot, or DamagedSnapshotError
+   * @throws UsageError if there is no such snapshot, or UnusableSnapshotError
    */
   keep(name: string): void {
     const { undoes: _, ...snapshot } = this.get(name);
@@ -236,7 +258,7 @@ export class SnapshotStore {
   private writeSummary(snapshot: Snapshot): void {
     replaceFile(
       join(this.paths(snapshot.name).directory, SUMMARY),
-      `${JSON.stringify({ ...snapshot, checksum: checksumSummary(snapshot) }, null, 2)}\n`,
+      `${JSON.stringify({ format: STATE_FORMAT, ...snapshot, checksum: checksumSummary(snapshot) }, null, 2)}\n`,
     );
   }
 
