@@ -29,10 +29,7 @@ test("each id is accepted once, in any order, separately for each sender and ser
 test("the number of remembered ids is limited", () => {
   const forwarded = new ForwardedProposals();
   for (let id = 1; id <= 20_000; id++) assert.equal(forwarded.take(1, id), true);
-  const windows = [
-    ...(forwarded as unknown as { series: Map<string, { seen: Set<number> }> }).series.values(),
-  ];
-  assert.ok(windows[0]!.seen.size <= 4097, String(windows[0]!.seen.size));
+  assert.ok(forwarded.size <= 4097, String(forwarded.size));
 });
 
 /** Returns two members, whose messages are delivered immediately and twice. */

@@ -15,6 +15,11 @@ const SERIES_SIZE = 2 ** 32;
 export class ForwardedProposals {
   private readonly series = new Map<string, { highest: number; seen: Set<number> }>();
 
+  /** The number of ids that are remembered, across all series. */
+  get size(): number {
+    return [...this.series.values()].reduce((sum, { seen }) => sum + seen.size, 0);
+  }
+
   /** Returns true for a new batch, and false for a duplicate. */
   take(from: NodeId, id: number): boolean {
     const window = this.windowOf(`${from} ${Math.floor(id / SERIES_SIZE)}`);

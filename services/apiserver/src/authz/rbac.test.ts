@@ -53,16 +53,21 @@ test("each of a hundred roles that all select each other counts once", () => {
 });
 
 test("decisions about very long paths are not cached", () => {
-  const authorizer = new RbacAuthorizer(new MemoryStore() as never);
+  const store = new MemoryStore()
+    .seed("clusterroles", role("paths", [{ verbs: ["get"], nonResourceURLs: ["*"] }]))
+    .seed("clusterrolebindings", bind("b", "paths", { kind: "User", name: "jane" }));
+  const authorizer = new RbacAuthorizer(store as never);
   const send = (path: string) =>
     authorizer.authorize({
       ...buildCheckAttributes(jane, "get", { resource: "" }),
       isResource: false,
       path,
     });
-  for (let i = 0; i < 100; i++) send(`/${i}${"x".repeat(10_000)}`);
-  send("/short");
-  assert.equal((authorizer as unknown as { decisions: Map<string, unknown> }).decisions.size, 1);
+
+  // Only a cached decision is the same object each time.
+  const longPath = `/${"x".repeat(10_000)}`;
+  assert.equal(send("/short"), send("/short"));
+  assert.notEqual(send(longPath), send(longPath));
 });
 
 test("a role that can't be read grants nothing, and all others still count", () => {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { PostStartHooks } from "../bootstrap/post-start-hooks.ts";
 import { Readiness } from "../bootstrap/readiness.ts";
-import { EtcdStore } from "../storage/etcd-store.ts";
+import type { EtcdStore } from "../storage/etcd-store.ts";
+import { startStore } from "../storage/testing/started-store.ts";
 import { healthReply, runProbes } from "./health.ts";
 import { healthChecks } from "./health-checks.ts";
 
@@ -28,11 +28,9 @@ test("unfinished post-start hooks fail /readyz immediately, and /livez after the
   assert.deepEqual([codeOf("/livez"), codeOf("/livez", "exclude=etcd")], [500, 200]);
 });
 
-test("a health check waits two seconds for etcd, unless it excludes etcd", async () => {
-  const clock = new FakeClock();
-  const store = new EtcdStore(clock, silentLogger, { servers: ["http://unused:1"], tls: {} });
-  store["load"](1, []);
-  store["client"].range = () => new Promise(() => {});
+test("a health check waits two seconds for etcd, unless it excludes etcd", async (t) => {
+  const { clock, client, store } = await startStore(t);
+  client.range = () => new Promise(() => {});
   const checks = healthChecks(clock, store, new Readiness(clock), new PostStartHooks(clock, 0));
   await runProbes("/livez", checks, new URLSearchParams("exclude=etcd"));
 

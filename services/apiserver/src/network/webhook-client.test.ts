@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:https";
 import { after, before, describe, test } from "node:test";
+import { promisify } from "node:util";
 import { createCa, issue } from "@flotilla/pki";
 import { systemClock, systemRandom } from "@flotilla/process";
+import { eventually } from "@flotilla/testing";
 import { MemoryStore } from "../storage/testing/memory-store.ts";
 import { createClusterIpResolver } from "./service-resolver.ts";
 import { WebhookClient } from "./webhook-client.ts";
@@ -29,6 +31,8 @@ describe("the webhook client", () => {
     response.statusCode = path === "/no" ? 500 : 200;
     response.end(path === "/text" ? "hello" : '{"ok":true}');
   });
+  // Only the client closes idle connections.
+  server.keepAliveTimeout = 0;
   before(() => new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve)));
   after(() => {
     client.close();
@@ -95,6 +99,11 @@ describe("the webhook client", () => {
       assert.deepEqual(await post("/", 10_000, bundle), { ok: true });
     }
     assert.deepEqual(await slow, { ok: true });
-    assert.ok((client as unknown as { agents: Map<string, unknown> }).agents.size <= 201);
+
+    const countConnections = promisify(server.getConnections.bind(server));
+    await eventually(
+      "the oldest connections are closed",
+      async () => (await countConnections()) <= 201,
+    );
   });
 });

@@ -2,6 +2,7 @@ import type { BaseDeps } from "@flotilla/process";
 import type { Dial } from "@flotilla/rpc";
 import { createEncryption, type EncryptionConfig } from "./encryption/create.ts";
 import type { EtcdConfig } from "./etcd/client.ts";
+import { EtcdClient } from "./etcd/client.ts";
 import { Compactor } from "./etcd/compactor.ts";
 import { EtcdStore } from "./etcd-store.ts";
 
@@ -27,14 +28,13 @@ export function createStorage(
 ): Storage {
   const { clock, log, random, dial, tracer } = deps;
   const encrypted = createEncryption(deps, encryption);
-  const store = new EtcdStore(
-    clock,
-    log,
-    { ...etcd, dial, random, tracer },
-    encrypted?.transformer,
-    deps.onEtcdRestored,
-  );
-  const compactor = new Compactor(store.compaction, clock, log, compactionMs);
+  const client = new EtcdClient(clock, log, { ...etcd, dial, random, tracer });
+  const store = new EtcdStore(clock, log, client, {
+    transformer: encrypted?.transformer,
+    maxHistory: etcd.maxHistory,
+    onRestored: deps.onEtcdRestored,
+  });
+  const compactor = new Compactor(client, clock, log, compactionMs);
   return {
     store,
     start() {

@@ -4,7 +4,7 @@ import { RangeRequest } from "@flotilla/rpc/etcd";
 import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 import type { Transformer } from "./encryption/transformer.ts";
 import { type Entry, entryOfStored, isSameObject } from "./entry.ts";
-import { EtcdClient, type EtcdConfig } from "./etcd/client.ts";
+import type { EtcdClient } from "./etcd/client.ts";
 import { asExpired, tooLargeVersion } from "./etcd/errors.ts";
 import { Feed } from "./etcd/feed.ts";
 import { replay, toCacheChange } from "./etcd/history.ts";
@@ -45,6 +45,18 @@ export type WriteResult = { ok: true; entry: Entry } | { ok: false; current: Ent
  * record of a Service's node port.
  */
 export type AuxiliaryWrite = Omit<Step, "lease">;
+
+interface EtcdStoreOptions {
+  /** Encrypts and decrypts the values of resources that are encrypted at rest. */
+  transformer?: Transformer | undefined;
+  /** How many changes each watch cache keeps for reconnecting clients. */
+  maxHistory?: number | undefined;
+  /**
+   * Called if etcd was restored from a snapshot. The caches are useless then, and the server must
+   * restart.
+   */
+  onRestored?: ((reason: string) => void) | undefined;
+}
 
 /**
  * The storage layer for API objects, like upstream's Cacher over etcd3. Reads are served from one
@@ -90,17 +102,11 @@ export class EtcdStore {
   /** Only one read of etcd's history runs at a time. */
   private readonly historyReads = new Mutex();
 
-  /**
-   * @param transformer encrypts and decrypts the values of resources that are encrypted at rest
-   * @param onRestored is called if etcd was restored from a snapshot. The caches are useless then,
-   *   and the server must restart
-   */
   constructor(
     clock: Clock,
     log: Logger,
-    config: EtcdConfig,
-    transformer?: Transformer,
-    onRestored?: (reason: string) => void,
+    client: EtcdClient,
+    { transformer, maxHistory, onRestored }: EtcdStoreOptions,
   ) {
     this.clock = clock;
     this.log = log;
@@ -111,9 +117,9 @@ export class EtcdStore {
       for (const flush of this.pendingFlushes) flush();
       this.pendingFlushes.clear();
     });
-    this.maxHistory = config.maxHistory;
+    this.maxHistory = maxHistory;
 
-    this.client = new EtcdClient(clock, log, config);
+    this.client = client;
     this.feed = new Feed(this.client, clock, log, {
       load: (revision, values) => this.load(revision, values),
       put: (kv) => this.put(kv),
@@ -432,10 +438,6 @@ export class EtcdStore {
 
   grantLease(ttlSeconds: number): Promise<string> {
     return this.client.grantLease(ttlSeconds);
-  }
-
-  get compaction(): Pick<EtcdClient, "txn" | "compact"> {
-    return this.client;
   }
 
   keepAlive(lease: string): Promise<number> {

@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { seededRandom, silentLogger } from "@flotilla/base";
+import { type TestContext, test } from "node:test";
+import { seededRandom } from "@flotilla/base";
 import { KeyValue } from "@flotilla/rpc/etcd/kv";
-import { FakeClock } from "@flotilla/testing";
 import { parseEncryptionConfig } from "./encryption/config.ts";
 import { Transformer } from "./encryption/transformer.ts";
-import { EtcdStore } from "./etcd-store.ts";
 import { resourcePrefix } from "./keys.ts";
+import { startStore } from "./testing/started-store.ts";
 
 const SECRETS = resourcePrefix("secrets", "ns");
 const rules = (...fills: number[]) => {
@@ -24,85 +23,77 @@ const rules = (...fills: number[]) => {
 };
 const groupResourceOf = (resource: string) => ({ group: "", resource });
 const lost = new Transformer(rules(2), groupResourceOf);
+const known = new Transformer(rules(1), groupResourceOf);
 
-/** A server that has key 1, and the values that etcd sends to it. */
-function fixture() {
-  const transformer = new Transformer(rules(1), groupResourceOf);
-  const store = new EtcdStore(
-    new FakeClock(),
-    silentLogger,
-    { servers: ["http://unused:1"], tls: {} },
-    transformer,
+/** Returns a Secret as etcd stores it. */
+function value(name: string, revision: number, sealedBy = known): KeyValue {
+  const plain = Buffer.from(
+    JSON.stringify({ kind: "Secret", apiVersion: "v1", metadata: { name, namespace: "ns" } }),
   );
+  const key = SECRETS + name;
+  return KeyValue.create({
+    key: Buffer.from(key),
+    value: sealedBy.seal("secrets", key, plain),
+    modRevision: revision,
+    createRevision: 1,
+  });
+}
 
-  const value = (name: string, revision: number, sealedBy = transformer): KeyValue => {
-    const plain = Buffer.from(
-      JSON.stringify({ kind: "Secret", apiVersion: "v1", metadata: { name, namespace: "ns" } }),
-    );
-    const key = SECRETS + name;
-    return KeyValue.create({
-      key: Buffer.from(key),
-      value: sealedBy.seal("secrets", key, plain),
-      modRevision: revision,
-      createRevision: 1,
-    });
-  };
+/** Starts a store that has key 1 on an etcd with these values at revision 10, and watches Secrets. */
+async function startWith(t: TestContext, values: KeyValue[]) {
+  const transformer = new Transformer(rules(1), groupResourceOf);
+  const { store, put, compact } = await startStore(t, { revision: 10, values, transformer });
 
   const cache = store.cache("secrets");
   const seen: string[] = [];
-  const load = (revision: number, ...values: KeyValue[]) => store["load"](revision, values);
-  const follow = () =>
-    cache.subscribe(cache.lastRevision, ({ type, entry }) =>
-      seen.push(`${type} ${entry.name} ${entry.revision}`),
-    );
-  const names = () => Array.from(cache.readable(SECRETS), ({ name }) => name).join(" ");
-
-  return { transformer, store, value, cache, seen, load, follow, names };
+  cache.subscribe(store.revision, ({ type, entry }) =>
+    seen.push(`${type} ${entry.name} ${entry.revision}`),
+  );
+  return { transformer, cache, seen, put, compact };
 }
 
-test("a value that can't be decrypted doesn't keep others from being updated after changes were lost", () => {
-  const { value, cache, seen, load, follow, names } = fixture();
-  load(10, value("a", 2), value("bad", 3, lost), value("gone", 4));
-  follow();
-  load(50, value("a", 40), value("bad", 3, lost), value("new", 41));
+test("a value that can't be decrypted doesn't keep others from being updated after changes were lost", async (t) => {
+  const { cache, seen, compact } = await startWith(t, [
+    value("a", 2),
+    value("bad", 3, lost),
+    value("gone", 4),
+  ]);
+  await compact(50, [value("a", 40), value("bad", 3, lost), value("new", 41)]);
   assert.deepEqual(seen, ["MODIFIED a 40", "ADDED new 41", "DELETED gone 50"]);
-  assert.equal(names(), "a new");
+  assert.deepEqual(
+    Array.from(cache.readable(SECRETS), ({ name }) => name),
+    ["a", "new"],
+  );
   assert.throws(
     () => cache.get(`${SECRETS}bad`),
     /unable to transform key "\/registry\/secrets\/ns\/bad"/,
   );
-  load(60, value("a", 40), value("new", 41));
+  await compact(60, [value("a", 40), value("new", 41)]);
   assert.equal(cache.get(`${SECRETS}bad`), undefined, "it was deleted");
 });
 
-test("a list names all values that can't be read", () => {
-  const { value, cache, load } = fixture();
-  load(10, value("a", 2), value("bad", 3, lost), {
-    ...value("cut", 4),
-    key: Buffer.from(`${SECRETS}cut`),
-    value: Buffer.from("k8s:enc:x"),
-  });
+test("a list names all values that can't be read", async (t) => {
+  const cut = { ...value("cut", 4), value: Buffer.from("k8s:enc:x") };
+  const { cache } = await startWith(t, [value("a", 2), value("bad", 3, lost), cut]);
   assert.throws(() => [...cache.scan(SECRETS)], /ns\/bad.*ns\/cut/);
 });
 
-test("a change that another server encrypted with a new key becomes visible as soon as this server has the key", () => {
-  const { transformer, store, value, cache, seen, load, follow } = fixture();
-  load(10, value("a", 9), value("b", 8));
-  follow();
-  store["put"](value("b", 11, lost));
-  store["put"](value("a", 12));
+test("a change that another server encrypted with a new key becomes visible as soon as this server has the key", async (t) => {
+  const { transformer, cache, seen, put } = await startWith(t, [value("a", 9), value("b", 8)]);
+  put(value("b", 11, lost));
+  put(value("a", 12));
   assert.deepEqual(seen, ["MODIFIED a 12"]);
   transformer.replace(rules(1, 2));
   assert.deepEqual(seen, ["MODIFIED a 12", "MODIFIED b 11"]);
   assert.equal(cache.get(`${SECRETS}b`)!.revision, 11);
 });
 
-test("a value that isn't JSON affects only its own object, even if a watch finds it first", () => {
-  const { store } = fixture();
+test("a value that isn't JSON affects only its own object, even if a watch finds it first", async (t) => {
+  const { store, put } = await startStore(t);
   const storageResource = resourcePrefix("pods", "ns");
   const pods = store.cache("pods");
-  const put = (name: string, text: string, revision: number) =>
-    store["put"](
+  const putPod = (name: string, text: string, revision: number) =>
+    put(
       KeyValue.create({
         key: Buffer.from(storageResource + name),
         value: Buffer.from(text),
@@ -111,10 +102,10 @@ test("a value that isn't JSON affects only its own object, even if a watch finds
     );
 
   const seen: string[] = [];
-  for (let i = 0; i < 2; i++) pods.subscribe(0, ({ entry }) => seen.push(entry.name));
-  put("cut", '{"metadata":{"name":"cut"', 2);
-  put("bad", '{"metadata":{"name":"bad"},,}', 3);
-  put("good", '{"metadata":{"name":"good"}}', 4);
+  for (let i = 0; i < 2; i++) pods.subscribe(1, ({ entry }) => seen.push(entry.name));
+  putPod("cut", '{"metadata":{"name":"cut"', 2);
+  putPod("bad", '{"metadata":{"name":"bad"},,}', 3);
+  putPod("good", '{"metadata":{"name":"good"}}', 4);
 
   assert.deepEqual(seen, ["good", "good"]);
   assert.throws(

@@ -47,7 +47,7 @@ async function start(t: TestContext) {
 
   void agent.run(10_000, t.signal);
   await clock.advanceAsync(1_000);
-  return { clock, client, agent, machineInfo, warnings };
+  return { clock, client, deps, agent, machineInfo, warnings };
 }
 
 test("another boot ID is reported once as a reboot", async (t) => {
@@ -65,7 +65,7 @@ test("a deleted node is not registered again", async (t) => {
 });
 
 test("a node that was marked unreachable reports Ready at its next status update", async (t) => {
-  const { clock, client, agent } = await start(t);
+  const { clock, client, deps, agent } = await start(t);
   assert.equal(readiness(await client.get(Nodes, "n1")), "True");
 
   const body = {
@@ -82,7 +82,7 @@ test("a node that was marked unreachable reports Ready at its next status update
   assert.equal(readiness(await client.get(Nodes, "n1")), "True");
 
   let attempts = 0;
-  agent["update"] = () => Promise.reject(new Error(`refused ${++attempts} times`));
+  deps.report = () => Promise.reject(new Error(`refused ${++attempts} times`));
   for (let step = 0; step < 150; step++) {
     clock.advance(100);
     await new Promise(setImmediate);
