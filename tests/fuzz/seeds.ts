@@ -1,5 +1,7 @@
 // Valid files of the formats, and with the fields, that examples/ doesn't have.
 
+import { STATE_FORMAT } from "@flotilla/process/state-format.ts";
+
 export const KIND_CLUSTER = `
 kind: Cluster
 apiVersion: kind.x-k8s.io/v1alpha4

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import { removeUnusedBuild } from "@flotilla/cluster-client/cluster-build.ts";
+import { requireClusterFormat } from "@flotilla/cluster-client/cluster-format.ts";
 import { display } from "@flotilla/cluster-client/command-context.ts";
 import { type Context, withControl } from "@flotilla/cluster-client/context.ts";
 import { addContext } from "@flotilla/cluster-client/context-files.ts";
@@ -110,11 +111,15 @@ async function up(
     );
   }
 
-  await removeAbandonedClusters(context, readSettings(options, context.hostEnv));
+  const target = readSettings(options, context.hostEnv);
+  context.selected.flags = target.selectionFlags;
+  requireClusterFormat(target, context.hostEnv);
+
+  await removeAbandonedClusters(context, target);
   if (options.updateBuild) {
-    await updateBuild(context, readSettings(options, context.hostEnv));
+    await updateBuild(context, target);
   } else {
-    noteOtherBuild(context, readSettings(options, context.hostEnv));
+    noteOtherBuild(context, target);
   }
 
   await withControl(

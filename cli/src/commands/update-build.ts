@@ -3,7 +3,6 @@ import {
   hasOtherBuild,
   replaceBuild,
 } from "@flotilla/cluster-client/cluster-build.ts";
-import { requireClusterFormat } from "@flotilla/cluster-client/cluster-format.ts";
 import { display } from "@flotilla/cluster-client/command-context.ts";
 import type { Context } from "@flotilla/cluster-client/context.ts";
 import { connectDaemon, waitForDaemonExit } from "@flotilla/cluster-client/daemon.ts";
@@ -14,8 +13,6 @@ import { ControlService } from "@flotilla/rpc/control";
 /** Tells the user if a cluster runs another build than this command. */
 export function noteOtherBuild(context: Context, settings: Settings): void {
   if (!findBuildCopy(settings) || !hasOtherBuild(settings, context.hostEnv)) return;
-  // A cluster with another format gets an error instead, because an update would not help.
-  requireClusterFormat(settings, context.hostEnv);
   context.printErr(
     " • The cluster keeps its own build of Flotilla, which differs from this one. To restart it with this one, run: flotilla up --update-build\n",
   );
@@ -25,7 +22,6 @@ export function noteOtherBuild(context: Context, settings: Settings): void {
 export async function updateBuild(context: Context, settings: Settings): Promise<void> {
   const { hostEnv, clock } = context;
   if (!hasOtherBuild(settings, hostEnv)) return;
-  requireClusterFormat(settings, hostEnv);
 
   // The old build may be unable to start. The new one then stops what is left of the cluster.
   if (!(await acceptsConnections(settings.controlSocket))) {

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 import { requireStateFormat, StateFormatError } from "@flotilla/process/state-format.ts";
 import { UsageError } from "./errors.ts";
+import { isCluster } from "./select-cluster.ts";
 import type { HostEnvironment, Settings } from "./settings.ts";
 
 /**
@@ -10,6 +11,8 @@ import type { HostEnvironment, Settings } from "./settings.ts";
  * @throws UsageError, since a retry can't succeed
  */
 export function requireClusterFormat({ name, stateDir }: Settings, hostEnv: HostEnvironment): void {
+  if (!isCluster(stateDir)) return;
+
   const saved = readOptionalJson<{ format?: unknown }>(join(stateDir, "cluster.json")) ?? {};
   // If the file is missing or damaged, flotillad reports that.
   if (Object.keys(saved).length === 0) return;

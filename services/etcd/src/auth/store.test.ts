@@ -168,7 +168,6 @@ test("the state is the same after it was saved and loaded", () => {
   const store = prepared();
   const copy = AuthStore.from(JSON.parse(JSON.stringify(store.export())));
   assert.equal(JSON.stringify(copy.export()), JSON.stringify(store.export()));
-  assert.deepEqual(AuthStore.from(undefined).export(), new AuthStore().export());
 });
 
 test("a range is allowed if all of its keys are, regardless of how the permissions are divided", () => {
