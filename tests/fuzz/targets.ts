@@ -254,7 +254,7 @@ export const TARGETS: Record<string, Target> = {
       const { document: file } = parseClusterFile(text, dir, () => true);
       checkConflicts({ file, patch: {} }, {});
       const existing = { ...SPEC, nodes: file.nodes ? buildNodes(file.nodes) : SPEC.nodes };
-      validateSpec(planChange(existing, { file, patch: {} }).spec);
+      validateSpec(planChange({ spec: existing, status: {} }, { file, patch: {} }).spec);
     },
   },
 
@@ -265,15 +265,16 @@ export const TARGETS: Record<string, Target> = {
       JSON.stringify({
         format: STATE_FORMAT,
         spec: SPEC,
+        status: { memberships: { cp1: "blank" } },
         desired: "running",
         down: [],
         forwards: [],
       }),
     ]),
     read(path) {
-      const { spec } = readState(path) ?? assert.fail("the file exists");
+      const { spec, status } = readState(path) ?? assert.fail("the file exists");
       describeSpec(spec);
-      validateSpec(planChange(spec, { patch: {} }).spec);
+      validateSpec(planChange({ spec, status }, { patch: {} }).spec);
     },
   },
 

@@ -1,6 +1,6 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { ClusterSpec } from "@flotilla/cluster-spec";
+import type { ClusterSpec, ClusterStatus } from "@flotilla/cluster-spec";
 import type { ClusterEntry, LiveTable, NodeEntry } from "@flotilla/recording";
 import type { UnlistedPods } from "./unlisted-pods.ts";
 
@@ -41,7 +41,8 @@ export type NodeState = Omit<NodeEntry, "role" | "state">;
  */
 export interface AnyCluster {
   apiClient(): ApiClient;
-  readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover" | "blank">;
+  readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover">;
+  readonly status: ClusterStatus;
   readonly state: { readonly desired: "running" | "stopped" };
   /** The proxy on the host through which a browser opens Services. Only flotillad has one. */
   readonly serviceProxy: { readonly port: number | undefined } | undefined;

@@ -18,7 +18,8 @@ const SPEC: ClusterSpec = {
   flags: { "kube-apiserver": { v: "2" } },
 };
 
-const change = (flags: ClusterFlags, file?: string) => planChange(SPEC, parseUp(flags, file));
+const change = (flags: ClusterFlags, file?: string) =>
+  planChange({ spec: SPEC, status: {} }, parseUp(flags, file));
 
 /** Request, rejections, resulting workers, nodes to remove. */
 const COUNTS: [ClusterFlags, string[], string, string][] = [
@@ -99,7 +100,7 @@ test("repeating the options of the first up changes nothing", () => {
   const before = createSpec(flags, file);
 
   for (const desired of [parseUp(flags, file), parseUp({})]) {
-    const { spec, refused } = planChange(before, desired);
+    const { spec, refused } = planChange({ spec: before, status: {} }, desired);
     assert.deepEqual(refused, []);
     assert.deepEqual(spec, before);
   }
@@ -107,10 +108,13 @@ test("repeating the options of the first up changes nothing", () => {
 
 test("no request ends or widens a cluster's isolation", () => {
   const before = { ...SPEC, isolation: { allowedEgress: [] } };
-  assert.deepEqual(planChange(before, parseUp({}, "")).spec.isolation, before.isolation);
+  assert.deepEqual(
+    planChange({ spec: before, status: {} }, parseUp({}, "")).spec.isolation,
+    before.isolation,
+  );
 
   for (const isolation of [null, { allowedEgress: ["example.com"] }]) {
-    const { spec, refused } = planChange(before, { patch: { isolation } });
+    const { spec, refused } = planChange({ spec: before, status: {} }, { patch: { isolation } });
     assert.deepEqual(refused, ["isolation cannot be changed"]);
     assert.deepEqual(spec.isolation, before.isolation);
   }
@@ -119,18 +123,17 @@ test("no request ends or widens a cluster's isolation", () => {
 test("another release of upstream is left to an upgrade", () => {
   const release = { version: "1.34.3", etcdVersion: "3.6.5", directory: "/new" };
   const before = { ...SPEC, upstream: { sources: ["1.33.4", "/bin"], release } };
-  const plan = (upstream: string) => planChange(before, parseUp({ upstream }));
+  const plan = (upstream: string) =>
+    planChange({ spec: before, status: {} }, parseUp({ upstream }));
 
   for (const known of ["1.33.4", "/bin", "1.34.3"]) assert.equal(plan(known).upgradeTo, undefined);
   assert.deepEqual([plan("1.35.0").upgradeTo, plan("1.35.0").refused], ["1.35.0", []]);
 });
 
 test("on blank nodes, flags stay as they are, and only blank workers can be removed", () => {
-  const nodes = SPEC.nodes.map((node) =>
-    node.name === "worker1" ? { ...node, membership: "control-plane" as const } : node,
-  );
+  const status = { memberships: { worker1: "control-plane" as const } };
   const refusals = (request: ClusterFlags) =>
-    planChange({ ...SPEC, nodes, blank: {} }, parseUp(request)).refused;
+    planChange({ spec: { ...SPEC, blank: {} }, status }, parseUp(request)).refused;
 
   assert.deepEqual(refusals({ blank: true, controlPlanes: 3, workers: 1 }), []);
   assert.deepEqual(refusals({ workers: 0, failover: "fast" }), [

@@ -9,7 +9,8 @@ import { COMPONENT_NAMES, type ComponentName } from "./flags.ts";
 import { CLUSTER_FIELDS } from "./gen/fields.ts";
 import { planPools } from "./hollow-pools.ts";
 import { getResources } from "./resources.ts";
-import { type ClusterSpec, getRole, listCreatedAs, type NodeSpec, withNode } from "./spec.ts";
+import { type ClusterSpec, listCreatedAs, type NodeSpec, withNode } from "./spec.ts";
+import { type ClusterRecord, getRole } from "./status.ts";
 
 export interface Change {
   /** Still contains the nodes in `toRemove`, because they are drained and removed one at a time. */
@@ -26,7 +27,8 @@ export interface Change {
  * Plans the update of an existing cluster by `flotilla up`. `refused` explains each attempt to change
  * what is immutable. Pure.
  */
-export function planChange(before: ClusterSpec, desired: DesiredCluster): Change {
+export function planChange(cluster: ClusterRecord, desired: DesiredCluster): Change {
+  const before = cluster.spec;
   const document = mergeDocuments(desired, before);
   const refused = listImmutableChanges(before, desired);
 
@@ -73,7 +75,7 @@ export function planChange(before: ClusterSpec, desired: DesiredCluster): Change
     (name) => !isDeepStrictEqual(getSettings(before, name), getSettings(spec, name)),
   );
 
-  if (before.blank) refused.push(...listKubeadmChanges(before, spec, flagged, toRemove));
+  if (before.blank) refused.push(...listKubeadmChanges(cluster, spec, flagged, toRemove));
   return { spec, toRemove, flagged, refused, upgradeTo };
 }
 
@@ -119,11 +121,12 @@ function listImmutableChanges(before: ClusterSpec, desired: DesiredCluster): str
 
 /** Describes the changes that only kubeadm and its user may make to blank nodes. */
 function listKubeadmChanges(
-  before: ClusterSpec,
+  cluster: ClusterRecord,
   after: ClusterSpec,
   flagged: readonly ComponentName[],
   toRemove: readonly string[],
 ): string[] {
+  const before = cluster.spec;
   const hasNewKubeletFlags = ({ name, kubeletFlags }: NodeSpec) =>
     after.nodes.some(
       (node) => node.name === name && !isDeepStrictEqual(node.kubeletFlags, kubeletFlags),
@@ -134,7 +137,7 @@ function listKubeadmChanges(
     ...(before.failover === after.failover ? [] : ["--failover"]),
   ];
   const members = before.nodes.filter(
-    (node) => toRemove.includes(node.name) && getRole(before, node) !== "blank",
+    (node) => toRemove.includes(node.name) && getRole(cluster, node) !== "blank",
   );
 
   return [
@@ -180,7 +183,7 @@ function matchNodes(
       );
     }
 
-    return { ...now, address: old.address, ...(old.membership && { membership: old.membership }) };
+    return { ...now, address: old.address };
   });
 
   for (const { address: _, role, ...more } of byName.values()) {

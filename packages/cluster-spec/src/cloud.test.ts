@@ -41,14 +41,14 @@ test("a cluster's cloud is immutable, and cloud-created nodes don't count as wor
     cloud: applyCloudDefaults({}),
     nodes: withNode(defaultNodes(1, 2), "worker", { name: "pool-x", cloudManaged: true }),
   };
-  assert.deepEqual(planChange(spec, parseUp({ cloud: "b" })).refused, [
+  assert.deepEqual(planChange({ spec, status: {} }, parseUp({ cloud: "b" })).refused, [
     "--cloud is eu-1a,eu-1b,eu-1c and cannot become b",
   ]);
-  assert.deepEqual(planChange(spec, parseUp({ cloud: true })).refused, []);
-  const grown = planChange(spec, parseUp({ workers: 3 }));
+  assert.deepEqual(planChange({ spec, status: {} }, parseUp({ cloud: true })).refused, []);
+  const grown = planChange({ spec, status: {} }, parseUp({ workers: 3 }));
   assert.deepEqual(
     [grown.spec.nodes.map(({ name }) => name), grown.toRemove],
     [["cp1", "worker1", "worker2", "pool-x", "worker3"], []],
   );
-  assert.deepEqual(planChange(spec, parseUp({ workers: 1 })).toRemove, ["worker2"]);
+  assert.deepEqual(planChange({ spec, status: {} }, parseUp({ workers: 1 })).toRemove, ["worker2"]);
 });

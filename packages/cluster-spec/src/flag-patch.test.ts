@@ -26,7 +26,8 @@ test("--registry takes precedence over the cluster file, and that over the clust
   for (const each of REGISTRY_CASES) {
     const before = createSpec({ registry: each.before?.toString() });
     assert.equal(
-      planChange(before, parseUp({ registry: each.option }, each.file)).spec.registryPort,
+      planChange({ spec: before, status: {} }, parseUp({ registry: each.option }, each.file)).spec
+        .registryPort,
       each.after,
       JSON.stringify(each),
     );

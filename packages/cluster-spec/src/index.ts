@@ -118,7 +118,6 @@ export {
 export type { ClusterDocument } from "./schema.ts";
 export {
   apiServiceAddress,
-  awaitsInit,
   type ClusterSpec,
   DNS_DOMAIN,
   defaultNodes,
@@ -126,14 +125,10 @@ export {
   dnsAddress,
   getHollowCount,
   getNodeCount,
-  getRole,
   type Isolation,
   inSubnet,
-  isMember,
-  listControlPlanes,
   listCreatedAs,
   listNodes,
-  type Membership,
   type NodeSpec,
   nodeAddress,
   nodeLeaseDurationSeconds,
@@ -143,4 +138,13 @@ export {
   validateSpec,
   withNode,
 } from "./spec.ts";
+export {
+  awaitsInit,
+  type ClusterRecord,
+  type ClusterStatus,
+  getRole,
+  isMember,
+  listControlPlanes,
+  type Membership,
+} from "./status.ts";
 export * from "./tracing.ts";

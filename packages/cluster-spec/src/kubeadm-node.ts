@@ -1,5 +1,6 @@
 import { FLOTILLA_PATHS } from "./node-paths.ts";
 import type { ClusterSpec, Role } from "./spec.ts";
+import type { ClusterStatus } from "./status.ts";
 
 /** Where a node has its `KubeadmNode`, as JSON. */
 export const KUBEADM_NODE_FILE = `${FLOTILLA_PATHS.nodeTools}/kubeadm.json`;
@@ -14,6 +15,7 @@ export const KUBEADM_CONFIG_FILE = `${FLOTILLA_PATHS.nodeTools}/kubeadm.yaml`;
 export interface KubeadmNode {
   name: string;
   spec: ClusterSpec;
+  nodeStorage?: ClusterStatus["nodeStorage"];
   /** The text of the KubeletConfiguration that `kubeadm init` gives the cluster. */
   kubeletConfiguration: string;
   /** The text of kubeadm-flags.env. */

@@ -59,8 +59,6 @@ export interface ClusterSpec extends Settings, DistributionSpec {
   /** The address at which nodes reach the API servers' load balancer. */
   loadBalancer: string;
   dockerEndpoint: string;
-  /** The Docker daemon's data directory, which has the logs of its containers. */
-  dockerRootDir?: string;
   network: Network;
   /**
    * The user's flags for components. They take precedence over the flags that the cluster itself
@@ -68,26 +66,16 @@ export interface ClusterSpec extends Settings, DistributionSpec {
    */
   flags: ComponentFlags;
   /**
-   * Whether each node has a disk of its own, or only a directory on the host's. With "volumes", it
-   * has a directory, but each claim is a disk image, as with "disk". This is decided when the
-   * cluster is created.
-   */
-  nodeStorage?: { kind: "disk" } | { kind: "volumes" | "directory"; reason: string };
-  /**
    * Set for the clone of an untrusted file. Its kubelets and runtimes then keep pods away from the
    * host. It never changes.
    */
   deniesHostAccess?: true;
-  /** Why Docker's containers run outside the cgroups of their nodes, if they do. */
-  dockerCgroupProblem?: string;
   /** The simulated cloud whose instances are the nodes, if any. */
   cloud?: CloudSpec;
   /** Set if a user installs the pod network. Until then, nodes are NotReady. */
   disableDefaultCNI?: true;
   /** Set if the nodes start without a cluster, and users run kubeadm on them. It never changes. */
   blank?: {
-    /** Identifies the CA that `kubeadm init` has created. Undefined until it has run. */
-    caHash?: string;
     /** As in `multiHost`. Only the spec that kubeadm builds has it. */
     controlPlaneEndpoint?: string;
   };
@@ -116,18 +104,10 @@ export interface CloudSpec {
 
 export type Role = "control-plane" | "worker";
 
-/**
- * What kubeadm has made of a blank node. "other-cluster" results from a second `kubeadm init`:
- * Flotilla only follows the first cluster.
- */
-export type Membership = Role | "blank" | "other-cluster";
-
 export interface NodeSpec {
   name: string;
   /** What the node was created as. `getRole` returns what it is. */
   role: Role;
-  /** Only set in a cluster of blank nodes. Undefined there is the same as "blank". */
-  membership?: Membership;
   /** Its IPv4 address in the node subnet. `getNodeAddresses` returns the Node's addresses. */
   address: string;
   /** Labels that the kubelet registers its node with, in addition to the label for the role. */
@@ -312,22 +292,8 @@ export function defaultNodes(controlPlanes: number, workers: number): NodeSpec[]
 }
 
 export const listNodes = (spec: ClusterSpec): NodeSpec[] => spec.nodes;
-export const listControlPlanes = (spec: RoleSpec): NodeSpec[] =>
-  spec.nodes.filter((node) => getRole(spec, node) === "control-plane");
 export const listCreatedAs = (spec: Pick<ClusterSpec, "nodes">, role: Role): NodeSpec[] =>
   spec.nodes.filter((node) => node.role === role);
-
-type RoleSpec = Pick<ClusterSpec, "nodes" | "blank">;
-
-/** Returns a node's current role. On blank nodes, the user chooses it with kubeadm. */
-export const getRole = ({ blank }: Pick<ClusterSpec, "blank">, node: NodeSpec): Membership =>
-  blank ? (node.membership ?? "blank") : node.role;
-
-export const isMember = (role: Membership): role is Role =>
-  role === "control-plane" || role === "worker";
-
-/** Whether there is no API yet, or any longer, because the nodes wait for `kubeadm init`. */
-export const awaitsInit = (spec: RoleSpec): boolean => listControlPlanes(spec).length === 0;
 
 export const getHollowCount = ({ hollowPools = [] }: Pick<ClusterSpec, "hollowPools">): number =>
   hollowPools.reduce((sum, { count }) => sum + count, 0);
@@ -351,7 +317,7 @@ export function describeSpec(spec: ClusterSpec): string {
     return `${count(spec.nodes.length, "node")} for kubeadm (${spec.runtime} runtime)`;
   }
 
-  const planes = listControlPlanes(spec).length;
+  const planes = listCreatedAs(spec, "control-plane").length;
   const workers = spec.nodes.length - planes;
   return `${count(planes, "control plane node")} and ${count(workers, "worker")} (${spec.runtime} runtime)`;
 }

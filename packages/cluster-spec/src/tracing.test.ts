@@ -13,7 +13,7 @@ test("--tracing overrides the cluster file's endpoint, and a file without the fi
   assert.deepEqual(createSpec({ tracing: true }).tracing, DEFAULT_TRACING);
 
   const update = (flags: ClusterFlags, fields?: string) =>
-    planChange(before, parseUp(flags, fields)).spec.tracing;
+    planChange({ spec: before, status: {} }, parseUp(flags, fields)).spec.tracing;
   assert.deepEqual(update({}), before.tracing);
   assert.deepEqual(update({}, "tracing: {}"), DEFAULT_TRACING);
   assert.equal(update({}, ""), undefined);

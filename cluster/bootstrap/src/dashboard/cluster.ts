@@ -13,6 +13,7 @@ export class MultiHostCluster implements AnyCluster {
     failover: "default",
     nodes: [],
   };
+  readonly status = {};
   private readonly api: ApiClient;
 
   constructor(api: ApiClient, failover: Failover = "default") {

@@ -37,11 +37,15 @@ export function createBlankMachine(deps: CommandDeps, node: KubeadmNode): Machin
     async claim() {},
     buildSpec: (identity, settings) => ({
       ...spec,
-      nodes: [{ name, address, role: "control-plane", membership: "control-plane" }],
+      nodes: [{ name, address, role: "control-plane" }],
       loadBalancer: getApiHost(identity, settings),
       blank: { controlPlaneEndpoint: settings.controlPlaneEndpoint },
     }),
-    getAddonConfig: (built) => ({ ...createAddonConfig(spec), spec: built }),
+    getAddonConfig: (built) => ({
+      ...createAddonConfig(spec),
+      spec: built,
+      nodeStorage: node.nodeStorage,
+    }),
     formatKubeletConfiguration: () => node.kubeletConfiguration,
     startKubelet(start) {
       const flags = node.kubeletFlags[start.spec ? "control-plane" : "worker"];

@@ -1,4 +1,4 @@
-import { type ClusterSpec, listControlPlanes } from "@flotilla/cluster-spec";
+import { type ClusterSpec, type ClusterStatus, listControlPlanes } from "@flotilla/cluster-spec";
 import { getDistribution } from "@flotilla/cluster-spec/distribution.ts";
 import { type Key, listEntries, type MemberEntry } from "@flotilla/recording";
 import { type Channel, Code, RpcError } from "@flotilla/rpc";
@@ -27,7 +27,8 @@ export interface MemberAccess {
 }
 
 interface EtcdCluster {
-  spec: Pick<ClusterSpec, "nodes" | "upstream">;
+  spec: Pick<ClusterSpec, "nodes" | "blank" | "upstream">;
+  status: ClusterStatus;
 }
 
 /**
@@ -113,8 +114,8 @@ export function members({
     name: "members",
     watchedMs: 150,
     idleMs: 5000,
-    poll({ spec }) {
-      const nodes = listControlPlanes(spec).map(({ name }) => name);
+    poll({ spec, status }) {
+      const nodes = listControlPlanes({ spec, status }).map(({ name }) => name);
       const { etcdExtensions } = getDistribution(spec).capabilities;
       for (const node of nodes) runner.run(node, () => pollMember(node, etcdExtensions));
       for (const [key] of [...listEntries(live.table, "member")]) {

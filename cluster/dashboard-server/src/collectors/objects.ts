@@ -41,8 +41,8 @@ export function objects(sources: Sources): Collector<AnyCluster> {
       if ([...now].some((key) => !silent.has(key))) close();
       silent = now;
       // `kubeadm init` has created another cluster on blank nodes.
-      if (caHash !== cluster.spec.blank?.caHash) close();
-      caHash = cluster.spec.blank?.caHash;
+      if (caHash !== cluster.status.caHash) close();
+      caHash = cluster.status.caHash;
       if (open) return;
       const client = cluster.apiClient(); // throws as long as a new cluster has no kubeconfig
       open = new AbortController();

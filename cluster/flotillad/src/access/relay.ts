@@ -2,14 +2,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, joinHostPort, type Logger, type Random } from "@flotilla/base";
 import { LOAD_BALANCER_GRPC_PORT } from "@flotilla/client";
-import type { Layout } from "@flotilla/cluster-spec";
 import {
-  type ClusterSpec,
+  type ClusterRecord,
   componentEnv,
   failoverArgs,
   getRole,
   type Install,
   isIPv6Only,
+  type Layout,
   listControlPlanes,
   type NodeSpec,
   nodeCommand,
@@ -21,19 +21,20 @@ import { type Driver, getMirrorAddress } from "../nodes/index.ts";
 const FIRST_FLAG = "--listen-fd=3";
 
 /** Any blank node may become a control plane node. Its health checks tell, without a restart. */
-const listBackends = (spec: ClusterSpec): NodeSpec[] =>
-  spec.blank
-    ? spec.nodes.filter((node) => getRole(spec, node) !== "other-cluster")
-    : listControlPlanes(spec);
+const listBackends = (cluster: ClusterRecord): NodeSpec[] =>
+  cluster.spec.blank
+    ? cluster.spec.nodes.filter((node) => getRole(cluster, node) !== "other-cluster")
+    : listControlPlanes(cluster);
 
 /**
  * Creates the relay's process, which load balances the API servers and forwards connections from
  * the host into the cluster network.
+ * @param cluster is read again each time the relay starts
  * @param listen opens the socket for the API port on the host
  */
 export function createRelay(
   layout: Layout,
-  spec: () => ClusterSpec,
+  cluster: ClusterRecord,
   deps: {
     clock: Clock;
     random: Random;
@@ -50,9 +51,9 @@ export function createRelay(
   // the load balancer's address.
   const coversLoadBalancer = () =>
     !driver.capabilities.usesHostNetwork &&
-    spec().apiPort === 6443 &&
+    cluster.spec.apiPort === 6443 &&
     bindAddress === "0.0.0.0" &&
-    !isIPv6Only(spec().network);
+    !isIPv6Only(cluster.spec.network);
 
   return new Supervised(
     {
@@ -61,23 +62,25 @@ export function createRelay(
         ...driver.enterGateway(),
         ...nodeCommand(install, "relay"),
         FIRST_FLAG,
-        ...(coversLoadBalancer() ? [] : [`--listen=${joinHostPort(spec().loadBalancer, 6443)}`]),
-        `--backends=${listBackends(spec())
+        ...(coversLoadBalancer()
+          ? []
+          : [`--listen=${joinHostPort(cluster.spec.loadBalancer, 6443)}`]),
+        `--backends=${listBackends(cluster)
           .map(({ address }) => `${address}:6443`)
           .join(",")}`,
-        `--grpc-listen=${joinHostPort(spec().loadBalancer, LOAD_BALANCER_GRPC_PORT)}`,
+        `--grpc-listen=${joinHostPort(cluster.spec.loadBalancer, LOAD_BALANCER_GRPC_PORT)}`,
         `--api-socket=${layout.apiSocket}`,
         `--forward-socket=${layout.forwardSocket}`,
-        `--dns-listen=${joinHostPort(spec().loadBalancer, 53)}`,
+        `--dns-listen=${joinHostPort(cluster.spec.loadBalancer, 53)}`,
         `--dns-socket=${layout.dnsSocket}`,
-        ...(spec().runtime === "containerd"
+        ...(cluster.spec.runtime === "containerd"
           ? [
-              `--registry-listen=${getMirrorAddress(spec().network)}`,
+              `--registry-listen=${getMirrorAddress(cluster.spec.network)}`,
               `--registry-socket=${layout.mirrorSocket}`,
             ]
           : []),
         `--services-socket=${layout.servicesSocket}`,
-        ...withFlags(failoverArgs(spec(), "relay"), spec().flags.relay),
+        ...withFlags(failoverArgs(cluster.spec, "relay"), cluster.spec.flags.relay),
       ],
       env: componentEnv(install),
       logFile: join(layout.logs, "relay.log"),

@@ -1,5 +1,5 @@
 import { joinHostPort } from "@flotilla/base";
-import { type ClusterSpec, listControlPlanes, nodeAddress } from "@flotilla/cluster-spec";
+import { type ClusterSpec, listCreatedAs, nodeAddress } from "@flotilla/cluster-spec";
 import { HOLLOW_NODES_USER } from "@flotilla/cluster-spec/manifests/index.ts";
 import { type ClusterCas, type IssueEnv, issuePrivilegedUser, kubeconfigYaml } from "@flotilla/pki";
 
@@ -14,5 +14,7 @@ export const hollowKubeconfig = (spec: ClusterSpec, cas: ClusterCas, env: IssueE
     caCert: cas.ca.cert,
     user: "hollow-nodes",
     credentials: issuePrivilegedUser(cas, env, HOLLOW_NODES_USER),
-    grpcServers: listControlPlanes(spec).map((node) => joinHostPort(nodeAddress(spec, node), 6444)),
+    grpcServers: listCreatedAs(spec, "control-plane").map((node) =>
+      joinHostPort(nodeAddress(spec, node), 6444),
+    ),
   });

@@ -3,15 +3,17 @@ import { Leases } from "@flotilla/api";
 import { joinHostPort, retry, withTimeout } from "@flotilla/base";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
-import type { Layout, NodeSpec } from "@flotilla/cluster-spec";
 import {
   type ClusterSpec,
+  type ClusterStatus,
   describeSpec,
   getHostAddress,
   getRole,
   isMember,
+  type Layout,
   listControlPlanes,
   listNodes,
+  type NodeSpec,
   nodeAddress,
   withKernelProxy,
 } from "@flotilla/cluster-spec";
@@ -154,18 +156,13 @@ export class Cluster {
     this.layout = layout;
     this.state = state;
     this.deps = deps;
-    this.provisioner = new NodeProvisioner(layout, () => this.spec, deps);
-    this.relay = createRelay(
-      layout,
-      () => this.spec,
-      deps,
-      async () => {
-        const held =
-          this.heldPort ?? (await listeningDescriptor(this.spec.apiPort, deps.bindAddress));
-        this.heldPort = undefined;
-        return held;
-      },
-    );
+    this.provisioner = new NodeProvisioner(layout, state, deps);
+    this.relay = createRelay(layout, state, deps, async () => {
+      const held =
+        this.heldPort ?? (await listeningDescriptor(this.spec.apiPort, deps.bindAddress));
+      this.heldPort = undefined;
+      return held;
+    });
     this.cloud = createCloud(layout, () => this.spec, deps);
     this.hollow = new HollowNodes(state, {
       ...deps,
@@ -201,6 +198,10 @@ export class Cluster {
 
   get spec(): ClusterSpec {
     return this.state.spec;
+  }
+
+  get status(): ClusterStatus {
+    return this.state.status;
   }
 
   /** The spec, with the proxy mode that experiments currently ask for. */
@@ -353,7 +354,7 @@ export class Cluster {
     if (!spec.blank || isRestoring(this.state)) return;
 
     const nodes = spec.nodes.map((node) => ({
-      membership: getRole(spec, node),
+      membership: getRole(this, node),
       observation:
         this.node(node.name)?.state === "running"
           ? observeNode((path) => readNodeFile(layout.node(node.name).root, path))
@@ -366,10 +367,10 @@ export class Cluster {
     this.isFollowing = true;
     if (adopt) saveCas(layout, adopt);
     this.writeKubeconfigs();
-    this.change({
-      ...spec,
-      nodes: spec.nodes.map((node, i) => ({ ...node, membership: memberships[i]! })),
-      blank: { caHash: caCertHash(this.ca) },
+    this.change(spec, {
+      ...this.status,
+      caHash: caCertHash(this.ca),
+      memberships: Object.fromEntries(spec.nodes.map(({ name }, i) => [name, memberships[i]!])),
     });
     this.deps.log.info("kubeadm has changed nodes", { nodes: changed.map(({ name }) => name) });
 
@@ -396,7 +397,7 @@ export class Cluster {
       if (this.spec.cloud) cloudToken(this.layout, random);
       await Promise.all([
         this.provisioner.prepareAll(),
-        this.spec.nodeStorage?.kind === "disk" && sandboxes,
+        this.status.nodeStorage?.kind === "disk" && sandboxes,
       ]);
       await this.reserveApiPort();
 
@@ -462,7 +463,9 @@ export class Cluster {
     mkdirSync(this.layout.agents, { recursive: true });
     const start = async (node: NodeHandle) => {
       await node.configure();
-      if (this.spec.nodeStorage?.kind === "disk") await node.power(PowerRequest_Action.MOUNT_DISK);
+      if (this.status.nodeStorage?.kind === "disk") {
+        await node.power(PowerRequest_Action.MOUNT_DISK);
+      }
     };
     await Promise.all(this.all().map(start));
   }
@@ -483,7 +486,7 @@ export class Cluster {
     const access = etcdCredentials(this.provisioner.cas(), this.deps.clock, this.deps.random);
     this.etcdLeader.close();
     await this.etcdLeader.open(
-      listControlPlanes(this.spec),
+      listControlPlanes(this),
       this.layout.run,
       this.layout.forwardSocket,
       access,
@@ -526,7 +529,7 @@ export class Cluster {
   /** Returns the nodes through which traffic can enter. Only those of the cluster run kube-proxy. */
   private listEntryNodes(): NodeSpec[] {
     const { spec } = this;
-    const members = spec.nodes.filter((node) => isMember(getRole(spec, node)));
+    const members = spec.nodes.filter((node) => isMember(getRole(this, node)));
     return members.length > 0 ? members : spec.nodes;
   }
 
@@ -687,9 +690,10 @@ export class Cluster {
   }
 
   /** Replaces the spec. New nodes are started by the next `launch`. */
-  change(spec: ClusterSpec): void {
+  change(spec: ClusterSpec, status = this.status): void {
     const before = this.spec;
     this.state.spec = spec;
+    this.state.status = status;
     this.hollow.specChanged(before);
     for (const name of this.nodes.keys()) {
       if (!listNodes(spec).some((node) => node.name === name)) this.dropHandle(name);
@@ -709,6 +713,7 @@ export class Cluster {
     this.dropHandle(name);
     this.state.down = this.state.down.filter((other) => other !== name);
     this.state.spec = { ...this.spec, nodes: this.spec.nodes.filter((node) => node.name !== name) };
+    delete this.status.memberships?.[name];
     this.save();
   }
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { decodeShape } from "@flotilla/base";
-import type { ClusterSpec } from "@flotilla/cluster-spec";
+import type { ClusterRecord } from "@flotilla/cluster-spec";
 import { replaceFile } from "@flotilla/process";
 import {
   requireStateFormat,
@@ -51,8 +51,7 @@ export function listRestoreWarnings({ pending }: Pick<ClusterState, "pending">):
  * Contents of `<state>/cluster.json`: what a new flotillad needs to take over from the previous
  * one.
  */
-export interface ClusterState {
-  spec: ClusterSpec;
+export interface ClusterState extends ClusterRecord {
   /** The desired state: whether the user last started or stopped the whole cluster. */
   desired: "running" | "stopped";
   /** Nodes that were stopped or killed individually. */
@@ -101,6 +100,7 @@ const STATE = {
     ],
     hollowPools: [{}],
   },
+  "status!": { memberships: TEXTS },
   "desired!": "string",
   "down!": ["string"],
   "forwards!": [{ "port!": "number" }],

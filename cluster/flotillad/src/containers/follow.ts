@@ -105,9 +105,9 @@ class Follower {
   async removeGone(cluster: Cluster): Promise<void> {
     const { clock, log } = this.deps;
     const { spec } = cluster;
-    const controlPlanes = awaitsInit(spec)
+    const controlPlanes = awaitsInit(cluster)
       ? listCreatedAs(spec, "control-plane")
-      : listControlPlanes(spec);
+      : listControlPlanes(cluster);
     const hasControlPlane = controlPlanes.some(
       ({ name }) => cluster.node(name)?.state === "running",
     );
@@ -117,7 +117,7 @@ class Follower {
       const isGone =
         node?.container === "absent" &&
         node.context.node.role === "worker" &&
-        getRole(cluster.spec, node.context.node) !== "control-plane" &&
+        getRole(cluster, node.context.node) !== "control-plane" &&
         followed.file?.isDeleted;
       followed.removedMs =
         isGone && hasControlPlane ? (followed.removedMs ?? clock.monotonic()) : undefined;
@@ -129,7 +129,7 @@ class Follower {
       }
 
       log.info("removing the node of a removed container", { node: name });
-      if (!awaitsInit(cluster.spec)) await removeNode(cluster.apiClient(), name);
+      if (!awaitsInit(cluster)) await removeNode(cluster.apiClient(), name);
       // It is back after all, and its kubelet registers the Node again.
       if (!(await this.daemon.removeIfAbsent(name))) continue;
       followed.file?.close();

@@ -6,10 +6,10 @@ import type { Cluster } from "../cluster/index.ts";
 
 /** Returns etcd's client endpoints and credentials. */
 export function etcdAccess(
-  { spec, layout }: Cluster,
+  { spec, status, layout }: Cluster,
   { clock, random }: { clock: Clock; random: Random },
 ): EtcdAccessReply {
-  const members = listControlPlanes(spec).map(({ name, address }) => ({
+  const members = listControlPlanes({ spec, status }).map(({ name, address }) => ({
     node: name,
     address: `${address}:2379`,
   }));

@@ -37,7 +37,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     nodes: [
       ...cluster.all().map((node) => ({
         name: node.name,
-        role: getRole(spec, node.context.node),
+        role: getRole(cluster, node.context.node),
         address: nodeAddress(spec, node.context.node),
         state: node.state,
         runtime: spec.runtime,

@@ -46,7 +46,14 @@ function setUp(t: TestContext, saved?: Partial<ClusterState>) {
   const layout = clusterLayout(mkdtempSync(join(tmpdir(), "flotilla-daemon-")));
   t.after(() => rmSync(layout.state, { recursive: true }));
   if (saved) {
-    writeState(layout.clusterFile, { spec, desired: "running", down: [], forwards: [], ...saved });
+    writeState(layout.clusterFile, {
+      spec,
+      status: {},
+      desired: "running",
+      down: [],
+      forwards: [],
+      ...saved,
+    });
   }
 
   const events: string[] = [];
@@ -78,6 +85,7 @@ function setUp(t: TestContext, saved?: Partial<ClusterState>) {
   const fakeCluster = (state: ClusterState) => ({
     state,
     spec: state.spec,
+    status: state.status,
     layout,
     isPrepared: true,
     hollow: { ...fakeProcess("hollow nodes"), has: () => false, list: () => [] },
@@ -111,7 +119,7 @@ function setUp(t: TestContext, saved?: Partial<ClusterState>) {
   const host: NonNullable<ConstructorParameters<typeof Daemon>[2]> = {
     createCluster: (_layout, state) => fakeCluster(state) as unknown as Cluster,
     createFaults: () => faults as unknown as ClusterFaults,
-    createSpec: () => record("create spec").then(() => spec),
+    createSpec: () => record("create spec").then(() => ({ spec, status: {} })),
     updateSpec: () => record("update spec").then(() => []),
     warnAboutHost: () => record("check host"),
     async waitUntilReady(_cluster, _deps, { removeNodes }) {
@@ -185,8 +193,8 @@ test("up saves a new cluster before anything runs, and a concurrent up updates i
 function setUpRemoval(t: TestContext) {
   const result = setUp(t, {});
   result.host.updateSpec = async (cluster) => {
-    const nodes = spec.nodes.map((node) => ({ ...node, membership: "control-plane" as const }));
-    Object.assign(cluster.spec, { nodes, blank: { caHash: "" } });
+    cluster.spec.blank = {};
+    cluster.status.memberships = { cp1: "control-plane" };
     return ["worker1"];
   };
   const listRemoval = () =>

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { Backoff, errorMessage, Mutex, sleep } from "@flotilla/base";
 import {
   awaitsInit,
-  type ClusterSpec,
+  type ClusterRecord,
   checkConflicts,
   getDistribution,
   type Layout,
@@ -205,8 +205,10 @@ export class Daemon {
     let lastProblem = "";
     while (!this.released.signal.aborted) {
       try {
-        const spec = this.running()?.spec;
-        if (spec?.nodeStorage?.kind === "disk") limitDisksToHost(this.layout, spec.nodes);
+        const cluster = this.running();
+        if (cluster?.status.nodeStorage?.kind === "disk") {
+          limitDisksToHost(this.layout, cluster.spec.nodes);
+        }
       } catch (error) {
         if (errorMessage(error) !== lastProblem) {
           log.warn("could not limit the nodes' disks to the host's free space", { error });
@@ -289,7 +291,7 @@ export class Daemon {
   }
 
   private async create(request: ParsedRequest, startup: Startup): Promise<void> {
-    this.saveNewCluster({ spec: await this.createSpec(request, startup.steps) });
+    this.saveNewCluster(await this.createSpec(request, startup.steps));
     await bringUp(this.context(), startup);
   }
 
@@ -322,19 +324,19 @@ export class Daemon {
     startup: Startup,
   ): Promise<void> {
     const { steps } = startup;
-    const { name, spec, chaos } = await importSnapshot(this.snapshots, source, {
+    const { name, spec, status, chaos } = await importSnapshot(this.snapshots, source, {
       requested: request,
       plan: (requested) => this.createSpec(requested, steps),
       steps,
     });
     const pending = { kind: "restore", snapshot: name } as const;
-    const cluster = this.saveNewCluster({ spec, chaos, pending, clonedFrom: source.path });
+    const cluster = this.saveNewCluster({ spec, status, chaos, pending, clonedFrom: source.path });
 
     const restore = await Restore.open(this.snapshots, cluster, { name, steps });
     await finishAndBringUp(this.context(), restore, startup);
   }
 
-  private createSpec(request: ParsedRequest, steps: Steps): Promise<ClusterSpec> {
+  private createSpec(request: ParsedRequest, steps: Steps): Promise<ClusterRecord> {
     return this.host.createSpec(this.layout, this.deps, {
       requested: this.admit(request),
       rangeClaims: this.rangeClaims,
@@ -342,11 +344,8 @@ export class Daemon {
     });
   }
 
-  private saveNewCluster({
-    spec,
-    ...rest
-  }: Omit<ClusterState, "desired" | "down" | "forwards">): Cluster {
-    this.current = this.newCluster({ spec, desired: "running", down: [], forwards: [], ...rest });
+  private saveNewCluster(state: Omit<ClusterState, "desired" | "down" | "forwards">): Cluster {
+    this.current = this.newCluster({ ...state, desired: "running", down: [], forwards: [] });
     this.current.save();
     return this.current;
   }
@@ -466,7 +465,7 @@ export class Daemon {
     if (!this.running() || isRestoring(cluster.state)) {
       throw new UsageError("the cluster is not running; start it with: flotilla start");
     }
-    requireInit(cluster.spec);
+    requireInit(cluster);
     if (!getDistribution(cluster.spec).capabilities.ownManifests) {
       throw new UsageError("snapshots can't read etcd in the format of upstream's kubeadm");
     }
@@ -543,7 +542,7 @@ export class Daemon {
 
   kubeconfig(): KubeconfigReply {
     const { spec } = this.cluster();
-    requireInit(spec);
+    requireInit(this.cluster());
     return {
       yaml: readFileSync(this.layout.adminKubeconfig, "utf8"),
       context: contextName(spec.name),
@@ -691,8 +690,8 @@ export class Daemon {
 
 const silentSteps = (deps: DaemonDeps): Steps => new Steps(deps.clock, () => {});
 
-function requireInit(spec: ClusterSpec): void {
-  if (awaitsInit(spec)) {
+function requireInit(cluster: ClusterRecord): void {
+  if (awaitsInit(cluster)) {
     throw new UsageError("the nodes have no cluster yet; run kubeadm init on one of them");
   }
 }

@@ -44,7 +44,7 @@ async function actOnNode(
     case LifecycleAction.KILL: {
       cluster.setDown(node.name, true);
       await node.powerOff(PowerRequest_Action.CUT);
-      const limit = powerFailureLimit(cluster.spec);
+      const limit = powerFailureLimit(cluster);
       return `killed ${node.name} by a power failure${limit ? `, but ${limit}` : ""}; start it with: flotilla start ${node.name}`;
     }
     case LifecycleAction.PAUSE:

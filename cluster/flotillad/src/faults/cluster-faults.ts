@@ -48,14 +48,14 @@ export function clusterFaults(
   const orphans = readOptionalJson<SavedFault[]>(file) ?? [];
 
   const openMember = (port: "peer" | "client") => (name: string) => {
-    const node = listControlPlanes(cluster().spec).find((node) => node.name === name)!;
+    const node = listControlPlanes(cluster()).find((node) => node.name === name)!;
     const cas = loadCas(layout, { nowMs: clock.now(), random });
     return openMemberChannel(layout, node, port, etcdCredentials(cas, clock, random), clock);
   };
 
   // Faults on the same node share its channels, which stay open until flotillad exits. Each
   // `kubeadm init` on blank nodes makes their certificates invalid.
-  const getKey = (name: string) => `${name} ${cluster().spec.blank?.caHash}`;
+  const getKey = (name: string) => `${name} ${cluster().status.caHash}`;
   const etcdPeer = memoize(openMember("peer"), getKey);
   const etcdClient = memoize(openMember("client"), getKey);
 

@@ -2,8 +2,13 @@ import { existsSync, readFileSync, renameSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { connect } from "node:tls";
 import { type Clock, errorMessage, type Random } from "@flotilla/base";
-import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, listControlPlanes, type NodeSpec } from "@flotilla/cluster-spec";
+import {
+  type ClusterRecord,
+  type ClusterSpec,
+  type Layout,
+  listControlPlanes,
+  type NodeSpec,
+} from "@flotilla/cluster-spec";
 import { listCertificateNames, toKeyPairFiles } from "@flotilla/cluster-spec/phases/index.ts";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
@@ -44,11 +49,11 @@ export class ExpiredCertificate implements InjectedFault {
   /** @throws UsageError if the component has no such certificate */
   constructor(
     layout: Layout,
-    spec: ClusterSpec,
+    { spec, status }: ClusterRecord,
     { node, component }: CertificateFault,
     deps: { clock: Clock; random: Random },
   ) {
-    const found = listControlPlanes(spec).find(({ name }) => name === node);
+    const found = listControlPlanes({ spec, status }).find(({ name }) => name === node);
     const server = SERVERS[component];
     if (!found) throw new UsageError(`"${node}" is not a control plane node`);
     if (!server) {

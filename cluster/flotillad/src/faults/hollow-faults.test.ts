@@ -13,7 +13,7 @@ import { splitFault } from "./hollow-faults.ts";
 async function setUp() {
   const clock = new FakeClock();
   const spec = buildSpec({ name: "test", runtime: "process", hollowNodes: 1000 });
-  const state: ClusterState = { spec, desired: "running", down: [], forwards: [] };
+  const state: ClusterState = { spec, status: {}, desired: "running", down: [], forwards: [] };
 
   const sent: HollowState[] = [];
   const process = {

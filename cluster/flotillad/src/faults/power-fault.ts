@@ -34,7 +34,7 @@ export class NodePowerFault implements InjectedFault {
   async effect(): Promise<Effect> {
     const done = this.state === ProcessFault_State.PAUSED ? "paused" : "powered off";
     const limit =
-      this.state === ProcessFault_State.PAUSED ? undefined : powerFailureLimit(this.cluster.spec);
+      this.state === ProcessFault_State.PAUSED ? undefined : powerFailureLimit(this.cluster);
     const text = `${done} ${this.node.name}${limit ? `, but ${limit}` : ""}`;
     return { hits: this.hits, text: this.hits > 0 ? text : `${this.node.name} was not running` };
   }

@@ -36,7 +36,7 @@ export async function prepareFault(
   id: string,
   fault: Fault,
 ): Promise<InjectedFault> {
-  const controlPlanes = listControlPlanes(cluster.spec).map(({ name }) => name);
+  const controlPlanes = listControlPlanes(cluster).map(({ name }) => name);
   const { hollow, real } = splitFault(cluster.hollow, controlPlanes, id, fault);
   if (!real) return hollow!;
   const onRealNodes = await prepareRealFault(cluster, deps, id, real);
@@ -70,12 +70,12 @@ async function prepareRealFault(
       return exclusively(
         nodes.length === 1
           ? new NodePowerFault(cluster, first, ProcessFault_State.DOWN)
-          : new SimultaneousPowerFault(cluster, nodes, powerFailureLimit(cluster.spec)),
+          : new SimultaneousPowerFault(cluster, nodes, powerFailureLimit(cluster)),
         exclusive,
       );
     }
     case "staleReads": {
-      const node = listControlPlanes(cluster.spec).find(({ name }) => name === kind.value.node);
+      const node = listControlPlanes(cluster).find(({ name }) => name === kind.value.node);
       if (!node) {
         throw new UsageError(
           `no API server runs on "${kind.value.node}"; use a control plane node`,
@@ -94,7 +94,7 @@ async function prepareRealFault(
       return etcdFault(cluster, deps, id, kind.value);
     case "certificate": {
       const { component, node } = kind.value;
-      return exclusively(new ExpiredCertificate(deps.layout, cluster.spec, kind.value, deps), [
+      return exclusively(new ExpiredCertificate(deps.layout, cluster, kind.value, deps), [
         `the certificate of ${component}@${node}`,
         ...(component === "etcd"
           ? SUBSYSTEMS.map((subsystem) => describeFaultApi(node, subsystem))
@@ -127,7 +127,7 @@ const agentsOf = (cluster: Cluster, { clock, gateway }: FaultDeps): AgentCluster
   gateway: {
     faults: gateway,
     names: { [HOST_NAME]: getHostAddress(cluster.spec.network) },
-    controlPlanes: listControlPlanes(cluster.spec).map(({ name }) => name),
+    controlPlanes: listControlPlanes(cluster).map(({ name }) => name),
   },
 });
 
@@ -148,7 +148,7 @@ async function etcdFault(
   { node, faults }: EtcdFault,
 ): Promise<InjectedFault> {
   const { clock, etcdPeer } = deps;
-  const members = listControlPlanes(cluster.spec).map(({ name }) => name);
+  const members = listControlPlanes(cluster).map(({ name }) => name);
   if (!members.includes(node)) {
     throw new UsageError(`no etcd member runs on "${node}"; they run on ${members.join(", ")}`);
   }
@@ -191,7 +191,7 @@ async function etcdFault(
  * The agent gets the certificates of both sides, so that it can intercept the connection
  * transparently.
  */
-function etcdWatchTask({ spec, layout }: Cluster, node: NodeSpec): EtcdWatchTask {
+function etcdWatchTask({ spec, status, layout }: Cluster, node: NodeSpec): EtcdWatchTask {
   const file = (name: string, path: string) => join(layout.node(name).pki, path);
   const pair = (name: string, path: string) => ({
     cert: file(name, `${path}.crt`),
@@ -200,7 +200,7 @@ function etcdWatchTask({ spec, layout }: Cluster, node: NodeSpec): EtcdWatchTask
   return {
     client: pair(node.name, "apiserver-etcd-client"),
     ca: file(node.name, "etcd/ca.crt"),
-    members: listControlPlanes(spec).map(({ name, address }) => ({
+    members: listControlPlanes({ spec, status }).map(({ name, address }) => ({
       address,
       port: ETCD_PORT,
       server: pair(name, "etcd/server"),

@@ -2,6 +2,7 @@ import { basename, join } from "node:path";
 import { getuid } from "node:process";
 import {
   type ClusterSpec,
+  type ClusterStatus,
   componentEnv,
   DNS_DOMAIN,
   dnsAddress,
@@ -59,6 +60,7 @@ export const nodeContainerLabels = ({
 export interface NodeContext {
   /** The current spec. A later `flotilla up` may change it, so don't keep a copy. */
   readonly spec: ClusterSpec;
+  readonly status: ClusterStatus;
   readonly node: NodeSpec;
   layout: Layout;
   install: Install;
@@ -284,11 +286,11 @@ function kubeletSettings(context: NodeContext, role: Role): string[] {
     // volume would then be empty.
     `--secrets-in-memory=${spec.runtime !== "docker"}`,
     // A cluster only has node disks if the Docker daemon sees its mounts.
-    ...(spec.runtime !== "docker" || spec.nodeStorage?.kind === "disk"
+    ...(spec.runtime !== "docker" || context.status.nodeStorage?.kind === "disk"
       ? [`--faultfs=${join(NODE_INSTALL.dist, "faultfs.mjs")}`]
       : []),
     `--parallel-starts-dir=${FLOTILLA_PATHS.starts}`,
-    ...(spec.dockerCgroupProblem
+    ...(context.status.dockerCgroupProblem
       ? []
       : [`--node-cgroup=/${sharesFileSystem ? nodeCgroup(context.layout, node) : ""}`]),
     evictionFlag(context),

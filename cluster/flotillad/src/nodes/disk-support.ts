@@ -1,14 +1,14 @@
 import { mkdirSync, readFileSync, statfsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Logger } from "@flotilla/base";
-import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
+import type { ClusterRecord, ClusterSpec, ClusterStatus, Layout } from "@flotilla/cluster-spec";
 import { LoopRange } from "@flotilla/linux/loop-range.ts";
 import { CommandError } from "@flotilla/process/command.ts";
 import { readNamespaceId } from "@flotilla/process/proc.ts";
 import { allPids, inspect, NodeDisk, seesDirectory } from "@flotilla/supervisor";
 import type { DriverCapabilities } from "./driver.ts";
 
-type NodeStorage = NonNullable<ClusterSpec["nodeStorage"]>;
+type NodeStorage = NonNullable<ClusterStatus["nodeStorage"]>;
 
 const GIB = 2 ** 30;
 /**
@@ -114,9 +114,10 @@ async function mountProblem(layout: Layout, log: Logger): Promise<string | undef
  * Describes what a power failure can't do to this cluster's nodes, or returns undefined if it does
  * everything.
  */
-export function powerFailureLimit({ nodeStorage, cloud }: ClusterSpec): string | undefined {
+export function powerFailureLimit({ spec, status }: ClusterRecord): string | undefined {
+  const { nodeStorage } = status;
   if (nodeStorage?.kind === "disk") {
-    return cloud && "unsynced writes to cloud volumes were not lost";
+    return spec.cloud && "unsynced writes to cloud volumes were not lost";
   }
   if (nodeStorage?.kind === "volumes") {
     return "unsynced writes were only lost in the claims of the default StorageClass";

@@ -47,6 +47,7 @@ function describeNode(context: NodeContext): KubeadmNode {
   return {
     name: node.name,
     spec,
+    nodeStorage: context.status.nodeStorage,
     kubeletConfiguration: worker[KUBELET_CONFIG],
     kubeletFlags: {
       worker: worker[KUBEADM_FLAGS],

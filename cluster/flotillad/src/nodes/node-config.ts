@@ -37,7 +37,7 @@ export function nodeConfig(context: NodeContext): NodeConfig {
     },
     services: nodeServices(context),
     cgroup: cgroupConfig(layout, spec, node),
-    disk: spec.nodeStorage?.kind === "disk" ? disk() : undefined,
+    disk: context.status.nodeStorage?.kind === "disk" ? disk() : undefined,
     docker:
       spec.runtime === "docker"
         ? {

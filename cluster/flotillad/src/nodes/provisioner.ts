@@ -1,9 +1,9 @@
 import { lstatSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Layout } from "@flotilla/cluster-spec";
 import {
-  type ClusterSpec,
+  type ClusterRecord,
   type Install,
+  type Layout,
   listNodes,
   NODE_INSTALL,
   type NodeSpec,
@@ -55,13 +55,13 @@ export interface ProvisionerDeps extends NodeHandleDeps {
 /** Provisions a cluster's nodes: their files and their processes. */
 export class NodeProvisioner {
   private readonly layout: Layout;
-  private readonly spec: () => ClusterSpec;
+  private readonly cluster: ClusterRecord;
   private readonly deps: ProvisionerDeps;
 
-  /** @param spec returns the current spec, which a later `flotilla up` may change */
-  constructor(layout: Layout, spec: () => ClusterSpec, deps: ProvisionerDeps) {
+  /** @param cluster has the current spec and status, which a later `flotilla up` may change */
+  constructor(layout: Layout, cluster: ClusterRecord, deps: ProvisionerDeps) {
     this.layout = layout;
-    this.spec = spec;
+    this.cluster = cluster;
     this.deps = deps;
   }
 
@@ -73,7 +73,7 @@ export class NodeProvisioner {
   async prepareAll(): Promise<void> {
     const { run, logs, images } = this.layout;
     for (const dir of [run, logs, images]) mkdirSync(dir, { recursive: true });
-    await registerComponentImages(images, NODE_INSTALL, this.spec());
+    await registerComponentImages(images, NODE_INSTALL, this.cluster.spec);
   }
 
   /**
@@ -81,7 +81,7 @@ export class NodeProvisioner {
    * @param restore whether to rewrite manifests that the user has removed
    */
   prepare(name: string, restore: boolean): PrepareResult {
-    const spec = this.spec();
+    const spec = this.cluster.spec;
     const layout = this.layout.node(name);
     if (spec.runtime === "containerd") {
       writeContainerdFiles(
@@ -159,7 +159,7 @@ export class NodeProvisioner {
 
   /** Removes the Docker containers of a node's pods. */
   async removeContainers(name: string): Promise<void> {
-    if (this.spec().runtime === "docker") {
+    if (this.cluster.spec.runtime === "docker") {
       await removeContainers(this.deps, nodeContainerLabels(this.context(name)));
     }
   }
@@ -173,7 +173,7 @@ export class NodeProvisioner {
    * @throws Error that lists the nodes, if there is no such node
    */
   find(name: string): NodeSpec {
-    const all = listNodes(this.spec());
+    const all = listNodes(this.cluster.spec);
     const found = all.find((node) => node.name === name);
     if (!found) {
       throw new Error(
@@ -193,7 +193,10 @@ export class NodeProvisioner {
       registries,
       driver,
       get spec() {
-        return provisioner.spec();
+        return provisioner.cluster.spec;
+      },
+      get status() {
+        return provisioner.cluster.status;
       },
       get node() {
         return provisioner.find(name);

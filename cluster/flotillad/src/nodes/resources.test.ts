@@ -3,6 +3,7 @@ import { test } from "node:test";
 import {
   buildSpec,
   type ClusterSpec,
+  type ClusterStatus,
   createPatchFromFlags,
   DEFAULT_NETWORK,
   defaultNodes,
@@ -23,17 +24,19 @@ const SPEC: ClusterSpec = {
   dockerEndpoint: "",
   network: DEFAULT_NETWORK,
   flags: {},
-  nodeStorage: { kind: "disk" },
 };
-const ROOTLESS: Partial<ClusterSpec> = {
+const WITH_DISKS: ClusterStatus = { nodeStorage: { kind: "disk" } };
+const ROOTLESS: ClusterStatus = {
   nodeStorage: { kind: "directory", reason: "loop devices need root" },
 };
 
-const check = (change: Partial<ClusterSpec>, cgroupProblem?: string) => () =>
-  checkResources(
-    { ...SPEC, ...change },
-    { cpus: 4, memoryBytes: 2 ** 33, cgroupProblem: () => cgroupProblem },
-  );
+const check =
+  (change: Partial<ClusterSpec>, status = WITH_DISKS, cgroupProblem?: string) =>
+  () =>
+    checkResources(
+      { spec: { ...SPEC, ...change }, status },
+      { cpus: 4, memoryBytes: 2 ** 33, cgroupProblem: () => cgroupProblem },
+    );
 
 const fileWith = (resources: string) =>
   parseClusterFile(
@@ -43,7 +46,7 @@ const fileWith = (resources: string) =>
 
 test("resources that can't be enforced are refused with the reason", () => {
   check({ nodeResources: { cpu: "4", memory: "8Gi", disk: "1Gi" } })();
-  check(ROOTLESS, "cgroups are not writable")();
+  check({}, ROOTLESS, "cgroups are not writable")();
 
   assert.throws(check({ nodeResources: { cpu: "5" } }), /--cpus 5: the host has only 4 CPUs/);
   assert.throws(
@@ -60,15 +63,14 @@ test("resources that can't be enforced are refused with the reason", () => {
   );
 
   assert.throws(
-    check({ nodeResources: { cpu: "1" } }, "cgroups are not writable"),
+    check({ nodeResources: { cpu: "1" } }, WITH_DISKS, "cgroups are not writable"),
     /can't be enforced, because cgroups are not writable/,
   );
   assert.throws(
-    check({
-      nodeResources: { cpu: "1" },
-      runtime: "docker",
-      dockerCgroupProblem: "Docker's driver",
-    }),
+    check(
+      { nodeResources: { cpu: "1" }, runtime: "docker" },
+      { dockerCgroupProblem: "Docker's driver" },
+    ),
     /Docker's driver. Use --runtime process/,
   );
   assert.throws(
@@ -76,7 +78,7 @@ test("resources that can't be enforced are refused with the reason", () => {
     /Docker keeps containers' files on the host's disk/,
   );
   assert.throws(
-    check({ ...ROOTLESS, nodes: buildSpec(fileWith("{disk: 1Gi}")).nodes }),
+    check({ nodes: buildSpec(fileWith("{disk: 1Gi}")).nodes }, ROOTLESS),
     /worker1: resources.disk 1Gi: .* loop devices need root/,
   );
   assert.throws(
@@ -86,43 +88,55 @@ test("resources that can't be enforced are refused with the reason", () => {
 });
 
 test("Docker only stands in the way of resources that were asked for", () => {
-  const systemd = { ...SPEC, dockerCgroupProblem: "Docker's cgroup driver is systemd" };
-  assert.equal(dockerResourceProblem(systemd), undefined);
-  assert.equal(dockerResourceProblem({ ...SPEC, nodeResources: { memory: "1Gi" } }), undefined);
+  const systemd = { dockerCgroupProblem: "Docker's cgroup driver is systemd" };
+  assert.equal(dockerResourceProblem({ spec: SPEC, status: systemd }), undefined);
   assert.equal(
-    dockerResourceProblem({ ...systemd, nodeResources: { memory: "1Gi" } }),
+    dockerResourceProblem({ spec: { ...SPEC, nodeResources: { memory: "1Gi" } }, status: {} }),
+    undefined,
+  );
+  assert.equal(
+    dockerResourceProblem({ spec: { ...SPEC, nodeResources: { memory: "1Gi" } }, status: systemd }),
     "Docker's cgroup driver is systemd",
   );
   assert.match(
-    dockerResourceProblem({ ...SPEC, nodeResources: { disk: "1Gi" } }) ?? "",
+    dockerResourceProblem({ spec: { ...SPEC, nodeResources: { disk: "1Gi" } }, status: {} }) ?? "",
     /on the host's disk/,
   );
 });
 
 test("a node's own resources take precedence, CPU and memory can change, and its disk can't", () => {
   const sizes = (spec: ClusterSpec) => spec.nodes.map((node) => getResources(spec, node));
-  const first = planChange(SPEC, {
-    file: fileWith("{cpu: 0.5}"),
-    patch: { nodeResources: { cpu: "2", memory: "1Gi" } },
-  });
+  const first = planChange(
+    { spec: SPEC, status: {} },
+    {
+      file: fileWith("{cpu: 0.5}"),
+      patch: { nodeResources: { cpu: "2", memory: "1Gi" } },
+    },
+  );
   assert.deepEqual(first.refused, []);
   assert.deepEqual(sizes(first.spec), [
     { cpu: "2", memory: "1Gi" },
     { cpu: "0.5", memory: "1Gi" },
   ]);
   assert.deepEqual(
-    sizes(planChange(first.spec, { patch: createPatchFromFlags({ memory: "no-limit" }) }).spec),
+    sizes(
+      planChange(
+        { spec: first.spec, status: {} },
+        { patch: createPatchFromFlags({ memory: "no-limit" }) },
+      ).spec,
+    ),
     [{ cpu: "2" }, { cpu: "0.5" }],
   );
-  assert.deepEqual(planChange(SPEC, { file: fileWith("{disk: 1Gi}"), patch: {} }).refused, [
-    "the disk size of worker1 is not set and cannot become 1Gi",
-  ]);
+  assert.deepEqual(
+    planChange({ spec: SPEC, status: {} }, { file: fileWith("{disk: 1Gi}"), patch: {} }).refused,
+    ["the disk size of worker1 is not set and cannot become 1Gi"],
+  );
 });
 
 test("a power failure says what it can't do", () => {
-  assert.equal(powerFailureLimit(SPEC), undefined);
+  assert.equal(powerFailureLimit({ spec: SPEC, status: WITH_DISKS }), undefined);
   assert.match(
-    powerFailureLimit({ ...SPEC, ...ROOTLESS }) ?? "",
+    powerFailureLimit({ spec: SPEC, status: ROOTLESS }) ?? "",
     /unsynced writes were not lost.*loop devices need root/,
   );
 });

@@ -2,7 +2,9 @@ import { readFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { quantityMilliValue, quantityValue } from "@flotilla/api";
 import {
+  type ClusterRecord,
   type ClusterSpec,
+  type ClusterStatus,
   getFlagName,
   getResources,
   type Layout,
@@ -75,15 +77,19 @@ export function dockerCgroupProblem(driver: string): string | undefined {
  * Returns why the Docker runtime can't enforce the resources of these nodes, or undefined if it
  * can.
  */
-export function dockerResourceProblem(spec: ClusterSpec): string | undefined {
+export function dockerResourceProblem({ spec, status }: ClusterRecord): string | undefined {
   const limited = RESOURCE_NAMES.filter((name) =>
     spec.nodes.some((node) => getResources(spec, node)[name] !== undefined),
   );
-  return limited.map((name) => dockerObstacle(spec, name)).find((problem) => problem !== undefined);
+  return limited
+    .map((name) => dockerObstacle(status, name))
+    .find((problem) => problem !== undefined);
 }
 
-const dockerObstacle = (spec: ClusterSpec, name: ResourceName): string | undefined =>
-  name === "disk" ? "Docker keeps containers' files on the host's disk" : spec.dockerCgroupProblem;
+const dockerObstacle = (status: ClusterStatus, name: ResourceName): string | undefined =>
+  name === "disk"
+    ? "Docker keeps containers' files on the host's disk"
+    : status.dockerCgroupProblem;
 
 /** The size of the host, and what keeps it from enforcing limits. */
 export interface ResourceHost {
@@ -103,13 +109,14 @@ export const thisHost = (layout: Layout): ResourceHost => ({
 });
 
 /** @throws SpecError if a node has resources that are invalid or can't be enforced on this host */
-export function checkResources(spec: ClusterSpec, host: ResourceHost): void {
+export function checkResources({ spec, status }: ClusterRecord, host: ResourceHost): void {
   for (const node of spec.nodes) {
     for (const name of RESOURCE_NAMES) {
       const amount = getResources(spec, node)[name];
       if (amount === undefined) continue;
       const problem =
-        quantityProblem(name, amount, node.role) ?? enforcementProblem(spec, host, name, amount);
+        quantityProblem(name, amount, node.role) ??
+        enforcementProblem({ spec, status }, host, name, amount);
       const source =
         node.resources?.[name] === undefined
           ? getFlagName(`nodeResources.${name}`)
@@ -120,19 +127,19 @@ export function checkResources(spec: ClusterSpec, host: ResourceHost): void {
 }
 
 function enforcementProblem(
-  spec: ClusterSpec,
+  { spec, status }: ClusterRecord,
   host: ResourceHost,
   name: ResourceName,
   amount: string,
 ): string | undefined {
   const unenforceable = (reason: string | undefined) =>
     reason && `can't be enforced, because ${reason}`;
-  const withDocker = spec.runtime === "docker" && dockerObstacle(spec, name);
+  const withDocker = spec.runtime === "docker" && dockerObstacle(status, name);
   if (withDocker) return unenforceable(`${withDocker}. Use --runtime process`);
   if (name === "disk") {
-    return spec.nodeStorage?.kind === "disk"
+    return status.nodeStorage?.kind === "disk"
       ? undefined
-      : unenforceable(spec.nodeStorage?.reason ?? "the nodes have no disks of their own");
+      : unenforceable(status.nodeStorage?.reason ?? "the nodes have no disks of their own");
   }
   if (name === "cpu" && quantityMilliValue(amount) > host.cpus * 1000) {
     return `the host has only ${host.cpus} CPUs`;

@@ -133,14 +133,14 @@ function getOwnDirectories({ spec, node, layout, driver }: NodeContext): NodeMou
   ];
 }
 
-function getInstallation({ spec, install, driver }: NodeContext): NodeMount[] {
+function getInstallation({ spec, status, install, driver }: NodeContext): NodeMount[] {
   const names = [...PROGRAMS, ...(spec.runtime === "containerd" ? CONTAINERD_PROGRAMS : [])];
   const programs = names.flatMap((name) => {
     const path = findBinary(name, install.path);
     return path ? [mountReadOnly(realpathSync(path), join(FLOTILLA_PATHS.programs, name))] : [];
   });
   // The logs of Docker's containers are symlinks into this directory.
-  const dockerLogs = spec.runtime === "docker" ? [`${spec.dockerRootDir}/containers`] : [];
+  const dockerLogs = spec.runtime === "docker" ? [`${status.dockerRootDir}/containers`] : [];
 
   return [
     mountReadOnly(install.node, NODE_INSTALL.node),

@@ -175,9 +175,10 @@ function defaultUnlessGiven(variable: string, value: string): string {
  * Returns the environment for etcdctl on a control plane node. The local member is the first
  * endpoint.
  */
-function etcdctlEnv({ spec, node }: NodeContext, paths: NodeLayout): Record<string, string> {
-  if (getRole(spec, node) !== "control-plane") return {};
-  const members = [node, ...listControlPlanes(spec).filter(({ name }) => name !== node.name)];
+function etcdctlEnv(context: NodeContext, paths: NodeLayout): Record<string, string> {
+  const { node } = context;
+  if (getRole(context, node) !== "control-plane") return {};
+  const members = [node, ...listControlPlanes(context).filter(({ name }) => name !== node.name)];
   const pki = (file: string) => join(paths.pki, "etcd", file);
   return {
     ETCDCTL_ENDPOINTS: members.map(({ address }) => `https://${address}:2379`).join(),

@@ -14,6 +14,7 @@ import { isDeepStrictEqual } from "node:util";
 import { errorMessage, unlessErrorCode, zip } from "@flotilla/base";
 import {
   type ClusterDocument,
+  type ClusterRecord,
   type ClusterSpec,
   checkConflicts,
   getNodeAddresses,
@@ -53,7 +54,7 @@ export interface CloneSource {
 
 interface ImportOptions {
   requested: ParsedRequest;
-  plan: (request: ParsedRequest) => Promise<ClusterSpec>;
+  plan: (request: ParsedRequest) => Promise<ClusterRecord>;
   steps: Steps;
 }
 
@@ -105,7 +106,7 @@ export async function importSnapshot(
       ),
     );
     const hasHostAccess = allowHostAccess && !exported.deniesHostAccess;
-    const spec = hasHostAccess ? planned : denyHostAccess(planned);
+    const { spec, status } = hasHostAccess ? planned : denyHostAccess(planned);
     const chaos = hasHostAccess && exported.chaos && !spec.isolation;
     if (!allowHostAccess) {
       steps.info(
@@ -118,7 +119,7 @@ export async function importSnapshot(
       );
     }
 
-    const storage = spec.nodeStorage?.kind;
+    const storage = status.nodeStorage?.kind;
     const hasDisks = hasHostAccess && (storage === "disk" || storage === "volumes");
     const relocated = clonedKeys(keys, { ca: ca.cert, hasDisks });
     return await store.add(exported.name, async (paths) => {
@@ -135,6 +136,7 @@ export async function importSnapshot(
       return {
         createdMs: exported.createdMs,
         spec,
+        status,
         down: [],
         chaos,
         images: { registered, pulled: [], docker: {} },
@@ -194,10 +196,16 @@ async function unpack(
   return { exported, file, keys, fileAccess };
 }
 
-function denyHostAccess(spec: ClusterSpec): ClusterSpec {
-  const denied: ClusterSpec = { ...spec, deniesHostAccess: true };
-  if (spec.nodeStorage?.kind === "volumes") {
-    denied.nodeStorage = { kind: "directory", reason: "it was cloned without --allow-host-access" };
+function denyHostAccess({ spec, status }: ClusterRecord): ClusterRecord {
+  const denied: ClusterRecord = {
+    spec: { ...spec, deniesHostAccess: true },
+    status: { ...status },
+  };
+  if (status.nodeStorage?.kind === "volumes") {
+    denied.status.nodeStorage = {
+      kind: "directory",
+      reason: "it was cloned without --allow-host-access",
+    };
   }
   return denied;
 }

@@ -2,6 +2,7 @@ import { chmodSync, renameSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, retry, siBytes } from "@flotilla/base";
 import {
+  type ClusterRecord,
   type ClusterSpec,
   componentEnv,
   getDistribution,
@@ -175,7 +176,7 @@ export async function prepareRestore(
  */
 export async function writeMember(
   install: Install,
-  spec: ClusterSpec,
+  { spec, status }: ClusterRecord,
   node: NodeSpec,
   restore: readonly string[],
   root: string,
@@ -190,7 +191,7 @@ export async function writeMember(
     `--data-dir=${scratch}`,
     `--name=${node.name}`,
     `--initial-advertise-peer-urls=${peerUrl(node)}`,
-    `--initial-cluster=${listControlPlanes(spec).map((member) => `${member.name}=${peerUrl(member)}`)}`,
+    `--initial-cluster=${listControlPlanes({ spec, status }).map((member) => `${member.name}=${peerUrl(member)}`)}`,
     `--initial-cluster-token=${spec.name}`,
   ];
   const argv = [...TIED_TO_PARENT, ...restore, ...flags];

@@ -28,10 +28,10 @@ const CONTAINER_STATE = [
   ),
 ];
 
-export function savedFiles({ spec, node, layout }: NodeContext): FileSelection {
+export function savedFiles({ spec, status, node, layout }: NodeContext): FileSelection {
   const exclude = [...untouched(), ...CONTAINER_STATE];
   // The snapshot has etcd's keys instead. Users keep their backups next to this directory.
-  if (getRole(spec, node) === "control-plane") {
+  if (getRole({ spec, status }, node) === "control-plane") {
     exclude.push(`${etcdDataDirectory(layout.node(node.name).root)}/member`);
   }
   return { exclude, include: [EMPTY_DIR_VOLUMES] };

@@ -105,7 +105,7 @@ export class InPlaceRestore {
 
   private async connectHealthyCluster(): Promise<Channel> {
     const { cluster, deps, namespace } = this;
-    const { spec, down, images } = this.source.snapshot;
+    const { spec, status, down, images } = this.source.snapshot;
     if (cluster.state.desired !== "running" || isRestoring(cluster.state)) {
       throw new NotInPlaceError("the cluster is not running");
     }
@@ -118,7 +118,8 @@ export class InPlaceRestore {
 
     if (!namespace) {
       if (down.length > 0) throw new NotInPlaceError(`${down[0]} was down`);
-      if (!isSameJson(restoredSpec(cluster.spec, spec, false), cluster.spec)) {
+      const hasSameSpec = isSameJson(restoredSpec(cluster.spec, spec, false), cluster.spec);
+      if (!hasSameSpec || !isSameJson(status, cluster.status)) {
         throw new NotInPlaceError("the cluster's nodes or settings have changed");
       }
     }
@@ -163,7 +164,7 @@ export class InPlaceRestore {
     const { cluster, namespace } = this;
     // A namespace only depends on the nodes' files for the keys that decrypt its objects.
     const decrypts = ({ context }: NodeHandle) =>
-      getRole(cluster.spec, context.node) === "control-plane" && plan.puts.some(isEncrypted);
+      getRole(cluster, context.node) === "control-plane" && plan.puts.some(isEncrypted);
     const compared = cluster
       .all()
       .filter((node) => this.isSaved(node) && (!namespace || decrypts(node)));

@@ -39,6 +39,7 @@ function setUp(t: TestContext, { workers = 0, savedWorkers = 0 } = {}) {
 
   const state: ClusterState = {
     spec: createSpec(workers),
+    status: {},
     desired: "stopped",
     down: ["cp1"],
     forwards: [],
@@ -78,7 +79,14 @@ function setUp(t: TestContext, { workers = 0, savedWorkers = 0 } = {}) {
     install,
     driver: { capabilities: { managesNodes: true, sharesFileSystem: true, usesHostNetwork: true } },
     store: {
-      get: () => ({ name: "base", sizeBytes: 0, spec: createSpec(savedWorkers), down: [], images }),
+      get: () => ({
+        name: "base",
+        sizeBytes: 0,
+        spec: createSpec(savedWorkers),
+        status: {},
+        down: [],
+        images,
+      }),
       keys: () => [],
       paths: () => snapshotPaths(layout.snapshots),
       verify: async () => record("verify"),

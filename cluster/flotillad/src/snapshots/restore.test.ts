@@ -52,6 +52,7 @@ async function setUp(t: TestContext) {
     return {
       createdMs: 0,
       spec,
+      status: {},
       down: [],
       chaos: false,
       images: { registered: [], pulled: [], docker: {} },
@@ -76,10 +77,11 @@ async function setUp(t: TestContext) {
       await untilAborted(released);
     },
   };
-  const state = { spec, desired: "running", down: [] };
+  const state = { spec, status: {}, desired: "running", down: [] };
   const cluster = {
     layout,
     spec,
+    status: {},
     state,
     all: () => [node],
     leader: async () => "cp1",
@@ -231,7 +233,10 @@ test("a temporary clone has no more access to the host than its original", async
   const path = join(dir, "export");
   await exportRunningCluster(deps, cluster, { file: path, steps, canceled: signal });
 
-  const plan = async () => buildSpec({ name: "b", runtime: "process", workers: 0 });
+  const plan = async () => ({
+    spec: buildSpec({ name: "b", runtime: "process", workers: 0 }),
+    status: {},
+  });
   const driver = { capabilities: { managesNodes: true } } as SnapshotDeps["driver"];
   const imported = await importSnapshot(
     { ...deps, driver, random: seededRandom(1) },

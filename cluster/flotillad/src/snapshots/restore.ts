@@ -8,7 +8,9 @@ import { dirname, join } from "node:path";
 import { type Namespace, Namespaces, type PersistentVolume, type Pod } from "@flotilla/api";
 import { type Clock, withTimeout } from "@flotilla/base";
 import {
+  type ClusterRecord,
   type ClusterSpec,
+  type ClusterStatus,
   getResources,
   getRole,
   listControlPlanes,
@@ -78,6 +80,18 @@ export function restoredSpec(
     ...(current.isolation && { isolation: current.isolation }),
     ...(current.deniesHostAccess && { deniesHostAccess: true }),
   };
+}
+
+/** Returns the status after a restore. Nodes that the snapshot doesn't have keep their memberships. */
+function getRestoredStatus(current: ClusterRecord, saved: ClusterRecord): ClusterStatus {
+  const status = structuredClone(saved.status);
+  if (!status.memberships) return status;
+
+  for (const node of current.spec.nodes) {
+    const isSaved = saved.spec.nodes.some(({ name }) => name === node.name);
+    if (!isSaved) status.memberships[node.name] = getRole(current, node);
+  }
+  return status;
 }
 
 /** Restores one snapshot. */
@@ -209,7 +223,7 @@ export class Restore {
   async chooseRevision(): Promise<number> {
     const { cluster, deps } = this;
     const live = await highestRevision(
-      listControlPlanes(cluster.spec).map(({ name }) => deps.etcdClient(name)),
+      listControlPlanes(cluster).map(({ name }) => deps.etcdClient(name)),
     );
     const saved = this.keys.reduce((highest, { modRevision }) => Math.max(highest, modRevision), 0);
     this.revision = Math.max(live, saved, cluster.state.restoredRevision ?? 0) + REVISION_BUMP;
@@ -322,7 +336,7 @@ export class Restore {
       if (!isSameNode(cluster.spec, spec, node)) await cluster.remove(node.name, permit);
     }
     const hasNewNodes = spec.nodes.length > cluster.spec.nodes.length;
-    cluster.change(spec);
+    cluster.change(spec, getRestoredStatus(cluster, snapshot));
     if (hasNewNodes) await cluster.provision();
   }
 
@@ -350,10 +364,10 @@ export class Restore {
           { source, volumes: volumeImages(this.keys, snapshot.spec, node), files: undefined },
           signal,
         );
-        if (getRole(snapshot.spec, node) === "control-plane") {
+        if (getRole(snapshot, node) === "control-plane") {
           await writeMember(
             install,
-            snapshot.spec,
+            snapshot,
             node,
             restore,
             join(layout.node(node.name).root, STAGING),

@@ -162,7 +162,7 @@ async function completeSnapshot(
   paths: SnapshotPaths,
   moreImages: readonly string[] = [],
 ): Promise<SnapshotContents> {
-  const { spec, down, chaos = false } = structuredClone(cluster.state);
+  const { spec, status, down, chaos = false } = structuredClone(cluster.state);
   const createdMs = deps.clock.now();
 
   writeFileSync(paths.keys, formatKeyLines(keys));
@@ -171,7 +171,7 @@ async function completeSnapshot(
     [...imageNames(keys), ...moreImages],
     paths,
   );
-  return { createdMs, spec, down, chaos, images };
+  return { createdMs, spec, status, down, chaos, images };
 }
 
 /** On a busy host, members may miss the short timeout of one attempt. */

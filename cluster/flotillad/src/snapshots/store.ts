@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { errorMessage, unlessErrorCode } from "@flotilla/base";
-import { type ClusterSpec, type Install, SpecError } from "@flotilla/cluster-spec";
+import { type ClusterRecord, type Install, SpecError } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ProcessImage } from "@flotilla/cri/images.ts";
 import type { StoredImage } from "@flotilla/oci";
@@ -31,12 +31,11 @@ export interface SnapshotImages {
 }
 
 /** The contents of a snapshot's snapshot.json, which also has their format and checksum. */
-export interface Snapshot {
+export interface Snapshot extends ClusterRecord {
   name: string;
   createdMs: number;
   sizeBytes: number;
   /** As in `ClusterState`. */
-  spec: ClusterSpec;
   down: string[];
   chaos: boolean;
   images: SnapshotImages;

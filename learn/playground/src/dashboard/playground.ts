@@ -47,6 +47,7 @@ export interface TerminalDrills {
 export class Playground implements AnyCluster {
   readonly serviceProxy = { port: SERVICES_PORT };
   readonly spec: AnyCluster["spec"];
+  readonly status = {};
   readonly state = { desired: "running" } as const;
   readonly cluster: BrowserCluster;
   readonly observation: Observer;

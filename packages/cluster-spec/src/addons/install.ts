@@ -6,6 +6,7 @@ import type { Layout } from "../layout.ts";
 import { componentImage } from "../manifests/component-images.ts";
 import { NODE_INSTALL } from "../node-paths.ts";
 import type { ClusterSpec } from "../spec.ts";
+import type { ClusterRecord } from "../status.ts";
 import { applyAddons } from "./apply.ts";
 import type { AddonConfig } from "./objects.ts";
 
@@ -18,10 +19,14 @@ const DNS_REPLICAS = 2;
 export async function installAddons(
   client: ApiClient,
   clock: Clock,
-  spec: ClusterSpec,
+  { spec, status }: ClusterRecord,
   { layout, kubeletConfiguration }: { layout: Layout; kubeletConfiguration: string },
 ): Promise<string[]> {
-  const config = { ...createAddonConfig(spec), kubeletConfiguration };
+  const config = {
+    ...createAddonConfig(spec),
+    nodeStorage: status.nodeStorage,
+    kubeletConfiguration,
+  };
   const kubeconfig = clusterInfo(readFileSync(layout.adminKubeconfig, "utf8"), spec.loadBalancer);
   return applyAddons(client, clock, config, { kubeconfig, config: JSON.stringify(spec) });
 }

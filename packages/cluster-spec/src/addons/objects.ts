@@ -14,6 +14,7 @@ import {
   dnsAddress,
   getNodeCount,
 } from "../spec.ts";
+import type { ClusterStatus } from "../status.ts";
 import { addonMounts } from "./host-path-mounts.ts";
 import {
   accessConfig,
@@ -33,6 +34,8 @@ export interface AddonConfig {
    */
   installDirs: readonly string[];
   spec: ClusterSpec;
+  /** The kind of storage that backs the default StorageClass. Defaults to directories. */
+  nodeStorage?: ClusterStatus["nodeStorage"];
   dnsReplicas: number;
   /** The upstream DNS server (host:port). Defaults to those in the node's resolv.conf. */
   upstreamDns?: string;

@@ -10,11 +10,11 @@ import type { AddonConfig } from "./objects.ts";
  * A default class that users install overrides it, because the newest default wins.
  */
 export function standardStorageClass(
-  config: Pick<AddonConfig, "image"> & Partial<Pick<AddonConfig, "spec">>,
+  config: Pick<AddonConfig, "image" | "nodeStorage"> & Partial<Pick<AddonConfig, "spec">>,
 ): StorageClass {
   const { builtInAddons, ownKubelet } = getDistribution(config.spec ?? {}).capabilities;
   const storage =
-    config.spec?.deniesHostAccess || !ownKubelet ? "directory" : config.spec?.nodeStorage?.kind;
+    config.spec?.deniesHostAccess || !ownKubelet ? "directory" : config.nodeStorage?.kind;
   return {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",

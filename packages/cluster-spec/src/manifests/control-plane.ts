@@ -10,7 +10,7 @@ import { getFamilies, isIPv6Only, rangesText } from "../network.ts";
 import {
   type ClusterSpec,
   getNodeCount,
-  listControlPlanes,
+  listCreatedAs,
   type NodeSpec,
   nodeAddress,
 } from "../spec.ts";
@@ -98,7 +98,9 @@ function metricsAddress({ multiHost, network }: ClusterSpec): string {
 
 function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, "etcd", name);
-  const initial = listControlPlanes(spec).map((m) => `${m.name}=https://${m.address}:2380`);
+  const initial = listCreatedAs(spec, "control-plane").map(
+    (m) => `${m.name}=https://${m.address}:2380`,
+  );
 
   return {
     component: "etcd",
@@ -144,7 +146,7 @@ function apiserver(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): Stati
   const pki = (name: string) => join(layout.pki, name);
   // With kubeadm's stacked etcd, an API server only knows the local member.
   const others = activeShortcuts(spec).includes("etcd-failover")
-    ? listControlPlanes(spec).filter(({ name }) => name !== node.name)
+    ? listCreatedAs(spec, "control-plane").filter(({ name }) => name !== node.name)
     : [];
   const etcdServers = [node, ...others].map((member) => `https://${member.address}:2379`);
   const address = nodeAddress(spec, node);

@@ -6,7 +6,7 @@ import { issueUser, type KubeconfigOptions, kubeconfigYaml, type Subject } from 
 import { ADMIN_GROUP } from "../addons/kubeadm.ts";
 import { getDistribution } from "../distribution.ts";
 import { NODE_PATHS } from "../node-paths.ts";
-import { type ClusterSpec, listControlPlanes, type NodeSpec, nodeAddress } from "../spec.ts";
+import { type ClusterSpec, listCreatedAs, type NodeSpec, nodeAddress } from "../spec.ts";
 import { type NodeFile, type PhaseInput, SECRET_MODE } from "./phase.ts";
 
 /** The user of admin.conf. Its permissions come from RBAC, so they can be revoked. */
@@ -95,7 +95,7 @@ export function getNodeEndpoint({ spec, node }: PhaseInput): ApiEndpoint {
 function listGrpcServers(spec: ClusterSpec, node: NodeSpec): string[] {
   if (!getDistribution(spec).capabilities.grpcApi) return [];
 
-  const all = listControlPlanes(spec);
+  const all = listCreatedAs(spec, "control-plane");
   const localIndex = all.findIndex((each) => each.name === node.name);
   const first = localIndex >= 0 ? localIndex : Number(node.address.split(".")[3]) % all.length;
   return [...all.slice(first), ...all.slice(0, first)].map((each) =>

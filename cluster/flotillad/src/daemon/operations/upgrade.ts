@@ -142,7 +142,7 @@ async function upgradeStaticPods(
   const { layout, spec } = cluster;
   await registerComponentImages(layout.images, NODE_INSTALL, withUpgraded(spec, release, []));
 
-  const pods = listControlPlanes(spec).flatMap(({ name, address }) =>
+  const pods = listControlPlanes(cluster).flatMap(({ name, address }) =>
     STATIC_PODS.map((component) => ({ component, node: name, address })),
   );
   const lastEtcd = pods.findLast(({ component }) => component === "etcd");
@@ -307,7 +307,7 @@ async function waitForControlPlane(
     );
     if (down) throw new Error(`${down.component} on ${down.node} is ${down.state}`);
 
-    for (const { address } of listControlPlanes(cluster.spec)) {
+    for (const { address } of listControlPlanes(cluster)) {
       await readyzOnNode(cluster.layout.forwardSocket, address, cluster.ca);
     }
     return true;
@@ -347,7 +347,7 @@ async function upgradeAddons(
 ): Promise<void> {
   const client = cluster.apiClient();
   const deadlineMs = clock.monotonic() + timeoutMs;
-  const apply = () => installAddons(client, clock, spec, cluster);
+  const apply = () => installAddons(client, clock, { spec, status: cluster.status }, cluster);
   for (const message of await retryUnavailable(clock, deadlineMs, apply)) steps.info(message);
 
   const findProxy = () =>

@@ -47,7 +47,7 @@ export async function waitForControlPlaneContainers(
  *   no running node can be reached
  */
 export async function checkContainers(cluster: Cluster): Promise<void> {
-  const controlPlanes = listControlPlanes(cluster.spec).map(({ name }) => name);
+  const controlPlanes = listControlPlanes(cluster).map(({ name }) => name);
   const missing = controlPlanes.filter((name) => cluster.node(name)?.container === "absent");
   if (missing.length > 0 && missing.length * 2 >= controlPlanes.length) {
     throw new Error(

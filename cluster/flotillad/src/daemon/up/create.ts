@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import type { Clock, Logger } from "@flotilla/base";
 import {
+  type ClusterRecord,
   type ClusterSpec,
   getDistribution,
   getFamilies,
@@ -47,16 +48,16 @@ interface CreateOptions {
   steps: Steps;
 }
 
-/** Chooses the spec of a new cluster, and checks that this host can run it. */
+/** Chooses the spec of a new cluster, checks that this host can run it, and records what the host offers. */
 export async function createSpec(
   layout: Layout,
   deps: UpDeps,
   options: CreateOptions,
-): Promise<ClusterSpec> {
+): Promise<ClusterRecord> {
   const { clock, driver, log } = deps;
   const { requested, steps } = options;
 
-  const { spec, runtimeNote, findings } = await chooseSpec(layout, deps, options);
+  const { spec, status, runtimeNote, findings } = await chooseSpec(layout, deps, options);
   validateSpec(spec);
   requireUsableHost(findings);
   // A temporary cluster only has the mounts of the user's cluster, and those are read-only.
@@ -66,8 +67,8 @@ export async function createSpec(
     steps,
   });
 
-  spec.nodeStorage = await chooseNodeStorage(layout, spec, driver.capabilities, log);
-  checkResources(spec, thisHost(layout));
+  status.nodeStorage = await chooseNodeStorage(layout, spec, driver.capabilities, log);
+  checkResources({ spec, status }, thisHost(layout));
   // Choosing an upstream release may already pull its images.
   claimSharedImages(layout);
   await chooseDistribution(layout, deps, spec, options);
@@ -77,9 +78,9 @@ export async function createSpec(
   }
   if (!driver.capabilities.managesNodes) await waitForControlPlaneContainers(layout, spec, clock);
 
-  reportChoices(spec, runtimeNote, steps);
+  reportChoices({ spec, status }, runtimeNote, steps);
   reportProblems(findings, steps);
-  return spec;
+  return { spec, status };
 }
 
 /** Upstream's binaries also run on the host, where their versions and flags are checked. */
@@ -152,11 +153,11 @@ function requireUsableHost(findings: readonly Finding[]): void {
   if (errors.length > 0) throw new Error(`this host can't run the cluster:\n${errors.join("\n")}`);
 }
 
-function reportChoices(spec: ClusterSpec, runtimeNote: string, steps: Steps): void {
+function reportChoices({ spec, status }: ClusterRecord, runtimeNote: string, steps: Steps): void {
   steps.info(`Runtime: ${spec.runtime}${runtimeNote && ` (${runtimeNote})`}`);
-  if (spec.nodeStorage?.kind === "directory") {
+  if (status.nodeStorage?.kind === "directory") {
     steps.info(
-      `Node disks: none (${spec.nodeStorage.reason}), so claims have no size limit, and power failures lose no writes`,
+      `Node disks: none (${status.nodeStorage.reason}), so claims have no size limit, and power failures lose no writes`,
     );
   }
 }

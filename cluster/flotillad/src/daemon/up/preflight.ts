@@ -2,7 +2,9 @@ import { readFileSync } from "node:fs";
 import { release } from "node:os";
 import {
   buildSpec,
+  type ClusterRecord,
   type ClusterSpec,
+  type ClusterStatus,
   DEFAULT_NETWORK,
   getTemporaryDirectory,
   type Install,
@@ -35,8 +37,7 @@ export interface PreflightDeps {
   connectDocker: (endpoint: string) => Docker;
 }
 
-interface PlannedCluster {
-  spec: ClusterSpec;
+interface PlannedCluster extends ClusterRecord {
   /** Why the runtime was chosen. Empty if the user chose it. */
   runtimeNote: string;
   findings: Finding[];
@@ -70,19 +71,18 @@ export async function planCluster(
     // The default CIDRs stay free for the user's next cluster.
     ...(layout.isTemporary ? listAllRanges(DEFAULT_NETWORK) : []),
   ];
-  const initial = buildSpec(document, { dockerEndpoint, takenCidrs });
+  const spec = buildSpec(document, { dockerEndpoint, takenCidrs });
 
-  const cgroupProblem =
-    docker?.state === "running" ? dockerCgroupProblem(docker.engine.cgroupDriver) : undefined;
-  const preferred = {
-    ...initial,
-    ...(docker?.state === "running" && { dockerRootDir: docker.engine.rootDir }),
-    ...(cgroupProblem && { dockerCgroupProblem: cgroupProblem }),
-  };
+  const dockerStatus: ClusterStatus = {};
+  if (docker?.state === "running") {
+    dockerStatus.dockerRootDir = docker.engine.rootDir;
+    dockerStatus.dockerCgroupProblem = dockerCgroupProblem(docker.engine.cgroupDriver);
+  }
   const noDocker =
-    docker && (dockerProblem(docker, deps.isRoot)?.message ?? dockerResourceProblem(preferred));
-  const spec: ClusterSpec =
-    noDocker && !requestedRuntime ? { ...initial, runtime: "process" } : preferred;
+    docker &&
+    (dockerProblem(docker, deps.isRoot)?.message ??
+      dockerResourceProblem({ spec, status: dockerStatus }));
+  if (noDocker && !requestedRuntime) spec.runtime = "process";
 
   const facts = await inspectHost({
     ...deps,
@@ -94,6 +94,7 @@ export async function planCluster(
   });
   return {
     spec,
+    status: spec.runtime === "docker" ? dockerStatus : {},
     runtimeNote: requestedRuntime ? "" : (noDocker ?? `at ${dockerEndpoint}`),
     findings: diagnose(facts),
   };

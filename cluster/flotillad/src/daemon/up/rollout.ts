@@ -55,7 +55,7 @@ export async function rollOut(
       rebooted.push(node);
       await reboot(cluster, node, options);
     }
-    for (const { name } of listControlPlanes(spec)) {
+    for (const { name } of listControlPlanes(cluster)) {
       const node = running.find((other) => other.name === name);
       if (!node) continue;
       touched.push(name);
@@ -65,7 +65,8 @@ export async function rollOut(
 
     const changed = running.filter(
       (node) =>
-        settings.get(node) !== node.kubeletSettings && getRole(spec, node.context.node) !== "blank",
+        settings.get(node) !== node.kubeletSettings &&
+        getRole(cluster, node.context.node) !== "blank",
     );
     if (changed.length === 0) return;
 
@@ -102,7 +103,7 @@ function reboot(
   { clock, steps, timeoutMs }: RolloutOptions,
 ): Promise<void> {
   const { address } = node.context.node;
-  const role = getRole(cluster.spec, node.context.node);
+  const role = getRole(cluster, node.context.node);
   return steps.step("reboot", `Rebooting ${node.name}, whose mounts have changed`, async () => {
     await node.power(PowerRequest_Action.REBOOT);
     if (role !== "control-plane") return;

@@ -1,10 +1,5 @@
 import { join } from "node:path";
-import {
-  listControlPlanes,
-  mergeDocuments,
-  planChange,
-  validateSpec,
-} from "@flotilla/cluster-spec";
+import { listCreatedAs, mergeDocuments, planChange, validateSpec } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import {
@@ -30,7 +25,7 @@ export async function updateSpec(
   { requested, steps, timeoutMs }: Startup & { requested: ParsedRequest },
 ): Promise<string[]> {
   const { layout } = cluster;
-  const { spec, toRemove, flagged, refused, upgradeTo } = planChange(cluster.spec, requested);
+  const { spec, toRemove, flagged, refused, upgradeTo } = planChange(cluster, requested);
   if (upgradeTo) {
     throw new UsageError(
       `cluster "${spec.name}" has another release. Start it with the previous value of --upstream, and run: flotilla upgrade ${upgradeTo} --name ${spec.name}`,
@@ -48,7 +43,7 @@ export async function updateSpec(
     isAllowed: requested.allowHostAccess,
     steps,
   });
-  checkResources(spec, thisHost(layout));
+  checkResources({ spec, status: cluster.status }, thisHost(layout));
 
   const apiPort = mergeDocuments(requested).networking?.apiServerPort ?? spec.apiPort;
   if (apiPort !== spec.apiPort) {
@@ -76,7 +71,7 @@ export function requireUneditedManifests(
 ): void {
   if (spec.blank) return;
 
-  const edited = listControlPlanes(spec).flatMap(({ name }) => {
+  const edited = listCreatedAs(spec, "control-plane").flatMap(({ name }) => {
     const paths = layout.node(name);
     return components
       .map((component) => `${component}.yaml`)

@@ -99,26 +99,26 @@ export async function waitUntilReady(
 /** Everything in the cluster is up to kubeadm and its user. */
 async function finishBlankNodes(wait: Wait): Promise<void> {
   const { cluster, clock, steps, deadlineMs, checkAbort } = wait;
-  if (awaitsInit(cluster.spec)) return;
+  if (awaitsInit(cluster)) return;
   requireControlPlane(cluster);
 
   // The user may reset the nodes in the meantime, and create another cluster.
   const { apiPort } = cluster.spec;
   const poll = async () => {
     await cluster.followKubeadm();
-    return awaitsInit(cluster.spec) || readyz("127.0.0.1", apiPort, cluster.ca);
+    return awaitsInit(cluster) || readyz("127.0.0.1", apiPort, cluster.ca);
   };
   await steps.step("api", `Waiting for the API on 127.0.0.1:${apiPort}`, () =>
     pollUntil(clock, deadlineMs, 200, poll, checkAbort),
   );
 }
 
-function requireControlPlane({ spec, state }: Cluster): void {
-  const names = listControlPlanes(spec).map(({ name }) => name);
-  if (names.some((name) => !state.down.includes(name))) return;
+function requireControlPlane(cluster: Cluster): void {
+  const names = listControlPlanes(cluster).map(({ name }) => name);
+  if (names.some((name) => !cluster.state.down.includes(name))) return;
 
   throw new Error(
-    `no control plane node is running: ${describeNodes(state.down)} stopped on purpose; start it with: flotilla start ${names[0]}`,
+    `no control plane node is running: ${describeNodes(cluster.state.down)} stopped on purpose; start it with: flotilla start ${names[0]}`,
   );
 }
 
@@ -148,7 +148,7 @@ async function applyAddons(wait: Wait, client: ApiClient, _install: Install): Pr
     retryUnavailable(
       clock,
       deadlineMs,
-      () => installAddons(client, clock, spec, cluster),
+      () => installAddons(client, clock, { spec, status: cluster.status }, cluster),
       checkAbort,
     ),
   );
@@ -244,11 +244,11 @@ export async function waitForNode(
 ): Promise<void> {
   const { spec, state, layout, ca } = cluster;
   // Without a running control plane node there is no API to query.
-  if (listControlPlanes(spec).every((node) => state.down.includes(node.name))) return;
+  if (listControlPlanes(cluster).every((node) => state.down.includes(node.name))) return;
   const deadlineMs = clock.monotonic() + timeoutMs;
   const checkAbort = abortCheck(cluster, signal);
   const node = listNodes(spec).find((each) => each.name === name)!;
-  const role = getRole(spec, node);
+  const role = getRole(cluster, node);
   if (role === "control-plane") {
     await pollUntil(
       clock,

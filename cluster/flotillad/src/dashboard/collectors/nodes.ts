@@ -37,7 +37,7 @@ export function nodeRecorder({ clock, live, nodes }: Sources): (cluster: Cluster
   return (cluster) => {
     round++;
     for (const { name, state, context } of cluster.all()) {
-      const isControlPlane = getRole(cluster.spec, context.node) === "control-plane";
+      const isControlPlane = getRole(cluster, context.node) === "control-plane";
       const { address } = context.node;
       record(name, { role: isControlPlane ? "control-plane" : "worker", address, state });
     }

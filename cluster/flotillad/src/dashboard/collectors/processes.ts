@@ -32,7 +32,7 @@ export function processes(sources: Sources): Collector<Cluster> {
       const existing = new Set<Key>();
       for (const node of cluster.all()) {
         node.agent.watchFast(clock.monotonic() - polledMs < FAST_POLL_MS);
-        const isBlank = getRole(cluster.spec, node.context.node) === "blank";
+        const isBlank = getRole(cluster, node.context.node) === "blank";
         // Components that run in regular pods, such as kube-proxy, are shown as pods.
         for (const component of node
           .knownComponents()

@@ -23,8 +23,8 @@ export function requests({ live }: Sources): Collector<Cluster> {
     name: "requests",
     watchedMs: 100,
     idleMs: 2000,
-    poll({ spec, layout }) {
-      for (const { name } of listControlPlanes(spec)) {
+    poll({ spec, status, layout }) {
+      for (const { name } of listControlPlanes({ spec, status })) {
         const path = getAuditLog(spec.flags["kube-apiserver"], layout.node(name));
         if (!path) continue;
         const log = logs.get(path) ?? new Tail(path, { fromStart: !isFirst });

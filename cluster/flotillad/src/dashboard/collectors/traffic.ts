@@ -54,7 +54,7 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
   const readerFor = (cluster: Cluster, name: string): ApiServerReader => {
     const known = servers.get(name);
     if (known) return known;
-    const node = listControlPlanes(cluster.spec).find((each) => each.name === name)!;
+    const node = listControlPlanes(cluster).find((each) => each.name === name)!;
     const config = loadKubeconfig(cluster.layout.superAdminKubeconfig, (path) =>
       readFileSync(path, "utf8"),
     );
@@ -75,10 +75,10 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
     watchedMs: 1000,
     idleMs: undefined,
     poll(cluster) {
-      if (caHash !== cluster.spec.blank?.caHash) closeReaders();
-      caHash = cluster.spec.blank?.caHash;
+      if (caHash !== cluster.status.caHash) closeReaders();
+      caHash = cluster.status.caHash;
 
-      for (const { name } of listControlPlanes(cluster.spec)) {
+      for (const { name } of listControlPlanes(cluster)) {
         runner.run(name, () => scrape(cluster, name));
       }
     },
