@@ -7,10 +7,6 @@ import {
   type KubeObject,
   Services,
 } from "@flotilla/api";
-import { seededRandom } from "@flotilla/base";
-import { createCa, issue } from "@flotilla/pki";
-import { eventually, freePort } from "@flotilla/testing";
-import { GATEWAY_ANNOTATION, getPodPort } from "./gateway/service.ts";
 import {
   type Gateway,
   GatewayClasses,
@@ -18,7 +14,11 @@ import {
   Gateways,
   type HttpRoute,
   HttpRoutes,
-} from "./gateway/types.ts";
+} from "@flotilla/api/gateway-api.ts";
+import { seededRandom } from "@flotilla/base";
+import { createCa, issue } from "@flotilla/pki";
+import { eventually, freePort } from "@flotilla/testing";
+import { GATEWAY_ANNOTATION, getPodPort } from "./gateway/service.ts";
 import { IngressFixture } from "./testing/fixture.ts";
 
 const fixture = new IngressFixture();

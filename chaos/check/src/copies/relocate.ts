@@ -9,6 +9,7 @@ import {
   type Secret,
   type Service,
 } from "@flotilla/api";
+import type { AnyRoute } from "@flotilla/api/gateway-api.ts";
 import { applyStrategicPatch } from "@flotilla/api/patch/strategic.ts";
 import { findStruct } from "@flotilla/api/schema/schema.ts";
 import type { Patch } from "../diagnoses/diagnosis.ts";
@@ -18,8 +19,6 @@ import { listRules, type Placement, placeHost, placeNamespace } from "../model/a
 const NOT_ADDRESSES = ["name", "key", "path", "subPath", "mountPath", "image", "secretName"];
 const NAMESPACE_FIELDS = ["namespace", "namespaces", "kubernetes.io/metadata.name"];
 const DATA_FIELDS = ["data", "stringData"];
-
-type GatewayRoute = KubeObject & { spec?: { parentRefs?: { namespace?: string }[] } };
 
 /** The namespaces that the objects are in. */
 export const listNamespaces = (objects: readonly KubeObject[]): string[] => [
@@ -108,7 +107,7 @@ function prefixHosts({ spec }: Ingress, placement: Placement): void {
 }
 
 /** The copy's route would compete with the original's for the same requests. */
-function detachFromOtherGateways({ spec }: GatewayRoute, { namespaces }: Placement): void {
+function detachFromOtherGateways({ spec }: Partial<AnyRoute>, { namespaces }: Placement): void {
   const own = [undefined, ...namespaces.values()];
   // The fields of a custom resource haven't been checked yet.
   if (Array.isArray(spec?.parentRefs)) {

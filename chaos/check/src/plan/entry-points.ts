@@ -1,5 +1,6 @@
 // Finds out from the manifests where users' requests enter an application. Pure.
 import type { Ingress, KubeObject, Service } from "@flotilla/api";
+import type { Gateway, HttpRoute } from "@flotilla/api/gateway-api.ts";
 import { guessProtocol } from "@flotilla/chaos-experiment";
 import type { RequestConfig } from "../input/config.ts";
 import {
@@ -23,24 +24,6 @@ export interface EntryPoints {
   areInternal: boolean;
   /** The Ingresses and HTTPRoutes that no request can use. */
   unused: KubeObject[];
-}
-
-interface HttpRoute extends KubeObject {
-  spec?: {
-    parentRefs?: { name: string; namespace?: string }[];
-    hostnames?: string[];
-    rules?: {
-      matches?: { path?: { value?: string } }[];
-      backendRefs?: { name: string; namespace?: string; port?: number }[];
-    }[];
-  };
-}
-
-interface Gateway extends KubeObject {
-  spec?: {
-    gatewayClassName?: string;
-    listeners?: { protocol?: string; port: number; hostname?: string }[];
-  };
 }
 
 const listOf = <T extends KubeObject>(objects: readonly KubeObject[], kind: string) =>

@@ -7,6 +7,7 @@ import {
   type Service,
   Services,
 } from "@flotilla/api";
+import { Gateways, HttpRoutes } from "@flotilla/api/gateway-api.ts";
 import { isHollowPodAddress } from "@flotilla/api/hollow.ts";
 import { type Clock, joinHostPort } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
@@ -26,7 +27,7 @@ import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { findEndpoints } from "../access/index.ts";
 import { ProxyError } from "./errors.ts";
 import { LookupCache } from "./lookup-cache.ts";
-import { buildHostRoutes, findHostRoute, Gateways, type HostRoute, HttpRoutes } from "./routes.ts";
+import { buildHostRoutes, findHostRoute, type HostRoute } from "./routes.ts";
 
 /** A backend in the cluster. */
 export interface Backend {

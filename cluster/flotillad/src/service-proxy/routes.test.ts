@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Ingress } from "@flotilla/api";
-import { buildHostRoutes, findHostRoute, type Gateway, type HttpRoute } from "./routes.ts";
+import type { Gateway, HttpRoute } from "@flotilla/api/gateway-api.ts";
+import { buildHostRoutes, findHostRoute } from "./routes.ts";
 
 const ingress = (name: string, host: string | undefined, ip?: string) =>
   ({
@@ -12,12 +13,13 @@ const ingress = (name: string, host: string | undefined, ip?: string) =>
 const gateway: Gateway = {
   metadata: { namespace: "infra", name: "shared" },
   spec: {
+    gatewayClassName: "flotilla",
     listeners: [
       { name: "plain", port: 8080, protocol: "HTTP" },
       { name: "tls", port: 8443, protocol: "HTTPS", hostname: "*.shop.localhost" },
     ],
   },
-  status: { addresses: [{ value: "172.30.0.202" }] },
+  status: { addresses: [{ type: "IPAddress", value: "172.30.0.202" }] },
 };
 const route = (name: string, hostnames: string[] | undefined, sectionName?: string): HttpRoute => ({
   metadata: { namespace: "default", name },

@@ -1,24 +1,5 @@
-import { type Ingress, type KubeObject, resourceType } from "@flotilla/api";
-
-interface Listener {
-  name: string;
-  hostname?: string;
-  port: number;
-  protocol: string;
-}
-export interface Gateway extends KubeObject {
-  spec: { listeners: Listener[] };
-  status?: { addresses?: { value: string }[] };
-}
-export interface HttpRoute extends KubeObject {
-  spec: {
-    hostnames?: string[];
-    parentRefs?: { kind?: string; namespace?: string; name: string; sectionName?: string }[];
-  };
-}
-const GROUP = "gateway.networking.k8s.io";
-export const Gateways = resourceType<Gateway>(GROUP, "v1", "gateways", "Gateway");
-export const HttpRoutes = resourceType<HttpRoute>(GROUP, "v1", "httproutes", "HTTPRoute");
+import type { Ingress } from "@flotilla/api";
+import type { Gateway, HttpRoute } from "@flotilla/api/gateway-api.ts";
 
 /** A hostname that an Ingress or a Gateway serves, and its proxy. */
 export interface HostRoute {

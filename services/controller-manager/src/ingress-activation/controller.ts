@@ -7,6 +7,7 @@ import {
   type KubeObject,
   type ResourceType,
 } from "@flotilla/api";
+import { GATEWAY_GROUP, type Gateway, type GatewayClass } from "@flotilla/api/gateway-api.ts";
 import type { Informer } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
 import { CustomTypes } from "../shared/custom-types.ts";
@@ -14,14 +15,6 @@ import { planActivation } from "./plan.ts";
 
 const NAMESPACE = "kube-system";
 const NAME = "ingress";
-const GATEWAY_GROUP = "gateway.networking.k8s.io";
-
-interface Gateway extends KubeObject {
-  spec?: { gatewayClassName?: string };
-}
-interface GatewayClass extends KubeObject {
-  spec?: { controllerName?: string };
-}
 
 /**
  * Starts the cluster's own proxy for Ingresses and Gateways (the Deployment `ingress` in

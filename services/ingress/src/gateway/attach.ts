@@ -1,13 +1,13 @@
 import { matchesLabelSelector } from "@flotilla/api";
-import { intersectHosts } from "../routing/hosts.ts";
-import type { Unresolved } from "./references.ts";
 import {
   type AnyRoute,
+  GATEWAY_GROUP,
   type Gateway,
   type GatewayListener,
-  GROUP,
   type ParentReference,
-} from "./types.ts";
+} from "@flotilla/api/gateway-api.ts";
+import { intersectHosts } from "../routing/hosts.ts";
+import type { Unresolved } from "./references.ts";
 
 const ROUTE_KINDS = ["HTTPRoute", "GRPCRoute"];
 
@@ -22,7 +22,9 @@ export function routeKinds({ allowedRoutes }: GatewayListener): {
   const desired = allowedRoutes?.kinds;
   if (!desired?.length) return { kinds: ROUTE_KINDS, hasOthers: false };
   const kinds = desired
-    .filter(({ group = GROUP, kind }) => group === GROUP && ROUTE_KINDS.includes(kind))
+    .filter(
+      ({ group = GATEWAY_GROUP, kind }) => group === GATEWAY_GROUP && ROUTE_KINDS.includes(kind),
+    )
     .map(({ kind }) => kind);
   return { kinds, hasOthers: kinds.length < desired.length };
 }

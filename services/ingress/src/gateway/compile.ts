@@ -1,4 +1,15 @@
 import { BUILTIN_GATEWAY_CONTROLLER, type Condition, type Stored } from "@flotilla/api";
+import type {
+  AnyRoute,
+  Gateway,
+  GatewayListener,
+  GrpcRoute,
+  HttpRoute,
+  ListenerStatus,
+  ParentStatus,
+  ReferenceGrant,
+} from "@flotilla/api/gateway-api.ts";
+import { GATEWAY_GROUP } from "@flotilla/api/gateway-api.ts";
 import { isNonEmpty } from "@flotilla/base";
 import { comparePrecedence } from "../precedence.ts";
 import { HostTable } from "../routing/hosts.ts";
@@ -9,17 +20,6 @@ import { getCertificate, type Sources } from "../sources.ts";
 import { attach, routeKinds } from "./attach.ts";
 import { isGranted, resolveBackend, type Unresolved } from "./references.ts";
 import { compileRules } from "./rules.ts";
-import type {
-  AnyRoute,
-  Gateway,
-  GatewayListener,
-  GrpcRoute,
-  HttpRoute,
-  ListenerStatus,
-  ParentStatus,
-  ReferenceGrant,
-} from "./types.ts";
-import { GROUP } from "./types.ts";
 
 export interface GatewayInput {
   /** Only those whose class is ours. */
@@ -262,7 +262,8 @@ function attachRoute(
 
   const rules = compileRules(route, kind, resolve, reportProblem);
   return (route.spec.parentRefs ?? []).flatMap((parent) => {
-    if ((parent.kind ?? "Gateway") !== "Gateway" || (parent.group ?? GROUP) !== GROUP) return [];
+    const { kind: parentKind = "Gateway", group = GATEWAY_GROUP } = parent;
+    if (parentKind !== "Gateway" || group !== GATEWAY_GROUP) return [];
 
     const isParent = ({ metadata }: Gateway) =>
       metadata.name === parent.name && metadata.namespace === (parent.namespace ?? namespace);
@@ -327,7 +328,7 @@ function listenerStatus(state: ListenerState): DesiredGatewayStatus["listeners"]
     attachedRoutes: attached.size,
     supportedKinds: rejected
       ? []
-      : routeKinds(listener).kinds.map((kind) => ({ group: GROUP, kind })),
+      : routeKinds(listener).kinds.map((kind) => ({ group: GATEWAY_GROUP, kind })),
     conditions: [
       condition("Accepted", "Accepted", rejected ?? conflict),
       conflict

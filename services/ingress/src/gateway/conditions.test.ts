@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { GatewayListener, HttpRoute, ReferenceGrant } from "@flotilla/api/gateway-api.ts";
 import { compile, gateway, NAMESPACE, only, route, to } from "../testing/gateways.ts";
 import type { GatewayInput } from "./compile.ts";
-import type { GatewayListener, HttpRoute, ReferenceGrant } from "./types.ts";
 
 /** The statuses and reasons of a route's conditions, such as "Accepted=True/Accepted". */
 function conditionsOf(subject: HttpRoute, input: Partial<GatewayInput> = {}): string[] {

@@ -1,13 +1,13 @@
 // The requests and expectations of the Gateway API conformance tests, under their upstream names.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { GrpcRoute } from "@flotilla/api/gateway-api.ts";
 import { redirectTarget, rewritePath } from "../routing/change.ts";
 import { parseHostHeader } from "../routing/hosts.ts";
 import { routedPath } from "../routing/path.ts";
 import { type Entry, matchRequest } from "../routing/table.ts";
 import { compile, gateway, headers, only, path, query, route, to } from "../testing/gateways.ts";
 import type { GatewayInput } from "./compile.ts";
-import type { GrpcRoute } from "./types.ts";
 
 /**
  * Returns the service to which a request goes, or 404. The request is written as "POST

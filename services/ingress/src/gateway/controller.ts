@@ -10,6 +10,16 @@ import {
   Services,
   type Stored,
 } from "@flotilla/api";
+import {
+  type AnyRoute,
+  GATEWAY_GROUP,
+  type Gateway,
+  GatewayClasses,
+  Gateways,
+  GrpcRoutes,
+  HttpRoutes,
+  ReferenceGrants,
+} from "@flotilla/api/gateway-api.ts";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient, Informer, InformerFactory } from "@flotilla/client";
 import { Reconciler } from "@flotilla/controller";
@@ -19,16 +29,6 @@ import type { Sources } from "../sources.ts";
 import { type CompiledGateways, compileGateways } from "./compile.ts";
 import { GATEWAY_ANNOTATION, getPodPort, planService } from "./service.ts";
 import { gatewayStatus, mergeConditions, routeStatus } from "./status.ts";
-import {
-  type AnyRoute,
-  type Gateway,
-  GatewayClasses,
-  Gateways,
-  GROUP,
-  GrpcRoutes,
-  HttpRoutes,
-  ReferenceGrants,
-} from "./types.ts";
 
 export interface GatewayDeps {
   clock: Clock;
@@ -73,7 +73,7 @@ export class GatewayController {
     this.statuses.start(signal);
     const { informers } = this.deps;
     const definitions = informers.informer(CustomResourceDefinitions, {
-      fieldSelector: `metadata.name=gateways.${GROUP}`,
+      fieldSelector: `metadata.name=gateways.${GATEWAY_GROUP}`,
     });
     const unsubscribe = definitions.subscribe({
       add: () => {

@@ -1,6 +1,6 @@
+import { GATEWAY_GROUP, type Reference, type ReferenceGrant } from "@flotilla/api/gateway-api.ts";
 import type { Target } from "../routing/route.ts";
 import { resolveTarget, type Sources } from "../sources.ts";
-import { GROUP, type Reference, type ReferenceGrant } from "./types.ts";
 
 /** Why a reference can't be resolved, with its Gateway API condition reason. */
 export interface Unresolved {
@@ -27,7 +27,7 @@ export function isGranted(
       metadata.namespace === to.namespace &&
       spec.from.some(
         ({ group, kind, namespace }) =>
-          group === GROUP && kind === from.kind && namespace === from.namespace,
+          group === GATEWAY_GROUP && kind === from.kind && namespace === from.namespace,
       ) &&
       spec.to.some(
         ({ group, kind, name }) => group === "" && kind === to.kind && (!name || name === to.name),

@@ -1,3 +1,13 @@
+import type {
+  AnyRoute,
+  Filter,
+  GrpcMatch,
+  HeaderFilter,
+  HttpMatch,
+  Reference,
+  RouteRule,
+  ValueCondition,
+} from "@flotilla/api/gateway-api.ts";
 import { parseDuration } from "@flotilla/base";
 import { Pattern } from "../routing/pattern.ts";
 import type {
@@ -11,16 +21,6 @@ import type {
   ValueMatch,
 } from "../routing/route.ts";
 import type { Unresolved } from "./references.ts";
-import type {
-  AnyRoute,
-  Filter,
-  GrpcMatch,
-  HeaderFilter,
-  HttpMatch,
-  Reference,
-  RouteRule,
-  ValueCondition,
-} from "./types.ts";
 
 /** Resolves a Service reference, recording any error. */
 export type Resolve = (reference: Reference) => Target | undefined;

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Service, Stored } from "@flotilla/api";
+import type { Gateway } from "@flotilla/api/gateway-api.ts";
 import { asStored } from "@flotilla/client/fake/index.ts";
 import { getPodPort, planService } from "./service.ts";
-import type { Gateway } from "./types.ts";
 
 test("GatewayInfrastructure: the service gets the Gateway's labels and annotations, also those that are added later", () => {
   const proxy: Service = {

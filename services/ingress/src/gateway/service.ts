@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { jsonEqual, type Service } from "@flotilla/api";
+import type { Gateway } from "@flotilla/api/gateway-api.ts";
 import { comparePrecedence } from "../precedence.ts";
-import type { Gateway } from "./types.ts";
 
 /** Annotation of a Gateway's service: "namespace/name" of the Gateway. */
 export const GATEWAY_ANNOTATION = "flotilla.dev/gateway";

@@ -4,9 +4,9 @@ import {
   type Int64,
   replaceCondition,
 } from "@flotilla/api";
+import type { AnyRoute, Gateway, ParentStatus } from "@flotilla/api/gateway-api.ts";
 import type { Address } from "../published.ts";
 import type { DesiredCondition, DesiredGatewayStatus, DesiredParentStatus } from "./compile.ts";
-import type { AnyRoute, Gateway, ParentStatus } from "./types.ts";
 
 interface Observed extends Condition {
   observedGeneration?: Int64;

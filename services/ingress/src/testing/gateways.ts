@@ -1,13 +1,13 @@
 import type { Service, Stored } from "@flotilla/api";
-import { asStored } from "@flotilla/client/fake/index.ts";
-import { compileGateways, type GatewayInput } from "../gateway/compile.ts";
 import type {
   Gateway,
   GatewayListener,
   HttpMatch,
   HttpRoute,
   RouteRule,
-} from "../gateway/types.ts";
+} from "@flotilla/api/gateway-api.ts";
+import { asStored } from "@flotilla/client/fake/index.ts";
+import { compileGateways, type GatewayInput } from "../gateway/compile.ts";
 
 export const NAMESPACE = "infra";
 

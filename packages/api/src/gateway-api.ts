@@ -1,17 +1,17 @@
-import { type Condition, type KubeObject, type Namespaced, resourceType } from "@flotilla/api";
+// The kinds of the Gateway API, with the fields that Flotilla reads or writes. They are custom
+// resources, so these types only hold for objects that the API server has validated.
+import type { Condition } from "./meta/conditions.ts";
+import { resourceType } from "./resource-type.ts";
+import type { KubeObject, Namespaced } from "./types.ts";
 
-/**
- * The kinds of the Gateway API, with those fields that the proxy reads or writes. Defaults are set
- * by the API server.
- */
-export const GROUP = "gateway.networking.k8s.io";
+export const GATEWAY_GROUP = "gateway.networking.k8s.io";
 
 export interface GatewayClass extends KubeObject {
   spec: { controllerName: string; parametersRef?: object };
   status?: { conditions?: Condition[] };
 }
 export const GatewayClasses = resourceType<GatewayClass>(
-  GROUP,
+  GATEWAY_GROUP,
   "v1",
   "gatewayclasses",
   "GatewayClass",
@@ -60,7 +60,7 @@ export interface Gateway extends Namespaced<KubeObject> {
     listeners?: ListenerStatus[];
   };
 }
-export const Gateways = resourceType<Gateway>(GROUP, "v1", "gateways", "Gateway");
+export const Gateways = resourceType<Gateway>(GATEWAY_GROUP, "v1", "gateways", "Gateway");
 
 /** An object reference. The namespace defaults to that of the referring object. */
 export interface Reference {
@@ -154,8 +154,8 @@ export type HttpRoute = RouteObject<HttpMatch>;
 export type GrpcRoute = RouteObject<GrpcMatch>;
 export type AnyRoute = HttpRoute | GrpcRoute;
 
-export const HttpRoutes = resourceType<HttpRoute>(GROUP, "v1", "httproutes", "HTTPRoute");
-export const GrpcRoutes = resourceType<GrpcRoute>(GROUP, "v1", "grpcroutes", "GRPCRoute");
+export const HttpRoutes = resourceType<HttpRoute>(GATEWAY_GROUP, "v1", "httproutes", "HTTPRoute");
+export const GrpcRoutes = resourceType<GrpcRoute>(GATEWAY_GROUP, "v1", "grpcroutes", "GRPCRoute");
 
 export interface ReferenceGrant extends Namespaced<KubeObject> {
   spec: {
@@ -164,7 +164,7 @@ export interface ReferenceGrant extends Namespaced<KubeObject> {
   };
 }
 export const ReferenceGrants = resourceType<ReferenceGrant>(
-  GROUP,
+  GATEWAY_GROUP,
   "v1beta1",
   "referencegrants",
   "ReferenceGrant",
