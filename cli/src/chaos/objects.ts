@@ -4,7 +4,7 @@ import {
   type KubeObject,
   resourceType,
 } from "@flotilla/api";
-import { type Clock, errorMessage, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, waitFor } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { UsageError } from "@flotilla/cluster-client/errors.ts";
 
@@ -25,24 +25,24 @@ const POLL_INTERVAL_MS = 500;
  */
 export async function waitForKinds(api: ApiClient, clock: Clock): Promise<void> {
   let problem = "";
-  for (
-    const deadlineMs = clock.monotonic() + INSTALL_TIMEOUT_MS;
-    clock.monotonic() < deadlineMs;
-    await sleep(clock, POLL_INTERVAL_MS)
-  ) {
+  const polling = { timeoutMs: INSTALL_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS };
+  const areServed = await waitFor(clock, polling, async () => {
     try {
       // This request is cheap as long as it fails, unlike a list of all schemas.
       await api.get(CustomResourceDefinitions, `workflownodes.${GROUP}`);
       const kinds = (await api.list(CustomResourceDefinitions)).items.filter(
         ({ spec }) => spec.group === GROUP,
       );
-      if (kinds.every(({ status }) => isConditionTrue(status?.conditions, "Established"))) return;
+      if (kinds.every(({ status }) => isConditionTrue(status?.conditions, "Established"))) {
+        return true;
+      }
       problem = "see chaos.log in the cluster's log directory";
     } catch (error) {
       problem = errorMessage(error); // the CRD may not exist yet, or the API server may be starting
     }
-  }
-  throw new UsageError(`the Chaos Mesh CRDs are not established yet: ${problem}`);
+    return false;
+  });
+  if (!areServed) throw new UsageError(`the Chaos Mesh CRDs are not established yet: ${problem}`);
 }
 
 /** Lists Chaos Mesh objects with their names and true conditions. Empty before `chaos install`. */

@@ -11,14 +11,14 @@ import {
   Secrets,
   ServiceAccounts,
 } from "@flotilla/api";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, waitFor } from "@flotilla/base";
 import { type ApiClient, objectKey } from "@flotilla/client";
 import { UsageError } from "@flotilla/cluster-client/errors.ts";
 import { type Cluster, Clusters, CREDENTIALS_NAMESPACE } from "@flotilla/federation-api";
 
 /** Timeout for a member cluster to issue a token or to become ready. */
 const TIMEOUT_MS = 60_000;
-const POLL_INTERVAL_MS = 200;
+const POLLING = { timeoutMs: TIMEOUT_MS, intervalMs: 200 };
 
 export interface JoinOptions {
   name: string;
@@ -127,16 +127,6 @@ async function deleteOwned<T extends KubeObject>(
     .catch(ignoreNotFound);
 }
 
-/** Polls until `check` returns a value. Returns undefined on timeout. */
-async function poll<T>(clock: Clock, check: () => Promise<T | undefined>): Promise<T | undefined> {
-  const deadlineMs = clock.monotonic() + TIMEOUT_MS;
-  for (;;) {
-    const found = await check();
-    if (found !== undefined || clock.monotonic() > deadlineMs) return found;
-    await sleep(clock, POLL_INTERVAL_MS);
-  }
-}
-
 /**
  * Returns a cluster's externally reachable address. A kubeconfig often has only a loopback address.
  */
@@ -191,7 +181,7 @@ export async function join(
 
   await create(member.api, Namespaces, { metadata: { name: CREDENTIALS_NAMESPACE } });
   for (const [type, object] of accessObjects(name)) await create(member.api, type, object);
-  const access = await poll(clock, async () => {
+  const access = await waitFor(clock, POLLING, async () => {
     const secret = await member.api
       .get(Secrets, accountOf(name), { namespace: CREDENTIALS_NAMESPACE })
       .catch(ignoreNotFound);
@@ -214,7 +204,7 @@ export async function join(
   });
 
   let last = "the federation has not reconciled it yet";
-  const ready = await poll(clock, async () => {
+  const ready = await waitFor(clock, POLLING, async () => {
     const { status } = await federation.get(Clusters, name);
     last = status?.conditions?.find(({ type }) => type === "Ready")?.message ?? last;
     return isConditionTrue(status?.conditions, "Ready") || undefined;
@@ -233,7 +223,7 @@ export async function unjoin(clock: Clock, federation: ApiClient, name: string):
     throw new UsageError(`no cluster "${name}" has joined; there are: ${names}`);
   }
   await federation.delete(Clusters, name);
-  const isRemoved = await poll(clock, async () =>
+  const isRemoved = await waitFor(clock, POLLING, async () =>
     (await federation.get(Clusters, name).catch(ignoreNotFound)) ? undefined : true,
   );
   if (isRemoved) await deleteOwned(federation, Secrets, { name, namespace: CREDENTIALS_NAMESPACE });

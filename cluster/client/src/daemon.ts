@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, waitFor } from "@flotilla/base";
 import type { Build } from "@flotilla/cluster-spec/build-copy.ts";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { capture } from "@flotilla/process/command.ts";
@@ -42,8 +42,8 @@ const EXIT_TIMEOUT_MS = 5000;
 
 /** Waits until flotillad has exited, which removes its socket. */
 export async function waitForDaemonExit({ controlSocket }: Settings, clock: Clock): Promise<void> {
-  const deadlineMs = clock.monotonic() + EXIT_TIMEOUT_MS;
-  while (existsSync(controlSocket) && clock.monotonic() < deadlineMs) await sleep(clock, 20);
+  const polling = { timeoutMs: EXIT_TIMEOUT_MS, intervalMs: 20 };
+  await waitFor(clock, polling, () => !existsSync(controlSocket));
 }
 
 export const clusterExists = (settings: Settings): boolean => isCluster(settings.stateDir);
@@ -194,20 +194,19 @@ async function startDaemon(
   // It fails, for example, on a file system that is mounted with noexec.
   await once(child, "spawn");
 
-  const deadlineMs = clock.monotonic() + START_TIMEOUT_MS;
-  while (!(await acceptsConnections(settings.controlSocket))) {
+  const state = await waitFor(clock, { timeoutMs: START_TIMEOUT_MS, intervalMs: 20 }, async () => {
+    if (await acceptsConnections(settings.controlSocket)) return "serving";
     // flotillad exits with 0 if another one was started concurrently. We then wait for that one.
-    const failed = child.signalCode !== null || (child.exitCode ?? 0) !== 0;
-    if (failed || clock.monotonic() > deadlineMs) {
-      child.kill();
-      const tail = readFileSync(settings.daemonLog, "utf8")
-        .trim()
-        .split("\n")
-        .slice(-3)
-        .map(messageOf)
-        .join("\n");
-      throw new Error(`flotillad did not start; the end of ${settings.daemonLog}:\n${tail}`);
-    }
-    await sleep(clock, 20);
-  }
+    return child.signalCode !== null || (child.exitCode ?? 0) !== 0 ? "failed" : undefined;
+  });
+  if (state === "serving") return;
+
+  child.kill();
+  const tail = readFileSync(settings.daemonLog, "utf8")
+    .trim()
+    .split("\n")
+    .slice(-3)
+    .map(messageOf)
+    .join("\n");
+  throw new Error(`flotillad did not start; the end of ${settings.daemonLog}:\n${tail}`);
 }

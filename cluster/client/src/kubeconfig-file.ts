@@ -1,7 +1,7 @@
 // Reads and changes the user's kubeconfig files. Every change goes through `editKubeconfig`.
 import { closeSync, openSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Clock, errorMessage, hasErrorCode, sleep, unlessErrorCode } from "@flotilla/base";
+import { type Clock, errorMessage, hasErrorCode, retry, unlessErrorCode } from "@flotilla/base";
 import { realPath } from "@flotilla/process/real-path.ts";
 import {
   getBackupPath,
@@ -154,19 +154,15 @@ function differsOnlyByTraces(config: KubeconfigText, original: string): boolean 
 }
 
 async function acquireLock(lock: string, clock: Clock): Promise<Disposable> {
-  const deadlineMs = clock.monotonic() + LOCK_TIMEOUT_MS;
-  for (;;) {
-    try {
-      closeSync(openSync(lock, "wx"));
-      return { [Symbol.dispose]: () => rmSync(lock, { force: true }) };
-    } catch (error) {
-      if (!hasErrorCode(error, "EEXIST")) throw error;
-      if (clock.monotonic() > deadlineMs) {
-        throw new Error(`${lock} is held by another process; remove it if it is stale`, {
-          cause: error,
-        });
-      }
-      await sleep(clock, 20);
-    }
+  const isHeld = (error: unknown) => hasErrorCode(error, "EEXIST");
+  const options = { timeoutMs: LOCK_TIMEOUT_MS, intervalMs: 20, isRetriable: isHeld };
+  try {
+    await retry(clock, options, async () => closeSync(openSync(lock, "wx")));
+  } catch (error) {
+    if (!isHeld(error)) throw error;
+    throw new Error(`${lock} is held by another process; remove it if it is stale`, {
+      cause: error,
+    });
   }
+  return { [Symbol.dispose]: () => rmSync(lock, { force: true }) };
 }

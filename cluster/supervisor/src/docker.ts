@@ -2,7 +2,7 @@ import { createWriteStream } from "node:fs";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
-import { type Clock, type Logger, sleep } from "@flotilla/base";
+import { type Clock, type Logger, waitFor } from "@flotilla/base";
 import { type DaemonApiVersions, negotiateApiVersion } from "@flotilla/oci/docker-api-version.ts";
 
 /** The result of inspecting the container in which flotillad runs. */
@@ -195,16 +195,15 @@ export async function removeContainers(
   labels: readonly string[],
 ): Promise<void> {
   const { clock, docker, log } = deps;
-  for (const deadlineMs = clock.monotonic() + REMOVAL_MS; ; ) {
+  let left = 0;
+  await waitFor(clock, { timeoutMs: REMOVAL_MS, intervalMs: 250 }, async () => {
     await eachContainer(deps, labels, (id) => docker.remove(id));
     const remaining = await docker.ids(labels).catch((error) => {
       log.warn("could not check whether Docker has removed all containers", { labels, error });
       return [];
     });
-    if (remaining.length === 0) return;
-    if (clock.monotonic() > deadlineMs) {
-      return log.warn("Docker has not removed all containers", { labels, left: remaining.length });
-    }
-    await sleep(clock, 250);
-  }
+    left = remaining.length;
+    return left === 0;
+  });
+  if (left > 0) log.warn("Docker has not removed all containers", { labels, left });
 }

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, constants, openSync } from "node:fs";
 import { dirname } from "node:path";
-import { Backoff, type Clock, type Logger, type Random, type Timer } from "@flotilla/base";
+import { Backoff, type Clock, type Logger, type Random, type Timer, waitFor } from "@flotilla/base";
 import { isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { makeNodeDirectory } from "./node-directory.ts";
 import { ownerLabel } from "./owner.ts";
@@ -257,9 +257,9 @@ export async function terminateProcess(
   stopSignal: NodeJS.Signals = "SIGTERM",
 ): Promise<void> {
   if (graceMs > 0) signal(id, stopSignal);
-  const deadlineMs = clock.monotonic() + graceMs;
-  while (isAlive(id)) {
-    if (clock.monotonic() >= deadlineMs) signal(id, "SIGKILL");
-    await new Promise<void>((resolve) => clock.setTimeout(resolve, EXIT_POLL_MS));
-  }
+  await waitFor(clock, { intervalMs: EXIT_POLL_MS }, ({ waitedMs }) => {
+    if (!isAlive(id)) return true;
+    if (waitedMs >= graceMs) signal(id, "SIGKILL");
+    return false;
+  });
 }

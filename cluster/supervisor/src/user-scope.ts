@@ -3,7 +3,7 @@
 // org.freedesktop.systemd1(5).
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { type Clock, Mutex, sleep, unlessErrorCode } from "@flotilla/base";
+import { type Clock, Mutex, unlessErrorCode, waitFor } from "@flotilla/base";
 import { capture, run } from "@flotilla/process/command.ts";
 
 const ROOT = "/sys/fs/cgroup";
@@ -129,12 +129,9 @@ export class UserScope {
     );
 
     // The call only queues a job.
-    const deadlineMs = this.clock.monotonic() + TIMEOUT_MS;
-    while (!isIn(pid, this.cgroup)) {
-      if (this.clock.monotonic() > deadlineMs) {
-        throw new Error(`systemd did not start ${unit}; see: journalctl --user --unit ${unit}`);
-      }
-      await sleep(this.clock, POLL_MS);
+    const polling = { timeoutMs: TIMEOUT_MS, intervalMs: POLL_MS };
+    if (!(await waitFor(this.clock, polling, () => isIn(pid, this.cgroup)))) {
+      throw new Error(`systemd did not start ${unit}; see: journalctl --user --unit ${unit}`);
     }
   }
 }

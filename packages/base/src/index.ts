@@ -35,4 +35,5 @@ export * from "./throttle.ts";
 export * from "./timeout.ts";
 export type * from "./tracer.ts";
 export * from "./version.ts";
+export * from "./wait-for.ts";
 export { replyToPings } from "./websocket-pings.ts";

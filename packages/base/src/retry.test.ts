@@ -1,18 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Clock } from "./clock.ts";
 import { retry } from "./retry.ts";
-
-/** A fake clock that advances whenever a timer is set. */
-function jumpingClock(): Clock {
-  let nowMs = 0;
-  const setTimeout: Clock["setTimeout"] = (run, delayMs) => {
-    nowMs += delayMs;
-    queueMicrotask(run);
-    return { cancel() {} };
-  };
-  return { now: () => nowMs, monotonic: () => nowMs, setTimeout, setInterval: setTimeout };
-}
+import { jumpingClock } from "./testing/jumping-clock.ts";
 
 const OPTIONS = { timeoutMs: 1000, intervalMs: 300 };
 const fail = (attempt: number) => Promise.reject(new Error(`attempt ${attempt}`));

@@ -1,4 +1,11 @@
-import { type Clock, type Logger, type Random, randomInt, type Tracer } from "@flotilla/base";
+import {
+  type Clock,
+  type Logger,
+  type Random,
+  randomInt,
+  type Tracer,
+  waitFor,
+} from "@flotilla/base";
 import { type Message, type NodeId, RawNode, type Rules } from "@flotilla/raft";
 import { Router } from "@flotilla/rpc/transport";
 import { Access } from "./api/access.ts";
@@ -330,11 +337,6 @@ async function transferLeadership(replica: Replica, clock: Clock): Promise<void>
   const to = successor(replica.node);
   if (to === undefined || !replica.node.transferLeader(to)) return;
   replica.schedule();
-  for (
-    let waited = 0;
-    waited < TRANSFER_TIMEOUT_MS && replica.isLeader;
-    waited += TRANSFER_POLL_MS
-  ) {
-    await new Promise<void>((resolve) => void clock.setTimeout(resolve, TRANSFER_POLL_MS));
-  }
+  const polling = { timeoutMs: TRANSFER_TIMEOUT_MS, intervalMs: TRANSFER_POLL_MS };
+  await waitFor(clock, polling, () => !replica.isLeader);
 }

@@ -8,7 +8,7 @@ import {
   type ResourceType,
   type Stored,
 } from "@flotilla/api";
-import { type Clock, errorMessage, retry, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, retry, sleep, waitFor } from "@flotilla/base";
 import { findWorkload, isSameWorkload, nameList } from "@flotilla/chaos-experiment";
 import { findServedKind, isReady, unreadyPod } from "@flotilla/chaos-runner";
 import type { ApiClient } from "@flotilla/client";
@@ -18,7 +18,8 @@ import { describeObject, listNamespaces, relocate } from "./relocate.ts";
 import { readWorkloads } from "./workloads.ts";
 
 const POLL_INTERVAL_MS = 250;
-const REMOVAL_TIMEOUT_MS = 90_000;
+/** A timeout is not an error here, since a finalizer may never be removed. */
+const REMOVAL_WAIT = { timeoutMs: 90_000, intervalMs: POLL_INTERVAL_MS };
 /** For a CustomResourceDefinition to be served, and for a namespace's ServiceAccount. */
 const CREATE_RETRY = { timeoutMs: 15_000, intervalMs: 200 };
 /** A pod that has been stuck for this long is unlikely to start. */
@@ -131,7 +132,7 @@ export class Copies {
     if (isReusable) {
       await this.waitUntilDeleted(own);
     } else {
-      await this.waitFor(async () => this.listPods(placement).length === 0);
+      await waitFor(this.deps.clock, REMOVAL_WAIT, () => this.listPods(placement).length === 0);
     }
   }
 
@@ -211,9 +212,14 @@ export class Copies {
     const { api, clock, signal } = this.deps;
     const startMs = clock.monotonic();
     let progressedMs = startMs;
+    let problem = "";
+    const notReady = () => {
+      const seconds = Math.round((clock.monotonic() - startMs) / 1000);
+      return new NotReadyError(`after ${seconds} s, ${problem}`, placement);
+    };
 
-    for (; ; await sleep(clock, POLL_INTERVAL_MS, signal)) {
-      signal.throwIfAborted();
+    const polling = { timeoutMs, intervalMs: POLL_INTERVAL_MS, signal };
+    const copy = await waitFor(clock, polling, async () => {
       const workloads = await readWorkloads(api, placement);
       const pods = this.listPods(placement);
 
@@ -226,17 +232,18 @@ export class Copies {
       });
       if (workloads.length > 0 && missing.length === 0) return { placement, workloads };
 
-      const waitedMs = clock.monotonic() - startMs;
-      // A StatefulSet's next pod has no node for a moment, however long the others have taken.
-      if (pods.length > 0 && !pods.some(isStuck)) progressedMs = clock.monotonic();
-      const isFinal = clock.monotonic() - progressedMs > STUCK_MS;
-      if (!isFinal && waitedMs < timeoutMs) continue;
-      const problem =
+      problem =
         workloads.length > 0
           ? `these are not ready: ${nameList(missing)}`
           : "there is no Deployment, StatefulSet or DaemonSet with pods";
-      throw new NotReadyError(`after ${Math.round(waitedMs / 1000)} s, ${problem}`, placement);
-    }
+      // A StatefulSet's next pod has no node for a moment, however long the others have taken.
+      if (pods.length > 0 && !pods.some(isStuck)) progressedMs = clock.monotonic();
+      if (clock.monotonic() - progressedMs > STUCK_MS) throw notReady();
+      return undefined;
+    });
+    if (copy) return copy;
+    signal.throwIfAborted();
+    throw notReady();
   }
 
   private async delete(entries: readonly Created[]): Promise<void> {
@@ -249,22 +256,13 @@ export class Copies {
     }
   }
 
-  private waitUntilDeleted(entries: readonly Created[]): Promise<void> {
-    return this.waitFor(async () => {
+  private async waitUntilDeleted(entries: readonly Created[]): Promise<void> {
+    await waitFor(this.deps.clock, REMOVAL_WAIT, async () => {
       const found = await Promise.all(
         entries.map(({ type, name }) => this.deps.api.get(type, name).catch(ignoreNotFound)),
       );
       return found.every((object) => object === undefined);
     });
-  }
-
-  /** Gives up silently, since a finalizer may never be removed. */
-  private async waitFor(isDone: () => Promise<boolean>): Promise<void> {
-    const { clock } = this.deps;
-    const deadlineMs = clock.monotonic() + REMOVAL_TIMEOUT_MS;
-    while (!(await isDone()) && clock.monotonic() < deadlineMs) {
-      await sleep(clock, POLL_INTERVAL_MS);
-    }
   }
 }
 

@@ -1,5 +1,5 @@
 import { type KubeObject, type Pod, Pods } from "@flotilla/api";
-import { randomName, sleep } from "@flotilla/base";
+import { randomName, waitFor } from "@flotilla/base";
 import type { Experiment, ExperimentWithoutFaults } from "@flotilla/chaos-experiment";
 import type { ClusterConnection, FileOutcome } from "@flotilla/chaos-runner";
 import { ClusterView, isReady } from "@flotilla/chaos-runner";
@@ -114,13 +114,14 @@ export class Lanes implements SearchLanes {
     const { clock, signal } = this.deps;
     const isActive = ({ status }: Pod) => !["Succeeded", "Failed"].includes(status?.phase ?? "");
 
-    const deadlineMs = clock.monotonic() + RECOVERY_MS;
-    while (clock.monotonic() < deadlineMs && !signal.aborted) {
+    const polling = { timeoutMs: RECOVERY_MS, intervalMs: POLL_INTERVAL_MS, signal };
+    const state = await waitFor(clock, polling, () => {
       const pods = this.copies.listPods(placement).filter(isActive);
-      if (pods.length === 0 || pods.some((pod) => countRestarts(pod) > MAX_RESTARTS)) return false;
-      if (pods.every(isReady)) return true;
-      await sleep(clock, POLL_INTERVAL_MS, signal);
-    }
-    return false;
+      if (pods.length === 0 || pods.some((pod) => countRestarts(pod) > MAX_RESTARTS)) {
+        return "broken";
+      }
+      return pods.every(isReady) ? "ready" : undefined;
+    });
+    return state === "ready";
   }
 }

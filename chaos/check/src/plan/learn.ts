@@ -1,6 +1,6 @@
 // Learns how an application behaves, by sending it requests and watching its connections.
 import type { KubeObject } from "@flotilla/api";
-import { type Clock, errorMessage, isNonEmpty, sleep, withTimeout } from "@flotilla/base";
+import { type Clock, errorMessage, isNonEmpty, sleep, waitFor, withTimeout } from "@flotilla/base";
 import { isSameWorkload } from "@flotilla/chaos-experiment";
 import type { RequestDeps } from "@flotilla/chaos-runner";
 import { httpCaller, prepareCall } from "@flotilla/chaos-runner";
@@ -61,10 +61,10 @@ export async function tryRequest(
 ): Promise<Request | string> {
   const { clock, signal } = deps;
   const isProxied = request.route.kind !== "Service";
-  const deadlineMs = clock.monotonic() + timeoutMs;
 
-  for (; ; await sleep(clock, RETRY_INTERVAL_MS, signal)) {
-    signal.throwIfAborted();
+  let problem = "";
+  const polling = { timeoutMs, intervalMs: RETRY_INTERVAL_MS, signal };
+  const result = await waitFor(clock, polling, async () => {
     const status = await send(request, placement, deps);
     // A proxy's redirect, as to HTTPS, never reaches the application.
     const isSuccess = typeof status === "number" && status < (isProxied ? 300 : 400);
@@ -74,10 +74,11 @@ export async function tryRequest(
 
     const mayChange =
       typeof status === "string" || status >= 500 || (isProxied && status === NOT_FOUND);
-    if (!mayChange || clock.monotonic() > deadlineMs) {
-      return `${describeRequest(request)}: ${typeof status === "number" ? `HTTP ${status}` : status}`;
-    }
-  }
+    problem = `${describeRequest(request)}: ${typeof status === "number" ? `HTTP ${status}` : status}`;
+    return mayChange ? undefined : problem;
+  });
+  signal.throwIfAborted();
+  return result ?? problem;
 }
 
 /** Returns the first request of an entry point that works, and why those before it didn't. */

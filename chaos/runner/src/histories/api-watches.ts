@@ -1,5 +1,5 @@
 import { ConfigMaps, isExpired } from "@flotilla/api";
-import { assert, type Clock, errorMessage, type Logger, sleep } from "@flotilla/base";
+import { assert, type Clock, errorMessage, type Logger, sleep, waitFor } from "@flotilla/base";
 import {
   checkWatch,
   EtcdWatcher,
@@ -75,11 +75,9 @@ export class ApiWatches {
     const etcd = this.etcd;
     assert(etcd, "start() was called");
 
-    const endMs = this.clock.monotonic() + CATCH_UP_TIMEOUT_MS;
     await sleep(this.clock, RETRY_MS); // the last events may be in flight
-    while (!haveCaughtUp(etcd.shown, this.streams) && this.clock.monotonic() < endMs) {
-      await sleep(this.clock, POLL_INTERVAL_MS);
-    }
+    const polling = { timeoutMs: CATCH_UP_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS };
+    await waitFor(this.clock, polling, () => haveCaughtUp(etcd.shown, this.streams));
 
     this.stopped.abort();
     etcd.stop();

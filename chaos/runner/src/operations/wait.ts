@@ -1,5 +1,5 @@
 import { isApiError } from "@flotilla/api";
-import { type Clock, errorMessage, isProgrammingError, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, isProgrammingError, waitFor } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Finding } from "../measure/verdict.ts";
 
@@ -35,16 +35,15 @@ export async function waitUntilDone(
   { clock, timeoutMs, signal }: OperationDeps,
   findPending: () => Promise<string | undefined>,
 ): Promise<void> {
-  const deadlineMs = clock.monotonic() + timeoutMs;
-  for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
-    const pending = await findPending().catch((error) => {
+  let pending: string | undefined;
+  const polling = { timeoutMs, intervalMs: POLL_INTERVAL_MS, signal };
+  const isDone = await waitFor(clock, polling, async () => {
+    pending = await findPending().catch((error) => {
       if (error instanceof BlockedError || isProgrammingError(error)) throw error;
       if (isApiError(error, "NotFound")) throw error;
       return errorMessage(error);
     });
-    if (pending === undefined) return;
-    if (clock.monotonic() > deadlineMs) {
-      throw new BlockedError(`after ${timeoutMs / 1000} s, ${pending}`);
-    }
-  }
+    return pending === undefined;
+  });
+  if (!isDone && !signal.aborted) throw new BlockedError(`after ${timeoutMs / 1000} s, ${pending}`);
 }

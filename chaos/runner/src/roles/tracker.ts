@@ -1,4 +1,4 @@
-import { assert, sleep } from "@flotilla/base";
+import { assert, sleep, waitFor } from "@flotilla/base";
 import type { ResolvedRole, Role } from "@flotilla/chaos-experiment";
 import { durationToMs } from "@flotilla/chaos-experiment";
 import { type HolderDeps, type Observation, observe } from "./holders.ts";
@@ -127,17 +127,16 @@ export class RoleTracker {
    */
   async waitUntilHeld(limitMs: number, signal: AbortSignal): Promise<string[]> {
     const { clock } = this.deps;
-    for (
-      const endMs = clock.monotonic() + limitMs;
-      ;
-      await sleep(clock, RECOVERY_POLL_MS, signal)
-    ) {
+    let texts: string[] = [];
+    const polling = { timeoutMs: limitMs, intervalMs: RECOVERY_POLL_MS, signal };
+    await waitFor(clock, polling, async () => {
       const problems = await Promise.all(
         this.tracked.map(async (tracked) => problemOf(tracked.role, await this.check(tracked))),
       );
-      const texts = problems.flat().map(({ text }) => text);
-      if (texts.length === 0 || signal.aborted || clock.monotonic() >= endMs) return texts;
-    }
+      texts = problems.flat().map(({ text }) => text);
+      return texts.length === 0;
+    });
+    return texts;
   }
 
   /**
@@ -151,13 +150,13 @@ export class RoleTracker {
     const holders = () => tracked.changes.at(-1)?.holders ?? [];
     const former = holders();
     let sinceMs: number | undefined;
-    for (; !signal.aborted; await sleep(this.deps.clock, RETRY_MS, signal)) {
+    const hasFailedOver = await waitFor(this.deps.clock, { intervalMs: RETRY_MS, signal }, () => {
       sinceMs = holders().some((pod) => !former.includes(pod))
         ? (sinceMs ?? tracked.checkedMs)
         : undefined;
-      if (sinceMs !== undefined && tracked.checkedMs - sinceMs >= FAILOVER_HOLD_MS) return true;
-    }
-    return false;
+      return sinceMs !== undefined && tracked.checkedMs - sinceMs >= FAILOVER_HOLD_MS;
+    });
+    return hasFailedOver ?? false;
   }
 
   /**

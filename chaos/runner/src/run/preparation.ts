@@ -1,6 +1,6 @@
 // Prepares the pods that an experiment's faults may hit, before anything is measured.
 import { isPodReady, type Pod, type Stored } from "@flotilla/api";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, waitFor } from "@flotilla/base";
 import type { Experiment } from "@flotilla/chaos-experiment";
 import {
   FAULT_KINDS,
@@ -84,18 +84,16 @@ export async function preparePods(
     held.push(preparation);
     if (!preparation.tookEffect) continue;
     progress(`${getPodId(pod)}: ${preparation.effect}`);
-    const deadlineMs = clock.monotonic() + READY_TIMEOUT_MS;
-    while (
-      isReady(before) &&
-      !(isReady(current()) && containerIds(current()) !== containerIds(before))
-    ) {
-      if (clock.monotonic() > deadlineMs) {
-        throw new Error(
-          `${getPodId(pod)} did not become ready again after it was prepared for the faults`,
-        );
-      }
-      await sleep(clock, POLL_INTERVAL_MS, signal);
+    if (!isReady(before)) continue;
+
+    const hasRestarted = () =>
+      isReady(current()) && containerIds(current()) !== containerIds(before);
+    const polling = { timeoutMs: READY_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, signal };
+    if (!(await waitFor(clock, polling, hasRestarted))) {
       signal.throwIfAborted();
+      throw new Error(
+        `${getPodId(pod)} did not become ready again after it was prepared for the faults`,
+      );
     }
   }
 }

@@ -5,6 +5,7 @@ import {
   type Logger,
   type Random,
   sleep,
+  waitFor,
 } from "@flotilla/base";
 import type { Expectations, Experiment, Injection } from "@flotilla/chaos-experiment";
 import { durationToMs } from "@flotilla/chaos-experiment";
@@ -266,14 +267,15 @@ class ExperimentRun {
   /** @returns when it was reached, on the monotonic clock */
   async waitForSteadyState(): Promise<number> {
     const { clock, signal } = this.deps;
-    const endMs = clock.monotonic() + STEADY_STATE_TIMEOUT_MS;
-    const decide = () => {
+    const polling = { intervalMs: POLL_INTERVAL_MS, signal };
+    const findings = await waitFor(clock, polling, ({ waitedMs }) => {
       // The first attempt has its own timeout.
       const failing = beforeFaults(this.probeRunner.series);
-      return failing?.length === 0 || clock.monotonic() > endMs ? failing : undefined;
-    };
+      return failing?.length === 0 || waitedMs > STEADY_STATE_TIMEOUT_MS ? failing : undefined;
+    });
+    if (!findings) throw new Error(INTERRUPTED);
 
-    this.findings.push(...(await poll(decide, clock, signal)));
+    this.findings.push(...findings);
     if (this.findings.length > 0) {
       throw new Error("the steady state was not reached before the fault");
     }
@@ -486,7 +488,8 @@ class ExperimentRun {
         clock.monotonic(),
         probeRunner.oldestPendingMs(),
       );
-    const unrecovered = await poll(decide, clock, signal);
+    const unrecovered = await waitFor(clock, { intervalMs: POLL_INTERVAL_MS, signal }, decide);
+    if (!unrecovered) throw new Error(INTERRUPTED);
 
     const stuck = observer.stuck();
     const problems = unrecovered.map(({ reason }) => reason);
@@ -637,30 +640,19 @@ async function waitForComponents(
   progress: (text: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const endMs = clock.monotonic() + RESTART_TIMEOUT_MS;
-  for (let logged = false; !signal.aborted; await sleep(clock, RESTART_POLL_INTERVAL_MS, signal)) {
+  let missing: string[] = [];
+  const polling = { timeoutMs: RESTART_TIMEOUT_MS, intervalMs: RESTART_POLL_INTERVAL_MS, signal };
+  const areRunning = await waitFor(clock, polling, async ({ attempt }) => {
     const { nodes, components } = await control.status();
     const up = new Set(nodes.filter(({ state }) => state === "running").map(({ name }) => name));
-    const missing = components
+    missing = components
       .filter(({ node, state }) => up.has(node) && state === "exited")
       .map(({ name }) => name);
-    if (missing.length === 0) return;
-    if (clock.monotonic() > endMs) throw new Error(`${missing.join(", ")} did not restart`);
-    if (!logged) progress(`waiting until ${missing.join(", ")} is running again`);
-    logged = true;
-  }
-}
-
-/**
- * Polls until `decide` returns a result.
- * @throws Error if `signal` aborts before
- */
-async function poll<T>(decide: () => T | undefined, clock: Clock, signal: AbortSignal): Promise<T> {
-  for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
-    const result = decide();
-    if (result !== undefined) return result;
-  }
-  throw new Error(INTERRUPTED);
+    if (missing.length === 0) return true;
+    if (attempt === 0) progress(`waiting until ${missing.join(", ")} is running again`);
+    return false;
+  });
+  if (!areRunning && !signal.aborted) throw new Error(`${missing.join(", ")} did not restart`);
 }
 
 /**

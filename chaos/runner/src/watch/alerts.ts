@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, sleep, waitFor } from "@flotilla/base";
 import type { ExpectedAlert } from "@flotilla/chaos-experiment";
 import { durationToMs } from "@flotilla/chaos-experiment";
 import type { Finding } from "../measure/verdict.ts";
@@ -59,13 +59,15 @@ export class AlertWatch {
   /** Waits until the alert is inactive, and then starts watching it. */
   async prepare(): Promise<void> {
     const { clock, progress, signal } = this.deps;
-    const endMs = clock.monotonic() + RESOLVE_TIMEOUT_MS;
     const isActive = ({ state }: Reading) => state === "pending" || state === "firing";
     let reading = await this.read();
-    if (isActive(reading)) progress(`waiting until the alert ${this.title} has resolved`);
-    while (isActive(reading) && clock.monotonic() < endMs && !signal.aborted) {
-      await sleep(clock, POLL_INTERVAL_MS, signal);
-      reading = await this.read();
+    if (isActive(reading)) {
+      progress(`waiting until the alert ${this.title} has resolved`);
+      const polling = { timeoutMs: RESOLVE_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, signal };
+      await waitFor(clock, polling, async () => {
+        reading = await this.read();
+        return !isActive(reading);
+      });
     }
     if (reading.state === "inactive") {
       this.findings = this.watch();

@@ -2,7 +2,7 @@
 // completion and fails is a correctness failure. One that times out or can't be started says
 // nothing about the data.
 import { isConditionTrue, isNotFound, Jobs, type Pod, Pods } from "@flotilla/api";
-import { type Clock, errorMessage, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, waitFor } from "@flotilla/base";
 import type { CheckSpec } from "@flotilla/chaos-experiment";
 import { durationToMs } from "@flotilla/chaos-experiment";
 import type { Finding } from "../measure/verdict.ts";
@@ -106,9 +106,9 @@ async function runJob(
     (await api.list(Pods, { namespace, labelSelector: `batch.kubernetes.io/job-name=${name}` }))
       .items;
   try {
-    for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+    const isComplete = await waitFor(clock, { intervalMs: POLL_INTERVAL_MS, signal }, async () => {
       const conditions = (await api.get(Jobs, name, { namespace })).status?.conditions;
-      if (isConditionTrue(conditions, "Complete")) return;
+      if (isConditionTrue(conditions, "Complete")) return true;
       const failed = conditions?.find(({ type, status }) => type === "Failed" && status === "True");
       if (failed) {
         throw (
@@ -116,7 +116,9 @@ async function runJob(
           new Error(`its Job failed: ${failed.message ?? failed.reason}`)
         );
       }
-    }
+      return false;
+    });
+    if (isComplete) return;
     throw new Error((await pods()).map(unreadyPod).join(", ") || "its Job has no pod");
   } finally {
     await api.delete(Jobs, name, { namespace, propagationPolicy: "Background" }).catch((error) => {

@@ -1,5 +1,5 @@
 import { isNotFound, type Pod, Pods, Secrets, Services } from "@flotilla/api";
-import { type Clock, sleep, withTimeout } from "@flotilla/base";
+import { type Clock, waitFor, withTimeout } from "@flotilla/base";
 import type { EnvVar, WorkloadSpec } from "@flotilla/chaos-experiment";
 import type { ApiClient } from "@flotilla/client";
 import type { Install } from "@flotilla/cluster-spec";
@@ -147,24 +147,22 @@ export class ClientPods {
 
   private async waitUntilRunning(desired: Pod): Promise<Pod> {
     const { clock, signal } = this.deps;
-    for (
-      const endMs = clock.monotonic() + START_TIMEOUT_MS;
-      ;
-      await sleep(clock, POLL_INTERVAL_MS, signal)
-    ) {
-      signal.throwIfAborted();
+    let problem = "";
+    const polling = { timeoutMs: START_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, signal };
+    const started = await waitFor(clock, polling, async () => {
       const pod = await this.get(desired, signal);
       const { running, waiting } = pod.status?.containerStatuses?.[0]?.state ?? {};
       if (running) return pod;
-      if (
-        FATAL_REASONS.has(waiting?.reason ?? "") ||
-        pod.status?.phase === "Failed" ||
-        clock.monotonic() > endMs
-      ) {
-        throw new Error(
-          `its pod did not start: ${[unreadyPod(pod), waiting?.message ?? []].flat().join(": ")}`,
-        );
+
+      problem = `its pod did not start: ${unreadyPod(pod)}`;
+      if (waiting?.message) problem += `: ${waiting.message}`;
+      if (FATAL_REASONS.has(waiting?.reason ?? "") || pod.status?.phase === "Failed") {
+        throw new Error(problem);
       }
-    }
+      return undefined;
+    });
+    if (started) return started;
+    signal.throwIfAborted();
+    throw new Error(problem);
   }
 }

@@ -1,6 +1,6 @@
 // Reads a workload's final state through every client and from every replica, until they agree or
 // the time for recovery is over.
-import { type Clock, errorMessage, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, waitFor } from "@flotilla/base";
 import {
   type ClientOperation,
   findDivergence,
@@ -44,7 +44,7 @@ export async function readFinalState(
   };
   const reads = invocations.map((invocation): Invocation => ({ ...invocation, f: "read" }));
 
-  let unread: string[] = [];
+  let unread = ["the final read was interrupted"];
   await repeatUntil(options, async (attempt) => {
     unread = await readEverywhere(reads, attempt, options);
     const problems = [
@@ -68,11 +68,11 @@ async function repeatUntil(
   { clock, signal, deadlineMs }: FinalReadOptions,
   isDone: (attempt: number) => Promise<boolean>,
 ): Promise<void> {
-  for (let attempt = 1; ; attempt++) {
+  await waitFor(clock, { intervalMs: RETRY_INTERVAL_MS, signal }, async (progress) => {
+    const attempt = progress.attempt + 1;
     const isLast = attempt >= MIN_ATTEMPTS && clock.monotonic() >= deadlineMs;
-    if ((await isDone(attempt)) || isLast || signal.aborted) return;
-    await sleep(clock, RETRY_INTERVAL_MS, signal);
-  }
+    return (await isDone(attempt)) || isLast;
+  });
 }
 
 async function readEverywhere(

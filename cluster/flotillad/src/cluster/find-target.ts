@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, waitFor } from "@flotilla/base";
 import { type Target as AnyTarget, parseLeaderAlias, resolveTarget } from "@flotilla/control";
 import { type ComponentStatus, type HollowNodes, notOnHollowNode } from "../nodes/index.ts";
 import type { Cluster } from "./cluster.ts";
@@ -31,14 +31,21 @@ export async function findTarget(
   const node = names.find((name) => text === name || text.endsWith(`@${name}`));
   if (text === node) return { kind: "node", name: text };
   const elected = parseLeaderAlias(text);
-  const deadlineMs = clock.monotonic() + LEADER_WAIT_MS;
-  for (;;) {
+
+  const resolve = async () => {
     const components = await cluster.components(({ name }) => node === undefined || name === node);
     // Query the leader last, to minimize the window in which it can change before the caller acts
     // on it.
     const leaders = elected ? { [elected]: (await cluster.leader(elected))?.split("_")[0] } : {};
-    const target = resolveTarget(text, names, components, leaders);
-    if (!elected || target.kind !== "unknown" || clock.monotonic() >= deadlineMs) return target;
-    await sleep(clock, LEADER_POLL_INTERVAL_MS);
+    return resolveTarget(text, names, components, leaders);
+  };
+  let target = await resolve();
+  if (elected && target.kind === "unknown") {
+    const polling = { timeoutMs: LEADER_WAIT_MS, intervalMs: LEADER_POLL_INTERVAL_MS };
+    await waitFor(clock, polling, async () => {
+      target = await resolve();
+      return target.kind !== "unknown";
+    });
   }
+  return target;
 }

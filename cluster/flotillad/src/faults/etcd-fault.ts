@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, retry } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { callAgent } from "@flotilla/control/nodes.ts";
 import type { Channel } from "@flotilla/rpc";
@@ -100,25 +100,19 @@ export class EtcdMemberFault implements InjectedFault {
       clock: clock && HEALTHY.clock,
     };
 
-    for (
-      const deadlineMs = this.clock.monotonic() + RESTART_MS;
-      ;
-      await sleep(this.clock, RETRY_MS)
-    ) {
+    await retry(this.clock, { timeoutMs: RESTART_MS, intervalMs: RETRY_MS }, async () => {
       try {
         await this.channel.call(
           FaultsService.setFaults,
           { faults: healthy },
           { timeoutMs: TIMEOUT_MS },
         );
-        return;
       } catch (error) {
         // The faults are gone with the process. Don't wait for a restart: the kubelet's backoff can
         // last minutes.
-        if (!(await this.mayBeRunning())) return;
-        if (this.clock.monotonic() > deadlineMs) throw error;
+        if (await this.mayBeRunning()) throw error;
       }
-    }
+    });
   }
 
   /** If its node is unreachable, the member may still be running with the fault. */

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, sleep, type Timer } from "@flotilla/base";
+import { type Clock, type Logger, sleep, type Timer, waitFor } from "@flotilla/base";
 import type { Presence } from "@flotilla/control/nodes.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
@@ -69,15 +69,9 @@ export class AgentClient {
   /** Resolves to whether the agent is connected, as soon as it is or after the timeout. */
   async waitUntilPresent(timeoutMs: number): Promise<boolean> {
     const { clock } = this.deps;
-    const deadlineMs = clock.monotonic() + timeoutMs;
+    const polling = { timeoutMs, intervalMs: RECONNECT_MS.awaited, signal: this.closed.signal };
     this.waiters++;
-    while (
-      this.presence === "absent" &&
-      clock.monotonic() < deadlineMs &&
-      !this.closed.signal.aborted
-    ) {
-      await sleep(clock, RECONNECT_MS.awaited);
-    }
+    await waitFor(clock, polling, () => this.presence !== "absent");
     this.waiters--;
     return this.presence !== "absent";
   }

@@ -1,5 +1,5 @@
 import { isNotFound, Nodes, type Pod, Pods } from "@flotilla/api";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, waitFor } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { drainVerdict, evict } from "@flotilla/client/eviction.ts";
 import type { Permit } from "../gate/index.ts";
@@ -48,19 +48,22 @@ export async function drain(
   permit.require({ kind: "empty-dirs", node });
   await requireDrainable(client, node, purpose);
   await cordon(client, node, true);
+
   let why = "";
-  for (;;) {
+  let names: string[] = [];
+  const polling = { timeoutMs: deadlineMs - clock.monotonic(), intervalMs: RETRY_MS };
+  const isDrained = await waitFor(clock, polling, async () => {
     const remaining = (await listPods(client, node)).filter((pod) => drainVerdict(pod) !== "leave");
-    if (remaining.length === 0) return;
     for (const pod of remaining) why = (await evict(client, pod)) ?? why;
-    if (clock.monotonic() > deadlineMs) {
-      await cordon(client, node, false);
-      throw new Error(
-        `${node} was not ${purpose}: ${remaining.map(nameOf).join(", ")} were not evicted in time${why ? ` (${why})` : ""}`,
-      );
-    }
-    await sleep(clock, RETRY_MS);
-  }
+    names = remaining.map(nameOf);
+    return remaining.length === 0;
+  });
+  if (isDrained) return;
+
+  await cordon(client, node, false);
+  throw new Error(
+    `${node} was not ${purpose}: ${names.join(", ")} were not evicted in time${why ? ` (${why})` : ""}`,
+  );
 }
 
 export async function cordon(

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { type Clock, errorMessage, type Logger, type Random, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, type Random, retry } from "@flotilla/base";
 import {
   type ClusterSpec,
   componentEnv,
@@ -73,24 +73,22 @@ export function createHollowProcess(
   );
 
   const call = async <Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> => {
-    const deadlineMs = clock.monotonic() + TIMEOUT_MS;
-    for (;;) {
+    const send = async () => {
       const channel = new Channel(`unix://${socket}`, { clock });
       try {
         await channel.ready(TIMEOUT_MS);
         return await channel.call(method, request, { timeoutMs: TIMEOUT_MS });
-      } catch (error) {
-        if (!isUnsent(error) || clock.monotonic() > deadlineMs) {
-          throw new Error(
-            `${HOLLOW_COMPONENT}: ${errorMessage(error)}; see: flotilla logs ${HOLLOW_COMPONENT}`,
-            { cause: error },
-          );
-        }
       } finally {
         channel.close();
       }
-      await sleep(clock, RETRY_MS);
-    }
+    };
+    const options = { timeoutMs: TIMEOUT_MS, intervalMs: RETRY_MS, isRetriable: isUnsent };
+    return retry(clock, options, send).catch((error) => {
+      throw new Error(
+        `${HOLLOW_COMPONENT}: ${errorMessage(error)}; see: flotilla logs ${HOLLOW_COMPONENT}`,
+        { cause: error },
+      );
+    });
   };
 
   return {

@@ -8,7 +8,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { isApiError, type Lease, Leases } from "@flotilla/api";
-import { retry, sleep } from "@flotilla/base";
+import { retry, waitFor } from "@flotilla/base";
 import { getRole } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import type { Channel } from "@flotilla/rpc";
@@ -134,11 +134,13 @@ export class InPlaceRestore {
   /** Resolves to etcd's keys. It gives up silently, since a finalizer may never be removed. */
   private async waitForDeletions(etcd: Channel, signal: AbortSignal): Promise<KeyLine[]> {
     const { clock } = this.deps;
-    const deadlineMs = clock.monotonic() + DELETION_WAIT.timeoutMs;
-    for (; ; await sleep(clock, DELETION_WAIT.intervalMs, signal)) {
-      const live = await readKeys(etcd, signal);
-      if (!isDeleting(live, this.namespace) || clock.monotonic() > deadlineMs) return live;
-    }
+    let live: KeyLine[] = [];
+    await waitFor(clock, { ...DELETION_WAIT, signal }, async () => {
+      live = await readKeys(etcd, signal);
+      return !isDeleting(live, this.namespace);
+    });
+    signal.throwIfAborted();
+    return live;
   }
 
   private async requireComponents(): Promise<void> {

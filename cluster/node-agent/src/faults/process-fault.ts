@@ -1,4 +1,4 @@
-import { type Clock, hasLength, sleep } from "@flotilla/base";
+import { type Clock, hasLength, waitFor } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { ProcessFault_State } from "@flotilla/rpc/control";
@@ -40,10 +40,8 @@ export class ProcessesFault implements InjectedFault {
     for (const target of targets) {
       if (signal(target.id, name)) this.signaled.set(target.id.pid, target);
     }
-    const deadlineMs = this.clock.monotonic() + SIGNAL_MS;
-    while (!targets.every(({ id }) => this.tookEffect(id)) && this.clock.monotonic() < deadlineMs) {
-      await sleep(this.clock, 1);
-    }
+    const polling = { timeoutMs: SIGNAL_MS, intervalMs: 1 };
+    await waitFor(this.clock, polling, () => targets.every(({ id }) => this.tookEffect(id)));
     if (this.signaled.size > 0) this.sinceMs ??= this.clock.now();
   }
 

@@ -1,7 +1,7 @@
 import { rmSync, statSync } from "node:fs";
 import { constants } from "node:os";
 import { join } from "node:path";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, waitFor } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { fuseProblem } from "@flotilla/linux/fuse/session.ts";
@@ -164,14 +164,17 @@ export class FaultFsFault implements InjectedFault {
         { timeoutMs: RESTART.timeoutMs },
       );
 
-      for (; clock.monotonic() < deadlineMs; await sleep(clock, RESTART.pollMs)) {
+      const polling = { timeoutMs: deadlineMs - clock.monotonic(), intervalMs: RESTART.pollMs };
+      const prepared = await waitFor(clock, polling, async () => {
         await this.noBackoff.apply();
         const volume = await findVolume(node, this.fault, name);
         if (volume?.faultfs) return volume;
         if (volume && volume.containerId !== containerId) {
           throw notPrepared("the kubelet has started it without faultfs");
         }
-      }
+        return undefined;
+      });
+      if (prepared) return prepared;
       throw notPrepared(
         `it has not restarted within ${RESTART.timeoutMs / 1000} s; see the pod's events`,
       );

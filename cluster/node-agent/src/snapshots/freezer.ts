@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, rmSync } from "node:fs";
-import { type Clock, type Logger, Mutex, sleep, untilAborted } from "@flotilla/base";
+import { type Clock, type Logger, Mutex, untilAborted, waitFor } from "@flotilla/base";
 import { replaceVolatileFile } from "@flotilla/process";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 import {
@@ -112,30 +112,32 @@ export class Freezer {
         const tools = generation.filter(
           ({ pid }) => readStat(pid)?.ppid === kubelet && IMAGE_TOOL.test(commandLine(pid)),
         );
-        await this.waitFor(tools, (id) => !isAlive(id), deadlineMs);
+        await this.waitForAll(tools, (id) => !isAlive(id), deadlineMs);
         stopped.push(...generation);
         this.save({ processes: stopped });
         for (const id of generation) signal(id, "SIGSTOP");
-        await this.waitFor(generation, hasStopped, deadlineMs);
+        await this.waitForAll(generation, hasStopped, deadlineMs);
       }
       for (const { pid } of pending) seen.add(pid);
     }
     return stopped;
   }
 
-  private async waitFor(
+  private async waitForAll(
     all: ProcessId[],
     isDone: (id: ProcessId, waitedMs: number) => boolean,
     deadlineMs: number,
   ): Promise<void> {
     const { clock } = this.deps;
-    const startMs = clock.monotonic();
-    for (let pending = all; ; await sleep(clock, POLL_INTERVAL_MS)) {
-      if (clock.monotonic() > deadlineMs) {
-        throw new Error(`the node's processes did not stop within ${TIMEOUT_MS / 1000} s`);
-      }
-      pending = pending.filter((id) => !isDone(id, clock.monotonic() - startMs));
-      if (pending.length === 0) return;
+    let pending = all;
+    const polling = { timeoutMs: deadlineMs - clock.monotonic(), intervalMs: POLL_INTERVAL_MS };
+    await waitFor(clock, polling, ({ waitedMs }) => {
+      pending = pending.filter((id) => !isDone(id, waitedMs));
+      return pending.length === 0;
+    });
+    // The deadline also applies if all are done, because new processes may keep appearing.
+    if (pending.length > 0 || clock.monotonic() > deadlineMs) {
+      throw new Error(`the node's processes did not stop within ${TIMEOUT_MS / 1000} s`);
     }
   }
 

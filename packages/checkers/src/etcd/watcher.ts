@@ -1,4 +1,4 @@
-import { type Clock, errorMessage, type Logger, sleep } from "@flotilla/base";
+import { type Clock, errorMessage, type Logger, sleep, waitFor } from "@flotilla/base";
 import type { WatchResponse, WatchStream } from "../checks/index.ts";
 import type { Recording } from "../recording.ts";
 import type { MemberClient } from "./member-client.ts";
@@ -67,10 +67,8 @@ export class EtcdWatcher {
    * timeout, the later check reports what is missing.
    */
   async waitForRevision(revision: number, limitMs: number): Promise<void> {
-    const endMs = this.clock.monotonic() + limitMs;
-    while (this.shown < revision && this.clock.monotonic() < endMs) {
-      await sleep(this.clock, POLL_INTERVAL_MS);
-    }
+    const polling = { timeoutMs: limitMs, intervalMs: POLL_INTERVAL_MS };
+    await waitFor(this.clock, polling, () => this.shown >= revision);
     this.stop();
     Object.assign(this.streams.at(-1) ?? {}, { until: revision } satisfies Partial<WatchStream>);
   }

@@ -1,5 +1,5 @@
 import { isConflict } from "@flotilla/api";
-import { sleep } from "@flotilla/base";
+import { retry, waitFor } from "@flotilla/base";
 import { type Call, command } from "../command.ts";
 import { CommandError, throwAll } from "../errors.ts";
 import { bool, duration, int, text } from "../flags/flag.ts";
@@ -7,7 +7,6 @@ import { FILE_FLAGS } from "../objects/files.ts";
 import { getResourcePath, type ResourceInfo } from "../objects/found.ts";
 import { findTargets } from "../objects/targets.ts";
 import { resultPrinter, writeFlags } from "../objects/write.ts";
-import { deadline } from "../wait/deadline.ts";
 
 const POLL_MS = 1000;
 /** How long an update is retried on conflicts. */
@@ -92,29 +91,24 @@ async function scaleOne(call: ScaleCall, found: ResourceInfo): Promise<number> {
   const { flags, server, env } = call;
   const path = getResourcePath(found, "scale");
   const query = flags["dry-run"] === "server" ? { dryRun: "All" } : {};
-  const leftMs = deadline(env, RETRY_MS);
   const conditional = flags["current-replicas"] !== -1 || flags["resource-version"] !== "";
 
-  for (;;) {
-    try {
-      const body = conditional
-        ? await checkedScale(call, path)
-        : { spec: { replicas: flags.replicas } };
-      const type = conditional ? {} : { contentType: "application/merge-patch+json" };
-      const response = await server.request<Scale>(path, {
-        method: conditional ? "PUT" : "PATCH",
-        body,
-        query,
-        ...type,
-      });
+  const options = { timeoutMs: RETRY_MS, intervalMs: POLL_MS, isRetriable: isConflict };
+  return retry(env.clock, options, async () => {
+    const body = conditional
+      ? await checkedScale(call, path)
+      : { spec: { replicas: flags.replicas } };
+    const type = conditional ? {} : { contentType: "application/merge-patch+json" };
+    const response = await server.request<Scale>(path, {
+      method: conditional ? "PUT" : "PATCH",
+      body,
+      query,
+      ...type,
+    });
 
-      if (flags.timeout > 0 && flags["dry-run"] === "none") await waitForReplicas(call, path);
-      return response.spec?.replicas ?? 0;
-    } catch (error) {
-      if (!isConflict(error) || leftMs() < 0) throw error;
-      await sleep(env.clock, POLL_MS, env.signal);
-    }
-  }
+    if (flags.timeout > 0 && flags["dry-run"] === "none") await waitForReplicas(call, path);
+    return response.spec?.replicas ?? 0;
+  });
 }
 
 /** Checks the preconditions against the current Scale, and returns the updated one. */
@@ -134,13 +128,11 @@ async function checkedScale({ flags, server }: ScaleCall, path: string): Promise
 }
 
 async function waitForReplicas({ flags, server, env }: ScaleCall, path: string): Promise<void> {
-  const leftMs = deadline(env, flags.timeout);
-  for (;;) {
+  const polling = { timeoutMs: flags.timeout, intervalMs: POLL_MS, signal: env.signal };
+  const isDone = await waitFor(env.clock, polling, async () => {
     const { spec, status } = await server.request<Scale>(path);
-    if ((spec?.replicas ?? 0) !== flags.replicas || (status?.replicas ?? 0) === flags.replicas) {
-      return;
-    }
-    if (leftMs() < 0) throw new CommandError("timed out waiting for the condition");
-    await sleep(env.clock, POLL_MS, env.signal);
-  }
+    return (spec?.replicas ?? 0) !== flags.replicas || (status?.replicas ?? 0) === flags.replicas;
+  });
+  env.signal.throwIfAborted();
+  if (!isDone) throw new CommandError("timed out waiting for the condition");
 }

@@ -1,5 +1,5 @@
 import { isNotFound } from "@flotilla/api";
-import { sleep } from "@flotilla/base";
+import { waitFor } from "@flotilla/base";
 import { type Call, command } from "../command.ts";
 import { CommandError, throwAll } from "../errors.ts";
 import { bool, duration, repeated, text } from "../flags/flag.ts";
@@ -94,14 +94,17 @@ const unmet = ({ kind, name }: ResourceInfo) =>
   new CommandError(`condition not met for ${kind.resource}/${name}`);
 
 async function waitForCreation(call: WaitCall, leftMs: () => number): Promise<void> {
-  for (;;) {
+  const { clock, signal } = call.env;
+  // No check starts after the timeout.
+  const polling = { timeoutMs: leftMs() - POLL_MS, intervalMs: POLL_MS, signal };
+  const exists = await waitFor(clock, polling, async () => {
     const { found, errors } = await targets(call);
     const otherErrors = errors.filter((error) => !isNotFound(error));
     throwAll(otherErrors);
-    if (found.length > 0 && errors.length === 0) return;
-    if (leftMs() < POLL_MS) throw new CommandError("timed out waiting for the condition");
-    await sleep(call.env.clock, POLL_MS, call.env.signal);
-  }
+    return found.length > 0 && errors.length === 0;
+  });
+  signal.throwIfAborted();
+  if (!exists) throw new CommandError("timed out waiting for the condition");
 }
 
 async function waitForDeletion(

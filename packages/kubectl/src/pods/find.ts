@@ -1,5 +1,5 @@
 import { isNotFound, isPodReady, type LabelSelector, type Pod, type Stored } from "@flotilla/api";
-import { isNonEmpty, type NonEmpty, sleep } from "@flotilla/base";
+import { isNonEmpty, type NonEmpty, waitFor } from "@flotilla/base";
 import type { Call } from "../command.ts";
 import { CommandError, formatError } from "../errors.ts";
 import { readArguments } from "../objects/arguments.ts";
@@ -53,15 +53,18 @@ export async function findPods(
   const isPlain = kind.kind === "Service" || kind.kind === "ReplicationController";
   const labelSelector = selectorText(isPlain ? { matchLabels: selector } : selector);
   const leftMs = deadline(call.env, timeoutMs);
-  for (;;) {
+  const { clock, signal } = call.env;
+  const polling = { timeoutMs: leftMs(), intervalMs: POLL_MS, signal };
+  const pods = await waitFor(clock, polling, async () => {
     const path = `/api/v1/namespaces/${object.metadata.namespace}/pods`;
     const { items = [] } = await call.server.request<{ items?: Stored<Pod>[] }>(path, {
       query: { labelSelector },
     });
-    if (isNonEmpty(items)) return items.sort(byPreference);
-    if (leftMs() <= 0) throw new CommandError("timed out waiting for the condition");
-    await sleep(call.env.clock, POLL_MS, call.env.signal);
-  }
+    return isNonEmpty(items) ? items : undefined;
+  });
+  signal.throwIfAborted();
+  if (!pods) throw new CommandError("timed out waiting for the condition");
+  return pods.sort(byPreference);
 }
 
 /** Pods that are ready come first, and among them the oldest. */

@@ -2,7 +2,7 @@ import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { createSecureServer, type Http2SecureServer, type SecureServerOptions } from "node:http2";
 import type { Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
-import { ConnectionLimiter, sleep } from "@flotilla/base";
+import { ConnectionLimiter, waitFor } from "@flotilla/base";
 import type { TlsPolicy } from "@flotilla/process";
 import type { RequestHeaderConfig } from "../authn/request-header.ts";
 import type { Call } from "../request/call.ts";
@@ -112,12 +112,8 @@ export async function startHttp(
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       httpHandler.drain();
 
-      for (
-        const deadlineMs = clock.monotonic() + config.requestTimeoutMs;
-        httpHandler.busy && clock.monotonic() < deadlineMs;
-      ) {
-        await sleep(clock, DRAIN_POLL_MS);
-      }
+      const polling = { timeoutMs: config.requestTimeoutMs, intervalMs: DRAIN_POLL_MS };
+      await waitFor(clock, polling, () => !httpHandler.busy);
       for (const socket of sockets) socket.destroy();
       await closed;
     },

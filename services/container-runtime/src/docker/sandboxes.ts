@@ -1,5 +1,5 @@
 import { hostname } from "node:os";
-import { sleep } from "@flotilla/base";
+import { waitFor } from "@flotilla/base";
 import { criErrors, isConnected, matchesSandbox, nanos, podAttachment } from "@flotilla/cri";
 import {
   NamespaceMode,
@@ -142,12 +142,10 @@ export class Sandboxes {
    */
   private async waitForNodeNetwork(pid: number): Promise<void> {
     const { clock } = this.context;
-    const deadline = clock.monotonic() + JOIN_TIMEOUT_MS;
-    while (!isAttachedToNode({ ips: [], networked: false, hostNetworkPid: pid })) {
-      if (clock.monotonic() > deadline) {
-        throw criErrors.failed("failed to start the sandbox", "it did not join the node's network");
-      }
-      await sleep(clock, JOIN_POLL_MS);
+    const hasJoined = () => isAttachedToNode({ ips: [], networked: false, hostNetworkPid: pid });
+    const polling = { timeoutMs: JOIN_TIMEOUT_MS, intervalMs: JOIN_POLL_MS };
+    if (!(await waitFor(clock, polling, hasJoined))) {
+      throw criErrors.failed("failed to start the sandbox", "it did not join the node's network");
     }
   }
 

@@ -1,5 +1,6 @@
 import { closeSync, createWriteStream, existsSync, fstatSync, openSync, readSync } from "node:fs";
 import { PassThrough } from "node:stream";
+import { sleep, waitFor } from "@flotilla/base";
 import { LAST_OUTPUT_MS, type Session, type StreamOptions } from "@flotilla/cri";
 import { resizeTerminal } from "@flotilla/cri/terminal.ts";
 import { readStat } from "@flotilla/process/proc.ts";
@@ -85,9 +86,7 @@ async function resize(
 }
 
 async function waitForExit(context: ProcessContext, ended: () => boolean): Promise<void> {
-  while (!ended()) {
-    await new Promise<void>((resolve) => context.clock.setTimeout(resolve, POLL_INTERVAL_MS));
-  }
+  await waitFor(context.clock, { intervalMs: POLL_INTERVAL_MS }, ended);
 }
 
 async function followFile(
@@ -112,7 +111,7 @@ async function followFile(
         }
       }
       if (last) break;
-      await new Promise<void>((resolve) => context.clock.setTimeout(resolve, POLL_INTERVAL_MS));
+      await sleep(context.clock, POLL_INTERVAL_MS);
     }
   } finally {
     closeSync(fd);

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { type Clock, isNonEmpty, type NonEmpty } from "@flotilla/base";
+import { type Clock, isNonEmpty, type NonEmpty, waitFor } from "@flotilla/base";
 import {
   criErrors,
   exitCode,
@@ -25,7 +25,7 @@ import { identify } from "./pids.ts";
 import { planProcess } from "./plan.ts";
 import type { ProcessInput } from "./spec/input.ts";
 import { processSpec } from "./spec/spec.ts";
-import { pollUntil } from "./start.ts";
+import { START_POLLING } from "./start.ts";
 import { killRelay, resizeRelay, startRelay } from "./terminal.ts";
 import { getIdRange, toNodeId } from "./user-namespace.ts";
 
@@ -200,7 +200,7 @@ async function receiveTerminal(
   crun: ChildProcess,
 ): Promise<number | undefined> {
   let master: number | undefined;
-  await pollUntil(clock, () => {
+  await waitFor(clock, START_POLLING, () => {
     master = socket.receive();
     return master !== undefined || crun.exitCode !== null || crun.signalCode !== null;
   });

@@ -1,4 +1,4 @@
-import { hasErrorCode, sleep } from "@flotilla/base";
+import { hasErrorCode, sleep, waitFor } from "@flotilla/base";
 import { criErrors } from "@flotilla/cri";
 import { isAlive, listChildren, readStat, signal } from "@flotilla/process/proc.ts";
 import { LinuxContainerResources } from "@flotilla/rpc/cri";
@@ -87,12 +87,8 @@ export class ExitMonitor {
   /** Waits until a container has exited. Returns false if it is still running after `timeoutMs`. */
   async wait(record: ContainerRecord, timeoutMs: number): Promise<boolean> {
     const { clock } = this.context;
-    const deadline = clock.monotonic() + timeoutMs;
-    for (;;) {
-      if (this.refresh(record).phase.kind !== "running") return true;
-      if (clock.monotonic() >= deadline) return false;
-      await sleep(clock, STOP_POLL_MS);
-    }
+    const hasExited = () => this.refresh(record).phase.kind !== "running";
+    return (await waitFor(clock, { timeoutMs, intervalMs: STOP_POLL_MS }, hasExited)) ?? false;
   }
 
   async kill(record: ContainerRecord): Promise<void> {

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import type { Readable } from "node:stream";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, type WaitOptions, waitFor } from "@flotilla/base";
 import { criErrors, getRootfsLayers, isNodeRootfs, TOOL_ENV, tool } from "@flotilla/cri";
 import { ConsoleSocket } from "@flotilla/linux/console.ts";
 import { inNewMountNamespace } from "@flotilla/linux/mounts.ts";
@@ -25,6 +25,11 @@ import { toNodeId } from "./user-namespace.ts";
 
 const START_TIMEOUT_MS = 120_000;
 const MAX_POLL_MS = 50;
+/** A starting process is polled at growing intervals. */
+export const START_POLLING: WaitOptions = {
+  timeoutMs: START_TIMEOUT_MS,
+  intervalMs: (waitedMs) => Math.min(MAX_POLL_MS, 2 + waitedMs / 8),
+};
 
 export interface StartEvents {
   /** The container's output pipes exist and must be read from now on. */
@@ -158,7 +163,7 @@ async function waitForCrun(
 ): Promise<ProcessId> {
   const readPid = () =>
     existsSync(`${dir}/${PID_FILE}`) ? readFileSync(`${dir}/${PID_FILE}`, "utf8").trim() : "";
-  await pollUntil(context.clock, () => readPid() !== "" || !isAlive(crun));
+  await waitFor(context.clock, START_POLLING, () => readPid() !== "" || !isAlive(crun));
   const pid = readPid();
   if (pid === "") {
     const why =
@@ -185,7 +190,7 @@ function userHint({ node }: ProcessContext, message: string): string {
  * state directory or setpriv.
  */
 async function waitForExec(clock: Clock, main: ProcessId, dir: string): Promise<void> {
-  await pollUntil(clock, () => {
+  await waitFor(clock, START_POLLING, () => {
     const line = commandLine(main.pid);
     // The command line is briefly empty during execve. An exec that joined the process at that
     // moment wouldn't be in the container yet.
@@ -193,18 +198,6 @@ async function waitForExec(clock: Clock, main: ProcessId, dir: string): Promise<
       ? !isAlive(main)
       : !line.includes(dir) && !line.includes(`${tool("setpriv")}\0`);
   });
-}
-
-/** Polls at growing intervals, for two minutes at most. */
-export async function pollUntil(clock: Clock, isDone: () => boolean): Promise<void> {
-  const startMs = clock.monotonic();
-  for (
-    let waitedMs = 0;
-    waitedMs < START_TIMEOUT_MS && !isDone();
-    waitedMs = clock.monotonic() - startMs
-  ) {
-    await sleep(clock, Math.min(MAX_POLL_MS, 2 + waitedMs / 8));
-  }
 }
 
 /**

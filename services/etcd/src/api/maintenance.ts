@@ -1,3 +1,4 @@
+import { waitFor } from "@flotilla/base";
 import { hashKv } from "@flotilla/mvcc";
 import { decode } from "@flotilla/rpc";
 import * as rpc from "@flotilla/rpc/etcd";
@@ -109,9 +110,7 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
 }
 
 async function waitForTransfer(c: ApiContext, target: number): Promise<void> {
-  for (let waited = 0; waited < TRANSFER_TIMEOUT_MS; waited += TRANSFER_POLL_MS) {
-    if (c.replica.leaderId === target) return;
-    await new Promise<void>((resolve) => void c.clock.setTimeout(resolve, TRANSFER_POLL_MS));
-  }
-  throw rpcError("timeoutLeaderFail");
+  const polling = { timeoutMs: TRANSFER_TIMEOUT_MS, intervalMs: TRANSFER_POLL_MS };
+  const isLeader = await waitFor(c.clock, polling, () => c.replica.leaderId === target);
+  if (!isLeader) throw rpcError("timeoutLeaderFail");
 }

@@ -12,6 +12,7 @@ import {
   randomName,
   sleep,
   undefinedIfMissing,
+  waitFor,
 } from "@flotilla/base";
 import type { ApiClient, ClientConfig } from "@flotilla/client";
 import { createCsr, kubeconfigYaml } from "@flotilla/pki";
@@ -120,9 +121,23 @@ export async function requestCertificate(
   let current = await client.create(CertificateSigningRequests, request);
   deps.log.info("waiting for our certificate to be signed", { csr: current.metadata.name });
 
-  const deadlineMs = deps.clock.monotonic() + SIGNING_TIMEOUT_MS;
   let lastError = "";
-  while (!signal.aborted) {
+  const refresh = async () => {
+    try {
+      current = await client.get(CertificateSigningRequests, current.metadata.name);
+    } catch (error) {
+      // Somebody may be about to approve this request, so it outlasts an outage of the API.
+      if (isApiError(error, "NotFound", "Unauthorized", "Forbidden")) throw error;
+
+      const { message } = error as Error;
+      if (message !== lastError) deps.log.warn("could not read our CSR", { error: message });
+      lastError = message;
+    }
+  };
+
+  const polling = { timeoutMs: SIGNING_TIMEOUT_MS, intervalMs: POLL_MS, signal };
+  const certificate = await waitFor(deps.clock, polling, async ({ attempt }) => {
+    if (attempt > 0) await refresh();
     if (current.status?.certificate) {
       return Buffer.from(current.status.certificate, "base64").toString("utf8");
     }
@@ -134,23 +149,13 @@ export async function requestCertificate(
         `certificate signing request ${current.metadata.name} was denied or failed: ${denied.message ?? denied.reason}`,
       );
     }
-    if (deps.clock.monotonic() >= deadlineMs) {
-      throw new Error("certificate request was not signed: timed out waiting for the condition");
-    }
-
-    await sleep(deps.clock, POLL_MS, signal);
-    try {
-      current = await client.get(CertificateSigningRequests, current.metadata.name);
-    } catch (error) {
-      // Somebody may be about to approve this request, so it outlasts an outage of the API.
-      if (isApiError(error, "NotFound", "Unauthorized", "Forbidden")) throw error;
-
-      const { message } = error as Error;
-      if (message !== lastError) deps.log.warn("could not read our CSR", { error: message });
-      lastError = message;
-    }
+    return undefined;
+  });
+  if (signal.aborted) return undefined;
+  if (certificate === undefined) {
+    throw new Error("certificate request was not signed: timed out waiting for the condition");
   }
-  return undefined;
+  return certificate;
 }
 
 async function writeKubeconfig(

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { sleep } from "@flotilla/base";
+import { sleep, waitFor } from "@flotilla/base";
 import { formatError } from "../errors.ts";
 import { ImageGCManager, type ImageGCPolicy } from "../images/image-gc-manager.ts";
 import { describePod, isCritical, type Pod } from "../pods/pod.ts";
@@ -180,10 +180,8 @@ export class EvictionManager {
 
   private async waitForPodsCleanup(pods: readonly Pod[], signal: AbortSignal): Promise<void> {
     const { workerDeps, workers } = this.deps;
-    const deadlineMs = workerDeps.clock.monotonic() + CLEAN_UP_MS;
-    const left = () => pods.some((p) => workers.get(p.metadata.uid)?.phase.kind === "terminating");
-    while (!signal.aborted && left() && workerDeps.clock.monotonic() < deadlineMs) {
-      await sleep(workerDeps.clock, CLEAN_UP_POLL_MS, signal);
-    }
+    const isTerminating = (pod: Pod) => workers.get(pod.metadata.uid)?.phase.kind === "terminating";
+    const polling = { timeoutMs: CLEAN_UP_MS, intervalMs: CLEAN_UP_POLL_MS, signal };
+    await waitFor(workerDeps.clock, polling, () => !pods.some(isTerminating));
   }
 }

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, sleep } from "@flotilla/base";
+import { type Clock, type Logger, waitFor } from "@flotilla/base";
 import type { ShutdownStep } from "../config.ts";
 import { describePod, getGracePeriod, isStaticPod, type Pod } from "../pods/pod.ts";
 import type { PodWorkers } from "../worker/pod-workers.ts";
@@ -104,13 +104,10 @@ export class NodeShutdownManager {
         });
       }
 
-      const deadlineMs = clock.monotonic() + step.periodSeconds * 1000;
-      while (
-        inStep.some(({ phase }) => phase.kind === "terminating") &&
-        clock.monotonic() < deadlineMs
-      ) {
-        await sleep(clock, POLL_MS);
-      }
+      const polling = { timeoutMs: step.periodSeconds * 1000, intervalMs: POLL_MS };
+      await waitFor(clock, polling, () =>
+        inStep.every(({ phase }) => phase.kind !== "terminating"),
+      );
     }
   }
 }

@@ -7,7 +7,7 @@ import {
   ResourceClaims,
   type Stored,
 } from "@flotilla/api";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, waitFor } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import { getSchedulerName } from "../scheduler-name.ts";
 import { deviceId } from "./pools.ts";
@@ -69,16 +69,17 @@ async function waitForBindingConditions(
   const { name, namespace, uid } = metadata;
   const endMs =
     (Date.parse(status?.allocation?.allocationTimestamp ?? "") || clock.now()) + BINDING_TIMEOUT_MS;
-  for (;;) {
+  const polling = { timeoutMs: endMs - clock.now(), intervalMs: POLL_INTERVAL_MS, signal };
+  const isDone = await waitFor(clock, polling, async () => {
     const claim = await client.get(ResourceClaims, name, { namespace });
     if (claim.metadata.uid !== uid || !isUsedBy(claim, pod)) {
       throw new Error(`claim ${name} is no longer reserved for the pod`);
     }
-    if (isPrepared(claim)) return;
-    if (clock.now() >= endMs) throw new Error(`device binding timeout: claim=${name}`);
-    await sleep(clock, POLL_INTERVAL_MS, signal);
-    signal.throwIfAborted();
-  }
+    return isPrepared(claim);
+  });
+  if (isDone) return;
+  signal.throwIfAborted();
+  throw new Error(`device binding timeout: claim=${name}`);
 }
 
 export const isUsedBy = ({ status }: ResourceClaim, pod: Pod): boolean =>

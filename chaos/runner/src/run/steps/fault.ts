@@ -1,4 +1,4 @@
-import { sleep } from "@flotilla/base";
+import { sleep, waitFor } from "@flotilla/base";
 import type { Template } from "@flotilla/chaos-experiment";
 import {
   durationToMs,
@@ -88,20 +88,25 @@ export async function searchTargets<T>(
   isDown: (target: T) => boolean = () => false,
 ): Promise<T[]> {
   const isAfterFault = hasInjected();
-  const endMs = clock.monotonic() + (isAfterFault ? SEARCH_AFTER_FAULT_MS : SEARCH_MS);
+  const timeoutMs = isAfterFault ? SEARCH_AFTER_FAULT_MS : SEARCH_MS;
 
-  for (; ; await sleep(clock, SEARCH_INTERVAL_MS, signal)) {
+  let targets: T[] = [];
+  let failure: NoTargetError | undefined;
+  const polling = { timeoutMs, intervalMs: SEARCH_INTERVAL_MS, signal };
+  const isFound = await waitFor(clock, polling, async () => {
     try {
-      const targets = choose(await context(roles, signal));
+      targets = choose(await context(roles, signal));
+      failure = undefined;
       const mayRestart = isAfterFault && targets.some(isDown);
-      if (!mayRestart || clock.monotonic() > endMs) return targets;
-      if (signal.aborted) return [];
+      return !mayRestart;
     } catch (error) {
-      if (!(error instanceof NoTargetError) || signal.aborted || clock.monotonic() > endMs) {
-        throw error;
-      }
+      if (!(error instanceof NoTargetError)) throw error;
+      failure = error;
+      return false;
     }
-  }
+  });
+  if (failure) throw failure;
+  return !isFound && signal.aborted ? [] : targets;
 }
 
 interface InjectedFault {

@@ -1,5 +1,5 @@
 import { isNotFound, type Pod, Pods } from "@flotilla/api";
-import { assert, errorMessage, sleep } from "@flotilla/base";
+import { assert, errorMessage, retry, waitFor } from "@flotilla/base";
 import type { Template } from "@flotilla/chaos-experiment";
 import { holds, taskPodSpec } from "@flotilla/chaos-experiment";
 import { boundedOutput, withLastLine } from "../../watch/output.ts";
@@ -92,9 +92,9 @@ async function waitForTask(
   { requests, clock, signal }: StepDeps,
 ): Promise<TaskOutcome> {
   let lastSeen = "its pod was just created";
-  const startByMs = clock.monotonic() + startMinutes * 60_000;
 
-  for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {
+  const polling = { intervalMs: POLL_INTERVAL_MS, signal };
+  const outcome = await waitFor<TaskOutcome>(clock, polling, async ({ waitedMs }) => {
     try {
       const pod = await requests.api.get(Pods, name, { namespace: NAMESPACE });
       const { containerStatuses, phase, message, reason } = pod.status ?? {};
@@ -108,7 +108,7 @@ async function waitForTask(
       }
 
       lastSeen = phase === "Running" ? "it was still running" : unreadyPod(pod);
-      if ((phase ?? "Pending") === "Pending" && clock.monotonic() > startByMs) {
+      if ((phase ?? "Pending") === "Pending" && waitedMs > startMinutes * 60_000) {
         return {
           state: "lost",
           why: `its pod did not start within ${startMinutes} minutes: ${lastSeen}`,
@@ -118,8 +118,9 @@ async function waitForTask(
       if (isNotFound(error)) return { state: "lost", why: "its pod was deleted" };
       lastSeen = errorMessage(error);
     }
-  }
-  return { state: "stopped", lastSeen };
+    return undefined;
+  });
+  return outcome ?? { state: "stopped", lastSeen };
 }
 
 async function readLog(
@@ -128,15 +129,15 @@ async function readLog(
   deps: StepDeps,
 ): Promise<{ stdout: string } | { error: string }> {
   const { requests, clock, signal } = deps;
-  for (
-    const endMs = clock.monotonic() + LOG_TIMEOUT_MS;
-    ;
-    await sleep(clock, POLL_INTERVAL_MS, signal)
-  ) {
-    try {
-      return { stdout: (await requests.readLog(NAMESPACE, pod, container)).trim() };
-    } catch (error) {
-      if (signal.aborted || clock.monotonic() > endMs) return { error: errorMessage(error) };
-    }
+  const options = {
+    timeoutMs: LOG_TIMEOUT_MS,
+    intervalMs: POLL_INTERVAL_MS,
+    isRetriable: () => !signal.aborted,
+  };
+  try {
+    const log = await retry(clock, options, () => requests.readLog(NAMESPACE, pod, container));
+    return { stdout: log.trim() };
+  } catch (error) {
+    return { error: errorMessage(error) };
   }
 }

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { type Clock, type Logger, sleep } from "@flotilla/base";
+import { type Clock, type Logger, waitFor } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import {
   isAlive,
@@ -37,19 +37,18 @@ export const nodeNames = (layout: Layout): string[] => entriesIn(join(layout.sta
  * @throws Error if one survives
  */
 export async function killAll(clock: Clock, find: () => ProcessId[]): Promise<void> {
-  const deadlineMs = clock.monotonic() + EXIT_TIMEOUT_MS;
-  const findOthers = () => find().filter((id) => id.pid !== process.pid && isAlive(id));
-  for (let found = findOthers(); found.length > 0; found = findOthers()) {
-    for (const id of found) signal(id, "SIGKILL");
-    do {
-      if (clock.monotonic() > deadlineMs) {
-        throw new Error(
-          `these processes can't be killed: ${found.map(({ pid }) => pid).join(", ")}`,
-        );
-      }
-      await sleep(clock, POLL_INTERVAL_MS);
-      found = found.filter(isAlive);
-    } while (found.length > 0);
+  let alive: ProcessId[] = [];
+  const polling = { timeoutMs: EXIT_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS };
+  const areGone = await waitFor(clock, polling, () => {
+    alive = alive.filter(isAlive);
+    if (alive.length > 0) return false;
+
+    alive = find().filter((id) => id.pid !== process.pid && isAlive(id));
+    for (const id of alive) signal(id, "SIGKILL");
+    return alive.length === 0;
+  });
+  if (!areGone) {
+    throw new Error(`these processes can't be killed: ${alive.map(({ pid }) => pid).join(", ")}`);
   }
 }
 

@@ -1,5 +1,5 @@
 /** Ends the start of a Compose cluster early if it can't succeed. */
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, waitFor } from "@flotilla/base";
 import {
   type ClusterSpec,
   type Layout,
@@ -23,22 +23,21 @@ export async function waitForControlPlaneContainers(
   spec: ClusterSpec,
   clock: Clock,
 ): Promise<void> {
-  const deadlineMs = clock.monotonic() + CONTAINER_TIMEOUT_MS;
   const names = listCreatedAs(spec, "control-plane").map(({ name }) => name);
 
-  for (;;) {
+  let missing = names;
+  const polling = { timeoutMs: CONTAINER_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS };
+  await waitFor(clock, polling, async () => {
     const isPresent = await Promise.all(
       names.map((name) => acceptsConnections(layout.agentSocket(name))),
     );
-    const missing = names.filter((_, index) => !isPresent[index]);
-    if (missing.length === 0) return;
-
-    if (clock.monotonic() >= deadlineMs) {
-      throw new Error(
-        `FLOTILLA_CONTROL_PLANES is ${names.length}, but no container runs for ${missing.join(", ")}. Each control plane node needs a running service of its name in docker-compose.yml`,
-      );
-    }
-    await sleep(clock, POLL_INTERVAL_MS);
+    missing = names.filter((_, index) => !isPresent[index]);
+    return missing.length === 0;
+  });
+  if (missing.length > 0) {
+    throw new Error(
+      `FLOTILLA_CONTROL_PLANES is ${names.length}, but no container runs for ${missing.join(", ")}. Each control plane node needs a running service of its name in docker-compose.yml`,
+    );
   }
 }
 

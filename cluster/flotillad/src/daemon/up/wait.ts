@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { isApiError, isConditionTrue, type Node as KubeNode, Nodes } from "@flotilla/api";
 import { REAL_NODES } from "@flotilla/api/hollow.ts";
-import { type Clock, getIpFamily, joinHostPort, sleep } from "@flotilla/base";
+import { type Clock, getIpFamily, joinHostPort, waitFor } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
@@ -29,7 +29,7 @@ export class StartupAbortedError extends Error {
 }
 
 /**
- * Polls `attempt` until it returns a value.
+ * Calls `waitFor` for a step of a startup, where an attempt that throws only means "not yet".
  * @throws Error at the deadline, with the last attempt's error
  */
 export async function pollUntil<T>(
@@ -41,17 +41,18 @@ export async function pollUntil<T>(
   checkAbort: () => Promise<void> = async () => {},
 ): Promise<T> {
   let why = "no response";
-  for (;;) {
+  const timeoutMs = deadlineMs - clock.monotonic();
+  const result = await waitFor<T>(clock, { timeoutMs, intervalMs }, async () => {
     await checkAbort();
     try {
-      const result = await attempt();
-      if (result !== undefined) return result;
+      return await attempt();
     } catch (error) {
       why = (error as Error).message;
+      return undefined;
     }
-    if (clock.monotonic() >= deadlineMs) throw new Error(`timed out; last error: ${why}`);
-    await sleep(clock, intervalMs);
-  }
+  });
+  if (result === undefined) throw new Error(`timed out; last error: ${why}`);
+  return result;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { sleep, withTimeout } from "@flotilla/base";
+import { waitFor, withTimeout } from "@flotilla/base";
 import type { Bound, Check, Drill, Fixture } from "@flotilla/exercises/drills";
 import type { ScriptResult } from "../../labs/core.ts";
 import type { DrillEnvironment } from "./environment.ts";
@@ -98,16 +98,12 @@ export class DrillScripts {
   ): Promise<Outcome> {
     const { clock } = this.env.lab.deps;
     const startMs = clock.monotonic();
-    for (let attempts = 1; ; attempts++) {
+    const intervalMs = (waitedMs: number) =>
+      Math.min(Math.max(waitedMs / 8, MIN_INTERVAL_MS), MAX_INTERVAL_MS);
+    return waitFor(clock, { intervalMs }, async ({ attempt }) => {
       const outcome = await this.attempt(owner, check.run);
-      const waitedMs = clock.monotonic() - startMs;
-      if (
-        outcome.passed === (expected === "passes") ||
-        (waitedMs >= timeoutMs && attempts >= minAttempts)
-      ) {
-        return outcome;
-      }
-      await sleep(clock, Math.min(Math.max(waitedMs / 8, MIN_INTERVAL_MS), MAX_INTERVAL_MS));
-    }
+      const isLast = clock.monotonic() - startMs >= timeoutMs && attempt + 1 >= minAttempts;
+      return outcome.passed === (expected === "passes") || isLast ? outcome : undefined;
+    });
   }
 }

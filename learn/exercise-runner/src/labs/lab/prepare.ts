@@ -8,7 +8,7 @@ import {
   Pods,
   ServiceAccounts,
 } from "@flotilla/api";
-import { retry, sleep, uuid } from "@flotilla/base";
+import { retry, uuid, waitFor } from "@flotilla/base";
 import { replay, valuesFor } from "@flotilla/exercises/labs";
 import { LabError } from "../errors.ts";
 import type { Archive } from "../record/archive.ts";
@@ -192,12 +192,10 @@ export async function removeNamespace(
   await ifFound(() => api.deleteCollection(Pods, { namespace: name, gracePeriodSeconds: 0 }));
   await ifFound(() => api.deleteCollection(PersistentVolumeClaims, { namespace: name }));
 
-  const endMs = deps.clock.monotonic() + TIMEOUT_MS;
-  while (wait && (await ifFound(() => api.get(Namespaces, name)))) {
-    if (deps.clock.monotonic() > endMs) {
-      throw new LabError((messages) => messages.namespaceStuck(name));
-    }
-    await sleep(deps.clock, POLL_INTERVAL_MS);
+  const isGone = async () => !(await ifFound(() => api.get(Namespaces, name)));
+  const polling = { timeoutMs: TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS };
+  if (wait && !(await waitFor(deps.clock, polling, isGone))) {
+    throw new LabError((messages) => messages.namespaceStuck(name));
   }
   return "removed";
 }

@@ -1,5 +1,5 @@
 import { createMergePatch } from "@flotilla/api/patch/merge-patch.ts";
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, waitFor } from "@flotilla/base";
 import { COMPONENTS } from "@flotilla/cluster-spec";
 import type { ComponentFlag } from "@flotilla/rpc/control";
 import type { Control } from "./control.ts";
@@ -24,13 +24,15 @@ export async function restore(control: Control, clock: Clock): Promise<void> {
     }),
     ...paused.map((target) => control.resume(target).catch(() => {})), // the component may have exited, or resumed with its node
   ]);
-  const endMs = clock.monotonic() + TIMEOUT_MS;
-  while (clock.monotonic() < endMs) {
+
+  const polling = { timeoutMs: TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS };
+  const hasRecovered = await waitFor(clock, polling, async () => {
     const status = await control.status();
-    if ([...status.nodes, ...status.components].every(({ state }) => state === "running")) return;
-    await sleep(clock, POLL_INTERVAL_MS);
+    return [...status.nodes, ...status.components].every(({ state }) => state === "running");
+  });
+  if (!hasRecovered) {
+    throw new Error("some cluster components have not recovered; see: flotilla status");
   }
-  throw new Error("some cluster components have not recovered; see: flotilla status");
 }
 
 /** Reverts component flags to their values before the lab. */

@@ -1,4 +1,4 @@
-import { allCaptures, type Clock, sleep } from "@flotilla/base";
+import { allCaptures, type Clock, sleep, waitFor } from "@flotilla/base";
 import {
   fill,
   getCorrectAnswer,
@@ -118,15 +118,15 @@ async function findFalseClaims(
 
   const problems: string[] = [];
   for (const { says, run } of claims) {
-    const endMs = clock.monotonic() + CLAIM_TIMEOUT_MS;
-    let result = await scripts.run(run, signal);
-    while (result.code !== 0 && clock.monotonic() < endMs) {
-      await sleep(clock, CLAIM_INTERVAL_MS, signal);
-      result = await scripts.run(run, signal);
-    }
-    if (result.code === 0) continue;
+    let output = "";
+    const polling = { timeoutMs: CLAIM_TIMEOUT_MS, intervalMs: CLAIM_INTERVAL_MS, signal };
+    const holds = await waitFor(clock, polling, async () => {
+      const result = await scripts.run(run, signal);
+      output = `${result.output}${result.errors}`;
+      return result.code === 0;
+    });
+    if (holds) continue;
 
-    const output = `${result.output}${result.errors}`;
     problems.push(
       `the claim "${says}" is false, with ${JSON.stringify(recorded)}\n${output}`.trim(),
     );
@@ -143,10 +143,8 @@ async function waitForFirstPoll(
   clock: Clock,
   signal: AbortSignal,
 ): Promise<void> {
-  const endMs = clock.now() + FIRST_POLL_TIMEOUT_MS;
-  while (!tracker.hasStarted && clock.now() < endMs && !signal.aborted) {
-    await sleep(clock, POLL_INTERVAL_MS, signal);
-  }
+  const polling = { timeoutMs: FIRST_POLL_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, signal };
+  await waitFor(clock, polling, () => tracker.hasStarted);
 }
 
 /** Lets solutions answer questions without spawning the CLI. */

@@ -1,5 +1,5 @@
 import { isApiError, isNotFound, type Pod } from "@flotilla/api";
-import { sleep } from "@flotilla/base";
+import { sleep, waitFor } from "@flotilla/base";
 import { type Call, command } from "../../command.ts";
 import {
   AggregateCommandError,
@@ -137,13 +137,12 @@ async function remove(call: DrainCall, pod: Pod, remainingMs: () => number): Pro
       .catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
     return now?.metadata.uid !== uid;
   };
-  while (!(await isDeleted())) {
-    if (remainingMs() <= 0) {
-      throw new CommandError(
-        `error when waiting for pod ${JSON.stringify(name)} in namespace ${JSON.stringify(namespace)} to terminate: global timeout reached: ${flags.timeout / 1000}s`,
-      );
-    }
-    await sleep(env.clock, POLL_MS, env.signal);
+  const polling = { timeoutMs: remainingMs(), intervalMs: POLL_MS, signal: env.signal };
+  if (!(await waitFor(env.clock, polling, isDeleted))) {
+    env.signal.throwIfAborted();
+    throw new CommandError(
+      `error when waiting for pod ${JSON.stringify(name)} in namespace ${JSON.stringify(namespace)} to terminate: global timeout reached: ${flags.timeout / 1000}s`,
+    );
   }
 
   (await createReporter(call))(
