@@ -1,6 +1,10 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { deleteOldest } from "@flotilla/base";
+import apacheMd5 from "apache-md5";
 import { compare } from "bcryptjs";
+
+// The package's types declare a default export, but the module itself is the function.
+const md5Crypt = apacheMd5 as unknown as typeof apacheMd5.default;
 
 /**
  * Number of verified passwords to cache, because a slow hash would otherwise be computed for each
@@ -46,8 +50,10 @@ export const isSupportedHash = (hash: string): boolean => SUPPORTED.test(hash);
 
 async function matchesHash(password: string, hash: string): Promise<boolean> {
   if (/^\$2[aby]\$/.test(hash)) return compare(password, hash);
-  const [, scheme, salt] = /^\$(apr1|1)\$([^$]*)\$/.exec(hash) ?? [];
-  if (salt !== undefined) return equal(md5Crypt(password, salt, `$${scheme}$`), hash);
+  if (/^\$(apr1|1)\$[^$]{0,8}\$/.test(hash)) {
+    // The library hashes one byte per character, so it gets the password's UTF-8 bytes.
+    return equal(md5Crypt(Buffer.from(password).toString("latin1"), hash), hash);
+  }
   if (hash.startsWith("{SHA}")) {
     return equal(`{SHA}${createHash("sha1").update(password).digest("base64")}`, hash);
   }
@@ -58,44 +64,4 @@ function equal(a: string, b: string): boolean {
   const left = Buffer.from(a);
   const right = Buffer.from(b);
   return left.length === right.length && timingSafeEqual(left, right);
-}
-
-const ALPHABET = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-const ROUNDS = 1000;
-
-/**
- * The hash that `htpasswd` and `openssl passwd -apr1` make by default: a thousand rounds of MD5
- * over password and salt.
- */
-export function md5Crypt(password: string, fullSalt: string, magic: string): string {
-  const salt = fullSalt.slice(0, 8);
-  const secret = Buffer.from(password);
-  const md5 = (...parts: (string | Uint8Array)[]) =>
-    parts.reduce((hash, part) => hash.update(part), createHash("md5")).digest();
-
-  const inner = md5(secret, salt, secret);
-  const parts: (string | Uint8Array)[] = [secret, magic, salt];
-  for (let left = secret.length; left > 0; left -= 16) {
-    parts.push(inner.subarray(0, Math.min(16, left)));
-  }
-  for (let bits = secret.length; bits > 0; bits >>= 1) {
-    parts.push(bits & 1 ? Buffer.of(0) : secret.subarray(0, 1));
-  }
-
-  let sum = md5(...parts);
-  for (let round = 0; round < ROUNDS; round++) {
-    const odd = round % 2 === 1;
-    const middle = [round % 3 ? salt : "", round % 7 ? secret : ""];
-    sum = md5(odd ? secret : sum, ...middle, odd ? sum : secret);
-  }
-
-  // The bytes are written in this order, three at a time as four characters.
-  const groups = [0, 1, 2, 3, 4].map(
-    (i) =>
-      (sum.readUInt8(i) << 16) | (sum.readUInt8(i + 6) << 8) | sum.readUInt8(i === 4 ? 5 : i + 12),
-  );
-  const encode = (value: number, length: number) =>
-    Array.from({ length }, (_, i) => ALPHABET[(value >> (6 * i)) & 63]).join("");
-  const text = groups.map((group) => encode(group, 4)).join("");
-  return `${magic}${salt}$${text}${encode(sum.readUInt8(11), 2)}`;
 }
