@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
-import { adaptTestCluster, filesContract, shellContract } from "./contract.ts";
+import { adaptTestCluster, createCommands, filesContract, shellContract } from "./contract.ts";
 
 const cluster = new TestCluster("smoke-nodes");
 
@@ -33,6 +33,6 @@ test("the administrator's permissions can be revoked, and super-admin.conf resto
 
   const kubectl = "kubectl --kubeconfig=/etc/kubernetes/super-admin.conf";
   const repair = `create clusterrolebinding ${group} --clusterrole=cluster-admin --group=${group}`;
-  await cluster.flotilla(["ssh", "cp1", `${kubectl} ${repair}`]);
+  await createCommands(adaptTestCluster(cluster)).flotilla("ssh", "cp1", `${kubectl} ${repair}`);
   await eventually("the new binding", canListNodes);
 });
