@@ -20,7 +20,7 @@ share_workspace() {
 # The CLI and the dashboard both look for reports in .reports.
 share_reports() {
   reports=$FLOTILLA_HOME/.reports
-  [ -L "$reports" ] || ln -sT "$WORKSPACE/reports" "$reports"
+  [ -L "$reports" ] || [ -e "$reports" ] || ln -s "$WORKSPACE/reports" "$reports"
 }
 
 # Whether a path is free, or is a kubeconfig with nothing but this project's context.
