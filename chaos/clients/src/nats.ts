@@ -84,7 +84,9 @@ async function readAll({ streams }: JetStreamManager, stream: string): Promise<n
     const messages = await Promise.all(
       Array.from({ length }, (_, i) => streams.getMessage(stream, { seq: from + i })),
     );
-    values.push(...messages.flatMap((message) => (message ? [toInteger(message.string())] : [])));
+    values.push(
+      ...messages.filter((message) => !!message).map((message) => toInteger(message.string())),
+    );
   }
   return values;
 }

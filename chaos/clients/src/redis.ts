@@ -148,7 +148,7 @@ async function requireAgreement(
     [seed, ...others].map((address) => query(address, "GET-MASTER-ADDR-BY-NAME")),
   );
   const primaries = new Set(
-    replies.flatMap((reply) => (reply.status === "fulfilled" ? [String(reply.value)] : [])),
+    replies.filter((result) => result.status === "fulfilled").map(({ value }) => String(value)),
   );
   if (primaries.size > 1) {
     throw new Error(`the Sentinels name different primaries: ${[...primaries].join(" and ")}`);

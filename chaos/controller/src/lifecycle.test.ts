@@ -45,9 +45,9 @@ test("the status records what was done to each target", () => {
   const injected = recordAttempt(newRecord("default/web"), "Apply", "paused", false, CREATED_MS);
   const failed = recordAttempt(newRecord("default/db"), "Apply", "no response", true, CREATED_MS);
   const conditions = (records: Parameters<typeof buildChaosStatus>[1]) =>
-    buildChaosStatus({ phase: "Run" }, records).conditions.flatMap(({ type, status }) =>
-      status === "True" ? [type] : [],
-    );
+    buildChaosStatus({ phase: "Run" }, records)
+      .conditions.filter(({ status }) => status === "True")
+      .map(({ type }) => type);
   assert.deepEqual(conditions([injected]), ["Selected", "AllInjected"]);
   assert.deepEqual(conditions([injected, failed]), ["Selected"]);
   assert.deepEqual(conditions([recordAttempt(injected, "Recover", "resumed", false, CREATED_MS)]), [

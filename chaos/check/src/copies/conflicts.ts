@@ -16,7 +16,7 @@ const listContainers = ({ containers = [], initContainers = [] }: Partial<PodSpe
 ];
 
 const listSharedVolumes = ({ volumes = [] }: Partial<PodSpec>): string[] =>
-  volumes.flatMap((volume) => (SHARED_VOLUMES.some((type) => type in volume) ? volume.name : []));
+  volumes.filter((volume) => SHARED_VOLUMES.some((type) => type in volume)).map(({ name }) => name);
 
 function writesSharedStorage(object: KubeObject): boolean {
   const pod = findPodSpec(object);

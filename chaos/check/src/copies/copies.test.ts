@@ -47,7 +47,8 @@ async function deploy(objects: KubeObject[], prepare: (api: FakeApiClient) => vo
   assert.ok(error instanceof NotReadyError);
   const names = () =>
     [...api.all(Namespaces), ...api.all(ClusterRoles)]
-      .flatMap(({ metadata }) => (metadata.deletionTimestamp ? [] : metadata.name))
+      .filter(({ metadata }) => !metadata.deletionTimestamp)
+      .map(({ metadata }) => metadata.name)
       .sort();
   const remove = () => Promise.all([copies.remove(error.placement), clock.advanceAsync(100_000)]);
   return { remove, names };

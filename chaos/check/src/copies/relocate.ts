@@ -22,7 +22,11 @@ const DATA_FIELDS = ["data", "stringData"];
 
 /** The namespaces that the objects are in. */
 export const listNamespaces = (objects: readonly KubeObject[]): string[] => [
-  ...new Set(objects.flatMap(({ metadata }) => metadata.namespace ?? [])),
+  ...new Set(
+    objects
+      .map(({ metadata }) => metadata.namespace)
+      .filter((namespace) => namespace !== undefined),
+  ),
 ];
 
 export const describeObject = ({ kind, metadata }: KubeObject): string =>
@@ -30,9 +34,9 @@ export const describeObject = ({ kind, metadata }: KubeObject): string =>
 
 /** Returns a function that leads the addresses of Services in a text to the copy. */
 function createRewriter(objects: readonly KubeObject[], placement: Placement) {
-  const services = objects.flatMap(({ kind, metadata }) =>
-    kind === "Service" ? `${metadata.name}.${metadata.namespace}` : [],
-  );
+  const services = objects
+    .filter(({ kind }) => kind === "Service")
+    .map(({ metadata }) => `${metadata.name}.${metadata.namespace}`);
   const namespaces = [...placement.namespaces.keys()].map((name) => name.replace(/\W/g, "\\$&"));
   // It finds "db.shop" in "db-0.db.shop.svc:5432" and "db.shop:5432", but not in "db.shop.test".
   const pattern = new RegExp(

@@ -1,12 +1,12 @@
 // Operations that can't complete.
-import { defineDiagnosis } from "./diagnosis.ts";
+import { defineDiagnosis, explainEach } from "./diagnosis.ts";
 import { addReplica, allowOneEviction, isReplicable } from "./patches.ts";
 
 export const budgetBlocksDrain = defineDiagnosis({
   name: "budget-blocks-drain",
   explain: ({ blocked, workloads }) =>
-    blocked.flatMap(({ reason: text, blocked: { budget } = {} }) => {
-      if (!budget) return [];
+    explainEach(blocked, ({ reason: text, blocked: { budget } = {} }) => {
+      if (!budget) return undefined;
       const workload = workloads.find(({ budget: own }) => {
         return own?.metadata.name === budget.name && own.metadata.namespace === budget.namespace;
       });

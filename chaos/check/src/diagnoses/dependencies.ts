@@ -3,7 +3,7 @@ import type { Probe } from "@flotilla/api";
 import { listContainers } from "../model/application.ts";
 import type { PodRecord } from "../model/records.ts";
 import { removesDependency } from "../model/scenario.ts";
-import { defineDiagnosis, type Evidence, type ObservedWorkload } from "./diagnosis.ts";
+import { defineDiagnosis, type Evidence, explainEach, type ObservedWorkload } from "./diagnosis.ts";
 import {
   findTarget,
   formatSeconds,
@@ -36,10 +36,10 @@ const findProbePort = (probe: Probe | undefined) =>
 export const livenessChecksDependency = defineDiagnosis({
   name: "liveness-checks-dependency",
   explain: (evidence, failures) =>
-    listBystanders(evidence).flatMap((workload) => {
+    explainEach(listBystanders(evidence), (workload) => {
       const kills = workload.pods.flatMap((pod) => listLivenessKills(evidence, pod));
       const [first] = kills.sort((a, b) => a.atMs - b.atMs);
-      if (!first) return [];
+      if (!first) return undefined;
 
       const container = listContainers(workload).find(({ name }) => name === first.container);
       const port = findProbePort(container?.livenessProbe) ?? container?.ports?.[0]?.containerPort;
@@ -59,12 +59,12 @@ export const livenessChecksDependency = defineDiagnosis({
 export const exitsWithoutDependency = defineDiagnosis({
   name: "exits-without-dependency",
   explain: (evidence, failures) =>
-    listBystanders(evidence).flatMap(({ id, pods }) => {
+    explainEach(listBystanders(evidence), ({ id, pods }) => {
       const [first] = pods
         .filter((pod) => !pod.termination && listLivenessKills(evidence, pod).length === 0)
         .flatMap(({ name, exits }) => exits.map((exit) => ({ ...exit, name })))
         .filter(({ atMs }) => atMs >= evidence.startMs);
-      if (!first) return [];
+      if (!first) return undefined;
 
       const how =
         first.reason === "OOMKilled" ? "ran out of memory" : `exited with ${first.exitCode}`;
@@ -87,7 +87,9 @@ export const noReconnection = defineDiagnosis({
     return workloads.flatMap((callee) => {
       const readyMs = Math.min(
         ...callee.pods
-          .flatMap((pod) => (isReadyAt(pod, endMs) ? pod.readyPeriods.slice(-1) : []))
+          .filter((pod) => isReadyAt(pod, endMs))
+          .map(({ readyPeriods }) => readyPeriods.at(-1))
+          .filter((period) => period !== undefined)
           .map(({ fromMs }) => fromMs),
       );
       if (readyMs === Infinity) return [];
@@ -100,12 +102,12 @@ export const noReconnection = defineDiagnosis({
           .map(({ end, isAccepted, startMs }) => (isAccepted ? (end?.atMs ?? Infinity) : startMs))
           .reduce((a, b) => Math.max(a, b), -Infinity);
         const isSilent = lostMs >= startMs && lostMs < (Math.max(readyMs, startMs) + endMs) / 2;
-        return isSilent && !pod.termination ? [{ pod, lostMs }] : [];
+        return isSilent && !pod.termination ? { pod, lostMs } : undefined;
       };
 
-      return listCallers(evidence, callee.id).flatMap((caller) => {
-        const [loss] = caller.pods.flatMap(findLoss);
-        if (!loss) return [];
+      return explainEach(listCallers(evidence, callee.id), (caller) => {
+        const loss = caller.pods.map(findLoss).find((each) => each !== undefined);
+        if (!loss) return undefined;
         return {
           workload: caller.id,
           failures: failures.filter(({ endMs }) => endMs >= loss.lostMs),

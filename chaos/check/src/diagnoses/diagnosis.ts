@@ -63,3 +63,11 @@ export interface Diagnosis<Name extends string = string> {
 }
 
 export const defineDiagnosis = <const Name extends string>(diagnosis: Diagnosis<Name>) => diagnosis;
+
+/** Collects the explanations of several candidates. `explain` returns undefined for a sound one. */
+export function explainEach<T>(
+  candidates: readonly T[],
+  explain: (candidate: T) => Explanation | undefined,
+): Explanation[] {
+  return candidates.map(explain).filter((explanation) => explanation !== undefined);
+}

@@ -50,7 +50,8 @@ export function matchAttempts(
   connections: readonly ConnectionRecord[],
 ): Match[] {
   let last: Match | undefined;
-  return failures.flatMap((failure) => {
+  const matches: Match[] = [];
+  for (const failure of failures) {
     const { startMs, endMs } = failure;
     const own = connections.find(
       (each) => startMs - TOLERANCE_MS <= each.startMs && each.startMs <= endMs + TOLERANCE_MS,
@@ -58,8 +59,9 @@ export function matchAttempts(
     if (own) last = { failure, connection: own };
 
     const isWithLast = last && Math.abs(last.failure.endMs - endMs) <= TOLERANCE_MS;
-    return last && isWithLast ? { failure, connection: last.connection } : [];
-  });
+    if (last && isWithLast) matches.push({ failure, connection: last.connection });
+  }
+  return matches;
 }
 
 /** Pairs the requests with the connections that a pod has closed when they failed. */
@@ -68,12 +70,14 @@ export function matchClosures(
   connections: readonly ConnectionRecord[],
 ): Match[] {
   const closed = connections.filter(({ end }) => end && end.how !== "closedByClient");
-  return failures.flatMap((failure) => {
+  const matches: Match[] = [];
+  for (const failure of failures) {
     const connection = closed.find(
       ({ end }) => Math.abs((end?.atMs ?? Infinity) - failure.endMs) <= TOLERANCE_MS,
     );
-    return connection && !isTimeout(failure) ? { failure, connection } : [];
-  });
+    if (connection && !isTimeout(failure)) matches.push({ failure, connection });
+  }
+  return matches;
 }
 
 export const isTimeout = ({ error }: Sample): boolean =>

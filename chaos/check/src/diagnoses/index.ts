@@ -63,8 +63,8 @@ const DIAGNOSES = [
 export type CauseName = (typeof DIAGNOSES)[number]["name"];
 
 /** The causes that are reported as findings. */
-export const FINDING_NAMES = DIAGNOSES.flatMap(({ name, isUnavoidable }) =>
-  isUnavoidable ? [] : name,
+export const FINDING_NAMES = DIAGNOSES.filter(({ isUnavoidable }) => !isUnavoidable).map(
+  ({ name }) => name,
 );
 
 export interface Cause extends Explanation {

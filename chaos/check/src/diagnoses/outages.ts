@@ -6,6 +6,7 @@ import {
   defineDiagnosis,
   type Evidence,
   type Explanation,
+  explainEach,
   type ObservedWorkload,
 } from "./diagnosis.ts";
 import {
@@ -74,21 +75,23 @@ function explainOutages(
   const { workloads, reached, scenario } = evidence;
   const hit = workloads.filter(({ id }) => reached.includes(id) && id === (scenario.target ?? id));
 
-  return hit.flatMap((workload) => {
-    const gaps = listGaps(evidence, workload).flatMap(({ fromMs, toMs }) => {
+  return explainEach(hit, (workload) => {
+    const gaps: { failures: Sample[]; durationMs: number }[] = [];
+    for (const { fromMs, toMs } of listGaps(evidence, workload)) {
       const failures = selectOverlapping(all, { fromMs, toMs: toMs + PROXY_SYNC_MS });
       const hasLasted = failures.some(({ endMs }) => endMs >= toMs - PROXY_SYNC_MS);
       // A pod that is ready may not listen yet, and kube-proxy has to add it.
       const lastMs = Math.max(toMs, failures.at(-1)?.startMs ?? toMs);
-      return hasLasted ? { failures, durationMs: lastMs - fromMs } : [];
-    });
-    if (gaps.length === 0) return [];
+      if (hasLasted) gaps.push({ failures, durationMs: lastMs - fromMs });
+    }
+
+    if (gaps.length === 0) return undefined;
 
     const failures = [...new Set(gaps.flatMap((gap) => gap.failures))];
     const totalMs = gaps.reduce((sum, { durationMs }) => sum + durationMs, 0);
     const text = `${workload.id} was unavailable for ${formatSeconds(totalMs)}`;
     const explanation = explain({ workload, failures, text });
-    return explanation ? { workload: workload.id, failures, ...explanation } : [];
+    return explanation ? { workload: workload.id, failures, ...explanation } : undefined;
   });
 }
 

@@ -13,6 +13,7 @@ import {
   defineDiagnosis,
   type Evidence,
   type Explanation,
+  explainEach,
   type ObservedWorkload,
 } from "./diagnosis.ts";
 import {
@@ -65,21 +66,23 @@ function listKills({ scenario, startMs }: Evidence, workload: ObservedWorkload):
     const { sinceMs = 0, gracePeriodMs = 0, portClosedMs = Infinity } = pod.termination ?? {};
     if (sinceMs < startMs) return [];
 
-    return pod.exits.flatMap(({ container, exitCode, reason, finishedMs, atMs: seenMs }) => {
-      const deadlineMs = sinceMs + gracePeriodMs;
-      const isLate = seenMs >= deadlineMs - STATUS_RESOLUTION_MS;
-      if (exitCode !== KILLED || reason === "OOMKilled" || !isLate) return [];
+    return pod.exits
+      .map(({ container, exitCode, reason, finishedMs, atMs: seenMs }) => {
+        const deadlineMs = sinceMs + gracePeriodMs;
+        const isLate = seenMs >= deadlineMs - STATUS_RESOLUTION_MS;
+        if (exitCode !== KILLED || reason === "OOMKilled" || !isLate) return undefined;
 
-      const containers = listContainers(workload);
-      const spec = containers.find(({ name }) => name === container);
-      const serves = workload.services.length > 0 && (containers.length === 1 || spec?.ports);
-      const atMs = Math.max(deadlineMs, finishedMs);
-      const kill = (reason: Kill["reason"]): Kill => ({ pod, container, reason, atMs });
+        const containers = listContainers(workload);
+        const spec = containers.find(({ name }) => name === container);
+        const serves = workload.services.length > 0 && (containers.length === 1 || spec?.ports);
+        const atMs = Math.max(deadlineMs, finishedMs);
+        const kill = (reason: Kill["reason"]): Kill => ({ pod, container, reason, atMs });
 
-      if (1000 * getPreStopSeconds(spec) >= gracePeriodMs) return kill("preStopTooLong");
-      if (!serves) return kill("unknown");
-      return kill(portClosedMs < atMs - TOLERANCE_MS ? "wasDraining" : "keptListening");
-    });
+        if (1000 * getPreStopSeconds(spec) >= gracePeriodMs) return kill("preStopTooLong");
+        if (!serves) return kill("unknown");
+        return kill(portClosedMs < atMs - TOLERANCE_MS ? "wasDraining" : "keptListening");
+      })
+      .filter((kill) => kill !== undefined);
   });
 }
 
@@ -89,10 +92,10 @@ function explainKills(
   reasons: readonly Kill["reason"][],
   explain: (kill: Kill, workload: ObservedWorkload) => Omit<Explanation, "failures">,
 ): Explanation[] {
-  return evidence.workloads.flatMap((workload) => {
+  return explainEach(evidence.workloads, (workload) => {
     const kills = listKills(evidence, workload).filter(({ reason }) => reasons.includes(reason));
     const [first] = kills;
-    if (!first) return [];
+    if (!first) return undefined;
 
     const cut = evidence.connections.filter(({ server, end }) =>
       kills.some(({ pod, atMs }) => pod === server && end && end.atMs >= atMs - TOLERANCE_MS),
@@ -140,16 +143,16 @@ export const sigtermIgnored = defineDiagnosis({
 export const noPreStop = defineDiagnosis({
   name: "no-prestop",
   explain: (evidence, failures) =>
-    evidence.workloads.flatMap((workload) => {
+    explainEach(evidence.workloads, (workload) => {
       const refused = listConnectionsTo(evidence, workload).filter(
         ({ isAccepted, server, startMs }) => !isAccepted && isTerminatingAt(server, startMs),
       );
       const matches = matchAttempts(failures, refused);
       const { server, port, isToService } = selectWorstPod(matches)[0]?.connection ?? {};
       const container = findContainer(workload, port);
-      if (!server || !container) return [];
+      if (!server || !container) return undefined;
 
-      const times = refused.flatMap((each) => (each.server === server ? each.startMs : []));
+      const times = refused.filter((each) => each.server === server).map(({ startMs }) => startMs);
       const gapMs = times.reduce((a, b) => Math.max(a, b)) - times.reduce((a, b) => Math.min(a, b));
       const gap = gapMs < 100 ? "just" : formatSeconds(gapMs);
       const removal = isToService ? "kube-proxy removed it" : "its clients stopped connecting";
@@ -190,12 +193,12 @@ function matchShutdowns(
 export const requestsCutOff = defineDiagnosis({
   name: "requests-cut-off",
   explain: (evidence, failures) =>
-    evidence.workloads.flatMap((workload) => {
+    explainEach(evidence.workloads, (workload) => {
       const matches = matchShutdowns(evidence, workload, failures);
       const ages = matches.map(({ failure }) => failure.endMs - failure.startMs);
       const pod = selectWorstPod(matches)[0]?.connection.server;
       const count = (minMs: number) => ages.filter((ageMs) => ageMs > minMs).length;
-      if (!pod || (count(IN_PROGRESS_MS) < 2 && count(MAX_RACE_MS) === 0)) return [];
+      if (!pod || (count(IN_PROGRESS_MS) < 2 && count(MAX_RACE_MS) === 0)) return undefined;
       return {
         workload: workload.id,
         failures: listFailures(matches),
@@ -216,13 +219,13 @@ export const idleConnectionClosed = defineDiagnosis({
   name: "idle-connection-closed",
   isUnavoidable: true,
   explain: (evidence, failures) =>
-    evidence.workloads.flatMap((workload) => {
+    explainEach(evidence.workloads, (workload) => {
       const all = matchShutdowns(evidence, workload, failures).filter(mayBeRace);
       const matches = [...Map.groupBy(all, ({ connection }) => connection.server).values()]
         .filter(({ length }) => length <= MAX_RACES_PER_POD)
         .flat();
       const pod = matches[0]?.connection.server;
-      if (!pod) return [];
+      if (!pod) return undefined;
       return {
         workload: workload.id,
         failures: listFailures(matches),

@@ -1,6 +1,6 @@
 import { findContainer } from "../model/application.ts";
 import type { ConnectionRecord, Period } from "../model/records.ts";
-import { defineDiagnosis } from "./diagnosis.ts";
+import { defineDiagnosis, explainEach } from "./diagnosis.ts";
 import {
   formatSeconds,
   isTerminatingAt,
@@ -26,7 +26,7 @@ function mayPrecedeRestart({ server, startMs }: ConnectionRecord, { fromMs }: Pe
 export const noReadinessProbe = defineDiagnosis({
   name: "no-readiness-probe",
   explain: (evidence, failures) =>
-    evidence.workloads.flatMap((workload) => {
+    explainEach(evidence.workloads, (workload) => {
       const connections = listConnectionsTo(evidence, workload);
       const findPeriod = ({ server, startMs }: ConnectionRecord) =>
         server.readyPeriods.findLast(({ fromMs }) => fromMs <= startMs + TOLERANCE_MS);
@@ -59,7 +59,7 @@ export const noReadinessProbe = defineDiagnosis({
       const worst = selectWorstPod(matches)[0]?.connection.server;
       const last = refused.findLast(({ server }) => server === worst);
       const container = last && findContainer(workload, last.port);
-      if (!last || !container) return [];
+      if (!last || !container) return undefined;
 
       const { server, port, startMs } = last;
       const text = `${server.name} counted as ready for ${formatSeconds(startMs - (findEarlyReadiness(last) ?? startMs))} without listening on port ${port}`;

@@ -21,7 +21,9 @@ export function listUsedNamespaces(spec: Spec): string[] {
       condition,
     ]),
   ];
-  return [...new Set(users.flatMap((user) => user?.namespace ?? []))];
+  return [
+    ...new Set(users.map((user) => user?.namespace).filter((namespace) => namespace !== undefined)),
+  ];
 }
 
 /**

@@ -34,14 +34,16 @@ function* withoutChunks(indexes: readonly number[]): Generator<number[]> {
 }
 
 const subset = (schedule: FaultSchedule, indexes: readonly number[]): FaultSchedule =>
-  schedule.flatMap((scheduled, i) => {
-    if (!indexes.includes(i)) return [];
-    return {
-      ...scheduled,
-      waitSeconds: i === indexes[0] ? 0 : scheduled.waitSeconds,
-      overlaps: scheduled.overlaps && indexes.includes(i - 1),
-    };
-  });
+  schedule
+    .map((scheduled, i) => {
+      if (!indexes.includes(i)) return undefined;
+      return {
+        ...scheduled,
+        waitSeconds: i === indexes[0] ? 0 : scheduled.waitSeconds,
+        overlaps: scheduled.overlaps && indexes.includes(i - 1),
+      };
+    })
+    .filter((scheduled) => scheduled !== undefined);
 
 /**
  * Halves each time for as long as the schedule fails. It doesn't bisect further: a fault that is

@@ -70,7 +70,9 @@ export function findTargetGroups(
       name: labelSelector,
       selector: podSelector(namespace, labelSelector),
       size: pods.length,
-      nodes: [...new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []))].sort(),
+      nodes: [
+        ...new Set(pods.map(({ spec }) => spec?.nodeName).filter((node) => node !== undefined)),
+      ].sort(),
       containers: containers.filter((name) => others.every((names) => names.includes(name))),
       usesApi: pods.some(({ spec }) => (spec?.serviceAccountName ?? "default") !== "default"),
       volumes: listVolumes(pods),

@@ -35,7 +35,9 @@ function correctnessFailuresOf({ workloads, findings, lostWrites, histories }: R
     ...workloads.flatMap(({ name, anomalies }) =>
       anomalies.map(({ kind, summary }) => ({ kind: `${name} ${kind}`, reason: summary })),
     ),
-    ...findings.flatMap(({ check, reason }) => (check ? [{ kind: `check ${check}`, reason }] : [])),
+    ...findings
+      .filter(({ check }) => check)
+      .map(({ check, reason }) => ({ kind: `check ${check}`, reason })),
     ...lostWrites.map((lost) => ({
       kind: "lost API write",
       reason: `an acknowledged write was lost: ${lost}`,

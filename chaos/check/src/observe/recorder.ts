@@ -86,10 +86,11 @@ export class Recorder {
 
   /** Returns the connections to pods that were open or attempted since a time, the oldest first. */
   listConnections(sinceMs: number): ConnectionRecord[] {
-    return this.connections.flatMap((connection) => {
+    const records: ConnectionRecord[] = [];
+    for (const connection of this.connections) {
       const lastMs =
         connection.end?.atMs ?? (connection.isAccepted ? Infinity : connection.startMs);
-      if (lastMs < sinceMs) return [];
+      if (lastMs < sinceMs) continue;
 
       const { key, node, ...raw } = connection;
       const findPod = (address: string) =>
@@ -98,8 +99,9 @@ export class Recorder {
       const server = findPod(raw.server);
       // The server's node tracks the same connection again.
       const isFirstNode = raw.isToService || client?.node === node;
-      return server && isFirstNode ? { ...raw, client, server } : [];
-    });
+      if (server && isFirstNode) records.push({ ...raw, client, server });
+    }
+    return records;
   }
 
   /** Whether a node has lost events of connections since a time. */
@@ -157,11 +159,14 @@ export class Recorder {
   private async pollPorts(signal: AbortSignal): Promise<void> {
     const { clock, control, log } = this.deps;
     for (; !signal.aborted; await sleep(clock, PORT_POLL_INTERVAL_MS, signal)) {
-      const refs = this.view.pods.lister.list().flatMap(({ metadata: { uid }, spec }) => {
+      const refs: { uid: string; node: string }[] = [];
+      for (const { metadata, spec } of this.view.pods.lister.list()) {
+        const { uid } = metadata;
         const { termination } = this.pods.get(uid)?.record ?? {};
         const isPending = termination && termination.portClosedMs === undefined;
-        return isPending && spec.nodeName ? { uid, node: spec.nodeName } : [];
-      });
+        if (isPending && spec.nodeName) refs.push({ uid, node: spec.nodeName });
+      }
+
       if (refs.length === 0) continue;
 
       try {

@@ -38,14 +38,16 @@ function listIngressRequests(objects: readonly KubeObject[], services: readonly 
     if (!INGRESS_CLASSES.includes(spec?.ingressClassName)) return [];
 
     return listRules(spec).flatMap(({ host, http }) =>
-      (http?.paths ?? []).flatMap(({ path, backend }): Request[] => {
-        const { name = "", port: ref } = backend.service ?? {};
-        const { ports } = findService(services, namespace, name)?.spec ?? {};
-        const port = ref?.number ?? ports?.find((each) => each.name === ref?.name)?.port;
-        if (!port) return [];
-        const route = { kind: "Ingress", host } as const;
-        return [{ route, backend: { namespace, name, port }, path: toPath(path) }];
-      }),
+      (http?.paths ?? [])
+        .map(({ path, backend }): Request | undefined => {
+          const { name = "", port: ref } = backend.service ?? {};
+          const { ports } = findService(services, namespace, name)?.spec ?? {};
+          const port = ref?.number ?? ports?.find((each) => each.name === ref?.name)?.port;
+          if (!port) return undefined;
+          const route = { kind: "Ingress", host } as const;
+          return { route, backend: { namespace, name, port }, path: toPath(path) };
+        })
+        .filter((request) => request !== undefined),
     );
   });
 }
@@ -66,11 +68,13 @@ function listGatewayRequests(objects: readonly KubeObject[]): Request[] {
       host,
       gateway: { namespace, name, port: listener.port },
     } as const;
-    return (spec?.rules ?? []).flatMap(({ matches, backendRefs: [ref] = [] }) => {
-      if (!ref?.port) return [];
+    const requests: Request[] = [];
+    for (const { matches, backendRefs: [ref] = [] } of spec?.rules ?? []) {
+      if (!ref?.port) continue;
       const backend = { namespace: ref.namespace ?? own, name: ref.name, port: ref.port };
-      return { route, backend, path: toPath(matches?.[0]?.path?.value) };
-    });
+      requests.push({ route, backend, path: toPath(matches?.[0]?.path?.value) });
+    }
+    return requests;
   });
 }
 
@@ -103,7 +107,10 @@ function listProbePaths(workloads: readonly Workload[], { backend }: Request): s
   const probes = findBackends(workloads, backend)
     .flatMap(listContainers)
     .flatMap(({ readinessProbe, livenessProbe }) => [readinessProbe, livenessProbe]);
-  return probes.flatMap((probe) => (probe?.httpGet ? toPath(probe.httpGet.path) : []));
+  return probes
+    .map((probe) => probe?.httpGet)
+    .filter((httpGet) => httpGet !== undefined)
+    .map(({ path }) => toPath(path));
 }
 
 /** Whether a request may only run a health check instead of the application's real work. */
@@ -126,21 +133,24 @@ export function findEntryPoints(
   const getService = ({ backend }: Request) => `${backend.namespace}/${backend.name}`;
   const external = services
     .filter(({ spec }) => (spec?.type ?? "ClusterIP") !== "ClusterIP")
-    .flatMap((service) => requestService(service) ?? [])
+    .map((service) => requestService(service))
+    .filter((request) => request !== undefined)
     .filter((request) => !routed.some((other) => getService(other) === getService(request)));
 
   const exposed = [...routed, ...external];
   const areInternal = exposed.length === 0;
-  const requests = areInternal ? services.flatMap((each) => requestService(each) ?? []) : exposed;
+  const requests = areInternal
+    ? services.map((each) => requestService(each)).filter((request) => request !== undefined)
+    : exposed;
 
   const groups = Map.groupBy(requests, (request) => `${getService(request)}${request.path}`);
-  const found = [...groups.values()].flatMap(([first]): EntryPoint[] => {
-    if (!first) return [];
+  const firsts = [...groups.values()].map(([first]) => first).filter((each) => each !== undefined);
+  const found = firsts.map((first): EntryPoint => {
     const paths = new Set([first.path, "/", ...listProbePaths(workloads, first)]);
     const direct = [...paths].map(
       (path): Request => ({ ...first, route: { kind: "Service" }, path }),
     );
-    return [first.route.kind === "Service" ? direct : [first, ...direct]];
+    return first.route.kind === "Service" ? direct : [first, ...direct];
   });
 
   const gateways = listOf(objects, "Gateway");
@@ -165,7 +175,7 @@ export function resolveRequest(
   const routed = listRouted(objects, workloads);
   const hosts = [
     ...services.map(({ metadata }) => metadata.name),
-    ...routed.flatMap(({ route }) => ("host" in route && route.host) || []),
+    ...routed.map(({ route }) => ("host" in route ? route.host : undefined)).filter(Boolean),
   ];
   const choices = `use one of ${[...new Set(hosts)].join(", ")}`;
 

@@ -59,9 +59,9 @@ function select(workload: Workload, { workloads, placement }: ExperimentInput): 
     .filter((other) => other !== workload && other.namespace === workload.namespace)
     .map(getPodLabels)
     .filter((labels) => matchesLabelSelector(selector, labels));
-  const keys = overlapping.flatMap(
-    (labels) => Object.keys({ ...own, ...labels }).find((key) => own[key] !== labels[key]) ?? [],
-  );
+  const keys = overlapping
+    .map((labels) => Object.keys({ ...own, ...labels }).find((key) => own[key] !== labels[key]))
+    .filter((key) => key !== undefined);
 
   const distinctions = [...new Set([...keys, "job-name"])].map((key) => {
     const value = own[key];

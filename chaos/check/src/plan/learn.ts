@@ -142,7 +142,7 @@ async function findRequests(objects: readonly KubeObject[], copy: Copy, deps: Le
   const { found, areInternal, unused } = findEntryPoints(objects, workloads);
   const tried = await Promise.all(found.map((each) => tryEntryPoint(each, placement, deps)));
   // Several paths of an Ingress may have fallen back to the same request.
-  const all = tried.flatMap(({ request }) => request ?? []);
+  const all = tried.map(({ request }) => request).filter((request) => request !== undefined);
   const working = [...new Map(all.map((request) => [describeRequest(request), request])).values()];
   await warmUp(working, copy, deps);
 
@@ -154,9 +154,9 @@ async function findRequests(objects: readonly KubeObject[], copy: Copy, deps: Le
   const requests = isNonEmpty(outermost) ? outermost : working;
 
   const used = requests.map(describeRequest);
-  const problems = tried.flatMap(({ request, problems }) =>
-    !request || used.includes(describeRequest(request)) ? problems : [],
-  );
+  const problems = tried
+    .filter(({ request }) => !request || used.includes(describeRequest(request)))
+    .flatMap(({ problems }) => problems);
   return { requests, problems, unused };
 }
 
@@ -188,7 +188,8 @@ async function resolveRequests(
   deps: LearnDeps,
 ): Promise<Request[]> {
   const needsDefault = given.some(({ host }) => host === undefined);
-  const all = findEntryPoints(objects, copy.workloads).found.flatMap(([first]) => first ?? []);
+  const { found } = findEntryPoints(objects, copy.workloads);
+  const all = found.map(([first]) => first).filter((request) => request !== undefined);
   const entryPoints =
     needsDefault && all.length > 1 ? (await findRequests(objects, copy, deps)).requests : all;
 
@@ -228,7 +229,7 @@ export async function learnBehavior(
       `${describeRequest(request)} is a health check. It doesn't show whether real requests are cut off, time out, or need a dependency. Give one with --request`,
     );
   }
-  const unreached = copy.workloads.flatMap(({ id }) => (reached.includes(id) ? [] : id));
+  const unreached = copy.workloads.map(({ id }) => id).filter((id) => !reached.includes(id));
   if (unreached.length > 0) {
     note(
       `No request was seen to reach ${unreached.join(", ")}, so outages there go unnoticed. Add one with --request`,

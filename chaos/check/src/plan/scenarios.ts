@@ -52,18 +52,20 @@ export function listScenarios(workloads: readonly Workload[], behavior: Behavior
     const { title, hits } = DEFINITIONS[type];
     if (!hits) return [{ name: type, type, title }];
 
-    return sorted.flatMap((workload, i) => {
+    const scenarios: Scenario[] = [];
+    for (const [i, workload] of sorted.entries()) {
       const { id } = workload;
-      if (!hits(workload, behavior)) return [];
+      if (!hits(workload, behavior)) continue;
       const name = `${type}-${id}`;
       const isLabel = name.length <= MAX_NAME_LENGTH && !name.includes(".");
-      return {
+      scenarios.push({
         name: isLabel ? name : `${type}-${i + 1}`,
         type,
         title: `${title} ${id}`,
         target: id,
-      };
-    });
+      });
+    }
+    return scenarios;
   });
 }
 

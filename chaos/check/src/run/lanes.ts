@@ -52,7 +52,9 @@ export class Lanes {
         await this.runOn(MAIN_LANE, scenario, { alone: true });
       }
     }
-    return scenarios.flatMap((scenario) => this.results.get(scenario) ?? []);
+    return scenarios
+      .map((scenario) => this.results.get(scenario))
+      .filter((result) => result !== undefined);
   }
 
   /** Returns the results so far that need no confirmation. */

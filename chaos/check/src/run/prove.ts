@@ -36,20 +36,22 @@ function judge(
   const affected = results.filter(({ scenario }) => isAffected(finding, scenario));
   const after = affected.find(({ scenario }) => scenario === finding.result.scenario);
 
-  const problems = affected.flatMap((result) => {
-    const { name } = result.scenario;
-    if (result.verdict === "inconclusive" && finding.scenarios.includes(name)) {
-      return `${name} is inconclusive: ${result.remark}`;
-    }
-    if (listFindingIds(result).includes(finding.id)) return `${name} still has it`;
+  const problems = affected
+    .map((result) => {
+      const { name } = result.scenario;
+      if (result.verdict === "inconclusive" && finding.scenarios.includes(name)) {
+        return `${name} is inconclusive: ${result.remark}`;
+      }
+      if (listFindingIds(result).includes(finding.id)) return `${name} still has it`;
 
-    const harm = listFlaws(result).find((cause) => {
-      const before = known.find(({ id }) => id === identifyCause(cause, result.scenario));
-      const isWorse = !before || cause.failures.length > before.cause.failures.length;
-      return ["unknown", "operation-blocked"].includes(cause.name) && isWorse;
-    });
-    return harm ? `in ${name}, ${harm.text}` : [];
-  });
+      const harm = listFlaws(result).find((cause) => {
+        const before = known.find(({ id }) => id === identifyCause(cause, result.scenario));
+        const isWorse = !before || cause.failures.length > before.cause.failures.length;
+        return ["unknown", "operation-blocked"].includes(cause.name) && isWorse;
+      });
+      return harm ? `in ${name}, ${harm.text}` : undefined;
+    })
+    .filter((problem) => problem !== undefined);
   return { isProved: problems.length === 0, after, problem: problems[0] };
 }
 

@@ -86,11 +86,13 @@ export function listFindings(results: readonly ScenarioResult[]): Finding[] {
   const weigh = ({ cause, result }: (typeof all)[number]) =>
     2 * Number(!cause.accepted) + Number(result.wasAlone);
 
-  return [...Map.groupBy(all, ({ id }) => id).values()].flatMap((same) => {
+  const findings: Finding[] = [];
+  for (const same of Map.groupBy(all, ({ id }) => id).values()) {
     const [best] = same.toSorted((a, b) => weigh(b) - weigh(a));
     const scenarios = [...new Set(same.map(({ result }) => result.scenario.name))];
-    return best ? { ...best, scenarios, wasHidden: false } : [];
-  });
+    if (best) findings.push({ ...best, scenarios, wasHidden: false });
+  }
+  return findings;
 }
 
 /** A finding is certain, so it outweighs a scenario without a verdict. */

@@ -73,27 +73,26 @@ function httpPortOf(found: Stored<Service>): App["http"] {
 export async function findApps(api: ApiClient, namespace: string): Promise<Record<string, App>> {
   const workloads = await readWorkloads(api, { namespaces: new Map([[namespace, namespace]]) });
   const inventory = await readInventory(api, namespace);
-  const services = inventory.services.flatMap((service): App[] => {
+  const services: App[] = [];
+  for (const service of inventory.services) {
     const name = service.metadata.name;
     const selector = service.spec?.selector ?? {};
     // A Service without a selector has no known pods.
-    if (Object.keys(selector).length === 0) return [];
+    if (Object.keys(selector).length === 0) continue;
 
     const behind = workloads.filter(({ services }) =>
       services.some(({ metadata }) => metadata.name === name),
     );
-    return [
-      {
-        name,
-        text: `Service ${name}`,
-        namespace,
-        labels: selector,
-        workloads: behind,
-        http: httpPortOf(service),
-        inventory,
-      },
-    ];
-  });
+    services.push({
+      name,
+      text: `Service ${name}`,
+      namespace,
+      labels: selector,
+      workloads: behind,
+      http: httpPortOf(service),
+      inventory,
+    });
+  }
 
   const byWorkload = workloads.map((workload): App => {
     const selectingServices = services.filter(({ workloads }) => workloads.includes(workload));

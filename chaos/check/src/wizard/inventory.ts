@@ -56,6 +56,7 @@ export function findEndpoints(
   const addresses = slices
     .filter(({ metadata }) => metadata.labels?.[SERVICE_LABEL] === service.metadata.name)
     .flatMap(({ endpoints }) => endpoints ?? [])
-    .flatMap(({ addresses, conditions }) => (conditions?.ready === false ? [] : addresses));
+    .filter(({ conditions }) => conditions?.ready !== false)
+    .flatMap(({ addresses }) => addresses);
   return pods.filter(({ status }) => addresses.includes(status?.podIP ?? ""));
 }

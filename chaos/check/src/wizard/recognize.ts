@@ -68,7 +68,9 @@ async function propose(clue: Clue, app: App, detector: Detector): Promise<Recogn
   const names = servers.map(({ pod }) => pod.metadata.name).join(", ");
   detector.notes.push(`Recognized ${clue.system.title} in ${names}: ${clue.text}.`);
   const proposal = await clue.system.propose(servers, detector);
-  const nodes = [...new Set(servers.flatMap(({ pod }) => pod.spec?.nodeName ?? []))].sort();
+  const nodes = [
+    ...new Set(servers.map(({ pod }) => pod.spec?.nodeName).filter((node) => node !== undefined)),
+  ].sort();
   return {
     ...proposal,
     labels: commonLabels(servers),
@@ -103,17 +105,18 @@ async function chooseClue(
   app: App,
   asker: Asker,
 ): Promise<Clue | undefined> {
-  const clues = SYSTEMS.flatMap((system) => {
-    const all = servers.flatMap((server) => clueOf(system, server) ?? []);
+  const clues = SYSTEMS.map((system) => {
+    const all = servers
+      .map((server) => clueOf(system, server))
+      .filter((clue) => clue !== undefined);
     // A sidecar may have the same image, but not the port.
     const hasPort = ({ server }: Clue) => server.declaredPorts.includes(system.port);
     return (
       all.find((clue) => clue.hasImage && hasPort(clue)) ??
       all.find(({ hasImage }) => hasImage) ??
-      all[0] ??
-      []
+      all[0]
     );
-  });
+  }).filter((clue) => clue !== undefined);
 
   if (asker.provided.system === undefined) {
     const sentinel = servers.find(isSentinel);

@@ -67,9 +67,9 @@ export class Server {
    * with a path in a mounted Secret.
    */
   setting(...variables: string[]): Setting | undefined {
-    return variables.flatMap(
-      (variable) => this.variable(variable) ?? this.fileVariable(`${variable}_FILE`) ?? [],
-    )[0];
+    return variables
+      .map((variable) => this.variable(variable) ?? this.fileVariable(`${variable}_FILE`))
+      .find((setting) => setting !== undefined);
   }
 
   /** Like `setting`, but only if the value isn't in a Secret. */
@@ -87,7 +87,8 @@ export class Server {
     ];
     return [
       ...env
-        .flatMap(({ valueFrom }) => valueFrom?.secretKeyRef ?? [])
+        .map(({ valueFrom }) => valueFrom?.secretKeyRef)
+        .filter((ref) => ref !== undefined)
         .map(({ name = "", key }) => ({ name, key })),
       ...whole.flatMap((name = "") =>
         (this.inventory.secretKeys.get(name) ?? []).map((key) => ({ name, key })),
@@ -98,20 +99,22 @@ export class Server {
   /** The Services through which this port of the pod is reachable now. */
   routesTo(port: number): Route[] {
     const name = this.container.ports?.find(({ containerPort }) => containerPort === port)?.name;
-    return this.inventory.services.flatMap((service) => {
+    const routes: Route[] = [];
+    for (const service of this.inventory.services) {
       const found = service.spec?.ports?.find((each) =>
         [port, name].includes(each.targetPort ?? each.port),
       );
       const endpoints = findEndpoints(service, this.inventory);
-      if (!found || !endpoints.includes(this.pod)) return [];
+      if (!found || !endpoints.includes(this.pod)) continue;
       const isHeadless = service.spec?.clusterIP === "None";
-      return {
+      routes.push({
         service: service.metadata.name,
         port: isHeadless ? port : found.port,
         isHeadless,
         endpoints,
-      };
-    });
+      });
+    }
+    return routes;
   }
 
   private variable(variable: string): Setting | undefined {
@@ -129,14 +132,14 @@ export class Server {
     const sources = (this.container.envFrom ?? []).filter(({ prefix = "" }) =>
       variable.startsWith(prefix),
     );
-    const settings = sources.flatMap(({ prefix = "", secretRef, configMapRef }) => {
-      const key = variable.slice(prefix.length);
-      return (
-        inSecret(secretRef?.name, key) ??
-        literal(configMaps.get(configMapRef?.name ?? "")?.[key]) ??
-        []
-      );
-    });
+    const settings = sources
+      .map(({ prefix = "", secretRef, configMapRef }) => {
+        const key = variable.slice(prefix.length);
+        return (
+          inSecret(secretRef?.name, key) ?? literal(configMaps.get(configMapRef?.name ?? "")?.[key])
+        );
+      })
+      .filter((setting) => setting !== undefined);
     return settings.at(-1);
   }
 

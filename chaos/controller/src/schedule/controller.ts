@@ -118,9 +118,9 @@ export class ScheduleController {
     );
 
     const waits = [
-      plan.nextMs === undefined ? [] : [plan.nextMs - nowMs],
-      active.length > 0 || started ? [POLL_INTERVAL_MS] : [],
-    ].flat();
+      plan.nextMs === undefined ? undefined : plan.nextMs - nowMs,
+      active.length > 0 || started ? POLL_INTERVAL_MS : undefined,
+    ].filter((waitMs) => waitMs !== undefined);
     return waits.length > 0 ? { requeueAfterMs: Math.min(...waits) } : undefined;
   }
 

@@ -174,9 +174,9 @@ export class WorkflowController {
     }
 
     const waitsMs = [
-      plan.nextMs === undefined ? [] : plan.nextMs - clock.now(),
-      hasAllResults ? [] : LOG_RETRY_MS,
-    ].flat();
+      plan.nextMs === undefined ? undefined : plan.nextMs - clock.now(),
+      hasAllResults ? undefined : LOG_RETRY_MS,
+    ].filter((waitMs) => waitMs !== undefined);
     return waitsMs.length > 0 ? { requeueAfterMs: Math.min(...waitsMs) } : undefined;
   }
 

@@ -55,9 +55,9 @@ export function getWork({
 }: NodeState): Work | undefined {
   if (!created && !status?.chaosResource && !branches) return undefined;
   if (spec.type === "Task") {
-    const next = branches?.branches.flatMap(({ target, evaluationResult }) =>
-      evaluationResult === "True" ? [target] : [],
-    );
+    const next = branches?.branches
+      .filter(({ evaluationResult }) => evaluationResult === "True")
+      .map(({ target }) => target);
     // The pod stays, so that its log can be read.
     return { needsCleanup: false, ...(next ? { end: "Accomplished", next } : {}) };
   }
@@ -100,9 +100,9 @@ export function nodeStatus(
   { children, end }: Pick<WorkflowPlan["steps"][number], "children" | "end">,
 ): WorkflowNodeStatus {
   const names = (ended: boolean) =>
-    children.flatMap(({ name, step }) =>
-      step && (step.end !== undefined) === ended ? [{ name }] : [],
-    );
+    children
+      .filter(({ step }) => step && (step.end !== undefined) === ended)
+      .map(({ name }) => ({ name }));
   return {
     ...status,
     ...(children.length > 0 ? { activeChildren: names(false), finishedChildren: names(true) } : {}),
@@ -167,7 +167,9 @@ export function nodeSpec(
   const { name, templateType, deadline, ...fields } = templates.find(
     (each) => each.name === template,
   )!;
-  const ends = [deadline ? nowMs + durationToMs(deadline) : [], parent?.deadlineMs ?? []].flat();
+  const ends = [deadline ? nowMs + durationToMs(deadline) : undefined, parent?.deadlineMs].filter(
+    (endMs) => endMs !== undefined,
+  );
   return {
     ...fields,
     templateName: name,

@@ -85,9 +85,10 @@ export async function findHostAccess(
 
   for (const [i, role] of spec.roles.entries()) {
     if (!role.command) continue;
-    const privileges = (await listCandidates(role)).flatMap((pod) =>
-      pod.spec ? listPrivileges(pod.spec) : [],
-    );
+    const privileges = (await listCandidates(role))
+      .map(({ spec }) => spec)
+      .filter((spec) => spec !== undefined)
+      .flatMap((spec) => listPrivileges(spec));
     addPod(`roles[${i}]`, role.namespace, privileges, role.command);
   }
 

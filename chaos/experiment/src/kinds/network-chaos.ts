@@ -98,7 +98,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
     const sources = runningTargets(spec, context);
     const candidates = sources.map((source) => getPeer(source, context));
     const others = othersOf(spec, context);
-    const peers = (others ?? []).flatMap((other) => (other.kind === "outside" ? [] : [other.id]));
+    const peers = (others ?? []).filter((other) => other.kind !== "outside").map(({ id }) => id);
     const packets = toPacketFault(spec);
 
     const component = candidates.find(({ kind }) => kind === "component");
@@ -108,24 +108,23 @@ export const networkChaos: FaultKind<NetworkChaos> = {
       );
     }
 
-    const injections = zip(sources, candidates).flatMap(([{ component }, source]): Injection[] => {
+    const injections: Injection[] = [];
+    for (const [{ component }, source] of zip(sources, candidates)) {
       const { flows, podFlows } = flowsOf(source, candidates, others, spec, context);
-      if (flows.length + podFlows.length === 0) return [];
+      if (flows.length + podFlows.length === 0) continue;
 
       const names = others?.filter((other) => other.name !== source.name).map(({ name }) => name);
       const what = `network between ${component ? describe(component) : source.name} and ${names?.join(", ") ?? "everything else"}`;
       const fault = { kind: { $case: "network" as const, value: { ...packets, flows, podFlows } } };
-      return [
-        {
-          id: peerId(source),
-          what,
-          hits: component ? getHits(component) : NOTHING_HIT,
-          peers,
-          kind: "sustained",
-          fault,
-        },
-      ];
-    });
+      injections.push({
+        id: peerId(source),
+        what,
+        hits: component ? getHits(component) : NOTHING_HIT,
+        peers,
+        kind: "sustained",
+        fault,
+      });
+    }
 
     if (injections.length > 0) return injections;
     throw new NoTargetError(NO_LINK);
@@ -151,9 +150,9 @@ function shaped(shape: Shape, spec: NetworkChaos, context: FaultContext): Inject
     podFlows: parts.flatMap(({ podFlows }) => podFlows),
   };
 
-  const leaders = minority.flatMap((peer) =>
-    peer.kind === "component" ? getHits(peer.component).leaders : [],
-  );
+  const leaders = minority
+    .filter((peer) => peer.kind === "component")
+    .flatMap(({ component }) => getHits(component).leaders);
   const [id = "", ...others] = peers.map(peerId);
   const fault = { kind: { $case: "network" as const, value } };
   return {

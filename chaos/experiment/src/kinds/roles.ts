@@ -73,7 +73,7 @@ export const getRoles = ({ role, peersOf, nodeOf, zoneOf }: PodsByRole): string[
   [role, peersOf, nodeOf, zoneOf].filter((name) => name !== undefined);
 
 const nodeNames = (pods: readonly Pod[]): string[] => [
-  ...new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? [])),
+  ...new Set(pods.map(({ spec }) => spec?.nodeName).filter((node) => node !== undefined)),
 ];
 
 const zoneOfNode = (name: string, { nodes }: FaultContext): string | undefined =>
@@ -111,7 +111,13 @@ export function runningNodesIn(
 
 /** The zones that have nodes, in alphabetical order. */
 export const allZones = ({ nodes }: FaultContext): string[] =>
-  [...new Set(nodes.flatMap(({ metadata }) => metadata.labels?.[ZONE_LABEL] ?? []))].sort();
+  [
+    ...new Set(
+      nodes
+        .map(({ metadata }) => metadata.labels?.[ZONE_LABEL])
+        .filter((zone) => zone !== undefined),
+    ),
+  ].sort();
 
 /**
  * Returns the names of the selected nodes, or undefined if no field is set.

@@ -82,7 +82,9 @@ export async function startClockFault(
 /** Returns a process and all its descendants, or nothing if it has exited or its PID was reused. */
 function processTree(id: ProcessId): ProcessId[] {
   if (!isAlive(id)) return [];
-  const children = listChildren(id.pid).flatMap((pid) => readStat(pid) ?? []);
+  const children = listChildren(id.pid)
+    .map((pid) => readStat(pid))
+    .filter((stat) => stat !== undefined);
   return [id, ...children.filter(({ ppid }) => ppid === id.pid).flatMap(processTree)];
 }
 

@@ -46,10 +46,13 @@ export async function startDamageFault(
       found.splice(randomInt(random, found.length), 1),
     );
 
-    const changed = chosen.sort().flatMap((path) => {
-      const what = withFile(root, path, (file, size) => change(file, size, damage, random));
-      return what ? [`${inContainer(path)} ${what}`] : [];
-    });
+    const changed = chosen
+      .sort()
+      .map((path) => {
+        const what = withFile(root, path, (file, size) => change(file, size, damage, random));
+        return what ? `${inContainer(path)} ${what}` : undefined;
+      })
+      .filter((text) => text !== undefined);
     const others = changed.length > MAX_NAMED ? ` and ${changed.length - MAX_NAMED} more` : "";
     const text = `${damage.truncate ? "truncated" : "corrupted"} ${changed.slice(0, MAX_NAMED).join(", ") || "no file"}${others}`;
     return { effect: () => ({ hits: changed.length, text }), stop: async () => {} };

@@ -7,7 +7,7 @@ export type HeaderList = readonly (readonly [name: string, value: string])[];
 
 /** Node's raw headers are a flat list of alternating names and values. */
 export const headerList = (raw: readonly string[]): HeaderList =>
-  raw.flatMap((name, i) => (i % 2 === 0 ? [[name, raw[i + 1] ?? ""] as const] : []));
+  raw.filter((_, i) => i % 2 === 0).map((name, i) => [name, raw[2 * i + 1] ?? ""] as const);
 
 /** Replaces headers, and then adds those of the patch. */
 export function changeHeaders(

@@ -22,7 +22,9 @@ export async function divertAll(
   const opened = await Promise.allSettled(
     diversions.map((target, index) => divert(id, index, target)),
   );
-  const diverted = opened.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+  const diverted = opened
+    .filter((result) => result.status === "fulfilled")
+    .map(({ value }) => value);
   const failure = opened.find((each) => each.status === "rejected");
   if (!failure) return diverted;
   await Promise.all(diverted.map((diversion) => diversion.release()));

@@ -89,18 +89,20 @@ export class EmulatedLink {
       onImpairment("duplicated");
       copies.push(frame);
     }
-    return copies.flatMap((copy) => {
+    const frames: { atMs: number; frame: Buffer }[] = [];
+    for (const copy of copies) {
       const corrupted = correlated.corrupt.occurs(packets.corruptPermille);
       if (corrupted) onImpairment("corrupted");
       const departureMs = this.shaper ? this.shaper.pass(nowMs, copy.length) : nowMs;
       if (departureMs === undefined) {
         onImpairment("lost");
-        return [];
+        continue;
       }
       const atMs = this.arrival(departureMs, onImpairment);
       if (atMs > nowMs) onImpairment("delayed");
-      return [{ atMs, frame: corrupted ? this.corrupt(copy) : copy }];
-    });
+      frames.push({ atMs, frame: corrupted ? this.corrupt(copy) : copy });
+    }
+    return frames;
   }
 
   private arrival(departureMs: number, onImpairment: (impairment: Impairment) => void): number {

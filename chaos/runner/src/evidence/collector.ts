@@ -173,16 +173,22 @@ export class EvidenceCollector {
     ]);
 
     const offsetMs = clock.monotonic() - clock.now();
-    const lines = logs.flatMap(({ log: { container, lines }, isOnlyContainer }) => {
-      if (!this.redactable.has(container.namespace)) return [];
-      const origin = {
-        source: container.pod,
-        ...(!isOnlyContainer && { container: container.container }),
-      };
-      return lines.map(
-        ({ unixMs, text }): LogEntry => ({ atMs: unixMs + offsetMs, ...origin, kind: "log", text }),
-      );
-    });
+    const lines = logs
+      .filter(({ log }) => this.redactable.has(log.container.namespace))
+      .flatMap(({ log: { container, lines }, isOnlyContainer }) => {
+        const origin = {
+          source: container.pod,
+          ...(!isOnlyContainer && { container: container.container }),
+        };
+        return lines.map(
+          ({ unixMs, text }): LogEntry => ({
+            atMs: unixMs + offsetMs,
+            ...origin,
+            kind: "log",
+            text,
+          }),
+        );
+      });
     const events = this.events.filter(
       ({ namespace }) => namespace === undefined || this.redactable.has(namespace),
     );
@@ -220,9 +226,9 @@ export class EvidenceCollector {
         (namespace) =>
           `namespace ${namespace}: omitted, because its Secrets couldn't be read for redaction`,
       ),
-      ...logs.flatMap(({ container, problem }) =>
-        problem ? [`${container.pod}/${container.container}: ${problem}`] : [],
-      ),
+      ...logs
+        .filter(({ problem }) => problem)
+        .map(({ container, problem }) => `${container.pod}/${container.container}: ${problem}`),
       ...(this.skipped.size > 0
         ? [`${this.skipped.size} more containers: not collected, because there are too many`]
         : []),
@@ -342,4 +348,4 @@ export class EvidenceCollector {
 }
 
 const componentsOf = ({ metadata }: Pick<Pod, "metadata">): string[] =>
-  COMPONENT_LABELS.flatMap((label) => metadata.labels?.[label] ?? []);
+  COMPONENT_LABELS.map((label) => metadata.labels?.[label]).filter((name) => name !== undefined);

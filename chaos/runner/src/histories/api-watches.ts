@@ -91,10 +91,13 @@ export class ApiWatches {
       streams.map((stream, i) => (i === streams.length - 1 ? { ...stream, until } : stream)),
     );
     const watches = [
-      ...this.streams.flatMap((streams, i) =>
-        streams.length === 0 ? [`API watch ${i + 1} could never be started`] : [],
-      ),
-      ...all.flatMap((stream) => checkWatch(stream, history) ?? []),
+      ...this.streams
+        .map((streams, i) => ({ streams, number: i + 1 }))
+        .filter(({ streams }) => streams.length === 0)
+        .map(({ number }) => `API watch ${number} could never be started`),
+      ...all
+        .map((stream) => checkWatch(stream, history))
+        .filter((violation) => violation !== undefined),
     ];
 
     return {

@@ -39,10 +39,12 @@ function failure(series: Series, what: string, { error, output }: Sample): Findi
 
 /** Reports the probes and loads whose latest attempt has failed. */
 export function failingNow(all: readonly Series[]): Finding[] {
-  return all.flatMap((series) => {
+  const findings: Finding[] = [];
+  for (const series of all) {
     const last = series.samples.at(-1);
-    return last && isFailure(last) ? [failure(series, "fails", last)] : [];
-  });
+    if (last && isFailure(last)) findings.push(failure(series, "fails", last));
+  }
+  return findings;
 }
 
 /**
@@ -60,10 +62,12 @@ export function beforeFaults(all: readonly Series[]): Finding[] | undefined {
     return first < 0 ? [] : samples.slice(first);
   };
 
-  const failing = counted.flatMap((series) => {
+  const failing: Finding[] = [];
+  for (const series of counted) {
     const failed = needed(series).findLast(isFailure);
-    return failed ? [failure(series, "fails", failed)] : [];
-  });
+    if (failed) failing.push(failure(series, "fails", failed));
+  }
+
   return failing.length > 0 || counted.every((series) => needed(series).length > 0)
     ? failing
     : undefined;
@@ -93,13 +97,15 @@ export function afterFaults(
   pendingMs: number,
 ): Finding[] | undefined {
   const counted = all.filter((series) => countsIn(series, "after"));
-  const late = counted.flatMap((series) => {
+  const late: Finding[] = [];
+  for (const series of counted) {
     const last = series.samples.findLast(isFailure);
-    if (!last || last.startMs < endedMs || nowMs <= deadlineMs) return [];
-    return last === series.samples.at(-1) || last.endMs > deadlineMs
-      ? [failure(series, "still fails after the faults", last)]
-      : [];
-  });
+    if (!last || last.startMs < endedMs || nowMs <= deadlineMs) continue;
+    if (last === series.samples.at(-1) || last.endMs > deadlineMs) {
+      late.push(failure(series, "still fails after the faults", last));
+    }
+  }
+
   if (late.length > 0) return late;
   const quietSinceMs = Math.max(
     endedMs,
@@ -114,14 +120,18 @@ export function afterFaults(
 
 /** Reports the continuous probes that have failed since the steady state was reached. */
 export function brokenContinuous(all: readonly Series[], window: Window): Finding[] {
-  return all.flatMap((series) => {
-    if (!isContinuous(series.phases)) return [];
+  const findings: Finding[] = [];
+  for (const series of all) {
+    if (!isContinuous(series.phases)) continue;
     const since = countedSamples(series, window);
     const failures = since.filter(isFailure);
-    return isNonEmpty(failures)
-      ? [failure(series, `failed ${failures.length} of ${since.length} times`, failures[0])]
-      : [];
-  });
+    if (isNonEmpty(failures)) {
+      findings.push(
+        failure(series, `failed ${failures.length} of ${since.length} times`, failures[0]),
+      );
+    }
+  }
+  return findings;
 }
 
 /** Reports the probes and loads that work again, but later than the limit for `recovery` allows. */
@@ -130,13 +140,15 @@ export function recoveredLate(
   injectedMs: number,
   limitMs: number,
 ): Finding[] {
-  return all.flatMap((series) => {
-    if (series.kind === "workload" || !countsIn(series, "after")) return [];
+  const findings: Finding[] = [];
+  for (const series of all) {
+    if (series.kind === "workload" || !countsIn(series, "after")) continue;
     const tookMs = recovery(series.samples, injectedMs);
     const last = series.samples.findLast(isFailure);
-    if (!last || tookMs === undefined || tookMs <= limitMs) return [];
-    return [failure(series, `needed ${format("recovery", tookMs)} to recover from`, last)];
-  });
+    if (!last || tookMs === undefined || tookMs <= limitMs) continue;
+    findings.push(failure(series, `needed ${format("recovery", tookMs)} to recover from`, last));
+  }
+  return findings;
 }
 
 /**
@@ -147,14 +159,16 @@ export function unobservedDuring(
   injectedMs: number,
   endedMs: number,
 ): Finding[] {
-  return all.flatMap((series): Finding[] => {
-    const isProbe = series.kind === "probe";
-    if (isProbe && !isContinuous(series.phases)) return [];
-    // An in-flight request is affected by a fault, but a probe may have read its data already.
-    const overlapsFault = ({ startMs, endMs }: Sample) =>
-      (isProbe ? startMs : endMs) >= injectedMs && startMs < endedMs;
-    return series.samples.some(overlapsFault)
-      ? []
-      : [{ kind: "unproven", reason: `${title(series)} made no attempt while the faults lasted` }];
-  });
+  return all
+    .map((series): Finding | undefined => {
+      const isProbe = series.kind === "probe";
+      if (isProbe && !isContinuous(series.phases)) return undefined;
+      // An in-flight request is affected by a fault, but a probe may have read its data already.
+      const overlapsFault = ({ startMs, endMs }: Sample) =>
+        (isProbe ? startMs : endMs) >= injectedMs && startMs < endedMs;
+      return series.samples.some(overlapsFault)
+        ? undefined
+        : { kind: "unproven", reason: `${title(series)} made no attempt while the faults lasted` };
+    })
+    .filter((finding) => finding !== undefined);
 }

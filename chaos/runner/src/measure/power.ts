@@ -11,9 +11,9 @@ export function unsyncedWrites(
   if (failures.length === 0) return undefined;
   // flotillad appends how a power failure in its cluster falls short of a real one
   // (`powerFailureLimit`).
-  const [limit] = failures.flatMap(
-    ({ effect }) => /, but (unsynced writes .*)/.exec(effect)?.[1] ?? [],
-  );
+  const [limit] = failures
+    .map(({ effect }) => /, but (unsynced writes .*)/.exec(effect)?.[1])
+    .filter((text) => text !== undefined);
   if (!limit) return { wereLost: "all", text: "unsynced writes were lost, as on real hardware" };
   return {
     wereLost: limit.startsWith("unsynced writes were not lost") ? "none" : "some",

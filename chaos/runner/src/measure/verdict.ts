@@ -125,9 +125,9 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
   }
   if (load.isBusy && slow.length > 0 && aborted !== INTERRUPTED) {
     // A broken client explains failures better than the host's load does.
-    const broken = run.workloads.flatMap(({ name, clientError }) =>
-      clientError ? `workload ${name}: ${clientError}` : [],
-    );
+    const broken = run.workloads
+      .filter(({ clientError }) => clientError)
+      .map(({ name, clientError }) => `workload ${name}: ${clientError}`);
     return {
       verdict: "inconclusive",
       reasons: [...broken, `the host was busy: ${loadText(load)}`, ...slow],
@@ -143,9 +143,9 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
     ...(power?.wereLost === "none"
       ? [`the power failure didn't test durability: ${power.text}`]
       : []),
-    ...run.histories.flatMap(({ undecided }) =>
-      undecided ? [`the linearizability check was inconclusive: ${undecided}`] : [],
-    ),
+    ...run.histories
+      .filter(({ undecided }) => undecided)
+      .map(({ undecided }) => `the linearizability check was inconclusive: ${undecided}`),
     ...(expect.linearizable && !run.histories.some(({ operations }) => operations > 0)
       ? ["no etcd operation was recorded"]
       : []),
@@ -156,9 +156,9 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
     ...run.proofs
       .filter(({ tookEffect }) => !tookEffect)
       .map(({ what, effect }) => `the fault had no effect on ${what}: ${effect}`),
-    ...limits(expect).flatMap(([name]) =>
-      run.metrics[name] === undefined ? [unmeasured(name)] : [],
-    ),
+    ...limits(expect)
+      .filter(([name]) => run.metrics[name] === undefined)
+      .map(([name]) => unmeasured(name)),
   ];
   return inconclusiveReasons.length > 0
     ? { verdict: "inconclusive", reasons: inconclusiveReasons }
@@ -208,16 +208,18 @@ export function overall(evaluations: readonly Evaluation[], isIncorrect = false)
 
 /** The upper limits that are set, with times in milliseconds. */
 export function limits(expect: Expectations): [MetricName, number][] {
-  return (Object.keys(METRICS) as MetricName[]).flatMap((name): [MetricName, number][] => {
-    const limit = expect[name];
-    if (typeof limit === "object") return [[name, limit.max]];
-    if (name === "errorRate" && expect.errorRate) {
-      return [[name, Number.parseFloat(expect.errorRate)]];
-    }
-    return limit === undefined
-      ? []
-      : [[name, typeof limit === "number" ? limit : durationToMs(limit)]];
-  });
+  return (Object.keys(METRICS) as MetricName[])
+    .map((name): [MetricName, number] | undefined => {
+      const limit = expect[name];
+      if (typeof limit === "object") return [name, limit.max];
+      if (name === "errorRate" && expect.errorRate) {
+        return [name, Number.parseFloat(expect.errorRate)];
+      }
+      return limit === undefined
+        ? undefined
+        : [name, typeof limit === "number" ? limit : durationToMs(limit)];
+    })
+    .filter((limit) => limit !== undefined);
 }
 
 /** The lowest value that a metric may have. */
@@ -233,28 +235,24 @@ function exceeded(
     expect.rescheduling === undefined &&
     metrics.rescheduling === Number.POSITIVE_INFINITY &&
     stuck.length > 0;
-  const overLimit = limits(expect).flatMap(([name, limit]) => {
-    const waited = (waitedMs as Metrics)[name] ?? 0;
-    if (waited > limit) {
-      return [
-        `${METRICS[name]}: not within the ${format(name, waited)} of the fault, and the limit is ${format(name, limit)}`,
-      ];
-    }
+  const overLimit = limits(expect)
+    .map(([name, limit]) => {
+      const waited = (waitedMs as Metrics)[name] ?? 0;
+      if (waited > limit) {
+        return `${METRICS[name]}: not within the ${format(name, waited)} of the fault, and the limit is ${format(name, limit)}`;
+      }
 
-    const value = metrics[name];
-    const minimum = getMinimum(expect, name);
-    if (value !== undefined && minimum > 0 && value < minimum) {
-      return [
-        `${METRICS[name]}: ${format(name, value)}, and the minimum is ${format(name, minimum)}`,
-      ];
-    }
-    if (value === undefined || value <= limit) return [];
+      const value = metrics[name];
+      const minimum = getMinimum(expect, name);
+      if (value !== undefined && minimum > 0 && value < minimum) {
+        return `${METRICS[name]}: ${format(name, value)}, and the minimum is ${format(name, minimum)}`;
+      }
+      if (value === undefined || value <= limit) return undefined;
 
-    const which = name === "rescheduling" ? stuck.join(", ") : sources?.[name];
-    return [
-      `${METRICS[name]}: ${format(name, value)}, and the limit is ${format(name, limit)}${which ? ` (${which})` : ""}`,
-    ];
-  });
+      const which = name === "rescheduling" ? stuck.join(", ") : sources?.[name];
+      return `${METRICS[name]}: ${format(name, value)}, and the limit is ${format(name, limit)}${which ? ` (${which})` : ""}`;
+    })
+    .filter((reason) => reason !== undefined);
 
   return isStuck
     ? [...overLimit, `pods without a ready replacement: ${stuck.join(", ")}`]

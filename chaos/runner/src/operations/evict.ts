@@ -36,7 +36,9 @@ export async function listDrainedPods(
 
 /** @throws BlockedError if a drain would lose one of these pods, which kubectl refuses too */
 export function requireControllers(pods: readonly Stored<Pod>[]): void {
-  const names = pods.flatMap((pod) => (drainVerdict(pod) === "refuse" ? pod.metadata.name : []));
+  const names = pods
+    .filter((pod) => drainVerdict(pod) === "refuse")
+    .map(({ metadata }) => metadata.name);
   if (names.length > 0) throw new BlockedError(`no controller would recreate ${nameList(names)}`);
 }
 

@@ -11,11 +11,10 @@ export function comparePage(
   results: readonly [Result, Result],
   names: readonly [string, string],
 ): string {
-  const rows = (Object.keys(METRICS) as MetricName[]).flatMap((name) => {
-    const a = getValues(results[0], name);
-    const b = getValues(results[1], name);
-    return a.length > 0 && b.length > 0 ? [{ name, a, b, difference: compareMetric(a, b) }] : [];
-  });
+  const rows = (Object.keys(METRICS) as MetricName[])
+    .map((name) => ({ name, a: getValues(results[0], name), b: getValues(results[1], name) }))
+    .filter(({ a, b }) => a.length > 0 && b.length > 0)
+    .map((row) => ({ ...row, difference: compareMetric(row.a, row.b) }));
 
   const real = rows.filter(({ difference }) => difference.isReal);
   const summary =

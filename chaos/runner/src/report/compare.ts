@@ -27,14 +27,19 @@ export function compare(
   results: readonly [Result, Result],
   names: readonly [string, string],
 ): string {
-  const rows = (Object.keys(METRICS) as MetricName[]).flatMap((name) => {
+  const rows: string[][] = [];
+  for (const name of Object.keys(METRICS) as MetricName[]) {
     const a = getValues(results[0], name);
     const b = getValues(results[1], name);
-    if (a.length === 0 || b.length === 0) return [];
-    return [
-      [METRICS[name], format(name, median(a)), format(name, median(b)), compareMetric(a, b).text],
-    ];
-  });
+    if (a.length === 0 || b.length === 0) continue;
+    rows.push([
+      METRICS[name],
+      format(name, median(a)),
+      format(name, median(b)),
+      compareMetric(a, b).text,
+    ]);
+  }
+
   if (rows.length === 0) return "The two reports have no metrics in common.\n";
   return [
     table([["", ...names, ""], ...rows]),
@@ -55,9 +60,10 @@ export const shortcutLines = (results: readonly Result[], names: readonly string
 
 /** JSON has no Infinity, so "never" is written as null. */
 export const getValues = ({ runs }: Result, name: keyof Metrics): number[] =>
-  runs.flatMap(({ metrics }) =>
-    metrics[name] === null ? Number.POSITIVE_INFINITY : (metrics[name] ?? []),
-  );
+  runs
+    .map(({ metrics }) => metrics[name])
+    .filter((value) => value !== undefined)
+    .map((value) => value ?? Number.POSITIVE_INFINITY);
 
 /**
  * Describes how much slower or faster the second is, and whether the difference exceeds the noise.

@@ -29,9 +29,9 @@ export function errorsHtml({
     .slice(0, MAX_ROWS)
     .map(({ name, members }) => {
       const times = new Set(
-        [members[0], members.at(-1)].flatMap((sample) =>
-          sample ? seconds(sample.endMs - injectedMs, 1) : [],
-        ),
+        [members[0], members.at(-1)]
+          .filter((sample) => sample !== undefined)
+          .map(({ endMs }) => seconds(endMs - injectedMs, 1)),
       );
       const error = redact(members[0]?.error ?? "").slice(0, MAX_ERROR_LENGTH);
       return `<tr><td>${members.length}</td><td>${[...times].join(" to ")}</td><td>${e(name)}: ${e(error.toWellFormed())}</td></tr>`;

@@ -20,9 +20,10 @@ export interface Figure {
 /** The metrics that at least one run has, in the order in which things happen. */
 export function figures({ experiment, runs }: Pick<Outcome, "experiment" | "runs">): Figure[] {
   const set = new Map(limits(experiment.spec.expect));
-  return (Object.keys(METRICS) as MetricName[]).flatMap((name) => {
-    const values = runs.flatMap(({ metrics }) => metrics[name] ?? []);
-    if (values.length === 0) return [];
+  const rows: Figure[] = [];
+  for (const name of Object.keys(METRICS) as MetricName[]) {
+    const values = runs.map(({ metrics }) => metrics[name]).filter((value) => value !== undefined);
+    if (values.length === 0) continue;
 
     const limit = set.get(name);
     const written = experiment.spec.expect[name] ?? "";
@@ -31,7 +32,7 @@ export function figures({ experiment, runs }: Pick<Outcome, "experiment" | "runs
     const low = format(name, Math.min(...values));
     const high = format(name, Math.max(...values));
 
-    return {
+    rows.push({
       name,
       label: METRICS[name],
       limit:
@@ -46,8 +47,9 @@ export function figures({ experiment, runs }: Pick<Outcome, "experiment" | "runs
       kept:
         limit === undefined ||
         values.every((value) => value <= limit && (minimum === 0 || value >= minimum)),
-    };
-  });
+    });
+  }
+  return rows;
 }
 
 export function median(values: readonly number[]): number {

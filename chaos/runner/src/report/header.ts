@@ -72,8 +72,8 @@ export function cardsHtml({ experiment, verdict, runs }: Outcome, { featured }: 
     .sort((a, b) => Number(a.kept) - Number(b.kept) || rank(a.name) - rank(b.name))
     .slice(0, MAX_CARDS - writes.length)
     .map(({ name, label, median, limit, kept, values }) => {
-      const note = [values.length > 1 ? "median" : [], limit ? `limit ${limit}` : []]
-        .flat()
+      const note = [values.length > 1 ? "median" : "", limit ? `limit ${limit}` : ""]
+        .filter(Boolean)
         .join(", ");
       const isNone = name === "dataLoss" && workloads.every(({ lostWindow }) => !lostWindow);
       return card(label, isNone ? "none" : median, note, !kept || (name === "dataLoss" && hasLost));

@@ -14,10 +14,10 @@ export function historyLine({
   undecided,
 }: HistoryResult): string {
   const seen = [
-    operations > 0 ? `${operations} operations` : [],
+    operations > 0 ? `${operations} operations` : "",
     `${events} changes seen by watches`,
   ]
-    .flat()
+    .filter(Boolean)
     .join(", ");
   const problems = [
     violations.length > 0
@@ -26,13 +26,13 @@ export function historyLine({
         ? "not checked"
         : operations > 0
           ? "linearizable"
-          : [],
+          : "",
     watches.length > 0
       ? "watch guarantees violated"
       : events > 0
         ? "watches complete and in order"
-        : [],
-  ].flat();
+        : "",
+  ].filter(Boolean);
   return `${name}: ${problems.join(", ")} (${seen})`;
 }
 
@@ -42,8 +42,8 @@ export function historySection(histories: readonly HistoryResult[]): string {
     const problems = [
       ...history.watches,
       ...history.violations.map((violation) => beforeFirst(violation, "\n")),
-      history.undecided ?? [],
-    ].flat();
+      history.undecided ?? "",
+    ].filter(Boolean);
     return `<p>${e(historyLine(history))}</p>${list(problems)}${history.shortest ? historyChart(history.shortest) : ""}`;
   });
   return parts.join("");
@@ -55,7 +55,11 @@ export function historySection(histories: readonly HistoryResult[]): string {
  */
 function historyChart({ operations }: ShortHistory): string {
   const times = [
-    ...new Set(operations.flatMap(({ callMs, returnMs }) => [callMs, returnMs ?? []].flat())),
+    ...new Set(
+      operations
+        .flatMap(({ callMs, returnMs }) => [callMs, returnMs])
+        .filter((atMs) => atMs !== undefined),
+    ),
   ].sort((a, b) => a - b);
   const position = (atMs: number) => (100 * times.indexOf(atMs)) / Math.max(1, times.length - 1);
   const rows = operations.map(({ client, callMs, returnMs, text, stuck }) => {

@@ -95,7 +95,7 @@ function allRuns({ runs, featured }: Story): string {
 function measurements(outcome: Outcome): string {
   const measured = figures(outcome);
   const noteOf = ({ median, spread, limit, kept }: (typeof measured)[number]) => {
-    const details = [spread || [], limit ? `limit ${e(limit)}` : []].flat().join(", ");
+    const details = [spread, limit ? `limit ${e(limit)}` : ""].filter(Boolean).join(", ");
     return `<b${kept ? "" : ' class="exceeded"'}>${median}</b>${details && ` <small class="soft">${details}</small>`}`;
   };
   const chart = milestones(

@@ -80,13 +80,13 @@ export class LiveReport {
           ? "A fault is active."
           : "No fault is active.";
     const status = [
-      runs > 1 ? `Run ${this.runs} of ${runs}.` : [],
+      runs > 1 ? `Run ${this.runs} of ${runs}.` : "",
       phase,
-      workloads.length > 0 ? "Lost writes show after the final read." : [],
+      workloads.length > 0 ? "Lost writes show after the final read." : "",
     ];
     const found = run.workloads.flatMap(({ anomalies }) => anomalies.map(({ summary }) => summary));
     const untilMs =
       injectedMs + (Math.floor((endMs - injectedMs) / AXIS_STEP_MS) + 1) * AXIS_STEP_MS;
-    return `<p class="soft">${e(status.flat().join(" "))}</p><div class="failed">${reasonsHtml(found)}</div>${timeline(run, untilMs)}`;
+    return `<p class="soft">${e(status.filter(Boolean).join(" "))}</p><div class="failed">${reasonsHtml(found)}</div>${timeline(run, untilMs)}`;
   }
 }

@@ -35,9 +35,12 @@ export function logsHtml({
 
   const marks = events.filter(({ mark }) => mark).slice(0, MAX_MARKS);
   const anomalies = workloads.flatMap(({ name, anomalies }) =>
-    anomalies.flatMap(({ period, summary }) =>
-      period ? [row(period.fromMs, "mark bad", name, `from here on, ${summary}`)] : [],
-    ),
+    anomalies
+      .map(
+        ({ period, summary }) =>
+          period && row(period.fromMs, "mark bad", name, `from here on, ${summary}`),
+      )
+      .filter((mark) => mark !== undefined),
   );
   const rows = [
     ...marks.map(({ atMs, text }) => row(atMs - injectedMs, "mark", "experiment", text)),
@@ -51,7 +54,7 @@ export function logsHtml({
       return row(
         atMs - injectedMs,
         classes,
-        kind === "log" ? [source, container ?? []].flat().join("/") : `${source} (event)`,
+        kind === "log" ? [source, container].filter(Boolean).join("/") : `${source} (event)`,
         text,
       );
     }),

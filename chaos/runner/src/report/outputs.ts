@@ -4,7 +4,8 @@ import type { RunResult } from "../measure/verdict.ts";
 export function listOutputs(runs: readonly RunResult[]): { reason: string; output: string }[] {
   const all = runs
     .flatMap(({ findings }) => findings)
-    .flatMap(({ reason, output }) => (output ? [{ reason, output }] : []));
+    .map(({ reason, output = "" }) => ({ reason, output }))
+    .filter(({ output }) => output !== "");
   return [...new Map(all.map((each) => [`${each.reason}\n${each.output}`, each])).values()];
 }
 

@@ -144,14 +144,18 @@ const countedLoads = (runs: readonly Run[]): Series[] =>
  * Kubernetes API".
  */
 function countRequests(loads: readonly Series[]): { failed: number; text: string }[] {
-  return [...groupBy(loads, ({ kind, name }) => describeRequests({ kind, name }))].flatMap(
-    ([requests, members]) => {
-      const samples = members.flatMap((series) => series.samples);
-      return samples.length > 0
-        ? [{ failed: samples.filter(isFailure).length, text: `${samples.length} ${requests}` }]
-        : [];
-    },
-  );
+  const counts: { failed: number; text: string }[] = [];
+  const groups = groupBy(loads, ({ kind, name }) => describeRequests({ kind, name }));
+  for (const [requests, members] of groups) {
+    const samples = members.flatMap((series) => series.samples);
+    if (samples.length > 0) {
+      counts.push({
+        failed: samples.filter(isFailure).length,
+        text: `${samples.length} ${requests}`,
+      });
+    }
+  }
+  return counts;
 }
 
 function whatWorkloadsShow(workloads: readonly WorkloadResult[]): string {

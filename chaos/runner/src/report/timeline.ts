@@ -108,11 +108,11 @@ function startOf({
   workloads,
 }: RunProgress): number {
   const firstMs =
-    Math.min(injectedMs, ...series.flatMap(({ samples }) => samples[0]?.startMs ?? [])) -
+    Math.min(injectedMs, ...series.map(({ samples }) => samples[0]?.startMs ?? injectedMs)) -
     injectedMs;
   if (faults.length === 0) return firstMs;
   const anomaliesMs = workloads.flatMap(({ anomalies }) =>
-    anomalies.flatMap(({ period }) => period?.fromMs ?? []),
+    anomalies.map(({ period }) => period?.fromMs).filter((fromMs) => fromMs !== undefined),
   );
   const fromMs = Math.min(
     -BASELINE_MS,
@@ -349,7 +349,7 @@ function operationLanes(axis: TimeAxis, { history, anomalies }: WorkloadProgress
   const responded = ({ type, f, error }: ClientOperation) =>
     type === "ok" || (type === "fail" && f === "cas" && error === undefined);
   const judged = operations.filter((operation) => responded(operation) || culprits.has(operation));
-  const servers = new Set(judged.flatMap(({ node }) => node ?? []));
+  const servers = new Set(judged.map(({ node }) => node).filter((node) => node !== undefined));
   const where = ({ node }: ClientOperation) =>
     node && servers.size > 1 && servers.size <= MAX_SERVERS ? ` on ${node}` : "";
 

@@ -37,8 +37,10 @@ function describeFinalReads(history: History): string {
   const reads = history.filter(({ final, type }) => final && type === "ok");
   if (reads.length === 0) return "";
 
-  const clients = new Set(reads.flatMap(({ replica, client }) => (replica ? [] : client))).size;
-  const replicas = [...new Set(reads.flatMap(({ replica }) => replica ?? []))].sort();
+  const clients = new Set(reads.filter(({ replica }) => !replica).map(({ client }) => client)).size;
+  const replicas = [
+    ...new Set(reads.map(({ replica }) => replica).filter((replica) => replica !== undefined)),
+  ].sort();
   return `; read back through ${clients} client${clients === 1 ? "" : "s"}${replicas.length > 0 ? ` and from ${nameList(replicas)}` : " only"}`;
 }
 

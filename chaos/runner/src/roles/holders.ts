@@ -115,9 +115,9 @@ async function byCommand(
   const results = await Promise.all(
     candidates.map(async (pod) => ({ pod, failure: await failureOf(pod) })),
   );
-  const failures = results.flatMap(({ pod, failure }) =>
-    failure === undefined ? [] : [`${pod.metadata.name}: ${failure}`],
-  );
+  const failures = results
+    .filter(({ failure }) => failure !== undefined)
+    .map(({ pod, failure }) => `${pod.metadata.name}: ${failure}`);
   return {
     holders: results.filter(({ failure }) => failure === undefined).map(({ pod }) => pod),
     why: [

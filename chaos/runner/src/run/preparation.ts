@@ -51,10 +51,12 @@ export function planPreparations(
     FAULT_KINDS.flatMap((kind) => {
       const faultSpec = template[kind.field] ?? template.schedule?.[kind.field];
       if (!faultSpec || !kind.preparation) return [];
-      return candidates((faultSpec as PodTargets).selector).flatMap((pod) => {
-        const fault = kind.preparation?.(faultSpec, pod);
-        return fault ? [{ pod, fault }] : [];
-      });
+      return candidates((faultSpec as PodTargets).selector)
+        .map((pod) => {
+          const fault = kind.preparation?.(faultSpec, pod);
+          return fault ? { pod, fault } : undefined;
+        })
+        .filter((preparation) => preparation !== undefined);
     }),
   );
   return [...new Map(all.map((each) => [JSON.stringify(each.fault), each])).values()];

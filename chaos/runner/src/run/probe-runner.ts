@@ -158,9 +158,8 @@ export class ProbeRunner {
    * `check`.
    */
   async lostWrites(): Promise<string[]> {
-    return (await Promise.all(this.clients.map(({ finish }) => finish()))).flatMap(
-      (lost) => lost ?? [],
-    );
+    const results = await Promise.all(this.clients.map(({ finish }) => finish()));
+    return results.filter((lost) => lost !== undefined);
   }
 
   /** Starts recording the histories to validate. Returns them by load name. */

@@ -567,7 +567,10 @@ function listKeyMoments(
   events: Run["events"],
 ): number[] {
   const periods = workloads.flatMap(({ anomalies }) =>
-    anomalies.flatMap(({ period }) => (period ? [period.fromMs, period.toMs] : [])),
+    anomalies
+      .map(({ period }) => period)
+      .filter((period) => period !== undefined)
+      .flatMap(({ fromMs, toMs }) => [fromMs, toMs]),
   );
   const marks = events
     .filter(({ mark, atMs }) => mark && atMs >= injectedMs)

@@ -128,7 +128,9 @@ export class RecoveryObserver {
   async results(): Promise<
     Pick<Observations, "elections" | "rescheduledMs" | "detectedMs" | "unlistedMs" | "waitedMs">
   > {
-    const elections = (await Promise.all(this.elections)).flatMap((election) => election ?? []);
+    const elections = (await Promise.all(this.elections)).filter(
+      (election) => election !== undefined,
+    );
     const detectedMs = latest(await Promise.all(this.detections));
     const unlistedMs = latest(await Promise.all(this.unlistings));
     const rescheduledMs = latest(await Promise.all(this.reschedulings));

@@ -75,19 +75,20 @@ export class Replacements {
    */
   missing(pods: readonly Pod[]): string[] {
     const ready = readyByOwner(pods, (pod) => this.isLost(pod));
-    return [...this.desired].flatMap(([uid, count]) => {
-      if ((ready.get(uid) ?? 0) >= count) return [];
-      const ownedPods = pods.filter((pod) => ownerOf(pod)?.uid === uid);
-      const starting = ownedPods.filter((pod) => !this.isLost(pod) && !isReady(pod));
-      const owner = ownerOf(ownedPods[0] ?? ({ metadata: {} } as Pod));
-      return starting.length > 0
-        ? starting.map(unreadyPod)
-        : [
-            owner
-              ? `${owner.kind} ${owner.name} has not created a replacement`
-              : "no controller replaces it",
-          ];
-    });
+    return [...this.desired]
+      .filter(([uid, count]) => (ready.get(uid) ?? 0) < count)
+      .flatMap(([uid]) => {
+        const ownedPods = pods.filter((pod) => ownerOf(pod)?.uid === uid);
+        const starting = ownedPods.filter((pod) => !this.isLost(pod) && !isReady(pod));
+        const owner = ownerOf(ownedPods[0] ?? ({ metadata: {} } as Pod));
+        return starting.length > 0
+          ? starting.map(unreadyPod)
+          : [
+              owner
+                ? `${owner.kind} ${owner.name} has not created a replacement`
+                : "no controller replaces it",
+            ];
+      });
   }
 
   /**

@@ -2,9 +2,9 @@ import { isMirrorPod, type Pod } from "@flotilla/api";
 import { isReady } from "./unready.ts";
 
 const listRunningContainers = ({ metadata, status }: Pod): string[] =>
-  (status?.containerStatuses ?? []).flatMap(({ containerID, state }) =>
-    state?.running ? [`${metadata.uid} ${containerID} ${state.running.startedAt}`] : [],
-  );
+  (status?.containerStatuses ?? [])
+    .filter(({ state }) => state?.running)
+    .map(({ containerID, state }) => `${metadata.uid} ${containerID} ${state?.running?.startedAt}`);
 
 /**
  * Knows which pods are only Ready because nobody has updated their status since their node lost

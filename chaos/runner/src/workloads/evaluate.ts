@@ -132,9 +132,10 @@ export function workloadMetrics(
 ): Pick<Metrics, "downtime" | "dataLoss"> {
   if (results.length === 0) return {};
   const downtime = Math.max(...results.map(({ downtimeMs }) => downtimeMs));
-  const windowsMs = results.flatMap(({ lostWindow }) =>
-    lostWindow ? [lostWindow.toMs - lostWindow.fromMs] : [],
-  );
+  const windowsMs = results
+    .map(({ lostWindow }) => lostWindow)
+    .filter((window) => window !== undefined)
+    .map(({ fromMs, toMs }) => toMs - fromMs);
   if (windowsMs.length > 0) return { downtime, dataLoss: Math.max(...windowsMs) };
   // A register's lost write leaves no trace if it is overwritten before the next read.
   if (results.every(({ model }) => model === "register")) return { downtime };

@@ -105,13 +105,16 @@ function listServerUrls(
       : (etcd?.["endpoints"] ?? nats?.["servers"] ?? http?.["url"] ?? []),
   ];
 
-  return addresses.flat().flatMap((address) => {
-    const expanded = String(address).replace(
-      /\$\((\w+)\)/g,
-      (reference, name: string) => variables.get(name) ?? reference,
-    );
-    return URL.parse(expanded.includes("://") ? expanded : `tcp://${expanded}`) ?? [];
-  });
+  return addresses
+    .flat()
+    .map((address) => {
+      const expanded = String(address).replace(
+        /\$\((\w+)\)/g,
+        (reference, name: string) => variables.get(name) ?? reference,
+      );
+      return URL.parse(expanded.includes("://") ? expanded : `tcp://${expanded}`);
+    })
+    .filter((url) => url !== null);
 }
 
 /**

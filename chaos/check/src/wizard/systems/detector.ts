@@ -84,9 +84,11 @@ export class Detector {
 
   /** Returns the address of each server, or that of a Service if the pods have no DNS names. */
   async addresses(servers: NonEmpty<Server>, port: number): Promise<string[]> {
-    const own = servers.flatMap(({ pod: { spec } }) =>
-      spec?.hostname && spec.subdomain ? `${spec.hostname}.${spec.subdomain}:${port}` : [],
-    );
+    const own = servers
+      .map(({ pod: { spec } }) =>
+        spec?.hostname && spec.subdomain ? `${spec.hostname}.${spec.subdomain}:${port}` : undefined,
+      )
+      .filter((address) => address !== undefined);
     if (own.length === servers.length && this.asker.provided.service === undefined) {
       this.notes.push(`Clients connect to ${own.join(", ")}, the pods' own names.`);
       return own;

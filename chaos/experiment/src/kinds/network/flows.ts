@@ -40,19 +40,19 @@ export function flowsBetween(
   }
 
   return {
-    flows: peers.flatMap((other) =>
-      other.kind === "component" ? nodeFlows(source, other, direction) : [],
-    ),
+    flows: peers
+      .filter((other) => other.kind === "component")
+      .flatMap((other) => nodeFlows(source, other, direction)),
     // The component has no interface of its own, so use the pod's.
-    podFlows: peers.flatMap((other) =>
-      other.kind === "pod"
-        ? podFlows(
-            other,
-            { addresses: [...source.addresses], ports: [...portsOf(source)] },
-            reverse(direction),
-          )
-        : [],
-    ),
+    podFlows: peers
+      .filter((other) => other.kind === "pod")
+      .flatMap((other) =>
+        podFlows(
+          other,
+          { addresses: [...source.addresses], ports: [...portsOf(source)] },
+          reverse(direction),
+        ),
+      ),
   };
 }
 

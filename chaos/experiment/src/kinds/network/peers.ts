@@ -51,7 +51,7 @@ export function getPeer({ pod, component }: PodTarget, { nodeStatuses }: FaultCo
       `${id} uses the host network; target ${nodeName} with a PhysicalMachineChaos instead`,
     );
   }
-  const addresses = (pod.status?.podIPs ?? []).flatMap(({ ip }) => ip ?? []);
+  const addresses = (pod.status?.podIPs ?? []).map(({ ip }) => ip).filter((ip) => ip !== undefined);
   if (addresses.length === 0) throw new NoTargetError(`${id} has no IP address yet`);
   return { kind: "pod", id, name, podRef: locatePod(pod), addresses };
 }

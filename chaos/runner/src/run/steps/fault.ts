@@ -38,10 +38,14 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
   const results = await Promise.allSettled(
     injections.map((injection) => inject(injection, startMs, deps)),
   );
-  const injected = results.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+  const injected = results
+    .filter((result) => result.status === "fulfilled")
+    .map(({ value }) => value);
   const failure = results.find((each) => each.status === "rejected");
 
-  const stopped = AbortSignal.any(injected.flatMap((fault) => fault.stopped ?? []));
+  const stopped = AbortSignal.any(
+    injected.map((fault) => fault.stopped).filter((signal) => signal !== undefined),
+  );
   if (deadline && !failure) {
     await sleep(
       deps.clock,

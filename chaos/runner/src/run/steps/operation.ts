@@ -86,7 +86,13 @@ function choosePods({ selector = {}, ...choice }: Operation, context: FaultConte
 function chooseNodes(operation: Operation, context: FaultContext): string[] {
   if (operation.nodes) return operation.nodes;
   if (operation.selector) {
-    return [...new Set(choosePods(operation, context).flatMap(({ spec }) => spec.nodeName ?? []))];
+    return [
+      ...new Set(
+        choosePods(operation, context)
+          .map(({ spec }) => spec.nodeName)
+          .filter((node) => node !== undefined),
+      ),
+    ];
   }
 
   const workers = context.nodeStatuses.filter(({ name, role, state }) => {
