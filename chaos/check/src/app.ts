@@ -39,15 +39,15 @@ import { toText } from "./report/text.ts";
 const MAX_NAME_LENGTH = 53;
 /** A check of manifests doesn't wait longer than this for the user's cluster. */
 const SOURCE_TIMEOUT_MS = 5000;
-/** For a CustomResourceDefinition to be served. */
+/** How long to wait for a CustomResourceDefinition to be served. */
 const DISCOVERY_RETRY = { timeoutMs: 15_000, intervalMs: 200 };
 
 export interface AppDeps extends BaseDeps {
-  /** For the report. */
+  /** Prints the report. */
   print: (text: string) => void;
-  /** For progress and errors. */
+  /** Prints progress and errors. */
   printErr: (text: string) => void;
-  /** Reads manifests. */
+  /** The environment of the built-in kubectl, which reads the manifests. */
   kubectl: Environment;
   /** Resolves when the CLI has created the temporary cluster. */
   requestCluster: (request: ClusterRequest) => Promise<CheckCluster>;

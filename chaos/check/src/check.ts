@@ -40,14 +40,14 @@ import { runScenario, type ScenarioDeps } from "./run/run-scenario.ts";
 export interface CheckInput {
   /** The application's name, a DNS label. */
   name: string;
-  /** With their namespaces. */
+  /** The application's objects, with their namespaces set. */
   objects: readonly KubeObject[];
   config: CheckConfig;
-  /** Names or types. Without any, all run. */
+  /** The names or types of the scenarios to run. If the list is empty, all run. */
   scenarios: readonly string[];
   maxLanes: number;
   provesFixes: boolean;
-  /** For the application's first start, which may have to pull images. */
+  /** The timeout for the application's first start, which may have to pull images. */
   timeoutMs: number;
   controlSocket: string;
 }
@@ -294,7 +294,7 @@ class Check {
   }
 
   /**
-   * A copy that calls the main copy wouldn't notice the failures of its own pods.
+   * Checks that a copy doesn't call the main copy, which would hide the failures of its own pods.
    * @throws Error if it does
    */
   private requireIndependence({ placement }: Copy): void {

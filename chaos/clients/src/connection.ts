@@ -51,6 +51,7 @@ export class RejectedError extends Error {
 }
 
 /**
+ * Builds the TLS options of a connection.
  * @param host the name that the certificate must have, also if the connection is to a replica's IP
  *   address
  */
@@ -90,7 +91,7 @@ export function routeRequest(address: string, { replica, port }: Request): URL {
 /** Whether a `read` returns a list. */
 export const hasElements = (model: ModelName): boolean => model === "set" || model === "queue";
 
-/** No client writes this, so corrupt data is reported as an unexpected value. */
+/** The value that stands for corrupt data. No client writes it, so it is reported as unexpected. */
 const GARBAGE = -1;
 
 /** Converts a stored value, which may be a number or its decimal digits. */

@@ -6,8 +6,8 @@ import type { HttpConfig, RequestTemplate } from "./schema.ts";
 import { expand } from "./variables.ts";
 
 /**
- * A server or proxy sends these before a request has had an effect. A 5xx or a timeout can also
- * come afterward.
+ * The status codes that mean that a request had no effect. A 5xx or a timeout can also come after
+ * its effect.
  */
 const REJECTED = new Set([400, 401, 403, 404, 405, 415, 422, 429]);
 const MISMATCH = new Set([409, 412]);

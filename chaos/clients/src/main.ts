@@ -9,7 +9,7 @@ import { expand } from "./variables.ts";
 
 interface Settings {
   client: keyof typeof CLIENTS;
-  /** Its type depends on `client`. */
+  /** The client's configuration, whose type depends on `client`. */
   config: never;
   model: ModelName;
   singlePrimary: boolean;

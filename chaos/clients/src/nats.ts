@@ -22,8 +22,8 @@ import type { NatsConfig } from "./schema.ts";
 
 const CONCURRENT_READS = 100;
 /**
- * With five replicas, this many random placements miss one of them once in 800 times. The read is
- * then repeated.
+ * The maximum number of random placements. With five replicas, they miss one once in 800 times. The
+ * read is then repeated.
  */
 const MAX_PLACEMENTS = 30;
 
@@ -72,7 +72,7 @@ export const connectNats: Connect<NatsConfig> = async (
 };
 
 /**
- * Only the stream's leader responds to these requests. A consumer might read from a replica that is
+ * Reads all messages of a stream from its leader. A consumer might read from a replica that is
  * behind.
  */
 async function readAll({ streams }: JetStreamManager, stream: string): Promise<number[]> {

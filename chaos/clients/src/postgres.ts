@@ -16,11 +16,14 @@ import {
 } from "./connection.ts";
 import type { PostgresConfig } from "./schema.ts";
 
-/** A standby rejects this, so connecting to one fails. */
+/** The SQL that creates the tables. A standby rejects it, so connecting to one fails. */
 const CREATE_TABLES = `
   CREATE TABLE IF NOT EXISTS flotilla_elements (key text NOT NULL, value bigint NOT NULL);
   CREATE TABLE IF NOT EXISTS flotilla_values (key text PRIMARY KEY, value bigint NOT NULL)`;
-/** The name of a WAL file begins with the timeline, which each promotion increments. */
+/**
+ * The SQL that identifies the primary's term. The name of a WAL file begins with the timeline,
+ * which each promotion increments.
+ */
 const PRIMARY =
   "host(inet_server_addr()) AS node, left(pg_walfile_name(pg_current_wal_lsn()), 8) AS term";
 /**

@@ -19,15 +19,15 @@ import type { RedisConfig } from "./schema.ts";
 const COMPARE_AND_SWAP =
   "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";
 /**
- * Redis sends these before it changes anything. A plain ERR may come from a proxy that has lost its
- * connection after sending the command.
+ * The errors that Redis sends before it changes anything. A plain ERR may come from a proxy that
+ * has lost its connection after sending the command.
  */
 const REFUSED =
   /^(READONLY|NOREPLICAS|MASTERDOWN|LOADING|BUSY|OOM|MISCONF|NOAUTH|NOPERM|WRONGTYPE|EXECABORT|MOVED|ASK|CLUSTERDOWN) /;
 /** A Sentinel that doesn't respond in this time is taken to be gone. */
 const SENTINEL_TIMEOUT_MS = 5000;
 
-/** By default, ioredis reconnects and sends unanswered commands again. */
+/** The options that keep ioredis from reconnecting, and from resending unanswered commands. */
 const NO_RETRIES = {
   lazyConnect: true,
   enableOfflineQueue: false,
@@ -111,8 +111,8 @@ async function open(options: RedisOptions, signal: AbortSignal): Promise<Redis> 
 }
 
 /**
- * After a partition, a Sentinel may still name the former primary, which has the very writes that
- * are about to be discarded.
+ * Checks that the Sentinels agree on the primary. After a partition, a Sentinel may still name the
+ * former primary, which has the very writes that are about to be discarded.
  */
 async function requireAgreement(
   { host, tls }: RedisConfig,
@@ -178,8 +178,8 @@ function commandOf(invocation: Invocation, model: ModelName): Command {
 }
 
 /**
- * @param withTerm also returns the replication ID, which changes whenever a server becomes the
- *   primary
+ * Sends a command. With `withTerm`, it also returns the replication ID, which changes whenever a
+ * server becomes the primary.
  */
 async function send(
   redis: Redis,

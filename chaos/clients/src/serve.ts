@@ -2,9 +2,7 @@ import { type Clock, errorMessage, raceTimeout } from "@flotilla/base";
 import type { Outcome } from "@flotilla/checkers";
 import { type Connection, RejectedError, type Request } from "./connection.ts";
 
-/**
- * A final read returns all data. The runner waits ten seconds longer than the workload's timeout.
- */
+/** The extra time for a final read, which returns all data. The runner allows ten extra seconds. */
 const FINAL_READ_EXTRA_MS = 7000;
 
 export interface ServeDeps {

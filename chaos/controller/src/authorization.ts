@@ -22,8 +22,8 @@ import { GROUP } from "./types.ts";
 const NAME = "authorization.chaos-mesh.org";
 
 /**
- * A policy's cost budget allows 28 authorization checks and an expression's allows two, so each
- * permission has its own validation.
+ * The maximum number of permissions that an object may need. A policy's cost budget allows 28
+ * authorization checks and an expression's allows two, so each permission has its own validation.
  */
 const MAX_PERMISSIONS = 20;
 
@@ -43,8 +43,8 @@ const permission = (
 ): string => `['${verb}', '${group}', '${resource}', string(${namespace}), string(${name})]`;
 
 /**
- * CEL for the namespaces in which a selector finds pods. It must agree with `namespacesOf` in
- * kinds/selector.ts.
+ * Returns CEL for the namespaces in which a selector finds pods. It must agree with `getNamespaces`
+ * in chaos/experiment/src/kinds/selector.ts.
  */
 const namespacesOf = (selector: string): string =>
   `(has(${selector}.pods) && size(${selector}.pods) > 0 ? ${selector}.pods.map(name, name)` +

@@ -256,7 +256,8 @@ export class FaultController {
   }
 
   /**
-   * The pods of `target` have no faults of their own, so their records follow those of the sources.
+   * Updates the records of the pods of `target`. They have no faults of their own, so they follow
+   * the sources.
    */
   private async syncTargets(
     object: ChaosObject,

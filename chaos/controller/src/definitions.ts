@@ -90,7 +90,8 @@ function definitionOf(
 }
 
 /**
- * Chaos Mesh rejects updates, too. The fault has already selected its targets and would not change.
+ * Rejects updates, as Chaos Mesh does. The fault has already selected its targets and would not
+ * change.
  */
 const IMMUTABLE: Rule = {
   rule: "self == oldSelf",

@@ -10,7 +10,7 @@ import {
   type TargetRecord,
 } from "./types.ts";
 
-/** Blocks deletion until the fault is healed. */
+/** The finalizer that blocks deletion until the fault is healed. */
 export const FINALIZER = "chaos-mesh/records";
 /**
  * If a fault can't be healed, its object can't be deleted. This annotation with the value "forced"
@@ -102,6 +102,7 @@ export function recordAttempt(
 }
 
 /**
+ * Builds the status of a fault's object.
  * @param records undefined if no target was found
  * @param paused whether the object has the annotation, even after it has expired
  */

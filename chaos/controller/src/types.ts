@@ -33,7 +33,7 @@ export interface ChaosCondition {
 
 /** What happened to one target. */
 export interface TargetRecord {
-  /** "namespace/pod", or a node name. */
+  /** The target's ID: "namespace/pod", or a node name. */
   id: string;
   selectorKey: string;
   phase: "Injected" | "Not Injected";
@@ -100,7 +100,7 @@ export interface WorkflowNodeObject extends Namespaced<KubeObject> {
     workflowName: string;
     type: string;
     startTime: string;
-    /** A timestamp, unlike the template's duration. */
+    /** The step's deadline as a timestamp, unlike the template's duration. */
     deadline?: string;
   };
   status?: WorkflowNodeStatus;
@@ -139,7 +139,7 @@ export const WorkflowNodes = resourceType<WorkflowNodeObject>(
   "WorkflowNode",
 );
 
-/** On faults and schedules, "true" pauses them. */
+/** The annotation that pauses a fault or a schedule if it is "true". */
 export const PAUSE = "experiment.chaos-mesh.org/pause";
 
 /**

@@ -23,7 +23,7 @@ export type StartFault<Task> = (deps: FaultDeps, task: Task) => Promise<RunningF
 
 /** An active fault. */
 export interface RunningFault {
-  /** The text changes whenever `hits` does. */
+  /** Returns the fault's effect so far. The text changes whenever `hits` does. */
   effect(): Pick<AgentReport, "hits" | "text">;
   /** Heals the fault. */
   stop(): Promise<void>;

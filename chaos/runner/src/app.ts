@@ -42,7 +42,7 @@ export interface ChaosConfig extends ClusterAccess {
    */
   running: string;
   undo: UndoConfig;
-  /** Overrides the experiment files. */
+  /** The number of runs, which overrides the experiment files. */
   runs: number | undefined;
   seed: number | undefined;
   /** Environment of the commands in probes. */
@@ -57,8 +57,8 @@ const LOG_TIMEOUT_MS = 10_000;
 /** The kubelet's default `containerLogMaxSize`. A log can grow far beyond it between rotations. */
 const MAX_LOG_BYTES = 10 * 1024 * 1024;
 /**
- * Below the ten-second shutdown timeout, after which the process would exit with the code for a
- * failure.
+ * How long to wait for an interrupted run. It is below the ten-second shutdown timeout, after which
+ * the process would exit with the code for a failure.
  */
 const STOP_TIMEOUT_MS = 9000;
 

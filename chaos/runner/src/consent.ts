@@ -11,7 +11,7 @@ import type { Install } from "@flotilla/cluster-spec";
 
 export interface ConsentDeps {
   api: Pick<ApiClient, "list">;
-  /** Must escape control characters. */
+  /** Prints text for the user. It must escape control characters. */
   print: (text: string) => void;
   /** Asks the user a question. Undefined without a terminal. */
   prompt?: ((question: string, signal: AbortSignal) => Promise<string>) | undefined;

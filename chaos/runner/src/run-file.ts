@@ -11,7 +11,7 @@ import type { WorkloadHost } from "./workloads/client-pods.ts";
 import { spawnOnNode } from "./workloads/node-exec.ts";
 
 export interface ExperimentFile {
-  /** The paths of a workload's files are relative to it. */
+  /** The path of the experiment file. The paths of a workload's files are relative to it. */
   path: string;
   text: string;
   experiment: Experiment;

@@ -26,7 +26,7 @@ const service = (namespace: string) => ({
   metadata: { name: "web", namespace },
 });
 
-/** No pod ever runs here, so a copy stays until it is removed. */
+/** Deploys a copy. No pod ever runs here, so a copy stays until it is removed. */
 async function deploy(objects: KubeObject[], prepare: (api: FakeApiClient) => void) {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);

@@ -20,13 +20,13 @@ import { readWorkloads } from "./workloads.ts";
 const POLL_INTERVAL_MS = 250;
 /** A timeout is not an error here, since a finalizer may never be removed. */
 const REMOVAL_WAIT = { timeoutMs: 90_000, intervalMs: POLL_INTERVAL_MS };
-/** For a CustomResourceDefinition to be served, and for a namespace's ServiceAccount. */
+/** How long to wait for a new CustomResourceDefinition, or for a namespace's ServiceAccount. */
 const CREATE_RETRY = { timeoutMs: 15_000, intervalMs: 200 };
 /** A pod that has been stuck for this long is unlikely to start. */
 const STUCK_MS = 20_000;
 const MAX_RESTARTS = 3;
 const STUCK_REASON = /Image|ConfigError/;
-/** These run pods, or need what the others define. */
+/** The kinds that are created last, because they run pods or need what the others define. */
 const LAST_KINDS =
   /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|Job|CronJob|Pod)$|Webhook|Policy$/;
 
@@ -51,7 +51,7 @@ export interface CopiesDeps {
   clock: Clock;
   api: ApiClient;
   discoverKinds: () => Promise<ServedKind[]>;
-  /** From an informer. */
+  /** Returns the cluster's pods from an informer's cache. */
   listPods: () => Stored<Pod>[];
   note: (text: string) => void;
   signal: AbortSignal;

@@ -57,7 +57,10 @@ function createRewriter(objects: readonly KubeObject[], placement: Placement) {
 export function relocate(objects: readonly KubeObject[], placement: Placement): KubeObject[] {
   const rewrite = createRewriter(objects, placement);
 
-  /** @param isData whether its keys are the user's, and so say nothing about its values */
+  /**
+   * Rewrites a value recursively.
+   * @param isData whether the value's keys are the user's, and so say nothing about its contents
+   */
   function visit(value: unknown, field: string, isData: boolean): unknown {
     if (Array.isArray(value)) return value.map((item) => visit(item, field, isData));
     if (isObject(value)) {
@@ -110,7 +113,7 @@ function prefixHosts({ spec }: Ingress, placement: Placement): void {
   }
 }
 
-/** The copy's route would compete with the original's for the same requests. */
+/** Detaches a route from Gateways outside its copy, where it would compete with the original's. */
 function detachFromOtherGateways({ spec }: Partial<AnyRoute>, { namespaces }: Placement): void {
   const own = [undefined, ...namespaces.values()];
   // The fields of a custom resource haven't been checked yet.
@@ -119,7 +122,7 @@ function detachFromOtherGateways({ spec }: Partial<AnyRoute>, { namespaces }: Pl
   }
 }
 
-/** Latin-1 maps each byte to one character, so binary data survives. */
+/** Rewrites a Secret's values. Latin-1 maps each byte to one character, so binary data survives. */
 function rewriteSecret({ data }: Secret, rewrite: (text: string) => string): void {
   for (const [key, value] of Object.entries(data ?? {})) {
     const text = Buffer.from(value ?? "", "base64").toString("latin1");
@@ -134,7 +137,7 @@ const isSameObject = (a: KubeObject, b: KubeObject): boolean =>
   a.metadata.name === b.metadata.name &&
   a.metadata.namespace === b.metadata.namespace;
 
-/** False for a workload that an operator creates, for example. */
+/** Whether the manifests can take a patch. They can't if an operator creates the patched object. */
 export const canApply = (objects: readonly KubeObject[], { type, object }: Patch): boolean =>
   objects.some((each) => isSameObject(each, object)) === (type === "strategic");
 

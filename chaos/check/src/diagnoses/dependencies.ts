@@ -14,10 +14,10 @@ import {
 } from "./evidence.ts";
 import { patchContainer } from "./patches.ts";
 
-/** A few requests may time out on a busy host. */
+/** The minimum number of timeouts that indicates a flaw. A few may occur on a busy host. */
 const MIN_TIMEOUTS = 5;
 
-/** "api was down" */
+/** Describes the scenario's outage in a clause, such as "api was down". */
 function describeOutage({ scenario: { type, target } }: Evidence): string {
   if (type === "dns-outage") return "DNS was down";
   return `${target} was ${type === "dependency-slow" ? "slow" : "down"}`;
@@ -139,7 +139,9 @@ export const noClientTimeout = defineDiagnosis({
   },
 });
 
-/** It is last among those for dependencies, so it only gets what no flaw explains. */
+/**
+ * Attributes failures to the dependency's outage itself. It only gets those that no flaw explains.
+ */
 export const dependencyUnavailable = defineDiagnosis({
   name: "dependency-unavailable",
   isUnavoidable: true,

@@ -7,9 +7,9 @@ import type { Scenario } from "../model/scenario.ts";
 /** Everything that is known about one run of a scenario. Times are on the monotonic clock. */
 export interface Evidence extends Pick<Behavior, "calls" | "reached"> {
   scenario: Scenario;
-  /** With the pods that they have had during the run. */
+  /** The application's workloads, with the pods that they had during the run. */
   workloads: readonly ObservedWorkload[];
-  /** Those that were open or attempted during the run. */
+  /** The connections that were open or attempted during the run. */
   connections: readonly ConnectionRecord[];
   /** When the fault or operation began, and when it ended. */
   startMs: number;
@@ -40,13 +40,13 @@ export interface Patch {
 export interface Explanation {
   /** The ID of the workload to change. */
   workload?: string;
-  /** The failed requests that it accounts for. A flaw may have none. */
+  /** The failed requests that this explanation accounts for. A flaw may have none. */
   failures: readonly Sample[];
   /** What the evidence shows, as a clause without a period. */
   text: string;
   /** What to change, in sentences. */
   advice?: string;
-  /** Set if the manifests can make that change. */
+  /** The patches that implement the advice, if the manifests can. */
   patches?: Patch[];
 }
 
@@ -56,7 +56,7 @@ export interface Diagnosis<Name extends string = string> {
   /** Whether no change to the application could have prevented it. */
   readonly isUnavoidable?: true;
   /**
-   * Pure.
+   * Returns an explanation for each occurrence of the cause. It must be pure.
    * @param failures the failed requests that no earlier diagnosis has explained
    */
   explain(evidence: Evidence, failures: readonly Sample[]): Explanation[];

@@ -3,9 +3,15 @@ import type { Sample } from "@flotilla/chaos-runner";
 import type { ConnectionRecord, Period, PodRecord } from "../model/records.ts";
 import type { Evidence, ObservedWorkload } from "./diagnosis.ts";
 
-/** Requests, connections and pods are observed by different processes, each with its own delay. */
+/**
+ * How far apart two times may be and still match. Requests, connections and pods are observed by
+ * different processes, each with its own delay.
+ */
 export const TOLERANCE_MS = 300;
-/** kube-proxy applies changes at most once a second (`minSyncPeriod`), and that takes time too. */
+/**
+ * How long kube-proxy may lag. It syncs at most once a second (`minSyncPeriod`), which takes time
+ * too.
+ */
 export const PROXY_SYNC_MS = 2000;
 
 export const formatSeconds = (durationMs: number): string =>

@@ -35,7 +35,10 @@ function findCrashedPod(evidence: Evidence): PodRecord | undefined {
   );
 }
 
-/** A pod that has crashed or lost power stays ready until Kubernetes notices. */
+/**
+ * Returns when a pod could serve. A pod that has crashed or lost power stays ready until Kubernetes
+ * notices.
+ */
 function listServingPeriods(evidence: Evidence, pod: PodRecord): Period[] {
   const { startMs, lostNode } = evidence;
   const hasDied = pod === findCrashedPod(evidence) || (lostNode && pod.node === lostNode);
@@ -59,7 +62,7 @@ function listGaps(evidence: Evidence, { pods }: ObservedWorkload): Period[] {
 interface Outage {
   workload: ObservedWorkload;
   failures: Sample[];
-  /** "web was unavailable for 4.2 s" */
+  /** A description of the outage, such as "web was unavailable for 4.2 s". */
   text: string;
 }
 
@@ -226,8 +229,9 @@ export const undetectedNode = defineDiagnosis({
 });
 
 /**
- * conntrack sends a new connection to a dead pod if it has the source port of an earlier, unanswered
- * one. The kernel reports no event for that, so the evidence is circumstantial.
+ * Detects stale conntrack entries. conntrack sends a new connection to a dead pod if it has the
+ * source port of an earlier, unanswered one. The kernel reports no event for that, so the evidence
+ * is circumstantial.
  */
 export const staleConntrackEntry = defineDiagnosis({
   name: "stale-conntrack-entry",

@@ -209,12 +209,18 @@ export const requestsCutOff = defineDiagnosis({
     }),
 });
 
-/** If the pod itself has responded with an error, it wasn't closing the connection. */
+/**
+ * Whether a request may have raced with the closing of its connection. If the pod itself has
+ * responded with an error, it wasn't closing the connection.
+ */
 const mayBeRace = ({ failure, connection }: Match): boolean =>
   connection.startMs < failure.startMs &&
   (connection.client !== undefined || !failure.error?.startsWith("HTTP "));
 
-/** HTTP/1.1 can't close an idle connection without this race (RFC 9112, section 9.5). */
+/**
+ * Detects requests that were sent just as an idle connection closed. HTTP/1.1 can't avoid this race
+ * (RFC 9112, section 9.5).
+ */
 export const idleConnectionClosed = defineDiagnosis({
   name: "idle-connection-closed",
   isUnavoidable: true,

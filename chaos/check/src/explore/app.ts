@@ -40,7 +40,7 @@ import { findTargetGroups, type TargetGroup } from "./targets.ts";
 
 export interface ExploreConfig
   extends Omit<ChaosConfig, "files" | "controlSocket" | "running" | "undo"> {
-  /** That of the user's cluster, whose pods are listed to ask for consent. */
+  /** The kubeconfig of the user's cluster, whose pods are listed to ask for consent. */
   kubeconfig: string;
   file: string;
   /**
@@ -65,7 +65,7 @@ export interface ExploreDeps extends ChaosDeps {
 const DEFAULT_REPEATS = 5;
 /** The clone's snapshot from which runs start. */
 const START_SNAPSHOT = "explore-start";
-/** Nothing in a clone is the only copy. */
+/** A restore may discard the clone's state, because the user's cluster has the original. */
 const DISCARD: RestorePolicy = { discard: true, onSaved() {} };
 
 /**
@@ -153,7 +153,7 @@ function buildCloneRequest({ experiment: { spec } }: Source): CloneRequest {
   return { snapshot: spec.snapshot ?? "", proxyMode: spec.proxyMode, images };
 }
 
-/** The cluster is the clone. */
+/** The dependencies of a search, which are connected to the clone. */
 type Deps = ChaosDeps & ClusterConnection & { clone: Clone; signal: AbortSignal };
 
 async function searchAndReport(

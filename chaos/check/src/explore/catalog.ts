@@ -14,10 +14,10 @@ import type { TargetGroup } from "./targets.ts";
 /** A fault without its timing. */
 export interface CatalogFault {
   action: ExploreAction;
-  /** Unique in a catalog, and in the imperative: "pause the primary". */
+  /** The fault's description, such as "pause the primary". It is unique in a catalog. */
   text: string;
   /**
-   * Whether it aims at the holder of a role, or at a leader. That needs a system that has exactly
+   * Whether the fault targets a role's holder or a leader, so that the system must have exactly
    * one.
    */
   needsLeader: boolean;
@@ -67,7 +67,7 @@ export function buildCatalog(
   return [...distinct.values()].filter(({ action }) => actions.includes(action));
 }
 
-/** The aims at a single pod. */
+/** Returns the ways to select a single pod of a group. */
 function singleAims({ name, selector, size, roles, component }: TargetGroup): Aim[] {
   if (size === 1) {
     return [{ text: `the pod ${name}`, needsLeader: false, pods: { mode: "all", selector } }];
@@ -161,8 +161,8 @@ function networkFaults(group: TargetGroup): CatalogFault[] {
 }
 
 /**
- * With fewer pods than `sizeMin`, a shape is impossible or the same as partitioning one pod from
- * its peers.
+ * The shapes of partitions. With fewer pods than `sizeMin`, a shape is impossible or the same as
+ * partitioning one pod from its peers.
  */
 const SHAPES = [
   { shape: "bridge", sizeMin: 3, text: "with a bridge", position: "as the bridge" },

@@ -12,7 +12,10 @@ import { findTargetGroups } from "./targets.ts";
 const primary = { name: "primary", namespace: "db", labelSelector: "app=db", service: "db" };
 const limits = { maxFaults: 3, maxDurationSeconds: 20 };
 
-/** The pods are on different nodes. In kube-system they are components, and the first one leads. */
+/**
+ * Builds the catalog for a group of pods. The pods are on different nodes. In kube-system they are
+ * components, and the first one leads.
+ */
 function setUp(spec: object, size = 3, namespace = "db") {
   const source = readSource(writeExperiment("test", spec), "test.yaml", (path) => `../${path}`);
   const pods = Array.from({ length: size }, (_, i) => ({

@@ -10,7 +10,10 @@ export interface DrawLimits {
 
 const MAX_WAIT_SECONDS = 8;
 const OVERLAP_PROBABILITY = 0.5;
-/** Most faults should outlast a failover, but some should end in the middle of one. */
+/**
+ * The share of short faults. Most faults should outlast a failover, but some should end in the
+ * middle of one.
+ */
 const SHORT_PROBABILITY = 0.25;
 
 /**
@@ -80,8 +83,9 @@ const isOnNetwork = ({ template }: CatalogFault): boolean =>
   template.templateType === "NetworkChaos";
 
 /**
- * Only a network fault leaves all pods running for another fault to hit. There may be no leader
- * meanwhile, or two. An etcd member slows down its own disk, so it must be reachable for that.
+ * Whether a fault may begin while the previous one lasts. Only a network fault leaves all pods
+ * running for another fault to hit. There may be no leader meanwhile, or two. An etcd member slows
+ * down its own disk, so it must be reachable for that.
  */
 const canOverlap = (previous: ScheduledFault, next: CatalogFault): boolean =>
   isOnNetwork(previous.fault) &&
@@ -90,8 +94,8 @@ const canOverlap = (previous: ScheduledFault, next: CatalogFault): boolean =>
   !(previous.fault.action === "isolate" && next.action === "slow-disk") &&
   !next.needsLeader;
 
-/** An integer from 1 to `max`. */
+/** Draws an integer from 1 to `max`. */
 const upTo = (random: Random, max: number): number => 1 + randomInt(random, max);
-/** An integer above half of `max`, and at most `max`. */
+/** Draws an integer above half of `max`, and at most `max`. */
 const upperHalf = (random: Random, max: number): number =>
   max - randomInt(random, Math.ceil(max / 2));

@@ -12,11 +12,12 @@ import { buildWorkflow, type FaultSchedule, lengthSeconds, scheduleText } from "
 /** The file that a search begins with. */
 export interface Source {
   experiment: ExperimentWithoutFaults;
-  /** Its spec without defaults, so that the files that are derived from it are as short. */
+  /** The file's spec without defaults, which keeps the derived files short. */
   spec: { expect?: object; workloads?: { files?: string[] }[] };
 }
 
 /**
+ * Parses the file that a search begins with.
  * @param relocate converts a path that is relative to this file to one that is relative to the
  *   derived files
  * @throws ConfigFileError

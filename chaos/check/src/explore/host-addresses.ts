@@ -4,7 +4,10 @@
 import { isIP } from "node:net";
 import type { ExperimentWithoutFaults } from "@flotilla/chaos-experiment";
 
-/** Without "svc", a name such as "shop.localhost" could be that of any host. */
+/**
+ * Matches the DNS name of a Service. Without "svc", a name such as "shop.localhost" could be that
+ * of any host.
+ */
 const SERVICE_NAME = /^[a-z0-9-]+\.[a-z0-9-]+\.svc(\.cluster\.local)?$/;
 
 const leavesClone = (url: string | undefined): boolean =>

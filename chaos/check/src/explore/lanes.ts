@@ -18,10 +18,15 @@ import {
 import type { SearchLanes } from "./search.ts";
 
 const DEPLOY_TIMEOUT_MS = 180_000;
-/** After a fault of a node, the copies recover at about the same time as the original. */
+/**
+ * How long a used copy may take to become ready. After a fault of a node, the copies recover at
+ * about the same time as the original.
+ */
 const RECOVERY_MS = 15_000;
 const POLL_INTERVAL_MS = 250;
-/** The kubelet would delay a container's next restart by more than 20 seconds. */
+/**
+ * A copy with more restarts is replaced, since the kubelet would delay the next by over 20 seconds.
+ */
 const MAX_RESTARTS = 2;
 
 export interface LanesDeps extends BaseDeps, ClusterConnection {

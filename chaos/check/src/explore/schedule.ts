@@ -5,10 +5,10 @@ export interface ScheduledFault {
   fault: CatalogFault;
   /** The time since the previous fault has ended, or with `overlaps`, since it has begun. */
   waitSeconds: number;
-  /** 0 for an instantaneous fault. */
+  /** How long the fault lasts, or 0 if it is instantaneous. */
   durationSeconds: number;
   /**
-   * Whether it begins while the previous fault lasts. That one then doesn't overlap its own
+   * Whether the fault begins while the previous one lasts. That one then doesn't overlap its own
    * predecessor.
    */
   overlaps: boolean;

@@ -13,7 +13,7 @@ import { classifyTrial, type Failure, type Trial } from "./trial.ts";
 export interface SearchConfig {
   source: Source;
   catalog: readonly CatalogFault[];
-  /** The snapshot from which each run starts that is alone in the cluster. */
+  /** The snapshot that is restored before a schedule runs alone. */
   snapshot: string;
   seed: number;
   /** No schedule is drawn after this time. Shrinking and repeating a failure come on top. */
@@ -26,8 +26,9 @@ export interface SearchConfig {
 export interface SearchLanes {
   count: number;
   /**
-   * @param lane from 1 to `count`
-   * @throws Error if its copy doesn't start
+   * Runs an experiment on a lane's copy.
+   * @param lane a number from 1 to `count`
+   * @throws Error if the copy doesn't start
    */
   run(lane: number, experiment: Experiment, text: string): Promise<FileOutcome>;
   /** Called when a restore deletes the copies. A later run deploys another. */
@@ -36,7 +37,7 @@ export interface SearchLanes {
 
 export interface SearchDeps {
   clock: Clock;
-  /** Without any, each schedule runs alone. */
+  /** The lanes for parallel runs. Without them, each schedule runs alone. */
   lanes?: SearchLanes | undefined;
   /**
    * Performs the experiment's only run.
@@ -73,9 +74,12 @@ interface TrialResult {
 type Schedules = Generator<FaultSchedule, never>;
 
 const MAX_SHRINK_RUNS = 30;
-/** For each schedule with a fault of a node, which keeps all lanes waiting. */
+/** How many schedules each lane runs between two that hit a node, for which all lanes must wait. */
 const SCHEDULES_PER_LANE = 4;
-/** Incorrect data often depends on timing, so it gets more than one chance to reappear. */
+/**
+ * How often a failed schedule is rerun alone. Incorrect data often depends on timing, so it gets
+ * more than one chance to reappear.
+ */
 const MAX_CONFIRMATIONS = 3;
 /** If this many runs in a row end before their first fault, the next ones would too. */
 const MAX_FALSE_STARTS = 3;
@@ -92,7 +96,7 @@ class Search {
   private readonly config: SearchConfig;
   private readonly deps: SearchDeps;
   private readonly startMs: number;
-  /** Of the schedules that were drawn. */
+  /** The counts of the drawn schedules that didn't fail. */
   private readonly totals = { passed: 0, inconclusive: 0, passedFaults: 0 };
   /**
    * The failures that haven't occurred alone. An outage is dismissed if its schedule passes then,
@@ -219,7 +223,9 @@ class Search {
     return this.count(drawn, await this.run(`Schedule ${drawn.number}`, drawn));
   }
 
-  /** Only restores the snapshot if it has to, because that deletes the copies. */
+  /**
+   * Runs a schedule on the original. It avoids restoring the snapshot, which deletes the copies.
+   */
   private async runOnOriginal(drawn: Drawn): Promise<Found | undefined> {
     if (!this.isOriginalIntact) return this.runAlone(drawn);
 
@@ -278,7 +284,7 @@ class Search {
     return { schedule: schedules.next().value, seed, number: ++this.drawnCount };
   }
 
-  /** @returns with a caveat if a smaller schedule may fail too */
+  /** Finds the smallest schedule that fails. The caveat is set if a smaller one may fail too. */
   private async shrinkFailure(first: Found): Promise<{ smallest: Found; caveat?: string }> {
     const shrinker = shrink(first.schedule);
     let smallest = first;
@@ -376,8 +382,8 @@ class Search {
   }
 
   /**
-   * What runs is read from the text that would be saved. They only differ in the snapshot, because
-   * the saved file is for the user's cluster.
+   * Builds a schedule's experiment from the text that would be saved. They only differ in the
+   * snapshot, because the saved file is for the user's cluster.
    */
   private prepare({ schedule, seed }: Drawn): { experiment: Experiment; text: string } {
     const text = experimentFile(this.config.source, schedule, seed);
@@ -387,7 +393,7 @@ class Search {
     return { experiment, text };
   }
 
-  /** @param result if it has already run */
+  /** Prints a schedule, and its result if it has already run. */
   private printSchedule(title: string, { schedule }: Drawn, result?: string): void {
     this.print([`${title}:`, ...scheduleLines(schedule)].join(`\n${" ".repeat(12)}`));
     if (result) this.print(result);

@@ -12,12 +12,12 @@ import type { Component } from "@flotilla/rpc/control";
 
 /** The replicas of one system, as they are when a search begins. */
 export interface TargetGroup {
-  /** Its label selector, for messages. */
+  /** The group's label selector, for messages. */
   name: string;
   selector: PodSelector;
   size: number;
   nodes: string[];
-  /** The containers that all its pods have. */
+  /** The containers that all pods of the group have. */
   containers: string[];
   /**
    * Whether the pods have a service account of their own. They may then elect their leader through
@@ -26,7 +26,7 @@ export interface TargetGroup {
   usesApi: boolean;
   /** The mount paths of the volumes that can have disk faults. */
   volumes: string[];
-  /** The operations that its pods and their workload allow. */
+  /** The operations that the group's pods and their workload allow. */
   operations: OperationAction[];
   roles: Pick<Role, "name" | "holders">[];
   /** Set for a component of the control plane. Its leader has a label instead of a role. */

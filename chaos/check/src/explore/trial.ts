@@ -12,7 +12,7 @@ export type Trial =
   | { verdict: "failed"; failures: NonEmpty<Failure> };
 
 export interface Failure {
-  /** The same for failures that differ only in their numbers and circumstances. */
+  /** The class of the failure, without its numbers and circumstances. */
   kind: string;
   reason: string;
 }

@@ -83,8 +83,9 @@ const REQUEST_FLAG = new RegExp(
 );
 
 /**
- * @param file undefined gives the defaults
- * @param requestFlags such as "/cart" or "POST web:8080/cart". They precede the file's requests
+ * Reads the configuration of a check.
+ * @param file the check file, or undefined for the defaults
+ * @param requestFlags requests such as "/cart" or "POST web:8080/cart", which precede the file's
  * @throws ConfigFileError, or Error if a flag is invalid
  */
 export function readConfig(

@@ -17,7 +17,7 @@ const KUSTOMIZATIONS = ["kustomization.yaml", "kustomization.yml", "Kustomizatio
 export interface Source {
   /** A file, a directory of files, a kustomization, or a Helm chart. */
   path: string;
-  /** For the objects that name none. */
+  /** The namespace of the objects that name none. */
   namespace: string;
   /** Helm's release name, and its flags such as `--values`. */
   release: string;

@@ -4,7 +4,7 @@ import { formatApiVersion } from "@flotilla/chaos-runner";
 import type { ApiClient } from "@flotilla/client";
 import type { ServedKind } from "@flotilla/client/rest/discovery.ts";
 
-/** Records of what has happened, and objects that would run again by being copied. */
+/** The kinds that aren't copied, because they record the past or would run again. */
 const SKIPPED_KINDS = ["Event", "Lease", "Pod"];
 const SKIPPED_GROUPS = ["chaos-mesh.org"];
 const GENERATED_SECRET = /^(helm\.sh\/|kubernetes\.io\/service-account-token$)/;

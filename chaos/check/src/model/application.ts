@@ -11,13 +11,15 @@ import type {
 import type { HttpTarget, WorkloadRef } from "@flotilla/chaos-experiment";
 
 export interface Workload extends WorkloadRef {
-  /** Its name, with its namespace and kind if another workload has the same. */
+  /** The workload's name, with its namespace and kind if another workload has the same name. */
   id: string;
-  /** The number of its pods. */
+  /** The number of the workload's pods. */
   replicas: number;
-  /** With the API's defaults. It may be of another kind, which has the same `template`. */
+  /**
+   * The workload's object, with the API's defaults. It may be of another kind with a `template`.
+   */
   object: Deployment;
-  /** Those that select its pods. */
+  /** The Services that select the workload's pods. */
   services: Stored<Service>[];
   budget: Stored<PodDisruptionBudget> | undefined;
   autoscaler: Stored<HorizontalPodAutoscaler> | undefined;
@@ -45,7 +47,7 @@ export interface Request extends Pick<HttpTarget, "method" | "headers" | "body">
   status?: number | undefined;
 }
 
-/** A workload has connected to another. Both are IDs. */
+/** A connection from one workload to another, by their IDs. */
 export interface Call {
   from: string;
   to: string;
@@ -63,9 +65,9 @@ export interface Behavior {
 
 /** How one copy differs from the manifests. */
 export interface Placement {
-  /** The copy's namespaces, by those of the manifests. Any other stays as it is. */
+  /** Maps the manifests' namespaces to the copy's. Other namespaces stay as they are. */
   namespaces: ReadonlyMap<string, string>;
-  /** Precedes the hosts of its Ingresses, so that they don't conflict with others. */
+  /** The prefix for the hosts of the copy's Ingresses, which keeps them unique. */
   hostPrefix?: string;
 }
 
@@ -74,7 +76,7 @@ export const AS_WRITTEN: Placement = { namespaces: new Map() };
 export const placeNamespace = ({ namespaces }: Placement, namespace: string): string =>
   namespaces.get(namespace) ?? namespace;
 
-/** @param host of an Ingress rule. Undefined matches all hosts */
+/** Returns a copy's host for that of an Ingress rule. An undefined host matches all hosts. */
 export function placeHost({ hostPrefix }: Placement, host: string | undefined): string | undefined {
   return hostPrefix ? `${hostPrefix}.${host?.replace(/^\*\./, "") ?? "localhost"}` : host;
 }
@@ -106,7 +108,7 @@ export const findBackends = (workloads: readonly Workload[], backend: ServiceRef
       services.some(({ metadata }) => metadata.name === backend.name),
   );
 
-/** "GET / on the Service web:80" */
+/** Describes a request, for example as "GET / on the Service web:80". */
 export function describeRequest({ method = "GET", path, route, backend }: Request): string {
   const service = `the Service ${backend.name}:${backend.port}`;
   if (route.kind === "Service") return `${method} ${path} on ${service}`;

@@ -2,7 +2,7 @@
 // which the check has learned of a change.
 import type { WorkloadRef } from "@flotilla/chaos-experiment";
 
-/** `toMs` is Infinity while it lasts. */
+/** A span of time. `toMs` is Infinity until it ends. */
 export interface Period {
   fromMs: number;
   toMs: number;
@@ -12,7 +12,7 @@ export interface ContainerExit {
   container: string;
   exitCode: number;
   reason: string | undefined;
-  /** According to the pod's status, which rounds it down to a second. */
+  /** When the container exited, according to the pod's status, which rounds down to a second. */
   finishedMs: number;
   atMs: number;
 }
@@ -20,11 +20,14 @@ export interface ContainerExit {
 export interface PodRecord {
   name: string;
   namespace: string;
-  /** In the pod's own namespace. */
+  /** The workload that owns the pod, with the pod's actual namespace. */
   owner: WorkloadRef | undefined;
   node: string | undefined;
   createdMs: number;
-  /** While it was ready and not terminating. A container's restart begins a new period. */
+  /**
+   * The periods in which the pod was ready and not terminating. A container's restart begins a new
+   * one.
+   */
   readyPeriods: Period[];
   exits: ContainerExit[];
   /** When the kubelet began to stop a container whose liveness probe had failed. */
@@ -32,7 +35,7 @@ export interface PodRecord {
   termination?: {
     sinceMs: number;
     gracePeriodMs: number;
-    /** When it was first seen without a listening TCP port. */
+    /** When the pod was first seen without a listening TCP port. */
     portClosedMs?: number;
   };
 }
@@ -40,14 +43,14 @@ export interface PodRecord {
 /** A TCP connection to a pod, as the kernel of the first node on its path has tracked it. */
 export interface ConnectionRecord {
   startMs: number;
-  /** Undefined if it isn't a pod with its own address. */
+  /** The pod that connected, or undefined if the client isn't a pod with its own address. */
   client: PodRecord | undefined;
   server: PodRecord;
   port: number;
   /** Whether kube-proxy has chosen the server. */
   isToService: boolean;
-  /** False if the pod has refused it, or hasn't responded. */
+  /** Whether the server accepted the connection, instead of refusing it or not responding. */
   isAccepted: boolean;
-  /** Either side may have reset it. */
+  /** When and how the connection ended. A reset may have come from either side. */
   end: { atMs: number; how: "closedByClient" | "closedByServer" | "reset" } | undefined;
 }

@@ -13,16 +13,16 @@ export const SCENARIO_TYPES = [
 export type ScenarioType = (typeof SCENARIO_TYPES)[number];
 
 export interface Scenario {
-  /** Also the name of its experiment, such as "rollout-web". */
+  /** The name of the scenario and of its experiment, such as "rollout-web". */
   name: string;
   type: ScenarioType;
-  /** Completes "requests failed in …": "a rollout of web". */
+  /** A phrase that can follow "requests failed in", such as "a rollout of web". */
   title: string;
-  /** The ID of the workload that it hits. Undefined if it concerns the whole application. */
+  /** The ID of the workload that the scenario hits, or undefined for the whole application. */
   target?: string;
 }
 
-/** Whether it would disturb the other copies of the application. */
+/** Whether a scenario hits nodes, and so would disturb the other copies of the application. */
 export const touchesNodes = ({ type }: Scenario): boolean =>
   type === "power-failure" || type === "drain";
 
@@ -30,6 +30,6 @@ export const touchesNodes = ({ type }: Scenario): boolean =>
 export const isGraceful = ({ type }: Scenario): boolean =>
   ["rollout", "broken-rollout", "scale-down", "drain"].includes(type);
 
-/** Whether it takes away something that the application calls. */
+/** Whether a scenario takes away something that the application calls. */
 export const removesDependency = ({ type }: Scenario): boolean =>
   ["dependency-down", "dependency-slow", "dns-outage"].includes(type);

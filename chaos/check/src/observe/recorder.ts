@@ -16,7 +16,10 @@ import type { ConnectionRecord, PodRecord } from "../model/records.ts";
 
 const PORT_POLL_INTERVAL_MS = 200;
 const RECONNECT_INTERVAL_MS = 500;
-/** The older half is dropped then. At the highest load, the rest covers several minutes. */
+/**
+ * The number of connections at which the older half is dropped. At the highest load, the rest
+ * covers several minutes.
+ */
 const MAX_CONNECTIONS = 400_000;
 const LIVENESS_KILL = /^Container (\S+) failed liveness probe/;
 
@@ -28,7 +31,10 @@ export interface RecorderDeps {
   control: Pick<Control, "watchConnections" | "listListeningPorts">;
 }
 
-/** A pod's address may reach the API after its first connections, so they are resolved later. */
+/**
+ * A connection between addresses. They are resolved later, because a pod's address may reach the
+ * API after its first connections.
+ */
 interface RawConnection extends Omit<ConnectionRecord, "client" | "server"> {
   key: string;
   node: string;
@@ -47,7 +53,7 @@ interface TrackedPod {
 export class Recorder {
   readonly view: ClusterView;
   private readonly deps: RecorderDeps;
-  /** By UID. */
+  /** The recorded pods, by UID. */
   private readonly pods = new Map<string, TrackedPod>();
   /** The pods that have had an address, the oldest first. */
   private readonly byAddress = new Map<string, PodRecord[]>();

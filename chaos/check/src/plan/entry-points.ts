@@ -11,7 +11,7 @@ import {
   type Workload,
 } from "../model/application.ts";
 
-/** Those that the cluster's own proxy serves. */
+/** The Ingress classes that the cluster's own proxy serves. */
 const INGRESS_CLASSES = [undefined, "flotilla", "nginx"];
 const HEALTH_PATH = /^\/(.*\/)?(health|ready|readiness|live|liveness|ping|status)z?(\/|\?|$)/;
 
@@ -81,7 +81,7 @@ function listGatewayRequests(objects: readonly KubeObject[]): Request[] {
 const findService = (services: readonly Service[], namespace: string, name: string) =>
   services.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
 
-/** Their namespaces are those of the manifests. */
+/** Returns the workloads' Services, with the namespaces of the manifests. */
 const listServices = (workloads: readonly Workload[]): Service[] => [
   ...new Map(
     workloads.flatMap(({ namespace, services }) =>

@@ -26,11 +26,15 @@ const OUTAGE_MS = 8000;
 /** An outage lasts until liveness probes would react to it, but no longer than this. */
 const MAX_OUTAGE_MS = 120_000;
 /**
- * A node is NotReady at most 55 seconds after its last heartbeat (`--node-monitor-grace-period` and
- * `--node-monitor-period`). The rest shows how the application does without its pods.
+ * How long a node stays off. A node is NotReady at most 55 seconds after its last heartbeat
+ * (`--node-monitor-grace-period` and `--node-monitor-period`). The rest shows how the application
+ * does without its pods.
  */
 export const POWER_FAILURE_MS = 62_000;
-/** For scheduling, and for kubelets and controllers on a busy host. */
+/**
+ * The extra time that an operation gets for scheduling, and for kubelets and controllers on a busy
+ * host.
+ */
 const OPERATION_MARGIN_MS = 30_000;
 
 export interface ExperimentInput {
@@ -51,7 +55,10 @@ export const getRecoveryMs = ({ limits }: CheckConfig, { startupMs }: Behavior):
 
 const getPodLabels = ({ object }: Workload) => object.spec.template.metadata?.labels ?? {};
 
-/** A workload's own selector may also match the pods of a canary, or those of a Job. */
+/**
+ * Builds a selector for a workload's pods. Its own selector may also match those of a canary or a
+ * Job.
+ */
 function select(workload: Workload, { workloads, placement }: ExperimentInput): PodSelector {
   const { selector } = workload.object.spec;
   const own = getPodLabels(workload);
@@ -94,7 +101,7 @@ function getOperationMs(workloads: readonly Workload[], { startupMs }: Behavior)
 
 interface Step {
   template: FaultTemplate;
-  /** How long it lasts, or for an operation how long it may take. */
+  /** How long a fault lasts, or how long an operation may take. */
   durationMs: number;
   hasDeadline: boolean;
 }

@@ -21,7 +21,10 @@ import type { PodRecord } from "../model/records.ts";
 import type { Recorder } from "../observe/recorder.ts";
 import { type EntryPoint, findEntryPoints, isHealthCheck, resolveRequest } from "./entry-points.ts";
 
-/** A pod without a readiness probe may not listen yet, and the Ingress proxy starts on demand. */
+/**
+ * How long to retry a first request. A pod without a readiness probe may not listen yet, and the
+ * Ingress proxy starts on demand.
+ */
 const RESPONSE_TIMEOUT_MS = 30_000;
 const RETRY_INTERVAL_MS = 250;
 const WARM_UP_REQUESTS = 20;
@@ -207,6 +210,7 @@ async function resolveRequests(
 }
 
 /**
+ * Finds requests that work, and the workloads that they reach.
  * @param given the user's requests. Without any, it looks for entry points
  * @throws Error if no request works
  */

@@ -6,9 +6,9 @@ import { SCENARIO_TYPES, type Scenario, type ScenarioType } from "../model/scena
 const MAX_NAME_LENGTH = 63;
 
 interface Definition {
-  /** For a scenario that hits one workload, its name follows. */
+  /** The scenario's title. If it hits one workload, that workload's name is appended. */
   title: string;
-  /** Whether it hits this workload. Undefined if it concerns the whole application. */
+  /** Whether the scenario applies to a workload. Undefined if it concerns the whole application. */
   hits?: (workload: Workload, behavior: Behavior) => boolean;
 }
 
@@ -70,8 +70,8 @@ export function listScenarios(workloads: readonly Workload[], behavior: Behavior
 }
 
 /**
- * @param wanted names or types. Without any, all are selected
- * @throws Error if one matches nothing
+ * Selects scenarios by name or type, or all of them if `wanted` is empty.
+ * @throws Error if a name or type matches nothing
  */
 export function selectScenarios(all: readonly Scenario[], wanted: readonly string[]): Scenario[] {
   const matches = ({ name, type }: Scenario, word: string) => word === name || word === type;

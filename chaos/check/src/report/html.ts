@@ -19,7 +19,7 @@ import {
   summarizeResult,
 } from "./report.ts";
 
-/** Further scenarios only have their timelines, so that the page stays small enough to post. */
+/** The maximum number of scenarios with logs, which keeps the page small enough to post. */
 const MAX_LOGS = 6;
 
 function drawTimeline(title: string, result: ScenarioResult | undefined): string {
@@ -55,7 +55,7 @@ function scenarioHtml(result: ScenarioResult, hasLogs: boolean): string {
   return `<details class="run ${verdict}"><summary>${e(scenario.name)} <b>${verdict}</b> <span class="soft">${e(details)}</span></summary>${body.join("")}</details>`;
 }
 
-/** A self-contained page: the findings with their patches, and then every scenario. */
+/** Renders a self-contained page: the findings with their patches, and then every scenario. */
 export function toHtml(report: Report): string {
   const { name, date, verdict, findings, results } = report;
   const headline = buildHeadline(report);

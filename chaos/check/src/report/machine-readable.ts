@@ -24,7 +24,7 @@ const resultToJson = (result: ScenarioResult) => ({
   causes: result.causes.map(causeToJson),
 });
 
-/** docs/guides/check.md describes the fields. */
+/** Renders the JSON report. docs/guides/check.md describes the fields. */
 export function toJson(report: Report): string {
   const { name, date, verdict, plan, conditions, notes, blockedEgress } = report;
   const findings = report.findings.map((finding) => {
@@ -77,7 +77,10 @@ function toTestCase(result: ScenarioResult): TestCase {
   };
 }
 
-/** Each scenario is a test case. An interruption is one more, so that the suite doesn't pass. */
+/**
+ * Renders the JUnit XML report. Each scenario is a test case. An interruption is one more, so that
+ * the suite doesn't pass.
+ */
 export function toJUnit({ name, verdict, results }: Report): string {
   const cases = results.map(toTestCase);
   if (verdict === "aborted") cases.push({ name: "check", verdict });

@@ -20,7 +20,7 @@ import {
 
 const COLUMNS = ["Scenario", "Result", "Failed requests", "Cause"].map((title) => ({ title }));
 
-/** For a CI job's summary page or a pull request. It has no local paths. */
+/** Renders a summary for a CI job's summary page or a pull request. It has no local paths. */
 export function toMarkdown(report: Report): string {
   const findings = report.findings.flatMap((finding) => [
     `### ${escaped(formatTitle(finding))}`,

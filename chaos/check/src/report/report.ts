@@ -26,11 +26,11 @@ export interface Report {
 }
 
 export interface PatchFile extends Patch {
-  /** Relative to the report's directory. */
+  /** The path of the file, relative to the report's directory. */
   path: string;
 }
 
-/** Only patches that are proved are handed out. */
+/** Returns the files for a finding's patches, or none unless the patches are proved. */
 export function listPatchFiles({ id, cause, proof }: Finding): PatchFile[] {
   const patches = proof?.isProved ? (cause.patches ?? []) : [];
   return patches.map((patch) => {
@@ -70,7 +70,7 @@ export function buildHeadline({ verdict, findings, results }: Report): string {
   ].join(", ");
 }
 
-/** "93 of 870", or "93 of 870 (2 unavoidable)". */
+/** Formats a scenario's failed requests as "93 of 870", or "93 of 870 (2 unavoidable)". */
 export function formatFailures({ failedRequests, requests, causes }: ScenarioResult): string {
   if (requests === 0) return "-";
   const unavoidable = causes

@@ -44,7 +44,10 @@ const result = (of: Scenario, ...causes: Cause[]): ScenarioResult => ({
   durationMs: 0,
 });
 
-/** @param find gets a scenario's name, and how many copies exist */
+/**
+ * Runs all scenarios on fake copies.
+ * @param find gets a scenario's name, and how many copies exist
+ */
 async function runLanes(
   find: (name: string, copies: number) => Cause[],
   { canCopy = true, damaging = "" } = {},
@@ -153,7 +156,10 @@ test("a run that didn't recover is no pass, unless an accepted finding explains 
   assert.equal(findDoubt(scenario("a"), { ...run, hasRecovered: true }, []), undefined);
 });
 
-/** @param rerun gets the patched number of replicas */
+/**
+ * Proves the patch of one finding.
+ * @param rerun gets the patched number of replicas
+ */
 async function prove(rerun: (replicas: number, of: Scenario) => ScenarioResult) {
   const [first] = SCENARIOS as [Scenario];
   const findings = listFindings([result(first, cause("single-replica", 3))]);

@@ -9,7 +9,7 @@ export interface LanesDeps {
   /** How many copies may exist at once. */
   maxLanes: number;
   run: (scenario: Scenario, copy: Copy) => Promise<Omit<ScenarioResult, "wasAlone" | "durationMs">>;
-  /** @param isFinal false if it has to be confirmed alone */
+  /** Receives each result. It isn't final if the scenario has to be repeated alone. */
   onResult: (result: ScenarioResult, isFinal: boolean) => void;
   note: (text: string) => void;
   signal: AbortSignal;

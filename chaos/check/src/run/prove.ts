@@ -11,7 +11,10 @@ import {
   type ScenarioResult,
 } from "./result.ts";
 
-/** A fix may reveal the next flaw: two replicas need a budget, and then a preStop hook. */
+/**
+ * The maximum number of rounds of patches. A fix may reveal the next flaw: two replicas need a
+ * budget, and then a preStop hook.
+ */
 const MAX_ROUNDS = 3;
 
 export interface ProveDeps {
@@ -23,11 +26,14 @@ export interface ProveDeps {
   onRound: (findings: readonly Finding[]) => void;
 }
 
-/** Besides those that have shown the finding, these are the ones that its patch could break. */
+/** Whether a scenario has shown a finding, or could be broken by its patch. */
 const isAffected = ({ scenarios, cause }: Finding, { name, type, target }: Scenario): boolean =>
   scenarios.includes(name) || type === "drain" || (type === "rollout" && target === cause.workload);
 
-/** A patch is proved if its cause is gone from all scenarios, and nothing unexplained is worse. */
+/**
+ * Decides whether a patch is proved: its cause must be gone from all scenarios, and nothing
+ * unexplained may be worse.
+ */
 function judge(
   finding: Finding,
   known: readonly Finding[],

@@ -5,14 +5,14 @@ import type { CheckConfig } from "../input/config.ts";
 import type { Scenario } from "../model/scenario.ts";
 
 export interface JudgedCause extends Cause {
-  /** Why the user accepts it. */
+  /** Why the user accepts this cause. */
   accepted?: string | undefined;
 }
 
 export interface ScenarioResult {
   scenario: Scenario;
   verdict: Exclude<Verdict, "aborted">;
-  /** Why it is inconclusive, or what a pass doesn't show. */
+  /** Why the scenario is inconclusive, or what its pass doesn't show. */
   remark?: string | undefined;
   requests: number;
   failedRequests: number;
@@ -27,14 +27,14 @@ export interface ScenarioResult {
 
 /** One flaw, however many scenarios show it. */
 export interface Finding {
-  /** Such as "no-prestop-web". */
+  /** The finding's ID, such as "no-prestop-web". */
   id: string;
   cause: JudgedCause;
-  /** The first one that shows it. */
+  /** The result of the scenario that shows the flaw best. */
   result: ScenarioResult;
-  /** The names of all that do. */
+  /** The names of all scenarios that show the flaw. */
   scenarios: string[];
-  /** Whether it only appeared with the patches for other findings. */
+  /** Whether the flaw only appeared with the patches for other findings. */
   wasHidden: boolean;
   proof?: Proof;
 }
@@ -43,11 +43,11 @@ export interface Proof {
   isProved: boolean;
   /** The same scenario with the patches. Undefined if the patched application didn't start. */
   after: ScenarioResult | undefined;
-  /** Why it isn't proved. */
+  /** Why the patches aren't proved. */
   problem?: string | undefined;
 }
 
-/** An unknown cause in one scenario says nothing about that in another. */
+/** Returns the ID of a cause's finding. A vague cause gets a separate ID in each scenario. */
 export function identifyCause({ name, workload }: Cause, scenario: Scenario): string {
   const isVague = name === "unknown" || name === "operation-blocked";
   return [name, isVague ? scenario.name : workload].filter(Boolean).join("-");
@@ -95,14 +95,20 @@ export function listFindings(results: readonly ScenarioResult[]): Finding[] {
   return findings;
 }
 
-/** A finding is certain, so it outweighs a scenario without a verdict. */
+/**
+ * Returns the verdict of the whole check. A finding is certain, so it outweighs a scenario without
+ * a verdict.
+ */
 export function decideVerdict(results: readonly ScenarioResult[]): ScenarioResult["verdict"] {
   const verdicts = results.map(({ verdict }) => verdict);
   if (verdicts.includes("failed")) return "failed";
   return verdicts.includes("inconclusive") || results.length === 0 ? "inconclusive" : "passed";
 }
 
-/** "93 of 870 requests failed in a rollout of web: web-7f9 closed its port …" */
+/**
+ * Describes a cause and its effect, for example as "93 of 870 requests failed in a rollout of web:
+ * web-7f9 closed its port …".
+ */
 export function describeCause({ failures, text }: Cause, result: ScenarioResult): string {
   const { requests, scenario } = result;
   return failures.length > 0

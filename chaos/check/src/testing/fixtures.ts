@@ -45,7 +45,10 @@ export function createWorkload(name: string, options: WorkloadOptions = {}): Obs
   };
 }
 
-/** @param ready its periods, as pairs of times. By default, it is always ready */
+/**
+ * Creates the record of a pod.
+ * @param ready the periods in which the pod is ready, as pairs of times. By default, it always is
+ */
 export function createPod(
   name: string,
   {

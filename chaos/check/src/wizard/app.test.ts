@@ -14,8 +14,8 @@ import { APP_ACTIONS, findApps } from "./app.ts";
 import { create, type FlagValues } from "./wizard.ts";
 
 /**
- * The namespace "shop" has a Deployment "frontend" behind the Service "web", and a StatefulSet
- * behind the headless Service "db". No workload manages the pods of "lonely".
+ * Runs the wizard. The namespace "shop" has a Deployment "frontend" behind the Service "web", and a
+ * StatefulSet behind the headless Service "db". No workload manages the pods of "lonely".
  */
 async function experiment(provided: FlagValues, inputs?: string[]) {
   const api = new FakeApiClient(new FakeClock());

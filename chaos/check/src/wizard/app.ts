@@ -111,7 +111,10 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
   return Object.fromEntries([...byWorkload, ...services].map((app) => [app.name, app]));
 }
 
-/** Never guesses which of several Services the user means. */
+/**
+ * Returns the HTTP port of the only candidate. It never guesses which of several Services the user
+ * means.
+ */
 function onlyHttpPort(services: readonly App[]): App["http"] {
   if (hasLength(services, 1)) return services[0].http;
   if (services.length === 0) return { whyNot: "no Service selects its pods" };

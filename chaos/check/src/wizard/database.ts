@@ -39,18 +39,18 @@ const FAILOVER_LIMIT_MARGIN_SECONDS = 90;
 export const databaseActions = ({ replicas }: Recognized): FaultName[] =>
   replicas > 1 ? ["partition", "power-off", ...APP_ACTIONS] : ["power-off", ...APP_ACTIONS];
 
-/** A partition that ends before the failover tests nothing. */
+/** Whether the fault must last until the failover. A partition that ends earlier tests nothing. */
 const awaitsFailover = ({ failoverSeconds }: Recognized, action: FaultName): boolean =>
   action === "partition" && failoverSeconds !== undefined;
 
 export const proposedDuration = (recognized: Recognized, action: FaultName): string =>
   `${(recognized.failoverSeconds ?? 0) + (awaitsFailover(recognized, action) ? FAILOVER_LIMIT_MARGIN_SECONDS : FAILOVER_MARGIN_SECONDS)}s`;
 
-/** The limit for recovery counts from the start of the fault. */
+/** Proposes a limit for recovery, which counts from the start of the fault. */
 export const proposedRecovery = (duration: string): string =>
   `${2 + Math.ceil(durationToMs(duration || "0s") / 60_000)}m`;
 
-/** Such as "the primary is partitioned from its peers for 15s". */
+/** Describes the fault in a clause, such as "the primary is partitioned from its peers for 15s". */
 export function describeFault({ recognized, action, duration }: DatabaseAnswers): string {
   const pod =
     recognized.replicas === 1 ? "the server" : recognized.primary ? `the ${ROLE}` : "one server";

@@ -14,7 +14,7 @@ import type { ApiClient } from "@flotilla/client";
 
 /** The objects of a namespace from which an application is recognized. */
 export interface Inventory {
-  /** Without those that have terminated or are being deleted. */
+  /** The namespace's pods, except those that have terminated or are being deleted. */
   pods: Stored<Pod>[];
   services: Stored<Service>[];
   slices: EndpointSlice[];

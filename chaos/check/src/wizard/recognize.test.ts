@@ -35,7 +35,10 @@ const container = (name: string, image: string, port: number, more = {}) => ({
 class Namespace {
   private readonly api = new FakeApiClient(new FakeClock());
 
-  /** @param own the additional labels of each pod */
+  /**
+   * Adds a StatefulSet and its pods.
+   * @param own the additional labels of each pod
+   */
   statefulSet(
     name: string,
     labels: Labels,

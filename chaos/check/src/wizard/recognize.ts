@@ -15,7 +15,7 @@ const SYSTEMS: readonly System[] = [redis, postgres, etcd, nats];
 
 /** A system that an application runs, and how to test it. */
 export interface Recognized extends Proposal {
-  /** Selects all replicas, whatever their roles. */
+  /** The labels that select all replicas, whatever their roles. */
   labels: Record<string, string>;
   replicas: number;
   nodes: string[];
@@ -24,13 +24,13 @@ export interface Recognized extends Proposal {
   notes: string[];
 }
 
-/** Evidence that a container runs a system. */
+/** A sign that a container runs a system. */
 interface Clue {
   system: System;
   server: Server;
   /**
-   * The image is one of the system's. The port alone may also be that of a proxy, or of something
-   * that is only compatible.
+   * Whether the image is one of the system's. The port alone may also be that of a proxy, or of
+   * something that is only compatible.
    */
   hasImage: boolean;
   text: string;
@@ -145,8 +145,8 @@ async function chooseClue(
 }
 
 /**
- * A Service may select only the primary, and a chart may put the replicas into another StatefulSet.
- * So this looks beyond the app's pods.
+ * Finds all replicas of a server. A Service may select only the primary, and a chart may put the
+ * replicas into another StatefulSet. So this looks beyond the app's pods.
  */
 function replicasOf({ server }: Clue, app: App): NonEmpty<Server> {
   const { pod, inventory, container, imageName } = server;

@@ -34,7 +34,10 @@ export class Server {
     return (pod.spec?.containers ?? []).map((container) => new Server(pod, container, inventory));
   }
 
-  /** Without registry, path, tag and digest: "redis" for docker.io/bitnami/redis:7.2. */
+  /**
+   * The image's name without registry, path, tag and digest: "redis" for
+   * docker.io/bitnami/redis:7.2.
+   */
   get imageName(): string {
     return beforeFirst(afterLast(beforeFirst(this.container.image ?? "", "@"), "/"), ":");
   }

@@ -18,7 +18,7 @@ export type Prompt = ((question: string) => Promise<string>) | undefined;
 
 const DURATION = /^(\d+(\.\d+)?(ms|s|m|h))+$/;
 const NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
-/** Leaves room for the action in an experiment's name. */
+/** The maximum length of an experiment's name before the action is appended. */
 const MAX_NAME_STEM = 50;
 
 /** The flags of `flotilla chaos new`, by the field that they set. */
@@ -85,7 +85,10 @@ export async function create(
   };
 }
 
-/** Without a terminal, the error has the question and the evidence for each answer. */
+/**
+ * Creates the `Asker` for ambiguous choices. Without a terminal, the error has the question and the
+ * evidence for each answer.
+ */
 const askerOf = (provided: FlagValues, prompt: Prompt): Asker => ({
   provided,
   async ask(topic, question, choices) {

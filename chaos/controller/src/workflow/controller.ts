@@ -51,13 +51,13 @@ import {
 } from "./nodes.ts";
 
 const WORKFLOW_LABEL = "chaos-mesh.org/workflow";
-/** Names the node that has created the object. */
+/** The label that names the node that has created the object. */
 const CONTROLLED_BY = "chaos-mesh.org/controlled-by";
 /** Setting this annotation to "true" aborts a workflow. */
 export const ABORT = "workflow.chaos-mesh.org/abort";
 
 const LOG_RETRY_MS = 2000;
-/** What branches see of a task whose container never ran. */
+/** The exit code that branches see if a task's container never ran. */
 const NO_EXIT_CODE = -1;
 
 const KINDS: readonly ResourceType[] = [
@@ -181,8 +181,8 @@ export class WorkflowController {
   }
 
   /**
-   * An aborted Workflow is also Accomplished. As in Chaos Mesh, the annotation shows that a status
-   * check has aborted it.
+   * Annotates a Workflow as aborted. An aborted Workflow is also Accomplished. As in Chaos Mesh,
+   * the annotation shows that a status check has aborted it.
    */
   private async markAborted({
     metadata: { name, namespace, annotations },
@@ -345,7 +345,10 @@ export class WorkflowController {
   }
 }
 
-/** @param root the entry node */
+/**
+ * Builds the status of a Workflow.
+ * @param root the entry node
+ */
 function statusOf(
   { status = {} }: WorkflowObject,
   { entry: { name, step } }: WorkflowPlan,

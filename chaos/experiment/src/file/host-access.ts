@@ -8,8 +8,8 @@ import type { Role } from "./roles.ts";
 import type { ExperimentWithoutFaults, HttpTarget } from "./types.ts";
 
 /**
- * Its pods may have the host's root directory, and its Secrets and ServiceAccounts control the
- * cluster.
+ * The namespace whose pods may have the host's root directory, and whose Secrets and
+ * ServiceAccounts control the cluster.
  */
 const SYSTEM_NAMESPACE = "kube-system";
 const CONFINED_VOLUME_FIELDS = new Set([
@@ -26,16 +26,17 @@ const SAFE_METHODS = ["GET", "HEAD", "OPTIONS"];
 const READABLE_BY_OTHERS = 0o004;
 
 export interface HostAccess {
-  /** Such as "spec.checks[0]". */
+  /** The path of the field, such as "spec.checks[0]". */
   field: string;
-  /** Such as "runs on the host". */
+  /** What the field does, such as "runs on the host". */
   effect: string;
   /** The command, the path or the spec. It comes from the file, so it must be escaped. */
   detail: unknown;
 }
 
 /**
- * @param path of the experiment file
+ * Finds everything in an experiment that can reach the host.
+ * @param path the path of the experiment file
  * @param listCandidates returns the pods in which a role's command would run
  * @throws Error if a file of a workload doesn't exist
  */
@@ -130,7 +131,10 @@ export async function findHostAccess(
   return found;
 }
 
-/** A path such as "//example.com/" replaces the Service's address. */
+/**
+ * Whether a request may leave the cluster. A path such as "//example.com/" replaces the Service's
+ * address.
+ */
 const mayLeaveCluster = ({ service }: Pick<HttpTarget, "service">): boolean =>
   !service || service.namespace === SYSTEM_NAMESPACE || !/^\/(?![/\\\s])/.test(service.path);
 

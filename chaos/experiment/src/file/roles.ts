@@ -12,7 +12,9 @@ import { duration, someTexts } from "./fields.ts";
 export type Role = z.output<typeof ROLE>;
 
 const METHODS = ["command", "lease", "service"] as const;
-/** Each check may start a process in every candidate. */
+/**
+ * The minimum time between two checks of a role. Each check may start a process in every candidate.
+ */
 const MIN_INTERVAL_MS = 50;
 
 export const ROLE = z.strictObject({

@@ -11,7 +11,10 @@ import { CHECK, WORKLOAD } from "./workload-schema.ts";
 
 const DEFAULT_LOAD = { name: "writes", api: { verb: "write" } };
 const DEFAULT_CLIENTS = 2;
-/** With fewer, none of them might lead to the pod that a fault hits. */
+/**
+ * The default number of kept-alive connections. With fewer, none might lead to the pod that a fault
+ * hits.
+ */
 const DEFAULT_HTTP_CONNECTIONS = 10;
 
 const service = z
@@ -29,7 +32,7 @@ const http = {
   ...HTTP_REQUEST,
   status: z.int().default(200).describe("The expected status code."),
 };
-/** As in `kubectl get deployments.v1.apps`. */
+/** A fully qualified resource, as in `kubectl get deployments.v1.apps`. */
 const resource = z.string().regex(/^[a-z0-9]+\.v[0-9][a-z0-9]*(\.[-a-z0-9.]+)?$/);
 
 const prometheusServer = {

@@ -33,7 +33,7 @@ export type HttpTarget = NonNullable<Probe["http"]>;
 /** A path on a port of a Service. */
 export type ServicePort = NonNullable<HttpTarget["service"]>;
 
-/** Limits that every run must meet. See `measure/metrics.ts` for the metrics. */
+/** Limits that every run must meet. chaos/runner/src/measure/metrics.ts defines the metrics. */
 export type Limits = Omit<Expectations, "linearizable" | "watches" | "alerts">;
 
 /** The limits for latency, and the percentile that each applies to. */

@@ -6,7 +6,7 @@ import { requireOne } from "./require-one.ts";
 import type { ExperimentWithoutFaults } from "./types.ts";
 import { BUILT_IN_CLIENTS, type BuiltInClient, type WorkloadSpec } from "./workload-types.ts";
 
-/** The built-in clients that lack a model. */
+/** The models of the built-in clients that don't support all of them. */
 const MODELS: Partial<Record<BuiltInClient, readonly ModelName[]>> = {
   etcd: ["set", "register"],
   nats: ["set"],

@@ -5,7 +5,7 @@ import { ETCD, HTTP, NATS, POSTGRES, REDIS } from "@flotilla/workload-clients/sc
 import * as z from "zod";
 import { duration, someTexts } from "./fields.ts";
 
-/** It is part of the names of pods and Jobs. */
+/** A name that is short enough to be part of the names of pods and Jobs. */
 const name = z.string().regex(/^[a-z0-9]([-a-z0-9]{0,28}[a-z0-9])?$/);
 
 const envVar = z.strictObject({

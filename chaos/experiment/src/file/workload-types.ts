@@ -13,5 +13,5 @@ export type WorkloadSpec = z.output<typeof WORKLOAD>;
 
 export type EnvVar = WorkloadSpec["env"][number];
 
-/** Runs once, after recovery. It has either a `command` or a `job`. */
+/** A check that runs once, after recovery. It has either a `command` or a `job`. */
 export type CheckSpec = z.output<typeof CHECK>;

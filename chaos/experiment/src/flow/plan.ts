@@ -5,21 +5,23 @@ import type { Workflow } from "./types.ts";
 export type EndReason = "Accomplished" | "DeadlineExceed" | "Aborted";
 
 /**
- * A workflow step that has started. `run/workflow.ts` keeps steps in memory, and
- * `objects/workflow/` stores them as WorkflowNodes.
+ * A workflow step that has started. The runner keeps steps in memory, and the controller stores
+ * them as WorkflowNodes.
  */
 export interface Step {
-  /** Derived from the step's position in its workflow, so that no step starts twice. */
+  /**
+   * The step's name. It is derived from its position in the workflow, so that no step starts twice.
+   */
   name: string;
   /** Distinguishes the step from one with the same name in an earlier workflow. */
   uid: string;
   template: string;
   type: string;
-  /** The templates of its child steps. */
+  /** The templates of the step's children. */
   children: readonly string[];
-  /** Its deadline, on the same clock as `nowMs`. */
+  /** The step's deadline, on the same clock as `nowMs`. */
   deadlineMs: number | undefined;
-  /** Set once the step has ended and its work is cleaned up. */
+  /** Why the step has ended. It is set once its work is cleaned up. */
   end: EndReason | undefined;
 }
 

@@ -90,7 +90,10 @@ const faults = (more: Record<string, JsonSchema> = {}): Record<string, JsonSchem
     ]),
   );
 
-/** A coarse check. `validateSchedule` parses the fields and gives more precise errors. */
+/**
+ * A coarse check of a cron expression. `validateSchedule` parses the fields and gives more precise
+ * errors.
+ */
 const CRON: Rule = {
   rule: "self.schedule.matches('^ *(@[a-z]+.*|([^ ]+ +){4,6}[^ ]+) *$')",
   message:
@@ -152,8 +155,8 @@ const KIND_NAMES = FAULT_KINDS.map(({ name }) => name);
 const MAX_TEMPLATES = 300;
 const MAX_CHILDREN = 100;
 /**
- * A step's objects are named after its template plus a five-character suffix, so this must be a
- * valid object name.
+ * The name of a template. A step's objects are named after its template plus a five-character
+ * suffix, so this must be a valid object name.
  */
 const NAME: JsonSchema = { ...text, maxLength: 57, pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$" };
 
@@ -234,7 +237,10 @@ interface StepType {
   schema: JsonSchema;
 }
 
-/** It runs the host's files, so Workflow objects, which users of the cluster create, don't have it. */
+/**
+ * The step that upgrades the cluster. It runs the host's files, so Workflow objects, which users of
+ * the cluster create, don't have it.
+ */
 const UPGRADE: StepType = {
   type: "Upgrade",
   field: "upgrade",

@@ -13,7 +13,10 @@ export interface Template extends StepFields {
   name: string;
   templateType: string;
   deadline?: string;
-  /** A role. The fault is healed when it has moved to another pod, or at the deadline. */
+  /**
+   * The name of a role. The fault is healed when the role has moved to another pod, or at the
+   * deadline.
+   */
   untilFailover?: string;
   upgrade?: { to: string };
   operation?: Operation;
@@ -45,7 +48,7 @@ export interface Branch {
 }
 
 export interface ScheduleSpec {
-  /** In cron's format, optionally with seconds in front. */
+  /** The start times in cron's format, optionally with seconds in front. */
   schedule: string;
   type: string;
   concurrencyPolicy: "Forbid" | "Allow";

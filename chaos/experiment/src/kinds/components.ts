@@ -72,7 +72,7 @@ export function podTargets(
   return found.map((pod) => ({ pod, component: componentOf(pod) }));
 }
 
-/** Sorted, so that a seed chooses the same pods whatever the order of the cache. */
+/** Returns the matching pods in sorted order, so that a seed always chooses the same ones. */
 function matchingPods(
   pods: readonly Stored<Pod>[],
   selector: PodSelector,

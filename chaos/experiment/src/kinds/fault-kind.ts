@@ -29,15 +29,15 @@ export interface FaultContext {
   kill(target: string): Promise<Done>;
   /** Injects a fault and heals it at once, which is how a single kill is done. */
   injectOnce(fault: Fault): Promise<Done>;
-  /** Unix time in milliseconds. */
+  /** Returns the Unix time in milliseconds. */
   now(): number;
 }
 
 export interface ResolvedRole {
   namespace: string;
-  /** Never empty. */
+  /** The pods that hold the role. There is at least one. */
   holders: readonly Stored<Pod>[];
-  /** The other candidates. */
+  /** The candidates that don't hold the role. */
   peers: readonly Stored<Pod>[];
 }
 
@@ -104,9 +104,9 @@ export type Injection = {
 
 /** One kind of fault. `S` is its spec, as Chaos Mesh defines it. */
 export interface FaultKind<S> {
-  /** Its name in Chaos Mesh, such as "PodChaos". */
+  /** The kind's name in Chaos Mesh, such as "PodChaos". */
   readonly name: string;
-  /** Name of the field that has its spec in a template, such as "podChaos". */
+  /** The field of a template that has this kind's spec, such as "podChaos". */
   readonly field: string;
   readonly schema: JsonSchema;
   /**

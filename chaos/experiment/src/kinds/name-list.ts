@@ -7,7 +7,7 @@ export const shortenList = (names: readonly string[]): readonly string[] =>
     ? [...names.slice(0, EXAMPLES), `${names.length - EXAMPLES} more`]
     : names;
 
-/** "a, b, c", or "a, b, c and 997 more" */
+/** Formats names as "a, b, c", or "a, b, c and 997 more". */
 export const nameList = (names: readonly string[]): string =>
   names.length > MAX_NAMES
     ? `${names.slice(0, EXAMPLES).join(", ")} and ${shortenList(names).at(-1)}`

@@ -131,7 +131,10 @@ export const networkChaos: FaultKind<NetworkChaos> = {
   },
 };
 
-/** It is a single injection, so that all links are cut and healed together. */
+/**
+ * Builds a partition with a shape. It is a single injection, so that all links are cut and healed
+ * together.
+ */
 function shaped(shape: Shape, spec: NetworkChaos, context: FaultContext): Injection {
   const peers = shapeMembers(spec, context).map((target) => getPeer(target, context));
   const { members, minority, text } = partition(shape, peers, ({ name }) => name);

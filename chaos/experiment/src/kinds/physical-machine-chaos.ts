@@ -261,7 +261,10 @@ function signalProcess(
 
 const pause = (target: string): Fault => encodeFault({ action: "pause", targets: [target] });
 
-/** @param all the nodes that the fault has chosen */
+/**
+ * Builds the fault for one node.
+ * @param all the nodes that the fault has chosen
+ */
 function faultOf(
   action: Exclude<PhysicalMachineChaos["action"], "power-off">,
   spec: PhysicalMachineChaos,

@@ -98,7 +98,9 @@ function isDown({ action, containerNames }: PodChaos, { pod, component }: PodTar
   return action !== "pod-kill" && statuses.some(({ state }) => state?.waiting ?? state?.terminated);
 }
 
-/** Deleting a static pod doesn't stop it, so target its process instead. */
+/**
+ * Builds an injection into a component's process, because deleting a static pod doesn't stop it.
+ */
 function onComponent(
   { action, containerNames = [] }: PodChaos,
   pod: Stored<Pod>,
@@ -177,7 +179,7 @@ function onPod(
   }
 }
 
-/** @param containers their names; none means all */
+/** Builds a fault for the named containers of a pod, or for all if none is named. */
 function containerFault(
   pod: Stored<Pod>,
   containers: string[],

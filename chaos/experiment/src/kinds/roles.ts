@@ -1,4 +1,4 @@
-/** How faults refer to the roles of an experiment. `roles/tracker.ts` finds out who holds them. */
+/** How faults refer to the roles of an experiment. The runner finds out who holds them. */
 import type { Pod, Stored } from "@flotilla/api";
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { type FaultContext, NoTargetError, type ResolvedRole } from "./fault-kind.ts";

@@ -11,7 +11,7 @@ import { compile, DYN } from "@flotilla/cel";
 const inCel = (field: string): string => field.replaceAll("-", "__dash__");
 
 /**
- * The field is required if `when` holds.
+ * Builds a rule that the field is required if `when` holds.
  * @param why the error message
  */
 export const requires = (field: string, when: string, why: string): Rule => ({
@@ -21,7 +21,7 @@ export const requires = (field: string, when: string, why: string): Rule => ({
   reason: "FieldValueRequired",
 });
 
-/** The field must not be set if `when` holds, since it would be ignored. */
+/** Builds a rule that the field must not be set if `when` holds, since it would be ignored. */
 export const forbids = (field: string, when: string, why: string): Rule => ({
   rule: `!(${when}) || !has(self.${inCel(field)})`,
   message: why,
@@ -29,14 +29,14 @@ export const forbids = (field: string, when: string, why: string): Rule => ({
   reason: "FieldValueForbidden",
 });
 
-/** No two of these fields may be set. */
+/** Builds a rule that no two of these fields may be set. */
 export const atMostOne = (fields: readonly string[]): Rule => ({
   rule: `${fields.map((field) => `(has(self.${inCel(field)}) ? 1 : 0)`).join(" + ")} <= 1`,
   message: `only one of ${fields.join(", ")} may be set`,
   reason: "FieldValueForbidden",
 });
 
-/** One of these fields must be set. */
+/** Builds a rule that at least one of these fields must be set. */
 export const atLeastOne = (fields: readonly string[]): Rule => ({
   rule: fields.map((field) => `has(self.${inCel(field)})`).join(" || "),
   message: `one of ${fields.join(", ")}`,
@@ -81,7 +81,7 @@ export function checkRules(
   }
 }
 
-/** @param path such as ".replace.code" */
+/** Returns the value at a path such as ".replace.code". */
 const valueAt = (value: unknown, path: string): unknown =>
   path
     .split(".")

@@ -2,7 +2,7 @@ import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 
 export { builtInType, choice, list, withDescription } from "@flotilla/api/custom/schema-parts.ts";
 
-/** Building blocks for the schemas of all kinds. */
+/** A string that isn't empty. */
 export const text: JsonSchema = { type: "string", minLength: 1 };
 /** A Go duration, such as "300ms" or "1m30s". */
 export const duration: JsonSchema = {
@@ -11,7 +11,7 @@ export const duration: JsonSchema = {
 };
 export const texts: JsonSchema = { type: "array", items: text };
 export const textMap: JsonSchema = { type: "object", additionalProperties: { type: "string" } };
-/** @param rules CEL validation rules */
+/** Builds the schema of an object, with optional CEL validation rules. */
 export const object = (
   properties: Record<string, JsonSchema>,
   required: string[] = [],

@@ -153,8 +153,8 @@ export const POD_TARGETS: Record<string, JsonSchema> = {
 export const CHOICE_FIELDS: Record<string, JsonSchema> = CHOICE;
 
 /**
- * The namespaces that a selector searches. objects/authorization.ts checks the same ones.
- * @param defaultNamespace used if it names none
+ * Returns the namespaces that a selector searches, or `defaultNamespace` if it names none.
+ * chaos/controller/src/authorization.ts checks the same ones.
  */
 export function getNamespaces(
   { pods = {}, namespaces = [] }: PodSelector,
@@ -164,7 +164,10 @@ export function getNamespaces(
   return namespaces.length > 0 ? namespaces : [defaultNamespace];
 }
 
-/** @param defaultNamespace used if the selector names no namespace */
+/**
+ * Returns the pods that match a selector.
+ * @param defaultNamespace used if the selector names no namespace
+ */
 export function selectPods(
   pods: readonly Stored<Pod>[],
   nodes: readonly Stored<Node>[],

@@ -11,9 +11,9 @@ export interface ServiceAddresses {
 
 export interface Endpoint {
   address: string;
-  /** 0 if the Service has no ports. */
+  /** The endpoint's port, or 0 if the Service has no ports. */
   port: number;
-  /** Set for the pods of a StatefulSet, which have DNS names of their own. */
+  /** The hostname of a StatefulSet's pod, which has a DNS name of its own. */
   hostname?: string;
 }
 

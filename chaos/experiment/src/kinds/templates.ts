@@ -31,7 +31,10 @@ export interface FaultTemplate {
   [field: string]: unknown;
 }
 
-/** @param fields the rest of the Chaos Mesh spec, such as its selector */
+/**
+ * Builds the workflow template for a named fault.
+ * @param fields the rest of the Chaos Mesh spec, such as its selector
+ */
 export function buildTemplate(
   name: FaultName,
   on: "pods" | "nodes",

@@ -18,20 +18,26 @@ export interface WorkloadRef {
 
 const TYPES = { Deployment: Deployments, StatefulSet: StatefulSets, DaemonSet: DaemonSets };
 
-/** All three kinds have a Deployment's `selector` and `template`. */
+/**
+ * Returns the resource type of a kind of workload. All three kinds have a Deployment's `selector`
+ * and `template`.
+ */
 export const getWorkloadType = (kind: WorkloadKind) => TYPES[kind] as ResourceType<Deployment>;
 
 export const isWorkloadKind = (kind: string | undefined): kind is WorkloadKind =>
   WORKLOAD_KINDS.some((each) => each === kind);
 
-/** As kubectl names it: "deployment/web". */
+/** Formats a workload as kubectl does: "deployment/web". */
 export const formatWorkload = ({ kind, name }: WorkloadRef): string =>
   `${kind.toLowerCase()}/${name}`;
 
 export const isSameWorkload = (a: WorkloadRef, b: WorkloadRef | undefined): boolean =>
   a.kind === b?.kind && a.namespace === b.namespace && a.name === b.name;
 
-/** A Deployment names its ReplicaSets after itself and their `pod-template-hash`. */
+/**
+ * Returns the workload that owns a pod. A Deployment names its ReplicaSets after itself and their
+ * `pod-template-hash`.
+ */
 export function findWorkload({ metadata }: Pod): WorkloadRef | undefined {
   const { namespace = "", labels = {}, ownerReferences = [] } = metadata;
   const { kind, name = "" } = ownerReferences.find(({ controller }) => controller) ?? {};

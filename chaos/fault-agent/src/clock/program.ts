@@ -116,6 +116,9 @@ export function readShift(patch: Buffer): Pick<Shift, "untilSeconds" | "owner"> 
   return { untilSeconds: Number(patch.readBigInt64LE(0)), owner: patch.readBigInt64LE(4 * 8) };
 }
 
-/** @param savedBytes the first bytes of the functions, in the order of `REPLACED` */
+/**
+ * Builds the bytes of the patch.
+ * @param savedBytes the first bytes of the functions, in the order of `REPLACED`
+ */
 export const buildPatch = (shift: Shift, savedBytes: readonly Buffer[]): Buffer =>
   Buffer.concat([encodeDataSection(shift), ...savedBytes, code]);

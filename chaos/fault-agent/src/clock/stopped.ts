@@ -2,11 +2,14 @@ import { readdirSync, readFileSync } from "node:fs";
 import { type ProcessId, parseStat, readStat, signal } from "@flotilla/process/proc.ts";
 
 const ATTEMPTS = 20;
-/** A thread stops in far less than a millisecond, and each poll takes tens of microseconds. */
+/**
+ * How often to poll until a process has stopped. A thread stops in far less than a millisecond, and
+ * each poll takes tens of microseconds.
+ */
 const MAX_POLLS = 1_000;
 /**
- * Stopped, traced, dead, or in uninterruptible sleep, from which a thread only returns to user
- * space after SIGCONT.
+ * The states of a thread that can't run: stopped, traced, dead, or in uninterruptible sleep, from
+ * which a thread only returns to user space after SIGCONT.
  */
 const STOPPED_STATES = new Set(["T", "t", "Z", "X", "D"]);
 

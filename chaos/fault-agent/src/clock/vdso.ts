@@ -6,11 +6,11 @@ import { captures } from "@flotilla/base";
  * it can read the clock without a system call. The mapping is copy-on-write.
  */
 export interface Vdso {
-  /** Its address in the process. */
+  /** The vDSO's address in the process. */
   address: number;
-  /** The offsets of its functions, by name. */
+  /** The offsets of the vDSO's functions, by name. */
   functions: ReadonlyMap<string, number>;
-  /** The unused space in its last page, after the library. */
+  /** The unused space in the vDSO's last page, after the library. */
   free: { start: number; end: number };
 }
 

@@ -9,16 +9,19 @@ import type { DamageTask } from "@flotilla/rpc/control/agent";
 import type { RunningFault } from "../agent.ts";
 import { glob } from "../glob.ts";
 
-/** These bound the time for which the agent's other faults have to wait. */
+/** The limits of a search for files, which bound how long the agent's other faults have to wait. */
 const MAX_ENTRIES = 100_000;
 const MAX_FILES = 1000;
 /** How many files the effect names. */
 const MAX_NAMED = 3;
-/** The pod has deleted or replaced the path since it was listed, or it is another mount. */
+/**
+ * The errors for which a path is skipped: the pod has deleted or replaced it, or it is another
+ * mount.
+ */
 const SKIPPED = ["ENOENT", "ENOTDIR", "ELOOP", "EXDEV"];
 
 /**
- * Only changes regular files in the volume, whatever its symlinks point to.
+ * Damages files. It only changes regular files in the volume, whatever its symlinks point to.
  * @throws Error if no file matches, or too many do
  */
 export async function startDamageFault(

@@ -64,7 +64,7 @@ export function responseFrame({ frame, udp }: Query, message: Buffer): Buffer {
   ]);
 }
 
-/** The UDP checksum is optional in IPv4, so it stays 0. */
+/** Builds the IPv4 header of a response. The UDP checksum is optional in IPv4, so it stays 0. */
 function headerIPv4(frame: Buffer, datagram: Buffer): Buffer {
   const header = Buffer.alloc(20);
   header[0] = 0x45; // version 4, a header of 5 words
@@ -78,8 +78,8 @@ function headerIPv4(frame: Buffer, datagram: Buffer): Buffer {
 }
 
 /**
- * Also writes the UDP checksum, which IPv6 requires. It covers a pseudo-header with the addresses,
- * length and protocol.
+ * Builds the IPv6 header of a response. It also writes the UDP checksum, which IPv6 requires. It
+ * covers a pseudo-header with the addresses, length and protocol.
  */
 function headerIPv6(frame: Buffer, datagram: Buffer): Buffer {
   const header = Buffer.alloc(IPV6_BYTES);

@@ -9,7 +9,7 @@ import { CACHE_MS } from "./passthrough.ts";
 import { Rule } from "./rules.ts";
 
 const REPORT_MS = 50;
-/** The kernel rounds its timeouts up to timer ticks. */
+/** How long to wait for the kernel's caches to expire. It rounds its timeouts up to timer ticks. */
 const CACHE_EXPIRY_MS = CACHE_MS + 20;
 
 /** Returns a server that keeps the rules of its connections in `rules`. */

@@ -167,8 +167,8 @@ class Injector {
   }
 
   /**
-   * The kernel repeats a failed read once. If that had another chance, 10 percent would become 1
-   * percent.
+   * Applies the rules to a read. The kernel repeats a failed read once. If that had another chance,
+   * 10 percent would become 1 percent.
    */
   private async read(request: RequestOf<"read">): Promise<Buffer> {
     const { handle, offset } = request;

@@ -9,11 +9,11 @@ interface Inode {
   id: number;
   /** Identifies the file in the volume. */
   key: string;
-  /** Where it was last seen. The root has no location. */
+  /** Where the file was last seen. The root has no location. */
   location: { parent: Inode; name: ByteString } | undefined;
   /** How many entries the kernel has got for it, and not yet forgotten. */
   references: number;
-  /** Descriptors with which it is open. They still work after it is deleted. */
+  /** The file's open descriptors. They still work after it is deleted. */
   handles: Set<number>;
 }
 

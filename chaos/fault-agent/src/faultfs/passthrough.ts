@@ -28,8 +28,8 @@ export const CACHE_MS = 100;
 
 const { O_APPEND, O_CREAT, O_EXCL, O_NOATIME, O_NONBLOCK, O_RDWR, O_WRONLY } = fs.constants;
 /**
- * The kernel implements the other flags itself, for example O_SYNC by an `fsync` after each
- * `write`.
+ * The flags of open(2) that are passed on. The kernel implements the other flags itself, for
+ * example O_SYNC by an `fsync` after each `write`.
  */
 const OPEN_FLAGS = O_WRONLY | O_RDWR | O_NOATIME;
 const AT_FDCWD = -100;
@@ -65,7 +65,10 @@ const fsync = promisify(fs.fsync);
 const fdatasync = promisify(fs.fdatasync);
 const stat = (fd: number) => fs.fstatSync(fd, { bigint: true });
 
-/** Also changes this process's umask and secure bits. */
+/**
+ * Creates a file system that passes each operation to the volume. It also changes this process's
+ * umask and secure bits.
+ */
 export function passthrough(inodes: Inodes): FileSystem {
   process.umask(0); // the kernel has applied that of the caller
   libc.prctl(PR_SET_SECUREBITS, "unsigned long", SECBIT_NO_SETUID_FIXUP); // see `asCaller`
@@ -86,7 +89,7 @@ export function passthrough(inodes: Inodes): FileSystem {
     });
   const remove = ({ inode, name }: Named, flags: number) =>
     void inodes.withPath(inode, (directory) => libc.unlinkat(directory, toCString(name), flags));
-  /** The path leads to the file itself, even if that is a symlink. */
+  /** Calls `use` with a path that leads to the file itself, even if that is a symlink. */
   const atPath = <T>(inode: number, use: (path: string) => T) =>
     inodes.withFile(inode, (fd) => use(pathOfDescriptor(fd)));
   const open: FileSystem["open"] = ({ inode, flags }) =>
@@ -203,7 +206,10 @@ function asCaller<T>({ uid, gid }: Caller, create: () => T): T {
   }
 }
 
-/** Never opens an existing file, whose type and permissions the kernel hasn't checked. */
+/**
+ * Creates a file. It never opens an existing file, whose type and permissions the kernel hasn't
+ * checked.
+ */
 function createFile(
   directory: number,
   { name, flags, mode }: { name: ByteString; flags: number; mode: number },
@@ -237,7 +243,8 @@ function withReopened<T>(path: string, flags: number, use: (fd: number) => T): T
 }
 
 /**
- * The kernel neither checks who may change the ACLs of this file system, nor enforces them.
+ * Returns the key of an extended attribute that may be changed. The kernel neither checks who may
+ * change the ACLs of this file system, nor enforces them.
  * @throws Error EOPNOTSUPP for an ACL
  */
 function changeableKey(key: ByteString): Buffer {

@@ -5,7 +5,7 @@ import type { HttpChange, HttpFault, NameValue } from "@flotilla/rpc/control";
 /** Headers in the order in which they are sent. The same name may occur several times. */
 export type HeaderList = readonly (readonly [name: string, value: string])[];
 
-/** Node's raw headers are a flat list of alternating names and values. */
+/** Pairs up Node's raw headers, which are a flat list of alternating names and values. */
 export const headerList = (raw: readonly string[]): HeaderList =>
   raw.filter((_, i) => i % 2 === 0).map((name, i) => [name, raw[2 * i + 1] ?? ""] as const);
 
@@ -48,7 +48,7 @@ export function changeBody(
   return patch?.hasBody ? mergeInto(replaced, patch) : replaced;
 }
 
-/** A body that isn't JSON stays as it is. */
+/** Applies a patch to a JSON body. Any other body stays as it is. */
 function mergeInto(body: Buffer, { body: patch }: HttpChange): Buffer {
   try {
     return Buffer.from(

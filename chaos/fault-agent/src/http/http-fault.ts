@@ -15,8 +15,8 @@ interface Interception {
 }
 
 /**
- * By network namespace and port. The kernel redirects a connection only once, so all faults of a
- * port must share one proxy.
+ * The active interceptions, by network namespace and port. The kernel redirects a connection only
+ * once, so all faults of a port must share one proxy.
  */
 const interceptions = new Map<string, Interception>();
 

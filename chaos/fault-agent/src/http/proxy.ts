@@ -113,8 +113,8 @@ export class HttpProxy {
   }
 
   /**
-   * Each fault is matched against the original message. Those that match change it in the order in
-   * which they were added.
+   * Adds a fault. Each fault is matched against the original message. Those that match change it in
+   * the order in which they were added.
    */
   add(fault: HttpFault): AppliedFault {
     const applied = { fault, matches: requestRule(fault), removed: new AbortController(), hits: 0 };
@@ -191,7 +191,10 @@ export class HttpProxy {
     ]);
   }
 
-  /** @param matching the faults that the request has matched */
+  /**
+   * Forwards the pod's response to the client.
+   * @param matching the faults that the request has matched
+   */
   private async forwardResponse(
     response: IncomingMessage,
     outgoing: ServerResponse,
@@ -251,7 +254,7 @@ async function rewrite(
   };
 }
 
-/** @param discard whether to only drain the body, because it will be replaced */
+/** Reads a body. With `discard`, it only drains a body that will be replaced. */
 async function readBody(message: AsyncIterable<Buffer>, discard: boolean): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;

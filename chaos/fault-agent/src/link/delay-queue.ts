@@ -8,7 +8,7 @@ const MAX_PACKETS = 10_000;
 export class DelayQueue {
   private readonly clock: Clock;
   private readonly write: (frame: Buffer) => void;
-  /** Sorted by due time. */
+  /** The waiting packets, sorted by due time. */
   private readonly queue: DelayedFrame[] = [];
   private timer: { timer: Timer; atMs: number } | undefined;
   private isOpen = false;
@@ -18,7 +18,7 @@ export class DelayQueue {
     this.write = write;
   }
 
-  /** @returns false if the queue is full and the packet was dropped */
+  /** Queues a packet. Returns false if the queue is full and the packet was dropped. */
   add(delayed: DelayedFrame): boolean {
     const { atMs, frame } = delayed;
     if (this.isOpen || (this.queue.length === 0 && atMs <= this.clock.monotonic())) {

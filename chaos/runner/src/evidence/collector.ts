@@ -31,12 +31,13 @@ const SYSTEM_NAMESPACE = "kube-system";
 /** The labels that name the program of a pod in kube-system. */
 const COMPONENT_LABELS = ["component", "k8s-app"];
 /**
- * For each container, a request stays open. The targets of faults and the replacements of pods may
- * exceed the first limit.
+ * The maximum number of containers to follow, each with an open request. The targets of faults and
+ * the replacements of pods may exceed it.
  */
 const MAX_CONTAINERS = 24;
 /**
- * Below the 64 connections of an HTTP client, which also has to read the logs of Tasks and checks.
+ * The limit including targets and replacements. It is below the 64 connections of an HTTP client,
+ * which also has to read the logs of Tasks and checks.
  */
 const MAX_CONTAINERS_WITH_TARGETS = 56;
 const MAX_EVENTS = 5000;
@@ -78,12 +79,12 @@ export class EvidenceCollector {
   private readonly redactor = new Redactor();
   /** Hides the values of the Secrets in the experiment's namespaces, and the host's paths. */
   readonly redact = this.redactor.redact;
-  /** All pods in these are followed, except in kube-system. There, it is those of `components`. */
+  /** The namespaces whose pods are followed. In kube-system, only the pods of `components` are. */
   private readonly namespaces: Set<string>;
   private readonly components: Set<string>;
-  /** Only the namespaces whose Secrets are known may be quoted. */
+  /** The namespaces whose Secrets are known. Only their logs may be quoted. */
   private readonly redactable = new Set<string>();
-  /** By "namespace/pod/container". */
+  /** The followed logs, by "namespace/pod/container". */
   private readonly logs = new Map<string, { log: ContainerLog; isOnlyContainer: boolean }>();
   private readonly events: (LogEntry & { namespace: string | undefined })[] = [];
   private readonly images = new Set<string>();
@@ -111,7 +112,7 @@ export class EvidenceCollector {
     this.redactor.addDirectory(deps.requests.env["HOME"], "~");
   }
 
-  /** Call it when the informer has synced, and before the workloads start. */
+  /** Starts collecting. Call it when the informer has synced, and before the workloads start. */
   async start(): Promise<void> {
     this.sinceMs = this.deps.clock.now();
     await this.readSecrets();
@@ -157,8 +158,8 @@ export class EvidenceCollector {
   }
 
   /**
-   * @param momentsMs on the monotonic clock, the most interesting first. The entries around them
-   *   are kept
+   * Stops collecting, and returns the entries around the given moments.
+   * @param momentsMs times on the monotonic clock, the most interesting first
    */
   async finish(momentsMs: readonly number[]): Promise<Evidence> {
     const { clock, signal } = this.deps;
@@ -206,7 +207,7 @@ export class EvidenceCollector {
     };
   }
 
-  /** Truncation comes last, so that it never leaves half of a secret. */
+  /** Redacts text and then truncates it, so that no half of a secret remains. */
   private printable(text: string): string {
     const redacted = this.redact(text);
     return boundedOutput(

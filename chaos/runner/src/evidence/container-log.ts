@@ -8,7 +8,7 @@ import { type Clock, errorMessage, raceAbort, rfc3339, sleep } from "@flotilla/b
 import type { LogRequest, RequestDeps } from "../watch/attempt.ts";
 
 const RETRY_MS = 2000;
-/** The rest of a log is ignored. This bounds both memory and CPU time. */
+/** The length after which a log is ignored. This bounds both memory and CPU time. */
 const MAX_LOG_LENGTH = 2 * 1024 * 1024;
 
 export interface LogLine {
@@ -34,7 +34,7 @@ export class ContainerLog {
   private reading = Promise.resolve();
   private error: string | undefined;
 
-  /** @param sinceMs Unix time */
+  /** @param sinceMs the Unix time from which to read the log */
   constructor(deps: ContainerLog["deps"], container: Container, sinceMs: number) {
     this.deps = deps;
     this.container = container;

@@ -2,17 +2,17 @@ import { groupBy } from "@flotilla/base";
 
 /** A line of a container's log, or a Kubernetes event. */
 export interface LogEntry {
-  /** On the monotonic clock. */
+  /** The time of the entry, on the monotonic clock. */
   atMs: number;
   /** The name of the pod, or of the object that an event is about. */
   source: string;
-  /** Only set if the pod has several. */
+  /** The name of the container, if the pod has several. */
   container?: string;
   kind: "log" | "event" | "warning";
   text: string;
 }
 
-/** Comparing each line with more would cost too much. */
+/** The maximum number of moments, since each line is compared with all of them. */
 const MAX_MOMENTS = 60;
 
 /**

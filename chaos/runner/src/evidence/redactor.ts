@@ -2,9 +2,12 @@ import { groupBy } from "@flotilla/base";
 import { isRecord } from "./spec-fields.ts";
 
 const REDACTED = "[redacted]";
-/** Shorter values, such as "1" or "on", would garble every line. */
+/**
+ * The minimum length of a value to redact. Shorter values, such as "1" or "on", would garble every
+ * line.
+ */
 const MIN_LENGTH = 4;
-/** Shorter values are only replaced as whole words. */
+/** Values below this length are only replaced as whole words. */
 const DISTINCTIVE_LENGTH = 8;
 const MAX_LENGTH = 4096;
 const SECRET_NAME = /pass(word|wd|phrase)?$|secret|token|api[-_]?key|authorization|cookie/i;

@@ -50,7 +50,7 @@ export class ApiWatches {
     this.reference = new Recording(deps.clock);
   }
 
-  /** Call before the first ConfigMap is created. */
+  /** Starts the watches. Call it before the first ConfigMap is created. */
   async start(): Promise<void> {
     const { revision } = await callAnyMember(this.clock, this.members, (client) =>
       execute(client, { kind: "get", key: this.prefix }),
@@ -70,7 +70,7 @@ export class ApiWatches {
     ];
   }
 
-  /** Call after all writes have stopped. */
+  /** Compares the API watches with etcd's. Call it after all writes have stopped. */
   async check(): Promise<HistoryResult> {
     const etcd = this.etcd;
     assert(etcd, "start() was called");
@@ -187,7 +187,7 @@ export function haveCaughtUp(
 }
 
 /**
- * API servers store objects in their own encoding, so only the type, key and revision of an event
- * are compared.
+ * Reduces an event to its type, key and revision, since API servers store objects in their own
+ * encoding.
  */
 const withoutValue = ({ type, key, mod }: WatchedEvent): WatchedEvent => ({ type, key, mod });

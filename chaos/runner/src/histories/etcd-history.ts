@@ -147,7 +147,7 @@ export class EtcdHistory {
     return JSON.parse(JSON.stringify(result).replaceAll(this.prefix, "")) as HistoryResult;
   }
 
-  /** Its revision marks the end of the history. */
+  /** Makes a final write, and returns its revision, which marks the end of the history. */
   private async lastWrite(): Promise<number> {
     const last = await callAnyMember(this.clock, this.members, (client, n) => {
       const input = { kind: "put", key: `${this.prefix}end`, value: `end.${n}` } as const;

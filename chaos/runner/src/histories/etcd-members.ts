@@ -13,7 +13,10 @@ export interface EtcdMembers {
   connect(member: number): MemberClient;
 }
 
-/** @param openTunnel returns a Unix socket that forwards to an address in the cluster network */
+/**
+ * Creates the means to connect to a cluster's etcd members.
+ * @param openTunnel returns a Unix socket that forwards to an address in the cluster network
+ */
 export async function etcdMembers(
   access: EtcdAccessReply,
   openTunnel: (address: string) => Promise<string>,

@@ -23,7 +23,7 @@ export interface Observations extends Window {
    * reads.
    */
   oldestMs: number | undefined;
-  /** One for each leader that was hit. */
+  /** The elections, one for each leader that was hit. */
   elections: readonly { component: string; hitMs: number; electedMs: number | "never" }[];
   /**
    * When Kubernetes detected the node failure; undefined if no node failed, or not for long enough.
@@ -36,7 +36,7 @@ export interface Observations extends Window {
    * controller that replaces it.
    */
   rescheduledMs: number | "never" | undefined;
-  /** For what hadn't happened yet when its fault was healed: how long it had been awaited. */
+  /** How long each event had been awaited, if it hadn't happened when its fault was healed. */
   waitedMs: { detection?: number; endpoints?: number; election?: number };
 }
 
@@ -45,24 +45,24 @@ export interface Observations extends Window {
  * otherwise.
  */
 export interface Metrics {
-  /** Until the failed node is NotReady. */
+  /** The time until the failed node is NotReady. */
   detection?: number;
-  /** From a hit on a leader until a new one is elected. With several, the longest. */
+  /** The time from a hit on a leader until a new one is elected. With several, the longest. */
   election?: number;
-  /** Until no EndpointSlice lists a lost pod as ready. */
+  /** The time until no EndpointSlice lists a lost pod as ready. */
   endpoints?: number;
-  /** Until writes to the API succeed again after the outage, or 0 if there was none. */
+  /** The time until writes to the API succeed again after the outage, or 0 if there was none. */
   firstWrite?: number;
   /**
-   * Until HTTP requests get the expected response again and keep getting it, or 0 if they always
-   * did.
+   * The time until HTTP requests get the expected response again and keep getting it, or 0 if they
+   * always did.
    */
   firstGoodRequest?: number;
-  /** Until every deleted or lost pod has a ready replacement. */
+  /** The time until every deleted or lost pod has a ready replacement. */
   rescheduling?: number;
   /**
-   * Until every probe and load succeeds and keeps succeeding, and every workload works as in its
-   * baseline.
+   * The time until every probe and load succeeds and keeps succeeding, and every workload works as
+   * in its baseline.
    */
   recovery?: number;
   /** Longest time in which a load had no success, with several loads the worst. */
@@ -74,7 +74,9 @@ export interface Metrics {
    * (RTO).
    */
   downtime?: number;
-  /** From the acknowledgment of a workload's first lost write to that of its last (RPO). */
+  /**
+   * The time from the acknowledgment of a workload's first lost write to that of its last (RPO).
+   */
   dataLoss?: number;
   /** Number of requests that failed, of all loads and workloads. */
   failedRequests?: number;
@@ -151,8 +153,8 @@ export function measure(observations: Observations): Metrics {
 }
 
 /**
- * While one pod of a Service is down, most requests succeed. So the outage lasts until the last
- * request that fails has been sent.
+ * Measures the outage of an HTTP load. While one pod of a Service is down, most requests succeed.
+ * So the outage lasts until the last request that fails has been sent.
  */
 function measureHttpOutage({ samples }: Series, injectedMs: number): number | undefined {
   const asSent = samples.toSorted((a, b) => a.startMs - b.startMs);

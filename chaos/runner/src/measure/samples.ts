@@ -6,7 +6,7 @@ export interface Sample {
   endMs: number;
   /** The name of a workload's operation, such as "read". */
   operation?: string;
-  /** Why it failed; undefined if it worked. */
+  /** Why the attempt failed, or undefined if it worked. */
   error: string | undefined;
   /**
    * What a failed attempt has printed. Of several failures close together, only the first and the
@@ -21,7 +21,7 @@ export interface Series {
   kind: "write" | "read" | "http" | "etcd" | "workload" | "probe";
   /** When a probe must work. */
   phases?: readonly Phase[];
-  /** An HTTP load has a series for each kind of connection. */
+  /** The kind of connection. An HTTP load has a series for each. */
   connections?: Connections;
   samples: Sample[];
 }

@@ -67,11 +67,11 @@ export interface Finding {
    * - unproven: makes the run inconclusive.
    */
   kind: "wrong" | "unavailable" | "unproven";
-  /** Names the probe, load or step. */
+  /** A description that names the probe, load or step. */
   reason: string;
   /** The name of the check, if one has found incorrect data. */
   check?: string;
-  /** The tail of its output. */
+  /** The tail of what the probe, check or step has printed. */
   output?: string;
   /** Set if an operation didn't complete. `budget` is the PodDisruptionBudget that forbids it. */
   blocked?: { budget?: { namespace: string; name: string } };
@@ -91,7 +91,7 @@ export interface RunResult {
   /** Pods that should have replaced lost ones and weren't ready in the end. */
   stuck: string[];
   histories: HistoryResult[];
-  /** Their anomalies are also in `findings`. */
+  /** The results of the client workloads. Their anomalies are also in `findings`. */
   workloads: WorkloadResult[];
   /** Why the run was aborted; undefined if it completed. */
   aborted: string | undefined;
@@ -166,7 +166,8 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
 }
 
 /**
- * Incorrect data fails a run even on a CPU-starved host, and even if the run was aborted afterward.
+ * Lists the incorrect data of a run. That fails it even on a CPU-starved host, and even if it was
+ * aborted afterward.
  */
 export const correctnessFailures = ({ findings, lostWrites, histories }: RunResult): string[] => [
   ...findings.filter(({ kind }) => kind === "wrong").map(({ reason }) => reason),

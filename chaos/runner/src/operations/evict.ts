@@ -13,7 +13,9 @@ import { drainVerdict, evict } from "@flotilla/client/eviction.ts";
 import { EXPERIMENT_LABEL } from "../watch/loads.ts";
 import { BlockedError, type OperationDeps, waitUntilDone } from "./wait.ts";
 
-/** A budget's status follows its pods with a delay. */
+/**
+ * How long a budget must refuse an eviction to count as blocking. Its status lags behind its pods.
+ */
 const BLOCKED_MS = 4000;
 
 /**

@@ -79,7 +79,7 @@ export function waitForRollout(ref: WorkloadRef, deps: OperationDeps): Promise<v
 }
 
 /**
- * As `kubectl set image`, or without images as `kubectl rollout restart`.
+ * Rolls out a workload as `kubectl set image`, or without images as `kubectl rollout restart`.
  * @throws NoTargetError, BlockedError
  */
 export async function rollOut(

@@ -10,11 +10,11 @@ export interface OperationDeps {
   api: ApiClient;
   /** How long each wait may take. */
   timeoutMs: number;
-  /** The operation then stops waiting, and undoes what it would have undone anyway. */
+  /** When this signal aborts, the operation stops waiting, and undoes its temporary changes. */
   signal: AbortSignal;
 }
 
-/** An operation can't complete. That is a finding about the application. */
+/** An operation can't complete because of the application. */
 export class BlockedError extends Error {
   override name = "BlockedError";
   readonly blocked: NonNullable<Finding["blocked"]>;

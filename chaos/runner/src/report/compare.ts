@@ -15,7 +15,7 @@ export interface Result {
   runs: { metrics: { [K in MetricName]?: number | null } }[];
 }
 
-/** With fewer runs, the spread is no estimate of the noise. */
+/** The minimum number of runs whose spread is an estimate of the noise. */
 const MIN_RUNS = 3;
 
 /**
@@ -58,7 +58,7 @@ export const shortcutLines = (results: readonly Result[], names: readonly string
       : []),
   ]);
 
-/** JSON has no Infinity, so "never" is written as null. */
+/** Returns a metric's value in each run. JSON has no Infinity, so "never" is written as null. */
 export const getValues = ({ runs }: Result, name: keyof Metrics): number[] =>
   runs
     .map(({ metrics }) => metrics[name])

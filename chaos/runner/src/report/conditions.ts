@@ -9,7 +9,7 @@ import type { Fact } from "./writers/text.ts";
 
 /** A file that is needed to repeat an experiment. The experiment's own comes first. */
 export interface SourceFile {
-  /** Relative to the experiment's directory. */
+  /** The path of the file, relative to the experiment's directory. */
   name: string;
   text: string;
 }
@@ -24,7 +24,10 @@ const USERSPACE_CAVEAT =
   "Connections to Services went through the userspace proxy. Unlike in production, connecting to a dead endpoint succeeds at first, " +
   "and connections end with kube-proxy. Set spec.proxyMode to nftables to rule that out.";
 
-/** An application's own connections are invisible here, so anything about one counts. */
+/**
+ * Whether an experiment may involve Services. An application's own connections are invisible here,
+ * so any experiment on an application counts.
+ */
 function mayUseServices({ spec }: Outcome["experiment"]): boolean {
   const isAboutCluster = ({ ready }: (typeof spec.steadyState)[number]) =>
     ready?.kind === "Node" || ready?.namespace === "kube-system";
@@ -40,7 +43,7 @@ function mayUseServices({ spec }: Outcome["experiment"]): boolean {
 export const findCaveat = ({ proxyMode, experiment }: Outcome): string | undefined =>
   proxyMode === "userspace" && mayUseServices(experiment) ? USERSPACE_CAVEAT : undefined;
 
-/** How close the cluster was to production. No verdict should be read without these. */
+/** Describes how close the cluster was to production. No verdict should be read without this. */
 export function fidelity({
   distribution,
   failoverShortcuts,

@@ -7,7 +7,7 @@ import { seconds } from "./writers/html.ts";
 const MAX_ROWS = 8;
 const MAX_ERROR_LENGTH = 300;
 
-/** Why the requests of loads and workloads failed, the most frequent reason first. */
+/** Renders why the requests of loads and workloads failed, the most frequent reason first. */
 export function errorsHtml({
   observations: { series, injectedMs, steadyMs },
   redact,

@@ -9,7 +9,7 @@ import { sentenceClass } from "./writers/html.ts";
 
 const HEADLINE_LENGTH_LONG = 130;
 const MAX_CARDS = 4;
-/** In the order of their importance. */
+/** The metrics that are preferred for cards, the most important first. */
 const KEY_METRICS: readonly MetricName[] = [
   "dataLoss",
   "downtime",
@@ -35,8 +35,8 @@ const card = (label: string, value: string, note: string, isBad: boolean): strin
   `<div class="card${isBad ? " over" : ""}"><span class="sentence">${e(label)}</span><b>${e(value)}</b><small>${e(note)}</small></div>`;
 
 /**
- * The few figures that matter most. They are those of the run in the headline, or the medians if
- * all runs passed.
+ * Renders the few figures that matter most. They are those of the run in the headline, or the
+ * medians if all runs passed.
  */
 export function cardsHtml({ experiment, verdict, runs }: Outcome, { featured }: Story): string {
   const shown = verdict === "passed" ? runs : [featured.run];

@@ -16,7 +16,7 @@ import { anomalyHtml, workloadLine } from "./workloads.ts";
 import { escapeXml as e } from "./writers/escape.ts";
 import { list, renderHtmlFacts, renderHtmlReport, seconds, section } from "./writers/html.ts";
 
-/** Further runs only have their findings, so that the page stays small enough to post. */
+/** The maximum number of runs with a timeline, which keeps the page small enough to post. */
 const MAX_TIMELINES = 20;
 const MAX_OTHER_LOGS = 4;
 const MAX_PROGRESS_LINES = 500;
@@ -116,7 +116,7 @@ function measurements(outcome: Outcome): string {
   return `${chart && `<p class="caption">${legend}</p>${chart}`}${failures.join("")}`;
 }
 
-/** Each fault with the proof that it took effect, and everything that the terminal showed. */
+/** Renders each fault with its effect, and everything that the terminal showed. */
 function faultsHtml({ proofs, events, observations: { injectedMs } }: Run): string {
   const texts = proofs.map(
     ({ what, effect, tookEffect }) =>

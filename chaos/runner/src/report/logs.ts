@@ -6,8 +6,8 @@ import { MAX_LOG_SOURCES } from "./writers/style.ts";
 const MAX_MARKS = 100;
 
 /**
- * The pods' logs and events in one list, between what the experiment did and found. Its filters
- * need no script.
+ * Renders the pods' logs and events in one list, between what the experiment did and found. Its
+ * filters need no script.
  */
 export function logsHtml({
   evidence,

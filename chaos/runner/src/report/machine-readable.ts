@@ -9,7 +9,7 @@ import { anomaliesText, workloadJson } from "./workloads.ts";
 import { renderJUnit, type TestCase } from "./writers/junit.ts";
 
 /**
- * The machine-readable report. Times are in milliseconds; `null` means that something never
+ * Renders the machine-readable report. Times are in milliseconds; `null` means that something never
  * happened.
  */
 export function toJson(outcome: Outcome, date: string): string {

@@ -20,8 +20,8 @@ import {
 const MAX_EVENTS = 20;
 
 /**
- * A summary in GitHub Flavored Markdown, for a CI job's summary page or a pull request. It has no
- * local paths.
+ * Renders a summary in GitHub Flavored Markdown, for a CI job's summary page or a pull request. It
+ * has no local paths.
  */
 export function toMarkdown(outcome: Outcome, files: readonly SourceFile[]): string {
   const { experiment, verdict, runs } = outcome;

@@ -1,7 +1,7 @@
 import { holdersText } from "../roles/tracker.ts";
 import type { Run } from "../run/run-once.ts";
 
-/** A line shows the first changes and the last one. */
+/** The maximum number of changes in a role's line, which shows the first ones and the last. */
 const MAX_CHANGES = 8;
 
 /**

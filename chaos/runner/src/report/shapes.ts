@@ -25,7 +25,7 @@ export class TimeAxis {
     this.toMs = Math.max(toMs, fromMs + 1);
   }
 
-  /** From 0 to 1. */
+  /** Returns the position of a time on the axis, from 0 to 1. */
   fraction(atMs: number): number {
     return Math.min(1, Math.max(0, (atMs - this.fromMs) / (this.toMs - this.fromMs)));
   }
@@ -43,7 +43,7 @@ export class TimeAxis {
     return Math.min(STEPS - 1, Math.floor(this.fraction(atMs) * STEPS));
   }
 
-  /** At most twelve round times, with their distance. */
+  /** Returns at most twelve round times, with their distance. */
   ticks(): { atMs: number[]; intervalMs: number } {
     const spanMs = this.toMs - this.fromMs;
     const intervalsMs = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map(
@@ -66,7 +66,7 @@ export interface Lane {
   value?: string;
   isBad?: boolean;
   height: number;
-  /** SVG elements. */
+  /** The lane's content, as SVG elements. */
   shapes: string;
 }
 

@@ -15,13 +15,13 @@ import { formatClauses } from "../workloads/circumstances.ts";
 
 export interface RunStory extends Evaluation {
   run: Run;
-  /** Counts from 1. */
+  /** The number of the run, counting from 1. */
   number: number;
   headline: string;
 }
 
 export interface Story {
-  /** The finding, as a sentence without a period. */
+  /** The main result, as a sentence without a period. */
   headline: string;
   /** The featured run's other reasons for the verdict. */
   others: string[];
@@ -31,7 +31,7 @@ export interface Story {
    */
   featured: RunStory;
   runs: RunStory[];
-  /** "3 of 10 runs failed", or "" if there is only one. */
+  /** A count such as "3 of 10 runs failed", or "" if there is only one run. */
   tally: string;
 }
 
@@ -114,8 +114,9 @@ function whatHeld(runs: readonly Run[]): string {
 }
 
 /**
- * An outage needn't fail a request: a load balancer or TCP may hold it until the server is back.
- * Returns a clause such as ", but the slowest took 4.9 s", or "".
+ * Describes disruptions that failed no request. An outage needn't fail a request: a load balancer
+ * or TCP may hold it until the server is back. Returns a clause such as ", but the slowest took 4.9
+ * s", or "".
  */
 function describeDisruptions(runs: readonly Run[], loads: readonly Series[]): string {
   const slowestMs = loads
@@ -174,8 +175,8 @@ function whatWorkloadsShow(workloads: readonly WorkloadResult[]): string {
 }
 
 /**
- * If several runs didn't all pass: how many agree with the verdict, and the finding of each that
- * the headline doesn't cover.
+ * Unless all runs passed, returns how many agree with the verdict, and the result of each that the
+ * headline doesn't cover.
  */
 export function runLines({ tally, featured, runs }: Story): string[] {
   if (!tally || featured.verdict === "passed") return [];

@@ -29,7 +29,7 @@ const BASELINE_MS = 4000;
 const MAX_FAULT_ROWS = 5;
 const FAULT_ROW_HEIGHT = 25;
 const MAX_SERVERS = 5;
-/** For faults, changes of a role and numbered events. */
+/** The maximum number of faults, changes of a role or numbered events that are drawn. */
 const MAX_SHAPES = 200;
 const MAX_EVENTS_LISTED = 14;
 /** Events that are closer than this share of the axis have one label. */
@@ -47,6 +47,7 @@ const ANOMALY_LABELS: Record<Anomaly["kind"], string> = {
 };
 
 /**
+ * Draws the timeline of a run.
  * @param untilMs where the axis ends, on the monotonic clock. While a run lasts, that is in the
  *   future
  */
@@ -155,8 +156,8 @@ const anchorAt = (axis: TimeAxis, atMs: number): string =>
   axis.fraction(atMs) < 0.03 ? "start" : axis.fraction(atMs) > 0.97 ? "end" : "middle";
 
 /**
- * Each fault is a bar below its description. Faults that overlap, or follow too closely for their
- * text, are in different rows.
+ * Draws the lane of the faults. Each fault is a bar below its description. Faults that overlap, or
+ * follow too closely for their text, are in different rows.
  */
 function faultLane(axis: TimeAxis, faults: readonly FaultPeriod[]): Lane {
   // The targets of one step are hit one by one, but share a description.
@@ -216,8 +217,8 @@ function faultLane(axis: TimeAxis, faults: readonly FaultPeriod[]): Lane {
 }
 
 /**
- * A span is red if nobody held the role, or too many did. The last holder is also named next to the
- * lane.
+ * Draws the lane of a role. A span is red if nobody held the role, or too many did. The last holder
+ * is also named next to the lane.
  */
 function roleLane(
   axis: TimeAxis,

@@ -130,7 +130,9 @@ export const anomaliesText = (runs: readonly RunResult[]): string =>
     )
     .join("");
 
-/** @param withDetails whether to add a longer list, which is collapsed */
+/**
+ * Renders an anomaly. With `withDetails`, it adds a longer list of operations, which is collapsed.
+ */
 export function anomalyHtml(anomaly: Anomaly, withDetails: boolean): string {
   const { summary, operations } = anomaly;
   const tableOf = (maxRows: number) => {

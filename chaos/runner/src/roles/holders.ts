@@ -29,15 +29,15 @@ export interface HolderDeps {
    * the user was asked.
    */
   privilegedRoles?: readonly string[];
-  /** These two read from caches. */
+  /** Returns the pods from a cache. */
   pods: () => readonly Stored<Pod>[];
   slices: () => readonly EndpointSlice[];
 }
 
 export interface Observation {
-  /** Sorted by name, as are the holders. */
+  /** The pods that may hold the role, sorted by name. */
   candidates: Stored<Pod>[];
-  /** Undefined if they couldn't be determined. */
+  /** The pods that hold the role, sorted by name, or undefined if they couldn't be determined. */
   holders: Stored<Pod>[] | undefined;
   /** Explains the result if nobody holds the role, or if the holders are unknown. */
   why: string;
@@ -158,8 +158,8 @@ async function byLease(
 }
 
 /**
- * controller-runtime and Kubernetes' own components use the hostname, "_" and a UUID. Others use
- * the pod's name, UID or IP address.
+ * Whether a Lease's holder identity names this pod. controller-runtime and Kubernetes' own
+ * components use the hostname, "_" and a UUID. Others use the pod's name, UID or IP address.
  */
 function hasIdentity({ metadata, spec, status }: Pod, identity: string): boolean {
   const hostname = spec?.hostNetwork ? spec.nodeName : spec?.hostname;
@@ -168,7 +168,10 @@ function hasIdentity({ metadata, spec, status }: Pod, identity: string): boolean
   );
 }
 
-/** A Service without a selector has endpoints that name no pod, as Patroni's do. */
+/**
+ * Finds the holders among a Service's endpoints. A Service without a selector has endpoints that
+ * name no pod, as Patroni's do.
+ */
 function byService(
   { namespace, service }: Role,
   candidates: Stored<Pod>[],

@@ -13,13 +13,14 @@ export interface RoleHistory {
    * a pod that has failed.
    */
   source?: string | undefined;
-  /** In order. Each lasts until the next one. */
+  /** The changes of the holders, in order. Each lasts until the next one. */
   changes: RoleChange[];
 }
 
 export interface RoleChange {
   /**
-   * When the check began that saw it, on the monotonic clock. It happened since the check before.
+   * When the check that saw the change began, on the monotonic clock. The change happened after the
+   * previous check.
    */
   atMs: number;
   /** The names of the pods; undefined if they couldn't be determined. */

@@ -63,7 +63,10 @@ export interface Control {
   saveSnapshot(name: string, signal: AbortSignal): Promise<void>;
   /** Saves the undo snapshot ahead of `upgrade`, so that no node is paused during a measurement. */
   saveBeforeUpgrade(signal: AbortSignal): Promise<void>;
-  /** @param progress gets a line for each step that is complete */
+  /**
+   * Upgrades the cluster.
+   * @param progress gets a line for each step that is complete
+   */
   upgrade(source: string, progress: (text: string) => void, signal: AbortSignal): Promise<void>;
   /**
    * Restores in place if that is possible. Resolves when the snapshot's pods are Ready again.

@@ -56,7 +56,7 @@ const steps = (templateType: string, children: Step[], more: object = {}, others
 });
 const serial = (...children: Step[]) => steps("Serial", children);
 
-/** By default, worker1 is paused for 5 s, and the nodes must be ready. */
+/** Runs an experiment. By default, worker1 is paused for 5 s, and the nodes must be ready. */
 const run = (cluster: SimulatedCluster, spec: object, expect: object = {}) =>
   cluster.run({
     load: [],

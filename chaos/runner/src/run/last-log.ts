@@ -2,8 +2,8 @@ import { mkdirSync, openSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 
 /**
- * Control characters, and those that are invisible or reverse the text. With them, a file could
- * hide what is said about it.
+ * Matches control characters, and those that are invisible or reverse the text. With them, a file
+ * could hide what is said about it.
  */
 const UNPRINTABLE = /[^\P{Cc}\n\t]|[\p{Cf}\p{Zl}\p{Zp}]/gu;
 

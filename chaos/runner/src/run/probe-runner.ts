@@ -123,7 +123,7 @@ export class ProbeRunner {
   }
 
   /**
-   * Call it when the last fault has ended. Each probe then makes an attempt at once, and at least
+   * Reports that the last fault has ended. Each probe then makes an attempt at once, and at least
    * one every `HOLD_MS`.
    */
   faultsEnded(): void {

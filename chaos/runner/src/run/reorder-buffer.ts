@@ -18,7 +18,7 @@ export class ReorderBuffer {
     this.print = print;
   }
 
-  /** @param atMs when it happened, on the monotonic clock */
+  /** Buffers a line about something that happened at `atMs`, on the monotonic clock. */
   add(text: string, atMs: number): void {
     this.waiting.push({ text, atMs });
     this.timer ??= this.clock.setTimeout(

@@ -31,7 +31,7 @@ class Database {
   isPinned = false;
   /** Returns a completion to print instead of performing the request. */
   intercept: (request: Request) => object | "crash" | undefined = () => undefined;
-  /** Requests wait until then. */
+  /** The time until which requests wait. */
   pausedUntilMs = 0;
   readonly writes = { ok: 0, fail: 0, info: 0 };
   private readonly model: ModelName;

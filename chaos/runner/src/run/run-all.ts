@@ -10,7 +10,7 @@ export interface Outcome extends Evaluation {
   runs: Run[];
   /** Names the components and their versions when the runs began. */
   distribution: string;
-  /** The names of the cluster's failover shortcuts that were on then. */
+  /** The names of the failover shortcuts that were on when the runs began. */
   failoverShortcuts: readonly string[];
   /** The flags that the user had set, such as "etcd --election-timeout=500". */
   flags: readonly string[];

@@ -64,7 +64,7 @@ export interface RunDeps {
   control: Control;
   requests: RequestDeps;
   workloadHost: WorkloadHost;
-  /** The result of `requireConsent`. */
+  /** The roles whose command may run in privileged pods, as `requireConsent` returns them. */
   privilegedRoles?: readonly string[];
   /** Measures the host's CPU load. */
   cpuStats: CpuStats;
@@ -102,7 +102,9 @@ export interface RunProgress extends Pick<Run, "events" | "roles" | "faults"> {
 }
 
 const STEADY_STATE_TIMEOUT_MS = 60_000;
-/** The kubelet's restart backoff is up to five minutes. */
+/**
+ * How long to wait for containers to restart. The kubelet's restart backoff is up to five minutes.
+ */
 const RESTART_TIMEOUT_MS = 330_000;
 const RESTART_POLL_INTERVAL_MS = 250;
 const NEEDS_FAULT_AGENT = new Set([
@@ -264,7 +266,7 @@ class ExperimentRun {
     );
   }
 
-  /** @returns when it was reached, on the monotonic clock */
+  /** Waits for the steady state, and returns when it was reached, on the monotonic clock. */
   async waitForSteadyState(): Promise<number> {
     const { clock, signal } = this.deps;
     const polling = { intervalMs: POLL_INTERVAL_MS, signal };
@@ -544,8 +546,8 @@ function measureRun(
 }
 
 /**
- * If the written data can't be read back, it is unknown whether a write was lost. That is reported
- * as a finding.
+ * Finds acknowledged API writes that are missing. If the written data can't be read back, it is
+ * unknown whether a write was lost. That is reported as a finding.
  */
 function findLostWrites(
   probeRunner: ProbeRunner,
@@ -601,8 +603,8 @@ const consumesCpu = (injection: Injection): boolean =>
   injection.fault.kind.value.cpuWorkers > 0;
 
 /**
- * A restore isn't part of the run: neither its timeline nor its measurement of the host's load has
- * it.
+ * Restores the experiment's snapshot. A restore isn't part of the run: neither its timeline nor its
+ * measurement of the host's load has it.
  */
 async function startFromSnapshot(
   name: string,

@@ -58,7 +58,7 @@ export class SimulatedCluster {
   runnable = 0;
   /** How often a sustained fault has had an effect. */
   faultEffects = 1;
-  /** How flotillad describes that effect. */
+  /** How flotillad describes the effect of a fault. */
   faultEffect = "paused";
   /** Whether flotillad has lost the fault, as after a restart. */
   isFaultLost = false;

@@ -33,7 +33,7 @@ interface Rules {
 
 interface Rule {
   name: string;
-  /** Why its last evaluation has failed. */
+  /** Why the rule's last evaluation failed. */
   lastError?: string;
   alerts?: { labels: Record<string, string>; state: string }[];
 }

@@ -9,7 +9,7 @@ export interface Attempt {
   operation?: string;
 }
 
-/** The fields are those of PodLogOptions. */
+/** A request for a container's log, with the fields of PodLogOptions. */
 export interface LogRequest {
   namespace: string;
   pod: string;

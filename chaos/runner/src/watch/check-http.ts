@@ -8,7 +8,7 @@ import { tryOnce } from "./repeat.ts";
 
 export interface HttpCheckResult {
   outcome: Outcome;
-  /** What was wrong. */
+  /** Why the check failed. */
   why?: string;
   /** The body of a response with the wrong status. */
   output?: string | undefined;

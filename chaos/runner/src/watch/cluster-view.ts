@@ -20,7 +20,10 @@ import { StalePods } from "./stale-pods.ts";
  * change.
  */
 const MAX_OBJECTS = 500;
-/** It is then evaluated at intervals instead: five times a second with 10,000 objects. */
+/**
+ * In a large cluster, conditions are evaluated at intervals: five times a second with 10,000
+ * objects.
+ */
 const INTERVAL_MS_PER_OBJECT = 0.02;
 
 /**

@@ -1,7 +1,10 @@
 import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
 import { Client } from "undici";
 
-/** As in Go's net/http. A shorter timeout in the server's Keep-Alive header takes precedence. */
+/**
+ * How long an idle connection stays open, as in Go's net/http. A shorter timeout in the server's
+ * Keep-Alive header takes precedence.
+ */
 const IDLE_TIMEOUT_MS = 90_000;
 
 /**

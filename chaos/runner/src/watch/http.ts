@@ -5,11 +5,11 @@ import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
 import type { Attempt, RequestDeps } from "./attempt.ts";
 import { CheckError } from "./output.ts";
 
-/** The rest of a longer response is read and dropped. */
+/** The maximum size of a kept response body. The rest is read and dropped. */
 const MAX_BODY_BYTES = 8 * 1024 * 1024;
 /**
- * Probes and loads only keep a body to show it with an unexpected status, and a load may have
- * thousands in flight.
+ * The maximum size of a body that is kept for an error message. A load may have thousands of
+ * requests in flight.
  */
 const MAX_ERROR_BODY_BYTES = 64 * 1024;
 
@@ -30,7 +30,7 @@ export interface HttpCall {
 /** The destination of HTTP requests. */
 export interface Destination {
   url: URL;
-  /** A Unix socket that forwards to it, if the host can't reach the address directly. */
+  /** A Unix socket that forwards to the destination, if the host can't reach it directly. */
   socketPath?: string;
 }
 

@@ -1,7 +1,10 @@
 import { type Clock, errorMessage, type Logger, untilAborted } from "@flotilla/base";
 import type { ClusterView } from "./cluster-view.ts";
 
-/** With `--failover fast`, etcd elects a leader within a fraction of a second. */
+/**
+ * How often to poll for a leader. With `--failover fast`, etcd elects a leader within a fraction of
+ * a second.
+ */
 const PERIOD_MS = 20;
 const MAX_CLOCK_SKEW_MS = 1000;
 

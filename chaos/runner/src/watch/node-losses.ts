@@ -9,8 +9,8 @@ const isReady = ({ status }: Node): boolean => isConditionTrue(status?.condition
 const getTransitionTime = ({ status }: Node) =>
   findCondition(status?.conditions, "Ready")?.lastTransitionTime;
 /**
- * The node lifecycle controller rate limits this taint. The deletion of the pods follows when their
- * tolerations expire.
+ * Returns the taint that evicts a node's pods. The node lifecycle controller rate limits this
+ * taint. The deletion of the pods follows when their tolerations expire.
  */
 const findEvictionTaint = ({ spec }: Node) =>
   spec?.taints?.find(({ key, effect }) => effect === "NoExecute" && EVICTION_TAINTS.includes(key));

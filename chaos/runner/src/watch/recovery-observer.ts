@@ -20,9 +20,9 @@ export interface RecoveryObserverDeps {
 
 /** Callbacks that notify `RecoveryObserver` about an injection. */
 export interface InjectionCallbacks {
-  /** Call it after the injection, with its Unix time. Returns that time on the monotonic clock. */
+  /** Reports the injection with its Unix time, and returns that time on the monotonic clock. */
   injected: (unixMs: number) => number;
-  /** Call when the fault is healed. */
+  /** Reports that the fault is healed. */
   healed: () => void;
 }
 
@@ -37,7 +37,7 @@ export class RecoveryObserver {
   /** When the first target was hit. */
   injectedMs: number | undefined;
   private readonly deps: RecoveryObserverDeps;
-  /** Set by the first injection. */
+  /** The record of lost nodes, which the first injection creates. */
   private losses: NodeLosses | undefined;
   private readonly replacements = new Replacements((pod) => this.deps.view.stalePods.has(pod));
   private readonly elections: Promise<Election | undefined>[] = [];

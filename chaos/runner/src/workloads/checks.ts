@@ -15,7 +15,8 @@ const POLL_INTERVAL_MS = 250;
 /** A shell's codes for a command that it can't run. */
 const NOT_EXECUTABLE = new Set([126, 127]);
 /**
- * Higher codes mean that a signal has killed the process, and 128 that its container didn't start.
+ * The highest code with which a check exits by itself. Higher codes mean that a signal has killed
+ * the process, and 128 that its container didn't start.
  */
 const MAX_EXIT_CODE = 127;
 

@@ -17,7 +17,7 @@ const LASTED = "lasted";
 export interface FaultClause {
   conjunction: "while" | "when";
   subject: string;
-  /** For a subject in the singular. */
+  /** What happened to the subject, in the singular, such as "was paused". */
   predicate: string;
 }
 

@@ -10,7 +10,7 @@ import { clientPod, envKey, execCommand, fileKey, ownerLabels, podNamespace } fr
 const POLL_INTERVAL_MS = 250;
 const API_TIMEOUT_MS = 2000;
 const CLEANUP_TIMEOUT_MS = 5000;
-/** An image may have to be pulled. */
+/** How long a client's pod may take to start, including the pull of its image. */
 const START_TIMEOUT_MS = 300_000;
 const FATAL_REASONS = new Set([
   "ImagePullBackOff",

@@ -27,15 +27,18 @@ const GRACE_MS = 10_000;
  */
 const MAX_STARTUP_MS = 45_000;
 const RESTART_DELAY_MS = 1000;
-/** Enough for a set with a million elements. */
+/** The maximum length of a client's line, which is enough for a set with a million elements. */
 const MAX_LINE_LENGTH = 16 * 1024 * 1024;
-/** SIGKILL and SIGTERM come from outside, usually from a fault. */
+/**
+ * Matches the exit of a client that has crashed. SIGKILL and SIGTERM come from outside, usually
+ * from a fault.
+ */
 const CRASHED = /^exit code (?!137$|143$)/;
 
 export interface ProcessOutput {
   stdout(text: string): void;
   stderr(text: string): void;
-  /** The process has exited, or the connection to it has broken. */
+  /** Called when the process has exited, or the connection to it has broken. */
   closed(reason: string): void;
 }
 
@@ -66,7 +69,7 @@ interface Session {
 
 export class WorkloadClient {
   readonly name: string;
-  /** How one of its processes has last exited by itself. */
+  /** How a process of this client last exited by itself. */
   crash: string | undefined;
   private readonly clock: Clock;
   private readonly options: ClientOptions;

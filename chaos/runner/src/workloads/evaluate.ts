@@ -24,7 +24,10 @@ export interface EvaluationContext {
 
 type Recorded = Pick<Workload, "spec" | "history" | "protocolError" | "unread" | "crash">;
 
-/** @param steadyMs when the steady state was reached. Downtime counts from then */
+/**
+ * Checks the history of a client workload.
+ * @param steadyMs when the steady state was reached. Downtime counts from then
+ */
 export function evaluateWorkload(
   { spec, history: recorded, protocolError, unread, crash }: Recorded,
   context: EvaluationContext,

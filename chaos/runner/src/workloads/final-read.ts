@@ -12,11 +12,13 @@ import type { WorkloadClient } from "./client.ts";
 import type { Replica } from "./replicas.ts";
 
 /**
- * Clients write until the final read begins, so replicas get this long even if the time for
- * recovery is over.
+ * The minimum time for replicas to converge, even if the time for recovery is over. Clients write
+ * until the final read begins.
  */
 const MIN_DURATION_MS = 10_000;
-/** On a busy host, starting one process can take all of that time. */
+/**
+ * The minimum number of attempts. On a busy host, starting one process can take `MIN_DURATION_MS`.
+ */
 const MIN_ATTEMPTS = 3;
 const RETRY_INTERVAL_MS = 1000;
 
@@ -27,7 +29,7 @@ export interface FinalReadOptions {
   model: ModelName;
   clients: readonly WorkloadClient[];
   findReplicas: () => Promise<Replica[]>;
-  /** The clients add their operations to it. */
+  /** The history to which the clients add their operations. */
   history: History;
   /** When the time for recovery is over, on the monotonic clock. */
   deadlineMs: number;

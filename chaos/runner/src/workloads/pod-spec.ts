@@ -13,13 +13,16 @@ export const WORKLOAD_LABEL = "flotilla.dev/workload";
 export const CONTAINER = "client";
 const FILES_DIRECTORY = "/workload";
 /**
- * A built-in client has the host's files, so an experiment must not set variables such as
- * NODE_OPTIONS or LD_PRELOAD for it.
+ * The prefix of a workload's variables. A built-in client has the host's files, so an experiment
+ * must not set variables such as NODE_OPTIONS or LD_PRELOAD for it.
  */
 const VARIABLE_PREFIX = "WORKLOAD_";
 const FOREVER_SECONDS = 2 ** 31 - 1;
 
-/** Without an image, a pod has its node's file system, which is only allowed in kube-system. */
+/**
+ * Returns the namespace of a workload's pods. Without an image, a pod has its node's file system,
+ * which is only allowed in kube-system.
+ */
 export const podNamespace = ({ image, namespace }: WorkloadSpec): string =>
   image ? namespace : "kube-system";
 
@@ -45,7 +48,7 @@ export interface PodContext {
   clusterDns: string;
 }
 
-/** @param client counts from 0 */
+/** Builds the pod of a client. Clients are numbered from 0. */
 export function clientPod(workload: WorkloadSpec, client: number, context: PodContext): Pod {
   const { image, nodes = [], files = [] } = workload;
   const { name } = context;
@@ -101,7 +104,8 @@ export function clientPod(workload: WorkloadSpec, client: number, context: PodCo
 }
 
 /**
- * Such a pod is in kube-system, but resolves names as if it were in the application's namespace.
+ * Configures a client's pod that has no image. Such a pod is in kube-system, but resolves names as
+ * if it were in the application's namespace.
  */
 function onNodeFileSystem(
   namespace: string,

@@ -14,7 +14,8 @@ export class ProtocolError extends Error {
 }
 
 /**
- * The fields are always in this order and without spaces, so that a shell script can parse them.
+ * Formats an invocation for a client. The fields are always in this order and without spaces, so
+ * that a shell script can parse them.
  */
 export const invocationLine = (
   index: number,
@@ -98,7 +99,7 @@ function resultOf(fields: Record<string, unknown>, isList: boolean): Value {
   throw new ProtocolError(`expected a value that is an integer or null, but got ${brief(fields)}`);
 }
 
-/** One short line that is safe to print. */
+/** Formats a value as one short line that is safe to print. */
 const brief = (value: unknown): string =>
   boundedOutput(
     (typeof value === "string" ? value : JSON.stringify(value)).slice(0, MAX_TEXT_LENGTH),

@@ -6,8 +6,8 @@ import { SimulatedCluster } from "../testing/simulated-cluster.ts";
 import { findReplicas } from "./replicas.ts";
 
 /**
- * The Service db leads only to db-0. A second StatefulSet of the release has a replica, and a third
- * has a Sentinel.
+ * Finds a client's replicas. The Service db leads only to db-0. A second StatefulSet of the release
+ * has a replica, and a third has a Sentinel.
  */
 async function find(client: object, lastServer?: string): Promise<string> {
   const cluster = new SimulatedCluster();

@@ -19,9 +19,9 @@ const INSTANCE_LABEL = "app.kubernetes.io/instance";
 
 export interface Replica {
   name: string;
-  /** Undefined if the pod has none. */
+  /** The pod's IP address, if it has one. */
   ip: string | undefined;
-  /** Undefined if it is the one that the client is configured with. */
+  /** The replica's port, or undefined if it is the client's configured port. */
   port: number | undefined;
 }
 

@@ -25,7 +25,7 @@ export interface WorkloadDeps {
 /** The clients of one workload in one run, and their history. */
 export class Workload {
   readonly spec: WorkloadSpec;
-  /** In the order of their completions. */
+  /** The clients' operations, in the order of their completions. */
   readonly history: ClientOperation[] = [];
   /** The first invalid completion. The others can't be trusted then. */
   protocolError: string | undefined;
@@ -153,8 +153,8 @@ export class Workload {
 }
 
 /**
- * A final read may return all data and is repeated for minutes, so the history only keeps those
- * that a checker needs.
+ * Whether a final read makes an earlier one redundant. A final read may return all data and is
+ * repeated for minutes, so the history only keeps those that a checker needs.
  */
 function supersedes(read: ClientOperation, earlier: ClientOperation): boolean {
   if (

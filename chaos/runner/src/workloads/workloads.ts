@@ -34,9 +34,9 @@ export class Workloads {
   private readonly experiment: Experiment;
   private readonly listPods: () => readonly Stored<Pod>[];
   private readonly workloads: Workload[] = [];
-  /** On the monotonic clock. One that still lasts ends at Infinity. */
+  /** The periods of the faults, on the monotonic clock. One that still lasts ends at Infinity. */
   readonly faults: FaultPeriod[] = [];
-  /** By IP address, including pods that a fault has deleted. */
+  /** The names of the pods by IP address, including pods that a fault has deleted. */
   private readonly podNames = new Map<string, string>();
   private readonly knownPods = new Set<string | undefined>();
 
@@ -46,7 +46,10 @@ export class Workloads {
     this.listPods = listPods;
   }
 
-  /** @param repeat must call each of a workload's attempts at its rate */
+  /**
+   * Starts the clients of all workloads.
+   * @param repeat must call each of a workload's attempts at its rate
+   */
   async start(repeat: (spec: WorkloadSpec, attempts: Attempt[]) => void): Promise<void> {
     for (const spec of this.experiment.spec.workloads) {
       const workload = new Workload(this.deps, this.experiment.metadata.name, spec);

@@ -28,7 +28,7 @@ const isPrimaryLabel = ([key, value]: [string, string]): boolean =>
  * than one possibility.
  */
 export class Detector {
-  /** Sentences for the user. */
+  /** The explanations of the decisions, as sentences for the user. */
   readonly notes: string[] = [];
   /** The workload's variables. */
   readonly env: EnvVar[] = [];
@@ -158,7 +158,10 @@ export class Detector {
     return `$(${name})`;
   }
 
-  /** @param likely those of `routes` for which there is evidence */
+  /**
+   * Chooses the route by which clients reach the server.
+   * @param likely the routes for which there is evidence
+   */
   private async chooseRoute(
     routes: readonly Route[],
     likely: readonly Route[],

@@ -4,8 +4,8 @@ import type { System } from "./system.ts";
 const PORT = 2379;
 
 /**
- * Also as Bitnami's chart lays it out. The leader gets no role, because the official image has no
- * shell in which to ask for it.
+ * Detects etcd, including installations from Bitnami's chart. The leader gets no role, because the
+ * official image has no shell in which to query it.
  */
 export const etcd: System = {
   name: "etcd",

@@ -5,7 +5,7 @@ import type { System } from "./system.ts";
 const PORT = 4222;
 const MAX_REPLICAS = 3;
 
-/** Also as the official chart lays it out. */
+/** Detects NATS, including installations from its official chart. */
 export const nats: System = {
   name: "nats",
   title: "NATS",

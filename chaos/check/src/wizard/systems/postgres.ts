@@ -6,7 +6,7 @@ const PORT = 5432;
 /** Patroni's default for the leader lock. */
 const TTL_SECONDS = 30;
 
-/** Also under Patroni, and as Bitnami's chart, Zalando's operator and CloudNativePG lay it out. */
+/** Detects PostgreSQL, including Patroni, Bitnami's chart, Zalando's operator and CloudNativePG. */
 export const postgres: System = {
   name: "postgres",
   title: "PostgreSQL",
@@ -85,8 +85,8 @@ async function loginOf(server: Server, detector: Detector) {
 }
 
 /**
- * The pods have no credentials. The operator writes those of the application's user to the Secret
- * CLUSTER-app.
+ * Finds the login for CloudNativePG. The pods have no credentials. The operator writes those of the
+ * application's user to the Secret CLUSTER-app.
  */
 async function cloudNativeLogin(server: Server, detector: Detector) {
   const name = `${server.pod.metadata.labels?.["cnpg.io/cluster"]}-app`;

@@ -16,7 +16,7 @@ export const isSentinel = (server: Server): boolean =>
     /sentinel/.test(`${server.container.name} ${server.imageName}`) ||
     /--sentinel\b|^\S+-sentinel\b/.test(server.commandLine));
 
-/** Also as Bitnami's charts, the chart redis-ha and Spotahome's operator lay it out. */
+/** Detects Redis, including Bitnami's charts, the chart redis-ha and Spotahome's operator. */
 export const redis: System = {
   name: "redis",
   title: "Redis",

@@ -6,16 +6,15 @@ import type { Detector } from "./detector.ts";
 
 /** A database or message broker for which there is a built-in client. */
 export interface System {
-  /** Its value for `--system`. */
+  /** The value of `--system` that selects this system. */
   name: string;
   title: string;
-  /**
-   * Matches the names of its server images, but not those of its exporters, proxies and operators.
-   */
+  /** Matches the system's server images, but not its exporters, proxies and operators. */
   image: RegExp;
-  /** The port on which it serves clients by default. */
+  /** The system's default port for clients. */
   port: number;
   /**
+   * Proposes how to test an installation of the system.
    * @param servers one for each replica
    * @throws AnswerError if the built-in client can't test this setup
    */
@@ -24,7 +23,7 @@ export interface System {
 
 /** How to test a system. */
 export interface Proposal {
-  /** Without the variables that the detector has collected. */
+  /** The client workload, without the variables that the detector has collected. */
   workload: Partial<z.input<typeof WORKLOAD>>;
   /** How to tell which pod is the primary. */
   primary?: Pick<Role, "command" | "container" | "service">;
@@ -34,8 +33,8 @@ export interface Proposal {
    */
   failoverSeconds?: number;
   /**
-   * Whether it may keep its leader lock in the Kubernetes API, so that a primary that still reaches
-   * the API stays the primary.
+   * Whether the system may keep its leader lock in the Kubernetes API, so that a primary that still
+   * reaches the API stays the primary.
    */
   locksInApi?: boolean;
 }

@@ -9,7 +9,8 @@ const EIO = 5;
 const ENOSPC = 28;
 
 /**
- * Flotilla's etcd injects disk faults itself, which works on every host and needs no restart.
+ * Builds a disk fault for an etcd member. Flotilla's etcd injects disk faults itself, which works
+ * on every host and needs no restart.
  * @throws NoTargetError
  */
 export function etcdDiskFault(spec: IoChaos, pod: Pod, component: Component): Injection {

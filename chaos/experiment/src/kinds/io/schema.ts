@@ -30,8 +30,8 @@ const ATTRIBUTE_METHODS = [
 ];
 const DATA_METHODS = ["read", "write"];
 /**
- * Chaos Mesh also has forget, release, releasedir, access, getlk, setlk and bmap, which no process
- * of a pod would wait for here.
+ * The operations that a fault can hit. Chaos Mesh also has forget, release, releasedir, access,
+ * getlk, setlk and bmap, which no process of a pod would wait for here.
  */
 const METHODS = [
   ...DATA_METHODS,
@@ -72,7 +72,7 @@ const PATH_MAX = 1024;
 const ENOSYS = 38;
 const MAX_ERRNO = 133;
 const MAX_UINT32 = 2 ** 32 - 1;
-/** Each one is a write of its own. */
+/** The maximum number of bytes to corrupt. Each takes a separate write. */
 const MAX_CORRUPTED_BYTES = 1000;
 
 const integer = (minimum: number, maximum = Number.MAX_SAFE_INTEGER): JsonSchema => ({

@@ -5,7 +5,10 @@ import { getPodId, requireContainers } from "../components.ts";
 import { NoTargetError } from "../fault-kind.ts";
 import { getMethods, type IoChaos } from "./schema.ts";
 
-/** services/kubelet/src/volumes/faultfs.ts reads it. */
+/**
+ * The annotation that prepares volumes for disk faults. services/kubelet/src/volumes/faultfs.ts
+ * reads it.
+ */
 const ANNOTATION = "flotilla.dev/disk-faults";
 
 const normalize = (path: string): string => posix.resolve("/", path.trim());
@@ -28,7 +31,8 @@ export function mountsAt({ volumePath, containerNames }: IoChaos, { spec }: Pod)
 }
 
 /**
- * @param kind undefined only prepares the volume
+ * Builds a fault for a pod's volume.
+ * @param kind the fault, or undefined to only prepare the volume
  * @throws NoTargetError if the pod has no such volume, or it can't have this fault
  */
 export function volumeFault(spec: IoChaos, pod: Pod, kind: VolumeFault["kind"]): Fault {

@@ -82,7 +82,7 @@ const CONTEXT: FaultContext = {
   now: () => 0,
 };
 
-/** @param names of pods, separated by spaces */
+/** Selects pods by their names, which are separated by spaces. */
 const named = (names: string) => ({
   mode: "all" as const,
   selector: { pods: { default: names.split(" "), "kube-system": names.split(" ") } },

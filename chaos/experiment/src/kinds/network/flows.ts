@@ -57,7 +57,8 @@ export function flowsBetween(
 }
 
 /**
- * An API server also opens connections to pods, to webhooks for example. These have no known port.
+ * Returns the ports that identify a peer's traffic. An API server also opens connections to pods,
+ * to webhooks for example. These have no known port.
  */
 const portsOf = (peer: Peer): readonly number[] =>
   peer.kind === "pod" ||

@@ -90,11 +90,11 @@ export const SHAPE_RULES: Rule[] = [
 ];
 
 export interface Partition<T> {
-  /** In the order of their positions, each with the members that it can't reach. */
+  /** The members in the order of their positions, each with the members that it can't reach. */
   members: { member: T; unreachable: T[] }[];
   /** The members that can't reach a majority. */
   minority: T[];
-  /** Follows the word "network", as in "network between {a} and {b, c}". */
+  /** A description that follows the word "network", as in "network between {a} and {b, c}". */
   text: string;
 }
 

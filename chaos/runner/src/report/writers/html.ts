@@ -59,10 +59,13 @@ export const renderHtmlFacts = (facts: readonly Fact[]): string =>
 export const list = (items: readonly string[]): string =>
   items.length > 0 ? `<ul>${items.map((item) => `<li>${e(item)}</li>`).join("")}</ul>` : "";
 
-/** The class that capitalizes a finding, unless it begins with a name such as redis-0 or etcd. */
+/**
+ * Returns the class that capitalizes a sentence, unless it begins with a name such as redis-0 or
+ * etcd.
+ */
 export const sentenceClass = (text: string): string =>
   /^(?!etcd )[a-z]+ /.test(text) ? "sentence" : "";
 
-/** "1.250 s", for a time in milliseconds. */
+/** Formats a time in milliseconds as seconds, such as "1.250 s". */
 export const seconds = (atMs: number, digits = 3): string =>
   `${(atMs / 1000).toFixed(digits).replace(/^-(?=[0.]+$)/, "")} s`;

@@ -14,7 +14,7 @@ import { LeasedFault } from "../leased-fault.ts";
 import type { StepDeps } from "./deps.ts";
 
 const SEARCH_MS = 5000;
-/** An earlier fault may have taken the targets down. */
+/** How long to search for targets that an earlier fault may have taken down. */
 const SEARCH_AFTER_FAULT_MS = 60_000;
 const SEARCH_INTERVAL_MS = 200;
 
@@ -81,7 +81,8 @@ function findTargets(
 }
 
 /**
- * Retries if there is no target, since a leader election may be in progress.
+ * Selects a fault's targets. It retries if there is no target, since a leader election may be in
+ * progress.
  * @param isDown whether to wait for a target that an earlier fault has taken down
  * @throws NoTargetError, UnresolvedRoleError
  */

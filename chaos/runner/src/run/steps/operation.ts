@@ -33,10 +33,10 @@ import { searchTargets } from "./fault.ts";
 
 /** The part of an operation that concerns one workload, pod or node. */
 interface Part {
-  /** As the `id` of an injection. */
+  /** Identifies the target, like the `id` of an injection. */
   id: string;
   what: string;
-  /** The pods that it evicts. */
+  /** The pods that this part evicts. */
   pods?: readonly Stored<Pod>[];
   /** Whether there is nothing to do. */
   isEmpty?: boolean;
@@ -129,7 +129,10 @@ function planChange(ref: WorkloadRef, { action, images, container }: Operation, 
   return { id: `${ref.namespace}/${ref.name}`, what: formatWorkload(ref), run };
 }
 
-/** As `kubectl apply --server-side --force-conflicts`, and then `kubectl rollout status`. */
+/**
+ * Plans the equivalent of `kubectl apply --server-side --force-conflicts` and `kubectl rollout
+ * status`.
+ */
 async function planApply(files: readonly string[], deps: Deps): Promise<Part> {
   const kinds = await deps.requests.discoverKinds();
   const objects = files.flatMap((source) =>
@@ -162,7 +165,10 @@ async function planApply(files: readonly string[], deps: Deps): Promise<Part> {
   return { id: "manifests", what, isEmpty: objects.length === 0, run };
 }
 
-/** Like the tools that patch nodes, it only waits for what the budgets make it wait for. */
+/**
+ * Drains nodes one after another. Like the tools that patch nodes, it only waits for what the
+ * budgets make it wait for.
+ */
 async function drainInTurn(
   nodes: readonly string[],
   operation: Operation,
@@ -197,7 +203,10 @@ async function drainInTurn(
   return effective.length > 0 ? effective : proofs;
 }
 
-/** For the measurements, a part is a fault that lasts until it is complete. */
+/**
+ * Performs a part of an operation. For the measurements, it is a fault that lasts until it is
+ * complete.
+ */
 async function perform(part: Part, operation: Operation, deps: Deps): Promise<Proof> {
   const action = operation.action === "maintenance" ? "drain" : operation.action;
   const { clock, progress, signal } = deps;

@@ -8,11 +8,14 @@ import { hasTimedOut, type StepDeps } from "./deps.ts";
 
 const NAMESPACE = "default";
 const POLL_INTERVAL_MS = 250;
-/** The log can't be read while a fault hits the pod's node or the API server. */
+/**
+ * How long to retry reading a task's log, which fails while a fault hits its node or the API
+ * server.
+ */
 const LOG_TIMEOUT_MS = 120_000;
 /**
- * Without a deadline, nothing else ends the wait for an image that can't be pulled or a pod that
- * can't be scheduled.
+ * How long a task's pod may take to start. Without a deadline, nothing else ends the wait for an
+ * image that can't be pulled or a pod that can't be scheduled.
  */
 const START_TIMEOUT_MINUTES = 5;
 
@@ -85,7 +88,10 @@ export async function runTask(
   }
 }
 
-/** Failed requests are retried, since an API server may be the target of a fault. */
+/**
+ * Waits for a task's pod to terminate. Failed requests are retried, since an API server may be the
+ * target of a fault.
+ */
 async function waitForTask(
   name: string,
   startMinutes: number,
